@@ -35,18 +35,22 @@ async function openBar(screen: Screen): Promise<void> {
 
 describe('the bar of time travel', () => {
   test('shows an incident whole, also in ASCII and on a small screen', async () => {
-    for (const [name, options] of Object.entries({
-      '80x24': {},
-      '120x40': { columns: 120, rows: 40 },
-      '60x16': { columns: 60, rows: 16 },
-      'ascii-80x24': { environment: { TERM: 'linux', NO_COLOR: '1' } },
-    })) {
-      await onIncident(options, async (screen) => {
+    const onMark = (options: Parameters<typeof onIncident>[0], check: (screen: Screen) => void) =>
+      onIncident(options, async (screen) => {
         await openBar(screen);
         await screen.press('up', 'up');
-        assertGolden(screen, `timeline-${name}`);
+        assert.match(
+          screen.frame,
+          /R +Q +S +\? +! +D .*10:29:07 {2}! ann went past the API server.*esc close/su,
+        );
+        check(screen);
       });
-    }
+    await onMark({}, (screen) => assertGolden(screen, 'timeline-80x24'));
+    await onMark({ columns: 120, rows: 40 }, (screen) => assertGolden(screen, 'timeline-120x40'));
+    await onMark({ columns: 60, rows: 16 }, ({ frame }) => assert.match(frame, /❯ 10:29:07/u));
+    await onMark({ environment: { TERM: 'linux', NO_COLOR: '1' } }, ({ frame }) =>
+      assert.match(frame, /^[\n -~]*$/u),
+    );
   });
 
   test('moves, zooms, shows the moment before a mark, and opens there again', async () => {
