@@ -52,32 +52,6 @@ const editsForBundling = [
 ];
 
 /**
- * meow can find and normalize a `package.json`, and the program uses neither. That code is most of meow. It sorts the
- * names of licences with `localeCompare` when it is loaded, and so every start would initialize ICU.
- * @type {readonly PackageEdit[]}
- */
-const editsOfMeow = [
-  {
-    file: 'meow/build/options.js',
-    change: 'neither searches nor normalizes a package.json',
-    apply: replacing(
-      [/ \?\? readPackageUpSync\(\{[\s\S]*?\}\)\?\.packageJson;/u, ';'],
-      [/normalizePackageData\(pkg\);/u, ''],
-    ),
-  },
-  {
-    file: 'meow/build/dependencies.js',
-    change: 'loads the readers of package.json only if they are used',
-    apply: replacing(
-      [/(?<=^var libExports = )/mu, '/* @__PURE__ */ '],
-      [/(?<=^var normalizeExports = )/mu, '/* @__PURE__ */ '],
-      [/(?<=^const normalizePackageData = )/mu, '/* @__PURE__ */ '],
-      [/^promisify\(execFile\);/mu, ''],
-    ),
-  },
-];
-
-/**
  * The patches for speed that `bundlePatches` in package.json names. Each file says why it exists.
  * @type {readonly PackageEdit[]}
  */
@@ -90,7 +64,7 @@ const patches = Object.entries(JSON.parse(readProjectFile('package.json')).bundl
     })),
 );
 
-export const packageEdits = [...editsForBundling, ...editsOfMeow, ...patches];
+export const packageEdits = [...editsForBundling, ...patches];
 
 const advice = 'review its edit or patch (see scripts/build/package-edits.mjs)';
 
