@@ -56,7 +56,7 @@ export async function findSources(
     findClusterBackups(client, named, ports),
   ]);
   const user = process.geteuid?.() === 0 ? '' : ' with sudo';
-  const absence = searches.includes(undefined)
+  const absence = searches.some((found) => found === undefined)
     ? `the search for this cluster's write-ahead log on this host failed or took over ${duration(waitMs)}: try again with a longer --command-timeout`
     : `no write-ahead log of this cluster was found on this host: run etcdscope${user} on a member's host, or give --file with a stopped member's data directory`;
   const walDirectories = [...new Set(searches.flatMap((found) => found ?? []))];
