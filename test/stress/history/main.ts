@@ -9,6 +9,7 @@ import { runProgram } from './programs/run.js';
 const allVersions: readonly EtcdVersion[] = ['3.4', '3.5', '3.6', '3.7'];
 /** One failure of each kind is shown. */
 const failuresShown = 8;
+const linesShown = 4;
 
 const options = campaignOptions({
   command: 'npm run history-check --',
@@ -35,7 +36,7 @@ function reportOutcome(name: string, outcome: Outcome): Outcome {
   report(`${failures.length === 0 ? 'ok' : 'FAILED'} ${name}: ${describeShares([outcome])}`);
   const kinds = Map.groupBy(failures, (failure) => failure.replaceAll(/"[^"]*"|\d+/gu, ''));
   for (const [failure] of [...kinds.values()].slice(0, failuresShown)) {
-    report(`  ${failure}`);
+    report(`  ${failure?.split('\n', linesShown).join('\n')}`);
   }
   if (failures.length > 0) {
     process.exitCode = 1;

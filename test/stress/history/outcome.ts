@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { inspect } from 'node:util';
-import type { Verdict } from './judge/history.js';
+import { emptyTally, type Verdict } from './judge/history.js';
 import type { Truth } from './truth.js';
 
 /** The verdict on one history of a run. */
@@ -35,20 +35,37 @@ export function keepFiles(source: string, truth: Truth): string {
 }
 
 /** Turns an error of the history into a failure, so that the run continues and keeps its files. */
-export async function hear(name: string, hasBase: boolean, judge: () => Promise<Verdict>): Promise<Case> {
-  const fail = (error: unknown) => ({ failures: [inspect(error)], knowable: 0, missing: [] });
-  return { name, hasBase, ...(await judge().catch(fail)) };
+export async function hear(
+  name: string,
+  hasBase: boolean,
+  judge: () => Promise<Partial<Verdict>>,
+): Promise<Case> {
+  const verdict = await judge().catch((error: unknown) => ({ failures: [inspect(error)] }));
+  return { name, hasBase, failures: [], ...emptyTally, ...verdict };
 }
 
-/** Says how many of the changes that can be known the histories gave. */
+/** Rounds down, so that only all is 100 %. */
+const describeShare = (part: number, whole: number): string =>
+  `${part} of ${whole}${whole === 0 ? '' : ` (${Math.floor((10_000 * part) / whole) / 100} %)`}`;
+
+/** Says how many of all changes the histories gave, and how many of those that can be known. */
 export function describeShares(outcomes: readonly Outcome[]): string {
-  const describe = (hasBase: boolean) => {
-    const cases = outcomes.flatMap((outcome) => outcome.cases).filter((each) => each.hasBase === hasBase);
-    const knowable = cases.reduce((sum, each) => sum + each.knowable, 0);
-    const missing = cases.reduce((sum, each) => sum + each.missing.length, 0);
-    return `${knowable - missing} of ${knowable}`;
-  };
-  return `${describe(true)} changes with a base, ${describe(false)} without`;
+  const cases = outcomes.flatMap((outcome) => outcome.cases);
+  const sum = (hasBase: boolean, count: (each: Case) => number) =>
+    cases.reduce((total, each) => total + (each.hasBase === hasBase ? count(each) : 0), 0);
+  const describeAll = (hasBase: boolean) =>
+    describeShare(
+      sum(hasBase, ({ found }) => found),
+      sum(hasBase, ({ all }) => all),
+    );
+  const knowable = sum(false, (each) => each.knowable);
+  const missing = sum(false, (each) => each.missing.length);
+  const unnamed = sum(false, (each) => each.unnamed);
+  const unplaced = sum(false, ({ all, found }) => all - found) - missing - unnamed;
+  return (
+    `with a base ${describeAll(true)}; without, ${describeAll(false)} of all changes, and ` +
+    `${describeShare(knowable - missing, knowable)} of those that can be known (not ${unnamed} unnamed, ${unplaced} unplaced)`
+  );
 }
 
 /** Lets the helpers of tests clean up through a stack. */

@@ -29,6 +29,12 @@ export function isInRange(candidate: Uint8Array, { key, rangeEnd }: KeyRange): b
   );
 }
 
+const toEvent = (isDeletion: boolean, kv: KeyValue): Event => ({
+  type: isDeletion ? Event_EventType.DELETE : Event_EventType.PUT,
+  kv,
+  prevKv: undefined,
+});
+
 /** Every change of a cluster since its beginning, as watches delivered it. */
 export class Truth {
   readonly #revisions: { readonly changes: readonly TrueChange[]; readonly receivedMs: number }[] = [];
@@ -51,6 +57,18 @@ export class Truth {
         this.#revisions.push({ changes: ofRevision.map((event) => this.#apply(event)), receivedMs });
       }
     }
+  }
+
+  /** Forgets the changes after a restored backup. A bump adds revisions without changes. */
+  restore(revision: number, bump: number): void {
+    const kept = this.#revisions.splice(0).slice(0, revision - 1);
+    this.#changes.length = 0;
+    this.#keys.clear();
+    for (const { changes, receivedMs } of kept) {
+      const events = changes.map(({ isDeletion, kv }) => toEvent(isDeletion, kv));
+      this.take(events, receivedMs);
+    }
+    this.#revisions.push(...Array.from({ length: bump }, () => ({ changes: [], receivedMs: 0 })));
   }
 
   changesAt(revision: number): readonly TrueChange[] {
@@ -84,16 +102,14 @@ export class Truth {
     const lines = readFileSync(path, 'utf8').trimEnd().split('\n');
     const rows = lines.map((line) => JSON.parse(line));
     for (const ofRevision of Map.groupBy(rows, (row) => row.modRevision).values()) {
-      const events = ofRevision.map(({ key, value, lease, isDeletion, receivedMs: _, ...numbers }) => ({
-        type: isDeletion ? Event_EventType.DELETE : Event_EventType.PUT,
-        kv: {
+      const events = ofRevision.map(({ key, value, lease, isDeletion, receivedMs: _, ...numbers }) =>
+        toEvent(isDeletion, {
           ...numbers,
           key: Buffer.from(key, 'latin1'),
           value: Buffer.from(value, 'base64'),
           lease: BigInt(lease),
-        },
-        prevKv: undefined,
-      }));
+        }),
+      );
       truth.take(events, ofRevision[0].receivedMs);
     }
     return truth;

@@ -5,8 +5,7 @@ import { eventuallySucceeds } from '../../../support/eventually.js';
 import type { SeededRandom } from '../../../support/seeded-random.js';
 import { bytes } from '../../../support/wire/requests.js';
 import { logDirectoryOf, readEntries } from '../judge/entries.js';
-import { judgeRecent, judgeWhole, type Trial } from '../judge/history.js';
-import { quote } from '../judge/key-values.js';
+import { emptyTally, judgeRecent, judgeWhole, noBase, type Trial } from '../judge/history.js';
 import { findNamed, findPlaceable } from '../judge/knowable.js';
 import { type Act, judgeMarks } from '../judge/marks.js';
 import { type Case, hear } from '../outcome.js';
@@ -30,7 +29,7 @@ export interface Record {
   catchUp(): Promise<unknown>;
 }
 
-const knownShareMin = 0.999;
+export const knownShareMin = 0.999;
 const recentRevisions = 200;
 
 /** Judges the logs of a control plane's members. */
@@ -48,59 +47,75 @@ export class Court {
 
   /** Judges the newest revisions, while the cluster writes. */
   async judgeMeanwhile(name: string, member: Defendant, history: LogHistory): Promise<void> {
-    const trial = await this.#prepare(member, history, Number.POSITIVE_INFINITY);
-    const failures = () =>
-      judgeRecent({ ...trial, samples: 2 }, Math.max(1, trial.revision - recentRevisions));
-    const named = `${member.name}, ${name}, at revision ${trial.revision}`;
-    this.cases.push(
-      await hear(named, false, async () => ({ failures: await failures(), knowable: 0, missing: [] })),
-    );
+    const trial = this.#prepare(history, await this.#readRevision(member), noBase);
+    const fromRevision = Math.max(1, trial.revision - recentRevisions);
+    const judge = async () => ({ failures: await judgeRecent({ ...trial, samples: 2 }, fromRevision) });
+    this.cases.push(await hear(`${member.name}, ${name}, at revision ${trial.revision}`, false, judge));
   }
 
   /** Judges all of a member's log, and again with the backup if the log lacks its beginning. */
   async judgeMember(member: Defendant): Promise<void> {
     const { truth, acts, backupPath } = this.#record;
+    const revision = await this.#readRevision(member);
     const entries = readEntries(logDirectoryOf(member.directory));
-    const knowable = findNamed(entries, truth);
-    const backup = acts.find(({ kind }) => kind === 'backup')?.window;
-    const isWhole = entries[0]?.index === 1;
-    const reachesBackup = backup !== undefined && knowable.fromRevision <= backup.fromRevision;
-    for (const backups of isWhole ? [[]] : [[], [backupPath]]) {
-      const backupRevision =
-        backups.length > 0 && reachesBackup ? backup.toRevision : Number.POSITIVE_INFINITY;
+    const named = findNamed(entries, truth);
+    const judge = async (name: string, backups: readonly string[], baseRevision: number) => {
       const history = openHistory(member, backups);
-      const trial = await this.#prepare(member, history, isWhole ? 1 : backupRevision);
-      const name = `${member.name} from entry ${entries[0]?.index}${backups.length > 0 ? ', with the backup' : ''}`;
-      const hasBase = Number.isFinite(trial.baseRevision);
-      const judged = await hear(name, hasBase, async () => {
-        const entriesNow = readEntries(logDirectoryOf(member.directory));
-        const due = hasBase ? findNamed(entriesNow, truth) : findPlaceable(entriesNow, truth);
-        const verdict = await judgeWhole(trial, entriesNow, due);
-        const { missing } = verdict;
-        const lacks = missing.slice(0, 5).map(({ kv }) => `${quote(kv.key)} at ${kv.modRevision}`);
-        const failures = [
-          ...verdict.failures,
-          ...(missing.length > (1 - knownShareMin) * verdict.knowable
-            ? [`${missing.length} of ${verdict.knowable} changes are unknown: ${lacks.join(', ')}`]
-            : []),
-          ...judgeMarks(await history.marks(0), acts, entriesNow, { ...knowable, holes: verdict.holes }),
-          ...(await judgeBypass(trial)),
-        ];
-        return { ...verdict, failures };
-      });
-      this.cases.push(judged);
+      const trial = this.#prepare(history, revision, baseRevision);
+      const hasBase = Number.isFinite(baseRevision);
+      const judged = await hear(
+        `${member.name} from entry ${entries[0]?.index}${name}`,
+        hasBase,
+        async () => {
+          const verdict = await judgeWhole(
+            trial,
+            entries,
+            named,
+            hasBase ? named : findPlaceable(entries, truth),
+          );
+          const marks = judgeMarks(await history.marks(0), acts, entries, { ...named, holes: verdict.holes });
+          return { ...verdict, failures: [...verdict.failures, ...marks, ...(await judgeBypass(trial))] };
+        },
+      );
       await history.close();
+      return judged;
+    };
+    if (entries[0]?.index === 1) {
+      this.cases.push(await judge('', [], 1));
+      return;
     }
+    const backup = acts.find(({ kind }) => kind === 'backup')?.window;
+    const baseRevision =
+      backup !== undefined && named.fromRevision <= backup.fromRevision ? backup.toRevision : noBase;
+    const alone = await judge('', [], noBase);
+    const backed = await judge(', with the backup', [backupPath], baseRevision);
+    // An older backup only adds values, so its changes are not counted twice.
+    this.cases.push(alone, backed.hasBase ? backed : { ...backed, ...emptyTally });
   }
 
-  async #prepare({ client }: Defendant, history: LogHistory, baseRevision: number): Promise<Trial> {
-    const { truth, catchUp } = this.#record;
+  async #readRevision({ client }: Defendant): Promise<number> {
     // The client of a member that has just restarted still waits to reconnect.
     const { header } = await eventuallySucceeds('a read', () => client.kv.range({ key: bytes('a') }));
-    const revision = header?.revision ?? 0;
-    await catchUp();
+    await this.#record.catchUp();
+    return header?.revision ?? 0;
+  }
+
+  #prepare(history: LogHistory, revision: number, baseRevision: number): Trial {
+    const { truth, catchUp } = this.#record;
     return { history, truth, catchUp, random: this.#random, revision, baseRevision, samples: this.#samples };
   }
+}
+
+/** Returns a failure if the logs without a base gave less than a share of the changes that can be known. */
+export function judgeShare(cases: readonly Case[], shareMin: number): readonly string[] {
+  const due = cases.filter(({ hasBase }) => !hasBase);
+  const knowable = due.reduce((sum, each) => sum + each.knowable, 0);
+  const missing = due.flatMap(({ name, missing: changes }) =>
+    changes.map(({ kv }) => `${name}: ${kv.modRevision}`),
+  );
+  return missing.length > (1 - shareMin) * knowable
+    ? [`${missing.length} of ${knowable} changes are unknown, first in ${missing.slice(0, 3).join('; ')}`]
+    : [];
 }
 
 export function openHistory(

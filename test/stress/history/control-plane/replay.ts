@@ -5,7 +5,7 @@ import { seededRandom } from '../../../support/seeded-random.js';
 import { loadActs } from '../judge/marks.js';
 import { cleanupOf, listFailures, type Outcome } from '../outcome.js';
 import { Truth } from '../truth.js';
-import { Court } from './court.js';
+import { Court, judgeShare, knownShareMin } from './court.js';
 import { backupName } from './play.js';
 
 /** Judges the kept files of a control plane again. The server of each data directory stands in for its member. */
@@ -23,5 +23,6 @@ export async function replayControlPlane(root: string, seed: number): Promise<Ou
     const { client } = await openServed(cleanupOf(cleanup), directory);
     await court.judgeMember({ name, directory, client, isServed: true });
   }
-  return { cases: court.cases, failures: listFailures(court.cases), directory: undefined };
+  const failures = [...listFailures(court.cases), ...judgeShare(court.cases, knownShareMin)];
+  return { cases: court.cases, failures, directory: undefined };
 }

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { seededRandom } from '../../../support/seeded-random.js';
 import { saveActs } from '../judge/marks.js';
 import { keepFiles, listFailures, type Outcome } from '../outcome.js';
-import { Court, openHistory } from './court.js';
+import { Court, judgeShare, knownShareMin, openHistory } from './court.js';
 import { backupName, Play, type PlayOptions } from './play.js';
 
 /** Plays a seed on a real control plane, and judges the log of each member, meanwhile and afterwards. */
@@ -39,7 +39,11 @@ export async function runControlPlane(options: PlayOptions): Promise<Outcome> {
   for (const member of members.list) {
     await court.judgeMember(member);
   }
-  const failures = listFailures(court.cases);
+  // In the short form, one unlucky stretch is a large part of a log.
+  const failures = [
+    ...listFailures(court.cases),
+    ...judgeShare(court.cases, options.isShort ? 0.9 : knownShareMin),
+  ];
   if (failures.length === 0) {
     return { cases: court.cases, failures, directory: undefined };
   }

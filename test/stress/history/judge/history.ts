@@ -10,6 +10,8 @@ import type { SeenEntry } from './entries.js';
 import type { Knowable } from './knowable.js';
 import { judgeRange } from './range.js';
 
+export const noBase = Number.POSITIVE_INFINITY;
+
 export interface Trial {
   readonly history: LogHistory;
   readonly truth: Truth;
@@ -18,17 +20,27 @@ export interface Trial {
   readonly random: SeededRandom;
   /** A revision that the member has applied, and the truth has, too. */
   readonly revision: number;
-  /** The history must be exact after this revision. Infinity without a base. */
+  /** The history must be exact after this revision. `noBase` without a base. */
   readonly baseRevision: number;
   /** The number of random requests of each kind. */
   readonly samples: number;
 }
 
-export interface Verdict {
-  readonly failures: readonly string[];
-  /** The changes that the log can give (with a base: after it), and those of them that the history lacks. */
+export interface Tally {
+  /** All changes since the log's beginning, or after the base. */
+  readonly all: number;
+  readonly found: number;
+  /** The changes that the history lacks, and whose keys no entry names. */
+  readonly unnamed: number;
+  /** The changes that the log can give, and those of them that the history lacks. */
   readonly knowable: number;
   readonly missing: readonly TrueChange[];
+}
+
+export const emptyTally: Tally = { all: 0, found: 0, unnamed: 0, knowable: 0, missing: [] };
+
+export interface Verdict extends Tally {
+  readonly failures: readonly string[];
 }
 
 /** Judges the revisions since `fromRevision`, for which the history need not read the whole log. */
@@ -64,16 +76,17 @@ export async function judgeRecent(trial: Trial, fromRevision: number): Promise<r
 export async function judgeWhole(
   trial: Trial,
   entries: readonly SeenEntry[],
-  knowable: Knowable,
+  named: Knowable,
+  knowable = named,
 ): Promise<Verdict & Pick<ChangesPage, 'holes'>> {
   const { history, truth, revision, baseRevision } = trial;
   const request = { ...allKeys, fromRevision: 2, toRevision: revision, values: 'both' } as const;
   const { failures, revisions, holes, found } = await judgeChanges(history, truth, request, baseRevision);
-  const fromRevision = Number.isFinite(baseRevision) ? baseRevision + 1 : 0;
-  const due = truth.changes.filter(
-    (change) =>
-      change.kv.modRevision >= fromRevision && change.kv.modRevision <= revision && knowable.has(change),
-  );
+  const hasBase = Number.isFinite(baseRevision);
+  const fromRevision = hasBase ? baseRevision + 1 : named.fromRevision;
+  const due = truth.changes.filter(({ kv }) => kv.modRevision >= fromRevision && kv.modRevision <= revision);
+  const isKnowable = (change: TrueChange) => hasBase || knowable.has(change);
+  const lacking = due.filter((change) => !found.has(change));
   return {
     failures: [
       ...failures,
@@ -81,8 +94,11 @@ export async function judgeWhole(
       ...(await judgeRecent(trial, 0)),
     ],
     holes,
-    knowable: due.length,
-    missing: due.filter((change) => !found.has(change)),
+    all: due.length,
+    found: due.length - lacking.length,
+    unnamed: lacking.filter((change) => !named.has(change)).length,
+    knowable: due.filter(isKnowable).length,
+    missing: lacking.filter(isKnowable),
   };
 }
 
@@ -104,8 +120,8 @@ function judgeEntry(
 }
 
 /** Draws all keys, one key, a directory, or the keys between two. */
-function drawRange({ truth, random, revision }: Trial): KeyRange {
-  const drawKey = () => Buffer.from(random.pick(truth.changesAt(2 + random.below(revision - 1))).kv.key);
+function drawRange({ truth, random }: Trial): KeyRange {
+  const drawKey = () => Buffer.from(random.pick(truth.changes).kv.key);
   const [key, other] = [drawKey(), drawKey()].sort(Buffer.compare) as [Buffer, Buffer];
   const parent = key.subarray(0, Math.max(0, key.lastIndexOf('/')));
   return random.pick([

@@ -14,6 +14,7 @@ export interface Knowable {
 
 /** Larger values are fillers. */
 const comparedBytesMax = 100_000;
+const edgePins = 5;
 
 const nameOf = ({ key, value }: Pick<PutRequest, 'key' | 'value'>): string =>
   `${textOf(key)}\n${textOf(value)}`;
@@ -63,7 +64,8 @@ interface Step {
 /**
  * A log of Kubernetes without a base gives only the named changes whose revision follows from it. A revision is pinned
  * if a comparison or a live key has its number. Between two pins, the entries that depend on the time before the log
- * are counted together: if some of them wrote and others did not, no reader can tell which.
+ * are counted together: if some of them wrote and others did not, no reader can tell which. The first
+ * writes look exactly like lost races against writes before the log, so the count begins after some pins.
  */
 export function findPlaceable(entries: readonly SeenEntry[], truth: Truth): Knowable {
   const named = findNamed(entries, truth);
@@ -77,6 +79,7 @@ export function findPlaceable(entries: readonly SeenEntry[], truth: Truth): Know
     changes.some(({ kv }) => pins.has(`${kv.modRevision} ${textOf(kv.key)}`));
   const steps = align(entries, truth, named);
   const isBlind = createBlindTest(entries, steps);
+  const fromRevision = steps.filter(isPinned)[edgePins]?.revision ?? Number.POSITIVE_INFINITY;
   const unplaced = new Set<number>();
   let stretch: Step[] = [];
   for (const step of [...steps, undefined]) {
@@ -92,7 +95,11 @@ export function findPlaceable(entries: readonly SeenEntry[], truth: Truth): Know
     }
     stretch = [];
   }
-  return { ...named, has: (change) => named.has(change) && !unplaced.has(change.kv.modRevision) };
+  return {
+    ...named,
+    has: (change) =>
+      named.has(change) && change.kv.modRevision > fromRevision && !unplaced.has(change.kv.modRevision),
+  };
 }
 
 /** Matches entries with revisions. An entry of Kubernetes made the next revision if it asks for just that change. */
@@ -130,7 +137,7 @@ function asksFor(
   return operations.some(isSame) && compares.every(({ modRevision = before }) => modRevision === before);
 }
 
-/** The outcome of a step is blind if its lease was granted before the log, or its key was last written before it. */
+/** The outcome of a step is blind if its lease was granted before the log, or it compares with a write before it. */
 function createBlindTest(entries: readonly SeenEntry[], steps: readonly Step[]): (step: Step) => boolean {
   const granted = new Set(entries.map((entry) => entry.granted));
   const firstWrites = new Map(
@@ -141,7 +148,8 @@ function createBlindTest(entries: readonly SeenEntry[], steps: readonly Step[]):
   return ({ entry: { index, revoked, compares } }) =>
     revoked === undefined
       ? compares.some(
-          ({ key, modRevision = 0 }) => modRevision > 1 && (firstWrites.get(textOf(key)) ?? index) >= index,
+          ({ key, modRevision = 0, version = 0 }) =>
+            (modRevision > 1 || version > 0) && (firstWrites.get(textOf(key)) ?? index) >= index,
         )
       : !granted.has(revoked);
 }

@@ -24,7 +24,9 @@ export async function judgeRange(
   const name = `range ${quote(key)} to ${quote(rangeEnd)} ${JSON.stringify(options)}`;
   const result = await history.range(request);
   if (result === undefined) {
-    return [`${name}: no response inside the reach`];
+    // Without a base, a history that has read newer live keys may prove less than before.
+    const isInside = isExact || (await history.reach(request.revision)).oldestRevision <= request.revision;
+    return isInside ? [`${name}: no response inside the reach`] : [];
   }
   const { response, gaps } = result;
   if (gaps.unnamedDeletions > 0) {

@@ -3,20 +3,21 @@ import { AlarmRequest_AlarmAction, AlarmType } from '../../../../proto/generated
 import { Dice } from '../../../support/dice.js';
 import type { SeededRandom } from '../../../support/seeded-random.js';
 import { keysProgram } from '../../../support/wire/keys-program.js';
+import { Recipes } from './recipes.js';
 import { directories, endOf, Requests, type Style } from './requests.js';
 import type { Server } from './server.js';
 
 export interface Plan {
   /** `differential` takes the programs that compare node-core with etcd: odd keys, odd numbers, and few values. */
-  readonly style: Style | 'differential';
-  /** `alarms` are raised by request, and `quota` lets etcd raise its own. */
-  readonly trouble: 'none' | 'auth' | 'alarms' | 'quota';
+  readonly style: Style | 'recipes' | 'differential';
+  /** `alarms` are raised by request, and `quota` lets etcd raise its own. `restore` takes the cluster back to a backup. */
+  readonly trouble: 'none' | 'auth' | 'alarms' | 'quota' | 'restore';
 }
 
-const styles = ['kubernetes', 'mixed', 'plain', 'differential'] as const;
-const troubles = ['none', 'auth', 'alarms', 'quota', 'none'] as const;
+const styles = ['kubernetes', 'mixed', 'plain', 'differential', 'recipes'] as const;
+const troubles = ['none', 'auth', 'alarms', 'quota', 'none', 'restore'] as const;
 
-/** Twenty seeds in a row have all plans. */
+/** Thirty seeds in a row have all plans. */
 export const planOf = (seed: number): Plan => ({
   style: styles[seed % styles.length] ?? 'mixed',
   trouble: troubles[seed % troubles.length] ?? 'none',
@@ -31,7 +32,7 @@ export class Program {
   readonly #plan: Plan;
   readonly #random: SeededRandom;
   readonly #rootPercent: number;
-  readonly #requests: Requests | undefined;
+  readonly #requests: Requests | Recipes | undefined;
 
   constructor(server: Server, plan: Plan, random: SeededRandom) {
     this.#server = server;
@@ -39,8 +40,11 @@ export class Program {
     this.#random = random;
     this.#rootPercent = random.pick([30, 90]);
     const valueBytes = plan.trouble === 'quota' ? 5_000 : 0;
-    this.#requests =
-      plan.style === 'differential' ? undefined : new Requests(random, server.truth, plan.style, valueBytes);
+    if (plan.style === 'recipes') {
+      this.#requests = new Recipes(random, server.truth, valueBytes);
+    } else if (plan.style !== 'differential') {
+      this.#requests = new Requests(random, server.truth, plan.style, valueBytes);
+    }
   }
 
   /** Sends about 60 requests. */

@@ -5,7 +5,7 @@ import type { LogHistory } from '../../../../node-core/offline/history/log-histo
 import type { EtcdVersion } from '../../../support/etcd/etcd-binaries.js';
 import { type SeededRandom, seededRandom } from '../../../support/seeded-random.js';
 import { logDirectoryOf, readEntries } from '../judge/entries.js';
-import { judgeRecent, judgeWhole } from '../judge/history.js';
+import { judgeRecent, judgeWhole, noBase } from '../judge/history.js';
 import { findNamed } from '../judge/knowable.js';
 import { type Case, hear, keepFiles, listFailures, type Outcome } from '../outcome.js';
 import { CutLog } from './cut-log.js';
@@ -29,6 +29,10 @@ export async function runProgram(version: EtcdVersion, seed: number): Promise<Ou
   const server = await Server.start(version, flagsOf(plan), cleanup);
   const program = new Program(server, plan, random.copy());
   const court = new Court(server, random, cleanup);
+  if (plan.trouble === 'restore') {
+    // The etcdctl of 3.4 cannot bump.
+    await court.restore(() => program.runPart(), version !== '3.4' && random.chance(60) ? 500 : 0);
+  }
   await program.runPart();
   await program.runPart();
   await court.saveBackup();
@@ -53,6 +57,8 @@ class Court {
   readonly #cleanup: AsyncDisposableStack;
   readonly #log: string;
   readonly #backup: string;
+  /** The backups from before a restore. Their indexes count the entries of another log. */
+  readonly #formerBackups: string[] = [];
   /** A lease may expire while the backup is made, so its revision lies between these. */
   #backupRevisions = { least: 0, most: 0 };
 
@@ -69,6 +75,19 @@ class Court {
     this.#backupRevisions = { least, most: await this.#server.saveBackup(this.#backup) };
   }
 
+  /** Takes the cluster back to a backup, and keeps a second one of the time that it loses. */
+  async restore(write: () => Promise<void>, bump: number): Promise<void> {
+    const [restored, lost] = ['restored.db', 'lost.db'].map((name) =>
+      join(this.#server.etcd.directory, name),
+    ) as [string, string];
+    for (const path of [restored, lost]) {
+      await write();
+      await this.#server.saveBackup(path);
+      this.#formerBackups.push(path);
+    }
+    await this.#server.restore(restored, bump);
+  }
+
   /** The first has the whole log. */
   openViews(): readonly View[] {
     return Array.from({ length: cutsPerRound }, (_, at) => {
@@ -81,7 +100,7 @@ class Court {
       const history = createLogHistory(
         log,
         this.#server.readLive,
-        hasBackup ? [this.#backup] : [],
+        [...this.#formerBackups, ...(hasBackup ? [this.#backup] : [])],
         this.#server.readStatus,
       );
       this.#cleanup.defer(() => history.close());
@@ -98,18 +117,15 @@ class Court {
     for (const { name, history, cutIndex, hasBackup } of views) {
       const knowable = findNamed(entries, truth, cutIndex);
       const { least, most } = this.#backupRevisions;
-      const backupRevision = hasBackup && knowable.fromRevision <= least ? most : Number.POSITIVE_INFINITY;
-      const baseRevision = cutIndex === 1 ? 1 : backupRevision;
+      const backupRevision = hasBackup && knowable.fromRevision <= least ? most : noBase;
+      const baseRevision = cutIndex === 1 && this.#formerBackups.length === 0 ? 1 : backupRevision;
       const trial = { history, truth, catchUp, random: this.#random, revision, baseRevision, samples: 6 };
       const recentRevision = revision - this.#random.below(Math.min(20, revision - 1));
       const judged = await hear(
         `${name}, at revision ${revision}`,
         Number.isFinite(baseRevision),
         async () => {
-          const recent = await judgeRecent(
-            { ...trial, baseRevision: Number.POSITIVE_INFINITY },
-            recentRevision,
-          );
+          const recent = await judgeRecent({ ...trial, baseRevision: noBase }, recentRevision);
           const whole = await judgeWhole(trial, entries, knowable);
           return { ...whole, failures: [...recent, ...whole.failures] };
         },

@@ -1,16 +1,20 @@
+import { execFile } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
 import type { ReadLive, ReadStatus } from '../../../../node-core/offline/history/log-history.js';
 import {
   AlarmRequest_AlarmAction,
   AlarmType,
   AuthService,
+  ClusterService,
   KVService,
   MaintenanceService,
   WatchCreateRequest,
   WatchService,
 } from '../../../../proto/generated/etcdserverpb.js';
 import type { MethodDefinition } from '../../../../proto/wire.js';
-import type { EtcdVersion } from '../../../support/etcd/etcd-binaries.js';
+import { type EtcdVersion, findEtcd } from '../../../support/etcd/etcd-binaries.js';
 import { type RunningEtcd, startEtcd } from '../../../support/etcd/start-etcd.js';
 import { eventually } from '../../../support/eventually.js';
 import { methods } from '../../../support/wire/methods.js';
@@ -21,21 +25,29 @@ import { allKeys, Truth } from '../truth.js';
 
 const users = ['root', 'app'] as const;
 
+const connect = ({ endpoints }: RunningEtcd) => new WireClient(new URL(endpoints[0] ?? '').host);
+
 /** One real etcd with a watch on all keys, and the users `root` and `app`. */
 export class Server {
   readonly truth = new Truth();
   readonly etcd: RunningEtcd;
-  readonly #client: WireClient;
-  readonly #readWatch: () => void;
   readonly #tokens = new Map<string, Metadata>();
+  #client: WireClient;
+  #readWatch: () => void;
 
-  private constructor(etcd: RunningEtcd, client: WireClient) {
+  private constructor(etcd: RunningEtcd) {
     this.etcd = etcd;
-    this.#client = client;
-    const watch = client.stream(WatchService.watch);
-    watch.send({ createRequest: WatchCreateRequest.create({ ...allKeys, startRevision: 2 }) });
+    this.#client = connect(etcd);
+    this.#readWatch = this.#watch();
+  }
+
+  /** Returns a function that passes the events so far to the truth. */
+  #watch(): () => void {
+    const watch = this.#client.stream(WatchService.watch);
+    const startRevision = this.truth.revision + 1;
+    watch.send({ createRequest: WatchCreateRequest.create({ ...allKeys, startRevision }) });
     let taken = 0;
-    this.#readWatch = () => {
+    return () => {
       for (; taken < watch.received.length; taken += 1) {
         this.truth.take(watch.received[taken]?.events ?? [], Date.now());
       }
@@ -52,10 +64,8 @@ export class Server {
       flags: ['--heartbeat-interval=10', '--election-timeout=50', ...flags],
     });
     cleanup.defer(() => etcd.stop());
-    const client = cleanup.adopt(new WireClient(new URL(etcd.endpoints[0] ?? '').host), (open) =>
-      open.close(),
-    );
-    const server = new Server(etcd, client);
+    const server = new Server(etcd);
+    cleanup.defer(() => server.#client.close());
     for (const name of users) {
       await server.#require(AuthService.roleAdd, { name });
       await server.#require(AuthService.userAdd, { name, password: name });
@@ -136,13 +146,41 @@ export class Server {
     return this.catchUp();
   }
 
+  /** Replaces the member's data with a backup. The cluster keeps its id. */
+  async restore(path: string, bump: number): Promise<void> {
+    const { etcd } = this;
+    const binaries = findEtcd(etcd.version);
+    const snapshot = (...args: string[]) =>
+      promisify(execFile)(binaries?.etcdutl ?? binaries?.etcdctl ?? '', ['snapshot', ...args]);
+    const peerUrl = (await this.#require(ClusterService.memberList, {})).members[0]?.peerURLs[0];
+    this.#client.close();
+    await etcd.kill();
+    await etcd.removeData(0);
+    await snapshot(
+      'restore',
+      path,
+      '--name=m1',
+      `--data-dir=${join(etcd.directory, 'm1')}`,
+      `--initial-cluster=m1=${peerUrl}`,
+      `--initial-advertise-peer-urls=${peerUrl}`,
+      ...(bump > 0 ? [`--bump-revision=${bump}`, '--mark-compacted'] : []),
+    );
+    this.truth.restore(JSON.parse((await snapshot('status', path, '-w', 'json')).stdout).revision, bump);
+    await etcd.restart();
+    this.#client = connect(etcd);
+    this.#readWatch = this.#watch();
+    await this.catchUp();
+  }
+
   async #require<Request, Response>(
     method: MethodDefinition<Request, Response>,
     request: Partial<Request>,
   ): Promise<Response> {
     const answer = await this.#client.call(method, request, this.#tokens.get('root'));
     if (!('response' in answer)) {
-      throw new Error(`${method.path}: ${answer.message}`);
+      // The history asks for older values, and tells this refusal by the kind that the product's client gives it.
+      const kind = answer.message.endsWith('has been compacted') ? 'compacted' : undefined;
+      throw Object.assign(new Error(`${method.path}: ${answer.message}`), { kind });
     }
     return answer.response;
   }
