@@ -4,6 +4,7 @@
  */
 
 import { FloatColumn, IntColumn } from './column.js';
+import type { KeyList } from './key-list.js';
 import type { LivePut } from './live-puts.js';
 import { noGuard, Op, type Program } from './program.js';
 
@@ -20,7 +21,7 @@ const none = -1;
 const Role = { writer: 0, twin: 1, loser: 2 } as const;
 type Role = (typeof Role)[keyof typeof Role];
 
-/** A claim says which revision a step made. Both are by step, less the first. */
+/** A claim says which revision a step made. It is negative if a later twin may have made it. Both are by step, less the first. */
 interface Presumptions {
   readonly fromStep: number;
   readonly claims: Float64Array;
@@ -35,27 +36,57 @@ interface Candidate {
   isClear: boolean;
 }
 
-/** Calls back with each landmark from a step on. */
+/** Calls back with the bounds of the revision at each landmark from a step on, and at the log's beginning. */
 export function findLandmarks(
   program: Program,
-  live: { readonly puts: readonly LivePut[]; readonly revision: number },
+  live: { readonly keys: KeyList; readonly puts: readonly LivePut[]; readonly revision: number },
   fromStep: number,
-  onLandmark: (position: number, revision: number) => void,
+  onBounds: (position: number, low: number, high: number) => void,
 ): void {
   const count = program.stepCount - fromStep;
   const presumed = { fromStep, claims: new Float64Array(count), roles: new Uint8Array(count) };
-  claimByGuards(program, presumed);
+  claimByGuards(program, live.keys, presumed);
   for (const { step, modRevision } of live.puts) {
     presumed.claims[step - fromStep] = modRevision;
   }
   // A guard far beyond the live revision is invented.
   const seen = findSeenRevisions(program, fromStep, live.revision + count);
   const skipped = program.isWhole ? Math.min(margin.most, margin.share * program.stepCount) : margin.most;
+  const isCredible = (position: number, revision: number, claimsBefore: number) =>
+    claimsBefore >= Math.floor(skipped) && revision >= (seen[position - fromStep] ?? 0);
   findRuns(program, presumed, ({ position, revision, isClear }, claimsBefore) => {
-    if (isClear && claimsBefore >= Math.floor(skipped) && revision >= (seen[position - fromStep] ?? 0)) {
-      onLandmark(position, revision);
+    if (isClear && isCredible(position, revision, claimsBefore)) {
+      onBounds(position, revision, revision);
     }
   });
+  if (fromStep === 0) {
+    onBounds(0, 1, findFirstChain(program, presumed, isCredible) - 1);
+  }
+}
+
+/**
+ * Returns the last revision of the first chain of claims, each above the one before by at most the steps between them.
+ * If only one of them is true, the log begins before that revision. Lost races and empty leases break a run, but no chain.
+ */
+function findFirstChain(
+  program: Program,
+  { claims, roles }: Presumptions,
+  isCredible: (position: number, revision: number, claimsBefore: number) => boolean,
+): number {
+  for (let step = 0, last = 0, writers = 0, length = 0, count = 0; step < program.stepCount; step += 1) {
+    const revision = Math.abs(claims[step] ?? 0);
+    writers += Number(program.canWrite(step));
+    if (revision !== 0 && roles[step] === Role.writer) {
+      length = revision > last && revision <= last + writers ? length + 1 : 1;
+      if (length > witnessesPerSide && isCredible(step + 1, revision, count)) {
+        return revision;
+      }
+      last = revision;
+      writers = 0;
+      count += 1;
+    }
+  }
+  return Number.POSITIVE_INFINITY;
 }
 
 /**
@@ -94,7 +125,7 @@ function findRuns(
     if (last?.revision === expected) {
       last.position = step + 1;
     }
-    if (revision === 0 || role !== Role.writer) {
+    if (revision <= 0 || role !== Role.writer) {
       continue;
     }
     if (last !== undefined) {
@@ -114,23 +145,27 @@ function findRuns(
 }
 
 /**
- * A guard that is higher than all before it on its key names the revision of the key's last presumed put. Keys that
- * are also put without a guard claim nothing.
+ * A guard that is higher than all before it on its key names the revision of the key's last presumed put, and so does
+ * the live key. Keys that are also put without a guard claim nothing.
  */
-function claimByGuards(program: Program, { fromStep, claims, roles }: Presumptions): void {
+function claimByGuards(program: Program, live: KeyList, { fromStep, claims, roles }: Presumptions): void {
   const { firstOp, guard, kind, key: keyOf, names } = program;
   const highest = new FloatColumn(names.keys.count);
   /** 1 + the step of the key's last presumed writer. Negative if it may have lost to a later twin. */
   const winners = new IntColumn(names.keys.count);
   let lastWriter = none;
+  const isPut = (step: number) => step > none && kind.get(firstOp.get(step) + 2) === Op.put;
+  const claim = (key: number, revision: number) => {
+    const winner = Math.abs(winners.get(key)) - 1;
+    if (revision > highest.get(key) && isPut(winner)) {
+      claims[winner - fromStep] = Math.sign(winners.get(key)) * revision;
+    }
+  };
   const presume = (step: number, key: number): Role => {
     const number = guard.get(step);
     const winner = Math.abs(winners.get(key)) - 1;
-    const hasPut = winner !== none && kind.get(firstOp.get(winner) + 2) === Op.put;
-    if (number > highest.get(key) || (number === 0 && !hasPut)) {
-      if (hasPut && winners.get(key) > 0) {
-        claims[winner - fromStep] = number;
-      }
+    if (number > highest.get(key) || (number === 0 && !isPut(winner))) {
+      claim(key, number);
       highest.set(key, Math.max(number, highest.get(key)));
       winners.set(key, step + 1);
       return Role.writer;
@@ -150,5 +185,8 @@ function claimByGuards(program: Program, { fromStep, claims, roles }: Presumptio
     const isUnguarded = key === 0 || highest.get(key) === Number.POSITIVE_INFINITY;
     roles[step - fromStep] = isUnguarded ? Role.writer : presume(step, key);
     lastWriter = roles[step - fromStep] === Role.writer && program.canWrite(step) ? step : lastWriter;
+  }
+  for (let key = 1; key < names.keys.count; key += 1) {
+    claim(key, live.mod.get(key));
   }
 }

@@ -9,6 +9,7 @@ import { findLandmarks } from './landmarks.js';
 import { Linker, observe } from './linker.js';
 import type { Bracket, LiveKeys } from './live-keys.js';
 import { findLivePuts, type LivePut } from './live-puts.js';
+import { pinNamedPuts } from './named-puts.js';
 import { Outcomes } from './outcomes.js';
 import { Flag, type Program } from './program.js';
 import { Trials } from './trials.js';
@@ -87,7 +88,11 @@ export class Solver {
     for (let round = 0, hasLearned = true; hasLearned && round < roundsMax; round += 1) {
       this.#observeLive();
       this.#boundInitialRows();
-      hasLearned = (yield* this.#sweep()) || round === 0 || (yield* trials.run(fromStep));
+      hasLearned =
+        (yield* this.#sweep()) ||
+        round === 0 ||
+        (usesLandmarks && pinNamedPuts(facts, fromStep)) ||
+        (yield* trials.run(fromStep));
     }
   }
 
@@ -112,9 +117,9 @@ export class Solver {
     if (usesLandmarks) {
       findLandmarks(
         program,
-        { puts: livePuts, revision: newest?.revision ?? live.highestRevision },
+        { keys: live.keys, puts: livePuts, revision: newest?.revision ?? live.highestRevision },
         fromStep,
-        (position, revision) => facts.narrowRevision(position, revision, revision),
+        (position, low, high) => facts.narrowRevision(position, low, high),
       );
     }
     for (let step = program.stepCount - 1; step >= facts.stepCount; step -= 1) {

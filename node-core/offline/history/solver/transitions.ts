@@ -49,7 +49,10 @@ function findApplies(facts: Facts, row: number, before: number): Truth {
     case Row.grant:
       return not(exists);
     case Row.expire:
-      return and(exists, lease === unknownLease ? unknown : truthOf(lease === leaseOf(facts, row)));
+      if (lease !== unknownLease) {
+        return and(exists, truthOf(lease === leaseOf(facts, row)));
+      }
+      return and(exists, listAttachments(facts, row)?.length === 0 ? no : unknown);
     case Row.decay:
       return and(exists, lease === unknownLease ? unknown : no);
     default:
@@ -58,6 +61,31 @@ function findApplies(facts: Facts, row: number, before: number): Truth {
 }
 
 const leaseOf = ({ program, op }: Facts, row: number): number => program.number.get(op.get(row)) + 1;
+
+const searchedRowsMax = 64;
+
+/**
+ * Lists the puts that may have given a key the lease that its row revokes.
+ * @returns undefined if the key may have had that lease without them
+ */
+function listAttachments(facts: Facts, expiry: number): number[] | undefined {
+  const lease = leaseOf(facts, expiry);
+  if (facts.lease.get(facts.operand.get(facts.op.get(expiry))) !== noLease) {
+    return undefined;
+  }
+  const puts: number[] = [];
+  let row = facts.previous.get(expiry);
+  for (let left = searchedRowsMax; row !== 0 && facts.lease.get(row) === unknownLease; left -= 1) {
+    if (left === 0) {
+      return undefined;
+    }
+    if (facts.kind.get(row) === Row.put && facts.isChange.get(row) !== no && leaseOf(facts, row) === lease) {
+      puts.push(row);
+    }
+    row = facts.previous.get(row);
+  }
+  return facts.lease.get(row) === lease ? undefined : puts;
+}
 
 const hasFlag = ({ program, op }: Facts, row: number, flag: number): boolean =>
   (program.flags.get(op.get(row)) & flag) !== 0;
@@ -110,6 +138,12 @@ function change(facts: Facts, row: number, before: number): void {
     facts.learnOfRow(facts.exists, before, kind === Row.grant ? no : yes);
     facts.learnOfRow(facts.exists, row, kind === Row.grant ? yes : no);
     facts.learnNumber(facts.lease, row, noLease);
+  }
+  if (kind === Row.expire) {
+    const [attachment, other] = listAttachments(facts, row) ?? [];
+    if (attachment !== undefined && other === undefined) {
+      facts.learnOfRow(facts.isChange, attachment, yes);
+    }
   }
 }
 

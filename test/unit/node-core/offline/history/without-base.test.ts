@@ -1,0 +1,152 @@
+/** Situations from the logs of real control planes. The end of an empty lease from before the log hides a count. */
+
+import assert from 'node:assert/strict';
+import { describe, type TestContext, test } from 'node:test';
+import { createLogHistory } from '../../../../../node-core/offline/history/history.js';
+import {
+  Compare,
+  Compare_CompareTarget,
+  PutRequest,
+  RequestOp,
+} from '../../../../../proto/generated/etcdserverpb.js';
+import { auditChanges, everything } from './audit.js';
+import { RecordedCluster, RecordedLog } from './recorded-cluster.js';
+
+const oldLeaseCount = 40;
+/** As etcd draws it: right before the id of the request. */
+const newLease = 1n << 50n;
+
+/** A cluster whose log begins after some leases were granted, and some keys written. */
+class Scene {
+  readonly cluster = new RecordedCluster();
+  readonly #firstIndex: number;
+  #endedLeases = 0n;
+
+  constructor(t: TestContext) {
+    t.after(() => this.cluster.close());
+    for (let id = 1; id <= oldLeaseCount; id += 1) {
+      this.cluster.apply({ leaseGrant: { id: BigInt(id), ttl: 600 } });
+      this.write(`/old/${id}`);
+    }
+    this.write('/old/event', { lease: BigInt(oldLeaseCount) });
+    this.#firstIndex = this.cluster.entries.length + 1;
+  }
+
+  /** Writes as an API server. Without a guard it wins. */
+  write(name: string, { lease = 0n, guard = this.cluster.keys.get(name)?.modRevision ?? 0 } = {}): void {
+    const key = Buffer.from(name);
+    const value = Buffer.from(`${this.cluster.entries.length}`);
+    const compare = [Compare.create({ key, target: Compare_CompareTarget.MOD, modRevision: guard })];
+    const success = [RequestOp.create({ requestPut: PutRequest.create({ key, value, lease }) })];
+    this.cluster.apply({ txn: { compare, success, failure: [] } });
+  }
+
+  renew(count: number): void {
+    for (let left = count; left > 0; left -= 1) {
+      this.write(`/leases/${left % 2}`);
+    }
+  }
+
+  grant(id: bigint): void {
+    this.cluster.apply({
+      leaseGrant: { id, ttl: 600 },
+      header: { id: id + 1n, username: '', authRevision: 0 },
+    });
+  }
+
+  revoke(id: bigint): void {
+    this.cluster.apply({ leaseRevoke: { id } });
+  }
+
+  endEmptyLease(): void {
+    this.#endedLeases += 1n;
+    this.revoke(this.#endedLeases);
+  }
+
+  /** Fails at a wrong change. Returns the number of changes after a revision that the history lacks. */
+  async countMissingAfter(revision: number): Promise<number> {
+    const { cluster } = this;
+    cluster.apply({ compaction: { revision: cluster.revision, physical: false } });
+    const history = createLogHistory(
+      new RecordedLog(cluster, this.#firstIndex),
+      async (request) => cluster.range(request, 1000),
+      [],
+      async () => cluster.status(),
+    );
+    const request = { ...everything, fromRevision: revision + 1, toRevision: cluster.revision };
+    const { changes, found } = await auditChanges(history, cluster, { ...request, values: 'new' });
+    return changes - found;
+  }
+}
+
+describe('a history without a base', () => {
+  for (const [pin, keys] of [
+    ['the next guard', 12],
+    ['the live key', 60],
+  ] as const) {
+    test(`begins after six puts that ${pin} names, although empty leases end between them`, async (t) => {
+      const scene = new Scene(t);
+      const { revision } = scene.cluster;
+      for (let count = 0; count < 60; count += 1) {
+        scene.write(`/pods/${count % keys}`);
+        if (count % 2 === 0) {
+          scene.endEmptyLease();
+        }
+      }
+      scene.renew(120);
+      assert.equal(await scene.countMissingAfter(revision + 6), 0);
+    });
+  }
+
+  test('takes a guard for the revision of the put before it', async (t) => {
+    const scene = new Scene(t);
+    scene.renew(120);
+    const { revision } = scene.cluster;
+    scene.endEmptyLease();
+    scene.write('/leases/0');
+    scene.write('/leases/0');
+    scene.renew(4);
+    assert.equal(await scene.countMissingAfter(revision), 0);
+  });
+
+  test('does not, if a client invents guards', async (t) => {
+    const scene = new Scene(t);
+    scene.renew(120);
+    scene.write('/leases/0', { guard: scene.cluster.revision });
+    scene.renew(20);
+    const { revision } = scene.cluster;
+    scene.revoke(BigInt(oldLeaseCount));
+    scene.write('/leases/0');
+    scene.write('/leases/0', { guard: revision + 1 });
+    scene.renew(4);
+    assert.equal(await scene.countMissingAfter(revision), 2);
+  });
+
+  test('proves a creation by the end of its lease', async (t) => {
+    const scene = new Scene(t);
+    scene.renew(20);
+    const { revision } = scene.cluster;
+    scene.grant(newLease);
+    scene.write('/events/new', { lease: newLease });
+    scene.endEmptyLease();
+    scene.renew(20);
+    scene.revoke(newLease);
+    scene.renew(20);
+    assert.equal(await scene.countMissingAfter(revision), 0);
+  });
+
+  test('knows that the lease of a lost race has no key', async (t) => {
+    const scene = new Scene(t);
+    const [won, lost] = [newLease, newLease + 2n];
+    scene.grant(won);
+    scene.grant(lost);
+    scene.write('/events/new', { lease: won });
+    scene.write('/events/new', { lease: lost, guard: 0 });
+    scene.renew(20);
+    const { revision } = scene.cluster;
+    scene.revoke(lost);
+    scene.revoke(won);
+    scene.renew(20);
+    assert.equal(await scene.countMissingAfter(revision), 0);
+  });
+});
