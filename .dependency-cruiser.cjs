@@ -38,7 +38,7 @@ module.exports = {
       {
         path: '^source/',
         pathNot:
-          '^source/(commands/local/(newest-directory|node|open)|etcd/snapshots/restore-snapshot|actions/rescue/save-moment)\\.ts$',
+          '^source/(commands/local/(newest-directory|node|open)|etcd/snapshots/restore-snapshot|actions/rescue/(save|lacking)-moment)\\.ts$',
       },
       {
         path: '^node-core/',
