@@ -1,11 +1,11 @@
 /** Lists the proven changes of a range of keys, and the revisions that are not proven. */
 
 import { KeyValue } from '../../../proto/generated/mvccpb.js';
-import { keyRange } from '../../storage/mvcc/key-range.js';
+import { type KeyRange, keyRange } from '../../storage/mvcc/key-range.js';
 import type { ChangesPage, ChangesRequest, LoggedChange, LoggedRevision } from './log-history.js';
 import { type Facts, Row, unknownLease } from './solver/facts.js';
-import { findSpan } from './solver/key-order.js';
-import { Op } from './solver/program.js';
+import { findSpan, rangeOf } from './solver/key-order.js';
+import { Flag, Op, type Program } from './solver/program.js';
 import { no, yes } from './solver/truth.js';
 import { listBlindSteps } from './unnamed.js';
 import { describe, keyOf, readLogged, readVersions, type ValueSources } from './versions.js';
@@ -122,6 +122,14 @@ function isSpared(facts: Facts, key: number, step: number): boolean {
     : true;
 }
 
+/** Returns the range that a step begins to delete. Behind a comparison, the deletion may not have been carried out. */
+function findDeletedRange(program: Program, step: number): KeyRange | undefined {
+  const op = program.firstOp.get(step) + 1;
+  const isDeletion = op < program.firstOp.get(step + 1) && program.kind.get(op) === Op.delete;
+  const isRun = (program.flags.get(op) & Flag.isInFailure) === 0;
+  return isDeletion && isRun && program.end.get(op) !== 0 ? rangeOf(program, op) : undefined;
+}
+
 class Page {
   readonly #sources: ValueSources;
   readonly #values: ChangesRequest['values'];
@@ -163,6 +171,7 @@ class Page {
       this.#versions.set(row, versions[at]);
     }
     return this.#found.map(({ step, rows, isBlind }) => {
+      const blindRange = isBlind ? findDeletedRange(program, step) : undefined;
       const changes = rows.flatMap((row) => this.#describeChange(row) ?? []);
       return {
         revision: facts.low.get(step + 1),
@@ -171,6 +180,7 @@ class Page {
         isLeaseEnd: program.kind.get(program.firstOp.get(step)) === Op.revoke,
         changes,
         isComplete: !isBlind && changes.length === rows.length,
+        ...(blindRange && { blindRange }),
       };
     });
   }

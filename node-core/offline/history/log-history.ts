@@ -2,6 +2,7 @@
 
 import type { RangeRequest, RangeResponse, StatusResponse } from '../../../proto/generated/etcdserverpb.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
+import type { KeyRange } from '../../storage/mvcc/key-range.js';
 
 /** Reads the cluster that the log belongs to, or the server of its data directory. Values are as stored. */
 export type ReadLive = (request: Partial<RangeRequest>) => Promise<RangeResponse>;
@@ -62,6 +63,8 @@ export interface LoggedRevision {
   readonly changes: readonly LoggedChange[];
   /** False if the revision may have changed more keys of the range than these. */
   readonly isComplete: boolean;
+  /** A range that the revision has deleted, if that may have had keys which the log never names. */
+  readonly blindRange?: KeyRange;
 }
 
 export interface ChangesRequest {

@@ -17,6 +17,7 @@ interface WriteOptions {
   readonly lease?: bigint;
   readonly isLeaseEnd?: boolean;
   readonly isComplete?: boolean;
+  readonly blindRange?: NonNullable<LoggedRevision['blindRange']>;
 }
 
 const pageRevisions = 700;

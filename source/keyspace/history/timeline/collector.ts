@@ -76,9 +76,9 @@ export class TimelineCollector {
     for await (const page of reader.readPages({ prefix: '' }, range, 'none')) {
       holes.push(...page.holes);
       for (const logged of page.revisions) {
-        const { revision, changes, isLeaseEnd } = logged;
+        const { revision, changes, isLeaseEnd, blindRange } = logged;
         counts[revision - fromRevision] = Math.max(1, changes.length);
-        if (changes.length === 0 && !isLeaseEnd) {
+        if (changes.length === 0 && !isLeaseEnd && blindRange === undefined) {
           holes.push({ fromRevision: revision, toRevision: revision });
         }
         this.#note(logged, leads);
@@ -98,6 +98,10 @@ export class TimelineCollector {
   }
 
   #note(logged: LoggedRevision, leads: Leads): void {
+    // In Kubernetes, Events end with their leases all the time.
+    if (logged.blindRange !== undefined || (logged.isLeaseEnd && !this.#ports.hasRegistry)) {
+      this.#deletions.noteUnnamed(logged);
+    }
     for (const change of logged.changes) {
       const key = fromBytes(change.kv.key);
       const place = findRegistryPlace(this.#ports.roots, key);

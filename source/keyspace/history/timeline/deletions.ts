@@ -1,17 +1,21 @@
 /** Collects deletions, and tells those that were many as marks. */
 
 import type { LoggedRevision } from '../../../../node-core/offline/history/log-history.js';
-import type { ByteString } from '../../../base/bytes/byte-string.js';
+import { type ByteString, prefixEnd } from '../../../base/bytes/byte-string.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { findCommonPrefix, formatKey, spellKey, suggestDiff } from './key-commands.js';
 import {
   countKeys,
   type Deletion,
   findBursts,
+  findDefinitions,
   findNamespaces,
   findRequests,
+  findTopDirectory,
+  findUnnamed,
   type MassDeletion,
   type Termination,
+  type UnnamedDeletion,
 } from './mass-deletions.js';
 import type { RegistryPlace } from './registry-places.js';
 import type { MarkFacts, RevisionRange, TimelineClock, UntimedMark } from './timeline.js';
@@ -30,11 +34,10 @@ const kindsShown = 3;
 /** These expire all the time. */
 const expiringResources = ['events', 'masterleases', 'peerserverleases'];
 
-const findTopDirectory = (key: ByteString): ByteString => key.slice(0, key.indexOf('/', 1) + 1);
-
 export class Deletions {
   readonly #all: Deletion[] = [];
   readonly #terminations: Termination[] = [];
+  readonly #unnamed: UnnamedDeletion[] = [];
   readonly #ofRevision = new Map<string, Deletion>();
 
   /** The deletions of a revision must be noted one after the other. */
@@ -70,6 +73,14 @@ export class Deletions {
     }
   }
 
+  noteUnnamed({ revision, isLeaseEnd, isComplete, blindRange }: LoggedRevision): void {
+    if (!isComplete) {
+      const { start = '', end = '' } = blindRange ?? {};
+      const prefix = end === prefixEnd(start) ? start : findCommonPrefix(start, end);
+      this.#unnamed.push({ fromRevision: revision, toRevision: revision, prefix, isLeaseEnd });
+    }
+  }
+
   noteTerminations(terminations: readonly Termination[]): void {
     this.#terminations.push(...terminations);
   }
@@ -79,6 +90,7 @@ export class Deletions {
     const finders = [
       findRequests,
       (rest: readonly Deletion[]) => findNamespaces(rest, this.#terminations),
+      (rest: readonly Deletion[]) => findDefinitions(rest, view.clock),
       (rest: readonly Deletion[]) => findBursts(rest, ({ namespace }) => namespace, view),
       (rest: readonly Deletion[]) =>
         findBursts(
@@ -95,7 +107,9 @@ export class Deletions {
       rest = rest.filter((deletion) => !told.has(deletion));
       found.push(...runs);
     }
-    return found.map((run) => describeRun(run, view));
+    const marked = new Set(found.flatMap(({ items }) => items.map(({ fromRevision }) => fromRevision)));
+    const unnamed = this.#unnamed.filter(({ fromRevision }) => !marked.has(fromRevision));
+    return [...found, ...findUnnamed(rest, unnamed, view.clock)].map((run) => describeRun(run, view));
   }
 }
 
@@ -114,18 +128,32 @@ function formatKinds(kinds: NonNullable<MarkFacts['kinds']>): string {
   return [...shown, ...(more > 0 ? [formatCount(more, 'more kind')] : [])].join(', ');
 }
 
-function describeRun(run: MassDeletion, view: DeletionsView): UntimedMark {
-  const { items, fromRevision, toRevision, whole } = run;
-  const namespace = whole?.namespace ?? (hasOneNamespace(items) ? items[0]?.namespace : undefined);
+/** Leaves out the namespace or the definition itself. */
+function listContents({ items, whole, definition }: MassDeletion): readonly Deletion[] {
+  if (definition !== undefined) {
+    return items.slice(0, -1);
+  }
+  return whole ? items.filter(({ resource }) => resource !== 'namespaces') : items;
+}
+
+function findPrefix(items: readonly Deletion[]): ByteString {
   const common = items.map((each) => each.prefix).reduce(findCommonPrefix, items[0]?.prefix ?? '');
-  const prefix = common.includes('/', 1) ? common.slice(0, common.lastIndexOf('/') + 1) : common;
-  const contents = whole ? items.filter(({ resource }) => resource !== 'namespaces') : items;
+  return common.includes('/', 1) ? common.slice(0, common.lastIndexOf('/') + 1) : common;
+}
+
+function describeRun(run: MassDeletion, view: DeletionsView): UntimedMark {
+  const { items, fromRevision, toRevision, whole, definition, unnamed } = run;
+  const contents = listContents(run);
+  const isInNamespace = definition === undefined && unnamed === undefined && hasOneNamespace(items);
+  const namespace = whole?.namespace ?? (isInNamespace ? items[0]?.namespace : undefined);
+  const prefix =
+    unnamed?.prefix ?? findPrefix(definition !== undefined && contents.length > 0 ? contents : items);
   const hasHole = view.holes.some(
     (hole) => hole.fromRevision <= toRevision && hole.toRevision >= fromRevision,
   );
   const facts = {
     count: countKeys(contents),
-    isAtLeast: hasHole || items.some(({ isComplete }) => !isComplete),
+    isAtLeast: hasHole || unnamed !== undefined || items.some(({ isComplete }) => !isComplete),
     prefix: formatKey(prefix),
     kinds: countKinds(contents),
     ...(namespace !== undefined && { namespace: formatKey(namespace) }),
@@ -139,7 +167,7 @@ function describeRun(run: MassDeletion, view: DeletionsView): UntimedMark {
   return { kind: 'deletion', fromRevision, toRevision, text: formatRun(run, facts), facts, command };
 }
 
-function formatRun({ whole, items }: MassDeletion, facts: MarkFacts): string {
+function formatRun({ whole, definition, unnamed, items }: MassDeletion, facts: MarkFacts): string {
   const { count = 0, kinds = [], namespace, prefix } = facts;
   const amount = `${facts.isAtLeast ? 'at least ' : ''}${formatCount(count, kinds.length > 0 ? 'object' : 'key')}`;
   const list = kinds.length === 0 ? '' : ` (${formatKinds(kinds)})`;
@@ -147,7 +175,14 @@ function formatRun({ whole, items }: MassDeletion, facts: MarkFacts): string {
     const contents = count === 0 ? '' : ` with ${amount}${list}`;
     return `namespace ${namespace} deleted${contents}${whole.isGone ? '' : '; the history does not show its end'}`;
   }
-  const verb = items.every(({ isLeaseEnd }) => isLeaseEnd) ? 'ended with their leases' : 'deleted';
+  if (definition !== undefined) {
+    return `CRD ${formatKey(definition)} deleted${count === 0 ? '' : ` with ${amount}`}`;
+  }
+  const isExpiry = unnamed?.isLeaseEnd ?? items.every(({ isLeaseEnd }) => isLeaseEnd);
+  const verb = isExpiry ? `ended with ${count === 1 ? 'its lease' : 'their leases'}` : 'deleted';
   const directory = prefix === '' ? '' : ` below ${prefix}`;
+  if (unnamed !== undefined) {
+    return `${count === 0 ? 'keys' : amount} ${verb}${directory}${list}; the log does not name older keys`;
+  }
   return `${amount} ${verb}${namespace === undefined ? directory : ` in namespace ${namespace}`}${list}`;
 }

@@ -1,6 +1,7 @@
 /** Finds mass deletions: those of one request, of a namespace, and bursts. */
 
 import type { ByteString } from '../../../base/bytes/byte-string.js';
+import { findCommonPrefix } from './key-commands.js';
 import { type Run, splitRuns } from './runs.js';
 import { countLeading } from './time-bounds.js';
 import type { RevisionRange, TimelineClock } from './timeline.js';
@@ -20,6 +21,16 @@ export interface Deletion extends RevisionRange {
 export interface MassDeletion extends Run<Deletion> {
   /** Set if a namespace itself was deleted. */
   readonly whole?: { readonly namespace: ByteString; readonly isGone: boolean };
+  /** The name of a CustomResourceDefinition that was deleted. Its own deletion is the last item. */
+  readonly definition?: ByteString;
+  /** Set if the log cannot name all keys. `prefix` is that of the deleted ranges. */
+  readonly unnamed?: Pick<UnnamedDeletion, 'prefix' | 'isLeaseEnd'>;
+}
+
+/** The deletion of a range or the end of a lease, with keys that may be older than the log. */
+export interface UnnamedDeletion extends RevisionRange {
+  readonly prefix: ByteString;
+  readonly isLeaseEnd: boolean;
 }
 
 export interface Termination {
@@ -28,6 +39,8 @@ export interface Termination {
 }
 
 const keysMin = 20;
+
+export const findTopDirectory = (key: ByteString): ByteString => key.slice(0, key.indexOf('/', 1) + 1);
 
 export const countKeys = (items: readonly Deletion[]): number =>
   items.reduce((sum, { count }) => sum + count, 0);
@@ -60,6 +73,55 @@ export function findNamespaces(
       : [],
   );
   return [...begun, ...others];
+}
+
+const definitionResource = 'customresourcedefinitions.apiextensions.k8s.io';
+
+/** An API server deletes all objects of a kind right before its definition. */
+export function findDefinitions(
+  deletions: readonly Deletion[],
+  clock: TimelineClock,
+): readonly MassDeletion[] {
+  const byResource = Map.groupBy(deletions, ({ resource }) => resource);
+  return (byResource.get(definitionResource) ?? []).flatMap((own) => {
+    const definition = own.prefix.slice(own.prefix.lastIndexOf('/') + 1);
+    const before = (byResource.get(definition) ?? []).filter(({ toRevision }) => toRevision < own.toRevision);
+    const run = splitRuns([...before, own], clock).at(-1);
+    return run === undefined || own.count > 1 ? [] : [{ ...run, definition }];
+  });
+}
+
+/** Such a deletion may be of any size, however few of its keys the log names. */
+export function findUnnamed(
+  deletions: readonly Deletion[],
+  unnamed: readonly UnnamedDeletion[],
+  clock: TimelineClock,
+): readonly MassDeletion[] {
+  const byRevision = Map.groupBy(deletions, ({ fromRevision }) => fromRevision);
+  const groups = Map.groupBy(
+    unnamed,
+    ({ prefix, isLeaseEnd }) => `${isLeaseEnd} ${findTopDirectory(prefix)} ${prefix.split('/').length}`,
+  );
+  return [...groups.values()]
+    .flatMap((own) => joinRoutine(splitRuns(own, clock)))
+    .map(({ items, ...range }) => ({
+      ...range,
+      items: items.flatMap(({ fromRevision }) => byRevision.get(fromRevision) ?? []),
+      unnamed: {
+        prefix: items.map(({ prefix }) => prefix).reduce(findCommonPrefix),
+        isLeaseEnd: items.every(({ isLeaseEnd }) => isLeaseEnd),
+      },
+    }));
+}
+
+const runsMax = 3;
+
+/** A program that deletes such ranges all the time gets one mark. */
+function joinRoutine(runs: readonly Run<UnnamedDeletion>[]): readonly Run<UnnamedDeletion>[] {
+  const [first, last] = [runs[0], runs.at(-1)];
+  return first && last && runs.length > runsMax
+    ? [{ ...first, toRevision: last.toRevision, items: runs.flatMap(({ items }) => items) }]
+    : runs;
 }
 
 const windowMs = 30_000;

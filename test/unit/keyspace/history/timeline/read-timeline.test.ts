@@ -270,6 +270,47 @@ describe('the marks of a timeline', () => {
     ]);
   });
 
+  test('name a deleted CRD, however few objects went with it', async () => {
+    const history = startKubernetes();
+    const definitions = '/registry/apiextensions.k8s.io/customresourcedefinitions';
+    history.delete('/registry/acme.io/dbs/shop/intended');
+    history.run(300);
+    const before = history.revision;
+    history.delete('/registry/acme.io/dbs/shop/one');
+    history.delete('/registry/acme.io/dbs/bill/two');
+    history.delete(`${definitions}/dbs.acme.io`);
+    history.run(300);
+    history.delete(`${definitions}/unused.acme.io`);
+    const timeline = await read(history);
+    assert.deepEqual(listTexts(timeline), [
+      'CRD dbs.acme.io deleted with 2 objects',
+      'CRD unused.acme.io deleted',
+    ]);
+    const command = `undelete --prefix /registry/acme.io/dbs/ --rev=${before} --dry-run`;
+    assert.equal(timeline.marks[0]?.command?.join(' '), command);
+  });
+
+  test('show deletions whose keys are older than the log, and routine ones only once', async () => {
+    const history = new ScriptedHistory(startMs);
+    const wipe = (start: string) => ({
+      isComplete: false,
+      blindRange: { start, end: `${start.slice(0, -1)}0`, single: false },
+    });
+    for (let job = 0; job < 10; job += 1) {
+      history.write([[`/app/jobs/${job}/state`, undefined]], wipe(`/app/jobs/${job}/`));
+      for (let count = 0; count < 60; count += 1) {
+        history.put('/app/counter', 'x');
+      }
+    }
+    history.write([], wipe('/app/routes/'));
+    history.write([], { isComplete: false, isLeaseEnd: true });
+    assert.deepEqual(listTexts(await read(history)), [
+      'at least 10 keys deleted below /app/jobs/; the log does not name older keys',
+      'keys deleted below /app/routes/; the log does not name older keys',
+      'keys ended with their leases; the log does not name older keys',
+    ]);
+  });
+
   test('show a burst amid deletions that never stop, and nothing else of them', async () => {
     const history = startKubernetes();
     let burstMs = 0;
