@@ -38,6 +38,7 @@ const compactedTexts = (oldest: number): readonly [string, string] => [
 function createdTexts({
   oldest,
   unseen,
+  isLogged,
 }: Extract<HistoryEnd, { kind: 'created' }>): readonly [string, ...string[]] {
   const isWhole = oldest <= 1;
   const [since, short] = isWhole
@@ -47,8 +48,11 @@ function createdTexts({
     return [since, short];
   }
   const left = describeUnseen(unseen);
+  const doubt = isLogged
+    ? `${formatCount(unseen, 'revision')} may have deleted an earlier generation, which the log does not name`
+    : `no earlier generation found, ${left}; undelete checks all`;
   return [
-    `${isWhole ? '' : `${since}; `}no earlier generation found, ${left}; undelete checks all`,
+    `${isWhole ? '' : `${since}; `}${doubt}`,
     isWhole ? `nothing earlier found; ${left}` : `${short}; ${left}`,
     isWhole ? left : `${short}; ${formatNumber(unseen)} unseen`,
   ];

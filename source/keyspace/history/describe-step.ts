@@ -21,7 +21,7 @@ export function describeStep(
   isSecret: boolean,
 ): string {
   if (step.kind === 'deleted') {
-    const words = older?.kind === 'written' && older.kv.lease !== 0n ? 'lease ended, or deleted' : 'deleted';
+    const words = describeDeletion(step.isLeaseEnd, older);
     return step.unseen === 0 ? words : `${words}; afterwards ${describeUnseen(step.unseen)}`;
   }
   if (step.kv.version === 1) {
@@ -32,6 +32,13 @@ export function describeStep(
   }
   const words = describeValueChange(older.kv.value, step.kv.value, isSecret);
   return step.kv.lease === older.kv.lease ? words : `${words}; lease changed`;
+}
+
+function describeDeletion(isLeaseEnd: boolean | undefined, older: HistoryStep | undefined): string {
+  if (isLeaseEnd !== undefined) {
+    return isLeaseEnd ? 'lease ended' : 'deleted';
+  }
+  return older?.kind === 'written' && older.kv.lease !== 0n ? 'lease ended, or deleted' : 'deleted';
 }
 
 /**

@@ -18,6 +18,8 @@ export type HistoryStep =
       readonly revision: number;
       /** The number of revisions after it that were not checked, until the key existed again or until now. */
       readonly unseen: number;
+      /** Only the log tells the end of a lease from a deletion. */
+      readonly isLeaseEnd?: boolean;
     };
 
 /** The reason why a history has no older steps. */
@@ -30,7 +32,7 @@ type EndKind =
   /** Everything before the oldest readable revision is compacted. */
   | { readonly kind: 'compacted'; readonly oldest: number }
   /** The key did not exist before, as far as was checked. `unseen` revisions were not checked. */
-  | { readonly kind: 'created'; readonly oldest: number; readonly unseen: number }
+  | { readonly kind: 'created'; readonly oldest: number; readonly unseen: number; readonly isLogged?: true }
   /** The log does not have the state at `revision`. If `isPresent`, the key existed, with a value from before the log. */
   | { readonly kind: 'unknown'; readonly revision: number; readonly isPresent: boolean }
   /** The limit for requests was reached. */
@@ -167,12 +169,12 @@ export class KeyHistory {
   }
 
   async #absent(at: number, signal: AbortSignal | undefined): Promise<HistoryStep | undefined> {
-    const { lifeEnd, oldest, unseen } = await this.#searchEarlierLife(at, signal);
+    const { lifeEnd, oldest, unseen, logged } = await this.#searchEarlierLife(at, signal);
     if (lifeEnd === undefined) {
-      return this.#over({ kind: 'created', oldest, unseen });
+      return this.#over({ kind: 'created', oldest, unseen, ...(logged && { isLogged: true }) });
     }
     this.#revision = lifeEnd;
-    return { kind: 'deleted', revision: lifeEnd + 1, unseen };
+    return { kind: 'deleted', revision: lifeEnd + 1, unseen, ...logged };
   }
 
   /** Probes revisions of etcd. Once the log is open and covers them, it is searched instead. */

@@ -20,17 +20,18 @@ export async function findLifeEnd(
     const { oldestRevision } = await past.reachBack(wanted, signal);
     const oldest = Math.min(to, Math.max(wanted, oldestRevision));
     const { revisions, holes } = await readWindow(past, key, [oldest + 1, to], signal);
-    const deleted = revisions.findLast(({ changes }) => changes.length > 0)?.revision ?? 0;
+    const { revision: deleted = 0, isLeaseEnd = false } =
+      revisions.findLast(({ changes }) => changes.length > 0) ?? {};
     unseen +=
       revisions.filter(({ revision }) => revision > deleted).length +
       holes
         .filter(({ fromRevision }) => fromRevision > deleted)
         .reduce((sum, { fromRevision, toRevision }) => sum + toRevision - fromRevision + 1, 0);
     if (deleted > 0) {
-      return { lifeEnd: deleted - 1, oldest, unseen };
+      return { lifeEnd: deleted - 1, oldest, unseen, logged: { isLeaseEnd } };
     }
     if (wanted === 1 || wanted < oldestRevision) {
-      return { lifeEnd: undefined, oldest, unseen };
+      return { lifeEnd: undefined, oldest, unseen, logged: { isLeaseEnd } };
     }
     to = oldest;
   }
