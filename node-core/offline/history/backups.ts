@@ -40,6 +40,10 @@ export class Backups {
       .sort((one, other) => indexOf(one) - indexOf(other));
   }
 
+  listFirst(count: number): Backup[] {
+    return this.#open().slice(0, count);
+  }
+
   readBase({ file, backend }: Backup, names: Names): Base | undefined {
     return unlessUnreadable(() => readBase(file.database, names, backend.consistent.index));
   }

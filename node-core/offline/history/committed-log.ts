@@ -18,6 +18,8 @@ export interface CommittedLog {
   readonly lastIndex: number;
   /** True once `firstIndex` is the first entry of a cluster that began without keys. */
   readonly hasBeginning: boolean;
+  /** True once `firstIndex` is the first entry of a cluster that was restored from a snapshot. */
+  readonly beginsWithRestore?: boolean;
   readonly scannedBytes: number;
   readonly totalBytes: number;
   /** For each scanned file, its last committed entry and its time of modification, which may be later. */

@@ -267,6 +267,7 @@ class History implements LogHistory {
       cluster: this.#cluster,
       backups: this.#backups,
       hasBeginning: isWhole && log.hasBeginning,
+      beginsWithRestore: isWhole && log.beginsWithRestore === true,
       usesBackups: isWhole || this.#entries > 0,
     };
     const solution = await this.#run(solve(evidence), options, () => scanShare + readShare() * 0.7);

@@ -19,6 +19,8 @@ export interface Evidence {
   readonly backups: Backups;
   /** True if the program begins with the first entry of a cluster without keys. */
   readonly hasBeginning: boolean;
+  /** True if it begins with the first entry of a restored cluster. */
+  readonly beginsWithRestore: boolean;
   /** Reading a backup takes longer than solving a short part of the log. */
   readonly usesBackups: boolean;
 }
@@ -28,6 +30,8 @@ type NamedBase = Base & { readonly backup: string | undefined };
 type Assumed = Pick<Premises, 'usesLandmarks' | 'dialects'> & { readonly base: NamedBase | undefined };
 
 const momentsKept = 4;
+/** Each costs a replay. The named backup comes first, and then the newest. */
+const restoredCandidatesMax = 3;
 
 export class Solution implements ValueSources {
   readonly facts: Facts;
@@ -156,6 +160,7 @@ function* listBases({
   program,
   backups,
   hasBeginning,
+  beginsWithRestore,
   usesBackups,
 }: Evidence): Generator<NamedBase | undefined, void> {
   if (hasBeginning) {
@@ -165,6 +170,13 @@ function* listBases({
     const base = backups.readBase(backup, program.names);
     if (base !== undefined) {
       yield { ...base, backup: backup.file.path };
+    }
+  }
+  // A restore begins a new log, so the index in its snapshot says nothing. The replay of a wrong one misses the live keys.
+  for (const backup of beginsWithRestore ? backups.listFirst(restoredCandidatesMax) : []) {
+    const base = backups.readBase(backup, program.names);
+    if (base !== undefined) {
+      yield { ...base, index: program.firstIndex - 1, backup: backup.file.path };
     }
   }
   yield undefined;

@@ -60,8 +60,12 @@ class LogFiles implements CommittedLog {
   }
 
   get hasBeginning(): boolean {
+    return this.#layout.parts[0]?.first === 1 && !this.beginsWithRestore;
+  }
+
+  get beginsWithRestore(): boolean {
     const isRestored = this.snapshots.some(({ index, term }) => index > 0 && term <= foundingTerm);
-    return this.#layout.parts[0]?.first === 1 && !isRestored;
+    return this.#layout.parts[0]?.first === 1 && isRestored;
   }
 
   get scannedBytes(): number {
