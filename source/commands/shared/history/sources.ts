@@ -74,7 +74,7 @@ async function findServedLog(path: string, named: string | undefined, ports: Por
 }
 
 function describeServed(directory: string, backups: readonly string[]): LogSources {
-  const absence = `the write-ahead log in ${directory} is missing or damaged: use the data directory of another member`;
+  const absence = `the write-ahead log in ${directory} is missing or damaged: if etcd ran with --wal-dir, copy that directory there; otherwise use the data directory of another member`;
   return { walDirectories: [directory], backups, isServed: true, absence };
 }
 
