@@ -1,6 +1,8 @@
+import { shellWord } from '../../../node-core/ports/shell-word.js';
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
+import { isBuiltInGroup } from '../../kubernetes/codec/kind-path.js';
 import type { NeedlessReason } from '../../kubernetes/objects/made-again.js';
 import { countKinds } from './apply-file.js';
 import type { FoundKeys } from './find-lost.js';
@@ -69,6 +71,7 @@ export function describeRemarks({ objects, terminating }: Restoration): readonly
       (name) =>
         `namespace ${safeText(name)} is still being deleted, and kubectl can create nothing in it: apply when it is gone. If it stays, etcdscope kube triage says why`,
     ),
+    ...describeLackingDefinitions(objects),
     ...(isNewKind
       ? [
           'a new CRD takes a moment to be established: if kubectl does not find its kind, run the command again',
@@ -78,6 +81,21 @@ export function describeRemarks({ objects, terminating }: Restoration): readonly
       remarks.map((remark) => safeText(`${kind.singular} ${name} ${remark}`)),
     ),
   ];
+}
+
+/** The deletion of a CRD takes its objects, and lies outside their namespace and their prefix. */
+function describeLackingDefinitions(objects: Restoration['objects']): readonly string[] {
+  const lacking = objects.flatMap(({ key, kind: { definition, group, plural, directory } }) => {
+    if (definition !== undefined || isBuiltInGroup(group) || directory !== `${group}/${plural}/`) {
+      return [];
+    }
+    const name = `${plural}.${group}`;
+    const definitionKey = `${key.slice(0, key.indexOf(directory))}apiextensions.k8s.io/customresourcedefinitions/${name}`;
+    return safeText(
+      `the CRD ${name} was not found, and kubectl creates no such object without it: first install it, or apply the output of etcdscope undelete ${shellWord(definitionKey)}`,
+    );
+  });
+  return [...new Set(lacking)];
 }
 
 const definitionKind = 'CustomResourceDefinition';

@@ -1,6 +1,8 @@
 /** Looks for deleted keys in etcd's history, and in the member's log if that history has nothing or only a part. */
 
-import { safeText } from '../../base/text/safe-text.js';
+import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
+import { formatCount } from '../../base/text/quantities.js';
+import { keyText, safeText } from '../../base/text/safe-text.js';
 import { findOldestReadableRevision } from '../../etcd/client/history-edge.js';
 import { findProbeKey } from '../../etcd/client/probe-key.js';
 import { isCompacted } from '../../etcd/client/read-failure.js';
@@ -112,11 +114,8 @@ async function searchLog(
   const log = new LoggedPast(older, source, { oldest, newest });
   const request = await resolveTarget(target, revision, log.ports);
   const partial = await findLostKeys({ ...request, isAgreed }, cluster ?? log.ports);
-  if (partial.kind === 'refused' && target.kind === 'key' && log.undecided.has(target.key)) {
-    return {
-      ...partial,
-      reason: 'the log does not prove whether the key existed then: try another moment, or a backup',
-    };
+  if (partial.kind === 'refused' && target.kind === 'key') {
+    return { ...partial, reason: (await explainDoubt(target.key, revision, log)) ?? partial.reason };
   }
   if (partial.kind !== 'found') {
     return partial;
@@ -129,4 +128,23 @@ async function searchLog(
     restoration: await restoreObjects(found, ports.cluster, search),
     log: findings,
   };
+}
+
+/** Says why the log cannot rule out that a key was deleted. Undefined if it can. */
+async function explainDoubt(
+  key: ByteString,
+  revision: number | undefined,
+  log: LoggedPast,
+): Promise<string | undefined> {
+  if (log.undecided.has(key)) {
+    return 'the log does not prove whether the key existed then: try another moment, or a backup';
+  }
+  if (revision !== undefined) {
+    return undefined;
+  }
+  const { oldestRevision } = await log.past.reachBack(0, log.ports.signal);
+  const { unproven, deletions } = await log.readChanges({ prefixes: [], keys: [key] }, oldestRevision);
+  return unproven === 0 || deletions.size > 0
+    ? undefined
+    : `the log has no value of ${keyText(toBytes(key))}, which ${formatCount(unproven, 'revision')} may have deleted without naming it; take it from a backup, by adding --file SNAPSHOT`;
 }

@@ -107,6 +107,9 @@ function describeSearch(deletion: FoundDeletion): string {
   if (again.length > 0) {
     return 'nothing to create again: what was deleted exists again';
   }
+  if (revision === undefined && deletion.log !== undefined && since > 1) {
+    return `nothing to create again: no deletion was found since rev ${formatNumber(since)}, and the write-ahead log proves nothing older; compare a backup with the cluster, by adding --file SNAPSHOT`;
+  }
   return revision === undefined
     ? `nothing to create again: no deletion was found in the history, which is kept since rev ${formatNumber(since)}; a snapshot may have older keys`
     : `nothing to create again: all that existed at rev ${formatNumber(revision)} exists now`;

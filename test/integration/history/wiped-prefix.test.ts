@@ -1,0 +1,64 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { bytes, text } from '../../support/etcd/connect.js';
+import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { createMemberHost } from '../backups/member-host.js';
+import { compactAll, put, renewLease, writeObject } from '../backups/writes.js';
+
+const definitionKey = '/registry/apiextensions.k8s.io/customresourcedefinitions/dbs.acme.io';
+
+test('a restored cluster tells what its log cannot name, and its snapshot brings that back', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const host = await createMemberHost(t, '3.6');
+  const [stale, origin] = [join(host.root, 'stale.db'), join(host.root, 'origin.db')];
+  const first = await host.start();
+  await put(first, definitionKey, '{}');
+  await put(first, '/routes/old', 'stale');
+  await host.run('snapshot', 'save', stale);
+  await put(first, '/routes/old', 'saved');
+  await host.run('snapshot', 'save', origin);
+  const client = await host.restore(origin);
+  await renewLease(client);
+  await put(client, '/routes/new', 'logged');
+  const { id } = await client.lease.grant({ ttl: 600 });
+  await put(client, '/leader', 'one', id);
+  await put(client, '/member', 'one', id);
+  await client.kv.deleteRange({ key: bytes('/member') });
+  await client.lease.revoke(id);
+  const widget = { apiVersion: 'acme.io/v1', kind: 'Db', metadata: { name: 'one', namespace: 'shop' } };
+  await writeObject(client, '/registry/acme.io/dbs/shop/one', bytes(JSON.stringify(widget)));
+  const revision = await put(client, 'before', '');
+  await writeObject(client, '/registry/acme.io/dbs/shop/one');
+  await writeObject(client, definitionKey);
+  await client.kv.deleteRange({ key: bytes('/routes/'), rangeEnd: bytes('/routes0') });
+  await renewLease(client);
+  await compactAll(client);
+
+  const expectations = [
+    [['timeline'], /at least 1 key deleted below \/routes\/; the log does not name older keys/u],
+    [['timeline', `--backups=${origin}`], /^(?!.*does not name).*changes in rev/su],
+    [['history', '/routes/old'], /1 revision may have deleted an earlier generation/u],
+    [['history', '/leader'], / {2}lease ended$/mu],
+    [['history', '/member'], / {2}deleted$/mu],
+    [
+      ['kube', 'get', 'dbs', '--etcd-prefix=/registry', `--rev=${revision}`],
+      /"dbs" is unknown, but 1 Custom/u,
+    ],
+    [['undelete', '/routes/old'], /1 revision may have deleted without naming it/u],
+    [['undelete', '--prefix', '/never/'], /the write-ahead log proves nothing older/u],
+    [['undelete', '--prefix', '/registry/'], /undelete \/registry\/apiextensions\S+\/dbs\.acme\.io$/mu],
+    [['undelete', '--prefix', '/routes/', '--dry-run', `--backups=${stale}`], /More may be missing/u],
+  ] as const;
+  await Promise.all(
+    expectations.map(async ([words, expected]) => {
+      const { stdout, stderr } = await host.run(...words);
+      assert.match(stdout + stderr, expected);
+    }),
+  );
+  const { code, stderr } = await host.run('undelete', '--prefix', '/routes/', '--yes', `--backups=${origin}`);
+  const { kvs } = await client.kv.range({ key: bytes('/routes/'), rangeEnd: bytes('/routes0') });
+  assert.deepEqual([code, kvs.map(({ value }) => text(value))], [0, ['logged', 'saved']], stderr);
+});
