@@ -30,7 +30,7 @@ const screens = [
   {
     what: 'from ":since 10m" to its changes',
     keys: ':since 10m\r',
-    result: /leases\/kube-/u,
+    result: / [1-9][\d,]* changes/u,
     limit: 1,
     note: 'aim 0.5 s',
   },
@@ -143,7 +143,7 @@ async function timeKeys(
 ): Promise<number> {
   const terminal = openTerminal([endpoints], { env, columns: 160 });
   try {
-    await terminal.see(/keys in all/u);
+    await terminal.see(/responded in/u);
     terminal.type(keys.slice(0, -1));
     await terminal.see(keys.slice(1, -1));
     const startMs = performance.now();
