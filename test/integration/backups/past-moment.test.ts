@@ -57,7 +57,12 @@ async function writeRandomly(client: EtcdClient, random: SeededRandom, count: nu
     () => lease.grant({ id: id(), ttl: 3_000 + random.below(100) }),
     () => (random.chance(40) ? lease.revoke(id()) : auth.roleAdd(key())),
     () => (random.chance(40) ? auth.userDelete(key()) : auth.userAdd({ name: key(), password: 'word' })),
-    async () => kv.compact({ revision: (await put(client, key(), 'c')) - random.below(6), physical: true }),
+    // After a compaction of revision 0, etcd 3.5 returns that compaction's hash as the newest one.
+    async () =>
+      kv.compact({
+        revision: Math.max(1, (await put(client, key(), 'c')) - random.below(6)),
+        physical: true,
+      }),
   ];
   for (let step = 0; step < count; step += 1) {
     await random
