@@ -15,10 +15,8 @@ function assertSound(t: TestContext, outcome: Outcome): void {
   assert.deepEqual(failures.slice(0, 10), [], `${failures[0]}; see ${directory}`);
 }
 
-const skip = process.env['ETCDSCOPE_FEW_VERSIONS'] === '1' && 'takes over a minute of CPU time';
-
-for (const version of ['3.4', '3.7'] as const) {
-  test(`the logs of a control plane on etcd ${version} give what a watch saw`, { skip }, async (t) => {
+for (const version of chooseVersions(['3.4', '3.7'], '3.7')) {
+  test(`the logs of a control plane on etcd ${version} give what a watch saw`, async (t) => {
     if (haveEtcd(t, version) && haveKubernetes(t)) {
       assertSound(t, await runControlPlane({ version, seed: 1, isShort: true }));
     }
