@@ -12,16 +12,16 @@ import type {
   ChangesPage,
   ChangesRequest,
   Gaps,
+  LivePorts,
   LogHistory,
   PastRangeRequest,
   Reach,
-  ReadLive,
   ReadOptions,
-  ReadStatus,
 } from './log-history.js';
 import { type Solution, solve } from './solution.js';
 import { type Bracket, type Cluster, type LiveKeys, readBracket, readLiveKeys } from './solver/live-keys.js';
 import { Program } from './solver/program.js';
+import { countUnplacedDeletions } from './unnamed.js';
 
 /**
  * @param backups uncompressed snapshot files
@@ -29,14 +29,13 @@ import { Program } from './solver/program.js';
  */
 export const createLogHistory = (
   log: CommittedLog,
-  readLive: ReadLive,
+  live: LivePorts,
   backups: readonly string[],
-  readStatus: ReadStatus,
   leastEntries = 4_096,
 ): LogHistory =>
   new History(
     log,
-    { id: log.identity.clusterId, readLive, readStatus },
+    { ...live, id: log.identity.clusterId },
     new Backups(backups, log.identity.memberId),
     leastEntries,
   );
@@ -68,6 +67,8 @@ class History implements LogHistory {
   /** The number of entries that the last window began with. */
   #entries = 0;
   #liveRevision = 0;
+  /** Undefined until a solution needs it. If it is true, it is checked again with each reading of the live keys. */
+  #isAuthOff: boolean | undefined;
   #queue: Promise<unknown> = Promise.resolve();
 
   constructor(log: CommittedLog, cluster: Cluster, backups: Backups, leastEntries: number) {
@@ -94,8 +95,10 @@ class History implements LogHistory {
   range(request: PastRangeRequest, options: ReadOptions = {}): ReturnType<LogHistory['range']> {
     const revision = request.revision ?? 0;
     return this.#inTurn(options, () =>
-      this.#readWithoutGaps(revision, revision, options, async (solution) => {
-        const result = await solution?.momentAt(revision)?.range(request, options.signal);
+      this.#readWithoutGaps(revision, revision, options, async ({ solution }) => {
+        const result = await solution
+          ?.momentAt(revision, request.withUnplaced)
+          ?.range(request, options.signal);
         return { result, hasGaps: result === undefined || (!request.isPreview && hasGaps(result.gaps)) };
       }),
     );
@@ -103,25 +106,33 @@ class History implements LogHistory {
 
   changes(request: ChangesRequest, options: ReadOptions = {}): Promise<ChangesPage> {
     return this.#inTurn(options, () =>
-      this.#readWithoutGaps(request.fromRevision - 1, request.toRevision, options, async (solution) => {
-        const fromRevision = Math.max(2, request.fromRevision);
-        const toRevision = Math.min(
-          request.toRevision,
-          Math.max(this.#liveRevision, solution?.revisions?.newest ?? 0),
-        );
-        const result = solution
-          ? await listChanges(solution, { ...request, toRevision }, options.signal)
-          : {
-              revisions: [],
-              holes: fromRevision > toRevision ? [] : [{ fromRevision, toRevision }],
-              nextRevision: undefined,
-            };
-        return {
-          result,
-          hasGaps:
-            !request.isPreview && lacksPast(result, request, solution?.revisions?.newest ?? toRevision),
-        };
-      }),
+      this.#readWithoutGaps(
+        request.fromRevision - 1,
+        request.toRevision,
+        options,
+        async ({ program, solution }) => {
+          const fromRevision = Math.max(2, request.fromRevision);
+          const toRevision = Math.min(
+            request.toRevision,
+            Math.max(this.#liveRevision, solution?.revisions?.newest ?? 0),
+          );
+          const result = solution
+            ? await listChanges(solution, { ...request, toRevision }, options.signal)
+            : {
+                revisions: [],
+                holes: fromRevision > toRevision ? [] : [{ fromRevision, toRevision }],
+                nextRevision: undefined,
+              };
+          const isAtEdge = request.fromRevision === (solution?.revisions?.oldest ?? this.#liveRevision) + 1;
+          const unplacedDeletions =
+            isAtEdge && program.isWhole ? countUnplacedDeletions(program, solution?.facts, request) : 0;
+          return {
+            result: { ...result, ...(unplacedDeletions > 0 && { unplacedDeletions }) },
+            hasGaps:
+              !request.isPreview && lacksPast(result, request, solution?.revisions?.newest ?? toRevision),
+          };
+        },
+      ),
     );
   }
 
@@ -169,11 +180,11 @@ class History implements LogHistory {
     fromRevision: number,
     toRevision: number,
     options: ReadOptions,
-    read: (solution: Solution | undefined) => Promise<{ readonly result: T; readonly hasGaps: boolean }>,
+    read: (window: Window) => Promise<{ readonly result: T; readonly hasGaps: boolean }>,
   ): Promise<T> {
     let window = await this.#cover(fromRevision, toRevision, options);
     for (let isRenewed = false; ; ) {
-      const { result, hasGaps } = await read(window.solution);
+      const { result, hasGaps } = await read(window);
       if (hasGaps && !isRenewed && window.solution?.needsNewerKeys(toRevision) === true) {
         isRenewed = true;
         this.#live = undefined;
@@ -208,7 +219,7 @@ class History implements LogHistory {
 
   async #readLive({ signal }: ReadOptions): Promise<LiveKeys> {
     if (this.#live === undefined) {
-      const live = await readLiveKeys(this.#cluster, this.#names, signal);
+      const live = await readLiveKeys(this.#cluster, this.#names, this.#isAuthOff === true, signal);
       await this.#catchUp(live.brackets?.last);
       this.#backups.setSamples(live.samples.values());
       this.#liveRevision = live.brackets?.last.revision ?? live.highestRevision;
@@ -271,6 +282,13 @@ class History implements LogHistory {
       usesBackups: isWhole || this.#entries > 0,
     };
     const solution = await this.#run(solve(evidence), options, () => scanShare + readShare() * 0.7);
+    if (this.#isAuthOff === undefined && solution?.needsAuthState === true) {
+      this.#isAuthOff = await this.#cluster.isAuthOff();
+      if (this.#isAuthOff) {
+        this.#live = undefined;
+        return this.#open(entries, options);
+      }
+    }
     this.#entries = Math.max(1, program.lastIndex + 1 - program.firstIndex);
     this.#window = { program, solution };
     return this.#window;

@@ -10,6 +10,13 @@ export type ReadLive = (request: Partial<RangeRequest>) => Promise<RangeResponse
 /** Asks the member that `ReadLive` reads. Its Raft indexes tie a live revision to an entry of the log. */
 export type ReadStatus = () => Promise<StatusResponse>;
 
+export interface LivePorts {
+  readonly readLive: ReadLive;
+  readonly readStatus: ReadStatus;
+  /** True if authentication is known to be off. etcd may log a failed login for it, so it is the last resort. */
+  isAuthOff(): Promise<boolean>;
+}
+
 export interface ReadOptions {
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?:
@@ -79,7 +86,10 @@ export interface ChangesRequest {
   readonly isPreview?: boolean;
 }
 
-export type PastRangeRequest = Partial<RangeRequest> & Pick<ChangesRequest, 'isPreview'>;
+export interface PastRangeRequest extends Partial<RangeRequest>, Pick<ChangesRequest, 'isPreview'> {
+  /** True to get the keys whose last put is proven, but not its revision, with a `modRevision` of 0. Else they are undecided. */
+  readonly withUnplaced?: boolean;
+}
 
 /** A bounded part of the changes. */
 export interface ChangesPage {
@@ -87,6 +97,8 @@ export interface ChangesPage {
   readonly revisions: readonly LoggedRevision[];
   /** Revisions of this page whose changes could not be proven, ascending. Both ends are included. */
   readonly holes: readonly { readonly fromRevision: number; readonly toRevision: number }[];
+  /** In a page that begins at the reach of the whole log: the older entries that may have deleted keys of the range. */
+  readonly unplacedDeletions?: number;
   /** The `fromRevision` of the next page. Undefined after the last. */
   readonly nextRevision: number | undefined;
 }

@@ -9,7 +9,7 @@ import { Row } from './solver/facts.js';
 import { findSpan } from './solver/key-order.js';
 import { no, yes } from './solver/truth.js';
 import { listBlindSteps } from './unnamed.js';
-import { describe, keyOf, readVersions, type ValueSources } from './versions.js';
+import { describe, isUnplacedPut, keyOf, readUnplaced, readVersions, type ValueSources } from './versions.js';
 
 const namedGapsMax = 100;
 const valuesPerRead = 1_000;
@@ -28,7 +28,7 @@ export class Moment {
   readonly #unread: number;
 
   /** @param revision within the exact positions of the facts */
-  constructor(sources: ValueSources, revision: number, hasBase: boolean) {
+  constructor(sources: ValueSources, revision: number, hasBase: boolean, withUnplaced: boolean) {
     const { facts, live } = sources;
     const from = facts.findLastUpTo(revision);
     const to = Math.max(from, facts.findFirstFrom(revision));
@@ -50,7 +50,10 @@ export class Moment {
       const next = nextRows[key] ?? 0;
       const isSteady = row !== 0 && facts.isSteady(row, next, from, to);
       if (row !== 0 && !(isSteady && facts.exists.get(row) === no) && !facts.hasDecayed(row, next, from)) {
-        const isKnown = facts.modOf(row) !== 0 || facts.kind.get(facts.sourceOf(row)) === Row.initial;
+        const isKnown =
+          facts.modOf(row) !== 0 ||
+          facts.kind.get(facts.sourceOf(row)) === Row.initial ||
+          (withUnplaced && isUnplacedPut(facts, row));
         const list = isSteady && isKnown && facts.exists.get(row) === yes ? this.#present : this.#undecided;
         list.rows.push(row);
         list.places.push(place);
@@ -122,7 +125,9 @@ export class Moment {
       const rows = candidates.filter((row) => this.#passes(row, request));
       const versions = request.keysOnly
         ? rows.map((row) => describe(sources, row))
-        : await readVersions(sources, rows, signal);
+        : (await readVersions(sources, rows, signal)).map(
+            (kv, place) => kv ?? readUnplaced(sources, rows[place] ?? 0),
+          );
       kvs.push(...versions.filter((kv) => kv !== undefined));
       withoutValue.push(...rows.filter((_, place) => versions[place] === undefined));
       at += candidates.length;

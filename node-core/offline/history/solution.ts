@@ -43,7 +43,7 @@ export class Solution implements ValueSources {
   revisions: { readonly oldest: number; readonly newest: number } | undefined;
   readonly keyBytes = new Map<number, Uint8Array>();
   readonly #solver: Solver;
-  readonly #moments = new Map<number, Moment>();
+  readonly #moments = new Map<string, Moment>();
 
   constructor({ program, live, cluster, backups }: Evidence, assumed: Assumed) {
     const { base } = assumed;
@@ -58,6 +58,11 @@ export class Solution implements ValueSources {
 
   get needsDialect(): boolean {
     return this.base !== undefined && this.#solver.needsDialect;
+  }
+
+  /** True if more may follow once authentication is known to be off. */
+  get needsAuthState(): boolean {
+    return this.live.brackets?.first.isHealthy === true && this.#solver.isNewestUnadmitted;
   }
 
   /** Solves the steps that the program has gained. @returns false after a contradiction: the solution is useless then */
@@ -99,7 +104,7 @@ export class Solution implements ValueSources {
     return facts.blindRevocations.some((step) => step >= position && facts.wrote.get(step) !== no);
   }
 
-  momentAt(revision: number): Moment | undefined {
+  momentAt(revision: number, withUnplaced = false): Moment | undefined {
     if (
       this.revisions === undefined ||
       revision < this.revisions.oldest ||
@@ -108,9 +113,10 @@ export class Solution implements ValueSources {
       return undefined;
     }
     const hasBase = this.base !== undefined && this.base.revision <= revision;
-    const moment = this.#moments.get(revision) ?? new Moment(this, revision, hasBase);
-    this.#moments.delete(revision);
-    this.#moments.set(revision, moment);
+    const name = `${revision} ${withUnplaced}`;
+    const moment = this.#moments.get(name) ?? new Moment(this, revision, hasBase, withUnplaced);
+    this.#moments.delete(name);
+    this.#moments.set(name, moment);
     for (const oldest of [...this.#moments.keys()].slice(0, -momentsKept)) {
       this.#moments.delete(oldest);
     }

@@ -1,9 +1,11 @@
 /** Deletions of keys that the log never names: a lease's end and a range deletion do not list their keys. */
 
-import type { KeyRange } from '../../storage/mvcc/key-range.js';
+import { type KeyRange, keyRange } from '../../storage/mvcc/key-range.js';
+import type { ChangesRequest } from './log-history.js';
 import type { Facts } from './solver/facts.js';
 import { overlap, rangeOf } from './solver/key-order.js';
 import { isBlind } from './solver/outcomes.js';
+import { Op, type Program } from './solver/program.js';
 import { no } from './solver/truth.js';
 
 /** Lists the steps from a position on that may have deleted such keys of a range. */
@@ -17,4 +19,22 @@ export function listBlindSteps(facts: Facts, range: KeyRange, position: number):
     ({ step, op }) => mayWrite(step) && overlap(range, rangeOf(program, op)),
   );
   return [...new Set([...revocations, ...deletions.map(({ step }) => step)])];
+}
+
+/** Counts the requests before the first known revision that may have deleted keys of a range. */
+export function countUnplacedDeletions(
+  program: Program,
+  facts: Facts | undefined,
+  { key, rangeEnd }: ChangesRequest,
+): number {
+  const range = keyRange(key, rangeEnd);
+  let count = 0;
+  for (let step = 0; step < program.stepCount && facts?.isExact(step) !== true; step += 1) {
+    let mayDelete = false;
+    for (let op = program.firstOp.get(step); op < program.firstOp.get(step + 1); op += 1) {
+      mayDelete ||= program.kind.get(op) === Op.delete && overlap(range, rangeOf(program, op));
+    }
+    count += Number(mayDelete && facts?.wrote.get(step) !== no);
+  }
+  return count;
 }

@@ -61,14 +61,25 @@ export function readLocalValue(facts: Facts, backups: Backups, row: number): Uin
   return readLoggedValue(facts, row) ?? findInBackups(facts, backups, facts.sourceOf(row))?.value;
 }
 
+const isLoggedPut = (facts: Facts, row: number): boolean =>
+  facts.kind.get(row) === Row.put &&
+  facts.isChange.get(row) === yes &&
+  (facts.program.flags.get(facts.op.get(row)) & Flag.ignoresValue) === 0;
+
 function readLoggedValue(facts: Facts, row: number): Uint8Array | undefined {
   const source = facts.sourceOf(row);
-  const op = facts.op.get(source);
-  const isLogged =
-    facts.kind.get(source) === Row.put &&
-    facts.isChange.get(source) === yes &&
-    (facts.program.flags.get(op) & Flag.ignoresValue) === 0;
-  return isLogged ? facts.program.readValue(facts.step.get(source), op) : undefined;
+  return isLoggedPut(facts, source)
+    ? facts.program.readValue(facts.step.get(source), facts.op.get(source))
+    : undefined;
+}
+
+/** Returns true if the log proves the value and the lease of a row, but not the revision of its put. */
+export const isUnplacedPut = (facts: Facts, row: number): boolean =>
+  facts.modOf(row) === 0 && facts.lease.get(row) !== unknownLease && isLoggedPut(facts, facts.sourceOf(row));
+
+export function readUnplaced(sources: ValueSources, row: number): KeyValue | undefined {
+  const value = isUnplacedPut(sources.facts, row) ? readLoggedValue(sources.facts, row) : undefined;
+  return value && { ...describe(sources, row), value };
 }
 
 const findInBackups = (facts: Facts, backups: Backups, row: number): KeyValue | undefined =>

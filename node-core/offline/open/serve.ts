@@ -68,6 +68,7 @@ export async function serveOffline(
   });
   try {
     const member = createOfflineMember({ identity, state, turns, temporaryDirectory });
+    const isAuthOff = salvage === undefined && !state.auth.isEnabled;
     const listener = await openListener({
       host: '',
       port: 0,
@@ -75,7 +76,7 @@ export async function serveOffline(
       tls: undefined,
       clock: realClock,
       grpc: {
-        services: offlineServices(member, { name, maxTxnOperations, maxRequestBytes }),
+        services: offlineServices(member, { name, isAuthOff, maxTxnOperations, maxRequestBytes }),
         clock: realClock,
         maxReceiveBytes: maxRequestBytes + messageOverheadBytes,
         toStatus,

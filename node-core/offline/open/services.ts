@@ -12,6 +12,7 @@ import {
   WatchService,
 } from '../../../proto/generated/etcdserverpb.js';
 import { HealthService } from '../../../proto/generated/grpc.health.v1.js';
+import { rpcError } from '../../api/rpc/errors.js';
 import { responseHeader } from '../../api/rpc/services/response-header.js';
 import { clientServices } from '../../api/rpc/services.js';
 import type { MethodHandler, ServiceTable } from '../../api/rpc/transport/call.js';
@@ -41,6 +42,8 @@ const reading: ReadonlySet<string> = new Set(
 export interface OfflineServiceOptions {
   /** The file or directory, as messages name it. Clients know the member by this name only. */
   readonly name: string;
+  /** True if the data is whole, and has authentication off. The server itself never asks for a login. */
+  readonly isAuthOff: boolean;
   readonly maxTxnOperations: number;
   readonly maxRequestBytes: number;
 }
@@ -51,7 +54,7 @@ export function offlineServices(member: Member, options: OfflineServiceOptions):
     StatusCode.FAILED_PRECONDITION,
     `${options.name} is a file that is only read, so nothing in it can be changed`,
   );
-  const own = new Map(ownServices(member, options.name, refusal));
+  const own = new Map(ownServices(member, options, refusal));
   const entries = [...clientServices(member, options)].map(([path, handler]): ServiceEntry => {
     if (path === KVService.txn.path && handler.kind === 'unary') {
       return [path, refuseWritingTxn(handler, refusal)];
@@ -65,7 +68,11 @@ export function offlineServices(member: Member, options: OfflineServiceOptions):
  * Responses that a running cluster would produce through its log. The member list has the file alone: the members that it
  * names may run, and clients would ask them.
  */
-function ownServices(member: Member, name: string, refusal: RpcError): ServiceEntry[] {
+function ownServices(
+  member: Member,
+  { name, isAuthOff }: OfflineServiceOptions,
+  refusal: RpcError,
+): ServiceEntry[] {
   return [
     unary(MaintenanceService.alarm, ({ action, alarm }) => {
       if (action !== AlarmAction.GET) {
@@ -75,6 +82,9 @@ function ownServices(member: Member, name: string, refusal: RpcError): ServiceEn
       return { header: responseHeader(member), alarms };
     }),
     unary(AuthService.authStatus, () => ({ header: responseHeader(member), enabled: false })),
+    unary(AuthService.authenticate, () => {
+      throw isAuthOff ? rpcError('auth-not-enabled') : refusal;
+    }),
     unary(ClusterService.memberList, () => ({
       header: responseHeader(member),
       members: [{ id: member.identity.memberId, name, peerURLs: [], clientURLs: [name], isLearner: false }],

@@ -62,7 +62,7 @@ export function describeLacks({ found, restoration, log }: FoundDeletion): reado
   if (log === undefined) {
     return [];
   }
-  const { sources, missing, undecided, unproven, isCut, backups, problems } = log;
+  const { sources, missing, undecided, unproven, unplaced, isCut, backups, problems } = log;
   const doubtful = [...restoration.objects, ...restoration.plain]
     .map(({ key }) => key)
     .filter((key) => isDoubtful(sources.get(key)));
@@ -87,6 +87,11 @@ export function describeLacks({ found, restoration, log }: FoundDeletion): reado
       : [
           `More may be missing: ${formatCount(unproven, 'revision')} since rev ${formatNumber(found.since)} may have deleted keys that the log never names; ${adviseBackup(log)}.`,
         ]),
+    ...(unplaced === 0
+      ? []
+      : [
+          `More may be missing: the log has ${formatCount(unplaced, 'deletion')} up to rev ${formatNumber(found.since)} whose outcome or revision it does not prove; ${adviseBackup(log)}.`,
+        ]),
   ];
 }
 
@@ -96,4 +101,5 @@ const adviseBackup = ({ backups: [newest] }: LogFindings): string =>
 /** False if deleted keys may be missing from the result. */
 export const isWhole = ({ found, log }: FoundDeletion): boolean =>
   found.isComplete &&
-  (log === undefined || (log.missing.length + log.undecided.length + log.unproven === 0 && !log.isCut));
+  (log === undefined ||
+    (log.missing.length + log.undecided.length + log.unproven + log.unplaced === 0 && !log.isCut));

@@ -143,8 +143,9 @@ async function explainDoubt(
     return undefined;
   }
   const { oldestRevision } = await log.past.reachBack(0, log.ports.signal);
-  const { unproven, deletions } = await log.readChanges({ prefixes: [], keys: [key] }, oldestRevision);
-  return unproven === 0 || deletions.size > 0
+  const changes = await log.readChanges({ prefixes: [], keys: [key] }, oldestRevision);
+  const unproven = changes.unproven + changes.unplaced;
+  return unproven === 0 || changes.deletions.size > 0
     ? undefined
     : `the log has no value of ${keyText(toBytes(key))}, which ${formatCount(unproven, 'revision')} may have deleted without naming it; take it from a backup, by adding --file SNAPSHOT`;
 }

@@ -114,8 +114,10 @@ export const getCommand: Command = {
   run: (invocation) => {
     const request = parseRangeRequest(invocation);
     const limit = parseCountFlag(invocation.flags, 'limit', Number.NaN);
-    return withMoment(invocation, ({ revision, past }) =>
-      printKeys(past, { ...request, revision }, limit, invocation),
+    return withMoment(
+      invocation,
+      ({ revision, past }) => printKeys(past, { ...request, revision }, limit, invocation),
+      { withUnplaced: true },
     );
   },
 };

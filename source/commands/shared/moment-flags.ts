@@ -106,12 +106,13 @@ export interface OpenMoment {
 export function withMoment(
   invocation: Invocation,
   use: (moment: OpenMoment) => Promise<number>,
+  { withUnplaced = false } = {},
 ): Promise<number> {
   const { flags, io } = invocation;
   const wanted = parseMomentFlags(flags, io.now());
   return withClient(invocation, async (client, target) => {
     const revision = await findRevision(wanted, client, io, target);
-    const past = new CommandPast(client, target, io, revision > 0);
+    const past = new CommandPast(client, target, io, revision > 0, withUnplaced);
     return past.run(() => use({ revision, past, target }));
   });
 }

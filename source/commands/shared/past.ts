@@ -47,7 +47,13 @@ export class CommandPast {
   #isAnnounced = false;
 
   /** @param isWanted false for a command that reads the present: its pinned revision does not open the log */
-  constructor(storedClient: EtcdClient, target: PastTarget, io: CommandIo, isWanted = true) {
+  constructor(
+    storedClient: EtcdClient,
+    target: PastTarget,
+    io: CommandIo,
+    isWanted = true,
+    withUnplaced = false,
+  ) {
     this.#io = io;
     this.#target = target;
     const line = new ProgressLine(io);
@@ -60,6 +66,7 @@ export class CommandPast {
     this.probes = createPastClient(storedClient, openHistory, options);
     this.client = createPastClient(storedClient, openHistory, {
       ...options,
+      withUnplaced,
       openTicks: () => this.#openTicks(),
       onGaps: (gaps) => this.gaps.add(gaps),
     });

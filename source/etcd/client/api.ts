@@ -148,6 +148,8 @@ export interface AuthApi {
    * does not say. Each request is an entry in the Raft log, so call this before a change, not to browse.
    */
   limits(): Promise<Limits | undefined>;
+  /** True if etcd says that authentication is off. Unlike `status`, this works with 3.4, and logs no entry then. */
+  isOff(options?: CallOptions): Promise<boolean>;
   status(options?: CallOptions): Promise<etcd.AuthStatusResponse>;
   enable(options?: CallOptions): Promise<etcd.AuthEnableResponse>;
   disable(options?: CallOptions): Promise<etcd.AuthDisableResponse>;

@@ -10,6 +10,7 @@ export function authApi(caller: Caller): AuthApi {
       caller.callUnary(AuthService.authStatus, {}, quorumReadPolicy('auth status'), options),
     enable: (options) => caller.callUnary(AuthService.authEnable, {}, writePolicy('auth enable'), options),
     disable: (options) => caller.callUnary(AuthService.authDisable, {}, writePolicy('auth disable'), options),
+    isOff: (options) => caller.isAuthOff(options),
     limits: () => caller.readLimits(),
     ...userApi(caller),
     ...roleApi(caller),

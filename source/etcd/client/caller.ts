@@ -72,6 +72,7 @@ const retriesMax = 2;
 /** Longest wait for a leader. An election takes a second or two. */
 const electionMs = 2_500;
 const loginPolicy = quorumReadPolicy('login');
+const authOffText = 'etcdserver: authentication is not enabled';
 /** How long the roles that explain a refusal are kept. Many refusals often come together. */
 const grantsLastMs = 5_000;
 
@@ -142,6 +143,14 @@ export class Caller {
     return (await isLimited((...parameters) => this.callUnary(...parameters)))
       ? this.#readRoles()
       : undefined;
+  }
+
+  /** Tries a login. etcd refuses it before it looks at the name if authentication is off. */
+  isAuthOff(options?: CallOptions): Promise<boolean> {
+    return this.callUnary(AuthService.authenticate, this.#parts.user ?? {}, loginPolicy, options).then(
+      () => false,
+      (error: unknown) => (error instanceof EtcdError ? error.detail === authOffText : Promise.reject(error)),
+    );
   }
 
   async #readRoles(mayRequest = true): Promise<Limits | undefined> {
@@ -416,7 +425,7 @@ export class Caller {
       if (!isServiceError(error)) {
         throw error;
       }
-      if (error.details === 'etcdserver: authentication is not enabled') {
+      if (error.details === authOffText) {
         return undefined;
       }
       throw new LoginFailed(classifyCallFailure(error, loginPolicy, at.endpoint));

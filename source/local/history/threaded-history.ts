@@ -17,7 +17,7 @@ type Result<Method extends keyof LogHistory> = Awaited<ReturnType<LogHistory[Met
 /** A history whose work is done on a thread, so that no key press waits for it. */
 export class ThreadedHistory implements OpenedHistory {
   walDirectory: string | undefined;
-  readonly #client: Pick<EtcdClient, 'kv' | 'maintenance'>;
+  readonly #client: Pick<EtcdClient, 'kv' | 'maintenance' | 'auth'>;
   readonly #findSources: (signal: AbortSignal) => Promise<LogSources>;
   #thread: HistoryThread | undefined;
   #idle: NodeJS.Timeout | undefined;
@@ -25,7 +25,7 @@ export class ThreadedHistory implements OpenedHistory {
 
   /** @param findSources is called whenever the log must be opened */
   constructor(
-    storedClient: Pick<EtcdClient, 'kv' | 'maintenance'>,
+    storedClient: Pick<EtcdClient, 'kv' | 'maintenance' | 'auth'>,
     findSources: (signal: AbortSignal) => Promise<LogSources>,
   ) {
     this.#client = storedClient;
@@ -84,6 +84,8 @@ export class ThreadedHistory implements OpenedHistory {
         return this.#findSources(signal);
       case 'status':
         return this.#client.maintenance.status({ signal, unexplained: true });
+      case 'isAuthOff':
+        return this.#client.auth.isOff({ signal });
       case 'range':
         return this.#client.kv.range(call.request, { signal });
     }

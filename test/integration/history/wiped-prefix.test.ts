@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { bytes, text } from '../../support/etcd/connect.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
-import { createMemberHost } from '../backups/member-host.js';
+import { backUp, createMemberHost } from '../backups/member-host.js';
 import { compactAll, put, renewLease, writeObject } from '../backups/writes.js';
 
 const definitionKey = '/registry/apiextensions.k8s.io/customresourcedefinitions/dbs.acme.io';
@@ -61,4 +61,34 @@ test('a restored cluster tells what its log cannot name, and its snapshot brings
   const { code, stderr } = await host.run('undelete', '--prefix', '/routes/', '--yes', `--backups=${origin}`);
   const { kvs } = await client.kv.range({ key: bytes('/routes/'), rangeEnd: bytes('/routes0') });
   assert.deepEqual([code, kvs.map(({ value }) => text(value))], [0, ['logged', 'saved']], stderr);
+});
+
+test('the values of plain puts come back after the deletion of all keys, without a backup', async (t) => {
+  if (!haveEtcd(t, '3.4')) {
+    return;
+  }
+  const host = await createMemberHost(t, '3.4');
+  const first = await host.start();
+  await put(first, '/old', 'lost');
+  const client = await host.restore(await backUp(host, first, 'origin.db'));
+  await put(client, '/routes/a', 'unplaced');
+  await client.kv.deleteRange({ key: bytes('/old') });
+  await put(client, '/routes/b', 'first');
+  const revision = await put(client, '/routes/b', 'second');
+  await client.kv.deleteRange({ key: bytes('\0'), rangeEnd: bytes('\0') });
+  await compactAll(client);
+
+  const get = ['get', '--prefix', '/routes/', `--rev=${revision}`, '--print-value-only'];
+  const [values, versions, old] = await Promise.all([
+    host.run(...get),
+    host.run('history', '/routes/b'),
+    host.run('undelete', '--prefix', '/old', '--dry-run'),
+  ]);
+  assert.match(values.stdout, /unplaced\s*second/u, values.stderr);
+  assert.match(versions.stdout, new RegExp(`^ *${revision} .*^ *${revision - 1} `, 'msu'));
+  assert.match(`${old.code} ${old.stderr}`, /^1 .*the log has 1 deletion up to rev/su);
+  const { code, stderr } = await host.run('undelete', '--prefix', '/routes/', '--yes');
+  const { kvs } = await client.kv.range({ key: bytes('/routes/'), rangeEnd: bytes('/routes0') });
+  assert.deepEqual([code, kvs.map(({ value }) => text(value))], [1, ['unplaced', 'second']], stderr);
+  assert.match(stderr, /More may be missing/u);
 });

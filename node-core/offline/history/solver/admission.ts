@@ -25,6 +25,7 @@ import type { Base } from './base.js';
 import { ByteColumn, type Column, IntColumn } from './column.js';
 import type { Dialect } from './dialects.js';
 import type { Facts } from './facts.js';
+import type { LiveKeys } from './live-keys.js';
 import { comparedPutsMax, type LivePut } from './live-puts.js';
 import { Op, type Program } from './program.js';
 import { and, no, type Truth, truthOf, unknown, yes } from './truth.js';
@@ -67,6 +68,8 @@ export class Admission {
   /** The type of alarm that a release enforces which does not stack them. */
   #lastAlarm: AlarmType = AlarmType.NONE;
   #auth: AuthStore | undefined;
+  /** From `fromStep` on, authentication is off and no alarm from before the log is left. It was seen after `seenIndex`. */
+  #unrestricted: { readonly fromStep: number; readonly seenIndex: number } | undefined;
   #base: { readonly step: number; readonly compactRevision: number } | undefined;
 
   constructor(facts: Facts, listLeased: ListLeased, dialects: readonly Dialect[]) {
@@ -92,6 +95,33 @@ export class Admission {
     }
   }
 
+  /**
+   * A member without an alarm and without authentication has been so since the last entry that could end either.
+   * Must be called before the first step is added.
+   */
+  noteLiveRules({ isAuthOff, brackets }: LiveKeys): void {
+    const program = this.#program;
+    if (isAuthOff && brackets?.first.isHealthy === true && program.lastIndex >= brackets.last.applied.index) {
+      let fromStep = program.stepCount;
+      while (fromStep > 0 && !this.#liftsRule(fromStep - 1)) {
+        fromStep -= 1;
+      }
+      this.#unrestricted = { fromStep, seenIndex: brackets.first.fromIndex };
+    }
+  }
+
+  /** True if a write since the last change of rules may have been refused, for all that the log shows. */
+  get isNewestUnadmitted(): boolean {
+    const program = this.#program;
+    const { passes, stepCount } = this.#facts;
+    for (let step = stepCount - 1; step >= 0 && !this.#liftsRule(step); step -= 1) {
+      if (passes.get(step) === unknown && this.allows(step) === unknown && program.canWrite(step)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Takes the steps in their order, before their rows are added. */
   add(step: number): void {
     const kind = this.#program.kind.get(this.#program.firstOp.get(step));
@@ -103,7 +133,8 @@ export class Admission {
       this.#compactions.push(step);
     }
     const verdict = this.#judge(step, kind);
-    if (verdict === yes && this.#auth === undefined) {
+    const isUnrestricted = this.#unrestricted !== undefined && step >= this.#unrestricted.fromStep;
+    if (verdict === yes && this.#auth === undefined && !isUnrestricted) {
       this.#gate.set(step, this.#findGate(step, this.#program.callerOf(step)));
     } else {
       this.#verdict.set(step, verdict);
@@ -169,6 +200,17 @@ export class Admission {
     return canRead;
   }
 
+  #liftsRule(step: number): boolean {
+    const program = this.#program;
+    if (program.kind.get(program.firstOp.get(step)) !== Op.rule) {
+      return false;
+    }
+    const { kind, body } = decodeProposal(program.readEntry(step).data);
+    return kind === 'alarm'
+      ? AlarmRequest.decode(body).action === AlarmAction.DEACTIVATE
+      : kind === 'authDisable';
+  }
+
   #open(gate: Gate, step: number): void {
     gate.openFrom = Math.min(gate.openFrom, this.#disarmSteps.findLast((other) => other < step) ?? 0);
     for (let other = Math.max(gate.firstStep, gate.openFrom); other <= gate.lastStep; other += 1) {
@@ -200,6 +242,9 @@ export class Admission {
     if (kind === 'alarm') {
       this.#changeAlarms(step, AlarmRequest.decode(body));
       return;
+    }
+    if (kind === 'authEnable' && this.#program.index.get(step) > (this.#unrestricted?.seenIndex ?? 0)) {
+      this.#unrestricted = undefined;
     }
     this.#currentGates.clear();
     const auth = this.#auth;

@@ -24,6 +24,7 @@ export class Linker {
   readonly #comparedKeys: number[] = [];
   #leaseEnd = 0;
   #areLeasesNamed = false;
+  #isWiped = false;
 
   constructor(facts: Facts) {
     this.#facts = facts;
@@ -90,6 +91,25 @@ export class Linker {
     }
     this.areKeysNamed = true;
     this.#areLeasesNamed = true;
+  }
+
+  /** Takes the last step. After a deletion of all keys, the log names each key that exists, and its lease. */
+  noteWipe(step: number): void {
+    const facts = this.#facts;
+    const program = this.#program;
+    const op = facts.blindDeletions.at(-1)?.op ?? 0;
+    const txn = program.firstOp.get(step);
+    if (op !== txn + 1 || program.flags.get(op) !== 0 || facts.passes.get(step) !== yes) {
+      return;
+    }
+    const { start, end } = rangeOf(program, op);
+    if (start <= '\0' && end === undefined) {
+      this.areKeysNamed = true;
+      this.#isWiped = true;
+      for (let lease = 1; lease < this.#leaseEnd; lease += 1) {
+        facts.learnNumber(facts.lease, this.#findLeaseRow(lease), noLease);
+      }
+    }
   }
 
   listLeased(lease: number): { readonly certain: number[]; readonly possible: number[] } {
@@ -223,6 +243,8 @@ export class Linker {
       this.#leaseEnd = Math.max(this.#leaseEnd, lease + 1);
       if (this.#areLeasesNamed) {
         facts.learnOfRow(facts.exists, row, no);
+      } else if (this.#isWiped) {
+        facts.learnNumber(facts.lease, row, noLease);
       }
     }
     return this.#lastLeaseRow.get(lease);

@@ -9,14 +9,12 @@ import type { KeyValue } from '../../../../proto/generated/mvccpb.js';
 import { toBytes } from '../../../formats/schema/byte-string.js';
 import { ExpectedError } from '../../../ports/expected-error.js';
 import type { Names } from '../../salvage/names.js';
-import type { ReadLive, ReadStatus } from '../log-history.js';
+import type { LivePorts } from '../log-history.js';
 import { type Column, FloatColumn } from './column.js';
 import { KeyList } from './key-list.js';
 
-export interface Cluster {
+export interface Cluster extends LivePorts {
   readonly id: bigint;
-  readonly readLive: ReadLive;
-  readonly readStatus: ReadStatus;
 }
 
 /** The store had a revision at some entry from `fromIndex` to `toIndex`. */
@@ -40,6 +38,8 @@ export interface LiveKeys {
   readonly highestRevision: number;
   /** Undefined if the member refuses its status, or if another took over meanwhile. */
   readonly brackets: { readonly first: Bracket; readonly last: Bracket } | undefined;
+  /** True if authentication was seen to be off between the brackets. */
+  readonly isAuthOff: boolean;
   /** The keys that were written last and first, with their values. */
   readonly samples: ReadonlyMap<number, KeyValue>;
 }
@@ -52,6 +52,7 @@ const sampleCounts = { newest: 24, oldest: 8 };
 export async function readLiveKeys(
   cluster: Cluster,
   names: Names,
+  asksAuth: boolean,
   signal: AbortSignal | undefined,
 ): Promise<LiveKeys> {
   const first = await readBracket(cluster);
@@ -81,6 +82,7 @@ export async function readLiveKeys(
     limit = Math.min(pageKeys.most, Math.max(limit, Math.floor(count * pageKeys.share)));
   }
   const samples = await readSamples(cluster, names, keys, ids);
+  const isAuthOff = asksAuth && (await cluster.isAuthOff());
   const last = await readBracket(cluster);
   const isOneMember = members.add(last.memberId).size === 1;
   return {
@@ -90,6 +92,7 @@ export async function readLiveKeys(
     highestRevision: Math.max(...revisions),
     brackets:
       isOneMember && first.bracket && last.bracket ? { first: first.bracket, last: last.bracket } : undefined,
+    isAuthOff,
     samples,
   };
 }

@@ -60,6 +60,10 @@ export class Solver {
     return this.#admission.disputedSteps.some((step) => this.facts.passes.get(step) === unknown);
   }
 
+  get isNewestUnadmitted(): boolean {
+    return this.#admission.isNewestUnadmitted;
+  }
+
   /** Solves the steps that the program has gained. */
   *advance(bracket?: Bracket): Steps<void> {
     const { facts } = this;
@@ -68,12 +72,16 @@ export class Solver {
     const { live, usesLandmarks } = this.#premises;
     const livePuts = usesLandmarks && facts.stepCount === 0 ? findLivePuts(program, live) : [];
     this.#bound(bracket, fromStep, livePuts);
+    if (facts.stepCount === 0) {
+      this.#admission.noteLiveRules(live);
+    }
     yield;
     for (let step = facts.stepCount; step < program.stepCount; step += 1) {
       this.#arrive(program.index.get(step));
       this.#admission.add(step);
       this.#linker.link();
       this.#outcomes.settle(step);
+      this.#linker.noteWipe(step);
       if (step % stepsPerTurn === 0) {
         yield;
       }

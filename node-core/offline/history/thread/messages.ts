@@ -22,7 +22,7 @@ export type HistoryCall =
   | { readonly method: 'changes'; readonly request: ChangesRequest };
 
 export type ProgramCall =
-  | { readonly method: 'sources' | 'status' }
+  | { readonly method: 'sources' | 'status' | 'isAuthOff' }
   | { readonly method: 'range'; readonly request: Partial<RangeRequest> };
 
 export type Progress = Parameters<NonNullable<ReadOptions['onProgress']>>[0];

@@ -31,7 +31,8 @@ const keeper = new HistoryKeeper({
   pause: () => sleep(pauseMs),
   nowMs: Date.now,
   findSources: () => ask({ method: 'sources' }),
-  createHistory: (log, backups) => createLogHistory(log, readLive, backups, readStatus),
+  createHistory: (log, backups) =>
+    createLogHistory(log, { readLive, readStatus, isAuthOff: () => ask({ method: 'isAuthOff' }) }, backups),
 });
 
 async function run(

@@ -7,6 +7,8 @@ export class ChangeTally {
   readonly deletions = new Map<ByteString, number>();
   /** The revision of each key's first change, if that is a put. */
   readonly firstPuts = new Map<ByteString, number>();
+  /** The number of entries before the log's first known revision that may have deleted keys. */
+  unplaced = 0;
   /** The last revision of each run of unproven ones, by its first. */
   readonly #unproven = new Map<number, number>();
   readonly #oldestStored: number;
@@ -24,7 +26,8 @@ export class ChangeTally {
     );
   }
 
-  add({ revisions, holes }: ChangesPage): void {
+  add({ revisions, holes, unplacedDeletions = 0 }: ChangesPage): void {
+    this.unplaced += unplacedDeletions;
     for (const { fromRevision, toRevision } of holes) {
       this.#unproven.set(fromRevision, toRevision);
     }

@@ -47,6 +47,7 @@ export class LoggedPast implements LoggedDeletions {
     this.oldestStored = stored.oldest;
     this.#newest = stored.newest;
     const pastClient = createPastClient(client, openHistory, {
+      withUnplaced: true,
       onProgress: (read) =>
         read &&
         onProgress?.(
@@ -88,7 +89,7 @@ export class LoggedPast implements LoggedDeletions {
 
   async *#readPages(ranges: readonly Pick<RangeRequest, 'key' | 'rangeEnd'>[], after: number) {
     for (const range of ranges) {
-      for (let from: number | undefined = after + 1; from !== undefined && from <= this.#newest; ) {
+      for (let from: number | undefined = after + 1; from !== undefined; ) {
         const request = { ...range, fromRevision: from, toRevision: this.#newest, values: 'none' } as const;
         const page: ChangesPage = await this.past.read(
           (history, options) => history.changes(request, options),

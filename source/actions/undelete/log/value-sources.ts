@@ -33,6 +33,8 @@ export interface LogFindings {
   readonly undecided: readonly ByteString[];
   /** The number of revisions that may have deleted keys which the log does not name. */
   readonly unproven: number;
+  /** The number of deletions in the log that were not searched, because their revisions are unknown. */
+  readonly unplaced: number;
   /** True if the deletion of the namespace began before the log does. */
   readonly isCut: boolean;
   /** The known backups, newest first. They are only looked for if the log lacks something. */
@@ -60,8 +62,9 @@ export async function completeValues(
   // A backup cannot show that one certain revision has deleted a key.
   const sought = isNextOnly === true ? lacking : [...lacking, ...undecided];
   const wanted = await listWanted(found, sought, changes, log);
+  const unplaced = found.revision === undefined ? changes.unplaced : 0;
   const backups =
-    wanted.length + changes.unproven > 0 ? await older.findBackups() : { paths: [], problems: [] };
+    wanted.length + changes.unproven + unplaced > 0 ? await older.findBackups() : { paths: [], problems: [] };
   const { values, problems } = await readBackupValues(wanted, backups.paths, older, log.ports);
   const later = await readLaterValues(lacking, changes, log);
   const chosen = [
@@ -83,6 +86,7 @@ export async function completeValues(
       missing: listLeft(lacking),
       undecided: listLeft(undecided),
       unproven: changes.unproven,
+      unplaced,
       isCut: beginsInDeletion(scope, [...lost, ...leaving]),
       backups: backups.paths,
       problems: [...backups.problems, ...problems],
@@ -119,7 +123,9 @@ async function listWanted(
 ): Promise<readonly WantedValue[]> {
   const { oldestRevision, base } = await past.reachBack(found.since, signal);
   const old = found.lost
-    .filter(({ modRevision }) => modRevision <= Math.max(oldestRevision, base?.revision ?? 0))
+    .filter(
+      ({ modRevision }) => modRevision > 0 && modRevision <= Math.max(oldestRevision, base?.revision ?? 0),
+    )
     .map(({ key, modRevision }) => ({ key, revision: found.revisionOf(key), modRevision }))
     .filter(({ revision }) => revision < oldestStored);
   const heads = await readStoredMap(lacking, reads, signal, { keysOnly: true });

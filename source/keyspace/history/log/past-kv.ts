@@ -116,7 +116,15 @@ async function readRange(
   try {
     const { oldestRevision } = await past.reachBack(revision, signal);
     const found = await past.read(
-      (history, options) => history.range(isProbe ? { ...ascending, isPreview: true } : ascending, options),
+      (history, options) =>
+        history.range(
+          {
+            ...ascending,
+            ...(isProbe && { isPreview: true }),
+            ...(past.withUnplaced && { withUnplaced: true }),
+          },
+          options,
+        ),
       signal,
     );
     if (found === undefined) {

@@ -23,6 +23,8 @@ export interface PastListener {
   onResponse?(): void;
   /** Called for each response that lacks something. The gaps of two responses can overlap. */
   onGaps?(gaps: Gaps): void;
+  /** True if the reader can use values whose `modRevision` is 0, because the log does not prove it. */
+  readonly withUnplaced?: boolean;
 }
 
 /** There is no log, or it cannot be read. The message is a sentence that says why, and what to do. */
@@ -44,6 +46,10 @@ export class Past {
     this.storedClient = storedClient;
     this.#openHistory = openHistory;
     this.#listener = listener;
+  }
+
+  get withUnplaced(): boolean {
+    return this.#listener.withUnplaced === true;
   }
 
   /** Undefined until this reader has needed the log. */

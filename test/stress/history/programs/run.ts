@@ -97,12 +97,10 @@ class Court {
       const hasBackup = this.#random.chance(30);
       const fileEntries = this.#random.pick([7, 40, 1_000]);
       const log = new CutLog(whole, cutIndex, fileEntries);
-      const history = createLogHistory(
-        log,
-        this.#server.readLive,
-        [...this.#formerBackups, ...(hasBackup ? [this.#backup] : [])],
-        this.#server.readStatus,
-      );
+      const history = createLogHistory(log, this.#server, [
+        ...this.#formerBackups,
+        ...(hasBackup ? [this.#backup] : []),
+      ]);
       this.#cleanup.defer(() => history.close());
       const name = `entries ${cutIndex} to ${whole.lastIndex} in files of ${fileEntries}${hasBackup ? ', with the backup' : ''}`;
       return { name, history, cutIndex, hasBackup };

@@ -81,6 +81,11 @@ export class Server {
 
   readonly readStatus: ReadStatus = () => this.#require(MaintenanceService.status, {});
 
+  readonly isAuthOff = async (): Promise<boolean> => {
+    const answer = await this.#client.call(AuthService.authenticate, {});
+    return !('response' in answer) && answer.message.endsWith('authentication is not enabled');
+  };
+
   /** Sends a request, which etcd may refuse. A user without a login sends no token. */
   async send({ call, request, as = 'root' }: CallStep, baseRevision = 0): Promise<void> {
     const method = methods[call];

@@ -129,7 +129,12 @@ function checkInOrder(
 export async function auditRange(
   history: LogHistory,
   cluster: RecordedCluster,
-  request: Span & { readonly revision: number; readonly limit: number; readonly keysOnly: boolean },
+  request: Span & {
+    readonly revision: number;
+    readonly limit: number;
+    readonly keysOnly: boolean;
+    readonly withUnplaced?: boolean;
+  },
 ): Promise<boolean> {
   let isExact = true;
   for (let key: Uint8Array | undefined = request.key; key !== undefined; ) {
@@ -142,7 +147,14 @@ export async function auditRange(
       cluster.keysAt(request.revision, key, request.rangeEnd).map((kv) => [fromBytes(kv.key), kv]),
     );
     const names = response.kvs.map((kv) => fromBytes(kv.key));
-    const whole = response.kvs.map((kv) => checkVersion(kv, truth.get(fromBytes(kv.key)), !request.keysOnly));
+    const whole = response.kvs.map((kv) => {
+      const real = truth.get(fromBytes(kv.key));
+      const isUnplaced = request.withUnplaced === true && kv.modRevision === 0;
+      return (
+        checkVersion(kv, real && isUnplaced ? { ...real, modRevision: 0 } : real, !request.keysOnly) &&
+        !isUnplaced
+      );
+    });
     assert.deepEqual(names, [...names].sort());
     assert.ok(gaps.withoutValue.every((name) => truth.has(fromBytes(name))));
     const named = new Set([

@@ -152,6 +152,9 @@ export class Clients {
     if (chance(leases)) {
       return this.#changeLeases();
     }
+    if (chance(plain) && chance(2)) {
+      return { deleteRange: DeleteRangeRequest.create({ key: Buffer.of(0), rangeEnd: Buffer.of(0) }) };
+    }
     if (chance(plain)) {
       const { requestPut: put, requestDeleteRange: deleteRange } = this.#write(this.#key(), true);
       return { put, deleteRange };

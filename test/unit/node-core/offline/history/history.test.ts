@@ -43,13 +43,7 @@ const work = (cluster: RecordedCluster, count: number) =>
   new Clients(cluster, seededRandom(count), { ...kubernetesHabits, keys: 10, leases: 0 }).send(count);
 
 const open = (cluster: RecordedCluster, log: RecordedLog, backups: string[] = []): LogHistory =>
-  createLogHistory(
-    log,
-    async (request) => cluster.range(request, 1000),
-    backups,
-    async () => cluster.status(),
-    500,
-  );
+  createLogHistory(log, cluster.ports, backups, 500);
 
 /** The key `/rest` is written before the log begins, and deleted at its end. */
 async function deleteKeyAtRest(value: string, backup: string) {
@@ -147,7 +141,7 @@ describe('a history', () => {
     const cluster = createCluster();
     const header = ResponseHeader.create({ clusterId: 0xbadn });
     const readLive = async () => ({ header, kvs: [], more: false, count: 0 });
-    const history = createLogHistory(new RecordedLog(cluster, 1), readLive, [], async () => cluster.status());
+    const history = createLogHistory(new RecordedLog(cluster, 1), { ...cluster.ports, readLive }, []);
     await assert.rejects(history.reach(0), /belongs to cluster 7, and the endpoint to cluster bad/);
   });
 

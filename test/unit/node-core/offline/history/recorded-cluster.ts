@@ -10,6 +10,7 @@ import {
   encodeRevisionKey,
 } from '../../../../../node-core/formats/schema/revision-key.js';
 import type { CommittedLog } from '../../../../../node-core/offline/history/committed-log.js';
+import type { LivePorts } from '../../../../../node-core/offline/history/log-history.js';
 import { FileBackend } from '../../../../../node-core/offline/open/file-backend.js';
 import { closeStores, openStores } from '../../../../../node-core/offline/open/open-state.js';
 import { Replay } from '../../../../../node-core/offline/open/replay.js';
@@ -118,6 +119,14 @@ export class RecordedCluster {
       raftAppliedIndex: index,
       raftTerm: 2,
     });
+  }
+
+  get ports(): LivePorts {
+    return {
+      readLive: async (request) => this.range(request, 1000),
+      readStatus: async () => this.status(),
+      isAuthOff: async () => !this.state.auth.isEnabled,
+    };
   }
 
   async saveBackup(path: string): Promise<void> {

@@ -55,10 +55,13 @@ function open(
   };
   return createLogHistory(
     log,
-    (request) => respond(() => cluster.range(request, pageKeys)),
+    {
+      readLive: (request) => respond(() => cluster.range(request, pageKeys)),
+      readStatus: () =>
+        hasStatus ? respond(() => cluster.status()) : Promise.reject(new ExpectedError('permission denied')),
+      isAuthOff: () => respond(() => !cluster.state.auth.isEnabled),
+    },
     backups,
-    () =>
-      hasStatus ? respond(() => cluster.status()) : Promise.reject(new ExpectedError('permission denied')),
     random.pick([8, 4096]),
   );
 }
@@ -75,7 +78,13 @@ async function audit(history: LogHistory, run: Run, fromRevision: number): Promi
   const toRevision = cluster.revision;
   for (const back of [3, 10, 30, 100, 300, toRevision]) {
     const revision = Math.max(fromRevision, toRevision - random.below(back + 1));
-    const range = { ...drawSpan(random), revision, limit: random.pick([0, 4]), keysOnly: random.chance(30) };
+    const range = {
+      ...drawSpan(random),
+      revision,
+      limit: random.pick([0, 4]),
+      keysOnly: random.chance(30),
+      withUnplaced: random.chance(50),
+    };
     if (!(await auditRange(history, cluster, range))) {
       lacking.push(`range at ${revision}`);
     }

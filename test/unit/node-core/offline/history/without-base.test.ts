@@ -3,9 +3,15 @@
 import assert from 'node:assert/strict';
 import { describe, type TestContext, test } from 'node:test';
 import { createLogHistory } from '../../../../../node-core/offline/history/history.js';
+import type { LogHistory } from '../../../../../node-core/offline/history/log-history.js';
 import {
+  AlarmRequest_AlarmAction as AlarmAction,
+  AlarmType,
+  AuthUserAddRequest,
   Compare,
   Compare_CompareTarget,
+  DeleteRangeRequest,
+  type InternalRaftRequest,
   PutRequest,
   RequestOp,
 } from '../../../../../proto/generated/etcdserverpb.js';
@@ -22,13 +28,16 @@ class Scene {
   readonly #firstIndex: number;
   #endedLeases = 0n;
 
-  constructor(t: TestContext) {
+  constructor(t: TestContext, ...beforeLog: readonly Partial<InternalRaftRequest>[]) {
     t.after(() => this.cluster.close());
     for (let id = 1; id <= oldLeaseCount; id += 1) {
       this.cluster.apply({ leaseGrant: { id: BigInt(id), ttl: 600 } });
       this.write(`/old/${id}`);
     }
     this.write('/old/event', { lease: BigInt(oldLeaseCount) });
+    for (const request of beforeLog) {
+      this.cluster.apply(request);
+    }
     this.#firstIndex = this.cluster.entries.length + 1;
   }
 
@@ -63,16 +72,24 @@ class Scene {
     this.revoke(this.#endedLeases);
   }
 
+  put(name: string, value = name): void {
+    this.cluster.apply({ put: PutRequest.create({ key: Buffer.from(name), value: Buffer.from(value) }) });
+  }
+
+  delete(range: Partial<DeleteRangeRequest>): void {
+    this.cluster.apply({ deleteRange: DeleteRangeRequest.create(range) });
+  }
+
+  open(): LogHistory {
+    const { cluster } = this;
+    cluster.apply({ compaction: { revision: cluster.revision, physical: false } });
+    return createLogHistory(new RecordedLog(cluster, this.#firstIndex), cluster.ports, []);
+  }
+
   /** Fails at a wrong change. Returns the number of changes after a revision that the history lacks. */
   async countMissingAfter(revision: number): Promise<number> {
     const { cluster } = this;
-    cluster.apply({ compaction: { revision: cluster.revision, physical: false } });
-    const history = createLogHistory(
-      new RecordedLog(cluster, this.#firstIndex),
-      async (request) => cluster.range(request, 1000),
-      [],
-      async () => cluster.status(),
-    );
+    const history = this.open();
     const request = { ...everything, fromRevision: revision + 1, toRevision: cluster.revision };
     const { changes, found } = await auditChanges(history, cluster, { ...request, values: 'new' });
     return changes - found;
@@ -149,4 +166,65 @@ describe('a history without a base', () => {
     scene.renew(20);
     assert.equal(await scene.countMissingAfter(revision), 0);
   });
+});
+
+describe('a log of plain puts that ends with the deletion of all keys', () => {
+  const alarm = { memberID: 1n, alarm: AlarmType.NOSPACE };
+  const raise = { alarm: { ...alarm, action: AlarmAction.ACTIVATE } };
+  const enableAuth = [
+    { authUserAdd: AuthUserAddRequest.create({ name: 'root', options: { noPassword: true } }) },
+    { authRoleAdd: { name: 'root' } },
+    { authUserGrantRole: { user: 'root', role: 'root' } },
+    { authEnable: {} },
+  ];
+  const readKeys = async (history: LogHistory, revision: number, withUnplaced: boolean) =>
+    (await history.range({ ...everything, revision, withUnplaced }))?.response.kvs.map(
+      ({ value, modRevision }) => `${Buffer.from(value)} ${modRevision}`,
+    );
+
+  test('has the values, although leases from before the log end afterwards', async (t) => {
+    const scene = new Scene(t);
+    scene.put('/a');
+    scene.put('/b');
+    const { revision } = scene.cluster;
+    scene.delete(everything);
+    scene.revoke(BigInt(oldLeaseCount));
+    scene.delete({ key: Buffer.from('/old/1') });
+    assert.deepEqual(await readKeys(scene.open(), revision, false), [`/a ${revision - 1}`, `/b ${revision}`]);
+  });
+
+  test('has a value without its revision if a deletion of unknown outcome follows it', async (t) => {
+    const scene = new Scene(t);
+    scene.put('/a');
+    scene.delete({ key: Buffer.from('/old/1') });
+    scene.put('/b');
+    const { revision } = scene.cluster;
+    scene.delete(everything);
+    const history = scene.open();
+    assert.deepEqual(await readKeys(history, revision, false), [`/b ${revision}`]);
+    assert.deepEqual(await readKeys(history, revision, true), ['/a 0', `/b ${revision}`]);
+    const request = { ...everything, fromRevision: revision, toRevision: revision, values: 'none' } as const;
+    assert.equal((await history.changes(request)).unplacedDeletions, 1);
+  });
+
+  const header = { id: 1n, username: 'root', authRevision: 4 };
+  for (const [cause, before, after] of [
+    ['an alarm', [raise], []],
+    ['an alarm that has ended', [raise], [{ alarm: { ...alarm, action: AlarmAction.DEACTIVATE } }]],
+    ['authentication', enableAuth, []],
+    ['authentication that has ended', enableAuth, [{ authDisable: {}, header }]],
+  ] as const) {
+    test(`does not show puts that were refused for ${cause}`, async (t) => {
+      const scene = new Scene(t, ...before);
+      const { revision } = scene.cluster;
+      scene.put('/a');
+      assert.equal(scene.cluster.revision, revision);
+      for (const request of after) {
+        scene.cluster.apply(request);
+      }
+      scene.cluster.apply({ deleteRange: DeleteRangeRequest.create(everything), header });
+      assert.equal(scene.cluster.revision, revision + 1);
+      assert.ok((await scene.countMissingAfter(1)) > 0);
+    });
+  }
 });
