@@ -26,6 +26,16 @@ export function openBase(file: DatabaseFile | undefined, temporaryDirectory: str
   return { file, backend, revision: Math.max(newest, readCompactRevision(backend)) };
 }
 
+/** A restore drops the members, and begins a new log whose first entries add the new ones. */
+export function resetAsRestored({ backend }: Base): void {
+  for (const bucket of ['members', 'members_removed'] as const) {
+    for (const { key } of [...backend.range(bucket, {})]) {
+      backend.delete(bucket, key);
+    }
+  }
+  backend.setConsistent({ index: 0, term: 0 });
+}
+
 /** Returns 0 if there was no compaction. */
 export const readCompactRevision = (backend: MomentBackend): number =>
   Math.max(

@@ -15,6 +15,7 @@ import {
   listsMember,
   openBase,
   reachBack,
+  resetAsRestored,
 } from './base.js';
 import { compareWithWitness, type Witness } from './compare-keys.js';
 import { LogReplay } from './log-replay.js';
@@ -88,6 +89,8 @@ interface Rebuilt {
   readonly isCompared: boolean;
 }
 
+type Rebuild = (path: string, base: Base) => Promise<Rebuilt | undefined>;
+
 const notOfCluster = 'is of another cluster, or from before a restore';
 const mayBeOther = 'may be of another cluster, or from before a restore';
 
@@ -115,15 +118,20 @@ class MomentSearch {
   }
 
   async #replayAny(log: CommittedLog): Promise<SavedMoment | undefined> {
-    const { backups, requireRoom } = this.#sources;
+    const { witness, requireRoom } = this.#sources;
     await requireRoom('temporary', log.totalBytes);
-    for (const path of backups) {
-      const saved = await this.#replayBackup(path, log);
-      if (saved !== undefined) {
-        return saved;
-      }
+    const saved = await this.#replayBackups((path, base) => this.#tryBackup(path, base, log));
+    if (saved !== undefined) {
+      return saved;
     }
     await reachBack(log, 0, this.#pace);
+    if (log.beginsWithRestore === true && witness !== undefined) {
+      // Each backup has its clause already.
+      const clauses = this.#unfit.length;
+      const restored = await this.#replayBackups((path, base) => this.#tryRestored(path, base, log));
+      this.#unfit.length = clauses;
+      return restored;
+    }
     if (!log.hasBeginning) {
       return undefined;
     }
@@ -133,12 +141,22 @@ class MomentSearch {
     });
   }
 
-  async #replayBackup(path: string, log: CommittedLog): Promise<SavedMoment | undefined> {
+  async #replayBackups(rebuild: Rebuild): Promise<SavedMoment | undefined> {
+    for (const path of this.#sources.backups) {
+      const saved = await this.#replayBackup(path, rebuild);
+      if (saved !== undefined) {
+        return saved;
+      }
+    }
+    return undefined;
+  }
+
+  async #replayBackup(path: string, rebuild: Rebuild): Promise<SavedMoment | undefined> {
     let isWriting = false;
     try {
       return await this.#sources.withBackup(path, (unpacked) =>
         this.#withBase(unpacked, async (base) => {
-          const rebuilt = await this.#tryBackup(path, base, log);
+          const rebuilt = await rebuild(path, base);
           isWriting = true;
           return rebuilt && this.#write(base, rebuilt, { kind: 'backup', path, revision: base.revision });
         }),
@@ -181,6 +199,16 @@ class MomentSearch {
         ? `the log does not reach back to ${path} (entries ${index + 1} to ${log.firstIndex - 1} are missing)`
         : `${path} ${mayBeOther} (it ends at entry ${index}, the log at ${log.lastIndex})`,
     );
+  }
+
+  /** Tries a backup as the one that the cluster was restored from. Only the witness can show that it is. */
+  async #tryRestored(path: string, base: Base, log: CommittedLog): Promise<Rebuilt | undefined> {
+    const { file, revision } = base;
+    if (revision > this.#sources.revision || (file && (await findHashProblem(file, this.#pace)))) {
+      return undefined;
+    }
+    resetAsRestored(base);
+    return this.#replay(base, log, 'unknown', path);
   }
 
   /** @param name begins a clause about the base */

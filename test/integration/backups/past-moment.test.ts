@@ -156,12 +156,14 @@ for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'], '3.7')) {
   });
 }
 
-test('a backup of another life of the cluster is no base, although it has the same ids and indexes', async (t) => {
+test('the snapshot that a cluster was restored from is a base, and no other of its former lives', async (t) => {
   if (!haveEtcd(t, '3.6')) {
     return;
   }
   const host = await createMemberHost(t, '3.6');
   const first = await host.start();
+  await put(first, 'first', 'replaced');
+  const stale = await backUp(host, first, 'stale.db');
   await put(first, 'first', 'kept');
   const origin = await backUp(host, first, 'origin.db');
   /** The two lives of the cluster end with the same put, at the same index. */
@@ -174,13 +176,22 @@ test('a backup of another life of the cluster is no base, although it has the sa
   };
   const sameEnd = await backUp(host, await live('red'), 'same-end.db');
   const client = await live('green');
-  const revision = await put(client, 'moment', 'now');
+  await put(client, 'moment', 'now');
+  const state = await passMoment(client);
+  const rev = `--rev=${state.revision}`;
   await put(client, 'color', 'blue');
   await compactAll(client);
-  for (const path of [origin, sameEnd]) {
-    const message = await refuse(host, `--rev=${revision}`, `--backups=${path}`);
+  for (const path of [stale, sameEnd]) {
+    const message = await refuse(host, rev, `--backups=${path}`);
     assert.match(message, /of another cluster, or from before a restore/u);
   }
+  const { path, base, compared } = await save(host, 'moment.db', rev, `--backups=${host.root}`);
+  assert.deepEqual([base, compared], [origin, true]);
+  await host.stop();
+  const { code, stderr } = await host.run('rescue', origin, rev, '--bump-revision=0', '--yes');
+  assert.equal(code, 0, stderr);
+  assert.deepEqual(await readState(await host.start()), state);
+  assert.deepEqual(await readState(await host.restore(path)), state);
 });
 
 test("without a base, etcd's own history gives a moment, which is no fresh backup and replaces none", async (t) => {
