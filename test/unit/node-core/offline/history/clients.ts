@@ -104,13 +104,18 @@ export class Clients {
 
   /**
    * Draws the first index of a log without a beginning. Nothing can tell a log that begins with a long, failed rerun
-   * from one that begins with the first run, so docs/history.md states that as an assumption.
+   * from one that begins with the first run, so docs/history.md states that as an assumption. That also holds if
+   * the log has the last writes of the first run: they would have failed before the others.
    */
   drawCut(): number {
     const { entries, revisionAfter } = this.#cluster;
     const countFailedReruns = (first: number) =>
       this.#isRerun.filter(
-        (is, index) => is && index >= first && revisionAfter[index] === revisionAfter[first - 1],
+        (is, index) =>
+          is &&
+          index >= first &&
+          revisionAfter[index] === revisionAfter[index - 1] &&
+          (revisionAfter[index] ?? 0) <= (revisionAfter[first - 1] ?? 0) + 5,
       ).length;
     let index = 2 + this.#random.below(entries.length);
     while (countFailedReruns(index) > 5) {
