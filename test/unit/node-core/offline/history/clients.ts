@@ -121,6 +121,10 @@ export class Clients {
     while (countFailedReruns(index) > 5) {
       index += 1;
     }
+    // Such a rerun must not follow later either.
+    if (this.#cluster.revision <= (revisionAfter[index - 1] ?? 0) + 5) {
+      this.#sent.length = 0;
+    }
     return index;
   }
 
