@@ -118,7 +118,7 @@ async function measureLog(bytes: number, count: number) {
         const command = process.execPath;
         results.peer.push(await measureRun({ command, args: [reader, join(directory, 'member', 'wal')] }));
         results.whole.push(
-          await measureRun({ command, args: [...get, `--rev=${firstRevision + 100}`], env }),
+          await measureRun({ command, args: [...get, `--rev=${firstRevision + 1_000}`], env }),
         );
         results.recent.push(await measureRun({ command, args: [...get, '--at=10m'], env }));
         for (const { keys, result } of screens) {

@@ -103,10 +103,12 @@ export class ControlPlane {
   /** The keys of each lease. */
   readonly leases = new Map<bigint, string[]>();
   revision = 1;
-  propose: (kind: ProposalKind, body: Uint8Array) => void = () => undefined;
+  propose: (kind: ProposalKind, body: Uint8Array, requestId: bigint) => void = () => undefined;
   readonly #random = seededRandom(27);
   #oldestPod = 0;
   #lease = 0n;
+  /** The member's bits, the time of its start, and a counter. */
+  #lastId = 0x694d_9a00_0000_0000n;
   #compactable = 1;
 
   constructor() {
@@ -138,7 +140,12 @@ export class ControlPlane {
   }
 
   compact(revision: number): void {
-    this.propose('compaction', CompactionRequest.encode({ revision }));
+    this.#propose('compaction', CompactionRequest.encode({ revision }));
+  }
+
+  #propose(kind: ProposalKind, body: Uint8Array): void {
+    this.#lastId += 1n;
+    this.propose(kind, body, this.#lastId);
   }
 
   #changePod(second: number): void {
@@ -160,13 +167,14 @@ export class ControlPlane {
 
   /** The events of a minute share a lease. */
   #changeLeases(): void {
-    this.#lease += 1n;
+    // etcd draws the id of a lease from its request ids.
+    this.#lastId += 1n;
+    this.#lease = this.#lastId;
     this.leases.set(this.#lease, []);
-    this.propose('leaseGrant', LeaseGrantRequest.encode({ id: this.#lease, ttl: eventSeconds }));
-    const id = this.#lease - BigInt(eventSeconds / 60);
-    const expired = this.leases.get(id);
+    this.#propose('leaseGrant', LeaseGrantRequest.encode({ id: this.#lease, ttl: eventSeconds }));
+    const [[id, expired] = [0n, undefined]] = this.leases.size > eventSeconds / 60 ? this.leases : [];
     if (expired !== undefined) {
-      this.propose('leaseRevoke', LeaseRevokeRequest.encode({ id }));
+      this.#propose('leaseRevoke', LeaseRevokeRequest.encode({ id }));
       this.leases.delete(id);
       this.revision += 1;
     }
@@ -208,7 +216,7 @@ export class ControlPlane {
   #proposeTxn(compare: Compare, operation: Partial<RequestOp>): void {
     const get = RequestOp.create({ requestRange: RangeRequest.create({ key: compare.key }) });
     const failure = compare.modRevision === 0 ? [] : [get];
-    this.propose(
+    this.#propose(
       'txn',
       TxnRequest.encode({ compare: [compare], success: [RequestOp.create(operation)], failure }),
     );

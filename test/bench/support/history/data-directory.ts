@@ -52,7 +52,7 @@ export async function writeDataDirectory(directory: string, logBytes: number): P
   }
   const log = new MemberLog(join(directory, 'member', 'wal'), plane.revision + 500);
   const firstRevision = plane.revision;
-  plane.propose = (kind, body) => log.append(kind, body);
+  plane.propose = (kind, body, id) => log.append(kind, body, id);
   for (let second = startSecond; second < startSecond + seconds; second += 1) {
     plane.run(second);
     log.flush(second);
@@ -87,9 +87,9 @@ class MemberLog {
   }
 
   /** As on a quiet cluster, each entry has a hard state of its own. */
-  append(kind: ProposalKind, body: Uint8Array): void {
+  append(kind: ProposalKind, body: Uint8Array, id: bigint): void {
     this.index += 1;
-    const data = encodeProposal({ id: (0x694dn << 48n) + BigInt(this.index), caller, kind, body });
+    const data = encodeProposal({ id, caller, kind, body });
     this.#writer.records.entry(Entry.create({ term, index: this.index, data }));
     this.#writer.records.hardState(this.#hardState);
   }
