@@ -1,7 +1,9 @@
 /** Turns a member's log and the live cluster into history. docs/history.md explains the method. */
 
 import { setImmediate, setTimeout } from 'node:timers/promises';
+import { emptyBytes } from '../../../proto/wire.js';
 import type { Steps } from '../../ports/turns.js';
+import { keyRange } from '../../storage/mvcc/key-range.js';
 import { createNames } from '../salvage/names.js';
 import { Backups } from './backups.js';
 import { listChanges } from './changes.js';
@@ -93,11 +95,11 @@ class History implements LogHistory {
   }
 
   range(request: PastRangeRequest, options: ReadOptions = {}): ReturnType<LogHistory['range']> {
-    const revision = request.revision ?? 0;
+    const { revision = 0, key = emptyBytes, rangeEnd = emptyBytes } = request;
     return this.#inTurn(options, () =>
       this.#readWithoutGaps(revision, revision, options, async ({ solution }) => {
         const result = await solution
-          ?.momentAt(revision, request.withUnplaced)
+          ?.momentAt(revision, keyRange(key, rangeEnd), request.withUnplaced)
           ?.range(request, options.signal);
         return { result, hasGaps: result === undefined || (!request.isPreview && hasGaps(result.gaps)) };
       }),

@@ -3,7 +3,7 @@
 import { RangeRequest, type RangeResponse, ResponseHeader } from '../../../proto/generated/etcdserverpb.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { findFirst } from '../../formats/number-table.js';
-import { keyRange } from '../../storage/mvcc/key-range.js';
+import { type KeyRange, keyRange } from '../../storage/mvcc/key-range.js';
 import type { Gaps } from './log-history.js';
 import { Row } from './solver/facts.js';
 import { findSpan } from './solver/key-order.js';
@@ -27,8 +27,17 @@ export class Moment {
   /** The revisions between the end of the log and the live keys. A base names all keys without these. */
   readonly #unread: number;
 
-  /** @param revision within the exact positions of the facts */
-  constructor(sources: ValueSources, revision: number, hasBase: boolean, withUnplaced: boolean) {
+  /**
+   * @param revision within the exact positions of the facts
+   * @param single limits the moment to one key, which needs no pass over all rows
+   */
+  constructor(
+    sources: ValueSources,
+    revision: number,
+    hasBase: boolean,
+    withUnplaced: boolean,
+    single?: KeyRange,
+  ) {
     const { facts, live } = sources;
     const from = facts.findLastUpTo(revision);
     const to = Math.max(from, facts.findFirstFrom(revision));
@@ -39,13 +48,16 @@ export class Moment {
     this.#unread = hasBase ? 0 : Math.max(0, live.highestRevision - facts.low.get(facts.stepCount));
     this.#rows = new Int32Array(this.#sorted.length);
     const nextRows = new Int32Array(this.#sorted.length);
-    for (let row = facts.rowCount - 1; row > 0; row -= 1) {
+    const span = single && findSpan(facts.program.names.keys, this.#sorted, single);
+    const keys = this.#sorted.subarray(span?.from, span?.to);
+    const newest = single === undefined ? facts.rowCount - 1 : facts.lastRow.get(keys[0] ?? 0);
+    for (let row = newest; row > 0; row = single === undefined ? row - 1 : facts.previous.get(row)) {
       const key = facts.key.get(row);
       if (key !== 0 && this.#rows[key] === 0) {
         (facts.beginOf(row) > to ? nextRows : this.#rows)[key] = row;
       }
     }
-    this.#sorted.forEach((key, place) => {
+    keys.forEach((key, at) => {
       const row = this.#rows[key] ?? 0;
       const next = nextRows[key] ?? 0;
       const isSteady = row !== 0 && facts.isSteady(row, next, from, to);
@@ -56,7 +68,7 @@ export class Moment {
           (withUnplaced && isUnplacedPut(facts, row));
         const list = isSteady && isKnown && facts.exists.get(row) === yes ? this.#present : this.#undecided;
         list.rows.push(row);
-        list.places.push(place);
+        list.places.push((span?.from ?? 0) + at);
       }
     });
   }

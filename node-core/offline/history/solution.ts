@@ -1,6 +1,7 @@
 /** What follows from the newest part of a log. */
 
 import type { Steps } from '../../ports/turns.js';
+import type { KeyRange } from '../../storage/mvcc/key-range.js';
 import type { Backups } from './backups.js';
 import { Moment } from './moment.js';
 import { type Base, readBase } from './solver/base.js';
@@ -104,7 +105,8 @@ export class Solution implements ValueSources {
     return facts.blindRevocations.some((step) => step >= position && facts.wrote.get(step) !== no);
   }
 
-  momentAt(revision: number, withUnplaced = false): Moment | undefined {
+  /** Returns a moment that can respond to requests for this range. */
+  momentAt(revision: number, range: KeyRange, withUnplaced = false): Moment | undefined {
     if (
       this.revisions === undefined ||
       revision < this.revisions.oldest ||
@@ -113,6 +115,9 @@ export class Solution implements ValueSources {
       return undefined;
     }
     const hasBase = this.base !== undefined && this.base.revision <= revision;
+    if (range.single) {
+      return new Moment(this, revision, hasBase, withUnplaced, range);
+    }
     const name = `${revision} ${withUnplaced}`;
     const moment = this.#moments.get(name) ?? new Moment(this, revision, hasBase, withUnplaced);
     this.#moments.delete(name);
