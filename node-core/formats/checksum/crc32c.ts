@@ -27,25 +27,39 @@ function makeTable(): Int32Array {
   return table;
 }
 
-/** Slicing by 16. V8 takes a closure's table for a constant, but not a variable of the bundle: that is a third slower. */
+/**
+ * Slicing by 16. V8 takes a closure's table for a constant, but not a variable of the bundle: that is a third slower.
+ * It does not inline a function for so many lookups, all of which are within the table.
+ */
 function createChecksum(table: Int32Array) {
-  const addWord = (word: number, row: number): number =>
-    elementAt(table, (row + 3) * 256 + (word & 0xff)) ^
-    elementAt(table, (row + 2) * 256 + ((word >>> 8) & 0xff)) ^
-    elementAt(table, (row + 1) * 256 + ((word >>> 16) & 0xff)) ^
-    elementAt(table, row * 256 + (word >>> 24));
   return (view: DataView, start: number, end: number, previous: number): number => {
     let crc = ~previous;
     let at = start;
     for (; at + stepBytes <= end; at += stepBytes) {
+      const first = view.getInt32(at, true) ^ crc;
+      const second = view.getInt32(at + 4, true);
+      const third = view.getInt32(at + 8, true);
+      const fourth = view.getInt32(at + 12, true);
       crc =
-        addWord(view.getInt32(at + 12, true), 0) ^
-        addWord(view.getInt32(at + 8, true), 4) ^
-        addWord(view.getInt32(at + 4, true), 8) ^
-        addWord(view.getInt32(at, true) ^ crc, 12);
+        (table[0x300 + (fourth & 0xff)] as number) ^
+        (table[0x200 + ((fourth >>> 8) & 0xff)] as number) ^
+        (table[0x100 + ((fourth >>> 16) & 0xff)] as number) ^
+        (table[0x000 + (fourth >>> 24)] as number) ^
+        (table[0x700 + (third & 0xff)] as number) ^
+        (table[0x600 + ((third >>> 8) & 0xff)] as number) ^
+        (table[0x500 + ((third >>> 16) & 0xff)] as number) ^
+        (table[0x400 + (third >>> 24)] as number) ^
+        (table[0xb00 + (second & 0xff)] as number) ^
+        (table[0xa00 + ((second >>> 8) & 0xff)] as number) ^
+        (table[0x900 + ((second >>> 16) & 0xff)] as number) ^
+        (table[0x800 + (second >>> 24)] as number) ^
+        (table[0xf00 + (first & 0xff)] as number) ^
+        (table[0xe00 + ((first >>> 8) & 0xff)] as number) ^
+        (table[0xd00 + ((first >>> 16) & 0xff)] as number) ^
+        (table[0xc00 + (first >>> 24)] as number);
     }
     for (; at < end; at += 1) {
-      crc = elementAt(table, (crc ^ view.getUint8(at)) & 0xff) ^ (crc >>> 8);
+      crc = (table[(crc ^ view.getUint8(at)) & 0xff] ?? 0) ^ (crc >>> 8);
     }
     return ~crc >>> 0;
   };

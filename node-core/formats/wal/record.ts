@@ -29,8 +29,8 @@ export function readFrameHeader(bytes: DataView, offset: number): FrameHeader | 
     return 'none';
   }
   const top = high >>> 24;
-  const recordBytes = (high & 0xff_ffff) * 2 ** 32 + low;
-  const paddingBytes = paddingOf(recordBytes);
+  const recordBytes = (high & 0xff_ffff) === 0 ? low : (high & 0xff_ffff) * 2 ** 32 + low;
+  const paddingBytes = paddingOf(low);
   const valid = recordBytes > 0 && top === (paddingBytes === 0 ? 0 : 0x80 | paddingBytes);
   return valid ? { recordBytes, paddingBytes } : 'invalid';
 }
@@ -43,5 +43,5 @@ export function writeFrameHeader(bytes: DataView, offset: number, recordBytes: n
 }
 
 export function paddingOf(recordBytes: number): number {
-  return (8 - (recordBytes % 8)) % 8;
+  return -recordBytes & 7;
 }

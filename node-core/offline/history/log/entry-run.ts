@@ -15,7 +15,7 @@ export class EntryRun {
   }
 
   offsetOf(index: number): number {
-    return this.#places[2 * (index - this.first)] ?? 0;
+    return (this.#places[2 * (index - this.first)] ?? 0) | 0;
   }
 
   crcOf(index: number): number {

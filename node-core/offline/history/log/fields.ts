@@ -1,5 +1,7 @@
 const fieldsMax = 4;
 const varintBytesMax = 10;
+/** The bit of a varint's byte that says that another follows. */
+const continues = 0x80;
 
 /**
  * Reads a record, an entry or a hard state in place. Each is a message of a few numbers, and at most one field of bytes.
@@ -10,7 +12,6 @@ export class Fields {
   start = 0;
   end = 0;
   readonly #numbers = new Float64Array(fieldsMax + 1);
-  #at = 0;
 
   /** Returns 0 for a field that is missing. A number beyond 2^53 is rounded. */
   get(field: number): number {
@@ -28,34 +29,28 @@ export class Fields {
     }
     this.start = 0;
     this.end = 0;
-    this.#at = start;
-    while (this.#at < end) {
-      const tag = bytes[this.#at] ?? 0;
-      const value = this.#readVarint(bytes, this.#at + 1);
-      if (tag === bytesField * 8 + 2 && value <= end - this.#at) {
-        this.start = this.#at;
-        this.end = this.start + value;
-        this.#at = this.end;
-      } else if (tag % 8 === 0 && tag > 0 && tag < bytesField * 8 && !Number.isNaN(value)) {
+    for (let at = start; at < end; ) {
+      const tag = bytes[at] ?? 0;
+      const last = Math.min(end - 1, at + varintBytesMax);
+      let value = 0;
+      let byte = continues;
+      for (let unit = 1; byte >= continues && at < last; unit *= continues) {
+        at += 1;
+        byte = bytes[at] ?? 0;
+        value += (byte & (continues - 1)) * unit;
+      }
+      at += 1;
+      if (byte < continues && tag === bytesField * 8 + 2 && value <= end - at) {
+        this.start = at;
+        // V8 keeps an offset an integer only if it is told so.
+        at += value | 0;
+        this.end = at;
+      } else if (byte < continues && (tag & 7) === 0 && tag > 0 && tag < bytesField * 8) {
         numbers[tag >>> 3] = value;
       } else {
         return false;
       }
     }
-    return this.#at === end;
-  }
-
-  /** Returns NaN for one that is too long. */
-  #readVarint(bytes: Uint8Array, start: number): number {
-    let value = 0;
-    for (let at = start, unit = 1; at < start + varintBytesMax; at += 1, unit *= 128) {
-      const byte = bytes[at] ?? 0;
-      value += (byte & 0x7f) * unit;
-      if (byte < 0x80) {
-        this.#at = at + 1;
-        return value;
-      }
-    }
-    return Number.NaN;
+    return true;
   }
 }

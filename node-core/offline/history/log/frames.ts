@@ -24,7 +24,7 @@ export class Frames {
   /** @param open returns the file's descriptor */
   constructor(open: () => number, windowBytes: number) {
     this.#open = open;
-    this.#room = Buffer.allocUnsafe(windowBytes);
+    this.#room = new Uint8Array(windowBytes);
   }
 
   get type(): number {
@@ -72,13 +72,14 @@ export class Frames {
     if (typeof header === 'string' || header.recordBytes > recordBytesMax) {
       return false;
     }
-    const frameBytes = frameHeaderBytes + header.recordBytes + header.paddingBytes;
+    const recordBytes = header.recordBytes | 0;
+    const frameBytes = frameHeaderBytes + recordBytes + header.paddingBytes;
     if (!this.#load(offset, frameBytes)) {
       return false;
     }
     this.end = offset + frameBytes;
     const start = offset - this.#windowStart + frameHeaderBytes;
-    return this.#record.read(this.#window, start, start + header.recordBytes, field.data);
+    return this.#record.read(this.#window, start, start + recordBytes, field.data);
   }
 
   #load(offset: number, length: number): boolean {
@@ -89,7 +90,7 @@ export class Frames {
     if (length <= this.#room.length) {
       this.#window = readBytes(descriptor, offset, this.#room.length, this.#room);
     } else if (offset + length <= fstatSync(descriptor).size) {
-      this.#window = readBytes(descriptor, offset, length);
+      this.#window = readBytes(descriptor, offset, length, new Uint8Array(length));
     } else {
       return false;
     }

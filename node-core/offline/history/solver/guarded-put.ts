@@ -107,12 +107,12 @@ export class GuardedPutReader {
 
   /** Goes to the first byte of a field of bytes. @returns its end */
   #enter(first: number): number {
-    const length = this.#take(first) ? this.#readVarint(lengthBytesMax) : malformed;
+    const length = this.#take(first) ? this.#readVarint(lengthBytesMax) | 0 : malformed;
     return length === malformed || this.#at + length > this.#data.length ? malformed : this.#at + length;
   }
 
   #take(byte: number): boolean {
-    const isNext = this.#data[this.#at] === byte;
+    const isNext = this.#at >= 0 && this.#at < this.#data.length && this.#data[this.#at] === byte;
     this.#at += isNext ? 1 : 0;
     return isNext;
   }
