@@ -2,7 +2,8 @@
  * One number for each of millions of rows. A column grows when it is written, and a row that never was reads as 0.
  * Its capacity may be generous: the system backs only the pages that are written.
  *
- * Each type of array has a class of its own. V8 compiles a shared one for all three, which is measurably slower.
+ * Each type of array has a class of its own. V8 compiles a shared one for all three, which is measurably slower. A row
+ * is made an integer and checked first, because one read outside an array would slow down those of all columns.
  */
 export interface Column<T extends number = number> {
   get(row: number): T;
@@ -22,14 +23,15 @@ export class ByteColumn<T extends number = number> implements Column<T> {
   }
 
   get(row: number): T {
-    return (this.#values[row] ?? 0) as T;
+    const at = row >>> 0;
+    return (at < this.#values.length ? this.#values[at] : 0) as T;
   }
 
   set(row: number, value: T): void {
     if (row >= this.#values.length) {
       this.#values = copyInto(new Uint8Array(2 * row + 1), this.#values);
     }
-    this.#values[row] = value;
+    this.#values[row | 0] = value;
   }
 }
 
@@ -41,14 +43,15 @@ export class IntColumn implements Column {
   }
 
   get(row: number): number {
-    return this.#values[row] ?? 0;
+    const at = row >>> 0;
+    return at < this.#values.length ? (this.#values[at] as number) : 0;
   }
 
   set(row: number, value: number): void {
     if (row >= this.#values.length) {
       this.#values = copyInto(new Int32Array(2 * row + 1), this.#values);
     }
-    this.#values[row] = value;
+    this.#values[row | 0] = value;
   }
 }
 
@@ -60,13 +63,14 @@ export class FloatColumn implements Column {
   }
 
   get(row: number): number {
-    return this.#values[row] ?? 0;
+    const at = row >>> 0;
+    return at < this.#values.length ? (this.#values[at] as number) : 0;
   }
 
   set(row: number, value: number): void {
     if (row >= this.#values.length) {
       this.#values = copyInto(new Float64Array(2 * row + 1), this.#values);
     }
-    this.#values[row] = value;
+    this.#values[row | 0] = value;
   }
 }

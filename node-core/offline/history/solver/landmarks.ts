@@ -179,8 +179,10 @@ function claimByGuards(program: Program, live: KeyList, { fromStep, claims, role
   };
   for (let step = fromStep; step < program.stepCount; step += 1) {
     const key = guard.get(step) === noGuard ? 0 : keyOf.get(firstOp.get(step) + 2);
-    for (const op of key === 0 ? program.listPuts(step) : []) {
-      highest.set(keyOf.get(op), Number.POSITIVE_INFINITY);
+    if (key === 0) {
+      for (const op of program.listPuts(step)) {
+        highest.set(keyOf.get(op), Number.POSITIVE_INFINITY);
+      }
     }
     const isUnguarded = key === 0 || highest.get(key) === Number.POSITIVE_INFINITY;
     roles[step - fromStep] = isUnguarded ? Role.writer : presume(step, key);

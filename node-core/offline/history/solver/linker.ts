@@ -6,7 +6,7 @@ import { IntColumn } from './column.js';
 import { type Facts, noLease, Row, unknownLease } from './facts.js';
 import type { KeyList } from './key-list.js';
 import { findSpan, rangeOf } from './key-order.js';
-import { Flag, Op, type Program } from './program.js';
+import { Flag, noGuard, Op, type Program } from './program.js';
 import { no, truthOf, yes } from './truth.js';
 
 /** Limits the memory for range deletions and revocations whose keys stay undecided, and so come up again and again. */
@@ -34,8 +34,30 @@ export class Linker {
   /** Adds the rows of the next step. All comparisons see the state before its first write. */
   link(): void {
     const facts = this.#facts;
-    const { firstOp, kind, names } = this.#program;
+    const { firstOp, guard, key, kind, number, names } = this.#program;
     const step = facts.stepCount;
+    const write = firstOp.get(step) + 2;
+    if (guard.get(step) !== noGuard && kind.get(write) === Op.put && number.get(write) === 0) {
+      // A short cut for nearly all steps of Kubernetes.
+      const before = this.#findKeyRow(key.get(write));
+      facts.operand.set(write - 1, before);
+      facts.lastRow.set(key.get(write), facts.addRow(Row.put, key.get(write), write, before));
+    } else {
+      this.#linkOperations(step);
+    }
+    facts.isDirty.set(step, 1);
+    facts.stepCount += 1;
+    facts.firstRow.set(step + 1, facts.rowCount);
+    if (facts.rowCount > spareRows + rowsPerNameMax * (firstOp.get(step + 1) + names.keys.count)) {
+      throw new ExpectedError(
+        'the log deletes too many keys whose existence it does not show: take a backup, and the history after it is exact',
+      );
+    }
+  }
+
+  #linkOperations(step: number): void {
+    const facts = this.#facts;
+    const { firstOp, kind } = this.#program;
     const end = firstOp.get(step + 1);
     for (let op = firstOp.get(step); op < end; op += 1) {
       if (kind.get(op) === Op.compare) {
@@ -49,14 +71,6 @@ export class Linker {
       if (facts.beginOf(facts.lastRow.get(key)) <= step) {
         this.#addKeyRow(Row.keep, key, firstOp.get(step));
       }
-    }
-    facts.isDirty.set(step, 1);
-    facts.stepCount += 1;
-    facts.firstRow.set(step + 1, facts.rowCount);
-    if (facts.rowCount > spareRows + rowsPerNameMax * (end + names.keys.count)) {
-      throw new ExpectedError(
-        'the log deletes too many keys whose existence it does not show: take a backup, and the history after it is exact',
-      );
     }
   }
 

@@ -5,7 +5,7 @@ import { ByteColumn } from './column.js';
 import { Comparisons, type ReadValue } from './comparisons.js';
 import { type Facts, Row, unknownLease } from './facts.js';
 import { Flag, noGuard, noParent, Op, type Program } from './program.js';
-import { relate } from './transitions.js';
+import { recordPut, relate } from './transitions.js';
 import { and, no, not, or, type Truth, truthOf, unknown, yes } from './truth.js';
 
 /** Stands for no writer and for writers in several branches. Else a writer is an operation. */
@@ -30,13 +30,16 @@ export class Outcomes {
     this.#comparisons = new Comparisons(facts, readValue);
   }
 
-  /** Draws all conclusions that need no other step. */
-  settle(step: number): void {
+  /**
+   * Draws all conclusions that need no other step.
+   * @param isNew true right after the step was linked
+   */
+  settle(step: number, isNew = false): void {
     const facts = this.#facts;
     this.#step = step;
     this.#firstOp = this.#program.firstOp.get(step);
     this.#endOp = this.#program.firstOp.get(step + 1);
-    if (step < facts.stepCount && this.#replayGuarded()) {
+    if (step < facts.stepCount && this.#replayGuarded(isNew)) {
       facts.isDirty.set(step, 0);
     }
     while (facts.isDirty.get(step) === 1) {
@@ -55,7 +58,7 @@ export class Outcomes {
    * A short cut for nearly all steps of Kubernetes: a guarded write at a known revision, on a known state.
    * @returns false if the step is not one of these
    */
-  #replayGuarded(): boolean {
+  #replayGuarded(isNew: boolean): boolean {
     const facts = this.#facts;
     const step = this.#step;
     const guard = this.#program.guard.get(step);
@@ -79,7 +82,11 @@ export class Outcomes {
     this.#learnHolds(this.#firstOp, wins);
     facts.learnOfStep(facts.wrote, step, wins, step);
     facts.narrowRevision(step + 1, revision, revision);
-    relate(facts, row, wins);
+    if (isNew && wins === yes && facts.kind.get(row) === Row.put) {
+      recordPut(facts, row, revision);
+    } else {
+      relate(facts, row, wins);
+    }
     return true;
   }
 

@@ -12,6 +12,7 @@ import { findLivePuts, type LivePut } from './live-puts.js';
 import { pinNamedPuts } from './named-puts.js';
 import { Outcomes } from './outcomes.js';
 import { Flag, type Program } from './program.js';
+import { countBack } from './transitions.js';
 import { Trials } from './trials.js';
 import { no, unknown } from './truth.js';
 
@@ -80,7 +81,7 @@ export class Solver {
       this.#arrive(program.index.get(step));
       this.#admission.add(step);
       this.#linker.link();
-      this.#outcomes.settle(step);
+      this.#outcomes.settle(step, true);
       this.#linker.noteWipe(step);
       if (step % stepsPerTurn === 0) {
         yield;
@@ -183,6 +184,7 @@ export class Solver {
         last < 0 || first > facts.stepCount ? 0 : this.#findLiveRow(key, last, Math.max(first, last));
       if (row !== 0) {
         observe(facts, row, keys);
+        countBack(facts, row);
         this.#observeValue(row);
       }
       return row === 0;

@@ -36,6 +36,41 @@ export function relate(facts: Facts, row: number, isExecuted: Truth): Truth {
   }
 }
 
+/** Does what `relate` does for a plain put at a known revision, on a known state, if nothing is known of its row yet. */
+export function recordPut(facts: Facts, row: number, revision: number): void {
+  const before = facts.previous.get(row);
+  const isNew = facts.exists.get(before) === no;
+  facts.isChange.set(row, yes);
+  facts.exists.set(row, yes);
+  facts.modLow.set(row, revision);
+  facts.modHigh.set(row, revision);
+  facts.version.set(row, isNew ? 1 : nextVersion(facts, before));
+  facts.created.set(row, isNew ? revision : facts.created.get(before));
+  facts.lease.set(row, leaseOf(facts, row));
+}
+
+/**
+ * Passes the version and the creation of a live key back along its guarded puts, as `relate` would. Nothing else
+ * reads these rows, so only the steps at the end of the run are woken.
+ */
+export function countBack(facts: Facts, liveRow: number): void {
+  const { version, created, previous, step } = facts;
+  const isPlain = (row: number): boolean =>
+    facts.kind.get(row) === Row.put &&
+    facts.isChange.get(row) === yes &&
+    facts.program.guard.get(step.get(row)) > 0;
+  let row = liveRow;
+  for (let before = previous.get(row); isPlain(row) && isPlain(before); before = previous.get(row)) {
+    if (version.get(row) <= 2 || version.get(before) !== 0 || created.get(before) !== 0) {
+      break;
+    }
+    version.set(before, version.get(row) - 1);
+    created.set(before, created.get(row));
+    row = before;
+  }
+  facts.wake(row);
+}
+
 /** Returns whether the operation of a row changes the state before it. */
 function findApplies(facts: Facts, row: number, before: number): Truth {
   const exists = facts.exists.get(before);

@@ -34,7 +34,9 @@ export class Trials {
     let hasLearned = false;
     let reserve = 0;
     const firstExact = this.#findFirstExact();
-    for (let step = facts.stepCount - 1; step >= fromStep && this.#left > reserve; step -= 1) {
+    // Older entries decide the first steps of a window for less.
+    const oldest = program.isWhole ? fromStep : Math.max(fromStep, firstExact);
+    for (let step = facts.stepCount - 1; step >= oldest && this.#left > reserve; step -= 1) {
       if (step === firstExact - 1) {
         reserve = Math.max(0, this.#left - budget.edge);
       }
