@@ -41,6 +41,8 @@ export interface TimelinePorts {
 
 /** The first block is small, so that the last minutes are shown at once. */
 const blockRevisions = { first: 2_000, most: 32_000 } as const;
+/** About ten minutes of a cluster with 100 nodes. */
+const previewRevisions = 8_000;
 const partEveryMs = 400;
 /** Every API server shows its name within this time, and a mass deletion may have begun earlier. */
 const marginMs = minuteMs;
@@ -94,7 +96,7 @@ async function readPreview(
   collector: TimelineCollector,
   options: ReadOptions,
 ): Promise<Timeline> {
-  const wanted = Math.max(1, collector.fromRevision - 1 - blockRevisions.first);
+  const wanted = Math.max(1, collector.fromRevision - 1 - previewRevisions);
   await collector.readBack(Math.max(wanted, (await source.reach(wanted, options)).oldestRevision) + 1);
   const { fromRevision } = collector;
   const marks = await source.marks(fromRevision - 1, options);
@@ -143,7 +145,8 @@ function findFirstRevision(start: Start, { samples, ceilings }: TimelineClock): 
 
 async function prepare(ports: TimelinePorts) {
   const { client, reads, registryRoot, signal, onProgress, openKeyring } = ports;
-  const [root, memberNames] = await Promise.all([
+  const [log, root, memberNames] = await Promise.all([
+    openLog(ports),
     searchRegistry(client, reads, { likelyRoot: registryRoot, signal }).catch(ignoreDenied),
     // The server of a file is called after the file.
     ports.isFile ? new Map() : readMemberNames(client, signal),
@@ -152,7 +155,10 @@ async function prepare(ports: TimelinePorts) {
     ...new Set([...(root === undefined ? [] : [root]), ...likelyRoots(registryRoot), ...knownRoots]),
   ];
 
-  const { source, origin } = await openSource(ports, roots);
+  const { source, origin }: OpenSource =
+    log instanceof NoLogError
+      ? await replaySource(client, roots, log.message, signal)
+      : { source: log, origin: { kind: 'log' } };
   const { newestRevision } = await source.reach(Number.MAX_SAFE_INTEGER, { signal, onProgress });
   const readLive = async (prefix: ByteString) => {
     const range = { key: rangeStart(prefix), rangeEnd: rangeEnd(prefixEnd(prefix)) };
@@ -179,21 +185,19 @@ interface OpenSource {
   readonly origin: Timeline['origin'];
 }
 
-async function openSource(
-  { openHistory, client, signal, onProgress }: TimelinePorts,
-  roots: readonly ByteString[],
-): Promise<OpenSource> {
-  const past = new Past(client, openHistory, {});
-  // The history of the log is used directly. Its first call shows whether it can be read.
-  const source = await past
+/** The history of the log is used directly. Its first call shows whether it can be read. */
+function openLog({
+  openHistory,
+  client,
+  signal,
+  onProgress,
+}: TimelinePorts): Promise<ChangeSource | NoLogError> {
+  return new Past(client, openHistory, {})
     .read(
       async (history) => history.reach(Number.MAX_SAFE_INTEGER, { signal, onProgress }).then(() => history),
       signal,
     )
     .catch((error: unknown) => (error instanceof NoLogError ? error : Promise.reject(error)));
-  return source instanceof NoLogError
-    ? replaySource(client, roots, source.message, signal)
-    : { source, origin: { kind: 'log' } };
 }
 
 async function replaySource(

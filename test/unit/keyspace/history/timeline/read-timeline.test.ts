@@ -90,7 +90,7 @@ const tell = (timeline: Timeline, marksMax = 40): string =>
 describe('the times of a timeline', () => {
   test('count each change in its minute, across blocks, and come newest first', async () => {
     const history = startKubernetes();
-    history.run(3 * 3_600);
+    history.run(4 * 3_600);
     for (let index = 0; index < 500; index += 1) {
       history.put(`/app/${index}`, 'x');
     }
