@@ -26,7 +26,7 @@ export function chooseMoment(
     const openHistory = createHistoryOpener({ kind: 'stopped', walDirectory, backups }, invocation);
     const target = { openHistory, openKeyring: createKeyringOpener(invocation), registryRoot };
     try {
-      return (await findPastMoment(wanted, new CommandPast(client, target, io), io, target)).moment;
+      return findPastMoment(wanted, new CommandPast(client, target, io), io, target);
     } finally {
       await openHistory.close?.();
     }

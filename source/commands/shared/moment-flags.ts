@@ -1,7 +1,8 @@
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { formatPastRevision } from '../../base/text/format-past-revision.js';
+import { formatNumber } from '../../base/text/quantities.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import { findMoment } from '../../keyspace/history/find-moment.js';
+import { type FoundMoment, findMoment } from '../../keyspace/history/find-moment.js';
 import type { Moment } from '../../keyspace/history/moment.js';
 import { parseMoment, type RequestedMoment } from '../../keyspace/history/parse-moment.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
@@ -49,15 +50,16 @@ export function parseTimeFlag(flags: FlagValues, name: string, nowMs: number): P
   return parsed.wanted.kind === 'now' ? undefined : parsed.wanted;
 }
 
-/** Finds a moment, also in the log. @throws ExpectedError when it cannot be read, or its time is not known */
-export async function findPastMoment(
+type SearchArguments = Parameters<typeof searchMoment>;
+
+function searchMoment(
   wanted: PastMoment,
   past: CommandPast,
   io: CommandIo,
   { registryRoot }: Pick<ConnectionTarget, 'registryRoot'>,
-): Promise<{ readonly moment: Moment; readonly newest: number }> {
+): Promise<FoundMoment> {
   const client = past.decrypt(past.probes);
-  const found = await findMoment(wanted, {
+  return findMoment(wanted, {
     client,
     past: past.probes.past,
     clock: [],
@@ -66,10 +68,36 @@ export async function findPastMoment(
     registryRoots: likelyRoots(registryRoot),
     reads: createPacedReads(client, io),
   });
+}
+
+/** Finds a moment, also in the log. @throws ExpectedError when it cannot be read, or its time is not known */
+export async function findPastMoment(...search: SearchArguments): Promise<Moment> {
+  const found = await searchMoment(...search);
   if (found.kind === 'refused') {
     throw new ExpectedError(found.reason);
   }
-  return found;
+  return found.moment;
+}
+
+/**
+ * Finds the moment of `--since`. A time before the log's first known one means all of the log, which stderr says.
+ * `isCut` is true if the cluster is older than that log. @throws ExpectedError
+ */
+export async function findStart(
+  ...search: SearchArguments
+): Promise<{ readonly moment: Moment; readonly newest: number; readonly isCut: boolean }> {
+  const [, , io] = search;
+  const found = await searchMoment(...search);
+  if (found.kind === 'moment') {
+    return { ...found, isCut: false };
+  }
+  if (found.oldestLogged === undefined) {
+    throw new ExpectedError(found.reason);
+  }
+  const { oldestLogged: revision, newest, isCompacted: isCut } = found;
+  const text = `No known time of the log is that early, so this is all of it, since rev ${formatNumber(revision)}.`;
+  await write(io.stderr, `${text}\n`);
+  return { moment: { revision, time: undefined }, newest, isCut };
 }
 
 /**
@@ -89,7 +117,7 @@ export async function findRevision(
   if (wanted.kind === 'revision') {
     return wanted.revision;
   }
-  const { moment } = await findPastMoment(wanted, new CommandPast(storedClient, target, io), io, target);
+  const moment = await findPastMoment(wanted, new CommandPast(storedClient, target, io), io, target);
   await write(io.stderr, `${label} ${formatPastRevision(moment, io.now())}\n`);
   return moment.revision;
 }

@@ -22,7 +22,7 @@ import { toLoggedChange } from '../../keyspace/watch/logged-change.js';
 import { ChangeRates, type RateTable } from '../../keyspace/watch/rates.js';
 import type { Invocation } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';
-import { findPastMoment, type PastMoment } from '../shared/moment-flags.js';
+import { findStart, type PastMoment } from '../shared/moment-flags.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { rightAligned, tableText } from '../shared/output/table.js';
 import { linesText, write } from '../shared/output/write.js';
@@ -49,7 +49,7 @@ export function showTopSince(
   const { io } = invocation;
   const past = new CommandPast(client, target, io);
   return past.run(async () => {
-    const { moment: since, newest } = await findPastMoment(wanted, past, io, target);
+    const { moment: since, newest, isCut } = await findStart(wanted, past, io, target);
     const endMs =
       target.file === undefined ? io.now() : (await readNewestMoment(past.decrypt(), io.now())).time?.atMs;
     const span = { since, newest, endMs };
@@ -63,7 +63,7 @@ export function showTopSince(
         text: () => totalsText(totals, span, options, io.now()),
       },
     ]);
-    return missing > 0 ? incompletePast.code : 0;
+    return missing > 0 || isCut ? incompletePast.code : 0;
   });
 }
 

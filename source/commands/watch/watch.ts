@@ -1,4 +1,5 @@
 import type { Event } from '../../../proto/generated/mvccpb.js';
+import { formatPastRevision } from '../../base/text/format-past-revision.js';
 import type { Json } from '../../base/text/json-output.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
@@ -17,7 +18,7 @@ import { fileFlag } from '../shared/file-flag.js';
 import { type KeyRange, parseKeyOperand, prefixRange } from '../shared/key-range.js';
 import { keyringFlags } from '../shared/keyring-flags.js';
 import { queueMessages } from '../shared/message-queue.js';
-import { findRevision, type PastMoment, parseTimeFlag } from '../shared/moment-flags.js';
+import { findStart, type PastMoment, parseTimeFlag } from '../shared/moment-flags.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag } from '../shared/output/format.js';
 import { createPrinter, type Printer } from '../shared/output/printer.js';
@@ -93,8 +94,10 @@ export const watchCommand: Command = {
     const options = parseWatchFlags(invocation);
     const since = parseSince(invocation);
     return withClient(invocation, async (client, target) => {
-      const after = await findRevision(since, client, invocation.io, target, 'since');
-      const startRevision = after === 0 ? options.startRevision : after + 1;
+      const startRevision =
+        since === undefined
+          ? options.startRevision
+          : (await findSince(since, client, target, invocation)) + 1;
       const ended = new AbortController();
       const [code] = await Promise.all([
         printChanges(client, target, invocation, { ...options, startRevision }).finally(() => ended.abort()),
@@ -137,6 +140,20 @@ export function printChanges(
     () => tail.run(target.file !== undefined),
     (code) => code,
   );
+}
+
+async function findSince(
+  since: PastMoment,
+  client: EtcdClient,
+  target: ConnectionTarget,
+  { io }: Invocation,
+): Promise<number> {
+  if (since.kind === 'revision') {
+    return since.revision;
+  }
+  const { moment } = await findStart(since, new CommandPast(client, target, io), io, target);
+  await write(io.stderr, `since ${formatPastRevision(moment, io.now())}\n`);
+  return moment.revision;
 }
 
 function parseSince({ flags, io }: Invocation): PastMoment | undefined {

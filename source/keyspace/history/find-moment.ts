@@ -49,7 +49,13 @@ export interface MomentPorts {
 type MomentResult =
   | { readonly kind: 'moment'; readonly moment: Moment }
   /** `reason` is a whole sentence. `isCompacted` is true when the history does not reach back that far. */
-  | { readonly kind: 'refused'; readonly reason: string; readonly isCompacted: boolean };
+  | {
+      readonly kind: 'refused';
+      readonly reason: string;
+      readonly isCompacted: boolean;
+      /** The log's oldest revision, if no known time of the log is that early. */
+      readonly oldestLogged?: number;
+    };
 
 /** `newest` is the newest revision at the time of the search. */
 export type FoundMoment = MomentResult & { readonly newest: number };
@@ -201,10 +207,12 @@ async function findByLog(
   }
   const { first, oldestRevision } = found;
   const next = oldestRevision > 1 ? 'or read an older backup with --file' : 'or a revision';
-  return refuseMoment(
-    `The history does not reach ${formatDayAndTime(atMs)}: the write-ahead log begins at rev ${formatNumber(oldestRevision)}, and its first known time is ${formatDayAndTime(first.atMs)} (rev ${formatNumber(first.revision)}). Specify a later time, ${next}.`,
-    oldestRevision > 1,
-  );
+  return {
+    kind: 'refused',
+    reason: `The history does not reach ${formatDayAndTime(atMs)}: the write-ahead log begins at rev ${formatNumber(oldestRevision)}, and its first known time is ${formatDayAndTime(first.atMs)} (rev ${formatNumber(first.revision)}). Specify a later time, ${next}.`,
+    isCompacted: oldestRevision > 1,
+    oldestLogged: oldestRevision,
+  };
 }
 
 /** The bounds between which the revision lies. Revisions before `oldest` cannot be read. */

@@ -212,14 +212,17 @@ test('a value from before the log is named, and is neither empty nor absent', as
   const leftOut =
     /Left out: 1 key that existed, with a value from before the log begins: \/registry\/configmaps\/shop\/early\./u;
 
-  const [all, one, object, history, tooOld, watched] = await Promise.all([
+  const [all, one, object, history, tooOld, watched, top] = await Promise.all([
     run(`get --prefix /registry/configmaps/ --rev ${then} -w json`),
     run(`get ${configKey('early')} --rev ${then}`),
     run(`kube get configmap early -n shop --rev ${then}`),
     run(`history ${configKey('early')} -w json`),
     run(`get ${configKey('early')} --at 2026-03-03T01:00:00Z`),
     run('watch /registry/ --rev 1 --max-events 1 -w json'),
+    run('top --since 2026-03-03T01:00:00Z'),
   ]);
+  assert.deepEqual([top.code, /^configmaps +\d/mu.test(top.stdout)], [2, true]);
+  assert.match(top.stderr, /so this is all of it, since rev \d+/u);
   assert.match(watched.stdout, /"type":"hole"/u);
   assert.equal(watched.code, 0);
   const { kvs, history: source } = parseJson('get', all.stdout) as {
