@@ -27,7 +27,7 @@ interface Place {
 
 /** True for commands that run until control-C. */
 const follows = (line: string): boolean =>
-  /^etcdscope (watch|kube watch|tail|top|copy)\b/u.test(line) && !/--once|--dry-run/u.test(line);
+  /^etcdscope (watch|kube watch|tail|top|copy)\b/u.test(line) && !/--once|--dry-run|top --since/u.test(line);
 
 /** `copy` shows its plan first, and an interruption would end it before it follows. */
 const followsFrom = (line: string): string => (line.startsWith('etcdscope copy') ? 'following ' : '');
@@ -162,10 +162,11 @@ function adaptExample(
     .replaceAll(/\b340\b/gu, String(newest))
     .replaceAll(/--if-revision 41\b/gu, `--if-revision ${ofLimits}`)
     .replaceAll('--at 10m', '--at now')
+    .replaceAll('--at 02:58', `--rev ${newest - 1}`)
     .replaceAll('--keep 10000', '--keep 2')
     .replaceAll('--keep 1h', '--keep 3')
     .replaceAll('--duration 10s', '--duration 1s')
-    .replace(/^(etcdscope top\b.*?)(?: --interval \d+s|$)/u, '$1 --interval 1s')
+    .replace(/^(etcdscope top\b(?! --since).*?)(?: --interval \d+s|$)/u, '$1 --interval 1s')
     .replaceAll('https://10.0.0.9:2379', target)
     .replaceAll('page-somebody', 'true');
   const asks =
@@ -177,7 +178,7 @@ function adaptExample(
 /** Examples that run until they are stopped, or that need a member's host or another cluster, such as one of Kubernetes. */
 const isElsewhere = (line: string): boolean =>
   line.includes('| kubectl') ||
-  /^etcdscope (?:local|node|member|check upgrade|rescue|rejoin|move-leader|context save|context use prod|kube serve|kube triage|triage --kubernetes)\b|^etcdscope open (?!backup)|--file \/var\/lib|^etcdscope$|^etcdscope --/u.test(
+  /^etcdscope (?:local|node|member|check upgrade|rescue|rejoin|move-leader|context save|context use prod|kube serve|kube triage|triage --kubernetes)\b|^etcdscope open (?!backup)|--file (?:\/var\/lib|\.\/etcd-data)|^etcdscope$|^etcdscope --/u.test(
     line,
   );
 
@@ -220,8 +221,9 @@ test('the examples in every --help work when they are pasted', async (t) => {
       if (/^etcdscope (?:del|copy) /u.test(example)) {
         await etcd.etcdctl('put', '/config/limits', '{}');
       }
-      if (example === 'etcdscope snapshot save backup.db') {
-        await rm(path.join(directory, 'backup.db'));
+      const [, saved] = /^etcdscope snapshot save (\w+\.db)(?: --at \S+)?$/u.exec(example) ?? [];
+      if (saved !== undefined) {
+        await rm(path.join(directory, saved), { force: true });
       }
       const line = adaptExample(example, await revisions(etcd), targetUrl);
       const { code, stdout, stderr } = await run(line);
