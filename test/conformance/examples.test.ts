@@ -201,6 +201,16 @@ async function startTarget(t: TestContext): Promise<string> {
   return target.endpoints[0] ?? '';
 }
 
+async function undoEarlierExamples(example: string, { directory, etcd }: Place): Promise<void> {
+  if (/^etcdscope (?:del|copy) /u.test(example)) {
+    await etcd.etcdctl('put', '/config/limits', '{}');
+  }
+  const [, saved] = /^etcdscope snapshot save (\w+\.db)(?: --at \S+)?$/u.exec(example) ?? [];
+  if (saved !== undefined) {
+    await rm(path.join(directory, saved), { force: true });
+  }
+}
+
 test('the examples in every --help work when they are pasted', async (t) => {
   if (!haveEtcd(t, '3.4')) {
     return;
@@ -218,13 +228,7 @@ test('the examples in every --help work when they are pasted', async (t) => {
     const examples = examplesOf(help);
     assert.notEqual(examples.length, 0, `${name} has no example`);
     for (const example of examples.filter((line) => !isElsewhere(line))) {
-      if (/^etcdscope (?:del|copy) /u.test(example)) {
-        await etcd.etcdctl('put', '/config/limits', '{}');
-      }
-      const [, saved] = /^etcdscope snapshot save (\w+\.db)(?: --at \S+)?$/u.exec(example) ?? [];
-      if (saved !== undefined) {
-        await rm(path.join(directory, saved), { force: true });
-      }
+      await undoEarlierExamples(example, { directory, etcd });
       const line = adaptExample(example, await revisions(etcd), targetUrl);
       const { code, stdout, stderr } = await run(line);
       const allowed = mayEndWithOne.test(line) ? [0, 1] : [0];
