@@ -88,7 +88,6 @@ const decryptingCommands = [
   'history',
   'kube',
   'open',
-  'rescue',
   'search',
   'timeline',
   'top',
@@ -98,9 +97,7 @@ const decryptingCommands = [
 ];
 
 const isDecrypting = ([name = '', action]: readonly string[]): boolean =>
-  name.startsWith('-') ||
-  decryptingCommands.includes(name) ||
-  (name === 'snapshot' && (action === 'drill' || action === 'save'));
+  name.startsWith('-') || decryptingCommands.includes(name) || (name === 'snapshot' && action === 'drill');
 
 function etcdscopeFlags(
   endpoints: readonly string[] | undefined,

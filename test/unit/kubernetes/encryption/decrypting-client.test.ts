@@ -111,12 +111,14 @@ test('a watch keeps its order, changes no shared event, and is silent after its 
   assert.deepEqual(messages[0], change(encrypted));
 });
 
-test('a suggested command carries the keys exactly if it takes them', async () => {
+test('a suggested command carries the keys exactly if it needs them', async () => {
   const flags = { ...noCommandFlags, keyring: ['--token-file=token'] };
   for (const command of [await loadInspector(), ...(await loadCommands())]) {
     const [flag, twice] = command.flags.filter(({ name }) => name === 'token-file');
-    const words = [command.name, ...(flag?.actions?.slice(0, 1) ?? [])].filter(Boolean);
+    const words = [command.name, ...(flag?.actions?.slice(-1) ?? [])].filter(Boolean);
     const isCarried = commandText(etcdscopeCommand(...words), flags).includes('--token-file');
-    assert.deepEqual([isCarried, twice], [flag !== undefined, undefined], command.name);
+    // A rescue needs them only for `--at`, which is never suggested.
+    const isNeeded = flag !== undefined && command.name !== 'rescue';
+    assert.deepEqual([isCarried, twice], [isNeeded, undefined], command.name);
   }
 });
