@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { bytes, text } from '../../support/etcd/connect.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { field, stored } from '../../support/kubernetes/wire-writer.js';
+import { JsonReference } from '../../support/program/json-reference.js';
 import { openTerminal } from '../../support/program/terminal.js';
 import { backUp, createMemberHost, fillLogFile } from './member-host.js';
 import { compactAll, put, renewLease, writeObject } from './writes.js';
@@ -91,6 +92,9 @@ test('each object has its source, in the list and in the dialog, and a foreign b
     const words = ['--prefix', keyOf(''), '--dry-run', '-w', 'json', `--backups=${backup}`];
     const { code, stdout, stderr } = await host.run('undelete', ...words, ...more);
     assert.equal(code, 1, stdout + stderr);
+    const reference = new JsonReference();
+    reference.validate('undelete', JSON.parse(stdout));
+    assert.deepEqual([...reference.violations], []);
     const { deleted, missing } = JSON.parse(stdout) as Record<string, readonly Record<string, string>[]>;
     const describe = ({ key = '', source, freshness }: Record<string, string>) =>
       [key.slice(keyOf('').length), source, freshness].filter(Boolean).join(' ');

@@ -36,6 +36,9 @@ const rareFields: ReadonlySet<string> = new Set([
     (title) => `${title}: history`,
   ),
   'history: end.revision',
+  ...['deleted[].backup', 'deleted[].freshness', 'missing', 'missing[].key'].map(
+    (field) => `undelete: ${field}`,
+  ),
   'watch: note',
   'search: compactedRevisions[].revision',
   'search: compactedRevisions[].upTo',
@@ -354,9 +357,12 @@ async function loseMembers(t: TestContext, { run, start, finish, members, file }
   await run('recover', 'recover');
   await first.end('SIGKILL');
   await run('open with several directories', `open ${first.dataDirectory} ${second.dataDirectory}`);
+  const moment = `--rev ${header?.revision} --backups ~/a.db`;
+  await run('snapshot save', `snapshot save ~/moment.db ${moment} --file ${first.dataDirectory}`);
+  await run('snapshot list', 'snapshot list ~/');
   await run('Plan', `rescue --data-dir ${first.dataDirectory} --dry-run`);
   await run('Result', `rescue --data-dir ${second.dataDirectory} --yes`);
-  await run('Result', `rescue ~/a.db --data-dir ${first.dataDirectory} --yes`);
+  await run('Result', `rescue ${moment} --data-dir ${first.dataDirectory} --yes`);
 }
 
 test('the program prints the fields of docs/json.md, and no others', async (t) => {
