@@ -192,8 +192,9 @@ test('tree and get at a revision and at a time, on the command line', async (t) 
   assert.match(past.stdout, /^(20\n)?30\n$/u);
   assert.match(past.stderr, /^as of rev \d+, about \d\d:\d\d:\d\d ± 10 m, 15 m \d* ?s? ?ago$/mu);
   assert.equal((await run('get', '/app/20', '--rev', String(at20), '--print-value-only')).stdout, '20\n');
+  const tooOld = ['get', '/app/20', '--at', '@1', '--endpoints', etcd.endpoints[0] ?? ''];
   assert.match(
-    (await run('get', '/app/20', '--at', '@1', '--print-value-only')).stderr,
+    (await runProgram(tooOld, { env: { TZ: 'UTC' } })).stderr,
     /The history does not reach 1970-01-01 00:00:01: .* its first known time is/u,
   );
   assert.equal((await run('tree', '/app/', '--at', 'soon')).code, 64);
