@@ -5,6 +5,7 @@ import type {
   ReadOptions,
 } from '../../../../node-core/offline/history/log-history.js';
 import { ExpectedError, isDefect } from '../../../../node-core/ports/expected-error.js';
+import { capitalize, dropPeriod } from '../../../base/text/sentence.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { EtcdError } from '../../../etcd/client/errors.js';
 import type { OpenHistory } from './open-history.js';
@@ -113,11 +114,8 @@ function classifyFailure(error: unknown, signal: AbortSignal | undefined): unkno
     return new EtcdError('cancelled', 'The request was cancelled.', '');
   }
   const isOfLog = error instanceof Error && !isDefect(error) && !(error instanceof EtcdError);
-  return isOfLog ? new NoLogError(toSentence(error.message), { cause: error }) : error;
+  return isOfLog ? new NoLogError(`${capitalize(dropPeriod(error.message))}.`, { cause: error }) : error;
 }
-
-const toSentence = (text: string): string =>
-  `${text.charAt(0).toUpperCase()}${text.slice(1)}${text.endsWith('.') ? '' : '.'}`;
 
 export const noGaps: Gaps = {
   withoutValue: [],
