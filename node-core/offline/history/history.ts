@@ -42,7 +42,7 @@ export const createLogHistory = (
     leastEntries,
   );
 
-/** Each attempt begins anew with this many times the entries, so all earlier ones together cost a third of the last. */
+/** Each attempt restarts with this many times the entries, so all earlier ones together cost a third of the last. */
 const growth = 4;
 /** Refused requests, leases and compactions make entries without a revision. */
 const entriesPerRevision = 1.25;
