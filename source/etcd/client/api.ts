@@ -138,6 +138,7 @@ export interface MaintenanceApi {
   hash(options?: CallOptions): Promise<etcd.HashResponse>;
   hashKv(revision: number, options?: CallOptions): Promise<etcd.HashKVResponse>;
   moveLeader(targetId: bigint, options?: CallOptions): Promise<etcd.MoveLeaderResponse>;
+  downgrade(request: Partial<etcd.DowngradeRequest>, options?: CallOptions): Promise<etcd.DowngradeResponse>;
   /** The chunks of a backend file, its SHA-256 last; ends with an error when the stream breaks. */
   snapshot(options?: CallOptions): AsyncIterable<etcd.SnapshotResponse>;
 }

@@ -33,6 +33,8 @@ export function maintenanceApi(
       caller.callUnary(MaintenanceService.hashKV, { revision }, localReadPolicy('hashkv'), options),
     moveLeader: (targetID, options) =>
       caller.callUnary(MaintenanceService.moveLeader, { targetID }, writePolicy('move-leader'), options),
+    downgrade: (request, options) =>
+      caller.callUnary(MaintenanceService.downgrade, request, writePolicy('downgrade'), options),
     snapshot,
   };
 }

@@ -90,6 +90,7 @@ function fakeClient(
       alarm: refuse,
       hash: refuse,
       hashKv: refuse,
+      downgrade: refuse,
       snapshot: () => {
         throw new Error('no snapshot');
       },

@@ -1,0 +1,155 @@
+/**
+ * Locks and elections are one protocol, that of Go's `concurrency` package. Each client puts the key `NAME/LEASE`,
+ * and the key with the lowest create revision holds the lock, or leads.
+ */
+
+import {
+  Compare,
+  Compare_CompareTarget,
+  DeleteRangeRequest,
+  PutRequest,
+  type RangeRequest,
+  RangeRequest_SortOrder,
+  RangeRequest_SortTarget,
+  type RangeResponse,
+  RequestOp,
+} from '../../../proto/generated/etcdserverpb.js';
+import { type Event, Event_EventType } from '../../../proto/generated/mvccpb.js';
+import { fromBytes, prefixEnd, rangeEnd, toBytes } from '../../base/bytes/byte-string.js';
+import type { EtcdClient, WatchOptions } from '../client/api.js';
+import { type Session, SessionExpiredError } from './session.js';
+
+/** The first place in a queue: a lock that is held, or the leadership. */
+export interface Holding {
+  readonly key: Uint8Array;
+  /** The revision at which the place was known to be the first: etcdctl's `ETCD_LOCK_REV`. */
+  readonly revision: number;
+  /** The key as it was read then. etcdctl prints it. */
+  readonly response: RangeResponse;
+  /** Unlocks, or resigns. */
+  release(): Promise<void>;
+}
+
+/** Waits for a lock. Rejects as `campaign` does. */
+export const lock = (session: Session, name: Uint8Array, signal: AbortSignal): Promise<Holding> =>
+  campaign(session, name, new Uint8Array(), signal);
+
+/**
+ * Waits for the leadership. A session takes one place under a name.
+ * @throws SessionExpiredError, the reason of `signal`, or an EtcdError. Close the session then: that leaves the queue.
+ */
+export async function campaign(
+  { client, lease, expired }: Session,
+  name: Uint8Array,
+  value: Uint8Array,
+  stop: AbortSignal,
+): Promise<Holding> {
+  const signal = AbortSignal.any([stop, expired]);
+  const key = toBytes(`${fromBytes(name)}/${lease.toString(16)}`);
+  const isCreatedAt = (createRevision: number): Compare[] => [
+    Compare.create({ key, target: Compare_CompareTarget.CREATE, createRevision }),
+  ];
+  try {
+    const success = [RequestOp.create({ requestPut: PutRequest.create({ key, value, lease }) })];
+    const { header } = await client.kv.txn({ compare: isCreatedAt(0), success }, { signal });
+    const created = header?.revision ?? 0;
+    await awaitDeletions(client, name, created - 1, signal);
+    const response = await client.kv.range({ key }, { signal });
+    const [own] = response.kvs;
+    if (own?.createRevision !== created) {
+      throw new SessionExpiredError();
+    }
+    const deletion = RequestOp.create({ requestDeleteRange: DeleteRangeRequest.create({ key }) });
+    return {
+      key,
+      revision: response.header?.revision ?? created,
+      response,
+      release: async () => void (await client.kv.txn({ compare: isCreatedAt(created), success: [deletion] })),
+    };
+  } catch (error) {
+    throw signal.aborted ? signal.reason : error;
+  }
+}
+
+/** Yields the leader's key, and again when the leader or its value changes. Ends when `signal` aborts. */
+export async function* observe(
+  client: EtcdClient,
+  name: Uint8Array,
+  signal: AbortSignal,
+): AsyncGenerator<RangeResponse> {
+  const first = readOneOf(name, RangeRequest_SortOrder.ASCEND);
+  let shownRevision = 0;
+  try {
+    for (let revision = 0; ; ) {
+      // Each change is read at its own revision, so that a short leadership is not missed.
+      const response = await client.kv.range({ ...first, revision }, { signal });
+      const [leader] = response.kvs;
+      if (leader !== undefined && leader.modRevision !== shownRevision) {
+        shownRevision = leader.modRevision;
+        yield { ...response, more: false, count: 1 };
+      }
+      const startRevision = (revision || (response.header?.revision ?? 0)) + 1;
+      const watched =
+        leader === undefined ? { key: first.key, rangeEnd: first.rangeEnd } : { key: leader.key };
+      revision = await awaitEvent(client, { ...watched, startRevision }, () => true, signal);
+    }
+  } catch (error) {
+    if (!signal.aborted) {
+      throw error;
+    }
+  }
+}
+
+function readOneOf(name: Uint8Array, sortOrder: RangeRequest_SortOrder) {
+  const prefix = `${fromBytes(name)}/`;
+  return {
+    key: toBytes(prefix),
+    rangeEnd: rangeEnd(prefixEnd(prefix)),
+    sortTarget: RangeRequest_SortTarget.CREATE,
+    sortOrder,
+    limit: 1,
+  } satisfies Partial<RangeRequest>;
+}
+
+/** Each client watches only the one before it, so a release wakes one client. */
+async function awaitDeletions(
+  client: EtcdClient,
+  name: Uint8Array,
+  maxCreateRevision: number,
+  signal: AbortSignal,
+): Promise<void> {
+  const last = { ...readOneOf(name, RangeRequest_SortOrder.DESCEND), maxCreateRevision, keysOnly: true };
+  for (;;) {
+    const { kvs, header } = await client.kv.range(last, { signal });
+    if (kvs[0] === undefined) {
+      return;
+    }
+    const watched = { key: kvs[0].key, startRevision: (header?.revision ?? 0) + 1 };
+    await awaitEvent(client, watched, ({ type }) => type === Event_EventType.DELETE, signal);
+  }
+}
+
+/** @returns the revision of the first such event; 0 if it may have been compacted. */
+function awaitEvent(
+  client: EtcdClient,
+  options: WatchOptions,
+  isAwaited: (event: Event) => boolean,
+  signal: AbortSignal,
+): Promise<number> {
+  signal.throwIfAborted();
+  const { promise, resolve, reject } = Promise.withResolvers<number>();
+  const abort = (): void => reject(signal.reason);
+  signal.addEventListener('abort', abort);
+  const watch = client.watch(options, (message) => {
+    const event = message.kind === 'events' ? message.events.find(isAwaited) : undefined;
+    if (event !== undefined || message.kind === 'hole') {
+      resolve(event?.kv?.modRevision ?? 0);
+    } else if (message.kind === 'refused') {
+      reject(message.error);
+    }
+  });
+  return promise.finally(() => {
+    watch.cancel();
+    signal.removeEventListener('abort', abort);
+  });
+}

@@ -1,0 +1,58 @@
+import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
+import { RequestTextError } from './text-error.js';
+
+const shortEscapes: Readonly<Record<string, string>> = {
+  a: '\x07',
+  b: '\b',
+  f: '\f',
+  n: '\n',
+  r: '\r',
+  t: '\t',
+  v: '\v',
+  '"': '"',
+  '\\': '\\',
+};
+
+/** Splits a line of `txn` or `watch -i` into arguments as etcdctl does. Double quotes take Go's escapes. */
+export function splitLine(line: ByteString): ByteString[] {
+  const found = line.match(/"(?:[^"\\]|\\.)*"|'[^']*'|[^'" \t\n\f\r][^ \t\n\f\r]*/gu) ?? [];
+  return found.map((argument) => (/^["']/u.test(argument) ? unquote(argument) : argument));
+}
+
+/** Returns the bytes of a quoted string. */
+export function unquote(quoted: ByteString): ByteString {
+  const inner = quoted.slice(1, -1);
+  return quoted.startsWith('"')
+    ? inner.replace(
+        /\\(x[\da-fA-F]{2}|[0-3][0-7]{2}|u[\da-fA-F]{4}|U[\da-fA-F]{8}|.)/gsu,
+        (_, code: string) => decodeEscape(code),
+      )
+    : inner;
+}
+
+function decodeEscape(code: string): ByteString {
+  const number = /^\d/u.test(code) ? Number.parseInt(code, 8) : Number.parseInt(code.slice(1), 16);
+  const short = shortEscapes[code];
+  if (short !== undefined) {
+    return short;
+  }
+  if (code.length === 1 || number > 0x10_ffff || (number >= 0xd800 && number <= 0xdfff)) {
+    throw new RequestTextError('invalid syntax');
+  }
+  return /^u/iu.test(code)
+    ? fromBytes(Buffer.from(String.fromCodePoint(number)))
+    : String.fromCharCode(number);
+}
+
+/** The text of a line for a message. */
+export const showLine = (line: ByteString): string => Buffer.from(line, 'latin1').toString();
+
+/** Parses as Go's `strconv.ParseInt` does. undefined for anything but a 64-bit integer. */
+export function parseInt64(text: string, radix: 10 | 16): bigint | undefined {
+  const [, sign, digits] = (radix === 10 ? /^([+-]?)(\d+)$/u : /^([+-]?)([\da-f]+)$/iu).exec(text) ?? [];
+  if (digits === undefined) {
+    return undefined;
+  }
+  const value = BigInt(radix === 10 ? digits : `0x${digits}`) * (sign === '-' ? -1n : 1n);
+  return BigInt.asIntN(64, value) === value ? value : undefined;
+}
