@@ -72,7 +72,7 @@ export async function runNode(
   io: NodeIo,
 ): Promise<number> {
   try {
-    const settings = await loadSettings(argv, environment);
+    const settings = await loadSettings(argv, environment, io.signal);
     const page = infoPage(settings);
     if (page !== undefined) {
       io.stdout.write(page);
@@ -183,7 +183,7 @@ async function runMember(
     wallMs: () => realClock.wallMs(),
     logger,
   });
-  const tokens = await loadTokenScheme(config.auth.token, config.auth.simpleTokenTtlMs);
+  const tokens = await loadTokenScheme(config.auth.token, config.auth.simpleTokenTtlMs, signal);
   const failure = Promise.withResolvers<never>();
   failure.promise.catch(() => undefined);
   const replaced = Promise.withResolvers<'replaced'>();

@@ -1,6 +1,5 @@
 /** Prepares a member for its cluster: the peer ports, and whether it founds the cluster or joins it. */
 
-import { readFileSync } from 'node:fs';
 import type { RequestListener } from 'node:http';
 import { join } from 'node:path';
 import type { ConnectionOptions } from 'node:tls';
@@ -16,6 +15,7 @@ import { createPeerClient, type PeerClient } from './peers/peer-client.js';
 import type { PeerLinks } from './peers/peer-links.js';
 import { peerRoutes } from './peers/routes.js';
 import { Transport } from './peers/transport.js';
+import { readBoundedFileSync, smallFileBytesMax } from './ports/bounded-read.js';
 import type { NameService } from './ports/host-names.js';
 import { describeListenError } from './ports/listen-error.js';
 import { realClock } from './ports/real-clock.js';
@@ -169,7 +169,10 @@ function connectionOptions(
   const own =
     clientCertificate === undefined
       ? {}
-      : { cert: readFileSync(clientCertificate.certFile), key: readFileSync(clientCertificate.keyFile) };
+      : {
+          cert: readBoundedFileSync(clientCertificate.certFile, smallFileBytesMax),
+          key: readBoundedFileSync(clientCertificate.keyFile, smallFileBytesMax),
+        };
   const isChecked = settings?.certificate.kind === 'files';
   return { ...tls.context(), ...own, rejectUnauthorized: isChecked, ALPNProtocols: ['http/1.1'] };
 }

@@ -1,7 +1,7 @@
 /** Chooses the kind of login tokens, and loads their keys. */
 
 import { createPrivateKey, createPublicKey, createSecretKey, type KeyObject } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
+import { readBoundedFile, smallFileBytesMax } from '../ports/bounded-read.js';
 import { parseGoDuration } from '../ports/duration.js';
 import { errorMessage } from '../ports/error-message.js';
 import { plainPem } from '../ports/text-file.js';
@@ -25,7 +25,11 @@ const flag = '--auth-token';
  * @param simpleTtlMs lifetime of simple tokens, from `--auth-token-ttl`
  * @throws ConfigError
  */
-export async function loadTokenScheme(text: string, simpleTtlMs: number): Promise<TokenScheme> {
+export async function loadTokenScheme(
+  text: string,
+  simpleTtlMs: number,
+  signal?: AbortSignal,
+): Promise<TokenScheme> {
   const [kind = '', ...parts] = text.split(',');
   const options = parseOptions(parts);
   switch (kind) {
@@ -34,7 +38,7 @@ export async function loadTokenScheme(text: string, simpleTtlMs: number): Promis
     case 'simple':
       return { kind: 'simple', ttlMs: simpleTtlMs };
     case 'jwt':
-      return { kind: 'jwt', keys: await loadKeys(options), ttlMs: jwtTtlMs(options) };
+      return { kind: 'jwt', keys: await loadKeys(options, signal), ttlMs: jwtTtlMs(options) };
     default:
       throw new ConfigError(`${flag} must be simple, or jwt with its options, not "${kind}"`);
   }
@@ -64,7 +68,7 @@ function jwtTtlMs(options: ReadonlyMap<string, string>): number {
   return ttlMs;
 }
 
-async function loadKeys(options: ReadonlyMap<string, string>): Promise<JwtKeys> {
+async function loadKeys(options: ReadonlyMap<string, string>, signal?: AbortSignal): Promise<JwtKeys> {
   const method = options.get('sign-method') ?? '';
   const algorithm = jwtAlgorithmNames.find((known) => known === method);
   if (algorithm === undefined) {
@@ -72,22 +76,27 @@ async function loadKeys(options: ReadonlyMap<string, string>): Promise<JwtKeys> 
       `${flag}: sign-method must be one of ${jwtAlgorithmNames.join(', ')}, not "${method}"`,
     );
   }
-  const privateBytes = await readKey(options, 'priv-key');
-  const publicBytes = await readKey(options, 'pub-key');
+  const privateBytes = await readKey(options, 'priv-key', signal);
+  const publicBytes = await readKey(options, 'pub-key', signal);
   return familyOf(algorithm) === 'hmac'
     ? secretKeys(algorithm, privateBytes)
     : pairedKeys(algorithm, privateBytes, publicBytes);
 }
 
-async function readKey(options: ReadonlyMap<string, string>, name: string): Promise<Buffer | undefined> {
+async function readKey(
+  options: ReadonlyMap<string, string>,
+  name: string,
+  signal?: AbortSignal,
+): Promise<Buffer | undefined> {
   const path = options.get(name);
   if (path === undefined || path === '') {
     return undefined;
   }
   try {
-    const bytes = await readFile(path);
+    const bytes = await readBoundedFile(path, smallFileBytesMax, signal);
     return bytes.length === 0 ? undefined : bytes;
   } catch (error) {
+    signal?.throwIfAborted();
     const reason = errorMessage(error);
     throw new ConfigError(`${flag}: ${name} cannot be read: ${reason}`);
   }

@@ -1,6 +1,6 @@
 /** Chooses the source of the settings: flags and variables, or a configuration file. */
 
-import { readFile } from 'node:fs/promises';
+import { readBoundedFile, smallFileBytesMax } from '../ports/bounded-read.js';
 import { errorMessage } from '../ports/error-message.js';
 import { textOfFile } from '../ports/text-file.js';
 import { parseConfigFile } from './config-file.js';
@@ -19,6 +19,7 @@ const consentFlags: ReadonlySet<string> = new Set(['take-over', 'force-new-clust
 export async function loadSettings(
   argv: readonly string[],
   environment: Readonly<Record<string, string | undefined>>,
+  signal?: AbortSignal,
 ): Promise<Settings> {
   const typed = parseSettings(argv, environment);
   const path = configFilePath(typed);
@@ -27,8 +28,9 @@ export async function loadSettings(
   }
   let text: string;
   try {
-    text = textOfFile(await readFile(path));
+    text = textOfFile(await readBoundedFile(path, smallFileBytesMax, signal));
   } catch (error) {
+    signal?.throwIfAborted();
     const reason = errorMessage(error);
     throw new ConfigError(`cannot read --config-file: ${reason}`);
   }

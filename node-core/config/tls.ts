@@ -1,8 +1,9 @@
 /** Loads the certificate, key and authorities of a port. */
 
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import type { SecureContextOptions, TLSSocket, TlsOptions } from 'node:tls';
+import { readBoundedFileSync, smallFileBytesMax } from '../ports/bounded-read.js';
 import { errorMessage } from '../ports/error-message.js';
 import { plainPem } from '../ports/text-file.js';
 import type { TlsSource } from '../ports/tls-source.js';
@@ -148,7 +149,7 @@ function readContext({ files, settings, wallMs, logger }: TlsSourceOptions): Sec
 
 function readPem(flag: string, path: string): Buffer {
   try {
-    return plainPem(readFileSync(path));
+    return plainPem(readBoundedFileSync(path, smallFileBytesMax));
   } catch (error) {
     const reason = errorMessage(error);
     throw new ConfigError(`${flag} cannot be read: ${reason}`);

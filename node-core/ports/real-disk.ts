@@ -1,6 +1,7 @@
 import { constants, write } from 'node:fs';
-import { type FileHandle, open, readdir, readFile, rename, rm, unlink } from 'node:fs/promises';
+import { type FileHandle, open, readdir, rename, rm, unlink } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
+import { readBoundedFile, readFlags } from './bounded-read.js';
 import type { Disk, DiskFile } from './disk.js';
 import { errorCode, rethrowSyncFailure, SyncFailedError } from './disk-error.js';
 import { makeDirectory } from './make-directory.js';
@@ -8,7 +9,10 @@ import { makeDirectory } from './make-directory.js';
 /** Only the owner may read and write the files. */
 const fileMode = 0o600;
 
-const openFlags = { read: 'r', 'read-write': 'r+', create: 'w+' } as const;
+const openFlags = { read: readFlags, 'read-write': 'r+', create: 'w+' } as const;
+
+/** The largest file that is read whole is a Raft snapshot with etcd's v2 store. */
+const wholeFileBytesMax = 1_000_000_000;
 
 const zeros = new Uint8Array(1 << 20);
 
@@ -19,7 +23,7 @@ export const realDisk: Disk = {
   async open(path, mode) {
     return new RealFile(await open(path, openFlags[mode], fileMode), mode !== 'read');
   },
-  readAll: (path) => readFile(path),
+  readAll: (path) => readBoundedFile(path, wholeFileBytesMax),
   rename: (from, to) => rename(from, to),
   remove: (path) => unlink(path),
   removeDirectory: (path) => rm(path, { recursive: true, force: true }),

@@ -1,5 +1,6 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { SyncDatabase } from '../../formats/bbolt/sync-reader.js';
+import { readFlags } from '../../ports/bounded-read.js';
 import { OfflineError } from './errors.js';
 
 /** An open database file. */
@@ -21,7 +22,7 @@ const anySize = Number.POSITIVE_INFINITY;
  * @throws CorruptDatabaseError, ErrnoException
  */
 export function openDatabaseFile(path: string): DatabaseFile {
-  const file = openSync(path, 'r');
+  const file = openSync(path, readFlags);
   try {
     const opened = fstatSync(file, { bigint: true });
     return {

@@ -1,7 +1,8 @@
 /** Opens the files of a salvage, for reading only. */
 
-import { closeSync, constants, fstatSync, openSync } from 'node:fs';
+import { closeSync, fstatSync, openSync } from 'node:fs';
 import type { ReadNow } from '../../formats/bbolt/file-order.js';
+import { readFlags } from '../../ports/bounded-read.js';
 import { errorCode } from '../../ports/disk-error.js';
 import { changedError, readBytes } from '../open/database-file.js';
 import { OfflineError } from '../open/errors.js';
@@ -37,7 +38,7 @@ export class SourceFiles {
   /** @throws OfflineError, ErrnoException */
   open(path: string, name = path): SourceFile {
     // Opening a FIFO would wait for a writer.
-    const descriptor = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
+    const descriptor = openSync(path, readFlags);
     const status = fstatSync(descriptor);
     if (!status.isFile()) {
       closeSync(descriptor);

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { DatabaseEntry } from '../../formats/bbolt/entry.js';
+import { readBoundedFileSync, smallFileBytesMax } from '../../ports/bounded-read.js';
 import type { Disk } from '../../ports/disk.js';
 import { errorCode } from '../../ports/disk-error.js';
 import { writeFile } from '../../ports/write-file.js';
@@ -34,7 +34,7 @@ export async function saveOrigin(disk: Disk, member: string, origin: DataOrigin)
 
 export function readOrigin(member: string): DataOrigin {
   try {
-    const text = readFileSync(join(member, fileName), 'utf8').trim();
+    const text = readBoundedFileSync(join(member, fileName), smallFileBytesMax).toString().trim();
     return text === unknownText ? undefined : text;
   } catch (error) {
     if (errorCode(error) === 'ENOENT') {

@@ -1,8 +1,9 @@
-import { open } from 'node:fs/promises';
+import { constants, open } from 'node:fs/promises';
 import { hostname, userInfo } from 'node:os';
 import { dirname, join } from 'node:path';
 import { errorMessage } from '../../../node-core/ports/error-message.js';
 import { makeDirectory } from '../../../node-core/ports/make-directory.js';
+import { readEnd } from '../../base/files/read-end.js';
 import { stateDirectory } from '../../base/files/state-directory.js';
 import { type Actor, AuditError, type AuditLog } from './audit.js';
 
@@ -13,12 +14,15 @@ export interface AuditFiles {
   appendDurably(path: string, text: string): Promise<void>;
 }
 
+/** Without `O_NONBLOCK` a named pipe would wait for a reader. */
+const appendFlags = constants.O_WRONLY | constants.O_APPEND | constants.O_CREAT | constants.O_NONBLOCK;
+
 export const machineFiles: AuditFiles = {
   makeDirectory: async (path) => {
     await makeDirectory(path);
   },
   appendDurably: async (path, text) => {
-    const file = await open(path, 'a', 0o600);
+    const file = await open(path, appendFlags, 0o600);
     try {
       await file.appendFile(text);
       await file.sync();
@@ -54,21 +58,7 @@ export function openAuditLog(path: string, files: AuditFiles): AuditLog {
 const readBytesMax = 256 * 1024;
 
 /** Returns the end of the audit log. It is empty when there is none, or when it cannot be read. */
-export async function readAuditLog(path: string): Promise<string> {
-  try {
-    const file = await open(path, 'r');
-    try {
-      const { size } = await file.stat();
-      const start = Math.max(0, size - readBytesMax);
-      const { bytesRead, buffer } = await file.read(Buffer.alloc(size - start), 0, size - start, start);
-      return buffer.toString('utf8', 0, bytesRead);
-    } finally {
-      await file.close();
-    }
-  } catch {
-    return '';
-  }
-}
+export const readAuditLog = (path: string): Promise<string> => readEnd(path, readBytesMax);
 
 /** Returns the user's number when the machine has no name for it, as in some containers. */
 function userName(): string {

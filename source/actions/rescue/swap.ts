@@ -7,8 +7,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, renameSync } from 'node:fs';
-import { readdir, readFile, rm, rmdir, writeFile } from 'node:fs/promises';
+import { readdir, rm, rmdir, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
+import { readBoundedFile, smallFileBytesMax } from '../../../node-core/ports/bounded-read.js';
 import { makeDirectory } from '../../../node-core/ports/make-directory.js';
 import { syncDirectory, writeFileAtomically } from '../../base/files/write-atomically.js';
 import { safeText } from '../../base/text/safe-text.js';
@@ -175,7 +176,10 @@ const journalPath = ({ data }: DataDirectories): string => join(workDirectory(da
 
 /** Returns the journal of a swap that has begun and not ended. */
 async function readOpenJournal(directories: DataDirectories): Promise<Journal | undefined> {
-  const text = await readFile(journalPath(directories), 'utf8').catch(() => undefined);
+  const text = await readBoundedFile(journalPath(directories), smallFileBytesMax).then(
+    String,
+    () => undefined,
+  );
   if (text === undefined) {
     return undefined;
   }

@@ -1,6 +1,6 @@
 /** Lets the inspector list other clusters and connect to them. */
 
-import { readFile } from 'node:fs/promises';
+import { readBoundedFile, smallFileBytesMax } from '../../../node-core/ports/bounded-read.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { userHome } from '../../base/files/user-home.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
@@ -85,7 +85,7 @@ export function createClusters(started: StartedCluster, flags: GivenFlags, io: C
         env: resolved.env,
         ground: resolved.ground,
         otherMembers: resolved.otherMembers,
-        readFile: (file) => readFile(file),
+        readFile: (file) => readBoundedFile(file, smallFileBytesMax, signal),
         nowMs: io.now(),
         askPassword,
       });

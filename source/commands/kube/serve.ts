@@ -1,6 +1,7 @@
-import { readFile, rm } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { readBoundedFileSync, smallFileBytesMax } from '../../../node-core/ports/bounded-read.js';
 import { errorCode } from '../../base/files/error-code.js';
 import { writeFileAtomically } from '../../base/files/write-atomically.js';
 import { safeText } from '../../base/text/safe-text.js';
@@ -35,7 +36,7 @@ export async function runServe(invocation: Invocation, operands: readonly string
     throw new UsageError(`--port ${port} is no port: write a number up to ${portMax}, or leave it out`);
   }
   const wanted = flags.get('kubeconfig');
-  if (typeof wanted === 'string' && !(await isReplaceable(wanted))) {
+  if (typeof wanted === 'string' && !isReplaceable(wanted)) {
     throw new UsageError(
       `${safeText(wanted)} exists, and kube serve would replace and then delete it: name a new file in --kubeconfig`,
     );
@@ -100,9 +101,9 @@ function createGapFinder(
 }
 
 /** True for a file that is missing or empty, or that a killed `kube serve` has left. */
-async function isReplaceable(file: string): Promise<boolean> {
+function isReplaceable(file: string): boolean {
   try {
-    const text = await readFile(file, 'utf8');
+    const text = String(readBoundedFileSync(file, smallFileBytesMax));
     if (text === '') {
       return true;
     }

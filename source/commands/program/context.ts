@@ -1,5 +1,5 @@
-import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
+import { readBoundedFile, smallFileBytesMax } from '../../../node-core/ports/bounded-read.js';
 import { userHome } from '../../base/files/user-home.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { contextFields } from '../../etcd/connect/contexts/context-text.js';
@@ -151,7 +151,7 @@ async function saveContext(path: string, name: string, invocation: Invocation): 
   const { endpoints } = await parseConnection({
     flags,
     env: io.env,
-    readFile: (file) => readFile(file),
+    readFile: (file) => readBoundedFile(file, smallFileBytesMax, io.signal),
     nowMs: io.now(),
     askPassword: () => Promise.resolve(''),
   });

@@ -1,5 +1,5 @@
-import { createReadStream } from 'node:fs';
 import { addAbortSignal, type Readable } from 'node:stream';
+import { readBoundedFile } from '../../../node-core/ports/bounded-read.js';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { hasByteOrderMark, textOfFile } from '../../../node-core/ports/text-file.js';
 import { errorCode } from '../../base/files/error-code.js';
@@ -8,6 +8,7 @@ import type { CommandIo } from '../shared/command.js';
 
 /** Largest input in bytes. etcd accepts values up to 1.5 MB by default. */
 const inputMax = 64_000_000;
+const tooLarge = `it is larger than ${inputMax / 1_000_000} MB, which no value in etcd is`;
 
 async function readAll(stream: Readable): Promise<Buffer> {
   const chunks: Buffer[] = [];
@@ -16,7 +17,7 @@ async function readAll(stream: Readable): Promise<Buffer> {
     const bytes = Buffer.from(chunk);
     length += bytes.length;
     if (length > inputMax) {
-      throw new ExpectedError(`it is larger than ${inputMax / 1_000_000} MB, which no value in etcd is`);
+      throw new ExpectedError(tooLarge);
     }
     chunks.push(bytes);
   }
@@ -26,6 +27,7 @@ async function readAll(stream: Readable): Promise<Buffer> {
 const reasons: Readonly<Record<string, string>> = {
   ENOENT: 'the file does not exist',
   EACCES: 'you have no permission to read it',
+  EFBIG: tooLarge,
   EISDIR: 'it is a directory; name a file that holds one value',
 };
 
@@ -50,7 +52,9 @@ export async function readInput(
   { stdin, signal }: Pick<CommandIo, 'stdin' | 'signal'>,
 ): Promise<Buffer> {
   try {
-    return await readAll(addAbortSignal(signal, operand === '-' ? stdin : createReadStream(operand)));
+    return await (operand === '-'
+      ? readAll(addAbortSignal(signal, stdin))
+      : readBoundedFile(operand, inputMax, signal));
   } catch (error) {
     signal.throwIfAborted();
     throw explainReadError(error);

@@ -1,6 +1,6 @@
-import { readFile } from 'node:fs/promises';
 import { Writable } from 'node:stream';
 import type { FileContents } from '../../../node-core/offline/open/file-contents.js';
+import { readBoundedFile, smallFileBytesMax } from '../../../node-core/ports/bounded-read.js';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { userHome } from '../../base/files/user-home.js';
 import { safeText } from '../../base/text/safe-text.js';
@@ -162,7 +162,7 @@ async function resolveTarget(invocation: Invocation): Promise<ConnectionTarget> 
     env: resolved.env,
     ground: resolved.ground,
     otherMembers: resolved.otherMembers,
-    readFile: (path) => readFile(path),
+    readFile: (path) => readBoundedFile(path, smallFileBytesMax, io.signal),
     nowMs: io.now(),
     askPassword: io.stdin.isTTY === true ? (user) => askPassword(user, io) : undefined,
   });

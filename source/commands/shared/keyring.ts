@@ -22,7 +22,7 @@ export async function readKeyringFlags({ flags, io }: KeyringInvocation): Promis
     return undefined;
   }
   const { readGivenKeys } = await import('../../kubernetes/encryption/given-keys.js');
-  const given = readFiles.get(io) ?? readGivenKeys(token === undefined ? 'given' : 'token', path);
+  const given = readFiles.get(io) ?? readGivenKeys(token === undefined ? 'given' : 'token', path, io.signal);
   readFiles.set(io, given);
   return given;
 }

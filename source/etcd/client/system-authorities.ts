@@ -1,7 +1,8 @@
 /** Finds the certificate authorities of this host. */
 
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { readdirSync, readlinkSync } from 'node:fs';
 import path from 'node:path';
+import { readBoundedFileSync, smallFileBytesMax } from '../../../node-core/ports/bounded-read.js';
 import { loadTls } from '../../base/lazy-builtins.js';
 
 /**
@@ -55,7 +56,7 @@ const readCertificates = (file: string): readonly string[] => readBlocks(file) ?
 /** The certificates in a PEM file; undefined when it cannot be read. */
 function readBlocks(file: string): readonly string[] | undefined {
   try {
-    return readFileSync(file, 'latin1').match(certificateBlock) ?? [];
+    return readBoundedFileSync(file, smallFileBytesMax).toString('latin1').match(certificateBlock) ?? [];
   } catch {
     return undefined;
   }

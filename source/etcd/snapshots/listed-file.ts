@@ -2,6 +2,7 @@
 
 import { type FileHandle, lstat, open } from 'node:fs/promises';
 import { hasMomentMark, momentMarkEnd } from '../../../node-core/formats/schema/moment-mark.js';
+import { readFlags } from '../../../node-core/ports/bounded-read.js';
 import { parseBackupName } from './backup-name.js';
 import { beginningBytes, findPacker, type Packer } from './compression.js';
 import { ArchiveError, DamagedPackingError } from './errors.js';
@@ -145,7 +146,7 @@ const isDatabase = (beginning: Uint8Array): boolean =>
 async function readBeginning(path: string): Promise<Uint8Array> {
   let file: FileHandle | undefined;
   try {
-    file = await open(path, 'r');
+    file = await open(path, readFlags);
     const { buffer, bytesRead } = await file.read(Buffer.alloc(Math.max(beginningBytes, momentMarkEnd)));
     return buffer.subarray(0, bytesRead);
   } catch (error) {

@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto';
 import { type FileHandle, open } from 'node:fs/promises';
 import type { ReadAt } from '../../../node-core/formats/bbolt/read-at.js';
+import { readFlags } from '../../../node-core/ports/bounded-read.js';
 import { errorCode } from '../../base/files/error-code.js';
 import { beginningBytes, describeCompression } from './compression.js';
 import { ArchiveError } from './errors.js';
@@ -38,13 +39,16 @@ export interface SnapshotFile {
 
 /** @throws ArchiveError */
 export async function openSnapshotFile(path: string): Promise<SnapshotFile> {
-  const file = await open(path, 'r').catch((error: unknown) => {
+  const file = await open(path, readFlags).catch((error: unknown) => {
     throw new ArchiveError(`${path} cannot be read: ${reasonOf(error)}.`);
   });
   try {
     const stats = await file.stat();
     if (!stats.isFile()) {
-      throw new ArchiveError(`${path} is not a file: name the snapshot itself.`);
+      const advice = stats.isFIFO()
+        ? 'a pipe cannot be read in any order; save the snapshot first'
+        : 'name the snapshot itself';
+      throw new ArchiveError(`${path} is not a file: ${advice}.`);
     }
     const compressed = describeCompression(path, await readAt(file, 0, Math.min(beginningBytes, stats.size)));
     if (compressed !== undefined) {

@@ -5,6 +5,7 @@ import { open } from 'node:fs/promises';
 import type { Transform } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import zlib from 'node:zlib';
+import { readFlags } from '../../../node-core/ports/bounded-read.js';
 import { findPacker } from './compression.js';
 
 export interface Unpacker {
@@ -69,7 +70,7 @@ function findZipUnpacker(path: string, header: Buffer): Unpacker | undefined {
 /** Bytes that cannot be read are zero. */
 async function readPadded(path: string, offset: number, length: number): Promise<Buffer> {
   const bytes = Buffer.alloc(length);
-  const file = await open(path, 'r').catch(() => undefined);
+  const file = await open(path, readFlags).catch(() => undefined);
   await file?.read(bytes, 0, length, offset).catch(() => undefined);
   await file?.close();
   return bytes;

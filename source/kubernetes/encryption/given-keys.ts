@@ -1,5 +1,4 @@
-import { createReadStream } from 'node:fs';
-import { buffer } from 'node:stream/consumers';
+import { readBoundedFile } from '../../../node-core/ports/bounded-read.js';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { fileBytesMax } from '../../etcd/connect/discovery/host-files.js';
@@ -14,26 +13,24 @@ export interface GivenKeys {
 }
 
 /** Reads and checks the file. It may be a pipe. @throws ExpectedError */
-export async function readGivenKeys(kind: GivenKeys['kind'], file: string): Promise<GivenKeys> {
+export async function readGivenKeys(
+  kind: GivenKeys['kind'],
+  file: string,
+  signal?: AbortSignal,
+): Promise<GivenKeys> {
   if (kind === 'token' && /^K10[\da-f]{64}::/u.test(file)) {
     throw new ExpectedError('--token-file takes the path of a file, not the token itself.');
   }
   const path = safeText(file);
   const source = kind === 'token' ? '--token-file' : '--encryption-provider-config';
-  const text = await readNamedText({ value: path, source }, 'file', () => readBounded(file));
+  const text = await readNamedText({ value: path, source }, 'file', () =>
+    readBoundedFile(file, fileBytesMax, signal),
+  );
   const problem = kind === 'token' ? checkToken(text) : checkConfiguration(text);
   if (problem !== undefined) {
     throw new ExpectedError(`file ${path} (${source}) ${problem}.`);
   }
   return { kind, path, text };
-}
-
-async function readBounded(path: string): Promise<Buffer> {
-  const bytes = await buffer(createReadStream(path, { end: fileBytesMax }));
-  if (bytes.length > fileBytesMax) {
-    throw new ExpectedError(`larger than ${fileBytesMax / 1024} KiB`);
-  }
-  return bytes;
 }
 
 const checkToken = (text: string): string | undefined =>

@@ -1,5 +1,6 @@
-import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { readdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import { readBoundedFile, smallFileBytesMax } from '../../../node-core/ports/bounded-read.js';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { findFreePorts } from '../free-port.js';
 import { makeTemporaryData } from '../temporary-data.js';
@@ -61,7 +62,7 @@ async function readPlaces(directory: string): Promise<readonly Place[] | undefin
   const file = path.join(directory, placesFile);
   let text: string;
   try {
-    text = await readFile(file, 'utf8');
+    text = String(await readBoundedFile(file, smallFileBytesMax));
   } catch {
     return undefined;
   }

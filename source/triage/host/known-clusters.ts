@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
-import { readdir, readFile, rm } from 'node:fs/promises';
+import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { readBoundedFile, smallFileBytesMax } from '../../../node-core/ports/bounded-read.js';
 import { makeDirectory } from '../../../node-core/ports/make-directory.js';
 import { writeFileAtomically } from '../../base/files/write-atomically.js';
 import { hexId } from '../../base/text/quantities.js';
@@ -77,7 +78,7 @@ export class KnownClusters {
       .filter((name) => name.endsWith('.json'))
       .map(async (name) => {
         const path = join(this.#directory, name);
-        const cluster = parse(await readFile(path, 'utf8').catch(() => ''));
+        const cluster = parse(await readBoundedFile(path, smallFileBytesMax).then(String, () => ''));
         return cluster === undefined ? [] : [{ ...cluster, path }];
       });
     return (await Promise.all(texts)).flat().toSorted((a, b) => b.seenAtMs - a.seenAtMs);

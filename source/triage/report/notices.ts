@@ -1,5 +1,5 @@
-import { open } from 'node:fs/promises';
 import { type ByteString, prefixEnd, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
+import { readEnd } from '../../base/files/read-end.js';
 import { duration, formatCount, hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
@@ -66,25 +66,9 @@ export async function readAuditNotices(
   clusterId: bigint | undefined,
   nowMs: number,
 ): Promise<readonly Notice[]> {
-  const lines = (await readEnd(path)).split('\n');
+  const lines = (await readEnd(path, auditBytesMax)).split('\n');
   const notices = lines.flatMap((line) => describeAuditLine(line, clusterId) ?? []);
   return keepNewest(notices, nowMs);
-}
-
-async function readEnd(path: string): Promise<string> {
-  try {
-    const file = await open(path, 'r');
-    try {
-      const { size } = await file.stat();
-      const length = Math.min(size, auditBytesMax);
-      const { buffer, bytesRead } = await file.read(Buffer.alloc(length), 0, length, size - length);
-      return buffer.toString('utf8', 0, bytesRead);
-    } finally {
-      await file.close();
-    }
-  } catch {
-    return '';
-  }
 }
 
 /** Takes only fields that cannot hold a key or a value. */

@@ -1,4 +1,5 @@
-import { closeSync, constants, openSync } from 'node:fs';
+import { closeSync, openSync } from 'node:fs';
+import { readFlags } from '../../../ports/bounded-read.js';
 
 const openMax = 16;
 
@@ -18,7 +19,7 @@ export class Descriptors {
         this.closeAll();
       }
       // Opening a FIFO would wait for a writer.
-      descriptor = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
+      descriptor = openSync(path, readFlags);
       this.#open.set(path, descriptor);
       this.#closing ??= setImmediate(() => this.closeAll());
     }

@@ -1,8 +1,10 @@
 /** Finds, reads and changes the file with saved connections. */
 
-import { open, readFile, realpath, rm, stat } from 'node:fs/promises';
+import { open, realpath, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { readBoundedFile, smallFileBytesMax } from '../../../../node-core/ports/bounded-read.js';
+import { errorMessage } from '../../../../node-core/ports/error-message.js';
 import { makeDirectory } from '../../../../node-core/ports/make-directory.js';
 import { textOfFile } from '../../../../node-core/ports/text-file.js';
 import { errorCode } from '../../../base/files/error-code.js';
@@ -25,7 +27,7 @@ export function contextsPath(environment: Environment, home: string): string {
  */
 export async function readContexts(path: string): Promise<SavedContexts> {
   try {
-    return parseContexts(textOfFile(await readFile(path)), path);
+    return parseContexts(textOfFile(await readBoundedFile(path, smallFileBytesMax)), path);
   } catch (error) {
     if (errorCode(error) === 'ENOENT') {
       return noContexts;
@@ -107,6 +109,9 @@ async function readChangeTime(path: string): Promise<number | undefined> {
 
 function explainFileError(error: unknown, what: string): unknown {
   const code = errorCode(error);
+  if (code === 'EFBIG' || code === 'ENXIO') {
+    return new ConnectionError(`${what} (${errorMessage(error)}): move it away.`);
+  }
   return code === undefined
     ? error
     : new ConnectionError(`${what} (${code}): check its owner and its directory.`);

@@ -1,4 +1,4 @@
-import { readFile } from 'node:fs/promises';
+import { readBoundedFile, smallFileBytesMax } from '../../../../node-core/ports/bounded-read.js';
 import type { HostFiles } from './host-files.js';
 
 export interface Account {
@@ -35,7 +35,7 @@ export async function readGroups(host: HostFiles): Promise<readonly Group[]> {
 async function readDatabase(host: HostFiles, path: string): Promise<string> {
   const text = await host
     .read(path)
-    .catch(() => readFile(path))
+    .catch(() => readBoundedFile(path, smallFileBytesMax))
     .catch(() => '');
   return text.toString();
 }

@@ -1,6 +1,6 @@
-import { constants } from 'node:fs';
 import { access, open, readdir, readlink } from 'node:fs/promises';
 import { join } from 'node:path';
+import { readFlags } from '../../../../node-core/ports/bounded-read.js';
 import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
 
 /** The files of the inspected host. Rejects with the errors of `node:fs`, which have a `code`. */
@@ -108,8 +108,7 @@ async function resolveBelow(
 }
 
 async function readBounded(path: string): Promise<Buffer> {
-  // Without O_NONBLOCK a named pipe would wait for a writer.
-  const file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
+  const file = await open(path, readFlags);
   try {
     const stats = await file.stat();
     if (!stats.isFile()) {
@@ -130,7 +129,7 @@ async function readBounded(path: string): Promise<Buffer> {
 }
 
 async function readLastBytes(path: string, bytes: number): Promise<Buffer> {
-  const file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
+  const file = await open(path, readFlags);
   try {
     const stats = await file.stat();
     if (!stats.isFile()) {

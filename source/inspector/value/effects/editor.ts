@@ -2,9 +2,10 @@
 
 import { spawn } from 'node:child_process';
 import { rmSync } from 'node:fs';
-import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { readBoundedFile } from '../../../../node-core/ports/bounded-read.js';
 import { hasByteOrderMark, textOfFile } from '../../../../node-core/ports/text-file.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { byteSize } from '../../../base/text/quantities.js';
@@ -92,7 +93,7 @@ async function editFile(
   if (size > textMax) {
     return { kind: 'failed', reason: `The text has ${byteSize(size)}, more than etcd accepts.` };
   }
-  const edited = restoreLineEnd(await readFile(file), text);
+  const edited = restoreLineEnd(await readBoundedFile(file, textMax, services.signal), text);
   return Buffer.compare(edited, text) === 0 ? { kind: 'unchanged' } : { kind: 'text', text: edited };
 }
 

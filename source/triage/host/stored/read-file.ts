@@ -1,14 +1,13 @@
-import { constants } from 'node:fs';
 import { open } from 'node:fs/promises';
 import type { ReadAt } from '../../../../node-core/formats/bbolt/read-at.js';
+import { readFlags } from '../../../../node-core/ports/bounded-read.js';
 
 /** A damaged length must not make the reader allocate gigabytes. */
 const readBytesMax = 64 * 1024 * 1024;
 
 /** Opens a file for reading without a lock, so that an etcd may have it open, and closes it after `use`. */
 export async function withFile<T>(path: string, use: (file: ReadAt) => Promise<T>): Promise<T> {
-  // Without O_NONBLOCK a named pipe would wait for a writer.
-  const handle = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
+  const handle = await open(path, readFlags);
   try {
     const { size } = await handle.stat();
     const read = async (offset: number, length: number): Promise<Uint8Array> => {

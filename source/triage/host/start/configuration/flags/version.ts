@@ -1,7 +1,7 @@
 /** Finds the version of the etcd that a unit or manifest starts. The program is read, never run. */
 
-import { constants } from 'node:fs';
 import { open } from 'node:fs/promises';
+import { readFlags } from '../../../../../../node-core/ports/bounded-read.js';
 import type { HostFiles } from '../../../../../etcd/connect/discovery/host-files.js';
 import type { Launch } from '../../../../../etcd/connect/discovery/launch.js';
 
@@ -28,9 +28,7 @@ const resultBytes = 32 * 1024;
 
 /** Returns the text from the first occurrence of the marker on. Empty when there is none, or no such file. */
 async function readAfter(host: HostFiles, path: string, marker: string): Promise<string> {
-  const file = await open(await host.actualPath(path), constants.O_RDONLY | constants.O_NONBLOCK).catch(
-    () => undefined,
-  );
+  const file = await open(await host.actualPath(path), readFlags).catch(() => undefined);
   try {
     const stats = await file?.stat();
     const size = stats?.isFile() ? Math.min(stats.size, searchedBytesMax) : 0;
