@@ -1,6 +1,6 @@
+import { goQuote } from '../../../formats/go-quote.js';
 import type { RequestHeaders } from '../../http2/request-headers.js';
 import { base64Flaw } from './binary-metadata.js';
-import { goQuote } from './go-quote.js';
 import { parseTimeoutMs, RpcError, StatusCode, timeoutProblem } from './status.js';
 
 const grpcContentType = 'application/grpc';

@@ -1,5 +1,5 @@
+import { goQuote } from '../../../formats/go-quote.js';
 import { ExpectedError } from '../../../ports/expected-error.js';
-import { goQuote } from './go-quote.js';
 
 /** gRPC's status codes with their numbers. */
 export const StatusCode = {

@@ -1,5 +1,5 @@
+import { goQuote, headerText } from '../../../formats/go-quote.js';
 import type { ServiceTable } from './call.js';
-import { goQuote, headerText } from './go-quote.js';
 import { RpcError, StatusCode } from './status.js';
 
 /** The error for an unknown path. The texts are grpc-go's, which clients of etcd recognize. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { base64Flaw } from '../../../../../../node-core/api/rpc/transport/binary-metadata.js';
-import { goQuote } from '../../../../../../node-core/api/rpc/transport/go-quote.js';
+import { goQuote } from '../../../../../../node-core/formats/go-quote.js';
 
 /** Offsets that Go's `encoding/base64` reports. */
 const flaws: readonly (readonly [text: string, at: number | undefined])[] = [
