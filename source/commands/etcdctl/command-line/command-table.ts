@@ -1,0 +1,35 @@
+import type { CommandIo } from '../../shared/command.js';
+import type { Flags } from './flags.js';
+
+export interface Flag {
+  readonly name: string;
+  readonly short?: string;
+  /** A `list` takes values with commas between them, and may be repeated. */
+  readonly type: 'bool' | 'string' | 'list' | 'int' | 'uint' | 'duration';
+  /** As it would be typed. Without it: false, empty or 0. */
+  readonly default?: string;
+  readonly description: string;
+}
+
+/** One run of a command. */
+export interface Call {
+  /** The full names that lead to the command, without the program's: `['lease', 'grant']`. */
+  readonly path: readonly string[];
+  readonly operands: readonly string[];
+  /** Number of operands before `--`; undefined without one. */
+  readonly dashAt: number | undefined;
+  readonly flags: Flags;
+  readonly io: CommandIo;
+}
+
+/** A program, a group such as `lease`, or a command. Commands inherit the flags of their program and group. */
+export interface CommandTable {
+  readonly name: string;
+  /** For the help: `KEY [RANGE_END]`. */
+  readonly operands?: string;
+  readonly summary: string;
+  readonly flags?: readonly Flag[];
+  readonly commands?: readonly CommandTable[];
+  /** Resolves to the exit code, or to nothing for 0. An `ExitError` sets the exit code; any other error gives 1. */
+  readonly run?: (call: Call) => Promise<number | undefined> | Promise<void>;
+}

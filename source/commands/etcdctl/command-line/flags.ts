@@ -1,0 +1,76 @@
+import { parseGoDuration } from '../../../../node-core/ports/duration.js';
+import { InvariantError } from '../../../base/errors/invariant-error.js';
+import { ExitError, exitCodes } from '../exit-error.js';
+import { quote } from '../go/format.js';
+import { parseInteger } from '../go/parse-integer.js';
+import type { Flag } from './command-table.js';
+
+export const flagError = (message: string): ExitError => new ExitError(exitCodes.error, message);
+
+const spellingsOfTrue = /^(?:1|t|T|true|True|TRUE)$/u;
+const spellingsOfFalse = /^(?:0|f|F|false|False|FALSE)$/u;
+
+/** The values of a command's flags. A flag that was not given has its default. */
+export class Flags {
+  readonly specs: readonly Flag[];
+  readonly #given = new Map<string, string>();
+
+  constructor(specs: readonly Flag[]) {
+    this.specs = specs;
+  }
+
+  /** @throws ExitError if the value does not fit the flag's type */
+  set(flag: Flag, value: string): void {
+    const names = `${flag.short === undefined ? '' : `-${flag.short}, `}--${flag.name}`;
+    checkValue(flag, value, (reason) =>
+      flagError(`invalid argument ${quote(value)} for "${names}" flag: ${reason}`),
+    );
+    const before = flag.type === 'list' ? this.#given.get(flag.name) : undefined;
+    this.#given.set(flag.name, before ? `${before},${value}` : value);
+  }
+
+  isGiven(name: string): boolean {
+    return this.#given.has(name);
+  }
+
+  string(name: string): string {
+    const flag = this.specs.find((each) => each.name === name);
+    if (flag === undefined) {
+      throw new InvariantError(`the command has no flag --${name}`);
+    }
+    return this.#given.get(name) ?? flag.default ?? '';
+  }
+
+  bool(name: string): boolean {
+    return spellingsOfTrue.test(this.string(name));
+  }
+
+  int(name: string): number {
+    const text = this.string(name) || '0';
+    const value = Number(
+      parseInteger(text, text.startsWith('-') || text.startsWith('+') ? 'Int' : 'Uint', 0, flagError),
+    );
+    return Math.max(Number.MIN_SAFE_INTEGER, Math.min(value, Number.MAX_SAFE_INTEGER));
+  }
+
+  /** Milliseconds. */
+  duration(name: string): number {
+    return parseGoDuration(this.string(name)) ?? 0;
+  }
+
+  list(name: string): readonly string[] {
+    const text = this.string(name);
+    return text === '' ? [] : text.split(',');
+  }
+}
+
+function checkValue({ type }: Flag, value: string, refuse: (reason: string) => Error): void {
+  if (type === 'int' || type === 'uint') {
+    parseInteger(value, type === 'int' ? 'Int' : 'Uint', 0, refuse);
+  } else if (type === 'bool' && !spellingsOfTrue.test(value) && !spellingsOfFalse.test(value)) {
+    throw refuse(`strconv.ParseBool: parsing ${quote(value)}: invalid syntax`);
+  } else if (type === 'duration' && parseGoDuration(value) === undefined) {
+    const problem = /^[\d.]+$/u.test(value) ? 'missing unit in' : 'invalid';
+    throw refuse(`time: ${problem} duration ${quote(value)}`);
+  }
+}
