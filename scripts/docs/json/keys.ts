@@ -91,7 +91,7 @@ export const keyShapes: readonly Shape[] = [
       ['entries[].keys', 'number', 'keys below it', 'a directory that was counted'],
       ['entries[].modRevision', 'number', 'revision of its last change', `a key; ${ifKnown}`],
       ['entries[].children', { shape: 'tree' }, 'the next level', 'a directory within `--depth`'],
-      ['complete', 'boolean', 'false if entries are left out, as by `--limit`'],
+      ['complete', 'boolean', 'false if entries are left out, as by `--limit` or the user’s roles'],
       historyField,
     ],
   },

@@ -2,7 +2,7 @@ import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-strin
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import { EtcdError, UnknownOutcomeError } from '../../etcd/client/errors.js';
-import { covers } from '../../etcd/client/grants.js';
+import { mayChange } from '../../etcd/client/granted-keys.js';
 import { sampleUsage, surveyUsage } from '../../keyspace/search/usage.js';
 import { defaultSeparator } from '../../keyspace/tree/separator.js';
 import { RegistryProbe } from '../../kubernetes/objects/registry-probe.js';
@@ -155,8 +155,7 @@ async function findWriteLimit({ client, prefix }: CopySide): Promise<string | un
     }
     throw error;
   });
-  return limits === undefined ||
-    limits.grants.some((grant) => covers(grant, key, { read: true, write: true }))
+  return limits === undefined || mayChange(limits.grants, key)
     ? undefined
     : `${keyText(key)} may not be written by this user: ${safeText(limits.inWords)}`;
 }

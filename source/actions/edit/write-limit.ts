@@ -1,9 +1,6 @@
 import { keyText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import { covers } from '../../etcd/client/grants.js';
-
-/** A change also needs the permission to read, because it first checks that the key has not changed. */
-const needs = { read: true, write: true } as const;
+import { isGranted, mayChange } from '../../etcd/client/granted-keys.js';
 
 /**
  * Returns the reason why this user may not change the key, as a safe sentence. Undefined when they may. It is
@@ -11,8 +8,9 @@ const needs = { read: true, write: true } as const;
  */
 export async function findWriteLimit(client: EtcdClient, key: Uint8Array): Promise<string | undefined> {
   const limits = await client.auth.limits();
-  if (limits === undefined || limits.grants.some((grant) => covers(grant, key, needs))) {
+  if (limits === undefined || mayChange(limits.grants, key)) {
     return undefined;
   }
-  return `${keyText(key)} may not be changed by this user: ${limits.inWords}`;
+  const why = isGranted(limits.grants, 'mayWrite', key) ? ', because the plan has to read it first' : '';
+  return `${keyText(key)} may not be changed by this user${why}: ${limits.inWords}`;
 }

@@ -1,7 +1,7 @@
 import { toBytes } from '../../base/bytes/byte-string.js';
 import { keyText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import { covers } from '../../etcd/client/grants.js';
+import { mayChange } from '../../etcd/client/granted-keys.js';
 import { isEncrypted } from '../../kubernetes/codec/envelope.js';
 import { isRegistryKey } from '../../kubernetes/codec/registry-key.js';
 import type { OpenKeyring } from '../../kubernetes/encryption/keyring.js';
@@ -34,9 +34,7 @@ export async function prepareUndelete(
     findLivingLeases(client, lost, ports.signal),
   ]);
   const keys = lost.map(({ key, value, lease }) => ({ key: toBytes(key), value, lease }));
-  const forbidden = keys.find(
-    ({ key }) => limits !== undefined && !limits.grants.some((grant) => covers(grant, key, needs)),
-  );
+  const forbidden = keys.find(({ key }) => limits !== undefined && !mayChange(limits.grants, key));
   if (forbidden !== undefined && limits !== undefined) {
     return refusePlan(`${keyText(forbidden.key)} may not be changed by this user: ${limits.inWords}`);
   }
@@ -54,8 +52,6 @@ export async function prepareUndelete(
     marked: lost.filter(isMarkedObject).map(({ key }) => keyText(toBytes(key))),
   });
 }
-
-const needs = { read: true, write: true } as const;
 
 async function findLivingLeases(
   { lease }: EtcdClient,

@@ -81,11 +81,17 @@ async function showTree(past: CommandPast, options: TreeOptions, { flags, io }: 
     const text = keyText(toBytes(found));
     await write(io.stderr, `using ${text} as the separator between names; --separator sets another\n`);
   }
+  if (reader.denial !== undefined && entries.entries.length === 0) {
+    throw reader.denial;
+  }
   const history = await past.readJsonFields();
   await createPrinter({ flags, io }).print({
     json: () => ({ ...entriesJson(entries), ...history }),
     text: () => treeLines(entries, options.root, '').join(''),
   });
+  if (reader.denial !== undefined) {
+    throw reader.denial;
+  }
   await write(io.stderr, costText(reader.cost));
   return 0;
 }
@@ -125,6 +131,8 @@ interface Entries {
   readonly entries: readonly Entry[];
   /** False when there are more entries than the limit. */
   readonly complete: boolean;
+  /** True when the directory may have keys that the user may not read. */
+  readonly isDenied: boolean;
 }
 
 class TreeReader {
@@ -134,6 +142,8 @@ class TreeReader {
   readonly #budget: Budget;
   readonly #batch: RangeBatch;
   cost: ListingCost = noCost;
+  /** The first refusal. The command fails with it after it has shown the readable keys. */
+  denial: Error | undefined;
   separator: ByteString;
 
   constructor(client: EtcdClient, io: CommandIo, options: TreeOptions) {
@@ -157,11 +167,13 @@ class TreeReader {
       }
     }
     this.#addCost(listing.cost);
+    this.denial ??= listing.denial;
     const shown = [...entries.values()].slice(0, this.#options.entriesMax);
     for (const entry of shown.filter(({ directory }) => directory && level < this.#options.depth)) {
       entry.children = await this.read(entry.path, level + 1, entry.count);
     }
-    return { entries: shown, complete: listing.done && entries.size <= this.#options.entriesMax };
+    const complete = listing.done && entries.size <= this.#options.entriesMax;
+    return { entries: shown, complete, isDenied: listing.denial !== undefined };
   }
 
   #listing(prefix: ByteString, total: number | undefined): DirectoryListing {
@@ -169,7 +181,7 @@ class TreeReader {
     const { separator } = this;
     const past = revision === 0 ? {} : { revision, isPast: true };
     return new DirectoryListing(
-      { prefix, separator, total, layout: registryLayout(prefix), ...past },
+      { prefix, separator, total, layout: registryLayout(prefix), skipsDenied: true, ...past },
       {
         range: (request, { signal }) => this.#client.kv.range(request, { signal }),
         batch: this.#batch,
@@ -216,7 +228,7 @@ function addEntry(entries: Map<ByteString, Entry>, discovery: Discovery): void {
   }
 }
 
-function entriesJson({ entries, complete }: Entries): { readonly [name: string]: Json } {
+function entriesJson({ entries, complete, isDenied }: Entries): { readonly [name: string]: Json } {
   return {
     entries: entries.map((entry) => ({
       ...bytesField('path', toBytes(entry.path)),
@@ -225,7 +237,7 @@ function entriesJson({ entries, complete }: Entries): { readonly [name: string]:
       ...(entry.modRevision === undefined ? {} : { modRevision: entry.modRevision }),
       ...(entry.children === undefined ? {} : { children: entriesJson(entry.children) }),
     })),
-    complete,
+    complete: complete && !isDenied,
   };
 }
 

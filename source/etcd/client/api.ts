@@ -143,7 +143,16 @@ export interface MaintenanceApi {
   snapshot(options?: CallOptions): AsyncIterable<etcd.SnapshotResponse>;
 }
 
+/** The user that a client acts as while authentication is on. The name is not safe text. */
+export interface Login {
+  readonly name: string;
+  /** etcd accepts the common name of a certificate only with `--client-cert-auth`. */
+  readonly by: 'password' | 'certificate';
+}
+
 export interface AuthApi {
+  /** Sends no request. Undefined for a client that has neither a user nor a certificate with a name. */
+  findLogin(): Promise<Login | undefined>;
   /**
    * Reads what the roles of this client's user allow. undefined when nothing limits the user, or the server
    * does not say. Each request is an entry in the Raft log, so call this before a change, not to browse.

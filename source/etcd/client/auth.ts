@@ -11,6 +11,7 @@ export function authApi(caller: Caller): AuthApi {
     enable: (options) => caller.callUnary(AuthService.authEnable, {}, writePolicy('auth enable'), options),
     disable: (options) => caller.callUnary(AuthService.authDisable, {}, writePolicy('auth disable'), options),
     isOff: (options) => caller.isAuthOff(options),
+    findLogin: async () => caller.findLogin(),
     limits: () => caller.readLimits(),
     ...userApi(caller),
     ...roleApi(caller),

@@ -1,10 +1,11 @@
 /** Endpoint choice, login, timeout and retries of one call. */
 
+import { X509Certificate } from 'node:crypto';
 import { AuthService } from '../../../proto/generated/etcdserverpb.js';
 import type { MethodDefinition } from '../../../proto/wire.js';
 import { debugLog } from '../../base/debug/debug-log.js';
 import type { UserCredentials } from '../connect/options.js';
-import type { CallOptions, Endpoint } from './api.js';
+import type { CallOptions, Endpoint, Login } from './api.js';
 import { type Attempt, attemptUnaryCall, callMetadata } from './attempt.js';
 import {
   type CallFailure,
@@ -17,7 +18,8 @@ import { type CallPolicy, quorumReadPolicy } from './call-policy.js';
 import { ClusterCheck } from './cluster-check.js';
 import type { ClientEnvironment } from './environment.js';
 import { EtcdError, type Limits, UnknownOutcomeError } from './errors.js';
-import { describeGrants, grantsPolicy, isLimited, readGrants } from './grants.js';
+import { describeGrants } from './granted-keys.js';
+import { grantsPolicy, isLimited, readGrants } from './grants.js';
 import type { Identities } from './identities.js';
 import type { ReadyEndpoint } from './link.js';
 import type { Pool } from './pool.js';
@@ -27,6 +29,8 @@ export interface CallerParts {
   readonly pool: Pool;
   readonly identities: Identities;
   readonly user: UserCredentials | undefined;
+  /** The client certificate as PEM. Without a login, etcd takes its common name for the user. */
+  readonly certificate?: Buffer | undefined;
   readonly commandTimeoutMs: number;
   readonly environment: ClientEnvironment;
   /** Aborted when the client is closed. */
@@ -153,8 +157,19 @@ export class Caller {
     );
   }
 
+  findLogin(): Login | undefined {
+    const { user, certificate } = this.#parts;
+    if (user !== undefined) {
+      return { name: user.name, by: 'password' };
+    }
+    const name = certificate && /^CN=(.+)$/mu.exec(new X509Certificate(certificate).subject)?.[1];
+    // Node escapes the characters that separate the parts of a subject.
+    return name === undefined ? undefined : { name: name.replaceAll(/\\(.)/gu, '$1'), by: 'certificate' };
+  }
+
   async #readRoles(mayRequest = true): Promise<Limits | undefined> {
-    const { user, environment } = this.#parts;
+    const { environment } = this.#parts;
+    const user = this.findLogin();
     if (user === undefined) {
       return undefined;
     }

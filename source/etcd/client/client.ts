@@ -87,7 +87,8 @@ export function createEtcdClient(options: ConnectOptions, environment: ClientEnv
     openLink: (endpoint, onChange) => dialer.createLink(endpoint, onChange),
     listMembers: (at) => probes.listMembers(at),
   });
-  const caller = new Caller({ pool, identities, user, commandTimeoutMs, environment, closed });
+  const certificate = options.tls?.certificate;
+  const caller = new Caller({ pool, identities, user, certificate, commandTimeoutMs, environment, closed });
   const hubParts = { pool, caller, environment, haveUser: user !== undefined, closed };
   const watches = new WatchHub(hubParts);
   // Replays have a stream of their own: etcd sends no progress while any watch waits for a future revision.

@@ -227,13 +227,23 @@ function restartListing(state: KeysState, directory: Directory): UnsettledStep {
 
 /** Reads the directories again that failed. */
 export function retryFailedDirectories(state: KeysState): KeysStep {
-  let { tree } = state;
+  let current = state;
   const effects: KeysEffect[] = [];
   for (const directory of state.tree.directories.values()) {
     if (directory.reading.kind !== 'failed') {
       continue;
     }
-    tree = withDirectory(tree, { ...directory, reading: { kind: 'reading' } });
+    // The listing has skipped the keys that the user could not read.
+    if (directory.reading.isDenied === true) {
+      const restarted = restartListing(current, directory);
+      current = restarted.state;
+      effects.push(...restarted.effects);
+      continue;
+    }
+    current = {
+      ...current,
+      tree: withDirectory(current.tree, { ...directory, reading: { kind: 'reading' } }),
+    };
     effects.push({
       type: 'read-on',
       listing: directory.listing,
@@ -241,7 +251,7 @@ export function retryFailedDirectories(state: KeysState): KeysStep {
       catchUp: undefined,
     });
   }
-  return settleCursor(state, { ...state, tree }, effects);
+  return settleCursor(state, current, effects);
 }
 
 /**

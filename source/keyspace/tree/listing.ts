@@ -3,6 +3,7 @@
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import type { RangeRequest, RangeResponse } from '../../../proto/generated/etcdserverpb.js';
 import { type ByteString, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
+import { EtcdError } from '../../etcd/client/errors.js';
 import { isRevisionGone } from '../../etcd/client/read-failure.js';
 import type { Budget } from './budget.js';
 import { type Discovery, toFoundKey } from './discovery.js';
@@ -15,6 +16,7 @@ import {
   type Region,
 } from './listing-plan.js';
 import type { RangeBatch } from './range-batch.js';
+import { readGrantedParts } from './readable-ranges.js';
 
 export type RangeFunction = (
   request: Partial<RangeRequest>,
@@ -61,6 +63,8 @@ export interface ListingStart extends Region {
   readonly revision?: number | undefined;
   /** True when only `revision` may be read. The listing fails if it is compacted. */
   readonly isPast?: boolean;
+  /** True to list the keys that the user may read, in place of failing. The caller must then check `denial`. */
+  readonly skipsDenied?: boolean;
 }
 
 /** The server counts keys that it does not send. Without this error a listing would request them forever. */
@@ -103,6 +107,8 @@ export class DirectoryListing {
   readonly #plan: ListingPlan;
   readonly #pending = new Set<PendingRequest>();
   readonly #isPast: boolean;
+  readonly #skipsDenied: boolean;
+  #denial: EtcdError | undefined;
   #revision: number | undefined;
   #cost = noCost;
 
@@ -111,6 +117,12 @@ export class DirectoryListing {
     this.#plan = new ListingPlan(start, start.layout);
     this.#revision = start.revision;
     this.#isPast = start.isPast === true;
+    this.#skipsDenied = start.skipsDenied === true;
+  }
+
+  /** The refusal since which only the keys are listed and counted that the user may read. */
+  get denial(): EtcdError | undefined {
+    return this.#denial;
   }
 
   /** True when every child is reported. */
@@ -236,13 +248,23 @@ export class DirectoryListing {
     queries: readonly RangeQuery[],
     signal: AbortSignal | undefined,
   ): Promise<readonly RangeResponse[]> {
-    const options = { signal };
     const requests = queries.map(({ range }) => rangeRequest(range, this.#revision));
     const { range, batch } = this.#ports;
-    if (batch !== undefined) {
-      return batch.readRanges(requests, options);
+    const readRanges = (some: readonly Partial<RangeRequest>[]) =>
+      batch?.readRanges(some, { signal }) ?? Promise.all(some.map((request) => range(request, { signal })));
+    if (this.#denial?.grants !== undefined) {
+      return readGrantedParts(requests, this.#denial.grants, readRanges);
     }
-    return Promise.all(requests.map((request) => range(request, options)));
+    if (!this.#skipsDenied) {
+      return readRanges(requests);
+    }
+    return readRanges(requests).catch((error: unknown) => {
+      if (!(error instanceof EtcdError) || error.grants === undefined) {
+        throw error;
+      }
+      this.#denial = error;
+      return readGrantedParts(requests, error.grants, readRanges);
+    });
   }
 
   async #first(pendingRequests: readonly PendingRequest[]): Promise<PendingRequest> {
@@ -342,7 +364,7 @@ function toRangeResult({ kvs, count }: RangeResponse): RangeResult {
   return { keys: kvs.map(toFoundKey), count };
 }
 
-function rangeRequest(range: RangeSpec, revision: number | undefined): Partial<RangeRequest> {
+function rangeRequest(range: RangeSpec, revision: number | undefined) {
   return {
     key: rangeStart(range.from),
     rangeEnd: rangeEnd(range.to),

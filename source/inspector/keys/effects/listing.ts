@@ -4,6 +4,7 @@ import { type ByteString, fromBytes } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { EtcdError } from '../../../etcd/client/errors.js';
 import { isCompacted } from '../../../etcd/client/read-failure.js';
+import { directoriesAbove } from '../../../keyspace/tree/child.js';
 import type { Discovery } from '../../../keyspace/tree/discovery.js';
 import { DirectoryListing, type ListingPorts } from '../../../keyspace/tree/listing.js';
 import { layoutAt } from '../../../kubernetes/codec/registry-children.js';
@@ -34,9 +35,7 @@ function findReadableDirectories(failure: unknown, separator: ByteString): reado
   const prefixes = (failure.grants ?? []).flatMap(({ mayRead, prefix }) =>
     mayRead && prefix ? [fromBytes(prefix)] : [],
   );
-  const paths = prefixes
-    .filter((prefix) => prefix !== '')
-    .map((prefix) => (prefix.endsWith(separator) ? prefix : `${prefix}${separator}`));
+  const paths = prefixes.flatMap((prefix) => directoriesAbove(prefix, separator).at(-1) ?? []);
   return [...new Set(paths)].slice(0, grantedMax);
 }
 
@@ -68,7 +67,8 @@ export class ListingRun {
     this.#separator = separator;
     this.#number = listing;
     const layout = layoutAt(path, registryRoots, revision);
-    this.#listing = new DirectoryListing({ prefix: path, separator, total, revision, isPast, layout }, ports);
+    const start = { prefix: path, separator, total, revision, isPast, layout, skipsDenied: true };
+    this.#listing = new DirectoryListing(start, ports);
     this.#ports = ports;
     this.#sessionEnd = sessionEnd;
     this.#dispatch = dispatch;
@@ -91,9 +91,11 @@ export class ListingRun {
     this.#isReading = true;
     this.#stop ??= new AbortController();
     const endLean = children > manyChildren ? startLeanHeap() : () => {};
-    const failure = await this.#readUntil(children, AbortSignal.any([this.#stop.signal, this.#sessionEnd]));
+    const error = await this.#readUntil(children, AbortSignal.any([this.#stop.signal, this.#sessionEnd]));
     endLean();
     this.#isReading = false;
+    // The directory may have more children than this user can see, so it never counts as done.
+    const failure = error ?? (this.#listing.done ? this.#listing.denial : undefined);
     if (failure === undefined) {
       this.#report({ kind: this.#listing.done ? 'done' : 'paused' });
     } else {

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Permission_Type } from '../../../../proto/generated/authpb.js';
-import { describeGrants, readGrants } from '../../../../source/etcd/client/grants.js';
+import { describeGrants } from '../../../../source/etcd/client/granted-keys.js';
+import { readGrants } from '../../../../source/etcd/client/grants.js';
 
 const bytes = (...all: number[]) => Uint8Array.from(all);
 const text = (of: string) => new TextEncoder().encode(of);
