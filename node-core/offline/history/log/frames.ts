@@ -82,6 +82,22 @@ export class Frames {
     return this.#record.read(this.#window, start, start + recordBytes, field.data);
   }
 
+  /**
+   * Passes over records by their lengths, without reading them.
+   * @returns the offset of the first record that begins `bytes` or more after `offset`, or that of the first non-record
+   */
+  skip(offset: number, bytes: number): number {
+    let at = offset;
+    while (at < offset + bytes && this.#load(at, frameHeaderBytes)) {
+      const header = readFrameHeader(this.#view, at - this.#windowStart);
+      if (typeof header === 'string' || header.recordBytes > recordBytesMax) {
+        break;
+      }
+      at += frameHeaderBytes + header.recordBytes + header.paddingBytes;
+    }
+    return at;
+  }
+
   #load(offset: number, length: number): boolean {
     if (offset >= this.#windowStart && offset + length <= this.#windowStart + this.#window.length) {
       return true;

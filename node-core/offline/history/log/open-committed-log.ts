@@ -15,10 +15,12 @@ const foundingTerm = 1;
 /**
  * Opens the log in a directory, and scans it back to the newest file with a committed entry.
  * @param clusterId passes over the files of other clusters
+ * @param tailBytes begins with about so much of the newest file. Damage before that part then shortens the log's
+ * beginning, not its end, which suits only the log of a running member.
  * @throws OfflineError if there is no log, ErrnoException
  */
-export function openCommittedLog(directory: string, clusterId?: bigint): CommittedLog {
-  return new LogFiles(directory, clusterId);
+export function openCommittedLog(directory: string, clusterId?: bigint, tailBytes?: number): CommittedLog {
+  return new LogFiles(directory, clusterId, tailBytes);
 }
 
 class LogFiles implements CommittedLog {
@@ -28,15 +30,20 @@ class LogFiles implements CommittedLog {
   /** The scanned files, oldest first. */
   readonly #segments: Segment[];
   #newest: Segment;
+  /** The unscanned piece of the oldest of these files. */
+  #head: Segment | undefined;
   /** The files before them, oldest first. */
   #older: (SegmentName & { readonly sizeBytes: number })[];
   #layout: Layout;
   #hasEnded = false;
 
-  constructor(directory: string, clusterId: bigint | undefined) {
+  constructor(directory: string, clusterId: bigint | undefined, tailBytes: number | undefined) {
     this.#directory = directory;
     const names = findSegments(readdirSync(directory));
-    const newest = this.#findNewest(names, clusterId);
+    const file = this.#findNewest(names, clusterId);
+    const tail = tailBytes === undefined ? undefined : file.cutTail(tailBytes);
+    const newest = tail ?? file;
+    this.#head = tail && file;
     this.identity = newest.identity;
     this.#newest = newest;
     this.#segments = [newest];
@@ -73,17 +80,20 @@ class LogFiles implements CommittedLog {
   }
 
   get totalBytes(): number {
-    return this.#older.reduce((sum, { sizeBytes }) => sum + sizeBytes, this.scannedBytes);
+    const known = this.scannedBytes + (this.#head?.pieceBytes ?? 0);
+    return this.#older.reduce((sum, { sizeBytes }) => sum + sizeBytes, known);
   }
 
   get fileEnds(): CommittedLog['fileEnds'] {
-    return this.#layout.parts.map(({ last, segment }) => ({ index: last, modifiedMs: segment.modifiedMs }));
+    return this.#layout.parts
+      .filter(({ segment }, at, parts) => segment.seq !== parts[at + 1]?.segment.seq)
+      .map(({ last, segment }) => ({ index: last, modifiedMs: segment.modifiedMs }));
   }
 
   get oldestFileEndMs(): number | undefined {
     const [older] = this.#older;
     return older === undefined
-      ? this.#segments.slice(0, -1)[0]?.modifiedMs
+      ? this.#segments.slice(0, -1).find(({ endsFile }) => endsFile)?.modifiedMs
       : unlessLost(() => statSync(join(this.#directory, older.file)).mtimeMs);
   }
 
@@ -99,6 +109,7 @@ class LogFiles implements CommittedLog {
 
   extendBack(): boolean {
     const older = this.#layout.isAfterGap || this.#hasEnded ? undefined : this.#scanOlder();
+    this.#head = undefined;
     if (older === undefined) {
       this.#older = [];
       return false;
@@ -175,6 +186,10 @@ class LogFiles implements CommittedLog {
 
   #scanOlder(): Segment | undefined {
     const [oldest = this.#newest] = this.#segments;
+    if (this.#head !== undefined) {
+      this.#head.scan();
+      return oldest.continues(this.#head) ? this.#head : undefined;
+    }
     const candidates = this.#older.filter(({ seq }) => seq === oldest.seq - 1);
     this.#older = this.#older.filter(({ seq }) => seq < oldest.seq - 1);
     for (const name of candidates) {

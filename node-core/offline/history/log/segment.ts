@@ -63,7 +63,7 @@ function readMetadata(frames: Frames, offset: number, startCrc: number): Head | 
   return { identity: { memberId: nodeID, clusterId: clusterID }, startCrc, last };
 }
 
-/** One file of the log, up to its first record that is missing, half written or damaged. */
+/** One file of the log or a piece of it, up to its first record that is missing, half written or damaged. */
 export class Segment {
   readonly path: string;
   readonly seq: number;
@@ -73,15 +73,19 @@ export class Segment {
   commit = 0;
   modifiedMs = 0;
   readonly #open: () => number;
+  /** The offsets between which the piece lies. */
+  readonly #start: number;
+  #end = offsetMax;
   readonly #startCrc: number;
   readonly #last: RecordPlace;
   readonly #fields = new Fields();
 
-  private constructor(path: string, seq: number, open: () => number, head: Head) {
+  private constructor(path: string, seq: number, open: () => number, head: Head, start = 0) {
     this.path = path;
     this.seq = seq;
     this.identity = head.identity;
     this.#open = open;
+    this.#start = start;
     this.#startCrc = head.startCrc;
     this.#last = head.last;
   }
@@ -94,12 +98,44 @@ export class Segment {
   }
 
   get scannedBytes(): number {
-    return this.#last.end;
+    return this.#last.end - this.#start;
+  }
+
+  get endsFile(): boolean {
+    return this.#end === offsetMax;
+  }
+
+  /** The bytes of a piece that was cut off, before its scan. */
+  get pieceBytes(): number {
+    return this.#end - this.#start;
+  }
+
+  /**
+   * Cuts off the last records before the first scan, so that they can be scanned without the others. It follows only
+   * the lengths of records, which takes a fifth of the time of a scan.
+   * @returns a piece of one to two times `bytes`; undefined if the file is shorter
+   */
+  cutTail(bytes: number): Segment | undefined {
+    const frames = new Frames(this.#open, windowBytes);
+    const cuts: RecordPlace[] = [];
+    unlessLost(() => {
+      for (let offset = frames.skip(this.#last.end, bytes); offset < offsetMax && frames.read(offset); ) {
+        cuts.push({ offset, end: frames.end, crc: frames.crc });
+        offset = frames.skip(frames.end, bytes);
+      }
+    });
+    const last = cuts.at(-2);
+    if (last === undefined) {
+      return undefined;
+    }
+    this.#end = last.end;
+    const head = { identity: this.identity, startCrc: last.crc, last };
+    return new Segment(this.path, this.seq, this.#open, head, last.end);
   }
 
   /** The checksums run through all files, so this proves that `older` was scanned to its end, and is of this log. */
   continues(older: Segment): boolean {
-    return this.seq === older.seq + 1 && this.#startCrc === older.#last.crc;
+    return this.seq === older.seq + (older.endsFile ? 1 : 0) && this.#startCrc === older.#last.crc;
   }
 
   /** False once the file was removed, or its last scanned record replaced. */
@@ -113,7 +149,7 @@ export class Segment {
   scan(): void {
     const frames = new Frames(this.#open, windowBytes);
     unlessLost(() => {
-      while (this.#last.end < offsetMax && this.#scanRecord(frames)) {}
+      while (this.#last.end < this.#end && this.#scanRecord(frames)) {}
     });
     this.modifiedMs = unlessLost(() => fstatSync(this.#open()).mtimeMs) ?? this.modifiedMs;
   }

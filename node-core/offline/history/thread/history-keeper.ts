@@ -29,6 +29,8 @@ export interface OpenedLog {
 }
 
 const attemptsMax = 3;
+/** A quarter of an hour of a cluster with 100 nodes. */
+const tailBytes = 8 << 20;
 /** A search makes hundreds of calls in a row, and they share one check. */
 const checkedMs = 1_000;
 
@@ -126,7 +128,7 @@ export class HistoryKeeper {
     isServed: boolean,
   ): Promise<CommittedLog | ExpectedError | undefined> {
     for (let attempt = 1; ; attempt += 1) {
-      const log = tryToOpen(directory, clusterId);
+      const log = tryToOpen(directory, clusterId, isServed);
       if (log === undefined || log instanceof ExpectedError || isServed) {
         return log;
       }
@@ -149,9 +151,10 @@ export class HistoryKeeper {
 function tryToOpen(
   directory: string,
   clusterId: bigint | undefined,
+  isServed: boolean,
 ): CommittedLog | ExpectedError | undefined {
   try {
-    return openCommittedLog(directory, clusterId);
+    return openCommittedLog(directory, clusterId, isServed ? undefined : tailBytes);
   } catch (error) {
     const code = errorCode(error);
     if (isDefect(error)) {

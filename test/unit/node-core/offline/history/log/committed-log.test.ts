@@ -39,11 +39,13 @@ async function forSeeds(
   }
 }
 
-function openWhole(directory: string, clusterId?: bigint): CommittedLog {
-  const log = openCommittedLog(directory, clusterId);
+function openWhole(directory: string, clusterId?: bigint, tailBytes?: number): CommittedLog {
+  const log = openCommittedLog(directory, clusterId, tailBytes);
   while (log.extendBack()) {}
   return log;
 }
+
+const chooseTail = (random: SeededRandom): number | undefined => random.pick([0, 16, 200]) || undefined;
 
 function assertCommitted(log: CommittedLog, member: RandomMember): void {
   let next = log.firstIndex;
@@ -69,13 +71,14 @@ function writeEntries(directory: string, count: number, commit = count, id = ide
 test('a reader has exactly the committed entries while the member overwrites, cuts and purges', async (t) => {
   await forSeeds(t, (directory, random) => {
     const member = new RandomMember(directory, random);
-    let log = openCommittedLog(directory);
+    const tailBytes = chooseTail(random);
+    let log = openCommittedLog(directory, undefined, tailBytes);
     for (let step = 0; step < 40; step += 1) {
       const { breaks } = member;
       // The next committed entries may have been in a file that was purged earlier.
       const isEmpty = log.firstIndex > log.lastIndex;
       member.step(() => {
-        const early = random.chance(30) ? openWhole(directory) : log;
+        const early = random.chance(30) ? openWhole(directory, undefined, tailBytes) : log;
         if (early.follow()) {
           assertCommitted(early, member);
         }
@@ -83,7 +86,7 @@ test('a reader has exactly the committed entries while the member overwrites, cu
       });
       if (!log.follow()) {
         assert.ok(member.breaks > breaks || isEmpty, 'the reader gave up without a reason');
-        log = openCommittedLog(directory);
+        log = openCommittedLog(directory, undefined, tailBytes);
       }
       if (random.chance(30)) {
         log.extendBack();
@@ -91,7 +94,8 @@ test('a reader has exactly the committed entries while the member overwrites, cu
       assert.equal(log.lastIndex, member.commit);
       assertCommitted(log, member);
     }
-    const whole = openWhole(directory);
+    const whole = openWhole(directory, undefined, tailBytes);
+    assert.deepEqual(whole.fileEnds, openWhole(directory).fileEnds);
     assert.deepEqual([whole.firstIndex, whole.lastIndex], [member.firstIndex, member.commit]);
     assert.equal(whole.hasBeginning, member.firstIndex === 1 && member.commit > 0);
     assert.equal(whole.scannedBytes, whole.totalBytes);
@@ -125,12 +129,22 @@ test('damaged files shorten the log, and never change an entry', async (t) => {
     for (let round = 0; round < 8; round += 1) {
       damage(paths, random);
       try {
-        assertCommitted(openWhole(directory), member);
+        assertCommitted(openWhole(directory, undefined, chooseTail(random)), member);
       } catch (error) {
         assert.ok(error instanceof OfflineError, error instanceof Error ? error : undefined);
       }
     }
   });
+});
+
+test('a reader can begin with the tail of the newest file, and reads the rest when it goes back', (t) => {
+  const directory = makeDirectory(t);
+  writeEntries(directory, 40).close();
+  const log = openCommittedLog(directory, undefined, 200);
+  const { firstIndex, lastIndex, totalBytes } = log;
+  assert.ok(firstIndex > 30 && lastIndex === 40, `${firstIndex} to ${lastIndex}`);
+  assert.ok(log.extendBack());
+  assert.deepEqual([log.firstIndex, log.scannedBytes, log.fileEnds.length], [1, totalBytes, 1]);
 });
 
 test('an entry that a member has applied counts before the file says so, but only in its term', (t) => {
