@@ -49,6 +49,11 @@ export class HistoryThread {
     return this.#ending.signal.aborted;
   }
 
+  /** Aborts when the thread ends. */
+  get signal(): AbortSignal {
+    return this.#ending.signal;
+  }
+
   get isIdle(): boolean {
     return this.#pending.size === 0;
   }

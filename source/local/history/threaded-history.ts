@@ -20,6 +20,8 @@ export class ThreadedHistory implements OpenedHistory {
   readonly #client: Pick<EtcdClient, 'kv' | 'maintenance' | 'auth'>;
   readonly #findSources: (signal: AbortSignal) => Promise<LogSources>;
   #thread: HistoryThread | undefined;
+  /** The result of a search that began before the thread asked for it. */
+  #earlySources: Promise<LogSources> | undefined;
   #idle: NodeJS.Timeout | undefined;
   #isClosed = false;
 
@@ -60,6 +62,9 @@ export class ThreadedHistory implements OpenedHistory {
     }
     if (this.#thread?.hasEnded !== false) {
       this.#thread = new HistoryThread((asked, signal) => this.#respond(asked, signal));
+      this.#earlySources = this.#findSources(this.#thread.signal);
+      // The thread may end before it asks.
+      this.#earlySources.catch(() => undefined);
     }
     const thread = this.#thread;
     clearTimeout(this.#idle);
@@ -80,8 +85,11 @@ export class ThreadedHistory implements OpenedHistory {
 
   async #respond(call: ProgramCall, signal: AbortSignal): Promise<unknown> {
     switch (call.method) {
-      case 'sources':
-        return this.#findSources(signal);
+      case 'sources': {
+        const early = this.#earlySources;
+        this.#earlySources = undefined;
+        return early ?? this.#findSources(signal);
+      }
       case 'status':
         return this.#client.maintenance.status({ signal, unexplained: true });
       case 'isAuthOff':
