@@ -2,6 +2,7 @@ import type { LogTicks } from './log-clock.js';
 
 /** Revisions whose times are known this well need no further sample between them. */
 const resolutionMs = 2_000;
+const samplesAtOnce = 16;
 
 /**
  * Returns for each of some ascending revisions a time at or after which it was written; undefined where none is known.
@@ -15,20 +16,24 @@ export async function dateRevisions(
   const date = async (index: number): Promise<void> => {
     times[index] = (await ticks.at(revisions[index] ?? 0))?.atMs;
   };
-  const fill = async (low: number, high: number): Promise<void> => {
+  const fill = async (low: number, high: number, concurrency: number): Promise<void> => {
     if (high - low <= 1 || (times[high] ?? 0) - (times[low] ?? 0) <= resolutionMs) {
       times.fill(times[low], low, high);
       return;
     }
     const middle = Math.floor((low + high) / 2);
     await date(middle);
-    await fill(low, middle);
-    await fill(middle, high);
+    if (concurrency > 1) {
+      await Promise.all([fill(low, middle, concurrency / 2), fill(middle, high, concurrency / 2)]);
+    } else {
+      await fill(low, middle, 1);
+      await fill(middle, high, 1);
+    }
   };
   if (revisions.length > 0) {
     await date(0);
     await date(revisions.length - 1);
-    await fill(0, revisions.length - 1);
+    await fill(0, revisions.length - 1, samplesAtOnce);
   }
   return times;
 }

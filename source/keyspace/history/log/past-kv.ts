@@ -50,9 +50,11 @@ export function createPastKv(past: Past, isWanted: (revision: number | undefined
         return await stored().txn(request, options);
       } catch (error) {
         const ranges = listPlainRanges(request);
-        takeRefusal(error, ranges);
-        // The ranges may be of several revisions, of which etcd still has some.
-        const responses = await Promise.all(ranges.map((each) => range(each, options)));
+        const refusal = takeRefusal(error, ranges);
+        // etcd has checked the permissions for all ranges. It may still have some of them, if their revisions differ.
+        const responses = ranges.every(({ revision }) => revision === ranges[0]?.revision)
+          ? await readRanges(past, ranges, refusal, options)
+          : await Promise.all(ranges.map((each) => range(each, options)));
         return {
           header: responses[0]?.header,
           succeeded: true,
@@ -102,6 +104,17 @@ async function* readChunks(
       return;
     }
   }
+}
+
+/** The first range finds the reach of the log for the others. */
+async function readRanges(
+  past: Past,
+  [first = {}, ...others]: readonly Request[],
+  refusal: EtcdError,
+  options: CallOptions | undefined,
+): Promise<RangeResponse[]> {
+  const read = (request: Request) => readRange(past, request, refusal, options);
+  return [await read(first), ...(await Promise.all(others.map(read)))];
 }
 
 async function readRange(
