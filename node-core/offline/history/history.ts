@@ -27,13 +27,13 @@ import { countUnplacedDeletions } from './unnamed.js';
 
 /**
  * @param backups uncompressed snapshot files
- * @param leastEntries how many of the newest entries are read at least
+ * @param leastEntries how many of the newest entries are read at least: about ten minutes of a cluster with 100 nodes
  */
 export const createLogHistory = (
   log: CommittedLog,
   live: LivePorts,
   backups: readonly string[],
-  leastEntries = 4_096,
+  leastEntries = 8_192,
 ): LogHistory =>
   new History(
     log,
@@ -42,8 +42,8 @@ export const createLogHistory = (
     leastEntries,
   );
 
-/** Each attempt restarts with this many times the entries, so all earlier ones together cost a third of the last. */
-const growth = 4;
+/** Each attempt restarts with this many times the entries, so all earlier ones together cost a seventh of the last. */
+const growth = 8;
 /** Refused requests, leases and compactions make entries without a revision. */
 const entriesPerRevision = 1.25;
 /** A window with more of the log takes all of it. */
@@ -128,10 +128,18 @@ class History implements LogHistory {
           const isAtEdge = request.fromRevision === (solution?.revisions?.oldest ?? this.#liveRevision) + 1;
           const unplacedDeletions =
             isAtEdge && program.isWhole ? countUnplacedDeletions(program, solution?.facts, request) : 0;
+          const isLacking = lacksPast(result, request, solution?.revisions?.newest ?? toRevision);
+          const isPartial =
+            isLacking &&
+            request.isPreview === true &&
+            (!program.isWhole || solution?.needsNewerKeys(toRevision) === true);
           return {
-            result: { ...result, ...(unplacedDeletions > 0 && { unplacedDeletions }) },
-            hasGaps:
-              !request.isPreview && lacksPast(result, request, solution?.revisions?.newest ?? toRevision),
+            result: {
+              ...result,
+              ...(unplacedDeletions > 0 && { unplacedDeletions }),
+              ...(isPartial && { isPartial }),
+            },
+            hasGaps: isLacking && !request.isPreview,
           };
         },
       ),
@@ -206,15 +214,15 @@ class History implements LogHistory {
       await this.#follow(this.#window, options);
     }
     await this.#readLive(options);
-    const needed =
-      fromRevision <= 1 ? Number.POSITIVE_INFINITY : entriesPerRevision * (this.#liveRevision - fromRevision);
-    let window =
-      this.#window ?? (await this.#open(Math.max(this.#entries, needed + this.#leastEntries), options));
+    const revisions =
+      fromRevision <= 1 ? Number.POSITIVE_INFINITY : Math.max(0, this.#liveRevision - fromRevision);
+    const needed = entriesPerRevision * revisions + this.#leastEntries;
+    let window = this.#window ?? (await this.#open(Math.max(this.#entries, needed), options));
     while (
       !window.program.isWhole &&
       fromRevision < (window.solution?.revisions?.oldest ?? Number.POSITIVE_INFINITY)
     ) {
-      window = await this.#open(Math.max(growth * this.#entries, needed + this.#leastEntries), options);
+      window = await this.#open(Math.max(growth * this.#entries, needed), options);
     }
     return window;
   }

@@ -99,6 +99,8 @@ export interface ChangesPage {
   readonly holes: readonly { readonly fromRevision: number; readonly toRevision: number }[];
   /** In a page that begins at the reach of the whole log: the older entries that may have deleted keys of the range. */
   readonly unplacedDeletions?: number;
+  /** True for a preview to which older entries or newer live keys may add. */
+  readonly isPartial?: boolean;
   /** The `fromRevision` of the next page. Undefined after the last. */
   readonly nextRevision: number | undefined;
 }

@@ -21,6 +21,7 @@ import {
 import {
   currentChange,
   currentEntry,
+  keepPlace,
   keepSelectionInLog,
   moveSelection,
   pauseLog,
@@ -90,7 +91,7 @@ function filterLog(state: WatchState, then: (state: WatchState) => WatchState): 
 
 function attachLog(
   state: WatchState,
-  { prefix, log, rates, parseTerms }: Extract<WatchEvent, { type: 'watch-opened' }>,
+  { prefix, log, rates, parseTerms, isReplacement }: Extract<WatchEvent, { type: 'watch-opened' }>,
 ): WatchStep {
   if (prefix !== state.prefix) {
     return step(state);
@@ -99,7 +100,9 @@ function attachLog(
   const { terms = [] } = state.parseTerms === undefined ? parseTerms(state.filter.text) : state.filter;
   const filter = { ...state.filter, terms };
   const attached = { log, rates, parseTerms, filter, incrementalFilter: new IncrementalFilter(log, filter) };
-  return filterLog({ ...state, ...attached, version: state.version + 1 }, (each) => each);
+  return filterLog({ ...state, ...attached, version: state.version + 1 }, (next) =>
+    isReplacement ? keepPlace(state, next) : next,
+  );
 }
 
 /** Applies a new filter to the whole log. */

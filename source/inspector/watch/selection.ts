@@ -1,5 +1,6 @@
 import { findLastShown, findNextShown } from '../../keyspace/watch/incremental-filter.js';
 import type { LoggedChange } from '../../keyspace/watch/log-entry.js';
+import type { WatchLogView } from '../../keyspace/watch/watch-log.js';
 import type { WatchState } from './state.js';
 
 /** Selects and scrolls entries of the log while it is paused. */
@@ -107,6 +108,38 @@ export function reselectEntry(state: WatchState): WatchState {
   }
   const bottom = Math.max(pause.bottom, selected);
   return selectEntry({ ...state, pause: { ...pause, bottom } }, selected, wanted);
+}
+
+/** Carries a pause and an open change over to a log that has the same changes under other numbers. */
+export function keepPlace({ log: before, pause, dialog }: WatchState, state: WatchState): WatchState {
+  const { log } = state;
+  if (before === undefined || log === undefined || pause === undefined) {
+    return state;
+  }
+  const renumber = (number: number): number => findSameChange(before, number, log);
+  const selected = renumber(pause.selected);
+  const change = log.at(selected);
+  const isOpen = dialog?.kind === 'change' && change?.kind === 'change' && change.key === dialog.change.key;
+  return {
+    ...state,
+    pause: { at: renumber(pause.at - 1) + 1, selected, wanted: selected, bottom: renumber(pause.bottom) },
+    dialog: isOpen ? { ...dialog, number: selected, change } : dialog,
+  };
+}
+
+/** A mark stands for the change before it. Returns the first entry if the log does not have that change. */
+function findSameChange(from: WatchLogView, number: number, log: WatchLogView): number {
+  let wanted = from.at(number);
+  for (let earlier = number - 1; wanted !== undefined && wanted.kind !== 'change'; earlier -= 1) {
+    wanted = from.at(earlier);
+  }
+  for (let at = log.next - 1; wanted !== undefined && at > log.first; at -= 1) {
+    const entry = log.peek(at);
+    if (entry?.kind === 'change' && entry.revision === wanted.revision && entry.key === wanted.key) {
+      return at;
+    }
+  }
+  return log.first;
 }
 
 /** Makes the selected entry the wanted one. */

@@ -76,6 +76,8 @@ export type WatchEvent =
       readonly log: WatchLogView;
       readonly rates: ChangeRates;
       readonly parseTerms: (text: string) => ParsedTerms;
+      /** True if the log has the changes of the shown one, with what those lacked. */
+      readonly isReplacement?: boolean;
     }
   /** The log or its stream changed. Sent at most ten times a second. */
   | { readonly type: 'watch-ticked'; readonly log: WatchLogView; readonly stream: WatchStream }

@@ -25,10 +25,16 @@ import { exportLog } from './export-log.js';
 import { TailRun } from './tail-run.js';
 
 type Dispatch = (event: WatchEvent) => void;
+type OpenWatch = Extract<WatchEffect, { type: 'open-watch' }>;
+
+const completingText = 'incomplete: reading older parts of the log for earlier values and expired keys';
 
 /**
  * One watch and its log. Messages go into the log as they come. The state gets to know of them in ticks, at
  * most ten a second.
+ *
+ * Earlier values may need all of the write-ahead log. So the first watch shows changes without them, and a hidden
+ * second one replaces it once that has the same changes.
  */
 class LoggedWatch {
   readonly #services: Services;
@@ -42,6 +48,12 @@ class LoggedWatch {
   #wasLive = false;
   #changesSinceTick = 0;
   #describeReplay: (() => Promise<readonly string[]>) | undefined;
+  /** Set if changes lack something that older entries may have. */
+  #completion: OpenWatch | undefined;
+  #successor: LoggedWatch | undefined;
+  #replaced: { readonly watch: LoggedWatch; readonly prefix: OpenWatch['prefix'] } | undefined;
+  /** The newest revision that the log has a change or a hole for. */
+  #lastRevision = 0;
   #isClosed = false;
   #cancelWatch: () => void = () => {};
 
@@ -52,15 +64,19 @@ class LoggedWatch {
     this.#ticks = sharedTicks(services);
   }
 
-  open({ prefix, since }: Extract<WatchEffect, { type: 'open-watch' }>): void {
+  open(effect: OpenWatch, replaced?: LoggedWatch): void {
+    const { prefix, since } = effect;
     this.#since = since;
-    this.#dispatch({ type: 'watch-opened', prefix, log: this.#log, rates: this.#rates, parseTerms });
+    this.#replaced = replaced && { watch: replaced, prefix };
+    if (replaced === undefined) {
+      this.#show(prefix, false);
+    }
     const listener = (message: WatchMessage) => this.#take(message);
     if (prefix === '' && since === undefined) {
       this.#cancelWatch = changeFeed(this.#services).listen(listener);
       return;
     }
-    const client = since === undefined ? getDecryptingClient(this.#services) : this.#createPastClient();
+    const client = since === undefined ? getDecryptingClient(this.#services) : this.#createPastClient(effect);
     const subscription = client.watch(
       {
         key: rangeStart(prefix),
@@ -76,11 +92,28 @@ class LoggedWatch {
     this.#cancelWatch = () => subscription.cancel();
   }
 
+  #show(prefix: OpenWatch['prefix'], isReplacement: boolean): void {
+    this.#dispatch({
+      type: 'watch-opened',
+      prefix,
+      log: this.#log,
+      rates: this.#rates,
+      parseTerms,
+      ...(isReplacement && { isReplacement }),
+    });
+  }
+
   /** Marks in the log say where the changes come from, and what they lack. */
-  #createPastClient(): EtcdClient {
+  #createPastClient(effect: OpenWatch): EtcdClient {
     const past = getSessionPast(this.#services);
     const gaps = new GapTally();
-    const client = past.createClient({ onGaps: (each) => gaps.add(each) });
+    const notePartial = (): void => {
+      this.#completion = effect;
+    };
+    const client = past.createClient({
+      onGaps: (each) => gaps.add(each),
+      onPartial: this.#replaced === undefined ? notePartial : undefined,
+    });
     this.#describeReplay = async () => {
       const origin = await past.findOrigin(client);
       return origin === undefined ? [] : [origin.text, ...gaps.describe(0)];
@@ -96,16 +129,39 @@ class LoggedWatch {
   async #markReplay(): Promise<void> {
     const describe = this.#describeReplay;
     this.#describeReplay = undefined;
-    for (const text of (await describe?.()) ?? []) {
+    if (describe === undefined) {
+      return;
+    }
+    const completion = this.#completion;
+    for (const text of completion === undefined ? await describe() : [completingText]) {
       this.#log.push({ kind: 'history', atMs: this.#services.nowMs(), text });
     }
-    if (describe !== undefined && !this.#isClosed) {
+    if (this.#isClosed) {
+      return;
+    }
+    this.lookAgain();
+    if (completion !== undefined) {
+      this.#successor = new LoggedWatch(this.#services, this.#dispatch);
+      this.#successor.open(completion, this);
+    }
+  }
+
+  /** Shows this watch's log in place of the first one's, once it has reached the same revision. */
+  #takeOver(revision: number): void {
+    const replaced = this.#replaced;
+    if (replaced !== undefined && revision >= replaced.watch.#lastRevision) {
+      this.#replaced = undefined;
+      replaced.watch.#successor = undefined;
+      replaced.watch.close();
+      openWatches(this.#services).current = this;
+      this.#show(replaced.prefix, true);
       this.lookAgain();
     }
   }
 
   close(): void {
     this.#isClosed = true;
+    this.#successor?.close();
     this.#cancelWatch();
     this.#ticks.cancel(this.#tick);
     this.#ticks.pace(0);
@@ -122,6 +178,8 @@ class LoggedWatch {
         for (const event of message.events) {
           this.#add(event, message);
         }
+        this.#lastRevision = message.revision;
+        this.#takeOver(message.revision);
         break;
       case 'interrupted':
         this.#stream = { kind: 'cut', reason: message.error.message };
@@ -137,10 +195,13 @@ class LoggedWatch {
         break;
       case 'hole':
         this.#log.pushHole({ ...message, atMs });
+        this.#lastRevision = message.toRevision;
+        this.#takeOver(message.toRevision);
         break;
       case 'progress':
         // The replay of the write-ahead log ends with this message.
         void this.#markReplay();
+        this.#takeOver(message.revision);
         return;
     }
     this.#ticks.schedule(this.#tick);

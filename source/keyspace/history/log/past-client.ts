@@ -12,6 +12,8 @@ export interface PastClient extends EtcdClient {
 export interface PastOptions extends PastListener {
   /** Limits the revisions that may open the log, for a client that also serves the present. */
   isWanted?(revision: number): boolean;
+  /** Makes watches read no older entries for what their changes lack. Called for each page that lacks something. */
+  onPartial?: (() => void) | undefined;
   /** Opens the clock for watches with `withTimes`. */
   openTicks?(signal: AbortSignal | undefined): Promise<LogTicks>;
 }
@@ -33,7 +35,15 @@ export function createPastClient(
     kv: createPastKv(past, isWanted),
     watch: (watch, listener) =>
       isWanted(watch.startRevision)
-        ? watchPast(past, { ...watch, openTicks: watch.withTimes ? options.openTicks : undefined }, listener)
+        ? watchPast(
+            past,
+            {
+              ...watch,
+              openTicks: watch.withTimes ? options.openTicks : undefined,
+              onPartial: options.onPartial,
+            },
+            listener,
+          )
         : storedClient.watch(watch, listener),
   };
   return new Proxy(storedClient as PastClient, {

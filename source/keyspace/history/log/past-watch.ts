@@ -17,6 +17,7 @@ type Listener = (message: WatchMessage) => void;
 
 interface PastWatchOptions extends WatchOptions {
   readonly openTicks: ((signal: AbortSignal | undefined) => Promise<LogTicks>) | undefined;
+  readonly onPartial: (() => void) | undefined;
 }
 
 type Hole = Extract<WatchMessage, { kind: 'hole' }>;
@@ -65,7 +66,7 @@ class Replay {
 
   /** Delivers the revisions of a hole. Those that cannot be read stay a hole, with the reason. */
   async fill({ fromRevision, toRevision }: Hole): Promise<void> {
-    const { key, rangeEnd = new Uint8Array(), prevKv, signal, pace, openTicks } = this.#options;
+    const { key, rangeEnd = new Uint8Array(), prevKv, signal, pace, openTicks, onPartial } = this.#options;
     const request = { key, rangeEnd, toRevision, values: prevKv ? 'both' : 'new' } as const;
     // An empty store is at revision 1, which no change made.
     let next: number | undefined = Math.max(2, fromRevision);
@@ -79,11 +80,14 @@ class Replay {
       const ticks = await openTicks?.(signal);
       const bypasses = new BypassCheck(this.#past, signal);
       while (next !== undefined && next <= toRevision) {
-        const asked = { ...request, fromRevision: next };
+        const asked = { ...request, fromRevision: next, ...(onPartial && { isPreview: true }) };
         const page: ChangesPage = await this.#past.read(
           (history, options) => history.changes(asked, options),
           signal,
         );
+        if (page.isPartial === true) {
+          onPartial?.();
+        }
         const revisions = page.revisions.map(({ revision }) => revision);
         const times = ticks && (await dateRevisions(revisions, ticks));
         const marked = await bypasses.markPage(page);

@@ -41,7 +41,7 @@ export interface TimelinePorts {
 
 /** The first block is small, so that the last minutes are shown at once. */
 const blockRevisions = { first: 2_000, most: 32_000 } as const;
-/** About ten minutes of a cluster with 100 nodes. */
+/** About ten minutes of a cluster with 100 nodes. A preview takes no more than the log has read already. */
 const previewRevisions = 8_000;
 const partEveryMs = 400;
 /** Every API server shows its name within this time, and a mass deletion may have begun earlier. */
@@ -55,18 +55,18 @@ const versionsMax = 100;
 export async function readTimeline(since: Since | undefined, ports: TimelinePorts): Promise<Timeline> {
   const { signal, onProgress, onPart, reads } = ports;
   const options = { signal, onProgress };
-  const { source, createCollector, newestRevision, origin } = await prepare(ports);
+  const { source, createCollector, reach, origin } = await prepare(ports);
   if (onPart !== undefined && origin.kind === 'log') {
     const changes: ChangeSource['changes'] = (request) =>
       source.changes({ ...request, isPreview: true }, options);
-    onPart(await readPreview(source, createCollector({ changes }), options));
+    onPart(await readPreview(source, createCollector({ changes }), reach.oldestRevision, options));
   }
   if (since === undefined) {
     // One pass over the whole log costs less than a growing number of them.
     await source.reach(0, options);
   }
   const collector = createCollector(source);
-  const start = toStart(since, newestRevision);
+  const start = toStart(since, reach.newestRevision);
   let [size, shownMs]: [number, number] = [blockRevisions.first, Number.NEGATIVE_INFINITY];
   for (; ; size = Math.min(2 * size, blockRevisions.most)) {
     const wanted = Math.max(1, collector.fromRevision - 1 - size);
@@ -94,12 +94,12 @@ export async function readTimeline(since: Since | undefined, ports: TimelinePort
 async function readPreview(
   source: ChangeSource,
   collector: TimelineCollector,
+  oldestRevision: number,
   options: ReadOptions,
 ): Promise<Timeline> {
-  const wanted = Math.max(1, collector.fromRevision - 1 - previewRevisions);
-  await collector.readBack(Math.max(wanted, (await source.reach(wanted, options)).oldestRevision) + 1);
+  await collector.readBack(Math.max(collector.fromRevision - previewRevisions, oldestRevision + 1));
   const { fromRevision } = collector;
-  const marks = await source.marks(fromRevision - 1, options);
+  const marks = await source.marks(fromRevision, options);
   return collector.buildTimeline(collector.buildClock(marks), marks, {
     fromRevision,
     isAtBeginning: false,
@@ -159,7 +159,7 @@ async function prepare(ports: TimelinePorts) {
     log instanceof NoLogError
       ? await replaySource(client, roots, log.message, signal)
       : { source: log, origin: { kind: 'log' } };
-  const { newestRevision } = await source.reach(Number.MAX_SAFE_INTEGER, { signal, onProgress });
+  const reach = await source.reach(Number.MAX_SAFE_INTEGER, { signal, onProgress });
   const readLive = async (prefix: ByteString) => {
     const range = { key: rangeStart(prefix), rangeEnd: rangeEnd(prefixEnd(prefix)) };
     return (await client.kv.range({ ...range, limit: versionsMax, serializable: true }, { signal })).kvs;
@@ -169,7 +169,7 @@ async function prepare(ports: TimelinePorts) {
     new TimelineCollector({
       reader: new ChangeReader(changes, { signal, onProgress }, openKeyring && (() => openKeyring(client))),
       roots,
-      newestRevision,
+      newestRevision: reach.newestRevision,
       readLive,
       origin,
       endMs,
@@ -177,7 +177,7 @@ async function prepare(ports: TimelinePorts) {
       apiServerName: ports.apiServerName,
       memberNames,
     });
-  return { source, createCollector, newestRevision, origin };
+  return { source, createCollector, reach, origin };
 }
 
 interface OpenSource {
