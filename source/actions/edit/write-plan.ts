@@ -1,5 +1,5 @@
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
-import { byteSize, formatNumber, hexLease } from '../../base/text/quantities.js';
+import { byteSize, duration, formatNumber, hexLease } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import {
@@ -28,6 +28,8 @@ export interface WriteRequest {
   readonly expected: number | undefined;
   /** `keep` keeps the key's lease, if it has one. A number sets another one, and 0 removes it. */
   readonly lease: 'keep' | bigint;
+  /** Grants a new lease with this TTL, which the key gets in place of `lease`. */
+  readonly ttlSeconds?: number | undefined;
   /** True to change keys that Kubernetes keeps. */
   readonly bypasses: boolean;
   /** More facts that the operator should know, one safe sentence each. */
@@ -95,20 +97,31 @@ export function planWrite(request: WriteRequest, facts: WriteFacts): WritePlanRe
   };
 }
 
-function isSame({ value, lease }: WriteRequest, current: KeyValue | undefined): boolean {
-  if (value === undefined || current === undefined) {
+function isSame({ value, lease, ttlSeconds }: WriteRequest, current: KeyValue | undefined): boolean {
+  if (value === undefined || current === undefined || ttlSeconds !== undefined) {
     return false;
   }
   return (lease === 'keep' || lease === current.lease) && Buffer.compare(value, current.value) === 0;
 }
 
-function buildWriteStep({ key, value, lease }: WriteRequest, current: KeyValue | undefined): WriteStep {
+function buildWriteStep(
+  { key, value, lease, ttlSeconds }: WriteRequest,
+  current: KeyValue | undefined,
+): WriteStep {
   const before: StoredBefore | undefined =
     current === undefined ? undefined : { modRevision: current.modRevision, value: current.value };
   const isSecret = [current?.value, value].some((each) => isSecretSubject({ key, value: each }));
   // etcd can keep a lease only for a key that exists.
   const kept = lease === 'keep' && current === undefined ? 0n : lease;
-  return { kind: 'write', key, value, before, lease: kept, isSecret };
+  return {
+    kind: 'write',
+    key,
+    value,
+    before,
+    lease: kept,
+    isSecret,
+    ...(ttlSeconds !== undefined && { ttlSeconds }),
+  };
 }
 
 function titleWord({ change, value }: WriteRequest, current: KeyValue | undefined): string {
@@ -122,7 +135,7 @@ function titleWord({ change, value }: WriteRequest, current: KeyValue | undefine
 }
 
 function describeEffects(
-  { value, lease, remarks = [] }: WriteRequest,
+  { value, lease, ttlSeconds, remarks = [] }: WriteRequest,
   current: KeyValue | undefined,
 ): readonly string[] {
   return [
@@ -134,12 +147,20 @@ function describeEffects(
             : `The value, ${byteSize(current.value.length)}, is replaced by one of ${byteSize(value.length)}.`,
           `That is done only if the key is still at rev ${formatNumber(current.modRevision)}, so no other change is lost.`,
         ]),
-    ...(value === undefined ? [] : [leaseText(lease, current)].flat()),
+    ...(value === undefined ? [] : leaseText({ lease, ttlSeconds }, current)),
     ...remarks,
   ];
 }
 
-function leaseText(lease: WriteRequest['lease'], current: KeyValue | undefined): readonly string[] {
+function leaseText(
+  { lease, ttlSeconds }: Pick<WriteRequest, 'lease' | 'ttlSeconds'>,
+  current: KeyValue | undefined,
+): readonly string[] {
+  if (ttlSeconds !== undefined) {
+    return [
+      `It gets a new lease, and is deleted after ${duration(ttlSeconds * 1_000)} unless that is kept alive.`,
+    ];
+  }
   const had = current?.lease ?? 0n;
   if (lease === 'keep') {
     return had === 0n ? [] : [`It keeps lease ${hexLease(had)}.`];
@@ -182,17 +203,17 @@ function toTypedText(bytes: Uint8Array): string | undefined {
 
 /**
  * Returns the same change as a command for etcdctl. There is none for a value that is secret, long or not
- * text.
+ * text, or whose lease does not exist yet.
  */
 function equivalentCommands(
-  { key, value, before, lease, isSecret }: WriteStep,
+  { key, value, before, lease, ttlSeconds, isSecret }: WriteStep,
   member: { readonly member: { readonly endpoint: string | undefined } } | undefined,
 ): readonly TypedCommand[] {
   const endpoint = member?.member.endpoint;
   const name = toTypedText(key);
   const written = value === undefined || isSecret ? undefined : toTypedText(value);
   const isTyped = value === undefined || written !== undefined;
-  if (endpoint === undefined || name === undefined || !isTyped) {
+  if (endpoint === undefined || name === undefined || !isTyped || ttlSeconds !== undefined) {
     return [];
   }
   const leased = lease === 'keep' ? '--ignore-lease ' : lease === 0n ? '' : `--lease=${hexLease(lease)} `;

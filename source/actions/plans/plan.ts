@@ -222,6 +222,8 @@ export interface WriteStep {
   readonly before: StoredBefore | undefined;
   /** `keep` keeps the key's lease. A number sets another one, and 0 removes it. */
   readonly lease: 'keep' | bigint;
+  /** Grants a new lease with this TTL, which the key gets in place of `lease`. */
+  readonly ttlSeconds?: number;
   /** True when the audit log must not hold anything from which the value could be guessed, such as a hash. */
   readonly isSecret: boolean;
 }

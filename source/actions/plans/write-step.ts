@@ -10,7 +10,7 @@ import {
   type TxnRequest,
 } from '../../../proto/generated/etcdserverpb.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
-import { formatNumber } from '../../base/text/quantities.js';
+import { formatNumber, hexLease } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import type { WriteStep } from './plan.js';
@@ -30,18 +30,24 @@ export type WriteOutcome =
  */
 export async function performWrite(
   step: WriteStep,
-  client: Pick<EtcdClient, 'kv'>,
+  client: Pick<EtcdClient, 'kv' | 'lease'>,
 ): Promise<{ readonly message: string; readonly write: WriteOutcome }> {
   const name = keyText(step.key);
-  const { succeeded, responses, header } = await client.kv.txn(buildTransaction(step));
+  // After a failure the new lease has no key, and expires by itself.
+  const granted =
+    step.ttlSeconds === undefined ? undefined : await client.lease.grant({ ttl: step.ttlSeconds });
+  const { succeeded, responses, header } = await client.kv.txn(
+    buildTransaction({ ...step, lease: granted?.id ?? step.lease }),
+  );
   const revision = header?.revision ?? 0;
   if (!succeeded) {
     const found = responses[0]?.responseRange?.kvs[0];
     return { message: conflictText(name, found), write: { kind: 'conflict', found, revision } };
   }
   const done = step.value === undefined ? 'is deleted' : 'is written';
+  const leased = granted === undefined ? '' : `, with lease ${hexLease(granted.id)} of ${granted.ttl} s`;
   return {
-    message: `${name} ${done} at rev ${formatNumber(revision)}`,
+    message: `${name} ${done} at rev ${formatNumber(revision)}${leased}`,
     write: { kind: 'written', revision },
   };
 }

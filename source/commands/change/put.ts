@@ -1,5 +1,6 @@
 import { errorMessage } from '../../../node-core/ports/error-message.js';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { parseTtl, ttlForms } from '../../actions/edit/parse-ttl.js';
 import { inputName, readInput } from '../read/decode-input.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
 import { parseCountFlag } from '../shared/numbers.js';
@@ -32,10 +33,17 @@ export const putCommand: Command = {
       placeholder: 'LEASE',
       description: 'attach this lease (hexadecimal), or none for 0; by default the key keeps its lease',
     },
+    {
+      name: 'ttl',
+      type: 'string',
+      placeholder: 'SECONDS|AGE',
+      description: 'attach a new lease, so that the key is deleted after this time, such as 60 or 10m',
+    },
     ...changeFlags,
   ],
   examples: [
     { line: `etcdscope put /config/limits '{"rate":200}'`, does: 'show the change, ask, then write' },
+    { line: 'etcdscope put /maintenance on --ttl 30m', does: 'a key that is deleted after half an hour' },
     {
       line: 'etcdscope put /config/limits --file limits.json --dry-run',
       does: 'only show what would change',
@@ -47,7 +55,7 @@ export const putCommand: Command = {
   ],
   run: async (invocation) => {
     const { operands, flags } = invocation;
-    const requested = parseWriteFlags(operands[0], flags);
+    const requested = { ...parseWriteFlags(operands[0], flags), ttlSeconds: parseTtlFlag(invocation) };
     const lease = parseLeaseFlag(invocation);
     if (flags.has('from-revision')) {
       if (operands.length > 1 || flags.has('file')) {
@@ -81,6 +89,21 @@ async function readGivenValue({ operands, flags, io }: Invocation): Promise<Uint
   } catch (error) {
     throw new ExpectedError(`${inputName(file)}: ${errorMessage(error)}`);
   }
+}
+
+function parseTtlFlag({ flags }: Invocation): number | undefined {
+  const text = flags.get('ttl');
+  if (typeof text !== 'string') {
+    return undefined;
+  }
+  if (flags.has('lease') || flags.has('ignore-lease')) {
+    throw new UsageError('--ttl grants a new lease; leave out --lease and --ignore-lease');
+  }
+  const seconds = parseTtl(text);
+  if (seconds === undefined) {
+    throw new UsageError(`--ttl takes ${ttlForms}, not ${JSON.stringify(text)}`);
+  }
+  return seconds;
 }
 
 function parseLeaseFlag({ flags }: Invocation): 'keep' | bigint {
