@@ -68,9 +68,7 @@ export function planRescue(facts: RescueFacts, step: DataStep): MaintenancePlan 
     confirmation: own.label,
     clusterId: member.stored?.clusterId ?? 0n,
     steps: [step],
-    next: formatSteps(
-      failedChecks(checks).length === 0 ? describeAfterwards(situation) : describeInstead(facts),
-    ),
+    next: formatSteps(failedChecks(checks).length === 0 ? describeAfterwards(facts) : describeInstead(facts)),
   };
 }
 
@@ -192,10 +190,15 @@ function checkSource({ situation, goesBack, rebuilt, source, ownData }: RescueFa
   ];
 }
 
-function describeAfterwards({ member, others }: Situation): readonly ProcedureStep[] {
+function describeAfterwards({
+  situation: { member, others },
+  rebuilt,
+}: RescueFacts): readonly ProcedureStep[] {
   return [
     { text: 'Here: start etcd, unless it runs by now', lines: startLines(member.etcd) },
-    ...others.map(({ label, member: other }) => describeRejoining({ ...other, label }, member.peerUrls)),
+    ...others.map(({ label, member: other }) =>
+      describeRejoining({ ...other, label }, member.peerUrls, rebuilt !== undefined),
+    ),
   ];
 }
 

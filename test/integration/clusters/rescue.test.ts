@@ -226,3 +226,17 @@ test('a raised revision hides no later writes from a rejoin, and triage names a 
   assert.equal(triage.code, 2);
   assert.match(triage.stdout, /split brain: m2 runs as a second cluster/u);
 });
+
+test('the rejoin that a rescue to a past revision prints accepts the loss of the later writes', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const { etcd, client, run, powerOff, start } = await startHost(t, '3.6', 2);
+  await writeLate(client);
+  await Promise.all([powerOff(), etcd.kill(1)]);
+  const { stdout } = await run('rescue', '--rev=2', '--yes');
+  const printed = /^etcdscope (rejoin .*)$/mu.exec(stdout)?.[1]?.split(' ') ?? [];
+  await start();
+  const { code, stderr } = await run(...printed, '--data-dir', join(etcd.directory, 'm2'), '--yes');
+  assert.equal(code, 0, stderr);
+});
