@@ -1,5 +1,7 @@
 #!/usr/bin/env bash
 # Runs etcd's own end-to-end tests on node-core: scripts/etcd-suites.sh common|e2e [PATTERN]
+# ETCDSCOPE_CLIENT=1 runs them on the real etcd, with the built program as etcdctl and etcdutl. The PATTERN `ctl` stands for
+# the tests in ctl_v3_* and utl_*; docs/etcdctl.md lists those that fail.
 # ETCDSCOPE_REAL=1 runs them on the real etcd, to see which of them pass on this host at all.
 # Of tests/e2e, those fail that open etcd's database file, wait for words of its log, or start another release on its data.
 # Some of them wait for ever, so give a PATTERN. TestInPlaceRecovery fails, too: a new member stops while most of its peers have other data.
@@ -28,7 +30,16 @@ fi
 
 real=$root/.cache/etcd-3.6/bin
 servers=$real
-if [ -z "${ETCDSCOPE_REAL:-}" ]; then
+if [ -n "${ETCDSCOPE_CLIENT:-}" ]; then
+  servers=$(mktemp -d)
+  trap 'rm -r "$servers"' EXIT
+  # A copy, so that a build does not disturb the run.
+  cp -r "$root/dist" "$servers"
+  ln -s "$real/etcd" "$root/node_modules/.bin/node" "$servers"
+  ln -s dist/etcdscope.mjs "$servers/etcdctl"
+  ln -s dist/etcdscope.mjs "$servers/etcdutl"
+  export PATH=$servers:$PATH XDG_STATE_HOME=$servers
+elif [ -z "${ETCDSCOPE_REAL:-}" ]; then
   servers=$(mktemp -d)
   trap 'rm -r "$servers"' EXIT
   ln -s "$real/etcdctl" "$real/etcdutl" "$servers"
@@ -41,5 +52,8 @@ WRAPPER
   chmod +x "$servers/etcd"
 fi
 cd "$home/tests/$suite"
+if [ "$pattern" = ctl ]; then
+  pattern="^($(sed -n 's/^func \(Test[A-Za-z0-9_]*\)(.*/\1/p' ctl_v3_* utl_* | paste -sd '|'))\$"
+fi
 unshare --map-root-user --net --pid --fork --kill-child --mount-proc sh -c 'ip link set lo up && exec "$@"' - \
   "$home/$suite.test" -test.v -test.timeout=60m -test.run="$pattern" -bin-dir="$servers"

@@ -18,6 +18,8 @@ import { findLostOutput, processIo, Stopped } from './process-io.js';
 /** Exit code for a wrong command line: EX_USAGE of sysexits. It differs from triage's 1, 2 and 3. */
 const usageExitCode = 64;
 const failureExitCode = 1;
+/** All arguments after these commands are etcdctl's or etcdutl's, also `--debug`. */
+const dropInNames: readonly string[] = ['ctl', 'utl'];
 
 /** Runs one command line. @returns the exit code; never rejects. */
 export async function main(argv: readonly string[]): Promise<number> {
@@ -25,7 +27,8 @@ export async function main(argv: readonly string[]): Promise<number> {
   exitOnUnhandledError('uncaughtException');
   exitOnUnhandledError('unhandledRejection');
   try {
-    return await runCommandLine(await startDebugLog(argv, io), io);
+    const isDropIn = dropInNames.includes(argv[0] ?? '');
+    return await runCommandLine(isDropIn ? argv : await startDebugLog(argv, io), io);
   } catch (error) {
     return reportError(error, io);
   }

@@ -50,6 +50,7 @@ export const commandEntries: readonly CommandEntry[] = [
   createEntry('member', async () => (await import('./change/member.js')).memberCommand),
   createEntry('move-leader', async () => (await import('./change/move-leader.js')).moveLeaderCommand),
   createEntry('snapshot', async () => (await import('./snapshot/snapshot.js')).snapshotCommand),
+  createEntry('ctl', async () => (await import('./etcdctl/command.js')).ctlCommand),
   createEntry('context', async () => (await import('./program/context.js')).contextCommand, ['ctx']),
   createEntry('completion', async () =>
     (await import('./program/completion/command.js')).createCompletionCommand(allCommands),

@@ -17,7 +17,7 @@ export interface Actor {
  */
 export interface AuditEntry {
   readonly atMs: number;
-  readonly action: 'confirm' | Exclude<PlanStep['kind'], 'write'> | 'put' | 'delete';
+  readonly action: 'confirm' | Exclude<PlanStep['kind'], 'write'> | 'put' | 'delete' | `etcdctl ${string}`;
   readonly context: string;
   readonly clusterId: bigint;
   readonly member: string | undefined;

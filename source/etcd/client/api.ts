@@ -42,6 +42,11 @@ export interface WatchOptions {
   readonly pace?: () => Promise<void>;
   /** Asks for `writtenAfterMs` of the changes that come from the write-ahead log. */
   readonly withTimes?: boolean;
+  /**
+   * Gets events, progress and compaction as the server sent them, before their messages. The client then requests
+   * progress only through `requestProgress`.
+   */
+  readonly onResponse?: (response: etcd.WatchResponse) => void;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -86,6 +91,8 @@ export type WatchMessage =
 export interface WatchSubscription {
   /** Ends the watch; no message comes afterwards. */
   cancel(): void;
+  /** Asks for the progress of all watches on the stream. Does nothing while there is none. */
+  requestProgress?(): void;
 }
 
 export interface KvApi {

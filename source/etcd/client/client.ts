@@ -215,8 +215,8 @@ class Dialer {
 
   #channelOptions(): ChannelOptions {
     return {
-      'grpc.max_receive_message_length': responseBytesMax,
-      'grpc.max_send_message_length': -1,
+      'grpc.max_receive_message_length': this.#options.responseBytesMax ?? responseBytesMax,
+      'grpc.max_send_message_length': this.#options.requestBytesMax ?? -1,
       'grpc-node.flow_control_window': flowWindowBytes,
       'grpc.keepalive_time_ms': Math.max(this.#options.keepaliveTimeMs, keepaliveTimeMsMin),
       'grpc.keepalive_timeout_ms': this.#options.keepaliveTimeoutMs,

@@ -11,8 +11,14 @@ export interface EndpointAddress extends HostAndPort {
   readonly socketPath?: string;
 }
 
-/** @throws EtcdError `invalid-argument` when the text is not an `http` or `https` URL. */
+/** @throws EtcdError `invalid-argument` when the text is not an `http`, `https`, `unix` or `unixs` URL. */
 export function parseEndpoint(endpoint: Endpoint): EndpointAddress {
+  const [, secure, socketPath] = /^unix(s?):(?:\/\/)?(.+)$/u.exec(endpoint) ?? [];
+  if (socketPath !== undefined) {
+    // Go's client verifies the certificate against the socket's file name, which is HOST:PORT by convention.
+    const host = socketPath.replace(/^.*\/|:\d+$/gu, '');
+    return { endpoint, host, port: 0, secure: secure === 's', socketPath };
+  }
   const address = parseEndpointUrl(endpoint);
   if (address === undefined) {
     throw new EtcdError(

@@ -89,7 +89,7 @@ export class WatchHub {
     } else {
       this.#stream.add(watch);
     }
-    return { cancel };
+    return { cancel, requestProgress: () => this.#stream?.requestProgressOnce() };
   }
 
   close(): void {
@@ -176,7 +176,9 @@ export class WatchHub {
     for (const watch of this.#watches) {
       stream.add(watch);
     }
-    void this.#requestProgress(stream);
+    if ([...this.#watches].some(({ onResponse }) => onResponse === undefined)) {
+      void this.#requestProgress(stream);
+    }
   }
 
   async #requestProgress(stream: WatchStream): Promise<void> {
@@ -358,6 +360,7 @@ function openWatch(
   options.signal?.addEventListener('abort', cancel);
   return {
     course: new WatchCourse(options),
+    onResponse: options.onResponse,
     loginRenewed: false,
     refusedFor: undefined,
     get ended() {

@@ -8,7 +8,7 @@ import {
   type WatchResponse,
   WatchService,
 } from '../../../proto/generated/etcdserverpb.js';
-import type { WatchMessage } from './api.js';
+import type { WatchMessage, WatchOptions } from './api.js';
 import { callMetadata, serializer } from './attempt.js';
 import { quorumReadPolicy } from './call-policy.js';
 import type { ClientEnvironment } from './environment.js';
@@ -26,6 +26,7 @@ export const watchPolicy = { ...quorumReadPolicy('watch'), inEveryEtcd: true };
 /** One watch of a caller, until it is cancelled. */
 export interface Watch {
   readonly course: WatchCourse;
+  readonly onResponse?: WatchOptions['onResponse'];
   readonly ended: boolean;
   /** True after a new login because of a refusal. The next refusal is final. */
   loginRenewed: boolean;
@@ -117,12 +118,16 @@ export class WatchStream {
    */
   requestProgress(everyMs: number): void {
     this.#stopTimer = this.#parts.environment.after(everyMs, () => {
-      if (this.#live.size > 0) {
-        this.#progressRequests += 1;
-        this.#send({ progressRequest: WatchProgressRequest.create() });
-      }
+      this.requestProgressOnce();
       this.requestProgress(everyMs);
     });
+  }
+
+  requestProgressOnce(): void {
+    if (this.#live.size > 0) {
+      this.#progressRequests += 1;
+      this.#send({ progressRequest: WatchProgressRequest.create() });
+    }
   }
 
   close(): void {
@@ -216,6 +221,7 @@ export class WatchStream {
       this.#live.delete(response.watchId);
       this.#receiveCancellation(response, live.watch);
     } else {
+      live.watch.onResponse?.(response);
       live.watch.deliver(live.watch.course.receiveResponse(response, this.#parts.environment.nowMs()));
     }
   }
@@ -225,6 +231,7 @@ export class WatchStream {
       return;
     }
     if (response.compactRevision > 0) {
+      watch.onResponse?.(response);
       watch.deliver(watch.course.receiveCompaction(response.compactRevision));
       this.add(watch);
     } else {
@@ -240,6 +247,7 @@ export class WatchStream {
     this.#progressResponses += 1;
     for (const { watch, createdAfterRequests } of this.#live.values()) {
       if (createdAfterRequests < this.#progressResponses) {
+        watch.onResponse?.(response);
         watch.deliver(watch.course.receiveProgress(revisionOf(response)));
       }
     }

@@ -26,6 +26,9 @@ export interface ConnectOptions {
   readonly commandTimeoutMs: number;
   readonly keepaliveTimeMs: number;
   readonly keepaliveTimeoutMs: number;
+  /** Replace the client's limits: none for a request, 256 MiB for a response. */
+  readonly requestBytesMax?: number;
+  readonly responseBytesMax?: number;
 }
 
 /** The contents of PEM files. `skipVerify` is true only when the operator asked for it. */

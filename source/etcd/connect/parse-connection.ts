@@ -130,7 +130,8 @@ function parseEndpoints(
   return [...new Set(urls)];
 }
 
-function parseEndpoint(text: string, source: string, secureByDefault: boolean): string {
+/** @param source names the flag or variable in the message. @throws ConnectionError */
+export function parseEndpoint(text: string, source: string, secureByDefault: boolean): string {
   if (/^unixs?:/u.test(text)) {
     throw new ConnectionError(
       `${source}: unix sockets ("${text}") are not supported, give the member's TCP address.`,

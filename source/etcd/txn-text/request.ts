@@ -55,6 +55,15 @@ export function parseRequest(line: ByteString): RequestOp {
   return RequestOp.create(verb.build(parsed.operands, parsed.flags));
 }
 
+/** Builds the request of etcdctl's command. `flags` has a switch only if it is on. @throws RequestTextError */
+export function buildRequest(
+  name: 'get' | 'put' | 'del',
+  operands: readonly ByteString[],
+  flags: Flags,
+): RequestOp {
+  return RequestOp.create(verbs.get(name)?.build(operands, flags));
+}
+
 function parseFlags(args: string[], { switches, numbers = [], texts = [] }: Verb) {
   const options = Object.fromEntries(
     [...numbers, ...texts].map((name) => [name, { type: 'string' } as const]),
@@ -121,6 +130,12 @@ function buildGet(operands: readonly ByteString[], flags: Flags): Partial<Reques
   const { MOD, ...targets } = RangeRequest_SortTarget;
   const number = (name: string): number => Math.max(Number(flags.get(name) ?? 0), 0);
   refuseBoth(flags, 'keys-only', 'count-only');
+  for (const [flag, name] of Object.entries({ create: 'Create', mod: 'Mod' })) {
+    const [min, max] = [number(`min-${flag}-rev`), number(`max-${flag}-rev`)];
+    if (max > 0 && min > max) {
+      throw new RequestTextError(`getMin${name}Rev(=${min}) > getMax${name}Rev(=${max})`, 4);
+    }
+  }
   const requestRange = RangeRequest.create({
     ...buildRange('get', operands, flags),
     serializable:

@@ -2,10 +2,13 @@ import { explainError } from '../../../base/errors/explain-error.js';
 import { findLostOutput, Stopped } from '../../../process-io.js';
 import type { CommandIo } from '../../shared/command.js';
 import { findNearestWord } from '../../shared/nearest-word.js';
+import { linesText } from '../../shared/output/write.js';
 import { ExitError, exitCodes } from '../exit-error.js';
 import { quote } from '../go/format.js';
 import { writeText } from '../printers/output.js';
+import { restoreBytes } from './argument-bytes.js';
 import type { CommandTable, Flag } from './command-table.js';
+import { addCompletion, completeCommand, listCompletions } from './completion.js';
 import { type Flags, flagError } from './flags.js';
 import { formatHelp } from './help.js';
 import { findCommand, helpFlag, listFlags, parseArguments } from './parse.js';
@@ -22,7 +25,11 @@ export async function runTable(
   variablePrefix?: string,
 ): Promise<number> {
   try {
-    return (await runCommand(program, argv, io, variablePrefix)) ?? findLostOutput(io)?.exitCode ?? 0;
+    return (
+      (await runCommand(addCompletion(program), restoreBytes(argv), io, variablePrefix)) ??
+      findLostOutput(io)?.exitCode ??
+      0
+    );
   } catch (error) {
     return reportError(error, io);
   }
@@ -34,6 +41,10 @@ async function runCommand(
   io: CommandIo,
   variablePrefix: string | undefined,
 ): Promise<number | undefined> {
+  if (argv[0] === completeCommand) {
+    await writeText(io.stdout, linesText(listCompletions(program, argv.slice(1))));
+    return undefined;
+  }
   const found = findCommand(program, argv);
   const { command, parents, rest, unknown } = found;
   if (command === program && unknown === 'help') {

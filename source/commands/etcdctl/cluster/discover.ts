@@ -1,0 +1,41 @@
+import { ConnectionError } from '../../../etcd/connect/connection-error.js';
+import { machineHostFiles } from '../../../etcd/connect/discovery/host-files.js';
+import type { ConnectionDefaults, GivenFlags } from '../../../etcd/connect/flags.js';
+import { resolveConnection } from '../../../etcd/connect/resolve-connection.js';
+import type { CommandIo } from '../../shared/command.js';
+import { probeLoopback } from '../../shared/reachability.js';
+
+export interface HostEndpoint {
+  readonly ground: ConnectionDefaults;
+  readonly registryRoot: string | undefined;
+}
+
+/**
+ * Finds this host's etcd. A script must reach the member that it was written for, so saved contexts and other members
+ * are never used, and an etcd that etcdctl would reach at its default address comes first.
+ * @returns undefined if the default address is to be used
+ */
+export async function discoverOnHost(flags: GivenFlags, io: CommandIo): Promise<HostEndpoint | undefined> {
+  try {
+    const { ground, registryRoot } = await resolveConnection({
+      flags,
+      env: {},
+      contextName: undefined,
+      nowMs: io.now(),
+      openHost: () => machineHostFiles(io.env['ETCDSCOPE_ROOT'] || '/'),
+      readContexts: async () => ({ current: undefined, contexts: new Map() }),
+      probeLoopback: async () => 'silence',
+      acceptsConnections: async () => true,
+    });
+    const endpoints = ground?.values.get('endpoints') ?? '';
+    const isTlsAtDefault = /^https:\/\/(?:127\.0\.0\.1|localhost):2379$/u.test(endpoints);
+    const isDefaultUsable =
+      !isTlsAtDefault && (await probeLoopback()) === (flags.size === 0 ? 'plain' : 'tls');
+    return ground === undefined || isDefaultUsable ? undefined : { ground, registryRoot };
+  } catch (error) {
+    if (error instanceof ConnectionError) {
+      return undefined;
+    }
+    throw error;
+  }
+}

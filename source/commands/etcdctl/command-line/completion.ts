@@ -1,0 +1,55 @@
+import { writeText } from '../printers/output.js';
+import type { CommandTable } from './command-table.js';
+import { flagError } from './flags.js';
+import { findCommand, listFlags } from './parse.js';
+
+/** The hidden command that the shell runs, with the arguments before the cursor. */
+export const completeCommand = '__complete';
+
+const scripts: Readonly<Record<string, (name: string) => string>> = {
+  bash: (name) => `_${name}() {
+  COMPREPLY=($(compgen -W "$(${name} ${completeCommand} "\${COMP_WORDS[@]:1:COMP_CWORD}")" -- "\${COMP_WORDS[COMP_CWORD]}"))
+}
+complete -o default -F _${name} ${name}
+`,
+  zsh: (name) => `#compdef ${name}
+_${name}() { compadd -- $(${name} ${completeCommand} "\${(@)words[2,CURRENT]}") || _files }
+if [ "$funcstack[1]" = _${name} ]; then _${name}; else compdef _${name} ${name}; fi
+`,
+  fish: (
+    name,
+  ) => `complete -c ${name} -a '(${name} ${completeCommand} (commandline -opc)[2..-1] (commandline -ct | string collect -a))'
+`,
+  powershell: (name) => `Register-ArgumentCompleter -Native -CommandName ${name} -ScriptBlock {
+  param($word, $line)
+  $typed = @($line.CommandElements | Select-Object -Skip 1 | ForEach-Object { "$_" })
+  if (-not $word) { $typed += '_' }
+  ${name} ${completeCommand} @typed | Where-Object { $_ -like "$word*" }
+}
+`,
+};
+
+export function addCompletion(program: CommandTable): CommandTable {
+  const shells = Object.keys(scripts);
+  const completion: CommandTable = {
+    name: 'completion',
+    operands: shells.join('|'),
+    summary: "print the shell's completion script",
+    run: async ({ operands: [shell = '', extra], io }) => {
+      const script = shells.includes(shell) && extra === undefined ? scripts[shell] : undefined;
+      if (script === undefined) {
+        throw flagError(`completion takes one argument: ${shells.join(', ')}`);
+      }
+      await writeText(io.stdout, script(program.name));
+    },
+  };
+  return { ...program, commands: [...(program.commands ?? []), completion] };
+}
+
+/** Lists the flags or commands that may stand in place of the last argument. The shell picks those that match it. */
+export function listCompletions(program: CommandTable, argv: readonly string[]): readonly string[] {
+  const { command, parents } = findCommand(program, argv.slice(0, -1));
+  return argv.at(-1)?.startsWith('-')
+    ? listFlags([command, ...parents]).map(({ name }) => `--${name}`)
+    : (command.commands ?? []).map(({ name }) => name);
+}

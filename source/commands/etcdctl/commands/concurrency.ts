@@ -1,0 +1,90 @@
+import { once } from 'node:events';
+import { keyText } from '../../../base/text/safe-text.js';
+import { campaign, type Holding, observe } from '../../../etcd/concurrency/queue.js';
+import { openSession, SessionExpiredError } from '../../../etcd/concurrency/session.js';
+import { argumentBytes } from '../command-line/argument-bytes.js';
+import type { Context } from '../context.js';
+import { badArguments, ExitError, exitCodes } from '../exit-error.js';
+import { runChild } from '../run-child.js';
+
+export async function lock(context: Context): Promise<void> {
+  const [name, ...command] = context.operands;
+  if (name === undefined) {
+    throw badArguments('lock takes a lock name argument and an optional command to execute');
+  }
+  const place = { name, value: '', ttl: context.flags.int('ttl'), expiry: 'session expired' };
+  await holdFirstPlace(
+    context,
+    place,
+    command.length === 0
+      ? undefined
+      : ({ key, revision }) =>
+          runChild(
+            command,
+            { ETCD_LOCK_KEY: Buffer.from(key).toString(), ETCD_LOCK_REV: String(revision) },
+            context.io,
+          ),
+  );
+}
+
+export async function elect(context: Context): Promise<void> {
+  const [name, value, extra] = context.operands;
+  if (name === undefined || extra !== undefined) {
+    throw badArguments('elect takes one election name argument and an optional proposal argument');
+  }
+  if (context.flags.bool('listen') !== (value === undefined)) {
+    throw badArguments(
+      value === undefined ? 'no proposal argument but -l not set' : 'proposal given but -l is set',
+    );
+  }
+  if (value !== undefined) {
+    return holdFirstPlace(context, { name, value, ttl: 0, expiry: 'elect: session expired' });
+  }
+  const cluster = await context.connect();
+  const key = argumentBytes(`${name}/`);
+  await cluster.request((client, options) => client.kv.range({ key, countOnly: true }, options), 'patient');
+  for await (const response of observe(cluster.client, argumentBytes(name), context.io.signal)) {
+    await context.print(context.printer.get(response));
+  }
+}
+
+interface Place {
+  readonly name: string;
+  readonly value: string;
+  /** Seconds; 0 for the default. */
+  readonly ttl: number;
+  /** etcdctl's message for a lost session. */
+  readonly expiry: string;
+}
+
+/** Waits for the lock or the leadership, and keeps it during `work`. Without work it prints the key, and waits for a signal. */
+async function holdFirstPlace(
+  context: Context,
+  place: Place,
+  work?: (holding: Holding) => Promise<void>,
+): Promise<void> {
+  const { signal } = context.io;
+  const cluster = await context.connect();
+  const session = await cluster.request((client) => openSession(client, place.ttl, signal), 'patient');
+  try {
+    const holding = await campaign(session, argumentBytes(place.name), argumentBytes(place.value), signal);
+    await cluster.record('done', { key: keyText(holding.key) }, holding.response.header?.clusterId ?? 0n);
+    if (work !== undefined) {
+      return await work(holding);
+    }
+    await context.print(context.printer.get(holding.response));
+    const ended = AbortSignal.any([signal, session.expired]);
+    if (!ended.aborted) {
+      await once(ended, 'abort');
+    }
+    session.expired.throwIfAborted();
+    await holding.release();
+  } catch (error) {
+    if (error === signal.reason) {
+      throw new ExitError(exitCodes.error, 'context canceled', { cause: error });
+    }
+    throw error instanceof SessionExpiredError ? new ExitError(exitCodes.error, place.expiry) : error;
+  } finally {
+    await session.close();
+  }
+}
