@@ -8,6 +8,7 @@ import { clusterFailover } from './cluster-failover.js';
 import { clusterPuts, clusterReads } from './cluster-load.js';
 import { clusterNewMember } from './cluster-new-member.js';
 import { coldStart } from './cold-start.js';
+import { ctlGet } from './ctl-get.js';
 import { decoder } from './decoder.js';
 import { du } from './du.js';
 import { durablePuts } from './durable-puts.js';
@@ -33,6 +34,7 @@ import { watchEvents } from './watch-events.js';
 
 const inspector: readonly Bench[] = [
   coldStart,
+  ctlGet,
   verdict,
   decoder,
   idle,
