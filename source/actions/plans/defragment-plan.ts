@@ -3,6 +3,7 @@ import type { Limits } from '../../etcd/client/errors.js';
 import type { ClusterEvidence, MemberStatus } from '../../triage/etcd/evidence.js';
 import {
   describeMissingMembers,
+  describeRefusal,
   findRespondingLeader,
   findRespondingMembers,
   findVoters,
@@ -65,8 +66,12 @@ export function planDefragment(facts: DefragmentFacts, members: 'all' | Readonly
   }
   const missing = members === 'all' ? 0 : members.size - chosen.length;
   if (missing > 0) {
+    const asked = evidence.members.filter(
+      ({ id }) => members !== 'all' && id !== undefined && members.has(id),
+    );
     return refusePlan(
-      `${formatCount(missing, 'chosen member')} ${missing === 1 ? 'does' : 'do'} not respond`,
+      describeRefusal(asked) ??
+        `${formatCount(missing, 'chosen member')} ${missing === 1 ? 'does' : 'do'} not respond`,
     );
   }
   const steps = planSteps(evidence, chosen);

@@ -2,6 +2,7 @@ import { duration, formatCount, percent } from '../../base/text/quantities.js';
 import type { AlarmEvidence, ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
 import {
   describeMissingMembers,
+  describeRefusal,
   findRespondingMembers,
   findVoters,
   formatList,
@@ -125,7 +126,7 @@ function checkRoom(evidence: ClusterEvidence, isReclaimed: boolean): readonly Pl
 function checkMemberQuota(member: MemberEvidence, isReclaimed: boolean): PlanCheck {
   const name = memberLabel(member);
   if (!member.status.known) {
-    return cautionCheck(`${name} does not respond: it may still be full`);
+    return cautionCheck(`${describeRefusal([member]) ?? `${name} does not respond`}: it may still be full`);
   }
   const use = measureQuotaUse({ member, status: member.status.value });
   if (use === undefined || use.assumed) {

@@ -5,6 +5,7 @@ import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence
 import { findMembersInContact } from '../../triage/etcd/measured-members.js';
 import {
   describeMissingResponse,
+  describeRefusal,
   findCutOffVoters,
   findRespondingLeader,
   findVoters,
@@ -236,7 +237,7 @@ export function checkLeaderMove(evidence: ClusterEvidence, to: PlanMember): read
   const member = evidence.members.find(({ id }) => id === to.id);
   const common = checkQuorum(evidence);
   if (member === undefined || !isRunning(member)) {
-    return [...common, failCheck(`${to.name} does not respond`)];
+    return [...common, failCheck((member && describeRefusal([member])) ?? `${to.name} does not respond`)];
   }
   if (member.isLearner) {
     return [...common, failCheck(`${to.name} is a learner: promote it first`)];

@@ -6,6 +6,7 @@ import { findDefects, findFixedVersion } from '../../triage/etcd/defects.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import {
   describeMissingResponse,
+  describeRefusal,
   findCutOffVoters,
   findLeader,
   findRespondingMembers,
@@ -121,7 +122,7 @@ export function checkResponding(evidence: ClusterEvidence): PlanCheck {
   }
   const silent = findVoters(evidence).filter(({ status }) => !status.known);
   return silent.length > 0
-    ? failCheck(describeSilence(silent.map(memberLabel)))
+    ? failCheck(describeRefusal(silent) ?? describeSilence(silent.map(memberLabel)))
     : passCheck('all voting members respond');
 }
 

@@ -135,13 +135,19 @@ export function describeMissingResponse(result: ProbeResult<unknown>): string | 
 }
 
 /**
- * The reason why nothing can be done to any member: none responds, or they refuse this user. Safe text without
- * a full stop.
+ * The reason why one of these members refuses this client although it may run: TLS, or the user. Safe text without a
+ * full stop.
  */
+export function describeRefusal(members: readonly MemberEvidence[]): string | undefined {
+  const refused = members.find(
+    ({ status }) => !status.known && ['not-permitted', 'tls'].includes(status.why.reason),
+  );
+  return refused && describeMissingResponse(refused.status)?.replace(/\.$/u, '');
+}
+
+/** The reason why nothing can be done to any member. Safe text without a full stop. */
 export function describeMissingMembers({ members }: ClusterEvidence): string {
-  const refused = members.find(({ status }) => !status.known && status.why.reason === 'not-permitted');
-  const why = refused === undefined ? undefined : describeMissingResponse(refused.status);
-  return why?.replace(/\.$/u, '') ?? 'no member responds';
+  return describeRefusal(members) ?? 'no member responds';
 }
 
 /** New log entries a second over the last ten probes. 0 when there was only one probe. */
