@@ -32,6 +32,8 @@ export interface WriteRequest {
   readonly ttlSeconds?: number | undefined;
   /** True to change keys that Kubernetes keeps. */
   readonly bypasses: boolean;
+  /** True if the plan will not run, so that no response of etcd can show a mistake. */
+  readonly isDryRun?: boolean;
   /** More facts that the operator should know, one safe sentence each. */
   readonly remarks?: readonly string[];
 }

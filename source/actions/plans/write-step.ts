@@ -11,7 +11,7 @@ import {
 } from '../../../proto/generated/etcdserverpb.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { formatNumber, hexLease } from '../../base/text/quantities.js';
-import { keyText } from '../../base/text/safe-text.js';
+import { keyLine, keyText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import type { WriteStep } from './plan.js';
 
@@ -57,7 +57,7 @@ function conflictText(name: string, found: KeyValue | undefined): string {
   return `${name} ${now}, so nothing was written`;
 }
 
-function buildTransaction(step: WriteStep): Partial<TxnRequest> {
+export function buildTransaction(step: WriteStep): Partial<TxnRequest> {
   const { key } = step;
   const compare = Compare.create({
     key,
@@ -89,7 +89,7 @@ export function writeDetails(
   const hashField = (name: string, bytes: Uint8Array | undefined) =>
     bytes === undefined || isSecret ? {} : { [name]: createHash('sha256').update(bytes).digest('hex') };
   return {
-    key: keyText(key),
+    key: keyLine(key),
     expected_revision: before?.modRevision ?? 0,
     ...(outcome?.kind === 'written' ? { revision: outcome.revision } : {}),
     ...(outcome?.kind === 'conflict' ? { found_revision: outcome.found?.modRevision ?? 0 } : {}),

@@ -113,8 +113,14 @@ export function safeText(input: string | Uint8Array): string {
  * Does the same as `safeText`, but no two keys look the same. A backslash in the key itself is doubled, so
  * `\x00` is a zero byte and `\\x00` the four characters.
  */
-export function keyText(key: Uint8Array): string {
+export function keyLine(key: Uint8Array): string {
   return renderBytes(key, (text) => safeString(text.replaceAll('\\', '\\\\')));
+}
+
+/** Formats a key for people. Unlike `keyLine`, it shows a space at the end, as `\x20`. */
+export function keyText(key: Uint8Array): string {
+  const line = keyLine(key);
+  return line.endsWith(' ') ? `${line.slice(0, -1)}\\x20` : line;
 }
 
 /** Returns true when the bytes are UTF-8 that `safeText` does not change, apart from line ends and tabs. */

@@ -68,7 +68,11 @@ async function planAndRunWrite(
 ): Promise<number> {
   const { io } = invocation;
   const ports = { client, signal: io.signal, nowMs: io.now };
-  const planned = await prepareWrite(ports, request, target.contextName);
+  const planned = await prepareWrite(
+    ports,
+    { ...request, isDryRun: invocation.flags.has('dry-run') },
+    target.contextName,
+  );
   switch (planned.kind) {
     case 'plan':
       return confirmAndRunPlan(client, planned, target, invocation);
