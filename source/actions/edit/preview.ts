@@ -3,6 +3,7 @@
 import { byteSize, formatCount } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { diffLines, diffValues } from '../../keyspace/history/value-diff.js';
+import { estimateContentBytes } from '../../kubernetes/codec/formats/recognize.js';
 
 /** A preview is for a dialog: more lines, or longer ones, do not help there. */
 const linesMax = 300;
@@ -22,7 +23,9 @@ export function previewLines(
   before: Uint8Array | undefined,
   after: Uint8Array | undefined,
 ): readonly string[] {
-  const size = Math.max(before?.length ?? 0, after?.length ?? 0);
+  const size = Math.max(
+    ...[before, after].map((value) => (value === undefined ? 0 : estimateContentBytes(value))),
+  );
   if (size > comparedMax) {
     return [`${byteSize(before?.length ?? 0)} → ${byteSize(after?.length ?? 0)}; too large to compare here.`];
   }

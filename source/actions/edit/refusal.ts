@@ -2,6 +2,7 @@ import { fromBytes } from '../../base/bytes/byte-string.js';
 import { plainText } from '../../base/text/plain-text.js';
 import { describeValue } from '../../kubernetes/codec/describe.js';
 import { isEncrypted, isKubernetesProtobuf, readTypeMeta } from '../../kubernetes/codec/envelope.js';
+import { recognizeValue } from '../../kubernetes/codec/formats/recognize.js';
 import { type KubectlVerb, kubectlLine, type ObjectType } from '../../kubernetes/codec/kubectl.js';
 import { isApiServerKey, registryKey } from '../../kubernetes/codec/registry-key.js';
 import { isSecretValue } from '../../kubernetes/codec/secret-value.js';
@@ -93,8 +94,10 @@ export function findRefusal(change: Change, subject: Subject, bypasses: boolean)
     }
   }
   if (change === 'edit' && subject.value !== undefined && plainText(subject.value) === undefined) {
+    const format = recognizeValue(subject.value)?.format;
+    const reason = format === undefined ? 'not plain text' : `stored as ${format}`;
     return buildRefusal(
-      'An editor would damage this value, because it is not plain text. Write it from a file: etcdscope put KEY --file FILE.',
+      `An editor would damage this value, because it is ${reason}. Write it from a file: etcdscope put KEY --file FILE.`,
     );
   }
   return undefined;

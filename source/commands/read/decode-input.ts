@@ -1,13 +1,12 @@
 import { addAbortSignal, type Readable } from 'node:stream';
 import { readBoundedFile } from '../../../node-core/ports/bounded-read.js';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
-import { hasByteOrderMark, textOfFile } from '../../../node-core/ports/text-file.js';
 import { errorCode } from '../../base/files/error-code.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { CommandIo } from '../shared/command.js';
 
 /** Largest input in bytes. etcd accepts values up to 1.5 MB by default. */
-const inputMax = 64_000_000;
+export const inputMax = 64_000_000;
 const tooLarge = `it is larger than ${inputMax / 1_000_000} MB, which no value in etcd is`;
 
 async function readAll(stream: Readable): Promise<Buffer> {
@@ -59,19 +58,4 @@ export async function readInput(
     signal.throwIfAborted();
     throw explainReadError(error);
   }
-}
-
-/**
- * Restores a value from a file that was saved as text with a byte-order mark. No Kubernetes value begins with
- * one.
- * @throws Error when the value was binary, because its bytes are lost.
- */
-export function withoutByteOrderMark(bytes: Buffer): Buffer {
-  const text = hasByteOrderMark(bytes) ? textOfFile(bytes) : '';
-  if (text.startsWith('k8s\0')) {
-    throw new ExpectedError(
-      'it was saved as text, which destroyed its bytes (> in Windows PowerShell does that); save it again with cmd, or on the master',
-    );
-  }
-  return text === '' || /[\0\uFFFD]/u.test(text) ? bytes : Buffer.from(text);
 }

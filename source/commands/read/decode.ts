@@ -16,12 +16,14 @@ import {
 } from '../shared/output/stored-value.js';
 import { write } from '../shared/output/write.js';
 import { createDecryptor, type DecryptPieces, etcdKeyFlag } from './decode-decryption.js';
-import { inputName, readInput, withoutByteOrderMark } from './decode-input.js';
+import { nameFormat, printFormatted, unwrapInput } from './decode-formats.js';
+import { inputName, readInput } from './decode-input.js';
 import { type Piece, splitPieces } from './decode-pieces.js';
 
 export const decodeCommand: Command = {
   name: 'decode',
-  summary: 'print a stored Kubernetes value as kubectl would; needs no cluster',
+  summary:
+    'print a stored value: a Kubernetes object as kubectl would, or gzip, protobuf and more; needs no cluster',
   operands: '[FILE|-]...',
   minOperands: 0,
   maxOperands: Number.POSITIVE_INFINITY,
@@ -128,7 +130,7 @@ async function decodeInput(
 ): Promise<readonly Decoded[]> {
   const name = inputName(input);
   try {
-    const bytes = withoutByteOrderMark(await readInput(input, io));
+    const { bytes, format } = unwrapInput(await readInput(input, io));
     const packer = findPacker(bytes);
     if (packer !== undefined) {
       return [{ name, printed: toFailedValue(`it is compressed with ${packer.name}: unpack it first`) }];
@@ -144,9 +146,14 @@ async function decodeInput(
         : [];
     const isRepaired = repaired.length > 0 && repaired.filter(isDamaged).length < damaged;
     const finder = new DamageFinder([]);
+    const hints = [
+      ...(format === undefined ? [] : [nameFormat(format)]),
+      ...(isRepaired ? [repairedHint] : []),
+    ];
+    const printing = { ...options, acceptsText: format !== undefined };
     return (isRepaired ? repaired : pieces).map((piece, index) => ({
       name: piece.key === undefined ? name : `${name}, ${safeText(piece.key)}`,
-      printed: printPiece(piece, options, finder, isRepaired && index === 0 ? [repairedHint] : []),
+      printed: printPiece(piece, printing, finder, index === 0 ? hints : []),
     }));
   } catch (error) {
     io.signal.throwIfAborted();
@@ -162,7 +169,7 @@ const isDamaged = ({ value }: Piece): boolean =>
 
 function printPiece(
   { key, value }: Piece,
-  options: DecodeOptions,
+  options: DecodeOptions & { readonly acceptsText: boolean },
   finder: DamageFinder,
   repairs: readonly string[],
 ): PrintedValue {
@@ -170,9 +177,14 @@ function printPiece(
   const storage = describeStorage(value);
   const hints = storage === undefined ? repairs : [...repairs, safeText(storage)];
   const showsSecrets = storage === undefined ? options.showsSecrets : options.showsEncryptedSecrets;
+  const found = finder.find(Buffer.from(key ?? '').toString('latin1'), value);
+  const formatted =
+    found === undefined ? printFormatted(value, described, { ...options, showsSecrets }) : undefined;
+  if (formatted !== undefined) {
+    return { ...formatted, sentences: [...hints, ...formatted.sentences] };
+  }
   const { text, sentences, isSound } = printValue(described, { ...options, showsSecrets });
-  const damage =
-    finder.find(Buffer.from(key ?? '').toString('latin1'), value) ?? describeForeignText(described);
+  const damage = found ?? (options.acceptsText ? undefined : describeForeignText(described));
   if (damage === undefined) {
     return { text, sentences: [...hints, ...sentences], isSound };
   }

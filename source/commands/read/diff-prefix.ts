@@ -15,6 +15,7 @@ import { UnknownPastError } from '../../keyspace/history/log/past-errors.js';
 import {
   describeDiff,
   diffLines,
+  diffStoredValues,
   diffValues,
   isAboutEncryption,
   type ValueDiff,
@@ -184,12 +185,16 @@ function changeLine(change: KeyChange, showsSecrets: boolean): string {
 }
 
 /** Compares the values of a changed key. Undefined if they were not read, or may be secret. */
-function diffChangedValues({ key, before, after }: KeyChange, showsSecrets: boolean): ValueDiff | undefined {
+function diffChangedValues(
+  { key, before, after }: KeyChange,
+  showsSecrets: boolean,
+  compare = diffValues,
+): ValueDiff | undefined {
   if (before?.value === undefined || after?.value === undefined) {
     return undefined;
   }
   const isSecret = [before.value, after.value].some((value) => detectNature(key, value).isSecret);
-  const diff = diffValues(before.value, after.value);
+  const diff = compare(before.value, after.value);
   return isSecret && !showsSecrets && !isAboutEncryption(diff) ? undefined : diff;
 }
 
@@ -208,7 +213,7 @@ const isCreatedAgain = (before: KeyVersion, after: KeyVersion): boolean =>
     : after.createRevision !== 0 && after.createRevision !== before.createRevision;
 
 function changeJson(change: KeyChange, showsSecrets: boolean): Json {
-  const values = diffChangedValues(change, showsSecrets);
+  const values = diffChangedValues(change, showsSecrets, diffStoredValues);
   return {
     ...bytesField('key', toBytes(change.key)),
     change: classifyChange(change),

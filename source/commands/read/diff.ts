@@ -8,6 +8,7 @@ import { keyText, safeText } from '../../base/text/safe-text.js';
 import { BeyondReachError } from '../../keyspace/history/log/past-errors.js';
 import {
   diffLines,
+  diffStoredValues,
   diffValues,
   isAboutEncryption,
   type ValueDiff,
@@ -218,7 +219,8 @@ async function diffKey(
   const after = await readAt(to, key, to.revision ?? 0, io.signal);
   const earlier = from.revision ?? (areApart ? 0 : revisionBefore(after, key));
   const before = await readAt(from, key, earlier, io.signal);
-  const diff = diffValues(before.kv?.value, after.kv?.value);
+  const compare = flags.get(formatFlag.name) === 'json' ? diffStoredValues : diffValues;
+  const diff = compare(before.kv?.value, after.kv?.value);
   const isDifferent =
     diff.kind !== 'same' ||
     diff.reencryption !== undefined ||

@@ -3,12 +3,14 @@ import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { fromBytes } from '../../base/bytes/byte-string.js';
 import { cutEnd } from '../../base/text/cells.js';
 import { bytesField, type Json, leaseField, versionFields } from '../../base/text/json-output.js';
+import { prettyJson } from '../../base/text/pretty-json.js';
 import { formatCount, formatKnown, formatNumber } from '../../base/text/quantities.js';
-import { keyText, safeText } from '../../base/text/safe-text.js';
+import { keyLine, keyText, safeText } from '../../base/text/safe-text.js';
 import { previewText } from '../../keyspace/watch/preview.js';
 import { storedBytesOf } from '../../kubernetes/codec/decryption-record.js';
 import { describeValue, type KubeValue } from '../../kubernetes/codec/describe.js';
 import { describeStorage } from '../../kubernetes/codec/describe-storage.js';
+import { type RecognizedValue, recognizeValue } from '../../kubernetes/codec/formats/recognize.js';
 import { maskSecrets } from '../../kubernetes/codec/mask.js';
 import { TooLargeError } from '../../kubernetes/codec/print-lines.js';
 import { yamlText } from '../../kubernetes/codec/print-yaml.js';
@@ -156,8 +158,8 @@ function tableValue(kv: KeyValue, options: PrintOptions): string {
     return '(masked)';
   }
   const start = kv.value.subarray(0, tableValueCharacters * 4);
-  const isObject = describeValue(kv.value).kind !== 'text';
-  const value = isObject ? previewText('', start, kv.value.length) : safeText(start);
+  const isText = describeValue(kv.value).kind === 'text' && recognizeValue(kv.value) === undefined;
+  const value = isText ? safeText(start) : previewText('', start, kv.value.length, kv.value);
   return cutEnd(value, tableValueCharacters);
 }
 
@@ -172,7 +174,8 @@ function createTextView(
   remarks: Set<string>,
 ): (kv: KeyValue) => readonly Uint8Array[] {
   const toHex = (bytes: Uint8Array): Uint8Array => Buffer.from(Buffer.from(bytes).toString('hex'));
-  const formatKey = (key: Uint8Array): Uint8Array => (options.isHex ? toHex(key) : Buffer.from(keyText(key)));
+  const toText = options.isTerminal ? keyText : keyLine;
+  const formatKey = (key: Uint8Array): Uint8Array => (options.isHex ? toHex(key) : Buffer.from(toText(key)));
   const formatValue = (kv: KeyValue): Uint8Array => {
     if (!options.isTerminal) {
       return options.isHex ? toHex(kv.value) : kv.value;
@@ -203,8 +206,20 @@ function readableValue(kv: KeyValue, options: PrintOptions, remarks: Set<string>
   if (value.kind === 'malformed') {
     remarks.add(`${keyText(kv.key)}: ${printValue(value, options).sentences.join('; ')}`);
   }
-  return objectText(kv, value, options, remarks) ?? escapeLines(kv.value);
+  return objectText(kv, value, options, remarks) ?? readableText(kv.value);
 }
+
+function readableText(value: Uint8Array): string {
+  const recognized = recognizeValue(value);
+  const { text } = recognized ?? {};
+  return (
+    formatComment(recognized) +
+    escapeLines(text === undefined ? value : Buffer.from(prettyJson(text) ?? text))
+  );
+}
+
+const formatComment = (recognized: RecognizedValue | undefined): string =>
+  recognized === undefined ? '' : `# stored as ${recognized.format}\n`;
 
 /** Formats a value as a YAML document, without its line end. */
 function yamlValue(kv: KeyValue, options: PrintOptions, remarks: Set<string>): string {
@@ -213,10 +228,15 @@ function yamlValue(kv: KeyValue, options: PrintOptions, remarks: Set<string>): s
   if (text !== undefined) {
     return text;
   }
-  if (value.kind === 'text' || value.kind === 'json') {
-    return yamlText(value.kind === 'text' ? value.text : value.tree).trimEnd();
+  const recognized = recognizeValue(kv.value);
+  const content = recognized?.text === undefined ? value : describeValue(Buffer.from(recognized.text));
+  if (content.kind === 'text' || content.kind === 'json' || content.kind === 'object') {
+    return (
+      formatComment(recognized) + yamlText(content.kind === 'text' ? content.text : content.tree).trimEnd()
+    );
   }
-  return `# ${printValue(value, options).sentences.join('; ')}\n!!binary ${Buffer.from(kv.value).toString('base64')}`;
+  const comment = formatComment(recognized) || `# ${printValue(value, options).sentences.join('; ')}\n`;
+  return `${comment}!!binary ${Buffer.from(kv.value).toString('base64')}`;
 }
 
 /**

@@ -4,7 +4,7 @@ import { explainError } from '../../base/errors/explain-error.js';
 import { boundHeap } from '../../base/heap-bounds.js';
 import { bytesField, type Json } from '../../base/text/json-output.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
-import { keyText, safeText } from '../../base/text/safe-text.js';
+import { keyLine, keyText, safeText } from '../../base/text/safe-text.js';
 import type { RankedKey } from '../../keyspace/search/best-matches.js';
 import {
   describeCost,
@@ -202,7 +202,7 @@ class SearchOutput {
           ...bytesField('key', toBytes(path)),
           ...(this.#options.mode === 'fuzzy' ? { score } : {}),
         }),
-        text: () => `${keyText(toBytes(path))}\n`,
+        text: () => `${(this.#io.stdout.isTTY === true ? keyText : keyLine)(toBytes(path))}\n`,
       })),
     );
   }

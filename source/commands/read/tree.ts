@@ -243,7 +243,7 @@ function entriesJson({ entries, complete, isDenied }: Entries): { readonly [name
 
 function treeLines({ entries, complete }: Entries, prefix: ByteString, indent: string): string[] {
   const own = entries.flatMap((entry) => {
-    const name = `${indent}${keyText(toBytes(entry.path.slice(prefix.length)))}`;
+    const name = `${indent}${keyText(toBytes(entry.path.slice(prefix.length))) || '(the directory’s own key)'}`;
     return [
       entry.directory ? `${name}  ${countText(entry.count)}\n` : `${name}\n`,
       ...(entry.children === undefined ? [] : treeLines(entry.children, entry.path, `${indent}  `)),

@@ -33,7 +33,7 @@ function formatPreview(change: LoggedChange): string {
   if (holdsSecrets(change)) {
     return `${byteSize(change.size)}, masked`;
   }
-  const text = previewText(change.key, change.head, change.size);
+  const text = previewText(change.key, change.head, change.size, change.after);
   const cut = cutEnd(text, previewCharacters + 1);
   return `${byteSize(change.size)}  ${cut}`;
 }

@@ -307,7 +307,9 @@ class Tail {
         { json: () => connectionJson(message), notes: () => connectionLine(message) },
       ]);
     }
-    const view = { showsSecrets: this.#options.showsSecrets, isDecoded: this.#isDecoded };
+    const { showsSecrets } = this.#options;
+    const isPiped = this.#invocation.io.stdout.isTTY !== true;
+    const view = { showsSecrets, isPiped, isDecoded: this.#isDecoded };
     return this.#printer.printRecords(
       this.#selectChanges(message).map((change) => ({
         json: () => changeJson(change, view),

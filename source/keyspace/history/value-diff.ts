@@ -2,6 +2,7 @@ import { plainText } from '../../base/text/plain-text.js';
 import { prettyJson } from '../../base/text/pretty-json.js';
 import { byteSize, formatCount, formatNumber } from '../../base/text/quantities.js';
 import { describeReencryption, explainFailedDecryption } from '../../kubernetes/codec/describe-storage.js';
+import { type RecognizedValue, recognizeValue } from '../../kubernetes/codec/formats/recognize.js';
 import { type ByteChanges, byteChanges } from './byte-changes.js';
 import { type Hunk, hunksOf, linesOf } from './hunks.js';
 import {
@@ -14,7 +15,12 @@ import {
 import { cutToDifference, fitChangedLines, summariseLines, summariseText } from './summarise-text.js';
 
 /** The difference between two values of a key, in the form that shows it best. */
-export type ValueDiff =
+export type ValueDiff = ContentDiff & {
+  /** The recognized formats of both values, such as `gzip` or `GBK, now UTF-8`. */
+  readonly formats?: string;
+};
+
+type ContentDiff =
   /** `reencryption` says how the encryption differs, if it does. */
   | { readonly kind: 'same'; readonly reencryption?: string }
   | { readonly kind: 'json'; readonly changes: readonly LeafChange[] }
@@ -36,11 +42,39 @@ function textOf(value: Uint8Array, isOneSided: boolean): string | undefined {
   return plainText(value) ?? (isOneSided ? protobufText(value) : undefined);
 }
 
+/** Like `diffStoredValues`, but values in a recognized format, such as gzip, are compared by their content. */
+export function diffValues(before: Uint8Array | undefined, after: Uint8Array | undefined): ValueDiff {
+  const [old, now] = [before, after].map((value) => value && recognizeValue(value));
+  if ((old ?? now) === undefined || Buffer.compare(before ?? nothing, after ?? nothing) === 0) {
+    return diffStoredValues(before, after);
+  }
+  const names = [nameFormat(before, old), nameFormat(after, now)].filter((name) => name !== undefined);
+  const formats = [...new Set(names)].join(', now ');
+  const contents = diffStoredValues(contentOf(before, old), contentOf(after, now));
+  if (contents.kind === 'same') {
+    return { ...diffStoredValues(before, after), formats: `${formats}, with the same content` };
+  }
+  return { ...(contents.kind === 'bytes' ? diffStoredValues(before, after) : contents), formats };
+}
+
+const contentOf = (value: Uint8Array | undefined, recognized: RecognizedValue | undefined) =>
+  recognized?.text === undefined ? value : Buffer.from(recognized.text);
+
+function nameFormat(
+  value: Uint8Array | undefined,
+  recognized: RecognizedValue | undefined,
+): string | undefined {
+  if (value === undefined || value.length === 0) {
+    return undefined;
+  }
+  return recognized?.format ?? (plainText(value) === undefined ? 'other bytes' : 'UTF-8');
+}
+
 /**
  * Compares two values. Undefined stands for a key that does not exist. Stored Kubernetes objects are compared
  * by field, JSON by leaf, text by line, and everything else by byte.
  */
-export function diffValues(before: Uint8Array | undefined, after: Uint8Array | undefined): ValueDiff {
+export function diffStoredValues(before: Uint8Array | undefined, after: Uint8Array | undefined): ValueDiff {
   const one = before ?? nothing;
   const other = after ?? nothing;
   if (Buffer.compare(one, other) === 0) {
@@ -87,6 +121,11 @@ const prettyText = (text: string): string => prettyJson(text) ?? text;
  * the values: escape them before they reach a terminal.
  */
 export function diffLines(diff: ValueDiff, charactersMax = Number.POSITIVE_INFINITY): readonly string[] {
+  const lines = contentLines(diff, charactersMax);
+  return diff.formats === undefined ? lines : [`Stored as ${diff.formats}.`, ...lines];
+}
+
+function contentLines(diff: ContentDiff, charactersMax: number): readonly string[] {
   const leafLines = (change: LeafChange): readonly string[] => changeLines(change, charactersMax);
   switch (diff.kind) {
     case 'same':
@@ -183,6 +222,10 @@ function hexText(bytes: Uint8Array, length: number): string {
 
 /** Describes the difference in a few words, which are as hostile as the values. */
 export function describeDiff(diff: ValueDiff): string {
+  return diff.formats === undefined ? describeContents(diff) : `${diff.formats}: ${describeContents(diff)}`;
+}
+
+function describeContents(diff: ContentDiff): string {
   switch (diff.kind) {
     case 'same':
       return diff.reencryption ?? 'same value written again';

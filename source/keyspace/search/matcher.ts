@@ -1,7 +1,7 @@
 import fuzzy from 'fuzzy';
 import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { KeyPattern } from '../../base/bytes/key-pattern.js';
-import { keyText } from '../../base/text/safe-text.js';
+import { keyLine } from '../../base/text/safe-text.js';
 
 /**
  * Ways to match a pattern. `fuzzy`: its words in any order; the characters of each word in order, with gaps;
@@ -49,7 +49,7 @@ const printable = /^[\x20-\x5b\x5d-\x7e]*$/;
 
 /** The key as the screen shows it. Patterns are matched against this text. */
 function visiblePath(path: ByteString): string {
-  return printable.test(path) ? path : keyText(toBytes(path));
+  return printable.test(path) ? path : keyLine(toBytes(path));
 }
 
 /** A cheap check before the scoring: the text has all characters of the pattern, in order. */

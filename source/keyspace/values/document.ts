@@ -1,5 +1,6 @@
 /** Turns a value into lines of YAML, JSON, text, hex or base64. */
 
+import { bufferOf } from '../../base/bytes/buffer-of.js';
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { wrap } from '../../base/text/cells.js';
 import { plainText } from '../../base/text/plain-text.js';
@@ -8,6 +9,8 @@ import { safeText } from '../../base/text/safe-text.js';
 import { isCbor } from '../../kubernetes/codec/cbor.js';
 import { describeValue, type KubeObject, type KubeValue } from '../../kubernetes/codec/describe.js';
 import { isKubernetesProtobuf, readEncryption } from '../../kubernetes/codec/envelope.js';
+import { estimateContentBytes, recognizeValue } from '../../kubernetes/codec/formats/recognize.js';
+import { isYamlText } from '../../kubernetes/codec/formats/yaml.js';
 import { decodeRelease, isHelmRecord } from '../../kubernetes/codec/helm-release.js';
 import { JsonError, parseJson } from '../../kubernetes/codec/json.js';
 import { objectYaml } from '../../kubernetes/codec/object-text.js';
@@ -50,8 +53,10 @@ export type TextDocuments = ReadonlyMap<TextFormat, TextDocument>;
 
 /** The facts that were found out about a value. */
 export interface ValueNature {
-  /** The value as text, when it is UTF-8 without control characters. */
+  /** The value as text, when it is UTF-8 without control characters or has a recognized format. */
   readonly text: string | undefined;
+  /** The recognized format, such as `gzip`. `text` is then not what is stored. */
+  readonly storedAs?: string | undefined;
   /** The value as indented JSON, if it is an object or an array. */
   readonly json: TextDocument | undefined;
   /**
@@ -89,7 +94,7 @@ function kubeOf(value: Uint8Array): KubeValue | undefined {
 /** Larger values are decoded outside the main thread, so that no key press waits for them. */
 const atOnceMax = 200_000;
 
-export const isLarge = (value: Uint8Array): boolean => value.length > atOnceMax;
+export const isLarge = (value: Uint8Array): boolean => estimateContentBytes(value) > atOnceMax;
 
 function jsonOf(text: string | undefined): ValueNature['json'] {
   if (text === undefined || !/^[ \n\r\t]*[{[]/.test(text)) {
@@ -128,11 +133,13 @@ function readHelm(record: KubeObject): ValueNature['helm'] {
 }
 
 export function detectNature(key: ByteString, value: Uint8Array): ValueNature {
-  const text = plainText(value);
+  const recognized = recognizeValue(value);
+  const text = recognized === undefined ? plainText(value) : recognized.text;
   const kube = kubeOf(value);
   const helm = kube?.kind === 'object' && isHelmRecord(kube) ? readHelm(kube) : undefined;
   return {
     text,
+    storedAs: recognized?.format,
     json: jsonOf(text),
     kube,
     helm,
@@ -155,7 +162,7 @@ export function listFormats({ text, json, kube, helm, documents }: ValueNature):
     return asBytes;
   }
   if (json === undefined) {
-    return ['text', ...asBytes];
+    return [...(isYamlText(text) ? ['yaml' as const] : []), 'text', ...asBytes];
   }
   // YAML needs the parsed tree, which takes too long for large values.
   const yaml: readonly ValueFormat[] = text.length <= decodedMax ? ['yaml'] : [];
@@ -201,6 +208,18 @@ function describeBytes(kube: KubeValue | undefined): readonly string[] {
   }
 }
 
+/** Says what is known about bytes that have no text. */
+function describeGuesses(nature: ValueNature, value: Uint8Array): readonly string[] {
+  if (listFormats(nature)[0] !== 'hex' || nature.kube !== undefined) {
+    return [];
+  }
+  if (nature.storedAs !== undefined || value.length !== 8) {
+    return nature.storedAs === undefined ? [] : [`Stored as ${nature.storedAs}.`, ''];
+  }
+  const bytes = bufferOf(value);
+  return [`As int64: ${bytes.readBigInt64BE()} big-endian, ${bytes.readBigInt64LE()} little-endian.`, ''];
+}
+
 /** Returns undefined if the text would be too large. */
 function objectText(object: KubeObject, format: ValueFormat): string | undefined {
   try {
@@ -241,7 +260,7 @@ function formatValue(
     return json;
   }
   if (format === 'yaml' && text !== undefined) {
-    return toTextDocument(yamlOf(text), format);
+    return toTextDocument(json === undefined ? text : yamlOf(text), format);
   }
   return toTextDocument(text, 'text');
 }
@@ -255,7 +274,7 @@ export function buildDocument(nature: ValueNature, value: Uint8Array, format: Va
   const isTooLarge = nature.kube === undefined && isKubernetesProtobuf(value);
   // The thread that analyses a large value does not know why its decryption failed.
   const kube = nature.kube?.kind === 'encrypted' ? describeValue(value) : nature.kube;
-  const about = isTooLarge ? [tooLarge, ''] : describeBytes(kube);
+  const about = isTooLarge ? [tooLarge, ''] : [...describeBytes(kube), ...describeGuesses(nature, value)];
   if (format === 'base64') {
     return { kind: 'bytes', format, about: [], bytes: value };
   }

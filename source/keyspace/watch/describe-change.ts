@@ -4,13 +4,16 @@ import { hexLease } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { describeValue, type KubeObject, type KubeValue } from '../../kubernetes/codec/describe.js';
 import { describeReencryption } from '../../kubernetes/codec/describe-storage.js';
+import { estimateContentBytes } from '../../kubernetes/codec/formats/recognize.js';
 import { isSecret, isSecretKind } from '../../kubernetes/codec/mask.js';
 import { isMasterLeaseKey, isSecretKey } from '../../kubernetes/codec/registry-key.js';
+import { holdsPrivateKey } from '../../kubernetes/codec/secret-value.js';
 import { textAt } from '../../kubernetes/codec/tree.js';
 import { sameFields, summariseJson, summariseObject } from '../history/summarise-object.js';
 import { bypassWords } from '../history/timeline/bypass-user.js';
 import { describeDiff, diffValues } from '../history/value-diff.js';
 import type { ChangeWords, LoggedChange } from './log-entry.js';
+import { holdsSecrets } from './secrets.js';
 
 function toChangeWords(words: readonly string[], writer = ''): ChangeWords | undefined {
   const parts = words.map((word) => safeText(word));
@@ -42,7 +45,11 @@ function describeEndOfLease({ was }: LoggedChange, before: KubeValue | undefined
 function describeDeletion(change: LoggedChange): ChangeWords | undefined {
   const before = describeBytes(change.before);
   const end = describeEndOfLease(change, before);
-  if (before?.kind !== 'object' || isPossiblySecret(change, before)) {
+  if (
+    before?.kind !== 'object' ||
+    isPossiblySecret(change, before) ||
+    (!isSecret(before) && holdsPrivateKey(change.before))
+  ) {
     return toChangeWords(end);
   }
   return toChangeWords(
@@ -76,6 +83,21 @@ function describeObject(
   return toChangeWords(words.length === 0 && writer !== undefined ? ['created'] : words, writer);
 }
 
+/** Larger contents are not compared, because a list describes many changes at once. In bytes. */
+const comparedMax = 200_000;
+
+/** Describes an update of a value in a recognized format, such as gzip. */
+function describeFormatted(change: LoggedChange): ChangeWords | undefined {
+  const { before, after } = change;
+  const isCompared = (value: Uint8Array | undefined): boolean =>
+    value !== undefined && estimateContentBytes(value) <= comparedMax;
+  if (!isCompared(before) || !isCompared(after) || holdsSecrets(change)) {
+    return undefined;
+  }
+  const diff = diffValues(before, after);
+  return diff.formats === undefined ? undefined : toChangeWords([describeDiff(diff)]);
+}
+
 function describeWrite(change: LoggedChange): ChangeWords | undefined {
   const after = describeBytes(change.after);
   const before = describeBytes(change.before);
@@ -89,11 +111,20 @@ function describeWrite(change: LoggedChange): ChangeWords | undefined {
   ) {
     return toChangeWords([describeReencryption(change.before, change.after) ?? describeRewrite(change)]);
   }
+  const isOfSecret = after?.kind === 'object' && isSecret(after);
+  if (!isOfSecret && (holdsPrivateKey(change.before) || holdsPrivateKey(change.after))) {
+    return toChangeWords(['holds a private key, masked']);
+  }
   if (after?.kind === 'object') {
     return describeObject(change, before, after);
   }
+  if (after?.kind === 'binary' || before?.kind === 'binary') {
+    return describeFormatted(change);
+  }
   if (after?.kind === 'text' && before?.kind === 'text') {
-    return toChangeWords([describeDiff(diffValues(change.before, change.after))]);
+    return holdsSecrets(change)
+      ? undefined
+      : toChangeWords([describeDiff(diffValues(change.before, change.after))]);
   }
   if (after?.kind !== 'json' || before?.kind !== 'json') {
     return undefined;

@@ -2,8 +2,10 @@ import type { ByteString } from '../../base/bytes/byte-string.js';
 import { isPlainText, safeText } from '../../base/text/safe-text.js';
 import { isCbor } from '../../kubernetes/codec/cbor.js';
 import { isKubernetesProtobuf, readEncryption, readTypeMeta } from '../../kubernetes/codec/envelope.js';
+import { estimateContentBytes, isGzip, recognizeValue } from '../../kubernetes/codec/formats/recognize.js';
 import { isSecretValue } from '../../kubernetes/codec/secret-value.js';
 import { storedType } from '../../kubernetes/codec/stored-type.js';
+import { headBytes } from './log-entry.js';
 
 /** Shows the beginning of a value whose change cannot be described. */
 
@@ -25,8 +27,9 @@ function wholeCharacters(head: Uint8Array): Uint8Array {
 
 /**
  * Describes the beginning of a value in a few words: text as it is, on one line; for anything else its type.
+ * @param whole the whole value if it is known, which other formats than plain text need
  */
-export function previewText(key: ByteString, head: Uint8Array, size: number): string {
+export function previewText(key: ByteString, head: Uint8Array, size: number, whole?: Uint8Array): string {
   if (isSecretValue(key, head)) {
     return maskedText;
   }
@@ -50,7 +53,23 @@ export function previewText(key: ByteString, head: Uint8Array, size: number): st
   }
   const text = head.length < size ? wholeCharacters(head) : head;
   if (!isPlainText(text)) {
-    return 'binary';
+    return previewFormat(key, whole ?? head, whole !== undefined || head.length === size);
   }
-  return safeText(new TextDecoder().decode(text).replaceAll(/\s+/g, ' ').trim());
+  return toOneLine(new TextDecoder().decode(text));
+}
+
+const toOneLine = (text: string): string => safeText(text.replaceAll(/\s+/g, ' ').trim());
+
+/** A list draws many previews at once, so larger contents are not decoded. In bytes. */
+const recognizedMax = 65_536;
+
+function previewFormat(key: ByteString, value: Uint8Array, isWhole: boolean): string {
+  if (!isWhole || estimateContentBytes(value) > recognizedMax) {
+    return isGzip(value) ? 'gzip' : 'binary';
+  }
+  const { format = 'binary', text } = recognizeValue(value) ?? {};
+  if (text === undefined) {
+    return format;
+  }
+  return isSecretValue(key, value) ? maskedText : `${format}: ${toOneLine(text.slice(0, headBytes))}`;
 }

@@ -1,3 +1,4 @@
+import { hasPrivateKey } from '../../base/text/private-key.js';
 import type { KubeObject } from './describe.js';
 import { unknownFieldName } from './numbered-fields.js';
 import { isList, isMap, type KubeMap, type KubeTree } from './tree.js';
@@ -124,9 +125,31 @@ function isSecretItem(item: KubeMap, listKind: string): boolean {
   return isSecretKind(typeof kind === 'string' && kind !== '' ? kind : listKind);
 }
 
+/** Masks each text that has a private key in it. Returns the same map when there is none. */
+export function maskPrivateKeys(tree: KubeMap, mask = maskText): KubeMap {
+  const visit = (value: KubeTree): KubeTree => {
+    if (isList(value)) {
+      const items = value.map(visit);
+      return items.some((item, index) => !Object.is(item, value[index])) ? items : value;
+    }
+    if (isMap(value)) {
+      return maskPrivateKeys(value, mask);
+    }
+    return typeof value === 'string' && hasPrivateKey(value) ? mask(value) : value;
+  };
+  let masked: Map<string, KubeTree> | undefined;
+  for (const [name, value] of tree) {
+    const shown = visit(value);
+    if (!Object.is(shown, value)) {
+      masked = (masked ?? new Map(tree)).set(name, shown);
+    }
+  }
+  return masked ?? tree;
+}
+
 /**
  * Masks the values of Secrets in an object: also in their last applied configuration, in the items of a list,
- * and in an OpenShift template. Returns the same object when there is nothing to hide.
+ * and in an OpenShift template. Masks private keys in any object. Returns the same object when there is nothing to hide.
  */
 export function maskSecrets(object: KubeObject): KubeObject {
   const { objectKind, tree } = object;
@@ -143,5 +166,6 @@ export function maskSecrets(object: KubeObject): KubeObject {
   const shown = isOne
     ? maskSecret(tree)
     : changeMember(changeMember(tree, 'items', hideItems), 'objects', hideItems);
-  return shown === tree ? object : { ...object, tree: shown };
+  const masked = maskPrivateKeys(shown);
+  return masked === tree ? object : { ...object, tree: masked };
 }

@@ -1,6 +1,8 @@
+import { hasPrivateKey } from '../../base/text/private-key.js';
 import { isCbor } from './cbor.js';
 import { describeValue } from './describe.js';
 import { isKubernetesProtobuf } from './envelope.js';
+import { recognizeValue } from './formats/recognize.js';
 import { hasSecret, isSecretKind, secretKindInJson } from './mask.js';
 import { isSecretKey } from './registry-key.js';
 import { storedType } from './stored-type.js';
@@ -43,10 +45,30 @@ function isSecretObject(value: Uint8Array): boolean {
   return described.kind !== 'malformed';
 }
 
+/** Compression and UTF-16 hide a secret from a search in the bytes. Neither begins with two ASCII characters. */
+function unwrapText(value: Uint8Array): string | undefined {
+  const isAscii = (byte = 0x20): boolean => byte > 0 && byte < 0x80;
+  return isAscii(value[0]) && isAscii(value[1]) ? undefined : recognizeValue(value)?.text;
+}
+
+/** True when a value has a PEM private key anywhere in it. */
+export function holdsPrivateKey(value: Uint8Array | undefined): boolean {
+  return value !== undefined && (hasPrivateKey(value) || hasPrivateKey(unwrapText(value) ?? ''));
+}
+
+/** True for Secrets, and for everything that is kept where Secrets are. */
+export function isKubernetesSecret(key: string, value: Uint8Array | undefined): boolean {
+  return isSecretKey(key) || (value !== undefined && holdsSecret(value));
+}
+
 /**
- * True for values that are shown only on request: Secrets, and everything that is kept where Secrets are.
- * `value` may be the beginning of a larger one, and is undefined when there is none.
+ * True for values that are shown only on request: those of `isKubernetesSecret`, also if they are compressed, and
+ * private keys. `value` may be the beginning of a larger one, and is undefined when there is none.
  */
 export function isSecretValue(key: string, value: Uint8Array | undefined): boolean {
-  return isSecretKey(key) || (value !== undefined && holdsSecret(value));
+  if (isKubernetesSecret(key, value) || (value !== undefined && hasPrivateKey(value))) {
+    return true;
+  }
+  const text = value && unwrapText(value);
+  return text !== undefined && (hasPrivateKey(text) || holdsSecret(Buffer.from(text)));
 }

@@ -1,6 +1,7 @@
+import { hasPrivateKey } from '../../base/text/private-key.js';
 import type { KubeObject } from '../codec/describe.js';
 import type { FieldSelection } from '../codec/field-selection.js';
-import { isSecretKind } from '../codec/mask.js';
+import { isSecretKind, maskPrivateKeys, maskText } from '../codec/mask.js';
 import { isMap, type KubeMap, type KubeTree, mapAt, textAt } from '../codec/tree.js';
 import { apiVersionOf, type ObjectKind } from '../objects/kind.js';
 import type { StoredObject } from '../objects/object-source.js';
@@ -32,7 +33,11 @@ export function readObject(
   // A client would take the fields before the damage for the whole object.
   const object = damage === undefined ? read : createStandIn(kind, stored, damage);
   const served = toServedObject(kind, stored, object);
-  return showsSecrets || !isSecretKind(object.objectKind) ? served : maskData(served);
+  if (showsSecrets) {
+    return served;
+  }
+  const masked = isSecretKind(object.objectKind) ? maskData(served) : served;
+  return hasPrivateKey(stored.value) ? maskPrivateKeys(masked, maskKey) : masked;
 }
 
 function createStandIn(kind: ObjectKind, { namespace, name }: StoredObject, problem: string): KubeObject {
@@ -61,12 +66,17 @@ function createStandIn(kind: ObjectKind, { namespace, name }: StoredObject, prob
 
 const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
 
+const stars = (value: KubeTree): KubeTree =>
+  typeof value === 'string'
+    ? Buffer.alloc(Buffer.byteLength(value, 'base64'), '*').toString('base64')
+    : value;
+
+/** A field of bytes must stay base64, or clients refuse the object. */
+const maskKey = (value: KubeTree): KubeTree =>
+  /^[\w+/]+=*$/u.test(String(value)) ? stars(value) : maskText(value);
+
 /** Replaces each byte of a Secret by `*`: clients decode the values, and show their sizes. */
 function maskData(secret: KubeMap): KubeMap {
-  const stars = (value: KubeTree): KubeTree =>
-    typeof value === 'string'
-      ? Buffer.alloc(Buffer.byteLength(value, 'base64'), '*').toString('base64')
-      : value;
   const masked = new Map(secret);
   const data = secret.get('data');
   if (isMap(data)) {

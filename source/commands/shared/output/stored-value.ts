@@ -1,10 +1,11 @@
+import { hasPrivateKey } from '../../../base/text/private-key.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { KubeObject, KubeValue } from '../../../kubernetes/codec/describe.js';
 import { explainUnreadable } from '../../../kubernetes/codec/explain-unreadable.js';
 import { removeManagedFields } from '../../../kubernetes/codec/managed-fields.js';
-import { maskSecrets } from '../../../kubernetes/codec/mask.js';
+import { hasSecret, isSecret, maskSecrets } from '../../../kubernetes/codec/mask.js';
 import { describeProblems, objectYaml } from '../../../kubernetes/codec/object-text.js';
-import { kubectlJson } from '../../../kubernetes/codec/print-json.js';
+import { compactJson, kubectlJson } from '../../../kubernetes/codec/print-json.js';
 import { yamlText } from '../../../kubernetes/codec/print-yaml.js';
 import type { FlagSpec, FlagValues } from '../command.js';
 
@@ -36,6 +37,9 @@ export const maskedHint = 'the contents of Secrets are masked; --show-secrets pr
 
 /** @throws TooLargeError */
 export function printValue(value: KubeValue, options: ValueForm): PrintedValue {
+  if (!options.showsSecrets && holdsPlainSecret(value)) {
+    return { text: '(masked)\n', sentences: [maskedHint], isSound: true };
+  }
   switch (value.kind) {
     case 'object':
       return printObject(value, options);
@@ -52,12 +56,19 @@ export function printValue(value: KubeValue, options: ValueForm): PrintedValue {
   }
 }
 
+const holdsPlainSecret = (value: KubeValue): boolean =>
+  value.kind === 'json'
+    ? hasSecret(value.tree) || hasPrivateKey(compactJson(value.tree))
+    : value.kind === 'text' && hasPrivateKey(value.text);
+
 function printObject(
   object: KubeObject,
   { form, showsSecrets, showsManagedFields: showsManagers }: ValueForm,
 ): PrintedValue {
   const masked = showsSecrets ? object : maskSecrets(object);
-  const isMasked = masked !== object && ['data', 'stringData', 'items'].some((name) => object.tree.has(name));
+  const isMasked =
+    masked !== object &&
+    (!isSecret(object) || ['data', 'stringData', 'items'].some((name) => object.tree.has(name)));
   const shown = showsManagers ? masked : { ...masked, tree: removeManagedFields(masked.tree) };
   return {
     text: form === 'json' ? kubectlJson(shown.tree) : objectYaml(shown),

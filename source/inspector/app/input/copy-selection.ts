@@ -1,6 +1,6 @@
 import { toBytes } from '../../../base/bytes/byte-string.js';
 import { byteSize, formatCount } from '../../../base/text/quantities.js';
-import { isPlainText, keyText } from '../../../base/text/safe-text.js';
+import { isPlainText, keyLine } from '../../../base/text/safe-text.js';
 import { findStoredForm } from '../../../kubernetes/codec/decryption-record.js';
 import { commandText } from '../../../triage/etcd/typed-command.js';
 import { cursorRow } from '../../keys/cursor.js';
@@ -28,7 +28,7 @@ function keyToCopy(key: Uint8Array): Copyable {
   return isOneLine(key)
     ? { text: decoder.decode(key), notice: `Copied the key, ${size}.` }
     : {
-        text: keyText(key),
+        text: keyLine(key),
         notice: `Copied the key as shown, because some of its bytes are not text; ${size}.`,
       };
 }

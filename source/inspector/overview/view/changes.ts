@@ -79,7 +79,7 @@ function changeRow(change: LoggedChange, width: number): Row {
   const [sign, tone] = changeSigns[type];
   const { resource, name } = keyName(key.slice(0, keyBytesMax), findIdentifyingValue(change));
   const words = describeChange(change);
-  const preview = words !== undefined || size === undefined ? '' : previewText(key, head, size);
+  const preview = words !== undefined || size === undefined ? '' : previewText(key, head, size, change.after);
   return [
     span(isReplayed === true ? '  ' : `  ${clockTime(atMs)} `, 'dim'),
     span(`${sign} `, tone, true),

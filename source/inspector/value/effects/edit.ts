@@ -51,7 +51,8 @@ async function editValue(
     return editText(text, suffixOf(text), services);
   }
   const changed = await editText(Buffer.from(laidOut.text), '.json', services);
-  if (changed.kind !== 'text') {
+  // The editor may have saved another encoding. Its bytes stay as they are, and the plan names the change.
+  if (changed.kind !== 'text' || plainText(changed.text) === undefined) {
     return changed;
   }
   const restored = Buffer.from(laidOut.restore(Buffer.from(changed.text).toString()));

@@ -64,7 +64,9 @@ function formText(state: ValueState): readonly [text: string, tone: Tone] | unde
   if (format === undefined) {
     return undefined;
   }
-  return [formatNames[format], 'plain'];
+  const isConverted = content.kind === 'present' && content.document.kind === 'text';
+  const storedAs = isConverted ? content.nature.storedAs : undefined;
+  return [`${storedAs === undefined ? '' : `${storedAs} → `}${formatNames[format]}`, 'plain'];
 }
 
 /** Fewest cells for the key, enough to recognise it. */

@@ -24,7 +24,7 @@ const formatEntry = (entry: LogEntry): string =>
 /** Says what was written to the file, and what was left out. */
 function describeExport(file: string, entries: readonly LogEntry[], hidden: number): string {
   const changes = entries.filter((entry) => entry.kind === 'change');
-  const masked = changes.filter(holdsSecrets).length;
+  const masked = changes.filter((change) => holdsSecrets(change)).length;
   const times = entries.map(({ atMs }) => atMs);
   const span =
     times.length === 0 ? '' : ` from ${clockTime(Math.min(...times))} to ${clockTime(Math.max(...times))}`;

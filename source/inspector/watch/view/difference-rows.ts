@@ -5,10 +5,11 @@ import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { hunksOf, linesOf } from '../../../keyspace/history/hunks.js';
 import { cutToDifference, fitChangedLines } from '../../../keyspace/history/summarise-text.js';
-import { diffLines, diffValues } from '../../../keyspace/history/value-diff.js';
+import { diffLines, diffStoredValues, diffValues } from '../../../keyspace/history/value-diff.js';
 import { describeValue, type KubeObject } from '../../../kubernetes/codec/describe.js';
 import { describeReencryption } from '../../../kubernetes/codec/describe-storage.js';
 import { type Change, diffObjects, pathText } from '../../../kubernetes/codec/diff.js';
+import { estimateContentBytes, recognizeValue } from '../../../kubernetes/codec/formats/recognize.js';
 import { removeManagedFields } from '../../../kubernetes/codec/managed-fields.js';
 import { isSecret, maskSecrets } from '../../../kubernetes/codec/mask.js';
 import { maskChange } from '../../../kubernetes/codec/mask-change.js';
@@ -175,9 +176,14 @@ const plainSigns: Readonly<Record<string, Tone>> = {
  * thousands of times as long.
  */
 const isPlainText = (bytes: Uint8Array | undefined): boolean =>
-  bytes === undefined || bytes.length === 0 || describeValue(bytes).kind === 'text';
+  bytes === undefined ||
+  bytes.length === 0 ||
+  (describeValue(bytes).kind === 'text' && recognizeValue(bytes) === undefined);
 
 const textOf = (bytes: Uint8Array | undefined): string => new TextDecoder().decode(bytes ?? new Uint8Array());
+
+/** Larger contents of gzip are not compared, because the screen would wait for it. In bytes. */
+const unpackedMax = 1_000_000;
 
 /** Compares values that are not objects of Kubernetes: as JSON, as lines of text, or as bytes. */
 function plainRows({ before, after }: ComparedValues, columns: number): readonly Row[] {
@@ -187,7 +193,8 @@ function plainRows({ before, after }: ComparedValues, columns: number): readonly
       return rows;
     }
   }
-  return diffLines(diffValues(before, after), columns - 2).map((line) => [
+  const isHuge = [before, after].some((value) => value && estimateContentBytes(value) > unpackedMax);
+  return diffLines((isHuge ? diffStoredValues : diffValues)(before, after), columns - 2).map((line) => [
     span(safeLine(line.replace(/^-/, '−')), plainSigns[line[0] ?? '']),
   ]);
 }

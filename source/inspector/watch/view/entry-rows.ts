@@ -59,7 +59,8 @@ function wordsBesideName(
   words: ChangeWords | undefined,
 ): { readonly row: Row; readonly needs: number } {
   if (words === undefined) {
-    const preview = change.size === undefined ? '' : previewText(change.key, change.head, change.size);
+    const preview =
+      change.size === undefined ? '' : previewText(change.key, change.head, change.size, change.after);
     const row: Row = [span(` ${preview}`, 'dim')];
     return { row, needs: Math.min(previewMin, rowWidth(row)) };
   }

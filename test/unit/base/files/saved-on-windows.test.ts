@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
 import { loadSettings as loadNodeSettings } from '../../../../node-core/config/load-settings.js';
-import { withoutByteOrderMark } from '../../../../source/commands/read/decode-input.js';
+import { withoutByteOrderMark } from '../../../../source/commands/read/decode-formats.js';
 import { readContexts } from '../../../../source/etcd/connect/contexts/contexts-file.js';
 import { discover } from '../../../../source/etcd/connect/discovery/discover.js';
 import { machineHostFiles } from '../../../../source/etcd/connect/discovery/host-files.js';

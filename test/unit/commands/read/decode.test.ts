@@ -155,13 +155,29 @@ describe('decode', () => {
       [Buffer.from('{"apiVersion":"v1","kind":'), /JSON that does not parse/],
       [Buffer.from('{"apiVersion":"v1","kind":"Secret","data":{"a":"?"}}'), /data\.a is illegal base64 data/],
       [Buffer.from('hello\n'), /text, not a Kubernetes object/],
-      [gzipSync(map), /it is compressed with gzip: unpack it first/],
+      [gzipSync(map).subarray(0, 20), /it is damaged gzip/],
     ] as const) {
       const { code, stderr } = await decode([], input);
       assert.equal(code, 1, stderr);
       assert.match(stderr, cause);
     }
     assert.equal((await decode([], Buffer.from('29253440\n'))).code, 0);
+  });
+
+  test('prints the formats of other programs, also with the line feed of etcdctl, and names them', async () => {
+    for (const [value, format, printed] of [
+      [gzipSync('{"a":1}'), 'gzip', 'a: 1\n'],
+      [gzipSync('hello'), 'gzip', 'hello\n'],
+      [Buffer.from('81a16101', 'hex'), 'msgpack', 'a: 1\n'],
+      [Buffer.from('000000000000002a', 'hex'), 'big-endian int64', '42\n'],
+      [Buffer.from('München', 'latin1'), 'Latin-1', 'München\n'],
+      [Buffer.from('b: 1\na: 2'), 'YAML', 'b: 1\na: 2\n'],
+    ] as const) {
+      for (const input of [value, Buffer.concat([value, Buffer.from('\n')])]) {
+        const stderr = `etcdscope: standard input: recognized as ${format}\n`;
+        assert.deepEqual({ ...(await decode([], input)) }, { code: 0, stdout: printed, stderr });
+      }
+    }
   });
 
   test('leaves out who wrote which field unless asked', async () => {
