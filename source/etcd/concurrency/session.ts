@@ -42,7 +42,8 @@ export async function openSession(
   /** The TTL counts from the request, so the session ends here no later than in etcd. */
   function extend(ttl: number, sentMs: number): void {
     clearTimeout(deadline);
-    deadline = setTimeout(expire, Math.min(sentMs + ttl * secondMs - performance.now(), timerMaxMs)).unref();
+    const leftMs = Math.max(0, sentMs + ttl * secondMs - performance.now());
+    deadline = setTimeout(expire, Math.min(leftMs, timerMaxMs)).unref();
   }
 
   const grantedMs = performance.now();
