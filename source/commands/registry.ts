@@ -51,6 +51,7 @@ export const commandEntries: readonly CommandEntry[] = [
   createEntry('move-leader', async () => (await import('./change/move-leader.js')).moveLeaderCommand),
   createEntry('snapshot', async () => (await import('./snapshot/snapshot.js')).snapshotCommand),
   createEntry('ctl', async () => (await import('./etcdctl/command.js')).ctlCommand),
+  createEntry('utl', async () => (await import('./etcdutl/command.js')).utlCommand),
   createEntry('context', async () => (await import('./program/context.js')).contextCommand, ['ctx']),
   createEntry('completion', async () =>
     (await import('./program/completion/command.js')).createCompletionCommand(allCommands),

@@ -17,7 +17,12 @@ export interface Actor {
  */
 export interface AuditEntry {
   readonly atMs: number;
-  readonly action: 'confirm' | Exclude<PlanStep['kind'], 'write'> | 'put' | 'delete' | `etcdctl ${string}`;
+  readonly action:
+    | 'confirm'
+    | Exclude<PlanStep['kind'], 'write'>
+    | 'put'
+    | 'delete'
+    | `etcd${'ctl' | 'utl'} ${string}`;
   readonly context: string;
   readonly clusterId: bigint;
   readonly member: string | undefined;

@@ -38,7 +38,8 @@ export async function withSnapshot<T>(
   }
 }
 
-function toReadableError(error: unknown, path: string): unknown {
+/** Adds the name of the file to an error about its damage. */
+export function toReadableError(error: unknown, path: string): unknown {
   const isSentence = error instanceof Error && error.name === 'RestoreError';
   if (error instanceof ArchiveError || isSentence) {
     return new ArchiveError(safeText(error.message), { cause: error });

@@ -66,5 +66,5 @@ export async function restoreSnapshot(
           : `checking the new database: ${formatNumber(now.entries)} entries`,
       ),
   });
-  return { ...restored, memberId, clusterId: cluster.id };
+  return { ...restored, memberId, clusterId: cluster.id, members: cluster.members };
 }

@@ -34,6 +34,8 @@ export interface SnapshotFile {
    * @throws ArchiveError when there is none in the file
    */
   createHashCheck(): Promise<(sha256: Uint8Array) => void>;
+  /** Returns the SHA-256 at the end of the file; no bytes without one. */
+  readHash(): Promise<Uint8Array>;
   close(): Promise<void>;
 }
 
@@ -69,13 +71,14 @@ export function createSnapshotFile(path: string, file: FileHandle, fileBytes: nu
     size: databaseBytes,
     read: (offset, length, into) => readAt(file, offset, Math.min(length, databaseBytes - offset), into),
   };
+  const readHash = () => readAt(file, databaseBytes, hashBytes);
   const createHashCheck = async () => {
     if (!hasHash) {
       throw new ArchiveError(
         `${path} has no SHA-256 at its end: it is truncated, or was copied from a data directory; --skip-hash-check accepts it anyway.`,
       );
     }
-    const expected = await readAt(file, databaseBytes, hashBytes);
+    const expected = await readHash();
     return (actual: Uint8Array) => {
       if (Buffer.compare(actual, expected) !== 0) {
         throw new ArchiveError(
@@ -94,11 +97,12 @@ export function createSnapshotFile(path: string, file: FileHandle, fileBytes: nu
       check(await sha256(database, signal, onProgress));
     },
     createHashCheck,
+    readHash,
     close: () => file.close(),
   };
 }
 
-async function sha256(
+export async function sha256(
   source: ReadAt,
   signal: AbortSignal,
   onProgress: (bytes: number) => void = () => undefined,

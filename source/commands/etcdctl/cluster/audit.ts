@@ -7,10 +7,11 @@ import type { Call } from '../command-line/command-table.js';
 export async function recordChange(
   { path, io }: Call,
   entry: Pick<AuditEntry, 'atMs' | 'context' | 'clusterId' | 'endpoint' | 'outcome' | 'details'>,
+  program: 'etcdctl' | 'etcdutl' = 'etcdctl',
 ): Promise<void> {
   const line = auditLine(machineActor(io.env), {
     ...entry,
-    action: `etcdctl ${path.join(' ')}`,
+    action: `${program} ${path.join(' ')}`,
     member: undefined,
   });
   await openAuditLog(auditPath(io.env, userHome()), machineFiles)

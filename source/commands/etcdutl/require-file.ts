@@ -1,0 +1,17 @@
+import { stat } from 'node:fs/promises';
+import { errorCode } from '../../base/files/error-code.js';
+import { ExitError, exitCodes } from '../etcdctl/exit-error.js';
+
+const reasons: Readonly<Record<string, string>> = {
+  ENOENT: 'no such file or directory',
+  EACCES: 'permission denied',
+  ENOTDIR: 'not a directory',
+};
+
+/** @throws ExitError with Go's text, in which `call` names the system call */
+export async function requireFile(path: string, call: 'stat' | 'open' = 'stat'): Promise<void> {
+  await stat(path).catch((error: unknown) => {
+    const reason = reasons[errorCode(error) ?? ''];
+    throw reason === undefined ? error : new ExitError(exitCodes.error, `${call} ${path}: ${reason}`);
+  });
+}
