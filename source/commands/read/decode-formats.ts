@@ -73,7 +73,7 @@ export function printFormatted(
   if (text === undefined) {
     return { text: '', sentences: [nameFormat(format)], isSound: false };
   }
-  const content = describeValue(Buffer.from(text));
+  const content = describeValue(Buffer.from(text.replaceAll('\r\n', '\n')));
   const isString = content.kind === 'text' && form.form === 'json' && !/^-?[1-9]\d*$|^0$/u.test(text);
   const printed = printValue(isString ? { kind: 'json', tree: text } : content, form);
   return { ...printed, sentences: [nameFormat(format), ...printed.sentences] };

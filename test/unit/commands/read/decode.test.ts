@@ -171,7 +171,7 @@ describe('decode', () => {
       [Buffer.from('81a16101', 'hex'), 'msgpack', 'a: 1\n'],
       [Buffer.from('000000000000002a', 'hex'), 'big-endian int64', '42\n'],
       [Buffer.from('München', 'latin1'), 'Latin-1', 'München\n'],
-      [Buffer.from('b: 1\na: 2'), 'YAML', 'b: 1\na: 2\n'],
+      [Buffer.from('b: 1\r\na: 2'), 'YAML', 'b: 1\na: 2\n'],
     ] as const) {
       for (const input of [value, Buffer.concat([value, Buffer.from('\n')])]) {
         const stderr = `etcdscope: standard input: recognized as ${format}\n`;
