@@ -1,8 +1,7 @@
 /** Finds the command, runs it, and turns its failure into a message and an exit code. */
 
-import { writeSync } from 'node:fs';
 import { debugLog } from './base/debug/debug-log.js';
-import { explainDefect, explainError } from './base/errors/explain-error.js';
+import { explainError } from './base/errors/explain-error.js';
 import { programVersion } from './base/version.js';
 import { describeCommandLine, startDebugLog } from './commands/debug-flag.js';
 import { inspectFlags } from './commands/inspect-flags.js';
@@ -13,40 +12,21 @@ import { connectionFlags } from './commands/shared/connection-flags.js';
 import { informationFlags } from './commands/shared/information-flags.js';
 import { findNearestWord } from './commands/shared/nearest-word.js';
 import { write } from './commands/shared/output/write.js';
-import { findLostOutput, processIo, Stopped } from './process-io.js';
+import { exitOnUnhandledErrors, findLostOutput, processIo, Stopped } from './process-io.js';
 
 /** Exit code for a wrong command line: EX_USAGE of sysexits. It differs from triage's 1, 2 and 3. */
 const usageExitCode = 64;
 const failureExitCode = 1;
-/** All arguments after these commands are etcdctl's or etcdutl's, also `--debug`. */
-const dropInNames: readonly string[] = ['ctl', 'utl'];
 
 /** Runs one command line. @returns the exit code; never rejects. */
 export async function main(argv: readonly string[]): Promise<number> {
   const io = processIo();
-  exitOnUnhandledError('uncaughtException');
-  exitOnUnhandledError('unhandledRejection');
+  exitOnUnhandledErrors();
   try {
-    const isDropIn = dropInNames.includes(argv[0] ?? '');
-    return await runCommandLine(isDropIn ? argv : await startDebugLog(argv, io), io);
+    return await runCommandLine(await startDebugLog(argv, io), io);
   } catch (error) {
     return reportError(error, io);
   }
-}
-
-/** Replaces Node's stack trace by one sentence. The process ends at once, because its state is unknown. */
-function exitOnUnhandledError(event: 'uncaughtException' | 'unhandledRejection'): void {
-  process.on(event, (error: unknown) => {
-    // The inspector listens, too, while it has the terminal. It reports the error after restoring that.
-    if (process.listenerCount(event) > 1) {
-      return;
-    }
-    try {
-      writeSync(process.stderr.fd, `etcdscope: ${explainDefect(error)}\n`);
-    } finally {
-      process.exit(failureExitCode);
-    }
-  });
 }
 
 /** Runs one command line. @returns the exit code. Rejects with the errors that `main` reports. */

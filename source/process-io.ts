@@ -1,5 +1,7 @@
+import { writeSync } from 'node:fs';
 import { constants } from 'node:os';
 import { ExpectedError } from '../node-core/ports/expected-error.js';
+import { explainDefect } from './base/errors/explain-error.js';
 import type { CommandIo } from './commands/shared/command.js';
 
 /** EX_IOERR of sysexits. It differs from the verdicts of `triage` and `diff`. */
@@ -53,11 +55,31 @@ export function processIo(): CommandIo {
     });
   }
   return {
-    stdin: process.stdin,
+    // Node opens it at the first use, which most commands never make.
+    get stdin() {
+      return process.stdin;
+    },
     stdout: process.stdout,
     stderr: process.stderr,
     env: process.env,
     signal: stop.signal,
     now: () => Date.now(),
   };
+}
+
+/** Replaces Node's stack trace by one sentence. The process ends at once, because its state is unknown. */
+export function exitOnUnhandledErrors(): void {
+  for (const event of ['uncaughtException', 'unhandledRejection'] as const) {
+    process.on(event, (error: unknown) => {
+      // The inspector listens, too, while it has the terminal. It reports the error after restoring that.
+      if (process.listenerCount(event) > 1) {
+        return;
+      }
+      try {
+        writeSync(process.stderr.fd, `etcdscope: ${explainDefect(error)}\n`);
+      } finally {
+        process.exit(1);
+      }
+    });
+  }
 }

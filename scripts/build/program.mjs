@@ -127,7 +127,7 @@ async function buildParts() {
       __ETCDSCOPE_HISTORY_WORKER__: JSON.stringify(historyWorker.outputFiles[0].text),
     },
     alias: { ...settings.alias, 'node:process': './scripts/build/process.mjs' },
-    entryPoints: { cli: 'source/cli.ts' },
+    entryPoints: { cli: 'source/cli.ts', 'drop-in': 'source/drop-in.ts' },
     plugins: [editPackages(packageEdits)],
     outdir: root,
     outExtension: { '.js': '.mjs' },

@@ -217,10 +217,11 @@ function parseLine(line: string, lease: string): Run {
 function describeEnd({ code, stdout, stderr }: Ended, etcd: RunningEtcd, lease: string, run: Run): string {
   const error = /(?<=^Error: ).*|^command .*/mu.exec(stderr)?.[0] ?? '';
   // etcdctl prints its help after a wrong flag.
-  const text = `${stdout.replace(/^NAME:.*/su, '')}\n${run.until === undefined || code === 4 ? `${code} ${error}` : ''}`
-    .replaceAll(etcd.endpoints[0] ?? '', 'ENDPOINT')
-    .replaceAll(lease, 'LEASE')
-    .replace(/[\d.]+(?:Âµs|ms)|remaining\(\d+s\)/gu, 'TIME');
+  const text =
+    `${stdout.replace(/^NAME:.*/su, '')}\n${run.until === undefined || code === 4 ? `${code} ${error}` : ''}`
+      .replaceAll(etcd.endpoints[0] ?? '', 'ENDPOINT')
+      .replaceAll(lease, 'LEASE')
+      .replace(/[\d.]+(?:Âµs|ms)|remaining\(\d+s\)/gu, 'TIME');
   return run.argv.includes('health') ? text.replace(/([ -])+/gu, '$1') : text;
 }
 

@@ -1,7 +1,6 @@
-/** A connection for load tests, which writes the frames of its calls without grpc-js. */
+/** A connection for load tests and quick starts, which writes the frames of its calls without grpc-js. */
 
 import { connect as connectTcp, type Socket } from 'node:net';
-import { connect as connectTls } from 'node:tls';
 import {
   defaultMaxFrameBytes,
   defaultWindowBytes,
@@ -10,6 +9,7 @@ import {
   frameHeaderBytes,
 } from '../../../node-core/formats/http2.js';
 import { debugLog } from '../../base/debug/debug-log.js';
+import { loadTls } from '../../base/lazy-builtins.js';
 import type { BulkCallOptions, BulkConnection } from './api.js';
 import type { EndpointAddress } from './endpoint-address.js';
 import {
@@ -34,7 +34,9 @@ export function openBulkConnection(target: BulkTarget, signal: AbortSignal): Pro
   const { address, secure } = target;
   const { promise, resolve, reject } = Promise.withResolvers<BulkConnection>();
   const plain = connectTcp({ host: address.host, port: address.port, noDelay: true });
-  const socket = address.secure ? connectTls({ ...handshakeOptions(secure, address), socket: plain }) : plain;
+  const socket = address.secure
+    ? loadTls().connect({ ...handshakeOptions(secure, address), socket: plain })
+    : plain;
   const giveUp = (error: unknown): void => {
     plain.destroy();
     reject(error);

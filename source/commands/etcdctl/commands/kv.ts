@@ -5,6 +5,7 @@ import { keyText } from '../../../base/text/safe-text.js';
 import { buildRequest } from '../../../etcd/txn-text/request.js';
 import type { KeyRange } from '../../shared/key-range.js';
 import { confirmWrites } from '../cluster/confirm-writes.js';
+import { readQuickly } from '../cluster/quick-read.js';
 import { argumentByteString } from '../command-line/argument-bytes.js';
 import { type Context, requireOperands } from '../context.js';
 import { badArguments } from '../exit-error.js';
@@ -47,8 +48,9 @@ async function prepareWrites(context: Context, requests: readonly RequestOp[]) {
 export async function get(context: Context): Promise<void> {
   const { flags } = context;
   const { requestRange = {} } = parseRequest('get', context);
-  const cluster = await context.connect();
-  const response = await cluster.request((client, options) => client.kv.range(requestRange, options));
+  const response =
+    (await readQuickly(requestRange, await context.findSettings(), context)) ??
+    (await (await context.connect()).request((client, options) => client.kv.range(requestRange, options)));
   if (flags.bool('count-only') && flags.string('write-out') !== 'fields') {
     throw badArguments('--count-only is only for `--write-out=fields`');
   }

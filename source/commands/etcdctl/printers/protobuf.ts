@@ -4,7 +4,9 @@ import { createMessageMethods } from './messages.js';
 import { type Acknowledgement, type Printer, refuseOthers } from './printer.js';
 
 /** Go's client wraps the responses about leases in structs that marshal only their header. */
-const formatHeader = ({ header = ResponseHeader.create() }: Acknowledgement) => [fromBytes(ResponseHeader.encode(header))];
+const formatHeader = ({ header = ResponseHeader.create() }: Acknowledgement) => [
+  fromBytes(ResponseHeader.encode(header)),
+];
 
 export const protobufPrinter: Printer = refuseOthers('protobuf', {
   ...createMessageMethods((codec, message) => [fromBytes(codec.encode(message))]),
