@@ -55,5 +55,17 @@ cd "$home/tests/$suite"
 if [ "$pattern" = ctl ]; then
   pattern="^($(sed -n 's/^func \(Test[A-Za-z0-9_]*\)(.*/\1/p' ctl_v3_* utl_* | paste -sd '|'))\$"
 fi
-unshare --map-root-user --net --pid --fork --kill-child --mount-proc sh -c 'ip link set lo up && exec "$@"' - \
-  "$home/$suite.test" -test.v -test.timeout=60m -test.run="$pattern" -bin-dir="$servers"
+run() {
+  unshare --map-root-user --net --pid --fork --kill-child --mount-proc sh -c 'ip link set lo up && exec "$@"' - \
+    "$home/$suite.test" -test.v -test.timeout=60m -test.run="$1" -bin-dir="$servers"
+}
+if [ -z "${ETCDSCOPE_CLIENT:-}" ]; then
+  run "$pattern"
+  exit
+fi
+# Each test gets a process: one that exceeds its time limit leaves goroutines behind, which crash or skip the others.
+status=0
+for name in $("$home/$suite.test" -test.list="$pattern" | grep '^Test'); do
+  run "^$name\$" || status=1
+done
+exit $status

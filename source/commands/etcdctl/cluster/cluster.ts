@@ -62,6 +62,9 @@ export class Cluster {
         const timeoutMs = Math.max(1, Math.ceil(deadlineMs - performance.now()));
         return await send(client, { signal: io.signal, timeoutMs, unexplained: true });
       } catch (error) {
+        if (error instanceof UnknownOutcomeError) {
+          await writeText(io.stderr, `Warning: ${error.message}\n`);
+        }
         if (
           !(error instanceof EtcdError) ||
           error instanceof UnknownOutcomeError ||

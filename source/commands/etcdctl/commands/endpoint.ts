@@ -41,7 +41,9 @@ function describeFailure(error: unknown, { io }: Context): string {
 }
 
 export async function health(context: Context): Promise<void> {
-  const results = await Promise.all((await listTargets(context)).map(checkHealth));
+  // etcdctl lists the endpoints in the order of their responses.
+  const results: EndpointHealth[] = [];
+  await Promise.all((await listTargets(context)).map(async (each) => results.push(await checkHealth(each))));
   context.io.signal.throwIfAborted();
   await context.print(context.printer.endpointHealth(results));
   const unhealthy = results.filter(({ error }) => error !== '');
