@@ -5,10 +5,13 @@ import { readFile, symlink } from 'node:fs/promises';
 import path from 'node:path';
 import { PassThrough } from 'node:stream';
 import { type TestContext, test } from 'node:test';
+import { discoverOnHost } from '../../source/commands/etcdctl/cluster/discover.js';
 import { ctlCommand } from '../../source/commands/etcdctl/command.js';
 import { splitLine } from '../../source/etcd/txn-text/split-line.js';
+import { createAuthority, loopbackHosts } from '../support/etcd/certificates.js';
 import { findEtcd, haveEtcd } from '../support/etcd/etcd-binaries.js';
 import { type RunningEtcd, startEtcd } from '../support/etcd/start-etcd.js';
+import { tree } from '../support/hosts/searching.js';
 import { field, stored } from '../support/kubernetes/wire-writer.js';
 import { bundle } from '../support/program/bundle.js';
 import { longTimeoutVariables } from '../support/timeouts.js';
@@ -307,5 +310,29 @@ test('ctl adds to etcdctl', async (t) => {
       ],
     );
     assert.doesNotMatch(log, /hush/u);
+  });
+});
+
+test('without endpoints, ctl takes the address and the certificates of this host’s member, and of no other', async (t) => {
+  const authority = await createAuthority();
+  t.after(authority.remove);
+  const { certificate, key } = await authority.issue({ commonName: 'etcd', hosts: loopbackHosts });
+  const flags = [
+    '--name=m1 --listen-client-urls=https://127.0.0.1:2379 --advertise-client-urls=https://10.0.0.1:2379',
+    '--initial-cluster=m1=https://10.0.0.1:2380,m2=https://10.0.0.2:2380',
+    '--client-cert-auth --trusted-ca-file=/ca.crt --cert-file=/m1.crt --key-file=/m1.key',
+  ];
+  const { root } = await tree(t, {
+    '/etc/systemd/system/etcd.service': `[Service]\nExecStart=/usr/bin/etcd ${flags.join(' ')}\n`,
+    '/ca.crt': authority.certificate,
+    '/m1.crt': certificate,
+    '/m1.key': key,
+  });
+  const found = await discoverOnHost(new Map(), { env: { ETCDSCOPE_ROOT: root }, now: Date.now });
+  assert.deepEqual(Object.fromEntries(found?.ground.values ?? []), {
+    endpoints: 'https://127.0.0.1:2379',
+    cacert: path.join(root, 'ca.crt'),
+    cert: path.join(root, 'm1.crt'),
+    key: path.join(root, 'm1.key'),
   });
 });

@@ -8,7 +8,7 @@ const ifNewMember = `a step about a new member; ${ifReplacement}`;
 export const auditShape: Shape = {
   title: 'Audit log',
   about:
-    'The [audit log](safety.md#audit-log) is JSON Lines: one for each confirmation, and one for each step.',
+    'The [audit log](safety.md#audit-log) is JSON Lines: one for each confirmation, and one for each step. The [drop-in](etcdctl.md#audit-lines) writes shorter lines.',
   fields: [
     ['time', 'time', 'when the line was written'],
     ['user', 'string', 'the user of the process'],

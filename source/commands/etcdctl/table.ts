@@ -1,5 +1,6 @@
 /** The commands and flags of etcdctl 3.6. */
 
+import { etcdutlTable } from '../etcdutl/table.js';
 import type { CommandTable, Flag } from './command-line/command-table.js';
 import { type Handler, runHandler } from './context.js';
 import { writeText } from './printers/output.js';
@@ -207,8 +208,12 @@ const clusterCommands: readonly CommandTable[] = [
   endpoint('defragment', 'defrag', 'defragment each endpoint', [wholeCluster]),
   {
     name: 'snapshot',
-    summary: 'save snapshots',
-    commands: [snapshot('save', 'save FILE', "save one member's database")],
+    summary: 'save, read or restore a snapshot',
+    commands: [
+      snapshot('save', 'save FILE', "save one member's database"),
+      // Scripts for etcdctl 3.5 have `status` and `restore`. For these, etcdctl 3.6 does nothing, and may end with 0.
+      ...(etcdutlTable.commands?.find(({ name }) => name === 'snapshot')?.commands ?? []),
+    ],
   },
   {
     name: 'downgrade',

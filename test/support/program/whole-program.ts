@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
@@ -59,6 +59,12 @@ export async function checkWholeProgram(t: TestContext, program: string, search:
   const words = Array.from({ length: 30_000 }, (_, index) => `word ${index}`);
   assert.equal(await etcdctl(['put', 'large'], JSON.stringify(words)), 'OK\n');
   assert.match(await etcdscope('status', '--endpoints', url), /default .* leader/u);
+  const link = path.join(folder, 'etcdctl');
+  await symlink(program, link);
+  assert.equal(
+    (await run(link, ['--endpoints', url, 'get', 'large', '--keys-only'], { env })).stdout,
+    'large\n\n',
+  );
   await etcdscope('snapshot', 'save', 'saved.db', '--endpoints', url);
   await etcdscope('snapshot', 'restore', 'saved.db', '--data-dir', 'restored');
 

@@ -15,7 +15,10 @@ export interface HostEndpoint {
  * are never used, and an etcd that etcdctl would reach at its default address comes first.
  * @returns undefined if the default address is to be used
  */
-export async function discoverOnHost(flags: GivenFlags, io: CommandIo): Promise<HostEndpoint | undefined> {
+export async function discoverOnHost(
+  flags: GivenFlags,
+  io: Pick<CommandIo, 'env' | 'now'>,
+): Promise<HostEndpoint | undefined> {
   try {
     const { ground, registryRoot } = await resolveConnection({
       flags,
