@@ -2,6 +2,7 @@
 
 import { errorMessage } from '../ports/error-message.js';
 import { pause } from '../ports/pause.js';
+import { noNode } from '../raft/types.js';
 import { formatId } from '../storage/membership/member-id.js';
 import type { Cooperation } from './cluster/cooperation.js';
 import { DataDirectoryError } from './errors.js';
@@ -27,7 +28,7 @@ interface Parts {
 /** etcd 3.5 refuses to start on data of a later cluster version. This one stays, so that it can go back there. */
 const keptClusterVersion = '3.5.0';
 
-/** As in etcd, a member responds after this time even if it has found no leader. */
+/** A member that has served before and finds no leader serves after this time, so that its data can be read. */
 const longestWaitForLeaderMs = 5_000;
 
 /** The steps of an assembled member before it serves: it replays its log, finds a leader, and publishes its name. */
@@ -38,7 +39,7 @@ export class FirstSteps {
     this.#parts = parts;
   }
 
-  /** Logs what the member has found, and does the work that needs no Raft. */
+  /** Logs what the member has found, does the work that needs no Raft, and opens the peer ports. */
   async prepare(): Promise<void> {
     const { logger } = this.#parts.options;
     const { identity, torn, leaving } = this.#parts.storage.log;
@@ -57,6 +58,7 @@ export class FirstSteps {
       });
     }
     await this.#defragmentFirst();
+    await this.#parts.others?.open();
   }
 
   /** Defragments before serving, as etcd does, if that is configured and frees enough space. */
@@ -79,12 +81,11 @@ export class FirstSteps {
   /** Starts Raft. Resolves when the member can serve. @throws DataDirectoryError, MemberRemovedError */
   async begin(): Promise<void> {
     const { options, storage, state, others, driver, own, elected } = this.#parts;
-    await others?.open();
     await driver.start();
     // The members of a restored snapshot are only known once its log is applied.
     requireOwnData(options, storage.log, state.cluster);
     if (others !== undefined && !this.#isOnlyVoter()) {
-      await Promise.race([this.#publish(), pause(options.clock, longestWaitForLeaderMs)]);
+      await this.#waitForCluster();
       return;
     }
     if (!this.#isOnlyVoter()) {
@@ -100,6 +101,22 @@ export class FirstSteps {
       await this.#insist('failed to update the cluster version', () =>
         own.setClusterVersion(etcdClusterVersion),
       );
+    }
+  }
+
+  /**
+   * Waits until this member has applied its own publication, and so all that the cluster committed before this start.
+   * Until then its state may lack the users, and say that auth is disabled.
+   */
+  async #waitForCluster(): Promise<void> {
+    const { options, storage, state, driver } = this.#parts;
+    const published = this.#publish().then(() => true);
+    while (!(await Promise.race([published, pause(options.clock, longestWaitForLeaderMs)]))) {
+      const hasServed = (state.cluster.member(storage.log.identity.memberId)?.clientUrls.length ?? 0) > 0;
+      if (hasServed && driver.leader === noNode) {
+        options.logger('warn', 'found no leader: serving only what needs no quorum');
+        return;
+      }
     }
   }
 

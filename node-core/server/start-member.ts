@@ -65,8 +65,8 @@ const minLeaseTtlSeconds = ({ electionMs }: StartOptions) => Math.ceil((election
 
 /**
  * Starts a member on its data, or creates a new one in an empty directory. Resolves when the member has
- * published its name and client URLs, and so can serve. A member of several serves after five seconds in any
- * case, because it can serve some requests without the others.
+ * published its name and client URLs, and so can serve.
+ * @throws the reason of `options.signal`, if that is aborted before
  * @throws DataDirectoryError, and the errors of backend, store and log for data that cannot be used
  */
 export async function startMember(options: StartOptions): Promise<StartedMember> {
@@ -206,12 +206,29 @@ class MemberAssembly {
       elected: this.#elected.promise,
     });
     await steps.prepare();
-    await Promise.race([steps.begin(), this.#failed.promise, this.#replaced.promise]);
+    await this.#waitUnlessEnded(steps.begin());
     if (this.#isReplaced) {
       return undefined;
     }
     this.#replaced.promise.then(() => this.#options.onReplaced?.());
     return this.#member;
+  }
+
+  /** Waits for a step of the start, which may need other members that never come. */
+  async #waitUnlessEnded(step: Promise<void>): Promise<void> {
+    const { signal } = this.#options;
+    const aborted = Promise.withResolvers<void>();
+    const abort = () => aborted.resolve();
+    signal?.addEventListener('abort', abort);
+    if (signal?.aborted === true) {
+      abort();
+    }
+    try {
+      await Promise.race([step, this.#failed.promise, this.#replaced.promise, aborted.promise]);
+    } finally {
+      signal?.removeEventListener('abort', abort);
+    }
+    signal?.throwIfAborted();
   }
 
   async stop(): Promise<void> {
