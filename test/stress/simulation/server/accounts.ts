@@ -196,10 +196,10 @@ function isHeldBy(member: Member, { token }: Account, states: AuthStates): boole
 const hashOf = (user: { readonly password: Uint8Array } | undefined): string | undefined =>
   user && textOf(user.password);
 
-/** Simple tokens end with the index of their log entry. The second part of a JSON Web Token has the auth revision. */
+/** Simple tokens end with the index before their log entry. The second part of a JSON Web Token has the auth revision. */
 function readToken(token: string): Pick<Token, 'authRevision' | 'index'> {
   const [, second = '', signature] = token.split('.');
   return signature === undefined
-    ? { authRevision: undefined, index: Number(second) }
+    ? { authRevision: undefined, index: Number(second) + 1 }
     : { authRevision: JSON.parse(Buffer.from(second, 'base64url').toString()).revision, index: 0 };
 }

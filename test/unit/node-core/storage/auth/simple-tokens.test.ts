@@ -12,12 +12,12 @@ function make() {
   return { clock, tokens: new SimpleTokens(clock, new SimulatedEntropy(1), ttlMs) };
 }
 
-test('a token is 16 letters, a dot and the index of its entry', () => {
+test('a token is 16 letters, a dot and the index before its entry', () => {
   const { tokens } = make();
   const prefix = tokens.drawPrefix();
   assert.match(prefix, /^[a-zA-Z]{16}$/);
   assert.notEqual(tokens.drawPrefix(), prefix);
-  assert.equal(tokens.assign(alice, prefix, 42), `${prefix}.42`);
+  assert.equal(tokens.assign(alice, prefix, 43), `${prefix}.42`);
   assert.deepEqual(tokens.find(`${prefix}.42`, 9), { username: 'alice', authRevision: 9 });
   assert.equal(tokens.find(`${prefix}.43`, 9), undefined);
 });
