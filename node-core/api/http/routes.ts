@@ -57,7 +57,7 @@ function routeToGateway(member: Member, gateway: HttpHandler, pages: HttpHandler
     if (!path.startsWith('/v3/')) {
       return pages(request);
     }
-    if (member.auth.trustsCertificates && request.commonName() !== undefined) {
+    if (member.auth.trustsCertificates && (request.commonName() ?? '') !== '') {
       return textError(
         400,
         'CommonName of client sending a request against gateway will be ignored and not used as expected',

@@ -12,7 +12,7 @@ export const anonymous: Caller = { username: '', authRevision: 0 };
 export interface Credentials {
   /** Returns the first value of a metadata field. @param name in lower case */
   metadata(name: string): string | undefined;
-  /** The subject's common name in the client certificate. Undefined unless the server has verified one. */
+  /** The subject's common name in the client certificate, perhaps empty. Undefined unless the server has verified one. */
   commonName(): string | undefined;
 }
 

@@ -2,8 +2,8 @@ import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 
 /**
- * The subject's common name in the client's certificate. Undefined if there is none, or if this server's CA
- * did not sign it.
+ * The subject's common name in the client's certificate. Empty if the certificate has none. Undefined without a
+ * certificate that this server's CA has signed.
  */
 export function verifiedCommonName(socket: Socket | TLSSocket | undefined): string | undefined {
   if (!(socket instanceof TLSSocket) || !socket.authorized) {
@@ -11,5 +11,5 @@ export function verifiedCommonName(socket: Socket | TLSSocket | undefined): stri
   }
   const { subject } = socket.getPeerCertificate();
   const name: string | string[] | undefined = subject?.CN;
-  return Array.isArray(name) ? name.at(-1) : name;
+  return (Array.isArray(name) ? name.at(-1) : name) ?? '';
 }
