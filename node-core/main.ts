@@ -35,6 +35,7 @@ import { realClock } from './ports/real-clock.js';
 import { realDisk } from './ports/real-disk.js';
 import { realEntropy } from './ports/real-entropy.js';
 import type { TlsSource } from './ports/tls-source.js';
+import { MemberRemovedError } from './server/errors.js';
 import type { Logger } from './server/logger.js';
 import type { Member } from './server/member.js';
 import { messageOverheadBytes, startMember } from './server/start-member.js';
@@ -64,7 +65,7 @@ const drainMs = 1_000;
 
 /**
  * Runs one member until it is stopped.
- * @returns the exit code: 0 after a clean stop, 1 after a failure, which stderr explains in one sentence
+ * @returns the exit code: 0 after a clean stop or the member's removal, 1 after a failure, which stderr explains in one sentence
  */
 export async function runNode(
   argv: readonly string[],
@@ -97,7 +98,8 @@ export async function runNode(
       return 0;
     }
     io.stderr.write(`etcdscope node: ${(io.explain ?? errorMessage)(error)}\n`);
-    return 1;
+    // As in etcd. A service manager would restart a member that fails, and a removed one can never run again.
+    return error instanceof MemberRemovedError ? 0 : 1;
   }
 }
 
