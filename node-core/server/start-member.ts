@@ -19,6 +19,7 @@ import type { Member } from './member.js';
 import { MemberAuth } from './member-auth.js';
 import { openState } from './open-state.js';
 import { requireOwnData } from './own-data.js';
+import { Elections } from './proposals/elections.js';
 import { Leadership } from './proposals/leadership.js';
 import { LogCompaction } from './proposals/log-compaction.js';
 import { Proposals } from './proposals/proposals.js';
@@ -113,6 +114,7 @@ class MemberAssembly {
   readonly #own: OwnProposals;
   readonly #proposals: Proposals;
   readonly #expiry: LeaseExpiry;
+  readonly #elections: Elections;
   readonly #leadership: Leadership;
   readonly #driver: RaftDriver;
   readonly #compaction: LogCompaction;
@@ -164,6 +166,7 @@ class MemberAssembly {
       raiseAlarm: () => this.#own.raiseAlarm(log.identity.memberId, 'NOSPACE'),
     });
     this.#expiry = this.#createExpiry();
+    this.#elections = new Elections(log.identity.memberId, options.logger);
     this.#leadership = this.#createLeadership();
     this.#others = this.#createOthers(node);
     this.#driver = this.#createDriver(node);
@@ -186,7 +189,7 @@ class MemberAssembly {
       ids: this.#ids,
       clock,
       turns: this.#turns,
-      leaderChanges: () => this.#leadership.changes,
+      leaderChanges: () => this.#elections.leaderChanges,
       diskDurations: storage.diskDurations,
       activity: storage.activity,
       logger: options.logger,
@@ -346,6 +349,7 @@ class MemberAssembly {
       apply: (committed) =>
         countSlowApply(() => this.#turns.run(entries.apply(committed)), clock, this.#storage.activity),
       onLeadership: (softState) => {
+        this.#elections.record(softState, this.#driver.term);
         this.#leadership.update(softState);
         others?.followLeader();
       },

@@ -1,7 +1,7 @@
 /** Starts and ends the timing of leases when this member gains or loses the leadership. */
 
 import type { Clock } from '../../ports/clock.js';
-import { noNode, type SoftState } from '../../raft/types.js';
+import type { SoftState } from '../../raft/types.js';
 import type { Lessor } from '../../storage/lease/types.js';
 import type { LeaseCheckpoints } from '../upkeep/lease-checkpoints.js';
 import type { LeaseExpiry } from '../upkeep/lease-expiry.js';
@@ -22,26 +22,15 @@ export interface LeadershipOptions {
 /** Runs the duties of a leader. Leases expire only by the leader's clock. */
 export class Leadership {
   readonly #options: LeadershipOptions;
-  #leader = noNode;
   /** This member leads the term, but may not have applied the entries of earlier terms. */
   #isElected = false;
   #isLeading = false;
-  #changes = 0;
 
   constructor(options: LeadershipOptions) {
     this.#options = options;
   }
 
-  /** Number of leader changes since the start. */
-  get changes(): number {
-    return this.#changes;
-  }
-
   update({ leader }: SoftState): void {
-    if (leader !== noNode && leader !== this.#leader) {
-      this.#changes += 1;
-    }
-    this.#leader = leader;
     this.#isElected = leader === this.#options.memberId;
     if (!this.#isElected && this.#isLeading) {
       this.#isLeading = false;
