@@ -38,7 +38,8 @@ import type { TlsSource } from './ports/tls-source.js';
 import { MemberRemovedError } from './server/errors.js';
 import type { Logger } from './server/logger.js';
 import type { Member } from './server/member.js';
-import { messageOverheadBytes, startMember } from './server/start-member.js';
+import { messageOverheadBytes } from './server/member-assembly.js';
+import { startMember } from './server/start-member.js';
 import { etcdVersion } from './server/version.js';
 import { type ServiceManager, serviceManager } from './service-manager.js';
 import { saveOrigin } from './storage/import/data-origin.js';
@@ -133,12 +134,7 @@ async function serve(config: NodeConfig, hostServices: HostServices): Promise<vo
   try {
     const directories = await openDataDirectories(config, hostServices);
     try {
-      let end = await runMember(config, directories, hostServices);
-      // The data now comes from a leader of this cluster, which a second --force-new-cluster would leave.
-      const later = { ...config, consent: { ...config.consent, forcesNewCluster: false } };
-      while (end === 'replaced') {
-        end = await runMember(later, { ...directories, restored: undefined }, hostServices);
-      }
+      await runMember(config, directories, hostServices);
     } finally {
       await directories.release();
     }
@@ -159,14 +155,14 @@ interface HostServices {
 }
 
 /**
- * Runs a member until it stops, or until the leader has replaced its data.
+ * Runs a member on its locked directories until it stops.
  * @throws the error that prevented the start or stopped the member
  */
 async function runMember(
   config: NodeConfig,
   { directory, walDirectory, restored }: DataDirectories,
   { logger, manager, names, signal, links }: HostServices,
-): Promise<'stopped' | 'replaced'> {
+): Promise<void> {
   const peers =
     config.peers === undefined ? undefined : await openPeerSettings(config.peers, directory, logger, links);
   const memberDirectory = join(directory, 'member');
@@ -188,7 +184,6 @@ async function runMember(
   const tokens = await loadTokenScheme(config.auth.token, config.auth.simpleTokenTtlMs, signal);
   const failure = Promise.withResolvers<never>();
   failure.promise.catch(() => undefined);
-  const replaced = Promise.withResolvers<'replaced'>();
   const { member, stop } = await startMember({
     dataDirectory: directory,
     founder: {
@@ -225,15 +220,13 @@ async function runMember(
     logger,
     signal,
     onFailure: (error) => failure.reject(error),
-    onReplaced: () => replaced.resolve('replaced'),
   });
   const listeners: Listener[] = [];
   let stopped: Promise<void> = Promise.resolve();
-  let end: 'stopped' | 'replaced' = 'stopped';
   try {
     listeners.push(...(await openListeners(config, member, tls, logger)));
     void manager.ready();
-    end = await Promise.race([waitForAbort(signal), failure.promise, replaced.promise]);
+    await Promise.race([waitForAbort(signal), failure.promise]);
     logger('info', 'closing etcd server', { name: config.name });
   } finally {
     void manager.stopping();
@@ -244,7 +237,6 @@ async function runMember(
   }
   await stopped;
   logger('info', 'closed etcd server', { name: config.name });
-  return end;
 }
 
 async function openListeners(
@@ -347,12 +339,12 @@ async function closeListeners(listeners: readonly Listener[]): Promise<void> {
   await Promise.all(listeners.map((listener) => listener.close()));
 }
 
-function waitForAbort(signal: AbortSignal): Promise<'stopped'> {
+function waitForAbort(signal: AbortSignal): Promise<void> {
   return new Promise((done) => {
     if (signal.aborted) {
-      done('stopped');
+      done();
     } else {
-      signal.addEventListener('abort', () => done('stopped'), { once: true });
+      signal.addEventListener('abort', () => done(), { once: true });
     }
   });
 }

@@ -41,6 +41,13 @@ export class Turns {
     return slice.done === true ? slice.value : this.#queue(steps);
   }
 
+  /** Resolves when no long work is left. */
+  async waitUntilIdle(): Promise<void> {
+    while (this.#line.length > 0) {
+      await new Promise<void>((resolve) => this.#nextTurn(resolve));
+    }
+  }
+
   #queue<T>(steps: Steps<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       const goOn = (): boolean => {

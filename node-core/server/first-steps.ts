@@ -105,6 +105,17 @@ export class FirstSteps {
   }
 
   /**
+   * Starts Raft after a snapshot has replaced the data. Resolves when the leader is heard again, or after an election
+   * timeout. Otherwise clients that require a leader would be refused meanwhile.
+   */
+  async resume(): Promise<void> {
+    const { options, driver } = this.#parts;
+    await driver.start();
+    const confirmed = driver.linearizableRead().catch(() => undefined);
+    await Promise.race([confirmed, pause(options.clock, options.electionMs)]);
+  }
+
+  /**
    * Waits until this member has applied its own publication, and so all that the cluster committed before this start.
    * Until then its state may lack the users, and say that auth is disabled.
    */

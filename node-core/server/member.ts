@@ -69,6 +69,12 @@ export interface Member {
   /** The version of etcd that this member is compatible with, such as `3.6.0`. */
   readonly version: string;
 
+  /**
+   * Set while a snapshot from the leader replaces the data. New requests must wait for it. It rejects if the member
+   * stops instead.
+   */
+  readonly suspension: Promise<void> | undefined;
+
   /** Raft's term, for the header of every response. */
   readonly term: number;
   raftStatus(): RaftStatus;

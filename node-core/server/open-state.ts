@@ -16,17 +16,20 @@ export interface StateOptions {
   readonly leases: LessorOptions;
   readonly mvcc: MvccOptions;
   readonly watching: WatchHubOptions;
+  /** A detached hub whose watches continue on this state. */
+  readonly watches?: MemberState['watches'] | undefined;
 }
 
 /** Opens the stores of a member. It reads all keys. @throws DamagedStoreError, MalformedRevisionKeyError */
 export function openState(backend: Backend, options: StateOptions): MemberState {
   const lessor = createLessor(backend, options.leases);
   const store = openMvccStore(backend, lessor, options.watching.clock, options.mvcc);
+  options.watches?.attach(store, options.watching);
   return {
     backend,
     store,
     lessor,
-    watches: createWatchHub(store, options.watching),
+    watches: options.watches ?? createWatchHub(store, options.watching),
     alarms: new AlarmStore(backend),
     cluster: new Cluster(backend),
     auth: new AuthStore(backend, options.tokens),

@@ -88,12 +88,39 @@ const largestLeaseId = 2n ** 63n - 1n;
 
 /** Connects the parts of a member to the interface that the services use. */
 export class RunningMember implements Member {
-  readonly #parts: RunningMemberParts;
-  readonly #permissions: Permissions;
+  #parts: RunningMemberParts;
+  #permissions: Permissions;
+  #suspension: PromiseWithResolvers<void> | undefined;
 
   constructor(parts: RunningMemberParts) {
     this.#parts = parts;
     this.#permissions = new Permissions(parts.state.auth, parts.state.lessor);
+  }
+
+  /** Makes requests wait, because the files are about to be closed. */
+  suspend(): void {
+    this.#suspension ??= Promise.withResolvers();
+    this.#suspension.promise.catch(() => undefined);
+  }
+
+  /** Continues on other data. The member must be suspended. */
+  replaceParts(parts: RunningMemberParts): void {
+    this.#parts = parts;
+    this.#permissions = new Permissions(parts.state.auth, parts.state.lessor);
+  }
+
+  resume(): void {
+    this.#suspension?.resolve();
+    this.#suspension = undefined;
+  }
+
+  /** Fails all requests of a suspended member, which will not resume. */
+  abandon(): void {
+    this.#suspension?.reject(new RequestError('stopped'));
+  }
+
+  get suspension(): Promise<void> | undefined {
+    return this.#suspension?.promise;
   }
 
   get identity(): MemberIdentity {
@@ -208,7 +235,13 @@ export class RunningMember implements Member {
   }
 
   linearizableRead(): Promise<void> {
-    return this.#parts.driver.linearizableRead();
+    return this.#parts.driver.linearizableRead().catch(async (error: unknown) => {
+      if (this.suspension === undefined) {
+        throw error;
+      }
+      await this.suspension;
+      return this.linearizableRead();
+    });
   }
 
   range(request: RangeRequest, credentials = noCredentials): Promise<RangeResult> | RangeResult {
@@ -217,7 +250,8 @@ export class RunningMember implements Member {
       this.activity.ranges += 1;
       return this.#read((view) => this.#measureRange(executeRange(view, request, view.revision)));
     };
-    return request.serializable ? read() : this.linearizableRead().then(read);
+    const ready = request.serializable ? this.suspension : this.linearizableRead();
+    return ready === undefined ? read() : ready.then(read);
   }
 
   *#measureRange(steps: Steps<RangeResult>): Steps<RangeResult> {
@@ -297,6 +331,7 @@ export class RunningMember implements Member {
   }
 
   async renewLease(id: bigint, credentials = noCredentials): Promise<number> {
+    await this.suspension;
     const { others } = this.#parts;
     if (others === undefined) {
       await this.linearizableRead();
@@ -343,9 +378,9 @@ export class RunningMember implements Member {
     credentials = noCredentials,
     withKeys = true,
   ): Promise<LeaseDetails | undefined> {
-    const { others } = this.#parts;
     this.auth.requireLogin(credentials);
     await this.linearizableRead();
+    const { others } = this.#parts;
     if (withKeys) {
       this.#checkLease(id, 'read', credentials);
     }

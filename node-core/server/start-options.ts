@@ -36,11 +36,6 @@ export interface StartOptions extends StorageOptions {
   readonly nextTurn: (action: () => void) => void;
   /** Called when the member has stopped by itself, to protect its data or because the others do without it. */
   readonly onFailure: (error: MemberFailure) => void;
-  /**
-   * Called when the leader has replaced the data of the running member. It has stopped, and must be started
-   * again.
-   */
-  readonly onReplaced?: () => void;
 }
 
 export type MemberFailure = MemberFailedError | MemberRemovedError | DataDirectoryError;

@@ -43,13 +43,17 @@ export interface StorageOptions {
   readonly signal?: AbortSignal;
 }
 
-/** The open files of a member. Log and backend match each other. */
-export interface MemberStorage {
-  readonly backend: Backend;
-  readonly log: OpenedLog;
+/** The parts of a member's storage that outlast a database. */
+export interface KeptStorage {
   readonly snapshots: SnapshotMaker;
   readonly diskDurations: DiskDurations;
   readonly activity: Activity;
+}
+
+/** The open files of a member. Log and backend match each other. */
+export interface MemberStorage extends KeptStorage {
+  readonly backend: Backend;
+  readonly log: OpenedLog;
   /** Removes files that are only valid with the whole log. Call it before a part of the log is removed. */
   beforeRelease(): Promise<void>;
   /** Makes everything durable and closes the files. */
@@ -83,7 +87,7 @@ const commitBytes = 8 << 20;
  * `member/backend` holds the state, and `member/snap` holds snapshots while clients download them.
  * @throws DataDirectoryError, and the errors of backend and log for data that cannot be used
  */
-export async function openStorage(options: StorageOptions): Promise<MemberStorage> {
+export async function openStorage(options: StorageOptions, kept?: KeptStorage): Promise<MemberStorage> {
   const { disk, clock, dataDirectory } = options;
   const joinMemberPath = (name: string) => join(dataDirectory, 'member', name);
   const member = join(dataDirectory, 'member');
@@ -91,8 +95,8 @@ export async function openStorage(options: StorageOptions): Promise<MemberStorag
   await adoptReceived(disk, member, walDirectory);
   await importRestored(options, member, walDirectory);
   await checkDataFormat(disk, member);
-  const activity = new Activity(() => clock.wallMs());
-  const diskDurations = createDiskDurations();
+  const activity = kept?.activity ?? new Activity(() => clock.wallMs());
+  const diskDurations = kept?.diskDurations ?? createDiskDurations();
   const backend = await openBackend({
     directory: joinMemberPath('backend'),
     openEngine: options.openEngine,
@@ -103,8 +107,8 @@ export async function openStorage(options: StorageOptions): Promise<MemberStorag
     onWriteError: createWriteErrorLogger(clock, options.logger),
   });
   try {
-    const snapshots = new SnapshotMaker(disk, joinMemberPath('snap'), backend);
-    await snapshots.prepare();
+    const snapshots = kept?.snapshots ?? new SnapshotMaker(disk, joinMemberPath('snap'), backend);
+    await (kept === undefined ? snapshots.prepare() : snapshots.continueOn(backend));
     const measured = measureDisk(disk, clock, diskDurations.walFsync, activity);
     const log = await openLog({ ...options, disk: measured }, walDirectory, backend);
     const close = async () => {

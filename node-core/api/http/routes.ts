@@ -25,7 +25,7 @@ export interface RouteOptions {
 /** Serves plain HTTP on the client port. */
 export function clientRoutes(member: Member, options: RouteOptions): HttpHandler {
   const { gateway } = options;
-  const pages = serveRoutes([
+  const pages = serveRoutes(member, [
     ...monitoringRoutes(member, options),
     ['/version', restrictToGet(() => ({ status: 200, headers: json, body: versionJson(member) }))],
     ['/debug/vars', restrictToGet(() => debugVariables())],
@@ -35,7 +35,7 @@ export function clientRoutes(member: Member, options: RouteOptions): HttpHandler
 
 /** Serves the ports of `--listen-metrics-urls`. */
 export function metricsRoutes(member: Member, options: RouteOptions): HttpHandler {
-  return serveRoutes(monitoringRoutes(member, options));
+  return serveRoutes(member, monitoringRoutes(member, options));
 }
 
 function monitoringRoutes(member: Member, { describeFailure, callMetrics }: RouteOptions): [string, Route][] {
@@ -80,10 +80,11 @@ export async function replyNotFound(): Promise<HttpReply> {
   return pageNotFound;
 }
 
-function serveRoutes(routes: readonly [string, Route][]): HttpHandler {
+function serveRoutes(member: Member, routes: readonly [string, Route][]): HttpHandler {
   const byPath = new Map(routes);
   return async (request) => {
     const route = byPath.get(request.path) ?? findParentRoute(byPath, request.path);
+    await member.suspension;
     return route === undefined ? pageNotFound : route(request);
   };
 }

@@ -4,6 +4,7 @@ import { MalformedMessageError } from '../../../proto/wire.js';
 import { errorMessage } from '../../ports/error-message.js';
 import { RequestError, type RequestFailure } from '../../server/errors.js';
 import { AuthError, type AuthFailure } from '../../storage/auth/errors.js';
+import { BackendClosedError } from '../../storage/backend/errors.js';
 import { LeaseExistsError, LeaseNotFoundError, LeaseTtlTooLargeError } from '../../storage/lease/errors.js';
 import { CompactedError, FutureRevisionError, StoreClosedError } from '../../storage/mvcc/errors.js';
 import { RpcError, StatusCode } from './transport/status.js';
@@ -154,6 +155,7 @@ const statusOfError = [
   [LeaseExistsError, 'lease-exists'],
   [LeaseTtlTooLargeError, 'lease-ttl-too-large'],
   [StoreClosedError, 'stopped'],
+  [BackendClosedError, 'stopped'],
 ] as const;
 
 /**

@@ -7,6 +7,7 @@ import { clusterService } from './services/cluster-service.js';
 import { electionService } from './services/concurrency/election-service.js';
 import { lockService } from './services/concurrency/lock-service.js';
 import { healthService } from './services/health-service.js';
+import { holdCalls } from './services/hold-calls.js';
 import { type KvOptions, kvService } from './services/kv-service.js';
 import { refuseAsLearner } from './services/learner.js';
 import { leaseService } from './services/lease-service.js';
@@ -18,7 +19,8 @@ import type { CallContext, MethodHandler, ServiceTable } from './transport/call.
 /** Every method of etcd's client API. Some of them return Unimplemented. */
 export function clientServices(member: Member, options: KvOptions): ServiceTable {
   const keysAndLeases = [...kvService(member, options), ...leaseService(member)];
-  const calls = ownCalls(keysAndLeases);
+  const hold = (handler: MethodHandler) => holdCalls(handler, () => member.suspension);
+  const calls = ownCalls(keysAndLeases.map(([path, handler]) => [path, hold(handler)]));
   const entries = [
     ...keysAndLeases,
     ...watchService(member),
@@ -29,7 +31,7 @@ export function clientServices(member: Member, options: KvOptions): ServiceTable
     ...electionService(member, calls),
     ...healthService(),
   ];
-  return new Map(entries.map(([path, handler]) => [path, refuseWhileBehind(member, path, handler)]));
+  return new Map(entries.map(([path, handler]) => [path, hold(refuseWhileBehind(member, path, handler))]));
 }
 
 /**

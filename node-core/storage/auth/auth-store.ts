@@ -16,7 +16,7 @@ import { emptyBytes } from '../../../proto/wire.js';
 import type { Backend } from '../backend/types.js';
 import { AuthRecords } from './auth-records.js';
 import { compareBytes, compareNames } from './byte-order.js';
-import { AuthDirectory, hasRole, rootName } from './directory.js';
+import { AuthDirectory, hasRole, nameOf, rootName } from './directory.js';
 import { AuthError } from './errors.js';
 import { isOpenEnd } from './key-ranges.js';
 import { decodePasswordHash } from './password-hash.js';
@@ -95,6 +95,22 @@ export class AuthStore {
     this.#isEnabled = false;
     this.#advance();
     this.#tokens.forgetAll();
+  }
+
+  /**
+   * Ends the tokens that the changes since an earlier state would have ended. A snapshot skips these changes. etcd
+   * keeps even the tokens of an old password then.
+   */
+  endOutdatedLogins(earlier: AuthStore): void {
+    if (!this.#isEnabled) {
+      this.#tokens.forgetAll();
+    }
+    for (const user of earlier.#directory.users()) {
+      const password = this.#directory.user(nameOf(user))?.password;
+      if (password === undefined || compareBytes(password, user.password) !== 0) {
+        this.#tokens.forgetUser(nameOf(user));
+      }
+    }
   }
 
   /** Creates a token for a user whose password was checked. @param index index of the login's log entry */

@@ -15,7 +15,7 @@ const largestShare = 2;
 export class SnapshotMaker {
   readonly #disk: Disk;
   readonly #directory: string;
-  readonly #backend: Backend;
+  #backend: Backend;
   #made = 0;
 
   constructor(disk: Disk, directory: string, backend: Backend) {
@@ -32,6 +32,11 @@ export class SnapshotMaker {
         await this.#disk.remove(join(this.#directory, name));
       }
     }
+  }
+
+  /** Changes to another backend. Files that clients still download stay, and their names are not used again. */
+  continueOn(backend: Backend): void {
+    this.#backend = backend;
   }
 
   /** Returns the format of the backend's own file. Undefined if it has none. */

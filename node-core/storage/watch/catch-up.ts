@@ -26,13 +26,14 @@ export interface CatchUpOptions {
  * work, and the watchers take turns. Range watchers that need about the same revisions share one pass.
  */
 export class CatchUp {
-  readonly #store: MvccStore;
+  #store: MvccStore;
   readonly #synced: WatcherIndex;
   readonly #options: CatchUpOptions;
   /** In the order of their turns. */
   readonly #behind = new Set<Watcher>();
   readonly #parked = new Map<WatcherOwner, Set<Watcher>>();
   #timer: Timer | undefined;
+  #isSuspended = false;
 
   constructor(store: MvccStore, synced: WatcherIndex, options: CatchUpOptions) {
     this.#store = store;
@@ -65,6 +66,17 @@ export class CatchUp {
     }
   }
 
+  /** Reads no history until `continueOn`. */
+  suspend(): void {
+    this.#isSuspended = true;
+  }
+
+  continueOn(store: MvccStore): void {
+    this.#store = store;
+    this.#isSuspended = false;
+    this.#schedule();
+  }
+
   close(): void {
     this.#timer?.cancel();
     this.#behind.clear();
@@ -74,7 +86,9 @@ export class CatchUp {
   #schedule(): void {
     this.#timer ??= this.#options.clock.startTimer(0, () => {
       this.#timer = undefined;
-      this.#runSlice();
+      if (!this.#isSuspended) {
+        this.#runSlice();
+      }
     });
   }
 

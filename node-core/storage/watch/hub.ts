@@ -32,18 +32,18 @@ interface PendingRevision {
 }
 
 /** Creates a hub that delivers the store's changes to watchers, from now on. */
-export function createWatchHub(store: MvccStore, options: WatchHubOptions): WatchHub {
+export function createWatchHub(store: MvccStore, options: WatchHubOptions): StoreWatchHub {
   return new StoreWatchHub(store, options);
 }
 
-class StoreWatchHub implements WatchHub {
-  readonly #store: MvccStore;
-  readonly #options: WatchHubOptions;
+export class StoreWatchHub implements WatchHub {
+  #store: MvccStore;
+  #options: WatchHubOptions;
   readonly #synced = new WatcherIndex();
   readonly #streams = new Set<HubStream>();
   #eventsSent = 0;
   readonly #catchUp: CatchUp;
-  readonly #unsubscribe: () => void;
+  #unsubscribe: () => void;
   readonly #pending: PendingRevision[] = [];
   #isDelivering = false;
   #isClosed = false;
@@ -51,10 +51,39 @@ class StoreWatchHub implements WatchHub {
   #actionsAfterDelivery: (() => void)[] = [];
 
   constructor(store: MvccStore, options: WatchHubOptions) {
+    const { clock, maxFragmentBytes } = options;
     this.#store = store;
     this.#options = options;
-    this.#catchUp = new CatchUp(store, this.#synced, options);
-    this.#unsubscribe = store.onRevision((revision, events) => this.#addRevision({ revision, events }));
+    this.#catchUp = new CatchUp(store, this.#synced, { clock, maxFragmentBytes });
+    this.#unsubscribe = this.#subscribe();
+  }
+
+  /**
+   * Stops reading the store, which must not change any more, and whose events must be delivered. Watches stay open,
+   * and new ones can be created.
+   */
+  detach(): void {
+    this.#unsubscribe();
+    this.#catchUp.suspend();
+  }
+
+  /** Continues all watches on a later state of the same history. They get the events in between from that store. */
+  attach(store: MvccStore, options: WatchHubOptions): void {
+    const delivered = this.#store.revision;
+    this.#store = store;
+    this.#options = options;
+    this.#catchUp.continueOn(store);
+    this.#unsubscribe = this.#subscribe();
+    for (const watcher of [...this.#streams].flatMap((stream) => stream.listWatchers())) {
+      const next = Math.max(watcher.nextRevision, delivered + 1);
+      if (watcher.state === 'synced' && next <= store.revision) {
+        this.#fallBehind(watcher, next);
+      }
+    }
+  }
+
+  #subscribe(): () => void {
+    return this.#store.onRevision((revision, events) => this.#addRevision({ revision, events }));
   }
 
   get watcherCount(): number {
@@ -85,7 +114,7 @@ class StoreWatchHub implements WatchHub {
       progress: (watchId, revision) => sink.progress(watchId, revision),
     };
     const stream = new HubStream(counting, {
-      store: this.#store,
+      revision: () => this.#store.revision,
       synced: this.#synced,
       catchUp: this.#catchUp,
       runAfterDelivery: (action) => this.#runAfterDelivery(action),

@@ -1,4 +1,3 @@
-import type { MvccStore } from '../mvcc/types.js';
 import type { CatchUp } from './catch-up.js';
 import type { WatchSink, WatchSpec, WatchStream } from './types.js';
 import { Watcher, type WatcherOwner } from './watcher.js';
@@ -8,7 +7,8 @@ const anyId = -1n;
 
 /** The parts of a hub that its streams share. */
 export interface StreamHost {
-  readonly store: MvccStore;
+  /** Returns the store's revision. */
+  readonly revision: () => number;
   readonly synced: WatcherIndex;
   readonly catchUp: CatchUp;
   /** Runs an action after all earlier events are delivered. */
@@ -32,12 +32,16 @@ export class HubStream implements WatchStream, WatcherOwner {
     return this.#watchers.size;
   }
 
+  listWatchers(): Watcher[] {
+    return [...this.#watchers.values()];
+  }
+
   create(watchId: bigint, spec: WatchSpec): bigint | undefined {
     const id = watchId === anyId ? this.#freeId() : watchId;
     if (this.#watchers.has(id)) {
       return undefined;
     }
-    const watcher = new Watcher(id, spec, this, this.#host.store.revision);
+    const watcher = new Watcher(id, spec, this, this.#host.revision());
     this.#watchers.set(id, watcher);
     if (watcher.state === 'synced') {
       this.#host.synced.add(watcher);
@@ -62,9 +66,9 @@ export class HubStream implements WatchStream, WatcherOwner {
   }
 
   #sendProgress(): void {
-    const watchers = [...this.#watchers.values()];
+    const watchers = this.listWatchers();
     if (!this.isSlow && watchers.length > 0 && watchers.every((watcher) => this.#isCurrent(watcher))) {
-      this.sink.progress(anyId, this.#host.store.revision);
+      this.sink.progress(anyId, this.#host.revision());
     }
   }
 
@@ -72,7 +76,7 @@ export class HubStream implements WatchStream, WatcherOwner {
     for (const watcher of this.#watchers.values()) {
       const due = watcher.spec.progressNotify && watcher.isQuiet;
       if (due && !this.isSlow && this.#isCurrent(watcher)) {
-        this.sink.progress(watcher.id, this.#host.store.revision);
+        this.sink.progress(watcher.id, this.#host.revision());
       }
       watcher.isQuiet = true;
     }
@@ -93,7 +97,7 @@ export class HubStream implements WatchStream, WatcherOwner {
 
   /** Returns whether the watch has received everything up to the store's revision, and has begun by then. */
   #isCurrent(watcher: Watcher): boolean {
-    return watcher.state === 'synced' && this.#host.store.revision >= watcher.spec.startRevision;
+    return watcher.state === 'synced' && this.#host.revision() >= watcher.spec.startRevision;
   }
 
   #end(watcher: Watcher): void {

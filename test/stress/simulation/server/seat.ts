@@ -48,7 +48,7 @@ export interface SeatOptions {
   readonly exchange: Exchange;
   readonly passwords: Passwords;
   readonly settings: ServerSettings;
-  /** Called each time the member serves. */
+  /** Called each time the member serves on other files: after a start, and after a snapshot. */
   readonly onServing: (seat: Seat, member: RunningMember) => void;
   /** Called when the member begins to take the database of the leader. */
   readonly onReceiving: (seat: Seat) => void;
@@ -85,7 +85,7 @@ export class Seat implements Target {
   /** Undefined while the member does not serve clients. */
   get member(): RunningMember | undefined {
     const member = this.isDown ? undefined : this.#serving?.member;
-    return member instanceof RunningMember ? member : undefined;
+    return member instanceof RunningMember && member.suspension === undefined ? member : undefined;
   }
 
   get isDown(): boolean {
@@ -114,17 +114,16 @@ export class Seat implements Target {
 
   /** Runs the member until its process ends, as `node-core/main.ts` does. */
   async #live(process: Process): Promise<void> {
-    for (;;) {
-      const ended = Promise.withResolvers<void>();
-      ended.promise.catch(() => undefined);
-      const started = await this.#startMember(process, ended);
-      this.#serving = started;
-      if (started.member instanceof RunningMember) {
-        this.#options.onServing(this, started.member);
-      }
-      await ended.promise;
-      this.#serving = undefined;
-      await started.stop();
+    const ended = Promise.withResolvers<void>();
+    ended.promise.catch(() => undefined);
+    this.#serving = await this.#startMember(process, ended);
+    this.#announce();
+    await ended.promise;
+  }
+
+  #announce(): void {
+    if (this.member !== undefined) {
+      this.#options.onServing(this, this.member);
     }
   }
 
@@ -169,10 +168,12 @@ export class Seat implements Target {
         if (message === 'receiving database snapshot') {
           this.#options.onReceiving(this);
         }
+        if (message === 'applied snapshot') {
+          this.#announce();
+        }
         this.log.splice(0, this.log.length - logLines);
       },
       onFailure: (error) => ended.reject(error),
-      onReplaced: () => ended.resolve(),
     });
   }
 }
