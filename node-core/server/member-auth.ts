@@ -40,6 +40,11 @@ export interface MemberAuthParts {
 const gatewayMetadata = 'grpcgateway-accept';
 const bearer = 'Bearer ';
 
+function readToken(credentials: Credentials): string | undefined {
+  const token = credentials.metadata('token') ?? credentials.metadata('authorization');
+  return token?.startsWith(bearer) === true ? token.slice(bearer.length) : token;
+}
+
 /** Identifies callers, and handles the requests of the auth service. */
 export class MemberAuth {
   readonly #parts: MemberAuthParts;
@@ -58,16 +63,22 @@ export class MemberAuth {
     if (!store.isEnabled) {
       return anonymous;
     }
-    const token = credentials.metadata('token') ?? credentials.metadata('authorization');
+    const token = readToken(credentials);
     if (token === undefined) {
       return trustCommonName ? this.#callerByCertificate(credentials) : anonymous;
     }
-    const bare = token.startsWith(bearer) ? token.slice(bearer.length) : token;
-    const caller = tokens.find(bare, store.revision);
+    const caller = tokens.find(token, store.revision);
     if (caller === undefined) {
       throw new AuthError('invalid-token');
     }
     return caller;
+  }
+
+  /** Returns the index of the log entry that must be applied before the caller's token is known; 0 for none. */
+  loginIndexOf(credentials: Credentials): number {
+    const { store, tokens } = this.#parts;
+    const token = store.isEnabled ? readToken(credentials) : undefined;
+    return token === undefined ? 0 : (tokens.loginIndexOf?.(token) ?? 0);
   }
 
   #callerByCertificate(credentials: Credentials): Caller {

@@ -19,7 +19,7 @@ import type { CallContext, MethodHandler, ServiceTable } from './transport/call.
 /** Every method of etcd's client API. Some of them return Unimplemented. */
 export function clientServices(member: Member, options: KvOptions): ServiceTable {
   const keysAndLeases = [...kvService(member, options), ...leaseService(member)];
-  const hold = (handler: MethodHandler) => holdCalls(handler, () => member.suspension);
+  const hold = (handler: MethodHandler) => holdCalls(handler, (context) => waitForMember(member, context));
   const calls = ownCalls(keysAndLeases.map(([path, handler]) => [path, hold(handler)]));
   const entries = [
     ...keysAndLeases,
@@ -32,6 +32,19 @@ export function clientServices(member: Member, options: KvOptions): ServiceTable
     ...healthService(),
   ];
   return new Map(entries.map(([path, handler]) => [path, hold(refuseWhileBehind(member, path, handler))]));
+}
+
+/**
+ * Returns a promise while a snapshot replaces the member's data, or while the member has not applied the caller's login.
+ * Clients log in at one member and use the token at another right away.
+ */
+function waitForMember(member: Member, context: CallContext): Promise<void> | undefined {
+  if (member.auth.loginIndexOf(context) <= member.appliedIndex()) {
+    return member.suspension;
+  }
+  // Without a quorum the token stays unknown, and the call is refused for that.
+  const next = () => member.suspension;
+  return member.linearizableRead().then(next, next);
 }
 
 /**

@@ -50,6 +50,11 @@ export class SimpleTokens implements TokenProvider {
     return { username: held.username, authRevision };
   }
 
+  loginIndexOf(token: string): number {
+    const suffix = /\.(\d+)$/.exec(token)?.[1];
+    return suffix === undefined ? 0 : Number(suffix) + 1;
+  }
+
   forgetUser(username: string): void {
     for (const [token, held] of this.#tokens) {
       if (held.username === username) {

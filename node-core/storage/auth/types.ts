@@ -33,6 +33,8 @@ export interface TokenProvider {
    * @param authRevision the store's current revision
    */
   find(token: string, authRevision: number): Caller | undefined;
+  /** Returns the index of the log entry that creates a token, for tokens that only exist once it is applied. */
+  loginIndexOf?(token: string): number;
   /** Ends the tokens of a user, if tokens of this type can be ended. */
   forgetUser(username: string): void;
   /** Ends all tokens, if tokens of this type can be ended. */
