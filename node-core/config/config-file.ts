@@ -1,4 +1,4 @@
-import { parseDocument } from 'yaml';
+import { isScalar, parseDocument, visit } from 'yaml';
 import { ConfigError } from './errors.js';
 import type { FlagKind } from './flags.js';
 import type { Settings } from './setting.js';
@@ -28,14 +28,17 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'allowed-hostname': 'peer-cert-allowed-hostname',
     'skip-client-san-verification': 'peer-skip-client-san-verification',
   },
+  'socket-options': { 'reuse-port': 'socket-reuse-port', 'reuse-address': 'socket-reuse-address' },
+  'discovery-config': { token: 'discovery-token' },
 };
 
 /**
- * Flags that are not allowed at the top level of the file. They belong in a section, or only on the command
+ * Flags that etcd ignores at the top level of the file. They belong in a section, or only on the command
  * line.
  */
 const notAtTop: ReadonlySet<string> = new Set([
-  ...Object.values(sections).flatMap((keys) => Object.values(keys)),
+  ...Object.values(sections['client-transport-security'] ?? {}),
+  ...Object.values(sections['peer-transport-security'] ?? {}),
   'config-file',
   'version',
   'help',
@@ -48,35 +51,53 @@ const oddKeys: Readonly<Record<string, string>> = {
 
 /**
  * Reads etcd's configuration file: YAML whose keys are flag names, with sections for TLS. As in etcd, a
- * duration may be a number of nanoseconds. etcd ignores unknown keys. Here they are refused.
+ * duration may be a number of nanoseconds, the case of a key does not matter, an unknown key is ignored, and the last
+ * of two equal keys counts. The last two get a note.
  * @param path for messages
  * @throws ConfigError
  */
 export function parseConfigFile(text: string, path: string): Settings {
   const collector = new SettingCollector();
-  for (const [key, value] of requireMapping(parseYaml(text, path), `configuration file ${path}`)) {
+  for (const [key, value] of requireMapping(parseYaml(text, path, collector), `configuration file ${path}`)) {
     const section = Object.hasOwn(sections, key) ? sections[key] : undefined;
-    const source = `${key} in ${path}`;
+    const source = `${showKey(key)} in ${path}`;
     if (section !== undefined) {
       collectSection(collector, section, value, source);
     } else if (notAtTop.has(key)) {
-      throw new ConfigError(`etcd ignores ${source} at this place: ${describePlace(key)}`);
+      collector.note(`${source} is ignored at this place, as in etcd: ${describePlace(key)}`);
     } else {
-      collectSetting(collector, oddKeys[key] ?? key, value, source);
+      collectSetting(collector, Object.hasOwn(oddKeys, key) ? (oddKeys[key] ?? key) : key, value, source);
     }
   }
   return { ...collector.finish(), origin: 'file', unknownVariables: [] };
 }
 
-function parseYaml(text: string, path: string): unknown {
+/** An unknown key may be any text, and goes to the log. */
+const showKey = (key: string) => key.slice(0, 100).replace(/[^ -~]/gu, '?');
+
+function parseYaml(text: string, path: string, collector: SettingCollector): unknown {
   // etcd's library reads YAML 1.1, in which `yes` and `on` are booleans.
-  const document = parseDocument(text, { version: '1.1', uniqueKeys: true, logLevel: 'silent' });
+  const document = parseDocument(text, { version: '1.1', uniqueKeys: false, logLevel: 'silent' });
   const [problem] = document.errors;
   if (problem !== undefined) {
     const [{ line, col } = { line: 0, col: 0 }] = problem.linePos ?? [];
     const [reason] = problem.message.split('\n');
     throw new ConfigError(`configuration file ${path} is not YAML, line ${line}, column ${col}: ${reason}`);
   }
+  visit(document, {
+    Map: (_, { items }) => {
+      const keys = items.flatMap(({ key }) =>
+        isScalar(key) && typeof key.value === 'string' ? key.value : [],
+      );
+      for (const [key, equal] of Map.groupBy(keys, (key) => key)) {
+        if (equal.length > 1) {
+          collector.note(
+            `${showKey(key)} is given more than once in ${path}: the last value counts, as in etcd`,
+          );
+        }
+      }
+    },
+  });
   try {
     return document.toJS({ maxAliasCount: 100 });
   } catch {
@@ -91,7 +112,9 @@ function requireMapping(value: unknown, what: string): [string, unknown][] {
   if (typeof value !== 'object' || Array.isArray(value)) {
     throw new ConfigError(`${what} must contain keys with values`);
   }
-  return Object.entries(value);
+  // etcd sorts the keys before it matches them, so the one in lower case wins over another spelling.
+  const sorted = Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));
+  return sorted.map(([key, item]) => [key.toLowerCase(), item]);
 }
 
 function collectSection(
@@ -103,9 +126,11 @@ function collectSection(
   for (const [key, item] of requireMapping(value, source)) {
     const flag = Object.hasOwn(keys, key) ? keys[key] : undefined;
     if (flag === undefined) {
-      throw new ConfigError(`${key} of ${source} is not a setting that etcdscope node knows`);
+      const known = Object.keys(keys).join(', ');
+      collector.note(`${showKey(key)} of ${source} is ignored: the keys of this section are ${known}`);
+    } else {
+      collectSetting(collector, flag, item, `${key} of ${source}`);
     }
-    collectSetting(collector, flag, item, `${key} of ${source}`);
   }
 }
 
@@ -113,10 +138,10 @@ function collectSection(
 function collectSetting(collector: SettingCollector, name: string, value: unknown, source: string): void {
   const kind = flagKind(name);
   if (kind === undefined) {
-    if (collector.noteRemoved(name, source)) {
-      return;
+    if (!collector.noteRemoved(name, source)) {
+      collector.note(`${source} is ignored, because it is not a setting of etcd: see etcdscope node --help`);
     }
-    throw new ConfigError(`${source} is not a setting of etcd: see etcdscope node --help`);
+    return;
   }
   const text = textOf(kind, value, source);
   if (text !== '') {

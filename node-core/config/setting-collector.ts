@@ -69,6 +69,10 @@ export class SettingCollector {
     return because !== undefined;
   }
 
+  note(text: string): void {
+    this.#notes.set(text, text);
+  }
+
   finish(): Pick<Settings, 'given' | 'oldGates' | 'notes'> {
     this.#notePeerFlags();
     return { given: this.#given, oldGates: this.#oldGates, notes: [...this.#notes.values()] };

@@ -109,18 +109,41 @@ test("the settings for discovery and the v2 proxy in etcd's sample configuration
   assert.equal(configOf(text).name, 'default');
 });
 
-const refused: readonly [text: string, message: RegExp][] = [
+const ignored: readonly [text: string, note: RegExp][] = [
+  ['nonsense: 1', /^nonsense in \/etc\/etcd\/etcd\.yaml is ignored, because it is not a setting of etcd/],
+  ['"a\\e[2J": {b: [1]}', /^a\?\[2j in .* is ignored/],
+  ['cert-file: x', /^cert-file in .* is ignored at this place, .*put it under client-transport-security$/],
   [
-    'nonsense: 1\n',
-    /^nonsense in \/etc\/etcd\/etcd\.yaml is not a setting of etcd: see etcdscope node --help$/,
+    'peer-transport-security: {peer-client-cert-auth: true}',
+    /^peer-client-cert-auth of .* is ignored: .* client-cert-auth,/,
   ],
-  ['cert-file: x\n', /^etcd ignores cert-file in .* at this place: put it under client-transport-security$/],
-  ['client-transport-security: {ca: x}\n', /^ca of client-transport-security in .* is not a setting/],
+  ['socket-options: {reuse-port: true}', /^reuse-port of socket-options in .* has no effect/],
+];
+
+for (const [text, note] of ignored) {
+  test(`ignored as in etcd, with a warning: ${JSON.stringify(text)}`, () => {
+    assert.deepEqual(configOf(text), configOf(''));
+    assert.match(parseConfigFile(text, path).notes.join('\n'), note);
+  });
+}
+
+test('as in etcd, the last of two equal keys counts, also for a whole section, and case does not matter', () => {
+  const text = 'name: a\nname: b\nclient-transport-security: {auto-tls: true}\nclient-transport-security: {}';
+  assert.deepEqual(configOf(text), configOf('name: b'));
+  assert.match(
+    parseConfigFile(text, path).notes.join('\n'),
+    /^name is given more than once in .* last value/,
+  );
+  assert.equal(configOf('Name: a').name, 'a');
+  assert.equal(configOf('name: a\nNAME: b').name, 'a');
+});
+
+const refused: readonly [text: string, message: RegExp][] = [
+  ['discovery-config: {token: t}\n', /^token of discovery-config in .* is not supported/],
   ['client-transport-security: yes please\n', /must contain keys with values/],
   ['strict-reconfig-check: "true"\n', /must be true or false, without quotes/],
   ['name: [a, b]\n', /^name in .* must be one value$/],
   ['- name\n', /^configuration file .* must contain keys with values$/],
-  ['name: a\nname: b\n', /is not YAML, line 2, column 1: Map keys must be unique/],
   ['name: "a\n', /is not YAML, line \d, column \d+: Missing closing "quote/],
   [
     'heartbeat-interval: fast\n',
