@@ -202,7 +202,7 @@ for (const version of chooseVersions(['3.4', '3.6', '3.7'], '3.4')) {
     assert.equal(failure, 'etcdserver: server stopped', 'a read that waits is answered as in etcd');
     await eventually('the removed member stops', () => joined.log().includes('was removed from its cluster'));
     await joined.end('SIGTERM');
-    await assert.rejects(joined.start(), /was removed from its cluster/);
+    await assert.rejects(joined.start(), /ended with 0 .*was removed from its cluster/s);
   });
 }
 
@@ -286,14 +286,16 @@ for (const dying of ['sender', 'receiver'] as const) {
         return road.url;
       },
     });
-    const member = await joinCluster(t, cluster, own, 'new');
+    const joining = joinCluster(t, cluster, own, 'new');
+    // The start fails if the member is killed.
+    joining.catch(() => undefined);
+    const member = await eventually('the new member runs', () => own.members[0]);
     await roads[0]?.stopped;
+    assert.equal(await readStatus(member), undefined, 'as in etcd, it does not serve its empty store');
     const killed = dying === 'sender' ? await findLeader(cluster.members) : member;
     await killed.end('SIGKILL');
     roads[0]?.open();
-    if (dying === 'receiver') {
-      await member.start();
-    }
+    await (dying === 'receiver' ? member.start() : joining);
     await eventually('the database arrives', () => member.log().includes('adopting database snapshot'));
     await checkCopy(t, member, written);
   });

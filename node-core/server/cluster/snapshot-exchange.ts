@@ -41,7 +41,7 @@ export interface SnapshotExchangeParts {
   readonly report: (id: bigint, receivedIndex: number | undefined) => void;
 }
 
-/** A member that has received a database starts again, and then asks for the entries after it. etcd waits as long. */
+/** A member that has received a database opens it, and then asks for the entries after it. etcd waits as long. */
 const catchUpMs = 30_000;
 
 /** A database that is sent to a member. */

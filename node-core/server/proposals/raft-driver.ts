@@ -43,7 +43,7 @@ export interface RaftDriverOptions {
   readonly send?: (messages: readonly Message[]) => void;
   /**
    * Replaces the state of this member by a snapshot from the leader. The driver stops after that, because the
-   * member has to start again on its new data.
+   * member has to open its new data.
    */
   readonly replaceState?: (snapshot: Snapshot, hardState: HardState | undefined) => Promise<void>;
   readonly onTick: () => void;

@@ -13,6 +13,7 @@ export interface CertificateFiles {
 }
 
 export interface CertificateRequest {
+  /** Empty for a certificate that only names an organization. */
   readonly commonName: string;
   /** DNS names and IP addresses of the certificate. */
   readonly hosts?: readonly string[];
@@ -75,7 +76,11 @@ function sign(request: CertificateRequest, ca: { key: string; cert: string }) {
   const altNames = (request.hosts ?? []).map((host) =>
     isIP(host) === 0 ? { type: 2 as const, value: host } : { type: 7 as const, ip: host },
   );
-  return generate([{ name: 'commonName', value: request.commonName }], {
+  const subject =
+    request.commonName === ''
+      ? { name: 'organizationName', value: 'test' }
+      : { name: 'commonName', value: request.commonName };
+  return generate([subject], {
     keyType: 'ec',
     algorithm: 'sha256',
     ca,

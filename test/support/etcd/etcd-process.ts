@@ -24,11 +24,18 @@ process.on('exit', () => {
 });
 
 /** Starts etcd, and waits until it reports that it is ready. */
-export async function spawnEtcd(
+export async function spawnEtcd(...options: Parameters<typeof launchEtcd>): Promise<EtcdProcess> {
+  const started = launchEtcd(...options);
+  await started.ready;
+  return started;
+}
+
+/** Starts etcd. `ready` rejects, after the end of the process, if it never reports that it is ready. */
+export function launchEtcd(
   binary: string,
   args: readonly string[],
   env: Readonly<Record<string, string | undefined>> = { PATH: process.env['PATH'], ...goVariables },
-): Promise<EtcdProcess> {
+): EtcdProcess & { readonly ready: Promise<void> } {
   const child = spawn(binary, args, { stdio: ['ignore', 'ignore', 'pipe'], env });
   running.add(child);
   const ended = new Promise<void>((resolve) => {
@@ -48,13 +55,11 @@ export async function spawnEtcd(
     child.kill(signal);
     await ended;
   };
-  try {
-    await waitUntilReady(child, () => log);
-  } catch (error) {
+  const ready = waitUntilReady(child, () => log).catch(async (error: unknown) => {
     await end('SIGKILL');
     throw error;
-  }
-  return { pid: child.pid ?? 0, log: () => log, end };
+  });
+  return { pid: child.pid ?? 0, log: () => log, end, ready };
 }
 
 function waitUntilReady(child: ChildProcess, log: () => string): Promise<void> {

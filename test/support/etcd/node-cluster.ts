@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePorts } from '../network/free-ports.js';
 import { bundle } from '../program/bundle.js';
-import { type EtcdProcess, spawnEtcd } from './etcd-process.js';
+import { type EtcdProcess, launchEtcd } from './etcd-process.js';
 
 /** A member of a cluster of `etcdscope node` processes. */
 export interface NodeClusterMember {
@@ -163,7 +163,14 @@ class MemberProcess implements NodeClusterMember {
   }
 
   async start(...flags: readonly string[]): Promise<void> {
-    this.#process = await spawnEtcd(this.#program, [...this.#args, ...flags]);
+    const starting = launchEtcd(this.#program, [...this.#args, ...flags]);
+    this.#process = starting;
+    try {
+      await starting.ready;
+    } catch (error) {
+      this.#process = this.#process === starting ? undefined : this.#process;
+      throw error;
+    }
   }
 
   async end(signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {

@@ -1,62 +1,9 @@
 import assert from 'node:assert/strict';
-import { type TestContext, test } from 'node:test';
-import type { PeerTransport, PeerTransportOptions } from '../../../../../node-core/peers/types.js';
+import { test } from 'node:test';
 import { bootstrapMemberId } from '../../../../../node-core/storage/membership/member-id.js';
 import { EntryType, type Message, MessageType } from '../../../../../proto/generated/raftpb.js';
 import { eventually } from '../../../../support/eventually.js';
-import { startTestMember, type TestMember } from '../../../../support/node-core/test-member.js';
-
-const clusterToken = 'etcd-cluster';
-const cluster = new Map([
-  ['m1', ['http://m1:2380']],
-  ['m2', ['http://m2:2380']],
-]);
-
-/** Carries messages between members of this process. */
-class Wire {
-  readonly ends = new Map<bigint, PeerTransportOptions>();
-  /** Returns whether a message is delivered. */
-  passes: (message: Message) => boolean = () => true;
-
-  deliver(message: Message): void {
-    setImmediate(() => {
-      if (this.passes(message)) {
-        this.ends.get(message.to)?.service.receive(message);
-      }
-    });
-  }
-
-  createTransport(options: PeerTransportOptions): PeerTransport {
-    const { identity } = options;
-    return {
-      identity,
-      open: async () => void this.ends.set(identity.memberId, options),
-      close: async () => void this.ends.delete(identity.memberId),
-      send: (messages) => {
-        for (const message of messages) {
-          this.deliver(message);
-        }
-      },
-      setPeer: () => undefined,
-      removePeer: () => undefined,
-      activeSinceMs: () => 0,
-      sendRequest: async () => ({ status: 404, body: Buffer.alloc(0) }),
-      sendSnapshot: async () => undefined,
-    };
-  }
-}
-
-function startOn(t: TestContext, wire: Wire, name: string): Promise<TestMember> {
-  return startTestMember(t, {
-    founder: { name, peerUrls: cluster.get(name) ?? [], clusterToken, cluster },
-    peers: {
-      createTransport: (options) => wire.createTransport(options),
-      contacts: [],
-      isStrict: false,
-      maxLearners: 1,
-    },
-  });
-}
+import { cluster, clusterToken, startOn, Wire } from './wire.js';
 
 test('a member that removes itself answers its client, also if another one refuses it before it knows', async (t) => {
   const wire = new Wire();

@@ -94,6 +94,7 @@ test('without a token, the name in a client certificate says who calls', async (
   assert.equal(await readAs(t, setup, 'alice', 'b'), 'etcdserver: permission denied');
   assert.equal(await readAs(t, setup, 'root', 'b'), 'read');
   assert.equal(await readAs(t, setup, 'who', 'a'), 'etcdserver: permission denied');
+  assert.equal(await readAs(t, setup, '', 'a'), 'etcdserver: permission denied');
 });
 
 test('a token wins over the certificate, a wrong one too', async (t) => {

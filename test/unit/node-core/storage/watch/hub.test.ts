@@ -484,3 +484,35 @@ test('a watch canceled from within a delivery gets nothing of the same revision'
   s.put('a', '1');
   assert.equal(sink.batches.length, 1);
 });
+
+test('watches continue on a later store, and only those that need compacted revisions end', async (t) => {
+  const { s, clock } = await fixture(t);
+  const options = { ...immediateDelivery, clock, maxFragmentBytes: 1_000_000 };
+  const hub = createWatchHub(s.store, options);
+  t.after(() => hub.close());
+  const later = await temporaryStore(t);
+  const sink = new NotingSink();
+  const stream = hub.open(sink);
+  stream.create(1n, watchOf('a'));
+  stream.create(2n, { ...watchOf('a'), startRevision: 7 });
+  for (const store of [s, later]) {
+    store.put('b', '2');
+    store.put('b', '3');
+    store.put('b', '4');
+  }
+  hub.detach();
+  stream.create(3n, watchOf('a'));
+  stream.create(4n, { ...watchOf('b'), startRevision: 2 });
+  clock.advance(1);
+  later.put('a', '5');
+  later.put('a', '6');
+  await later.compact(4);
+  hub.attach(later.store, options);
+  later.put('a', '7');
+  clock.advance(1);
+  assert.deepEqual(sink.events(1n), ['5:put a=5', '6:put a=6', '7:put a=7']);
+  assert.deepEqual(sink.events(2n), ['7:put a=7']);
+  assert.deepEqual(sink.events(3n), sink.events(1n));
+  assert.deepEqual(sink.events(4n), []);
+  assert.deepEqual(sink.notes, ['4 compacted at 4']);
+});
