@@ -214,8 +214,9 @@ test('members that were restored from different snapshots do not form a cluster'
   for (const [position, member] of cluster.members.entries()) {
     await restore(cluster, member, snapshots[position] ?? '');
   }
-  const starts = await Promise.allSettled(cluster.members.map((member) => member.start()));
-  assert.ok(starts.some(({ status }) => status === 'rejected'));
+  // The last member may keep waiting, because the others have ended before it has asked both.
+  const starts = cluster.members.map((member) => member.start());
+  await assert.rejects(Promise.race(starts), /does not have the data of its cluster/);
   const write = { key: bytes('k'), value: bytes('v') };
   for (const { address } of cluster.members) {
     const answer = await connect(address, (client) => client.call(KVService.put, write));
