@@ -5,14 +5,14 @@ const orders = {
   source: ['base', 'etcd', 'kubernetes', 'keyspace', 'triage', 'local', 'actions', 'inspector', 'commands'],
   'source/etcd': ['distributions', 'metrics', 'snapshots', 'connect', 'client', 'concurrency', 'txn-text'],
   'source/kubernetes': ['codec', 'objects', 'encryption', 'serve', 'tail'],
-  'source/keyspace': ['tree', 'search', 'storage', 'history', 'values', 'watch'],
+  'source/keyspace': ['tree', 'search', 'storage', 'history', 'leases', 'values', 'watch'],
   'source/triage': ['etcd', 'collect', 'host', 'upgrade', 'kubernetes', 'report'],
-  'source/actions': ['plans', 'prepare', 'edit', 'copy', 'undelete', 'rescue'],
+  'source/actions': ['plans', 'prepare', 'edit', 'copy', 'undelete', 'access', 'rescue'],
   'node-core': ['ports', 'formats', 'raft', 'storage', 'config', 'peers', 'server', 'api', 'offline'],
 };
 
 /** The domains of the inspector: state and reducers at the root of each, and `effects/` and `view/`. */
-const domains = '(overview|keys|value|watch|members|triage|actions|objects|contexts|time|undelete)';
+const domains = '(overview|keys|value|watch|members|triage|actions|objects|contexts|time|undelete|access)';
 
 const forbid = (name, from, to) => ({ name, severity: 'error', from, to });
 

@@ -134,6 +134,9 @@ async function prepare(t: TestContext, etcd: RunningEtcd): Promise<string> {
       await etcd.etcdctl('put', key, JSON.stringify({ apiVersion: 'v1', kind, data: { host } }));
     }
   }
+  await etcd.etcdctl('user', 'add', 'root:secret');
+  const client = clientOf(etcd.endpoints[0] ?? '');
+  await client.lease.grant({ id: 0x694d8e1f2a3b4c05n, ttl: 3_600 }).finally(() => client.close());
   for (const name of ['backup.db', 'old.db', 'new.db']) {
     await etcd.etcdctl('snapshot', 'save', path.join(directory, name));
   }
@@ -168,11 +171,14 @@ function adaptExample(
     .replaceAll('--duration 10s', '--duration 1s')
     .replace(/^(etcdscope top\b(?! --since).*?)(?: --interval \d+s|$)/u, '$1 --interval 1s')
     .replaceAll('https://10.0.0.9:2379', target)
+    .replaceAll('--user root', '--user root:secret')
     .replaceAll('page-somebody', 'true');
   const asks =
-    /^etcdscope (?:put|del|undelete|copy|reclaim|compact|defrag|search|check|triage --data)\b/u.test(here) &&
-    !/--yes|--dry-run/u.test(here);
-  return asks ? `${here} --yes` : here;
+    /^etcdscope (?:lease (?:grant|keep-alive)|user add|role (?:add|grant-permission)|put|del|undelete|copy|reclaim|compact|defrag|search|check|triage --data)\b/u.test(
+      here,
+    ) && !/--yes|--dry-run/u.test(here);
+  const confirmed = asks ? `${here} --yes` : here;
+  return /^etcdscope user add /u.test(here) ? `echo secret | ${confirmed}` : confirmed;
 }
 
 /** Examples that run until they are stopped, or that need a member's host or another cluster, such as one of Kubernetes. */

@@ -1,3 +1,4 @@
+import { accessActions } from './access.js';
 import { arrayOf, oneOf, type Shape } from './shape.js';
 
 const ifMeasured = 'the metrics have samples';
@@ -31,6 +32,7 @@ export const actionShapes: readonly Shape[] = [
           ],
           ...['add-member', 'promote-member', 'remove-member', 'replace-member', 'update-member'],
           ...['move-leader', 'rescue', 'rejoin'],
+          ...accessActions,
         ),
         'what is planned',
       ],
@@ -79,6 +81,7 @@ export const actionShapes: readonly Shape[] = [
       ['steps[].message', 'prose', 'the same in a sentence'],
       ['steps[].durationMs', 'number', 'its duration'],
       ['steps[].revision', 'number', 'revision of the write', 'a key was written or deleted'],
+      ['steps[].lease', 'id', 'lease id', '`lease grant`, `lease keep-alive --once`'],
       ['steps[].sizes', 'object[]', 'database sizes around a compaction or defragmentation'],
       ['steps[].sizes[].member', 'string', 'member name'],
       ['steps[].sizes[].dbSizeBytesBefore', 'number', 'file size before'],

@@ -1,3 +1,4 @@
+import { accessActions } from './access.js';
 import { oneOf, type Shape } from './shape.js';
 
 const ifStep = 'not `confirm`';
@@ -32,6 +33,7 @@ export const auditShape: Shape = {
         ],
         ...['disarm', 'test-write', 'load-test', 'compare-data', 'move-leader', 'replace-data'],
         ...['add-member', 'await-member', 'promote-member', 'remove-member', 'update-member'],
+        ...accessActions,
       ),
       'the step',
     ],
@@ -59,8 +61,23 @@ export const auditShape: Shape = {
     ['sha256', 'string', 'its SHA-256', '`put`, but not of a Secret'],
     ['size_before', 'number', 'bytes of the old value', 'the key existed'],
     ['sha256_before', 'string', 'its SHA-256', 'the key existed, and is no Secret'],
-    ['count', 'number', 'keys of the step', '`restore-keys`'],
-    ['keys', 'string', 'those keys, separated by spaces', '`restore-keys`'],
+    ['count', 'number', 'keys of the step', '`revoke-lease`, `restore-keys`'],
+    [
+      'keys',
+      'string',
+      'those keys, separated by spaces; of a lease, the first 20',
+      '`revoke-lease`, `restore-keys`',
+    ],
+    ['lease', 'id', 'lease id', 'a step about a lease'],
+    ['ttl_seconds', 'number', 'the TTL that was asked for', '`grant-lease`'],
+    ['etcd_user', 'string', 'the user of etcd that is changed', 'a step about a user'],
+    ['role', 'string', 'the role', 'a step about a role'],
+    [
+      'permission',
+      'prose',
+      'the permissions that are granted or lost',
+      'a step about permissions, `delete-role`',
+    ],
     ['source', 'string', 'the source cluster, or the rescued directory or snapshot', '`copy-keys`, a rescue'],
     ['source_cluster', 'id', 'cluster id of the source', '`copy-keys`'],
     ['prefix', 'string', 'the prefix that is copied, or written to', '`copy-keys`, `load-test`'],

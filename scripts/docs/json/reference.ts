@@ -1,4 +1,5 @@
 import { code, table } from '../markdown.js';
+import { accessShapes } from './access.js';
 import { actionShapes } from './actions.js';
 import { auditShape } from './audit.js';
 import { clusterShapes } from './cluster.js';
@@ -15,6 +16,7 @@ export const shapes: readonly Shape[] = [
   storageShape,
   tailShape,
   ...timelineShapes,
+  ...accessShapes,
   ...actionShapes,
   ...fileShapes,
   auditShape,

@@ -1,5 +1,6 @@
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { hexId } from '../../base/text/quantities.js';
+import type { AccessAction } from './access-step.js';
 import type { PlanStep } from './plan.js';
 
 /** The user and the process that act, as the operating system knows them. */
@@ -19,7 +20,8 @@ export interface AuditEntry {
   readonly atMs: number;
   readonly action:
     | 'confirm'
-    | Exclude<PlanStep['kind'], 'write'>
+    | AccessAction
+    | Exclude<PlanStep['kind'], 'change-access' | 'write'>
     | 'put'
     | 'delete'
     | `etcd${'ctl' | 'utl'} ${string}`;

@@ -7,6 +7,8 @@ export function nameStep(step: PlanStep): string {
   switch (step.kind) {
     case 'save-snapshot':
       return 'snapshot';
+    case 'change-access':
+      return step.action.replace('-', ' ');
     case 'test-write':
       return 'test write';
     case 'load-test':

@@ -1,6 +1,7 @@
 import type { Json } from '../../base/text/json-output.js';
 import type { SalvageSection } from '../../local/salvage/text.js';
 import type { TypedCommand } from '../../triage/etcd/typed-command.js';
+import type { AccessAction, AccessStep } from './access-step.js';
 
 /**
  * An action that changes a cluster: its effects, checks and steps. The operator confirms it before anything
@@ -19,6 +20,7 @@ export interface MaintenancePlan {
     | 'update-member'
     | 'replace-member'
     | 'move-leader'
+    | AccessAction
     | 'put'
     | 'delete'
     | 'undelete'
@@ -132,6 +134,7 @@ export type PlanStep =
       /** False when the tool that sets up the new host adds the member. */
       readonly isAdded: boolean;
     }
+  | AccessStep
   | CopyStep
   | DataStep
   | LoadStep

@@ -2,6 +2,7 @@
  * Runs a confirmed plan: checks the cluster before each step, performs the step, and writes the audit log.
  */
 
+import { leaseField } from '../../base/text/json-output.js';
 import { byteSize, formatCount, hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
@@ -30,7 +31,7 @@ import {
   type PlanMember,
   type PlanStep,
 } from './plan.js';
-import { checkCompact, checkDefragment, checkWrite } from './plan-checks.js';
+import { checkAccessChange, checkCompact, checkDefragment, checkWrite } from './plan-checks.js';
 import { describeRestoredKeys } from './restore-keys-step.js';
 import { performStep, type SizeChange, type StepOutcome, type StepReport } from './steps.js';
 import { type WriteOutcome, writeAction, writeDetails } from './write-step.js';
@@ -141,7 +142,15 @@ export async function runPlan(
     }
     return endRun('failed', safeText(error.message));
   }
-  return endRun('done', plan.action === 'reclaim' ? freedText(steps) : `done: ${plan.title}`);
+  return endRun('done', doneText(plan, steps));
+}
+
+function doneText({ action, title }: MaintenancePlan, steps: readonly StepResult[]): string {
+  if (action === 'reclaim') {
+    return freedText(steps);
+  }
+  // Only the step knows the id of a new lease.
+  return `done: ${(action === 'grant-lease' ? steps[0]?.message : undefined) ?? title}`;
 }
 
 const progressPauseMs = 250;
@@ -270,6 +279,8 @@ function checkStep(
     case 'restore-keys':
     case 'copy-keys':
       return checkWrite(evidence, false);
+    case 'change-access':
+      return checkAccessChange(evidence, step.action);
     case 'load-test':
       return checkLoad(evidence, step);
     case 'defragment':
@@ -361,20 +372,32 @@ async function attemptStep(
 function stepEntry(
   plan: MaintenancePlan,
   step: PlanStep,
-  { outcome, mayBeApplied, message, sizes, durationMs, write }: StepOutcome,
+  { outcome, mayBeApplied, message, sizes, durationMs, write, response }: StepOutcome,
   atMs: number,
 ): AuditEntry {
   const at = memberOf(step);
   return {
     atMs,
-    action: step.kind === 'write' ? writeAction(step) : step.kind,
+    action: nameAuditAction(step),
     context: plan.confirmation,
     clusterId: plan.clusterId,
     member: at?.name,
     endpoint: at?.endpoint || undefined,
     outcome: mayBeApplied === true ? 'unknown' : outcome,
-    details: { ...stepDetails(step, sizes, write), duration_ms: durationMs, message },
+    details: {
+      ...stepDetails(step, sizes, write),
+      ...leaseField(response?.id ?? 0n),
+      duration_ms: durationMs,
+      message,
+    },
   };
+}
+
+function nameAuditAction(step: PlanStep): AuditEntry['action'] {
+  if (step.kind === 'change-access') {
+    return step.action;
+  }
+  return step.kind === 'write' ? writeAction(step) : step.kind;
 }
 
 function memberOf(step: PlanStep): PlanMember | undefined {
@@ -382,6 +405,7 @@ function memberOf(step: PlanStep): PlanMember | undefined {
     case 'compact':
     case 'write':
     case 'compare-data':
+    case 'change-access':
     case 'test-write':
     case 'load-test':
     case 'restore-keys':
@@ -414,6 +438,8 @@ function stepDetails(
       return { revision: step.revision };
     case 'save-snapshot':
       return { file: safeText(step.path) };
+    case 'change-access':
+      return step.details;
     case 'test-write':
       return {};
     case 'load-test':

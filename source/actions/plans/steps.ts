@@ -5,6 +5,7 @@ import type { EtcdClient } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { saveSnapshot } from '../../etcd/snapshots/save-snapshot.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import type { AccessResponse } from './access-step.js';
 import { awaitMember } from './await-member.js';
 import { changeMembership, compareData, disarm, writeTestKey } from './cluster-steps.js';
 import { defragmentTimeoutMs } from './defragment-plan.js';
@@ -39,6 +40,8 @@ export interface StepOutcome {
   readonly write?: WriteOutcome;
   /** The figures of a load test. Missing for other steps. */
   readonly load?: LoadFigures;
+  /** The response to a change of a lease, user or role. Missing for other steps. */
+  readonly response?: AccessResponse;
 }
 
 /** The part of a step that is done, in bytes. */
@@ -80,6 +83,8 @@ export async function performStep(
   switch (step.kind) {
     case 'save-snapshot':
       return measureStep(ports, () => save(step, ports, stop, onProgress));
+    case 'change-access':
+      return measureStep(ports, step.perform);
     case 'test-write':
       return measureStep(ports, () => writeTestKey(ports.client));
     case 'load-test':

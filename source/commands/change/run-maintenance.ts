@@ -8,7 +8,7 @@ import { listPlanSections, type PlanSection, sizeText } from '../../actions/plan
 import { type RunEvent, type RunResult, runPlan } from '../../actions/plans/run.js';
 import type { StepReport } from '../../actions/plans/steps.js';
 import { userHome } from '../../base/files/user-home.js';
-import type { Json } from '../../base/text/json-output.js';
+import { type Json, leaseField } from '../../base/text/json-output.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { collectEvidence } from '../../triage/collect/evidence.js';
@@ -268,6 +268,7 @@ function resultJson(
       message: step.message,
       durationMs: step.durationMs,
       ...(step.write?.kind === 'written' ? { revision: step.write.revision } : {}),
+      ...leaseField(step.response?.id ?? 0n),
       sizes: step.sizes.map(({ member, before, after }) => ({
         member,
         dbSizeBytesBefore: before.dbSize,

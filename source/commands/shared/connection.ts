@@ -1,7 +1,5 @@
-import { Writable } from 'node:stream';
 import type { FileContents } from '../../../node-core/offline/open/file-contents.js';
 import { readBoundedFile, smallFileBytesMax } from '../../../node-core/ports/bounded-read.js';
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { userHome } from '../../base/files/user-home.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
@@ -17,8 +15,9 @@ import type { OpenKeyring } from '../../kubernetes/encryption/keyring.js';
 import type { OwnMembers } from '../../local/cluster/own-members.js';
 import type { ReadHost } from '../../triage/collect/host-report.js';
 import type { CommandFlags } from '../../triage/etcd/typed-command.js';
+import { askPassword } from './ask-password.js';
 import { clusterName } from './cluster-name.js';
-import { type CommandIo, type Invocation, UsageError } from './command.js';
+import { type Invocation, UsageError } from './command.js';
 import { commandFlagsOf } from './command-flags.js';
 import { fileFlag } from './file-flag.js';
 import { createHistoryOpener } from './history/opener.js';
@@ -206,25 +205,4 @@ function rethrowSafely(error: unknown): never {
     throw new ConnectionError(error.message.split('\n').map(safeText).join('\n'), error.fault);
   }
   throw error;
-}
-
-/** Echo is off before the prompt appears. */
-async function askPassword(user: string, io: CommandIo): Promise<string> {
-  const silent = new Writable({ write: (_chunk, _encoding, done) => done() });
-  // Loaded only here, because most connections need no password.
-  const { createInterface } = await import('node:readline/promises');
-  const prompt = createInterface({ input: io.stdin, output: silent, terminal: true });
-  try {
-    const answer = prompt.question('', { signal: io.signal });
-    io.stderr.write(`Password of ${safeText(user)}: `);
-    return await answer;
-  } catch (error) {
-    if (io.signal.aborted) {
-      throw error;
-    }
-    throw new ExpectedError(`no password was given for ${safeText(user)}, so nothing was sent`);
-  } finally {
-    prompt.close();
-    io.stderr.write('\n');
-  }
 }

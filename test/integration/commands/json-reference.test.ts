@@ -9,6 +9,7 @@ import path from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { AlarmRequest_AlarmAction, AlarmType } from '../../../proto/generated/etcdserverpb.js';
+import { isAccessField } from '../../../scripts/docs/json/access.js';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import { createAuthority } from '../../support/etcd/certificates.js';
 import { bytes, connect } from '../../support/etcd/connect.js';
@@ -386,7 +387,7 @@ test('the program prints the fields of docs/json.md, and no others', async (t) =
   // The unit test of the timeline prints each of its fields.
   const unseen = reference
     .listUnseen()
-    .filter((field) => !(rareFields.has(field) || /^timeline/iu.test(field)));
+    .filter((field) => !(rareFields.has(field) || isAccessField(field) || /^timeline/iu.test(field)));
   assert.deepEqual(unseen, [], 'the reference lists these fields, and no command printed them');
 });
 

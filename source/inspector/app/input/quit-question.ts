@@ -29,6 +29,7 @@ function stepWorker(step: PlanStep): string | undefined {
     case 'compact':
     case 'write':
     case 'disarm':
+    case 'change-access':
     case 'test-write':
     case 'restore-keys':
     case 'copy-keys':

@@ -1,0 +1,41 @@
+import { shellWord } from '../../../node-core/ports/shell-word.js';
+import { safeText } from '../../base/text/safe-text.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import type { CommandFlags } from '../../triage/etcd/typed-command.js';
+import type { AccessStep } from '../plans/access-step.js';
+import { type MaintenancePlan, type PlanResult, type RefusedPlan, refusePlan } from '../plans/plan.js';
+import type { AccountReader, AuthState } from './accounts.js';
+
+/** The part of a plan that differs between the changes. */
+export interface Draft extends Pick<MaintenancePlan, 'title' | 'happens' | 'undo'> {
+  readonly kind: 'draft';
+  readonly checks?: MaintenancePlan['checks'];
+  readonly next?: readonly string[];
+  /** The arguments of the same change in etcdctl, without a password. Undefined if they cannot be typed. */
+  readonly words: readonly string[] | undefined;
+  /** The last step is the wanted change. */
+  readonly steps: readonly AccessStep[];
+}
+
+export type Drafted = Draft | Exclude<PlanResult, { kind: 'plan' }>;
+
+export interface DraftContext {
+  readonly client: EtcdClient;
+  readonly signal: AbortSignal | undefined;
+  readonly commandFlags: CommandFlags;
+  /** The roots below which an API server may keep its objects. */
+  readonly registryRoots: readonly string[];
+}
+
+export interface AccountContext extends DraftContext, AuthState {
+  readonly accounts: AccountReader;
+}
+
+export const skipPlan = (reason: string): Drafted => ({ kind: 'needless', reason });
+
+export const refuseMissing = (what: 'user' | 'role', name: string): RefusedPlan =>
+  refusePlan(`there is no ${what} ${safeText(name)}; etcdscope ${what} list shows all`);
+
+/** The arguments of a command of this program, as safe text. */
+export const formatArguments = (...words: readonly string[]): string =>
+  words.map((word) => shellWord(safeText(word))).join(' ');

@@ -1,0 +1,74 @@
+import { safeText } from '../../base/text/safe-text.js';
+import { EtcdError } from '../../etcd/client/errors.js';
+import { isDenied } from '../../etcd/client/read-failure.js';
+import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
+import { confirmationFor } from '../plans/confirmation.js';
+import { type PlanResult, refusePlan } from '../plans/plan.js';
+import { checkAccessChange } from '../plans/plan-checks.js';
+import { collectPlanEvidence, type PlanningPorts } from '../prepare/prepare-plan.js';
+import { AccountReader } from './accounts.js';
+import { draftAuthChange } from './auth-plans.js';
+import type { AccessChange, LeaseChange } from './change.js';
+import type { DraftContext, Drafted } from './draft.js';
+import { draftLeaseChange } from './lease-plans.js';
+import { draftRoleChange } from './role-plans.js';
+import { draftUserChange } from './user-plans.js';
+
+type AccessPorts = PlanningPorts & Pick<DraftContext, 'commandFlags' | 'registryRoots'>;
+
+/** Probes the cluster, reads what the change touches, and plans it. */
+export async function prepareAccessChange(
+  ports: AccessPorts,
+  change: AccessChange,
+  contextName: string,
+): Promise<PlanResult> {
+  const evidence = await collectPlanEvidence(ports);
+  if (evidence.clusterId === undefined) {
+    return refusePlan(describeMissingMembers(evidence));
+  }
+  const drafted = await draftChange(change, { ...ports, signal: ports.signal }).catch((error: unknown) =>
+    error instanceof EtcdError ? refusePlan(safeText(error.message)) : Promise.reject(error),
+  );
+  if (drafted.kind !== 'draft') {
+    return drafted;
+  }
+  const { kind: _kind, words, checks = [], ...plan } = drafted;
+  const isTyped = words?.every((word) => safeText(word) === word) === true;
+  return {
+    kind: 'plan',
+    plan: {
+      ...plan,
+      action: change.kind,
+      sameAs: isTyped ? [{ program: 'etcdctl', words }] : [],
+      checks: [...checkAccessChange(evidence, change.kind), ...checks],
+      confirmation: confirmationFor(contextName, evidence),
+      clusterId: evidence.clusterId,
+    },
+  };
+}
+
+const isLeaseChange = (change: AccessChange): change is LeaseChange => change.kind.endsWith('-lease');
+
+async function draftChange(change: AccessChange, ports: DraftContext): Promise<Drafted> {
+  if (isLeaseChange(change)) {
+    return draftLeaseChange(change, ports);
+  }
+  const accounts = new AccountReader(ports.client.auth, ports.signal);
+  const context = { ...ports, accounts, ...(await accounts.readState()) };
+  const isAdmin =
+    !context.isEnabled ||
+    (await accounts.listRoles().then(
+      () => true,
+      (error: unknown) => (isDenied(error) ? false : Promise.reject(error)),
+    ));
+  if (!isAdmin) {
+    return refusePlan('only a user with the role root may change users, roles and authentication');
+  }
+  if ('user' in change) {
+    return draftUserChange(change, context);
+  }
+  if ('role' in change) {
+    return draftRoleChange(change, context);
+  }
+  return draftAuthChange(change, context);
+}

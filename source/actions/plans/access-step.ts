@@ -1,0 +1,56 @@
+import type { ResponseHeader } from '../../../proto/generated/etcdserverpb.js';
+
+export type AccessAction =
+  | 'grant-lease'
+  | 'renew-lease'
+  | 'revoke-lease'
+  | 'add-user'
+  | 'delete-user'
+  | 'change-password'
+  | 'grant-role'
+  | 'revoke-role'
+  | 'add-role'
+  | 'delete-role'
+  | 'grant-permission'
+  | 'revoke-permission'
+  | 'enable-auth'
+  | 'disable-auth';
+
+/** etcd's response. Only those that grant or renew a lease have `id` and `ttl`. */
+export interface AccessResponse {
+  readonly header: ResponseHeader | undefined;
+  readonly id?: bigint;
+  readonly ttl?: number;
+}
+
+/**
+ * One request that changes a lease, a user, a role or authentication. The request is a function, so that no password
+ * is in the data of a plan.
+ */
+export interface AccessStep {
+  readonly kind: 'change-access';
+  readonly action: AccessAction;
+  /** For the audit log. Safe text. */
+  readonly details: Readonly<Record<string, string | number>>;
+  /** @throws EtcdError */
+  readonly perform: () => Promise<{
+    readonly outcome: 'done' | 'failed';
+    readonly message: string;
+    readonly response?: AccessResponse;
+  }>;
+}
+
+/** Creates a step that is done when etcd accepts the request. `message` is safe text. */
+export function createAccessStep(
+  action: AccessAction,
+  details: AccessStep['details'],
+  message: string,
+  send: () => Promise<AccessResponse>,
+): AccessStep {
+  return {
+    kind: 'change-access',
+    action,
+    details,
+    perform: async () => ({ outcome: 'done', message, response: await send() }),
+  };
+}

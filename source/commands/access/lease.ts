@@ -1,0 +1,234 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { describeMissingLease } from '../../actions/access/lease-plans.js';
+import { parseTtl, ttlForms } from '../../actions/edit/parse-ttl.js';
+import type { AccessResponse } from '../../actions/plans/access-step.js';
+import { bytesField } from '../../base/text/json-output.js';
+import { formatCount, formatNumber, hexLease, secondMs, unknownText } from '../../base/text/quantities.js';
+import { keyText, safeText } from '../../base/text/safe-text.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { EtcdError, type EtcdErrorKind } from '../../etcd/client/errors.js';
+import {
+  formatSeconds,
+  type Lease,
+  listLeaseIds,
+  readLease,
+  readLeases,
+} from '../../keyspace/leases/read-lease.js';
+import { writeOutput } from '../etcdctl/printers/output.js';
+import { type Invocation, UsageError } from '../shared/command.js';
+import { withClient } from '../shared/connection.js';
+import { parseCountFlag } from '../shared/numbers.js';
+import { createPrinter } from '../shared/output/printer.js';
+import { rightAligned, type Table } from '../shared/output/table.js';
+import { linesText, write } from '../shared/output/write.js';
+import {
+  createActionCommand,
+  formatChange,
+  loadEtcdctlPrinter,
+  planAndRunChange,
+  runChange,
+  showResult,
+} from './run-action.js';
+
+const listedByDefault = 200;
+
+export const leaseCommand = createActionCommand(
+  {
+    name: 'lease',
+    summary: "list etcd's leases with their time left and keys; grant, keep alive or revoke one",
+    flags: [
+      { name: 'keys', type: 'boolean', actions: ['timetolive'], description: 'list all keys of the lease' },
+      {
+        name: 'limit',
+        type: 'string',
+        placeholder: 'N',
+        actions: ['list'],
+        description: `read at most N leases (default ${listedByDefault})`,
+      },
+      {
+        name: 'once',
+        type: 'boolean',
+        actions: ['keep-alive'],
+        description: 'renew the lease once, and end',
+      },
+      {
+        name: 'bypass-kubernetes',
+        type: 'boolean',
+        actions: ['revoke'],
+        description: 'allow a lease with keys that belong to Kubernetes; the API server is bypassed',
+      },
+    ],
+    examples: [
+      { line: 'etcdscope lease list', does: 'show the leases with TTL, time left and keys' },
+      { line: 'etcdscope lease grant 60', does: 'create a lease of 60 seconds, for put --lease' },
+      { line: 'etcdscope lease timetolive 694d8e1f2a3b4c05 --keys', does: 'show a lease and all its keys' },
+      { line: 'etcdscope lease keep-alive 694d8e1f2a3b4c05 --once', does: 'reset its time left to its TTL' },
+      { line: 'etcdscope lease revoke 694d8e1f2a3b4c05 --dry-run', does: 'show which keys would go with it' },
+    ],
+  },
+  {
+    list: {
+      operands: '',
+      summary: 'list the leases with TTL, time left and keys',
+      isChange: false,
+      run: list,
+    },
+    timetolive: { operands: 'LEASE', summary: 'show one lease', isChange: false, run: show },
+    grant: {
+      operands: 'TTL',
+      summary: 'create a lease; TTL is seconds, or a time such as 10m',
+      isChange: true,
+      run: grant,
+    },
+    'keep-alive': {
+      operands: 'LEASE',
+      summary: 'renew a lease until the command is stopped',
+      isChange: true,
+      run: keepAlive,
+    },
+    revoke: { operands: 'LEASE', summary: 'end a lease, and delete its keys', isChange: true, run: revoke },
+  },
+);
+
+function parseLease({ operands: [text = ''] }: Invocation): bigint {
+  if (!/^[0-9a-f]{1,16}$/iu.test(text)) {
+    throw new UsageError(`LEASE is up to 16 hexadecimal digits, not ${safeText(JSON.stringify(text))}`);
+  }
+  return BigInt.asIntN(64, BigInt(`0x${text}`));
+}
+
+function leaseJson({ id, ttlSeconds, remainingSeconds, keyCount, keys }: Lease) {
+  return {
+    lease: hexLease(id),
+    ttlSeconds,
+    remainingSeconds,
+    keyCount,
+    keys: keys.map((key) => bytesField('key', key)),
+  };
+}
+
+function leaseTable(leases: readonly Lease[]): Table {
+  return {
+    columns: ['LEASE', rightAligned('TTL'), rightAligned('LEFT'), rightAligned('KEYS'), 'FIRST KEY'],
+    rows: leases.map(({ id, ttlSeconds, remainingSeconds, keyCount, keys: [first] }) => [
+      hexLease(id),
+      formatSeconds(ttlSeconds),
+      formatSeconds(remainingSeconds),
+      keyCount === undefined ? unknownText : formatNumber(keyCount),
+      keyCount === undefined ? 'this user may not read its keys' : keyText(first ?? new Uint8Array()),
+    ]),
+  };
+}
+
+function list(invocation: Invocation): Promise<number> {
+  const { signal } = invocation.io;
+  const limit = parseCountFlag(invocation.flags, 'limit', listedByDefault, 1);
+  const read = async ({ lease }: EtcdClient) => {
+    const ids = await listLeaseIds(lease, signal);
+    const leases = await readLeases(lease, ids.slice(0, limit), 1, signal);
+    const complete = ids.length <= limit;
+    const total = formatCount(complete ? leases.length : ids.length, 'lease');
+    return {
+      json: () => ({ leases: leases.map(leaseJson), total: complete ? leases.length : ids.length, complete }),
+      table: () => leaseTable(leases),
+      notes: () =>
+        complete ? `${total}\n` : `${formatNumber(leases.length)} of ${total}; --limit shows more\n`,
+    };
+  };
+  return showResult(invocation, read, async (printer, { lease }) =>
+    printer.leaseList(await lease.list({ signal })),
+  );
+}
+
+function show(invocation: Invocation): Promise<number> {
+  const { signal } = invocation.io;
+  const id = parseLease(invocation);
+  const keys = invocation.flags.has('keys');
+  const read = async (client: EtcdClient) => {
+    const lease = await readLease(client.lease, id, keys ? Number.POSITIVE_INFINITY : 1, signal);
+    if (lease === undefined) {
+      throw new ExpectedError(describeMissingLease(id));
+    }
+    const count =
+      lease.keyCount === undefined ? 'this user may not read its keys' : formatCount(lease.keyCount, 'key');
+    const head = `lease ${hexLease(id)}: TTL ${formatSeconds(lease.ttlSeconds)}, ${formatSeconds(lease.remainingSeconds)} left, ${count}`;
+    return {
+      json: () => leaseJson(lease),
+      text: () => linesText([head, ...(keys ? lease.keys.map((key) => `  ${keyText(key)}`) : [])]),
+    };
+  };
+  return showResult(invocation, read, async (printer, { lease }) =>
+    printer.leaseTimeToLive(await lease.timeToLive({ id, keys }, { signal }), keys),
+  );
+}
+
+function grant(invocation: Invocation): Promise<number> {
+  const [text = ''] = invocation.operands;
+  const ttlSeconds = parseTtl(text);
+  if (ttlSeconds === undefined) {
+    throw new UsageError(`TTL is ${ttlForms}, not ${safeText(JSON.stringify(text))}`);
+  }
+  return runChange({ kind: 'grant-lease', ttlSeconds }, invocation);
+}
+
+function revoke(invocation: Invocation): Promise<number> {
+  const bypasses = invocation.flags.has('bypass-kubernetes');
+  return runChange({ kind: 'revoke-lease', id: parseLease(invocation), bypasses }, invocation);
+}
+
+function keepAlive(invocation: Invocation): Promise<number> {
+  const id = parseLease(invocation);
+  const isRepeated = !invocation.flags.has('once');
+  return withClient(invocation, (client, target) =>
+    planAndRunChange(
+      { kind: 'renew-lease', id, isRepeated },
+      client,
+      target,
+      invocation,
+      isRepeated ? (first) => renewUntilStopped(client, id, first, invocation) : undefined,
+    ),
+  );
+}
+
+/** A lease outlives these failures: a new leader gives it its whole TTL again. */
+const transientErrors: ReadonlySet<EtcdErrorKind> = new Set(['unreachable', 'timeout', 'no-leader']);
+
+/** Timers overflow after 24 days. */
+const pauseSecondsMax = 3_600;
+
+/** Renews after each third of the TTL, as etcd's clients do. @throws the signal's reason, or when the lease is gone */
+async function renewUntilStopped(
+  client: EtcdClient,
+  id: bigint,
+  first: AccessResponse,
+  invocation: Invocation,
+): Promise<never> {
+  const { io } = invocation;
+  const { signal } = io;
+  const etcdctlPrinter = await loadEtcdctlPrinter(invocation);
+  const printer = createPrinter(invocation);
+  const reportFailure = async (error: unknown): Promise<undefined> => {
+    if (signal.aborted || !(error instanceof EtcdError && transientErrors.has(error.kind))) {
+      throw error;
+    }
+    await write(io.stderr, `not renewed, retrying: ${safeText(error.message)}\n`);
+  };
+  for (let response: AccessResponse | undefined = first; ; ) {
+    const ttlSeconds = response?.ttl ?? 1;
+    if (ttlSeconds <= 0) {
+      throw new ExpectedError(describeMissingLease(id));
+    }
+    if (response !== undefined) {
+      const record = {
+        json: () => ({ lease: hexLease(id), ttlSeconds }),
+        text: () => `lease ${hexLease(id)} is renewed for ${formatSeconds(ttlSeconds)}\n`,
+      };
+      await (etcdctlPrinter === undefined
+        ? printer.printRecords([record])
+        : writeOutput(io.stdout, formatChange(etcdctlPrinter, response)));
+    }
+    await sleep(Math.min(pauseSecondsMax, ttlSeconds / 3) * secondMs, undefined, { signal });
+    response = await client.lease.keepAliveOnce(id, { signal }).catch(reportFailure);
+  }
+}

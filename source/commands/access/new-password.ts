@@ -1,0 +1,42 @@
+import { addAbortSignal } from 'node:stream';
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { askPassword } from '../shared/ask-password.js';
+import { type CommandIo, type Invocation, UsageError } from '../shared/command.js';
+
+/** Asks twice on a terminal, and takes the first line of stdin otherwise. A dry run needs no real password. */
+export async function readNewPassword(user: string, { flags, io }: Invocation): Promise<string> {
+  if (flags.has('dry-run')) {
+    return 'never sent';
+  }
+  if (io.stdin.isTTY !== true) {
+    return readFirstLine(io);
+  }
+  const password = await askPassword(user, io, `New password of ${safeText(user)}: `);
+  if (password !== (await askPassword(user, io, 'The same again: '))) {
+    throw new ExpectedError('the two passwords differ, so nothing was done');
+  }
+  return password;
+}
+
+/** Far more than a password may have, so that the plan refuses a line that is cut here. */
+const lineBytesMax = 1_024;
+
+async function readFirstLine({ stdin, signal }: CommandIo): Promise<string> {
+  let bytes = Buffer.alloc(0);
+  for await (const chunk of addAbortSignal(signal, stdin)) {
+    bytes = Buffer.concat([bytes, Buffer.from(chunk)]);
+    if (bytes.includes('\n') || bytes.length > lineBytesMax) {
+      break;
+    }
+  }
+  // The decoder drops a byte order mark.
+  const [line = ''] = new TextDecoder().decode(bytes).split(/\r?\n/u);
+  if (line === '') {
+    throw new UsageError('stdin has no password; pipe one in, or run the command on a terminal');
+  }
+  if (/[\0\ufffd]/u.test(line)) {
+    throw new UsageError('the password on stdin is not UTF-8 text; convert it, or type it on a terminal');
+  }
+  return line;
+}

@@ -1,0 +1,163 @@
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import type { Permission } from '../../../proto/generated/authpb.js';
+import { AccountReader, accountsMax } from '../../actions/access/accounts.js';
+import { refuseMissing } from '../../actions/access/draft.js';
+import { describePermissions, permissionTypes } from '../../actions/access/rights.js';
+import { safeText } from '../../base/text/safe-text.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { type FlagValues, type Invocation, UsageError } from '../shared/command.js';
+import { fromKeyRange, prefixRange } from '../shared/key-range.js';
+import { parseCountFlag } from '../shared/numbers.js';
+import { linesText } from '../shared/output/write.js';
+import { roleJson } from './rights-json.js';
+import {
+  createActionCommand,
+  describeAuthOff,
+  describeLimit,
+  parseName,
+  runChange,
+  showResult,
+} from './run-action.js';
+
+const permissionActions = ['grant-permission', 'revoke-permission'];
+
+export const roleCommand = createActionCommand(
+  {
+    name: 'role',
+    summary: 'list the roles with their permissions; add or delete one, grant or revoke a permission',
+    flags: [
+      {
+        name: 'prefix',
+        type: 'boolean',
+        actions: permissionActions,
+        description: 'all keys that begin with KEY',
+      },
+      { name: 'from-key', type: 'boolean', actions: permissionActions, description: 'all keys from KEY on' },
+      {
+        name: 'limit',
+        type: 'string',
+        placeholder: 'N',
+        actions: ['list'],
+        description: `read at most N roles (default ${accountsMax})`,
+      },
+    ],
+    examples: [
+      { line: 'etcdscope role add app', does: 'add a role without permissions' },
+      {
+        line: 'etcdscope role grant-permission app readwrite /app/ --prefix',
+        does: 'let its users read and write all keys below /app/',
+      },
+      { line: 'etcdscope role list', does: 'list the roles with their permissions' },
+      { line: 'etcdscope role delete app --dry-run', does: 'show who would lose which keys' },
+    ],
+  },
+  {
+    list: { operands: '', summary: 'list the roles with their permissions', isChange: false, run: list },
+    get: { operands: 'ROLE', summary: 'show the permissions of a role', isChange: false, run: show },
+    add: {
+      operands: 'ROLE',
+      summary: 'add a role',
+      isChange: true,
+      run: (invocation) => runChange({ kind: 'add-role', role: parseRole(invocation) }, invocation),
+    },
+    delete: {
+      operands: 'ROLE',
+      summary: 'delete a role, and take it from its users',
+      isChange: true,
+      run: (invocation) => runChange({ kind: 'delete-role', role: parseRole(invocation) }, invocation),
+    },
+    'grant-permission': {
+      operands: 'ROLE TYPE KEY [RANGE_END]',
+      summary: 'allow a key or a range; TYPE is read, write or readwrite',
+      isChange: true,
+      run: grant,
+    },
+    'revoke-permission': {
+      operands: 'ROLE KEY [RANGE_END]',
+      summary: 'remove the permission for exactly this key or range',
+      isChange: true,
+      run: revoke,
+    },
+  },
+);
+
+function parseRole({ operands }: Invocation): string {
+  return parseName(operands[0], 'role');
+}
+
+function list(invocation: Invocation): Promise<number> {
+  const { signal } = invocation.io;
+  const limit = parseCountFlag(invocation.flags, 'limit', accountsMax, 1);
+  const read = async ({ auth }: EtcdClient) => {
+    const accounts = new AccountReader(auth, signal);
+    const names = await accounts.listRoles();
+    const roles = await accounts.readRoles(names.slice(0, limit));
+    return {
+      json: () => ({ roles: roles.map(roleJson), complete: names.length <= limit }),
+      table: () => ({
+        columns: ['ROLE', 'PERMISSIONS'],
+        rows: roles.map((role) => [safeText(role.name), describePermissions(role).join(', ')]),
+      }),
+      notes: async () => describeLimit(names.length, limit, 'role') + (await describeAuthOff(accounts)),
+    };
+  };
+  return showResult(invocation, read, async (printer, { auth }) =>
+    printer.roleList(await auth.roleList({ signal })),
+  );
+}
+
+function show(invocation: Invocation): Promise<number> {
+  const { signal } = invocation.io;
+  const name = parseRole(invocation);
+  const read = async ({ auth }: EtcdClient) => {
+    const accounts = new AccountReader(auth, signal);
+    const role = await accounts.findRole(name);
+    if (role === undefined) {
+      throw new ExpectedError(refuseMissing('role', name).reason);
+    }
+    return {
+      json: () => roleJson(role),
+      text: () =>
+        linesText([`role ${safeText(name)}`, ...describePermissions(role).map((each) => `  ${each}`)]),
+      notes: () => describeAuthOff(accounts),
+    };
+  };
+  return showResult(invocation, read, async (printer, { auth }) =>
+    printer.roleGet(await auth.roleGet(name, { signal }), name),
+  );
+}
+
+function grant(invocation: Invocation): Promise<number> {
+  const [, type = '', ...keys] = invocation.operands;
+  const permType = permissionTypes.get(type.toLowerCase());
+  if (permType === undefined) {
+    throw new UsageError(`TYPE is read, write or readwrite, not ${safeText(JSON.stringify(type))}`);
+  }
+  const permission = { permType, ...parseRange(keys, invocation.flags) };
+  return runChange({ kind: 'grant-permission', role: parseRole(invocation), permission }, invocation);
+}
+
+function revoke(invocation: Invocation): Promise<number> {
+  const range = parseRange(invocation.operands.slice(1), invocation.flags);
+  return runChange({ kind: 'revoke-permission', role: parseRole(invocation), range }, invocation);
+}
+
+function parseRange(
+  [first = '', end]: readonly string[],
+  flags: FlagValues,
+): Pick<Permission, 'key' | 'rangeEnd'> {
+  if ([end !== undefined, flags.has('prefix'), flags.has('from-key')].filter(Boolean).length > 1) {
+    throw new UsageError('use only one of RANGE_END, --prefix and --from-key');
+  }
+  const key = Buffer.from(first);
+  if (flags.has('prefix')) {
+    return prefixRange(key);
+  }
+  if (flags.has('from-key')) {
+    return fromKeyRange(key);
+  }
+  if (key.length === 0) {
+    throw new UsageError('KEY is empty, and etcd has no empty key; for all keys, add --prefix');
+  }
+  return { key, rangeEnd: Buffer.from(end ?? '') };
+}

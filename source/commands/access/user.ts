@@ -1,0 +1,188 @@
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { AccountReader, accountsMax } from '../../actions/access/accounts.js';
+import { refuseMissing } from '../../actions/access/draft.js';
+import { describePermissions, describeRights, grantsOfUser } from '../../actions/access/rights.js';
+import { safeText } from '../../base/text/safe-text.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { type Invocation, UsageError } from '../shared/command.js';
+import { parseCountFlag } from '../shared/numbers.js';
+import { linesText } from '../shared/output/write.js';
+import { readNewPassword } from './new-password.js';
+import { userJson } from './rights-json.js';
+import {
+  createActionCommand,
+  describeAuthOff,
+  describeLimit,
+  parseName,
+  runChange,
+  showResult,
+} from './run-action.js';
+
+export const userCommand = createActionCommand(
+  {
+    name: 'user',
+    summary: 'list the users, and show what one may do; add or delete one, change its password or roles',
+    flags: [
+      {
+        name: 'detail',
+        type: 'boolean',
+        actions: ['get'],
+        description: 'also list the permissions of each role',
+      },
+      {
+        name: 'limit',
+        type: 'string',
+        placeholder: 'N',
+        actions: ['list'],
+        description: `read at most N users (default ${accountsMax})`,
+      },
+      {
+        name: 'interactive',
+        type: 'boolean',
+        actions: ['add', 'passwd'],
+        description:
+          'accepted as in etcdctl: the password is asked for on a terminal, and read from stdin otherwise',
+      },
+      {
+        name: 'new-user-password',
+        type: 'string',
+        placeholder: 'PASSWORD',
+        actions: ['add'],
+        description: 'password of the new user; visible in the process list, so prefer the prompt or stdin',
+      },
+      {
+        name: 'no-password',
+        type: 'boolean',
+        actions: ['add'],
+        description: 'the user logs in only with a certificate that has its name as common name',
+      },
+    ],
+    examples: [
+      { line: 'etcdscope user add ann', does: 'ask for a password, and add the user' },
+      { line: 'etcdscope user grant-role ann root --dry-run', does: 'show what ann could do with that role' },
+      { line: 'etcdscope user get ann', does: 'show which keys ann may read and write' },
+      { line: 'etcdscope user list', does: 'list the users with their roles' },
+    ],
+  },
+  {
+    list: { operands: '', summary: 'list the users with their roles', isChange: false, run: list },
+    get: { operands: 'USER', summary: 'show what a user may do', isChange: false, run: show },
+    add: {
+      operands: 'USER',
+      summary: 'add a user; USER:PASSWORD also gives the password',
+      isChange: true,
+      run: add,
+    },
+    passwd: {
+      operands: 'USER',
+      summary: 'change the password of a user',
+      isChange: true,
+      run: changePassword,
+    },
+    delete: {
+      operands: 'USER',
+      summary: 'delete a user',
+      isChange: true,
+      run: (invocation) => runChange({ kind: 'delete-user', user: parseUser(invocation) }, invocation),
+    },
+    'grant-role': {
+      operands: 'USER ROLE',
+      summary: 'give a role to a user',
+      isChange: true,
+      run: (invocation) => changeRole('grant-role', invocation),
+    },
+    'revoke-role': {
+      operands: 'USER ROLE',
+      summary: 'take a role from a user',
+      isChange: true,
+      run: (invocation) => changeRole('revoke-role', invocation),
+    },
+  },
+);
+
+function parseUser({ operands }: Invocation): string {
+  return parseName(operands[0], 'user');
+}
+
+function list(invocation: Invocation): Promise<number> {
+  const { signal } = invocation.io;
+  const limit = parseCountFlag(invocation.flags, 'limit', accountsMax, 1);
+  const read = async ({ auth }: EtcdClient) => {
+    const accounts = new AccountReader(auth, signal);
+    const names = await accounts.listUsers();
+    const users = await accounts.readUsers(names.slice(0, limit));
+    const roles = await accounts.readRoles([...new Set(users.flatMap((user) => user.roles))]);
+    return {
+      json: () => ({ users: users.map((user) => userJson(user, roles)), complete: names.length <= limit }),
+      table: () => ({
+        columns: ['USER', 'ROLES'],
+        rows: users.map((user) => [safeText(user.name), safeText(user.roles.join(', '))]),
+      }),
+      notes: async () => describeLimit(names.length, limit, 'user') + (await describeAuthOff(accounts)),
+    };
+  };
+  return showResult(invocation, read, async (printer, { auth }) =>
+    printer.userList(await auth.userList({ signal })),
+  );
+}
+
+function show(invocation: Invocation): Promise<number> {
+  const { signal } = invocation.io;
+  const name = parseUser(invocation);
+  const read = async ({ auth }: EtcdClient) => {
+    const accounts = new AccountReader(auth, signal);
+    const user = await accounts.findUser(name);
+    if (user === undefined) {
+      throw new ExpectedError(refuseMissing('user', name).reason);
+    }
+    const roles = await accounts.readRoles(user.roles);
+    const details = roles.flatMap((role) => [
+      `role ${safeText(role.name)}`,
+      ...describePermissions(role).map((each) => `  ${each}`),
+    ]);
+    return {
+      json: () => userJson(user, roles),
+      text: () =>
+        linesText([
+          `user ${safeText(name)}`,
+          `  roles: ${safeText(user.roles.join(', ')) || 'none'}`,
+          ...describeRights(user.roles, grantsOfUser(user, roles)).map((right) => `  ${right}`),
+          ...(invocation.flags.has('detail') ? details : []),
+        ]),
+      notes: () => describeAuthOff(accounts),
+    };
+  };
+  return showResult(invocation, read, async (printer, { auth }) =>
+    printer.userGet(await auth.userGet(name, { signal }), name),
+  );
+}
+
+async function add(invocation: Invocation): Promise<number> {
+  const { flags, operands } = invocation;
+  const given = flags.get('new-user-password');
+  if (flags.has('no-password') && given !== undefined) {
+    throw new UsageError('use only one of --no-password and --new-user-password');
+  }
+  // As in etcdctl, a colon belongs to the name if a flag settles the password. Common names often have one.
+  if (flags.has('no-password') || typeof given === 'string') {
+    const password = typeof given === 'string' ? given : undefined;
+    return runChange({ kind: 'add-user', user: parseUser(invocation), password }, invocation);
+  }
+  const [, name, typed] = /^([^:]*)(?::(.*))?$/su.exec(operands[0] ?? '') ?? [];
+  const user = parseName(name, 'user');
+  const password = typed ?? (await readNewPassword(user, invocation));
+  return runChange({ kind: 'add-user', user, password }, invocation);
+}
+
+async function changePassword(invocation: Invocation): Promise<number> {
+  const user = parseUser(invocation);
+  const password = await readNewPassword(user, invocation);
+  return runChange({ kind: 'change-password', user, password }, invocation);
+}
+
+function changeRole(kind: 'grant-role' | 'revoke-role', invocation: Invocation): Promise<number> {
+  return runChange(
+    { kind, user: parseUser(invocation), role: parseName(invocation.operands[1], 'role') },
+    invocation,
+  );
+}

@@ -1,0 +1,29 @@
+import { Writable } from 'node:stream';
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { safeText } from '../../base/text/safe-text.js';
+import type { CommandIo } from './command.js';
+
+/** Echo is off before the prompt appears. */
+export async function askPassword(
+  user: string,
+  io: CommandIo,
+  question = `Password of ${safeText(user)}: `,
+): Promise<string> {
+  const silent = new Writable({ write: (_chunk, _encoding, done) => done() });
+  // Loaded only here, because most connections need no password.
+  const { createInterface } = await import('node:readline/promises');
+  const prompt = createInterface({ input: io.stdin, output: silent, terminal: true });
+  try {
+    const answer = prompt.question('', { signal: io.signal });
+    io.stderr.write(question);
+    return await answer;
+  } catch (error) {
+    if (io.signal.aborted) {
+      throw error;
+    }
+    throw new ExpectedError(`no password was given for ${safeText(user)}, so nothing was sent`);
+  } finally {
+    prompt.close();
+    io.stderr.write('\n');
+  }
+}
