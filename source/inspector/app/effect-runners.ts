@@ -1,5 +1,6 @@
 /** The code that does the inspector's I/O. The first frame does not need it, so it is imported dynamically. */
 
+import { accessSlots, runAccessEffect } from '../access/effects/run.js';
 import { actionsSlots, runActionsEffect } from '../actions/effects/run.js';
 import { contextsSlots, runContextsEffect } from '../contexts/effects/run.js';
 import { keysSlots, runKeysEffect } from '../keys/effects/run.js';
@@ -24,5 +25,6 @@ export const effectRunners: EffectRunners = {
   objects: { run: runObjectsEffect },
   undelete: { run: runUndeleteEffect },
   time: { run: runTimeEffect, slots: timeSlots },
+  access: { run: runAccessEffect, slots: accessSlots },
   contexts: { run: runContextsEffect, slots: contextsSlots },
 };

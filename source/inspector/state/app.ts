@@ -1,6 +1,8 @@
 // The inspector's whole state, and the reducer that passes events and intents to the domains.
 
 import { InvariantError } from '../../base/errors/invariant-error.js';
+import { reduceAccess } from '../access/reduce.js';
+import { type AccessEffect, type AccessEvent, type AccessState, initialAccess } from '../access/state.js';
 import { reduceActions } from '../actions/reduce.js';
 import {
   type ActionsEffect,
@@ -73,6 +75,7 @@ export interface DomainStates {
   readonly actions: ActionsState;
   readonly objects: ObjectsState;
   readonly time: TimeState;
+  readonly access: AccessState;
   readonly contexts: ContextsState;
   readonly undelete: UndeleteState;
 }
@@ -87,6 +90,7 @@ export interface DomainEvents {
   readonly actions: ActionsEvent;
   readonly objects: ObjectsEvent;
   readonly time: TimeEvent;
+  readonly access: AccessEvent;
   readonly contexts: ContextsEvent;
   readonly undelete: UndeleteEvent;
 }
@@ -101,6 +105,7 @@ export interface DomainEffects {
   readonly actions: ActionsEffect;
   readonly objects: ObjectsEffect;
   readonly time: TimeEffect;
+  readonly access: AccessEffect;
   readonly contexts: ContextsEffect;
   readonly undelete: UndeleteEffect;
 }
@@ -108,7 +113,7 @@ export interface DomainEffects {
 export type DomainId = keyof DomainStates;
 
 /** The order in which domains receive session events. */
-const domainIds: readonly DomainId[] = [...paneIds, 'time', 'contexts', 'undelete'];
+const domainIds: readonly DomainId[] = [...paneIds, 'time', 'access', 'contexts', 'undelete'];
 
 export interface AppState extends DomainStates {
   readonly ui: UiState;
@@ -149,6 +154,7 @@ const reducers: Reducers = {
   actions: reduceActions,
   objects: reduceObjects,
   time: reduceTime,
+  access: reduceAccess,
   contexts: reduceContexts,
   undelete: reduceUndelete,
 };
@@ -163,6 +169,7 @@ export const initialApp: AppState = {
   actions: initialActions,
   objects: initialObjects,
   time: initialTime,
+  access: initialAccess,
   contexts: initialContexts,
   undelete: initialUndelete,
   ui: initialUi,
@@ -241,10 +248,15 @@ function routeIntent(intent: Intent): readonly AppEvent[] {
   }
 }
 
-/** Tells the UI that an action has ended, because quitting may wait for that. */
+/** Tells the UI that an action has ended, because quitting may wait for that. An open list of leases or users is read again. */
 function reportRunEnd(event: AppEvent): readonly AppEvent[] {
   const isOver = event.to === 'actions' && event.event.type === 'run-ended';
-  return isOver ? [{ to: 'ui', event: { type: 'run-over' } }] : [];
+  return isOver
+    ? [
+        { to: 'ui', event: { type: 'run-over' } },
+        { to: 'access', event: { type: 'reload-wanted' } },
+      ]
+    : [];
 }
 
 /** Shows the overview the log of Watch, so that it needs no watch of its own. */

@@ -153,6 +153,18 @@ export const globalBindings: readonly AppBinding[] = [
     ],
   },
   {
+    keys: ['X'],
+    action: 'app.etcd-leases',
+    description: "etcd's leases with time left and keys; grant, keep alive, revoke",
+    run: () => [{ to: 'access', event: { type: 'list-opened', kind: 'leases' } }],
+  },
+  {
+    keys: ['U'],
+    action: 'app.users',
+    description: "etcd's users and roles: what each may do; authentication",
+    run: () => [{ to: 'access', event: { type: 'list-opened', kind: 'users' } }],
+  },
+  {
     keys: ['ctrl+z'],
     action: 'app.suspend',
     description: 'suspend and return to the shell; fg resumes',

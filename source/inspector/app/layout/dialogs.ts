@@ -6,7 +6,7 @@ import { paneIds } from '../../state/intent.js';
 import { type DialogHostId, dialogOf } from './panes.js';
 
 /** In order of precedence: if several domains have an open dialog, the first one shows it. */
-const hostIds: readonly DialogHostId[] = ['contexts', 'undelete', ...paneIds, 'time'];
+const hostIds: readonly DialogHostId[] = ['contexts', 'undelete', ...paneIds, 'access', 'time'];
 
 /** Returns the domain whose dialog is shown, or undefined. */
 export function findDialogHost(state: AppState): DialogHostId | undefined {

@@ -1,5 +1,6 @@
 /** The list of all panes, and access to their content and dialogs. */
 
+import { accessDialog, findAccessTypingHandler } from '../../access/view/dialog.js';
 import { actionsPane } from '../../actions/view/pane.js';
 import type {
   DialogModel,
@@ -41,8 +42,8 @@ export function contentOf<Id extends PaneId>(state: AppState, id: Id, size: Pane
   return pane.view(state[id], size, { nowMs: state.ui.nowMs });
 }
 
-/** The domains that can open a dialog: the panes, the choice of another cluster, what was deleted, and the timeline. */
-export type DialogHostId = PaneId | 'contexts' | 'undelete' | 'time';
+/** The domains that can open a dialog: the panes, leases and users, the choice of another cluster, what was deleted, and the timeline. */
+export type DialogHostId = PaneId | 'access' | 'contexts' | 'undelete' | 'time';
 
 /** Returns undefined for a key that it leaves to the bindings. */
 type TypingHandler<Id extends DialogHostId> = (press: KeyPress) => readonly DomainEvents[Id][] | undefined;
@@ -85,6 +86,7 @@ function createDialogHost<Id extends DialogHostId>({ dialog, typing }: DialogHos
 }
 
 export const dialogHosts: { readonly [Id in DialogHostId]: DialogHost<Id> } = {
+  access: createDialogHost<'access'>({ dialog: accessDialog, typing: findAccessTypingHandler }),
   contexts: createDialogHost<'contexts'>({ dialog: contextsDialog, typing: findContextsTypingHandler }),
   undelete: createDialogHost<'undelete'>({ dialog: undeleteDialog, typing: findUndeleteTypingHandler }),
   time: createDialogHost<'time'>({ dialog: timeDialog, typing: findTimeTypingHandler }),

@@ -1,9 +1,11 @@
 // Reads the children of one directory in portions, and sends them to the tree.
 
+import type { KeyValue } from '../../../../proto/generated/mvccpb.js';
 import { type ByteString, fromBytes } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { EtcdError } from '../../../etcd/client/errors.js';
 import { isCompacted } from '../../../etcd/client/read-failure.js';
+import { addLockLeases, candidatesMax } from '../../../keyspace/leases/locks.js';
 import { directoriesAbove } from '../../../keyspace/tree/child.js';
 import type { Discovery } from '../../../keyspace/tree/discovery.js';
 import { DirectoryListing, type ListingPorts } from '../../../keyspace/tree/listing.js';
@@ -119,7 +121,9 @@ export class ListingRun {
         if (this.#ports.budget.waitMs > pacedMs) {
           this.#report({ kind: 'reading', isPaced: true });
         }
-        const more = await this.#listing.readDiscoveries(signal);
+        const listed = await this.#listing.readDiscoveries(signal);
+        const mayBeLock = this.#listing.cost.keysRead <= candidatesMax;
+        const more = mayBeLock ? await addLockLeases(listed, (key) => this.#readKey(key, signal)) : listed;
         children += more.filter(({ kind }) => kind !== 'counted').length;
         this.#found.push(...more);
         const isDue = this.#ports.nowMs() - this.#reportedMs >= reportMs;
@@ -131,6 +135,17 @@ export class ListingRun {
       return signal.aborted ? undefined : error;
     }
     return undefined;
+  }
+
+  /** Never rejects, because the children that are already listed must reach the tree. */
+  async #readKey(key: Uint8Array, signal: AbortSignal): Promise<KeyValue | undefined> {
+    try {
+      await this.#ports.budget.waitForRequest(signal);
+      const request = { key, serializable: true, revision: this.#listing.revision ?? 0 };
+      return (await this.#ports.range(request, { signal })).kvs[0];
+    } catch {
+      return undefined;
+    }
   }
 
   #report(reading: Reading): void {

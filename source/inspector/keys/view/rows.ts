@@ -8,6 +8,7 @@ import { span, spreadRow } from '../../../base/text/rows.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
 import type { ViewContext } from '../../components/pane-model.js';
 import type { Child, Leaf } from '../children.js';
+import { findLockPlace } from '../locks.js';
 import type { TreeRow } from '../rows.js';
 import type { SearchMatch } from '../search.js';
 import type { SortOrder } from '../sort.js';
@@ -52,6 +53,13 @@ function rightText({ leaf, directory }: Child, sortedBy: SortOrder): readonly [t
   return [leaf === undefined ? '' : leafText(leaf, sortedBy), 'dim'];
 }
 
+function lockText(place: number | undefined): readonly [text: string, tone: Tone] | undefined {
+  if (place === undefined) {
+    return undefined;
+  }
+  return place === 0 ? ['holder', 'ok'] : [`waits #${place}`, 'warning'];
+}
+
 /** The field by which the keys are sorted. */
 function leafText({ modRevision, version, lease }: Leaf, sortedBy: SortOrder): string {
   switch (sortedBy) {
@@ -75,7 +83,7 @@ export interface TreeStyle {
 
 function childRow(row: Extract<TreeRow, { kind: 'child' }>, { width, clock, sortedBy }: TreeStyle): Row {
   const { parent, child, isOpen, depth } = row;
-  const [right, tone] = rightText(child, sortedBy);
+  const [right, tone] = lockText(findLockPlace(parent, child.name)) ?? rightText(child, sortedBy);
   const sign = child.directory === undefined ? '  ' : isOpen ? '▾ ' : '▸ ';
   const indent = indentation(depth, width);
   const changedMs = Math.max(child.leaf?.changedMs ?? 0, child.directory?.changedMs ?? 0);
