@@ -41,6 +41,10 @@ function spellOutShortFlags(letters: string, specs: readonly FlagSpec[]): readon
 export function spellOutBooleans(argv: readonly string[], specs: readonly FlagSpec[]): readonly string[] {
   const [before, operands] = splitAtDashes(argv);
   const spelled = before.map((argument) => {
+    // meow would take a bare `--no-password` for the opposite of `--password`.
+    if (argument.startsWith('--no-') && specs.some(({ name }) => argument === `--${name}`)) {
+      return `${argument}=true`;
+    }
     const [, name, value = ''] = /^--([^=]+)=(.*)$/su.exec(argument) ?? [];
     if (
       !specs.some(

@@ -160,6 +160,8 @@ async function testRoles(t: TestContext, { etcd, run, json }: Shell): Promise<vo
   await t.test('nobody removes their own rights, or those of root', async () => {
     const asAnn = (line: string) => run(`${line} --yes --user ann:hunter3`);
     await assert.rejects(asAnn('role add x'), /only a user with the role root/u);
+    await run('user add cn:x --no-password --yes --user root --password hunter1');
+    await etcd.etcdctl('user', 'get', 'cn:x', '--user=root:hunter1');
     await asRoot('user grant-role ann root');
     await assert.rejects(asAnn('user revoke-role ann root'), /lock yourself out/u);
     await assert.rejects(asAnn('user delete ann'), /lock yourself out/u);
