@@ -1,7 +1,8 @@
 /** The commands and flags of etcdctl 3.6. */
 
 import { etcdutlTable } from '../etcdutl/table.js';
-import type { CommandTable, Flag } from './command-line/command-table.js';
+import type { CommandTable } from './command-line/command-table.js';
+import type { Flag } from './command-line/flags.js';
 import { type Handler, runHandler } from './context.js';
 import { writeText } from './printers/output.js';
 

@@ -1,6 +1,7 @@
 /** The commands and flags of etcdutl 3.6. Each command is loaded when it runs. */
 
-import type { CommandTable, Flag } from '../etcdctl/command-line/command-table.js';
+import type { CommandTable } from '../etcdctl/command-line/command-table.js';
+import type { Flag } from '../etcdctl/command-line/flags.js';
 import { ExitError, exitCodes } from '../etcdctl/exit-error.js';
 import { writeText } from '../etcdctl/printers/output.js';
 

@@ -1,15 +1,5 @@
 import type { CommandIo } from '../../shared/command.js';
-import type { Flags } from './flags.js';
-
-export interface Flag {
-  readonly name: string;
-  readonly short?: string;
-  /** A `list` takes values with commas between them, and may be repeated. */
-  readonly type: 'bool' | 'string' | 'list' | 'int' | 'uint' | 'duration';
-  /** As it would be typed. Without it: false, empty or 0. */
-  readonly default?: string;
-  readonly description: string;
-}
+import type { Flag, Flags } from './flags.js';
 
 /** One run of a command. */
 export interface Call {

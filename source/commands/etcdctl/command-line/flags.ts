@@ -3,7 +3,16 @@ import { InvariantError } from '../../../base/errors/invariant-error.js';
 import { ExitError, exitCodes } from '../exit-error.js';
 import { quote } from '../go/format.js';
 import { parseInteger } from '../go/parse-integer.js';
-import type { Flag } from './command-table.js';
+
+export interface Flag {
+  readonly name: string;
+  readonly short?: string;
+  /** A `list` takes values with commas between them, and may be repeated. */
+  readonly type: 'bool' | 'string' | 'list' | 'int' | 'uint' | 'duration';
+  /** As it would be typed. Without it: false, empty or 0. */
+  readonly default?: string;
+  readonly description: string;
+}
 
 export const flagError = (message: string): ExitError => new ExitError(exitCodes.error, message);
 

@@ -1,4 +1,5 @@
-import type { CommandTable, Flag } from './command-table.js';
+import type { CommandTable } from './command-table.js';
+import type { Flag } from './flags.js';
 import { type FoundCommand, helpFlag, listFlags } from './parse.js';
 
 type Row = readonly [term: string, text: string];

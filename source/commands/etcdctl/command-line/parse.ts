@@ -1,6 +1,7 @@
 /** Reads a command line by the rules of Go's cobra and pflag. */
 
-import type { Call, CommandTable, Flag } from './command-table.js';
+import type { Call, CommandTable } from './command-table.js';
+import type { Flag } from './flags.js';
 import { Flags, flagError } from './flags.js';
 
 export const helpFlag: Flag = { name: 'help', short: 'h', type: 'bool', description: 'show this help' };

@@ -65,9 +65,21 @@ async function holdFirstPlace(
 ): Promise<void> {
   const { signal } = context.io;
   const cluster = await context.connect();
-  const session = await cluster.request((client) => openSession(client, place.ttl, signal), 'patient');
+  const failWaiting = (error: unknown): never => {
+    throw signal.aborted
+      ? new ExitError(exitCodes.error, 'context canceled', { cause: signal.reason })
+      : error;
+  };
+  const session = await cluster
+    .request((client) => openSession(client, place.ttl, signal), 'patient')
+    .catch(failWaiting);
   try {
-    const holding = await campaign(session, argumentBytes(place.name), argumentBytes(place.value), signal);
+    const holding = await campaign(
+      session,
+      argumentBytes(place.name),
+      argumentBytes(place.value),
+      signal,
+    ).catch(failWaiting);
     await cluster.record('done', { key: keyText(holding.key) }, holding.response.header?.clusterId ?? 0n);
     if (work !== undefined) {
       return await work(holding);
@@ -80,9 +92,6 @@ async function holdFirstPlace(
     session.expired.throwIfAborted();
     await holding.release();
   } catch (error) {
-    if (error === signal.reason) {
-      throw new ExitError(exitCodes.error, 'context canceled', { cause: error });
-    }
     throw error instanceof SessionExpiredError ? new ExitError(exitCodes.error, place.expiry) : error;
   } finally {
     await session.close();
