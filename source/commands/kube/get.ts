@@ -16,7 +16,7 @@ import { linesText, write } from '../shared/output/write.js';
 import { confirmCost } from '../shared/read-cost.js';
 import { type GetRequest, parseGetRequest, planReading } from './get-request.js';
 import { withDecryptedObjects } from './open-objects.js';
-import { createPrinter, type ObjectPrinter } from './printers.js';
+import { createPrinter, maskObject, type ObjectPrinter } from './printers.js';
 import {
   describeUnchecked,
   type ReadObject,
@@ -180,7 +180,9 @@ class Listing {
       if (form !== undefined) {
         this.#storedForms.add(safeText(form));
       }
-      this.#hasSecrets ||= isSecretKind(kind.kind);
+      this.#hasSecrets ||=
+        isSecretKind(kind.kind) ||
+        (!this.#isSummary && object !== undefined && maskObject(object, this.#request.print) !== object);
       if (problem !== undefined) {
         const what = `${kind.plural}: ${problem}`;
         this.#problems.set(what, (this.#problems.get(what) ?? 0) + 1);

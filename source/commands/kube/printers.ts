@@ -2,7 +2,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import type { KubeObject } from '../../kubernetes/codec/describe.js';
 import { type FieldSelection, selectFields } from '../../kubernetes/codec/field-selection.js';
 import { removeManagedFields } from '../../kubernetes/codec/managed-fields.js';
-import { maskSecrets } from '../../kubernetes/codec/mask.js';
+import { hasSecret, isSecretKind, maskSecrets } from '../../kubernetes/codec/mask.js';
 import { kubectlJson } from '../../kubernetes/codec/print-json.js';
 import { yamlText } from '../../kubernetes/codec/print-yaml.js';
 import { isList, isMap, type KubeMap, type KubeTree, textAt, valueAt } from '../../kubernetes/codec/tree.js';
@@ -201,10 +201,7 @@ function formatCell(cell: Cell): string {
 }
 
 /** The object that an API server would return, without what is to stay hidden. */
-function toShownTree(
-  { kind, stored, object }: ReadObject,
-  { showsSecrets, showsManagedFields }: PrintOptions,
-): KubeMap {
+function toShownTree({ kind, stored, object }: ReadObject, options: PrintOptions): KubeMap {
   if (object === undefined) {
     const metadata = new Map([
       ['name', stored.name],
@@ -212,9 +209,15 @@ function toShownTree(
     ]);
     return toServedObject(kind, stored, { tree: new Map([['metadata', metadata]]) });
   }
-  const shown: KubeObject = showsSecrets ? object : maskSecrets(object);
+  const shown = maskObject(object, options);
   const tree = isOfNetworkPlugin(kind) ? shown.tree : toServedObject(kind, stored, shown);
-  return showsManagedFields ? tree : removeManagedFields(tree);
+  return options.showsManagedFields ? tree : removeManagedFields(tree);
+}
+
+/** A pipe gets the private key of a ConfigMap, because kubectl would store its mask. It refuses that of a Secret. */
+export function maskObject(object: KubeObject, { showsSecrets, isTerminal }: PrintOptions): KubeObject {
+  const isSecret = isSecretKind(object.objectKind) || hasSecret(object.tree);
+  return showsSecrets || !(isTerminal || isSecret) ? object : maskSecrets(object);
 }
 
 class ColumnsPrinter implements ObjectPrinter {

@@ -48,7 +48,6 @@ test('commands show formats and names, and mask private keys', async (t) => {
       ['get', '--prefix', '/', '-w', 'yaml'],
       ['get', '--prefix', '/', '-w', 'table'],
       ['watch', '/', '--rev', '2', '--max-events', '8'],
-      ['kube', 'get', 'configmaps', '-A', '-o', 'yaml'],
       ...keys.flatMap((key) => [['diff', key] as const, ['history', key] as const]),
     ] as const;
     for (const [name, ...argv] of lines) {
@@ -58,6 +57,7 @@ test('commands show formats and names, and mask private keys', async (t) => {
     for (const key of keys) {
       assert.ok(isShown(await say('get', key, '-w', 'yaml', '--show-secrets')), key);
     }
+    assert.ok(isShown(await say('kube', 'get', 'configmaps', '-A', '-o', 'yaml')), 'it may be applied again');
     assert.equal(await say('get', keys[0], '--print-value-only'), `${pems[1]}\n`);
     assert.ok(isShown(await say('watch', keys[0], '--rev', '2', '--max-events', '1', '-w', 'json')));
   });
