@@ -5,9 +5,12 @@ import path from 'node:path';
 import { PassThrough } from 'node:stream';
 import { type TestContext, test } from 'node:test';
 import { isAccessField } from '../../../scripts/docs/json/access.js';
+import { prepareAccessChange } from '../../../source/actions/access/prepare-access.js';
 import { parseArguments } from '../../../source/commands/parse.js';
 import { findCommand } from '../../../source/commands/registry.js';
 import { connectionFlags } from '../../../source/commands/shared/connection-flags.js';
+import { noCommandFlags } from '../../../source/triage/etcd/typed-command.js';
+import { bytes, connect } from '../../support/etcd/connect.js';
 import { chooseVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { type RunningEtcd, startEtcd } from '../../support/etcd/start-etcd.js';
 import { eventually } from '../../support/eventually.js';
@@ -102,6 +105,20 @@ async function testLeases(t: TestContext, { etcd, run, json, start }: Shell): Pr
   });
 }
 
+async function testStalePlan(t: TestContext, { etcd }: Shell): Promise<void> {
+  await t.test('a lease that has got another key since the plan is not revoked', async () => {
+    const client = connect(t, { endpoints: etcd.endpoints });
+    const { id } = await client.lease.grant({ ttl: 600 });
+    const ports = { client, nowMs: Date.now, commandFlags: noCommandFlags, registryRoots: [] };
+    const planned = await prepareAccessChange(ports, { kind: 'revoke-lease', id, bypasses: false }, 'test');
+    const [step] = planned.kind === 'plan' ? planned.plan.steps : [];
+    assert.equal(step?.kind, 'change-access');
+    await client.kv.put({ key: bytes('/late'), lease: id });
+    assert.equal((await step.perform()).outcome, 'failed');
+    assert.match(await etcd.etcdctl('get', '/late'), /late/u);
+  });
+}
+
 async function testEnabling(t: TestContext, { etcd, run, json }: Shell): Promise<void> {
   await t.test('authentication stays off while the operator could not log in', async () => {
     await assert.rejects(run('auth enable --yes'), /there is no user root/u);
@@ -183,6 +200,7 @@ for (const version of chooseVersions(['3.4', '3.6', '3.7'], '3.6')) {
     t.after(etcd.stop);
     const shell = createShell(etcd);
     await testLeases(t, shell);
+    await testStalePlan(t, shell);
     await testEnabling(t, shell);
     await testRoles(t, shell);
 
