@@ -1,4 +1,4 @@
-/** Decides whether freeing space needs a new snapshot. */
+/** Decides whether an action needs a new snapshot. */
 
 import { access, constants, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
@@ -12,7 +12,7 @@ import { ArchiveError } from '../../etcd/snapshots/errors.js';
 import { openSnapshotFile, reasonOf, type SnapshotFile } from '../../etcd/snapshots/snapshot-file.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { type RefusedPlan, refuseFile, refusePlan } from './plan.js';
-import type { SnapshotChoice } from './reclaim-plan.js';
+import type { SnapshotChoice } from './snapshot-first.js';
 
 /** An older snapshot lacks too much of what was written since. */
 const ageMaxMs = 3_600_000;

@@ -3,6 +3,7 @@ import type { MaintenancePlan, PlanStep } from './plan.js';
 const stoppable: ReadonlySet<PlanStep['kind']> = new Set([
   'save-snapshot',
   'load-test',
+  'change-keys',
   'await-member',
   'replace-data',
 ]);
@@ -13,7 +14,9 @@ export const stopsAtOnce = ({ kind }: PlanStep): boolean => stoppable.has(kind);
 /** True for a plan that has only the steps that are left, so that it can be made again after any end. */
 export function canResume({ action, steps }: MaintenancePlan): boolean {
   return (
-    action === 'reclaim' || action === 'replace-member' || steps.some(({ kind }) => kind === 'await-member')
+    action === 'reclaim' ||
+    action === 'replace-member' ||
+    steps.some(({ kind }) => kind === 'await-member' || kind === 'change-keys')
   );
 }
 

@@ -21,6 +21,8 @@ export function nameStep(step: PlanStep): string {
       return `leadership to ${step.to.name}`;
     case 'copy-keys':
       return 'copy';
+    case 'change-keys':
+      return step.change;
     case 'replace-data':
       return 'new data directory';
     case 'restore-keys':

@@ -31,7 +31,7 @@ export function listPlanSections(plan: MaintenancePlan, flags: CommandFlags): re
     ...(preview === undefined ? [] : [{ kind: 'preview', label: 'Changes', preview } as const]),
     // A salvage comes late, so that a small terminal still shows it when it asks for confirmation.
     ...(plan.salvage?.sections ?? []).map(({ label, texts }) => section(label, texts)),
-    section('Undo', [undo]),
+    section('Undo', [undo], plan.undoCommands),
     ...(backup === undefined ? [] : [section('Backup', [backup.text], [backup.command])]),
   ];
 }

@@ -1,7 +1,9 @@
+import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import type { Json } from '../../base/text/json-output.js';
 import type { SalvageSection } from '../../local/salvage/text.js';
 import type { TypedCommand } from '../../triage/etcd/typed-command.js';
 import type { AccessAction, AccessStep } from './access-step.js';
+import type { StepReport } from './step-report.js';
 
 /**
  * An action that changes a cluster: its effects, checks and steps. The operator confirms it before anything
@@ -23,6 +25,10 @@ export interface MaintenancePlan {
     | AccessAction
     | 'put'
     | 'delete'
+    | 'delete-keys'
+    | 'copy-keys'
+    | 'move-keys'
+    | 'import'
     | 'undelete'
     | 'copy'
     | 'rescue'
@@ -42,6 +48,7 @@ export interface MaintenancePlan {
   readonly checks: readonly PlanCheck[];
   /** Says how to undo the action, or what is lost. */
   readonly undo: string;
+  readonly undoCommands?: readonly TypedCommand[];
   /** The age of the last backup, and the command that saves one first. Missing when no directory of backups is known. */
   readonly backup?: { readonly text: string; readonly command: TypedCommand } | undefined;
   /** The text that the operator types to confirm. */
@@ -137,6 +144,7 @@ export type PlanStep =
   | AccessStep
   | CopyStep
   | DataStep
+  | KeysStep
   | LoadStep
   | RestoreKeysStep
   | WriteStep;
@@ -170,6 +178,29 @@ export interface DataStep {
   readonly details: Readonly<Record<string, string | number>>;
   /** @param stop ends the step, unless the directories are being swapped */
   readonly replace: CopyStep['copy'];
+}
+
+/** Deletes or writes many keys, in paced transactions. Each key is changed completely or not at all. */
+export interface KeysStep {
+  readonly kind: 'change-keys';
+  readonly change: 'delete' | 'copy' | 'move' | 'import';
+  /** For the audit log. Safe text. */
+  readonly details: Readonly<Record<string, string | number>>;
+  /** @param stop ends the step after the current transaction */
+  readonly apply: (stop: AbortSignal, onProgress: (progress: StepReport) => void) => Promise<KeysOutcome>;
+}
+
+export interface KeysOutcome {
+  readonly outcome: 'done' | 'failed';
+  readonly mayBeApplied?: boolean;
+  readonly message: string;
+  readonly keys: {
+    readonly changed: number;
+    /** Keys that were left as they are, because somebody wrote them after the plan. */
+    readonly skipped: number;
+    /** Empty unless the plan asks for them. */
+    readonly deleted: readonly KeyValue[];
+  };
 }
 
 /** Writes keys at a constant rate for a while, measures that, and removes the keys. */
@@ -254,6 +285,8 @@ export type PlanResult =
       readonly reason: string;
       /** True when it helps to name another file for the snapshot. */
       readonly needsOtherFile?: boolean;
+      /** True when the operator can insist on changing keys of Kubernetes. */
+      readonly mayBypass?: boolean;
     };
 
 export type RefusedPlan = Extract<PlanResult, { readonly kind: 'refused' }>;

@@ -4,13 +4,11 @@
  * steps that are left.
  */
 
-import type { FreeSpace } from '../../base/files/free-space.js';
 import { byteSize, duration, formatCount, formatNumber, percent } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { ClusterEvidence, ProbeResult } from '../../triage/etcd/evidence.js';
 import {
   describeMissingMembers,
-  findRespondingLeader,
   findRespondingMembers,
   formatList,
   memberLabel,
@@ -23,7 +21,7 @@ import { type DatedTarget, resolveTarget } from './compact-target.js';
 import { confirmationFor } from './confirmation.js';
 import { type DefragmentFacts, describeOrder, planDefragment } from './defragment-plan.js';
 import { checkDisarm } from './disarm-plan.js';
-import { checkDiskSpace, findSnapshotShortage } from './disk-checks.js';
+import { checkDiskSpace } from './disk-checks.js';
 import {
   type PlanCheck,
   type PlanResult,
@@ -32,28 +30,14 @@ import {
   refuseFile,
   refusePlan,
 } from './plan.js';
-import { cautionCheck, checkDefragment, failCheck, passCheck } from './plan-checks.js';
-
-/** The snapshot that is saved before anything is dropped. */
-export type SnapshotChoice =
-  | {
-      readonly kind: 'save';
-      readonly path: string;
-      /** The free space on the disk of the file. */
-      readonly space: FreeSpace;
-      /** True if this process may use the blocks that are reserved for root. */
-      readonly isRoot: boolean;
-    }
-  /** An earlier run has saved it. */
-  | {
-      readonly kind: 'saved';
-      readonly path: string;
-      readonly ageMs: number;
-      /** The newest revision in it. */
-      readonly revision: number;
-    }
-  /** The operator does not want one. */
-  | { readonly kind: 'none' };
+import { cautionCheck, checkDefragment } from './plan-checks.js';
+import {
+  checkSnapshot,
+  describeSnapshot,
+  measureSnapshot,
+  planSnapshot,
+  type SnapshotChoice,
+} from './snapshot-first.js';
 
 export interface ReclaimFacts extends DefragmentFacts {
   /** The oldest revision that can still be read. */
@@ -122,7 +106,7 @@ export function planReclaim(facts: ReclaimFacts, target: DatedTarget): PlanResul
           steps,
           snapshot.kind === 'save' ? { bytes: measureSnapshot(evidence), space: snapshot.space } : undefined,
         ),
-        ...checkSnapshot(evidence, snapshot, changes),
+        ...(changes.length === 0 ? [] : checkSnapshot(evidence, snapshot)),
         ...(isFull ? checkLiveValues(facts) : []),
       ],
       undo:
@@ -227,60 +211,8 @@ function checkLiveValues({ evidence, liveBytes = 0 }: ReclaimFacts): readonly Pl
     .map(measureQuotaUse)
     .map((use) => (use === undefined || use.assumed ? 0 : liveBytes / use.bytes));
   const share = Math.max(...shares);
-  const text = `current values alone take about ${percent(share)} of the quota, so this may not end the alarm: first delete what is not needed, objects of Kubernetes with kubectl; etcd accepts deletes during the alarm`;
+  const text = `current values alone take about ${percent(share)} of the quota, so this may not end the alarm: first delete what is not needed. etcdscope del PREFIX --prefix works during the alarm; it takes --bypass-kubernetes for objects that kubectl cannot delete`;
   return share < nearlyFullPart ? [] : [cautionCheck(text)];
-}
-
-/** Takes the snapshot from a follower, because the leader has more to do. */
-function planSnapshot(evidence: ClusterEvidence, snapshot: SnapshotChoice): readonly PlanStep[] {
-  if (snapshot.kind !== 'save') {
-    return [];
-  }
-  const leader = findRespondingLeader(evidence);
-  const voting = { ...evidence, members: evidence.members.filter(({ isLearner }) => !isLearner) };
-  const members = listPlanMembers(voting);
-  const member = members.find(({ id }) => id !== leader?.status.memberId) ?? members[0];
-  return member === undefined ? [] : [{ kind: 'save-snapshot', path: snapshot.path, member }];
-}
-
-const measureSnapshot = (evidence: ClusterEvidence): number =>
-  Math.max(0, ...findRespondingMembers(evidence).map(({ status }) => status.dbSize));
-
-function checkSnapshot(
-  evidence: ClusterEvidence,
-  snapshot: SnapshotChoice,
-  changes: readonly PlanStep[],
-): readonly PlanCheck[] {
-  if (changes.length === 0) {
-    return [];
-  }
-  switch (snapshot.kind) {
-    case 'save': {
-      const [bytes, disks] = [measureSnapshot(evidence), evidence.host?.disks];
-      const shortage = findSnapshotShortage(
-        { bytes, space: snapshot.space },
-        disks?.known ? disks.value : [],
-        snapshot.isRoot,
-      );
-      return [
-        shortage === undefined
-          ? passCheck(`space for a snapshot of ${byteSize(bytes)}`)
-          : failCheck(`the snapshot's directory ${shortage}: name another disk`),
-      ];
-    }
-    case 'saved':
-      return [passCheck('the snapshot is complete')];
-    case 'none':
-      return [cautionCheck('no snapshot is saved first: if something goes wrong, there is no way back')];
-  }
-}
-
-function describeSnapshot(snapshot: SnapshotChoice, [save]: readonly PlanStep[]): readonly string[] {
-  return snapshot.kind === 'save' && save?.kind === 'save-snapshot'
-    ? [`Saves a snapshot of ${save.member.name} as ${safeText(snapshot.path)}, and verifies its SHA-256.`]
-    : snapshot.kind === 'saved'
-      ? [`Keeps the snapshot ${safeText(snapshot.path)}, which is ${duration(snapshot.ageMs)} old.`]
-      : [];
 }
 
 function describeDefragment(evidence: ClusterEvidence, steps: readonly PlanStep[]): readonly string[] {

@@ -33,7 +33,8 @@ import {
 } from './plan.js';
 import { checkAccessChange, checkCompact, checkDefragment, checkWrite } from './plan-checks.js';
 import { describeRestoredKeys } from './restore-keys-step.js';
-import { performStep, type SizeChange, type StepOutcome, type StepReport } from './steps.js';
+import type { StepReport } from './step-report.js';
+import { performStep, type SizeChange, type StepOutcome } from './steps.js';
 import { type WriteOutcome, writeAction, writeDetails } from './write-step.js';
 
 /** The I/O that a run needs. */
@@ -128,9 +129,7 @@ export async function runPlan(
       steps.push(result);
       report({ type: 'step-ended', step: index, result });
       if (result.outcome === 'failed' && stopsAtOnce(step) && stop.aborted) {
-        // A load test has written by then.
-        const isTest = step.kind === 'load-test';
-        return endRun('stopped', isTest ? result.message : stoppedText(index, plan));
+        return endRun('stopped', writesInParts.has(step.kind) ? result.message : stoppedText(index, plan));
       }
       if (result.outcome === 'failed') {
         return endRun('failed', result.message);
@@ -152,6 +151,9 @@ function doneText({ action, title }: MaintenancePlan, steps: readonly StepResult
   // Only the step knows the id of a new lease.
   return `done: ${(action === 'grant-lease' ? steps[0]?.message : undefined) ?? title}`;
 }
+
+/** Steps that have written something when they are stopped, and say what. */
+const writesInParts: ReadonlySet<PlanStep['kind']> = new Set(['load-test', 'change-keys']);
 
 const progressPauseMs = 250;
 
@@ -281,6 +283,8 @@ function checkStep(
       return checkWrite(evidence, false);
     case 'change-access':
       return checkAccessChange(evidence, step.action);
+    case 'change-keys':
+      return checkWrite(evidence, step.change === 'delete');
     case 'load-test':
       return checkLoad(evidence, step);
     case 'defragment':
@@ -372,7 +376,7 @@ async function attemptStep(
 function stepEntry(
   plan: MaintenancePlan,
   step: PlanStep,
-  { outcome, mayBeApplied, message, sizes, durationMs, write, response }: StepOutcome,
+  { outcome, mayBeApplied, message, sizes, durationMs, write, response, keys }: StepOutcome,
   atMs: number,
 ): AuditEntry {
   const at = memberOf(step);
@@ -387,6 +391,7 @@ function stepEntry(
     details: {
       ...stepDetails(step, sizes, write),
       ...leaseField(response?.id ?? 0n),
+      ...(keys && { count: keys.changed }),
       duration_ms: durationMs,
       message,
     },
@@ -409,6 +414,7 @@ function memberOf(step: PlanStep): PlanMember | undefined {
     case 'test-write':
     case 'load-test':
     case 'restore-keys':
+    case 'change-keys':
     case 'copy-keys':
     case 'replace-data':
       return undefined;
@@ -463,6 +469,7 @@ function stepDetails(
       return { to: step.to.name };
     case 'restore-keys':
       return describeRestoredKeys(step);
+    case 'change-keys':
     case 'copy-keys':
     case 'replace-data':
       return step.details;

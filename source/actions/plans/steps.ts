@@ -11,8 +11,9 @@ import { changeMembership, compareData, disarm, writeTestKey } from './cluster-s
 import { defragmentTimeoutMs } from './defragment-plan.js';
 import type { LoadFigures } from './load/load-figures.js';
 import { testLoad } from './load/test-load.js';
-import type { PlanMember, PlanStep } from './plan.js';
+import type { KeysOutcome, PlanMember, PlanStep } from './plan.js';
 import { restoreKeys } from './restore-keys-step.js';
+import type { StepBytes, StepReport } from './step-report.js';
 import { performWrite, type WriteOutcome } from './write-step.js';
 
 /** The sizes of a member's file before and after a step. */
@@ -38,28 +39,13 @@ export interface StepOutcome {
   readonly durationMs: number;
   /** The result of writing a key. Missing for other steps. */
   readonly write?: WriteOutcome;
+  /** The result of changing many keys. Missing for other steps. */
+  readonly keys?: KeysOutcome['keys'];
   /** The figures of a load test. Missing for other steps. */
   readonly load?: LoadFigures;
   /** The response to a change of a lease, user or role. Missing for other steps. */
   readonly response?: AccessResponse;
 }
-
-/** The part of a step that is done, in bytes. */
-export interface StepBytes {
-  readonly doneBytes: number;
-  readonly ofBytes: number;
-  /** The progress in better words than bytes, where the step has them. Safe text. */
-  readonly inWords?: string;
-}
-
-/** The reason why a step waits, in one sentence of safe text. */
-export interface StepWait {
-  readonly waitsFor: string;
-  /** The part that is done, from 0 to 1. Undefined when it is not known. */
-  readonly ratio: number | undefined;
-}
-
-export type StepReport = StepBytes | StepWait;
 
 interface StepPorts {
   readonly client: Pick<EtcdClient, 'kv' | 'maintenance' | 'cluster' | 'lease' | 'openBulkConnection'>;
@@ -97,6 +83,8 @@ export async function performStep(
       return measureStep(ports, () =>
         step.replace(stop, (inWords) => onProgress({ doneBytes: 0, ofBytes: 0, inWords })),
       );
+    case 'change-keys':
+      return measureStep(ports, () => step.apply(stop, onProgress));
     case 'restore-keys':
       return measureStep(ports, () => restoreKeys(step, ports.client));
     case 'compact':

@@ -25,7 +25,8 @@ import { type AlarmKind, planDisarm } from '../plans/disarm-plan.js';
 import type { MembershipFacts } from '../plans/membership-plan.js';
 import { findRememberedMembers } from '../plans/new-member-log.js';
 import { type PlanResult, type RefusedPlan, refusePlan } from '../plans/plan.js';
-import { planReclaim, type SnapshotChoice } from '../plans/reclaim-plan.js';
+import { planReclaim } from '../plans/reclaim-plan.js';
+import type { SnapshotChoice } from '../plans/snapshot-first.js';
 
 /** The I/O that planning needs. */
 export interface PlanningPorts {
@@ -116,7 +117,7 @@ export async function prepareReclaim(
   return planReclaim(facts, 'reason' in dated ? { kind: 'revision', revision: 0 } : dated);
 }
 
-async function chooseSnapshot(
+export async function chooseSnapshot(
   { nowMs, signal = new AbortController().signal }: PlanningPorts,
   evidence: ClusterEvidence,
   path: string | undefined,

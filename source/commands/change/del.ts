@@ -1,15 +1,60 @@
-import type { Command } from '../shared/command.js';
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import {
+  type CountedDeletion,
+  countDeletion,
+  manyKeys,
+  planDeletion,
+} from '../../actions/keys/delete-plan.js';
+import { describeSelection, type KeySelection, selectPrefix } from '../../actions/keys/selection.js';
+import { endOfKeys, fromBytes } from '../../base/bytes/byte-string.js';
+import { formatCount, formatNumber } from '../../base/text/quantities.js';
+import { askLine } from '../shared/ask-line.js';
+import { type Command, type Invocation, UsageError } from '../shared/command.js';
+import { withClient } from '../shared/connection.js';
+import { parseKeyOperand, parseKeyRange } from '../shared/key-range.js';
+import { parseTextFlag } from '../shared/text-flag.js';
 import { changeKey, parseWriteFlags } from './change-key.js';
-import { changeFlags } from './run-maintenance.js';
+import { withKeysPorts } from './many-keys.js';
+import { changeFlags, confirmAndRunPlan } from './run-maintenance.js';
+
+/** The deleted values wait in memory until the result is printed. */
+const prevKeysMax = 10_000;
 
 export const delCommand: Command = {
   name: 'del',
-  summary: 'delete a key; shows a plan, asks first, and refuses if the key changes meanwhile',
-  operands: 'KEY',
+  summary:
+    'delete a key, a prefix or a range; counts, shows a plan, asks first, and keeps what changes meanwhile',
+  operands: 'KEY [RANGE_END]',
   minOperands: 1,
-  maxOperands: 1,
+  maxOperands: 2,
   connects: true,
-  flags: changeFlags,
+  flags: [
+    { name: 'prefix', type: 'boolean', description: 'all keys that begin with KEY; "" for all keys' },
+    { name: 'from-key', type: 'boolean', description: 'all keys from KEY on, in byte order' },
+    {
+      name: 'range',
+      type: 'boolean',
+      description: 'accepted as in etcdctl; RANGE_END alone selects the keys from KEY to before it',
+    },
+    {
+      name: 'prev-kv',
+      type: 'boolean',
+      description: `print the deleted keys with their values, ${formatNumber(prevKeysMax)} at most`,
+    },
+    {
+      name: 'snapshot',
+      type: 'string',
+      placeholder: 'FILE',
+      description:
+        'save a snapshot in this new file first; one that an interrupted run saved less than an hour ago is kept',
+    },
+    {
+      name: 'no-snapshot',
+      type: 'boolean',
+      description: `do not offer a snapshot, as is done on a terminal from ${formatNumber(manyKeys)} keys on`,
+    },
+    ...changeFlags,
+  ],
   examples: [
     { line: 'etcdscope del /config/limits --dry-run', does: 'show what would be deleted' },
     { line: 'etcdscope del /config/limits', does: 'delete it after a confirmation' },
@@ -17,9 +62,85 @@ export const delCommand: Command = {
       line: 'etcdscope del /config/limits --if-revision 41 --yes',
       does: 'delete it only if its last change was at revision 41',
     },
+    {
+      line: 'etcdscope del /jobs/done/ --prefix',
+      does: 'delete a directory; run it again to resume after an interruption',
+    },
+    {
+      line: 'etcdscope del /registry/events/ --prefix --bypass-kubernetes --snapshot events.db',
+      does: 'remove a flood from a full database, when kubectl cannot',
+    },
   ],
   run: (invocation) => {
+    const selection = parseSelection(invocation);
+    if (selection !== undefined) {
+      return deleteSelection(selection, invocation);
+    }
     const requested = parseWriteFlags(invocation.operands[0], invocation.flags);
     return changeKey({ ...requested, change: 'delete', value: undefined, lease: 'keep' }, invocation);
   },
 };
+
+/** Returns undefined for a single key. @throws UsageError */
+function parseSelection({ operands, flags }: Invocation): KeySelection | undefined {
+  const isOne = operands.length === 1 && !flags.has('prefix') && !flags.has('from-key');
+  if (flags.has('snapshot') && (isOne || flags.has('no-snapshot') || flags.get('snapshot') === '')) {
+    throw new UsageError('--snapshot takes a file, needs a prefix or a range, and excludes --no-snapshot');
+  }
+  if (isOne) {
+    return undefined;
+  }
+  if (flags.has('if-revision')) {
+    throw new UsageError(
+      '--if-revision is for one key; a prefix or a range keeps each key that changes after the plan',
+    );
+  }
+  const end = fromBytes(parseKeyRange('del', operands, flags).rangeEnd);
+  const from = fromBytes(parseKeyOperand(operands[0] ?? '', flags.has('hex')));
+  if (flags.has('prefix')) {
+    return selectPrefix(from);
+  }
+  const to = end === '\0' ? endOfKeys : end;
+  if (to <= from) {
+    throw new UsageError('RANGE_END must come after KEY; the range ends before it');
+  }
+  return { kind: 'range', from, to };
+}
+
+function deleteSelection(selection: KeySelection, invocation: Invocation): Promise<number> {
+  const { flags, io } = invocation;
+  return withClient(invocation, async (client, target) => {
+    const counted = await withKeysPorts(client, target, io, (ports) =>
+      countDeletion(ports, selection, flags.has('bypass-kubernetes')),
+    );
+    if (counted.kind !== 'counted') {
+      return confirmAndRunPlan(client, counted, target, invocation);
+    }
+    const keepsDeleted = flags.has('prev-kv');
+    if (keepsDeleted && counted.count > prevKeysMax) {
+      throw new ExpectedError(
+        `--prev-kv prints ${formatNumber(prevKeysMax)} keys at most, not ${formatNumber(counted.count)}; save them with etcdscope export, then delete without it`,
+      );
+    }
+    const options = { ...target, keepsDeleted, snapshotPath: await offerSnapshot(counted, invocation) };
+    const planned = await withKeysPorts(client, target, io, (ports) => planDeletion(ports, counted, options));
+    return confirmAndRunPlan(client, planned, target, invocation);
+  });
+}
+
+async function offerSnapshot(
+  { count, selection, revision }: CountedDeletion,
+  { flags, io }: Invocation,
+): Promise<string | undefined> {
+  const isDecided = ['snapshot', 'no-snapshot', 'yes', 'dry-run'].some((name) => flags.has(name));
+  if (isDecided || count < manyKeys || io.stdin.isTTY !== true) {
+    return parseTextFlag(flags, 'snapshot');
+  }
+  const file = `before-${revision}.db`;
+  const question = `There are ${formatCount(count, 'key')} ${describeSelection(selection)}.\nSave a snapshot as ${file} first? [Y/n, or another file] `;
+  const answer = (await askLine(question, 'nothing was done', io)).trim();
+  if (/^(?:n|no|none)$/iu.test(answer)) {
+    return undefined;
+  }
+  return /^(?:y|yes)?$/iu.test(answer) ? file : answer;
+}

@@ -6,7 +6,7 @@ import { nameStep } from '../../actions/plans/name-step.js';
 import { canRun, failedChecks, type MaintenancePlan, type PlanResult } from '../../actions/plans/plan.js';
 import { listPlanSections, type PlanSection, sizeText } from '../../actions/plans/plan-sections.js';
 import { type RunEvent, type RunResult, runPlan } from '../../actions/plans/run.js';
-import type { StepReport } from '../../actions/plans/steps.js';
+import type { StepReport } from '../../actions/plans/step-report.js';
 import { userHome } from '../../base/files/user-home.js';
 import { type Json, leaseField } from '../../base/text/json-output.js';
 import { dropPeriod } from '../../base/text/sentence.js';
@@ -74,7 +74,9 @@ export async function confirmAndRunPlan(
   const { flags, io } = invocation;
   const printer = createPrinter(invocation);
   if (planned.kind === 'refused') {
-    throw new ExpectedError(planned.reason);
+    throw new ExpectedError(
+      `${planned.reason}${planned.mayBypass === true ? ' To change keys anyway, add --bypass-kubernetes.' : ''}`,
+    );
   }
   if (planned.kind === 'needless') {
     await printer.print({
@@ -117,10 +119,14 @@ export async function confirmAndRunPlan(
     return frame.end(result, plan);
   }
   const isOpen = result.outcome === 'done' && !isAwaited(plan);
+  const previous = flags.has('prev-kv')
+    ? (await import('./previous-keys.js')).viewPreviousKeys(plan, result, invocation)
+    : undefined;
   await printer.print({
-    json: () => resultJson(result, plan),
+    json: () => ({ ...resultJson(result, plan), prevKvs: previous?.json() }),
     text: () => `${resultText(result)}${isOpen ? snippetText(plan.start ?? plan.next) : ''}`,
   });
+  await previous?.printText();
   if (result.outcome !== 'done') {
     throw new ExpectedError(result.message);
   }
@@ -243,6 +249,7 @@ function planJson(plan: MaintenancePlan, flags: CommandFlags): Json {
     sameAs: sameAs.map((command) => commandText(command, flags)),
     checks: checks.map((check) => ({ ...check })),
     undo,
+    undoCommands: plan.undoCommands?.map((command) => commandText(command, flags)),
     ...(backup === undefined
       ? {}
       : { backup: { text: backup.text, command: commandText(backup.command, flags) } }),
@@ -254,7 +261,7 @@ function planJson(plan: MaintenancePlan, flags: CommandFlags): Json {
 function resultJson(
   { outcome, message, steps, auditPath: path }: RunResult,
   { start, next, salvage, noDamage }: MaintenancePlan,
-): Json {
+): { readonly [name: string]: Json | undefined } {
   return {
     outcome,
     message,
@@ -269,6 +276,8 @@ function resultJson(
       durationMs: step.durationMs,
       ...(step.write?.kind === 'written' ? { revision: step.write.revision } : {}),
       ...leaseField(step.response?.id ?? 0n),
+      changedKeys: step.keys?.changed,
+      skippedKeys: step.keys?.skipped,
       sizes: step.sizes.map(({ member, before, after }) => ({
         member,
         dbSizeBytesBefore: before.dbSize,

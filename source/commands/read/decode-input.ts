@@ -7,16 +7,24 @@ import type { CommandIo } from '../shared/command.js';
 
 /** Largest input in bytes. etcd accepts values up to 1.5 MB by default. */
 export const inputMax = 64_000_000;
-const tooLarge = `it is larger than ${inputMax / 1_000_000} MB, which no value in etcd is`;
+const valueLimit: InputLimit = {
+  bytes: inputMax,
+  tooLarge: `it is larger than ${inputMax / 1_000_000} MB, which no value in etcd is`,
+};
 
-async function readAll(stream: Readable): Promise<Buffer> {
+interface InputLimit {
+  readonly bytes: number;
+  readonly tooLarge: string;
+}
+
+async function readAll(stream: Readable, limit: InputLimit): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let length = 0;
   for await (const chunk of stream) {
     const bytes = Buffer.from(chunk);
     length += bytes.length;
-    if (length > inputMax) {
-      throw new ExpectedError(tooLarge);
+    if (length > limit.bytes) {
+      throw new ExpectedError(limit.tooLarge);
     }
     chunks.push(bytes);
   }
@@ -26,13 +34,12 @@ async function readAll(stream: Readable): Promise<Buffer> {
 const reasons: Readonly<Record<string, string>> = {
   ENOENT: 'the file does not exist',
   EACCES: 'you have no permission to read it',
-  EFBIG: tooLarge,
   EISDIR: 'it is a directory; name a file that holds one value',
 };
 
-function explainReadError(error: unknown): unknown {
+function explainReadError(error: unknown, { tooLarge }: InputLimit): unknown {
   const code = errorCode(error) ?? '';
-  const reason = reasons[code];
+  const reason = code === 'EFBIG' ? tooLarge : reasons[code];
   return reason === undefined ? error : new ExpectedError(reason);
 }
 
@@ -49,13 +56,14 @@ export function inputName(operand: string): string {
 export async function readInput(
   operand: string,
   { stdin, signal }: Pick<CommandIo, 'stdin' | 'signal'>,
+  limit = valueLimit,
 ): Promise<Buffer> {
   try {
     return await (operand === '-'
-      ? readAll(addAbortSignal(signal, stdin))
-      : readBoundedFile(operand, inputMax, signal));
+      ? readAll(addAbortSignal(signal, stdin), limit)
+      : readBoundedFile(operand, limit.bytes, signal));
   } catch (error) {
     signal.throwIfAborted();
-    throw explainReadError(error);
+    throw explainReadError(error, limit);
   }
 }

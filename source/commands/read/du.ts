@@ -1,4 +1,4 @@
-import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
+import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { bytesField, type Json } from '../../base/text/json-output.js';
 import { byteSize, duration, formatCount, formatNumber, unknownText } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
@@ -24,6 +24,7 @@ import type { UsageQuery } from '../../keyspace/search/usage-survey.js';
 import { defaultSeparator } from '../../keyspace/tree/separator.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
 import { type Command, type FlagValues, type Invocation, UsageError } from '../shared/command.js';
+import type { ConnectionTarget } from '../shared/connection.js';
 import { fileFlag } from '../shared/file-flag.js';
 import { parseKeyOperand } from '../shared/key-range.js';
 import { momentFlags, withMoment } from '../shared/moment-flags.js';
@@ -39,6 +40,7 @@ import { confirmCost } from '../shared/read-cost.js';
 import { createSeparatorFlag, parseSeparatorFlag } from '../shared/separator-flag.js';
 import { parseTextFlag } from '../shared/text-flag.js';
 import { DamageTally } from './damage-tally.js';
+import { describeFlood } from './du-flood.js';
 
 export const duCommand: Command = {
   name: 'du',
@@ -110,7 +112,7 @@ export const duCommand: Command = {
     const query = parseUsageFlags(invocation);
     return withMoment(invocation, ({ revision, past, target }) => {
       const moment = revision === 0 ? {} : { revision, isPast: true };
-      return showUsage(past, { ...query, ...moment }, likelyRoots(target.registryRoot), invocation);
+      return showUsage(past, { ...query, ...moment }, target, invocation);
     });
   },
 };
@@ -152,9 +154,10 @@ function parseUsageBy(flags: FlagValues, kind: string | undefined, namespace: st
 async function showUsage(
   past: CommandPast,
   query: UsageQuery,
-  registryRoots: readonly ByteString[],
+  target: ConnectionTarget,
   { flags, io }: Invocation,
 ): Promise<number> {
+  const registryRoots = likelyRoots(target.registryRoot);
   const { client } = past;
   const startMs = io.now();
   const line = new ProgressLine(io);
@@ -178,6 +181,9 @@ async function showUsage(
     );
     const used = query.isPast === true ? undefined : await readBytesInUse(client);
     await write(io.stderr, notesText(survey, rows, used, io.now() - startMs) + (damage?.formatNote() ?? ''));
+    if (query.isPast !== true && target.file === undefined) {
+      await write(io.stderr, describeFlood(rows, registryRoots, target.commandFlags));
+    }
     return 0;
   } finally {
     line.end();

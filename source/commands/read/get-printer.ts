@@ -41,6 +41,25 @@ export function decodesValues({ flags, io }: Pick<Invocation, 'flags' | 'io'>): 
   );
 }
 
+const parsePrintOptions = ({ flags, io }: Pick<Invocation, 'flags' | 'io'>): PrintOptions => ({
+  form: 'yaml',
+  showsSecrets: flags.has('show-secrets'),
+  showsManagedFields: showsManagedFields(flags),
+  keysOnly: flags.has('keys-only'),
+  valuesOnly: flags.has('print-value-only'),
+  isHex: flags.has('hex'),
+  isTerminal: io.stdout.isTTY === true,
+});
+
+/** Formats keys as `get` does, for another command. */
+export function createKeyViews(invocation: Pick<Invocation, 'flags' | 'io'>): {
+  readonly json: (kv: KeyValue) => Json;
+  readonly text: (kv: KeyValue) => readonly Uint8Array[];
+} {
+  const [options, remarks] = [parsePrintOptions(invocation), new Set<string>()];
+  return { json: (kv) => maskedJson(kv, options, remarks), text: createTextView(options, remarks) };
+}
+
 /** Prints the response of `get`, page by page. */
 export class KeyPrinter {
   /** Remarks about the printed values, for stderr. */
@@ -54,15 +73,7 @@ export class KeyPrinter {
   constructor({ flags, io }: Pick<Invocation, 'flags' | 'io'>, past: PrintedPast) {
     this.#past = past;
     this.#printer = createPrinter({ flags, io });
-    this.#options = {
-      form: 'yaml',
-      showsSecrets: flags.has('show-secrets'),
-      showsManagedFields: showsManagedFields(flags),
-      keysOnly: flags.has('keys-only'),
-      valuesOnly: flags.has('print-value-only'),
-      isHex: flags.has('hex'),
-      isTerminal: io.stdout.isTTY === true,
-    };
+    this.#options = parsePrintOptions({ flags, io });
   }
 
   /** False if the write-ahead log has lacked some keys. */

@@ -15,15 +15,9 @@ import { EtcdError } from '../../etcd/client/errors.js';
 import { ResponseSize } from '../../etcd/client/response-size.js';
 import { KeyScan, type ScannedKey, type ScanStart } from '../../keyspace/search/key-scan.js';
 import { unaskedKeysMax } from '../../keyspace/tree/budget.js';
-import {
-  type Command,
-  type CommandIo,
-  type FlagValues,
-  type Invocation,
-  UsageError,
-} from '../shared/command.js';
+import { type Command, type CommandIo, type Invocation, UsageError } from '../shared/command.js';
 import { fileFlag } from '../shared/file-flag.js';
-import { fromKeyRange, type KeyRange, parseKeyOperand, prefixRange } from '../shared/key-range.js';
+import { parseKeyRange } from '../shared/key-range.js';
 import { keyringFlags } from '../shared/keyring-flags.js';
 import { momentFlags, withMoment } from '../shared/moment-flags.js';
 import { parseCountFlag } from '../shared/numbers.js';
@@ -148,33 +142,13 @@ function parseRangeRequest({ operands, flags }: Invocation): Partial<RangeReques
   const sortBy = flags.get('sort-by');
   const order = flags.get('order');
   return {
-    ...parseKeyRange(operands, flags),
+    ...parseKeyRange('get', operands, flags),
     serializable: flags.get('consistency') !== 'l',
     keysOnly: flags.has('keys-only'),
     sortTarget: parseSortTarget(sortBy),
     sortOrder:
       order === 'DESCEND' ? SortOrder.DESCEND : order === 'ASCEND' ? SortOrder.ASCEND : SortOrder.NONE,
   };
-}
-
-function parseKeyRange(operands: readonly string[], flags: FlagValues): KeyRange {
-  const hex = flags.has('hex');
-  const key = parseKeyOperand(operands[0] ?? '', hex);
-  const end = operands[1];
-  const kinds = [flags.has('prefix'), flags.has('from-key'), end !== undefined].filter(Boolean);
-  if (kinds.length > 1) {
-    throw new UsageError('use only one of --prefix, --from-key and RANGE_END');
-  }
-  if (flags.has('prefix')) {
-    return prefixRange(key);
-  }
-  if (flags.has('from-key')) {
-    return fromKeyRange(key);
-  }
-  if (key.length === 0) {
-    throw new UsageError('etcd has no empty key; to read all keys: etcdscope get --prefix ""');
-  }
-  return { key, rangeEnd: end === undefined ? new Uint8Array() : parseKeyOperand(end, hex) };
 }
 
 function parseSortTarget(name: string | boolean | undefined): SortTarget {

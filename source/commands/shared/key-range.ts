@@ -1,5 +1,5 @@
 import { endOfKeys, fromBytes, prefixEnd, toBytes } from '../../base/bytes/byte-string.js';
-import { UsageError } from './command.js';
+import { type FlagValues, UsageError } from './command.js';
 
 /** A half-open range of keys as etcd takes it. */
 export interface KeyRange {
@@ -38,4 +38,31 @@ export function parseKeyOperand(text: string, hex: boolean): Uint8Array {
     );
   }
   return Buffer.from(text, 'hex');
+}
+
+/** Parses `KEY [RANGE_END]` with `--prefix`, `--from-key` and `--hex`. @throws UsageError */
+export function parseKeyRange(
+  command: 'get' | 'del',
+  operands: readonly string[],
+  flags: FlagValues,
+): KeyRange {
+  const hex = flags.has('hex');
+  const key = parseKeyOperand(operands[0] ?? '', hex);
+  const end = operands[1];
+  const kinds = [flags.has('prefix'), flags.has('from-key'), end !== undefined].filter(Boolean);
+  if (kinds.length > 1) {
+    throw new UsageError('use only one of --prefix, --from-key and RANGE_END');
+  }
+  if (flags.has('prefix')) {
+    return prefixRange(key);
+  }
+  if (flags.has('from-key')) {
+    return fromKeyRange(key);
+  }
+  if (key.length === 0) {
+    throw new UsageError(
+      `etcd has no empty key; to ${command === 'get' ? 'read' : 'delete'} all keys: etcdscope ${command} --prefix ""`,
+    );
+  }
+  return { key, rangeEnd: end === undefined ? new Uint8Array() : parseKeyOperand(end, hex) };
 }

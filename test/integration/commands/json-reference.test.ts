@@ -244,6 +244,10 @@ async function changeKeys({ run, client }: Stage): Promise<void> {
   await run('Result', 'put /config/a 3 --yes');
   await run('Result', 'del /config/a --yes');
   await run('Result', 'undelete /config/a --yes');
+  await run('Plan', 'cp /config/a /copy/a --dry-run');
+  await run('Result', 'cp /config/a /copy/a --yes');
+  await run('export', 'export /copy/ ~/copy.json');
+  await run('Result', 'del /copy/ --prefix --prev-kv --yes');
   await run('Result', 'disarm --yes');
   await client.maintenance.alarm({
     action: AlarmRequest_AlarmAction.ACTIVATE,

@@ -32,6 +32,7 @@ function stepWorker(step: PlanStep): string | undefined {
     case 'change-access':
     case 'test-write':
     case 'restore-keys':
+    case 'change-keys':
     case 'copy-keys':
     case 'compare-data':
     case 'remove-member':

@@ -52,7 +52,7 @@ function reportFlood(kind: KindStorage, shares: string): Verdict {
     evidence: `${shares}; ${describeWriters(kind)}`,
     next: isEvents
       ? 'repair what the events report, or stop their source; they expire by themselves, after an hour by default. See which namespaces have them'
-      : 'stop the writer or shorten its retention, then delete with kubectl what is not needed. See which namespaces have them',
+      : 'stop the writer or shorten its retention, then delete with kubectl what is not needed, or with etcdscope del --prefix if kubectl fails. See which namespaces have them',
     commands: [etcdscopeCommand('du', '--by', 'namespace', '--kind', kind.resource)],
   };
 }

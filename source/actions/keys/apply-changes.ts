@@ -1,0 +1,202 @@
+/** Changes many keys in small transactions, with pauses that leave the cluster to its other clients. */
+
+import type { KeyValue } from '../../../proto/generated/mvccpb.js';
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import { formatCount, formatNumber } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { EtcdError, UnknownOutcomeError } from '../../etcd/client/errors.js';
+import { isCompacted } from '../../etcd/client/read-failure.js';
+import { Retrier } from '../copy/retrier.js';
+import type { KeysOutcome, KeysStep } from '../plans/plan.js';
+import type { StepReport } from '../plans/step-report.js';
+import { buildChange, isApplied, type KeyChange, measureChange } from './key-change.js';
+import type { KeysPorts } from './read-keys.js';
+import { nameKey } from './selection.js';
+
+export interface ChangeWork {
+  readonly change: KeysStep['change'];
+  /** The revision of the plan. Keys that were written after it stay as they are. */
+  readonly revision: number;
+  /** The number of changes in the plan. */
+  readonly count: number;
+  /** For the audit log. Safe text. */
+  readonly details: KeysStep['details'];
+  /** Lists the changes. The signal of the ports stops the run. */
+  readonly list: (ports: KeysPorts) => AsyncIterable<readonly KeyChange[]>;
+  /** Counts the keys that are left although all changes were made. */
+  readonly countLeft?: (ports: KeysPorts) => Promise<number>;
+  /** True to return the deleted keys with their values. */
+  readonly keepsDeleted?: boolean;
+}
+
+/** etcd takes 128 operations in a transaction, nested ones included, and 1.5 MB in a request. */
+const batchKeysMax = 100;
+const batchBytesMax = 500_000;
+/** A batch that takes longer makes the next one smaller: etcd reads each value that it compares. */
+const slowBatchMs = 250;
+const slowBatchKeysMin = 10;
+
+const pastTenses = { delete: 'deleted', copy: 'copied', move: 'moved', import: 'imported' } as const;
+
+export function describeBatches(count: number): string {
+  return count <= batchKeysMax
+    ? ''
+    : ` In transactions of up to ${batchKeysMax} keys, each followed by a pause of its own duration. The same command resumes after an interruption.`;
+}
+
+export function createKeysStep(work: ChangeWork, ports: KeysPorts): KeysStep {
+  const { change, revision, count, details } = work;
+  return {
+    kind: 'change-keys',
+    change,
+    details: { change, ...details, planned: count, planned_revision: revision },
+    apply: (stop, onProgress) => new ChangeRun(work, ports, stop, onProgress).run(),
+  };
+}
+
+class ChangeRun {
+  readonly #work: ChangeWork;
+  readonly #ports: KeysPorts;
+  readonly #stop: AbortSignal;
+  readonly #onProgress: (progress: StepReport) => void;
+  readonly #retrier: Retrier;
+  readonly #deleted: KeyValue[] = [];
+  /** The most keys that this server has not refused in one request. */
+  #keysAccepted = batchKeysMax;
+  #keysNext = batchKeysMax;
+  #changed = 0;
+  #skipped = 0;
+  #firstSkipped: ByteString | undefined;
+
+  constructor(
+    work: ChangeWork,
+    ports: KeysPorts,
+    stop: AbortSignal,
+    onProgress: (progress: StepReport) => void,
+  ) {
+    this.#work = work;
+    this.#stop = stop;
+    this.#onProgress = onProgress;
+    const onWait = (waitsFor: string) =>
+      Promise.resolve(onProgress({ waitsFor, ratio: this.#changed / work.count }));
+    const retrier = new Retrier({ nowMs: () => ports.nowMs(), pause: (ms) => ports.pause(ms), stop, onWait });
+    // Without a batch, every read of a scan is a range that can be retried.
+    const { batch: _, range, ...reads } = ports.reads;
+    this.#retrier = retrier;
+    this.#ports = {
+      ...ports,
+      signal: stop,
+      reads: { ...reads, range: (request, options) => retrier.call(() => range(request, options)) },
+    };
+  }
+
+  async run(): Promise<KeysOutcome> {
+    try {
+      await this.#applyAll();
+      return this.#skipped > 0
+        ? this.#end('failed', this.#describeSkipped())
+        : this.#end('done', await this.#describeLeft());
+    } catch (error) {
+      const mayBeApplied = error instanceof UnknownOutcomeError;
+      if (this.#stop.aborted) {
+        return { ...this.#end('failed', '; stopped as asked'), mayBeApplied };
+      }
+      if (!(error instanceof EtcdError)) {
+        throw error;
+      }
+      const reason = isCompacted(error) ? 'the revision of the plan was compacted' : safeText(error.message);
+      return { ...this.#end('failed', `; then ${reason}`), mayBeApplied };
+    }
+  }
+
+  async #applyAll(): Promise<void> {
+    let waiting: readonly KeyChange[] = [];
+    for await (const page of this.#work.list(this.#ports)) {
+      waiting = [...waiting, ...page];
+      while (this.#countNext(waiting) < waiting.length) {
+        waiting = await this.#applyNext(waiting);
+      }
+    }
+    while (waiting.length > 0) {
+      waiting = await this.#applyNext(waiting);
+    }
+  }
+
+  #countNext(waiting: readonly KeyChange[]): number {
+    let bytes = 0;
+    const beyond = waiting.findIndex((change, index) => {
+      bytes += measureChange(change);
+      return index >= this.#keysNext || (index > 0 && bytes > batchBytesMax);
+    });
+    return beyond < 0 ? waiting.length : beyond;
+  }
+
+  /** Sends one transaction, and returns the changes that still wait. */
+  async #applyNext(waiting: readonly KeyChange[]): Promise<readonly KeyChange[]> {
+    this.#stop.throwIfAborted();
+    const batch = waiting.slice(0, this.#countNext(waiting));
+    const startMs = this.#ports.nowMs();
+    try {
+      await this.#commit(batch);
+    } catch (error) {
+      const isTooMuch = error instanceof EtcdError && ['too-large', 'invalid-argument'].includes(error.kind);
+      if (!isTooMuch || batch.length === 1) {
+        throw error;
+      }
+      this.#keysAccepted = Math.floor(batch.length / 2);
+      this.#keysNext = this.#keysAccepted;
+      return waiting;
+    }
+    const tookMs = this.#ports.nowMs() - startMs;
+    const wanted =
+      tookMs > slowBatchMs ? Math.max(slowBatchKeysMin, this.#keysNext >> 1) : this.#keysNext * 2;
+    this.#keysNext = Math.min(this.#keysAccepted, wanted);
+    const { count } = this.#work;
+    this.#onProgress({
+      doneBytes: this.#changed + this.#skipped,
+      ofBytes: count,
+      inWords: this.#describeCount(),
+    });
+    await this.#ports.pause(Math.min(tookMs, 1_000));
+    return waiting.slice(batch.length);
+  }
+
+  async #commit(batch: readonly KeyChange[]): Promise<void> {
+    const { revision, keepsDeleted = false } = this.#work;
+    const success = batch.map((change) => buildChange(change, revision, keepsDeleted));
+    const { responses } = await this.#retrier.call(() => this.#ports.client.kv.txn({ success }));
+    for (const [index, change] of batch.entries()) {
+      const response = responses[index]?.responseTxn;
+      this.#deleted.push(...(response?.responses.at(-1)?.responseDeleteRange?.prevKvs ?? []));
+      if (isApplied(change, response)) {
+        this.#changed += 1;
+      } else {
+        this.#skipped += 1;
+        this.#firstSkipped ??= change.remove ?? change.put?.key;
+      }
+    }
+  }
+
+  #describeCount(): string {
+    const { change, count } = this.#work;
+    const part = this.#changed === count ? '' : `${formatNumber(this.#changed)} of `;
+    return `${part}${formatCount(count, 'key')} ${pastTenses[change]}`;
+  }
+
+  #describeSkipped(): string {
+    const keys = `${formatCount(this.#skipped, 'key')}, such as ${nameKey(this.#firstSkipped ?? '')}`;
+    return `; left out, because another client was faster: ${keys}`;
+  }
+
+  async #describeLeft(): Promise<string> {
+    const left = (await this.#work.countLeft?.(this.#ports)) ?? 0;
+    return left === 0
+      ? ''
+      : `; ${formatCount(left, 'newer key is', 'newer keys are')} there: stop the writer, then run this again`;
+  }
+
+  #end(outcome: KeysOutcome['outcome'], remark: string): KeysOutcome {
+    const keys = { changed: this.#changed, skipped: this.#skipped, deleted: this.#deleted };
+    return { outcome, message: `${this.#describeCount()}${remark}`, keys };
+  }
+}

@@ -1,0 +1,234 @@
+/** Plans the deletion of a prefix or a range. */
+
+import { type ByteString, endOfKeys } from '../../base/bytes/byte-string.js';
+import { formatCount, formatNumber } from '../../base/text/quantities.js';
+import { addHostReport } from '../../triage/collect/host-report.js';
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
+import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
+import { type CommandFlags, commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
+import { confirmationFor } from '../plans/confirmation.js';
+import {
+  failedChecks,
+  type MaintenancePlan,
+  type PlanCheck,
+  type PlanResult,
+  refusePlan,
+} from '../plans/plan.js';
+import { cautionCheck, checkWrite } from '../plans/plan-checks.js';
+import {
+  checkSnapshot,
+  describeSnapshot,
+  planSnapshot,
+  type SnapshotChoice,
+} from '../plans/snapshot-first.js';
+import { chooseSnapshot, collectPlanEvidence } from '../prepare/prepare-plan.js';
+import { type ChangeWork, createKeysStep, describeBatches } from './apply-changes.js';
+import { KeyGuard } from './key-guard.js';
+import { countSelected, type KeysPorts, scanSelected } from './read-keys.js';
+import {
+  createKeysCommand,
+  describeSelection,
+  findSharedPrefix,
+  type KeySelection,
+  listPrefixFlag,
+  nameKey,
+} from './selection.js';
+
+/** The keys that a deletion finds. */
+export interface CountedDeletion {
+  readonly kind: 'counted';
+  readonly selection: KeySelection;
+  readonly revision: number;
+  readonly count: number;
+  /** The last revision at which one of them was written. */
+  readonly lastWritten: number;
+  readonly isKubernetes: boolean;
+  /** The first keys and directories, with their numbers of keys. */
+  readonly entries: ReadonlyMap<ByteString, number>;
+}
+
+/** From this many keys on, the operator is asked about a snapshot, and is told how to free their space. */
+export const manyKeys = 1_000;
+
+const entriesMax = 20;
+
+/** Lists the keys at one revision, without their values. @throws EtcdError */
+export async function countDeletion(
+  ports: KeysPorts,
+  selection: KeySelection,
+  bypasses: boolean,
+): Promise<CountedDeletion | PlanResult> {
+  const { count, revision } = await countSelected(ports.client, selection, ports.signal);
+  if (count === 0) {
+    return { kind: 'needless', reason: `there is no key ${describeSelection(selection)}` };
+  }
+  const guard = new KeyGuard(await ports.client.auth.limits());
+  const entries = new Map<ByteString, number>();
+  const nameStart = findSharedPrefix(selection).length + 1;
+  let [listed, lastWritten] = [0, 0];
+  for await (const page of scanSelected(ports, selection, { revision, total: count, withValues: false })) {
+    for (const { key, modRevision } of page) {
+      guard.add(key);
+      lastWritten = Math.max(lastWritten, modRevision);
+      const entry = count <= entriesMax ? key : key.slice(0, key.indexOf('/', nameStart) + 1 || undefined);
+      if (entries.has(entry) || entries.size < entriesMax) {
+        entries.set(entry, (entries.get(entry) ?? 0) + 1);
+      }
+    }
+    // A refusal should not wait for a million keys.
+    const early = listed === 0 && page.length < count ? await guard.judge(ports, bypasses) : undefined;
+    if (early !== undefined && 'reason' in early) {
+      return early;
+    }
+    listed += page.length;
+    ports.onProgress?.(`listed ${formatNumber(listed)} of ${formatCount(count, 'key')}`);
+  }
+  const verdict = await guard.judge(ports, bypasses);
+  return 'reason' in verdict
+    ? verdict
+    : { kind: 'counted', selection, revision, count, lastWritten, ...verdict, entries };
+}
+
+export interface DeletionOptions {
+  /** Undefined to save no snapshot. */
+  readonly snapshotPath: string | undefined;
+  /** True to return the deleted keys with their values. */
+  readonly keepsDeleted?: boolean;
+  readonly contextName: string;
+  readonly commandFlags: CommandFlags;
+}
+
+export async function planDeletion(
+  ports: KeysPorts,
+  counted: CountedDeletion,
+  { snapshotPath, keepsDeleted = false, contextName, commandFlags }: DeletionOptions,
+): Promise<PlanResult> {
+  const evidence = await addHostReport(await collectPlanEvidence(ports), undefined, ports.readHost);
+  if (evidence.clusterId === undefined) {
+    return refusePlan(describeMissingMembers(evidence));
+  }
+  const snapshot = await chooseSnapshot(ports, evidence, snapshotPath);
+  if (snapshot.kind === 'refused') {
+    return snapshot;
+  }
+  const { selection, count, revision } = counted;
+  const step = createKeysStep({ ...describeWork(counted), keepsDeleted }, ports);
+  const save = planSnapshot(evidence, snapshot);
+  const needsSpace = count >= manyKeys || hasAlarm(evidence, 'NOSPACE');
+  const checks = [
+    ...checkWrite(evidence, true),
+    ...checkKeys(counted),
+    ...checkWayBack(counted, evidence, snapshot),
+  ];
+  const reclaim = etcdscopeCommand('reclaim', '--keep', '1', '--snapshot', `after-${revision}.db`);
+  return {
+    kind: 'plan',
+    plan: {
+      action: 'delete-keys',
+      title: `Delete ${formatCount(count, 'key')} ${describeSelection(selection)}`,
+      happens: [
+        ...describeSnapshot(snapshot, save),
+        `Deletes the keys that were counted at rev ${formatNumber(revision)}. A key that is written after it stays.${describeBatches(count)}`,
+        ...(needsSpace ? ['The database shrinks only after a compaction and a defragmentation.'] : []),
+      ],
+      sameAs: [],
+      checks,
+      ...describeUndo(counted, evidence, snapshot),
+      confirmation: confirmationFor(contextName, evidence),
+      clusterId: evidence.clusterId,
+      steps: [...save, step],
+      ...(needsSpace &&
+        failedChecks(checks).length === 0 && {
+          next: [
+            '# Free the space. This drops all history, and the undo with it:',
+            commandText(reclaim, commandFlags),
+          ],
+        }),
+      preview: { lines: listEntries(counted), isSecret: false },
+    },
+  };
+}
+
+function describeWork({ selection, revision, count }: CountedDeletion): ChangeWork {
+  return {
+    change: 'delete',
+    revision,
+    count,
+    details: { selection: describeSelection(selection) },
+    list: async function* (ports) {
+      for await (const page of scanSelected(ports, selection, {
+        revision,
+        total: count,
+        withValues: false,
+      })) {
+        yield page.map(({ key }) => ({ remove: key }));
+      }
+    },
+    countLeft: async ({ client, signal }) => (await countSelected(client, selection, signal)).count,
+  };
+}
+
+function checkKeys({
+  selection: { kind, from, to },
+  isKubernetes,
+  entries,
+}: CountedDeletion): readonly PlanCheck[] {
+  const names = [...entries.keys()];
+  const isWider =
+    kind === 'prefix' && !from.endsWith('/') && names.some((name) => name.startsWith(`${from}/`));
+  const cautions = [
+    from === '' && to === endOfKeys && 'this deletes every key of the cluster',
+    isWider &&
+      from !== '' &&
+      `the prefix does not end with /, so it takes more than the directory ${nameKey(from)}/`,
+    isKubernetes &&
+      'this bypasses the API server: no finalizer and no webhook runs, and controllers act on each deletion',
+  ];
+  return cautions.flatMap((text) => (text === false ? [] : [cautionCheck(text)]));
+}
+
+function checkWayBack(
+  { count, lastWritten }: CountedDeletion,
+  evidence: ClusterEvidence,
+  snapshot: SnapshotChoice,
+): readonly PlanCheck[] {
+  if (snapshot.kind === 'none') {
+    return count < manyKeys
+      ? []
+      : [cautionCheck('no snapshot is saved first: after a compaction there is no way back')];
+  }
+  return snapshot.kind === 'saved' && snapshot.revision < lastWritten
+    ? [
+        cautionCheck(
+          `the snapshot ends at rev ${formatNumber(snapshot.revision)}, and lacks later writes to these keys`,
+        ),
+      ]
+    : checkSnapshot(evidence, snapshot);
+}
+
+function describeUndo(
+  { selection, revision }: CountedDeletion,
+  evidence: ClusterEvidence,
+  snapshot: SnapshotChoice,
+): Pick<MaintenancePlan, 'undo' | 'undoCommands'> {
+  const undelete = (...source: readonly string[]) =>
+    createKeysCommand('undelete', [findSharedPrefix(selection)], ...listPrefixFlag(selection), ...source);
+  const when = hasAlarm(evidence, 'NOSPACE') ? 'Once the NOSPACE alarm is gone: from' : 'From';
+  const later = snapshot.kind === 'none' ? '' : ', and from the snapshot after that';
+  return {
+    undo: `${when} the history until rev ${formatNumber(revision)} is compacted${later}.`,
+    undoCommands: [
+      undelete('--rev', String(revision)),
+      ...(snapshot.kind === 'none' ? [] : [undelete('--file', snapshot.path)]),
+    ],
+  };
+}
+
+function listEntries({ entries, count }: CountedDeletion): readonly string[] {
+  const lines = Array.from(entries, ([name, keys]) =>
+    keys > 1 || name.endsWith('/') ? `- ${nameKey(name)}  ${formatCount(keys, 'key')}` : `- ${nameKey(name)}`,
+  );
+  const more = count - [...entries.values()].reduce((sum, keys) => sum + keys, 0);
+  return more > 0 ? [...lines, `… ${formatCount(more, 'more key')}`] : lines;
+}

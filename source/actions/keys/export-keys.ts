@@ -1,0 +1,80 @@
+import { lstat } from 'node:fs/promises';
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { errorCode } from '../../base/files/error-code.js';
+import { writeFileAtomically } from '../../base/files/write-atomically.js';
+import { byteSize, formatCount, formatNumber } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { isCompacted } from '../../etcd/client/read-failure.js';
+import { reasonOf } from '../../etcd/snapshots/snapshot-file.js';
+import { formatFileEnd, formatFileKey, formatFileStart, keyFileBytesMax } from './key-file.js';
+import { countSelected, type KeysPorts, scanSelected } from './read-keys.js';
+import { describeSelection, type KeySelection } from './selection.js';
+
+export interface ExportRequest {
+  readonly selection: KeySelection;
+  readonly path: string;
+  /** 0 for the newest. */
+  readonly revision: number;
+  readonly overwrites: boolean;
+}
+
+export interface ExportResult {
+  readonly keys: number;
+  readonly revision: number;
+  /** The size of the file. */
+  readonly bytes: number;
+  /** Safe text. */
+  readonly message: string;
+}
+
+/**
+ * Writes the stored values of one revision to a file that only its owner can read. A failure leaves no file.
+ * @throws ExpectedError
+ */
+export async function exportKeys(ports: KeysPorts, request: ExportRequest): Promise<ExportResult> {
+  const { selection, path, overwrites } = request;
+  const name = safeText(path);
+  const existing = await lstat(path).catch(() => undefined);
+  if (existing !== undefined && !(overwrites && existing.isFile())) {
+    throw new ExpectedError(
+      `${name} exists already${existing.isFile() ? '' : ', and is no regular file'}; name a new file`,
+    );
+  }
+  const { count, revision } = await countSelected(ports.client, selection, ports.signal, request.revision);
+  if (count === 0) {
+    throw new ExpectedError(`there is no key ${describeSelection(selection)}; no file was written`);
+  }
+  try {
+    const bytes = await writeFileAtomically(path, overwrites ? 'replace' : 'new', async (file) => {
+      let written = 0;
+      await file.writeFile(formatFileStart(revision));
+      for await (const page of scanSelected(ports, selection, {
+        revision,
+        total: count,
+        withValues: true,
+        isPast: true,
+      })) {
+        await file.writeFile(page.map((kv, index) => formatFileKey(kv, written + index)).join(''));
+        written += page.length;
+        ports.onProgress?.(`exported ${formatNumber(written)} of ${formatCount(count, 'key')}`);
+      }
+      await file.writeFile(formatFileEnd(written));
+      return (await file.stat()).size;
+    });
+    const limit =
+      bytes > keyFileBytesMax
+        ? `; import reads ${byteSize(keyFileBytesMax)} at most, so export smaller prefixes for it`
+        : '';
+    const message = `exported ${formatCount(count, 'key')} of rev ${formatNumber(revision)} to ${name}: ${byteSize(bytes)}${limit}`;
+    return { keys: count, revision, bytes, message };
+  } catch (error) {
+    if (isCompacted(error)) {
+      throw new ExpectedError(
+        `rev ${formatNumber(revision)} was compacted meanwhile, so no file was written; try again, or export from a snapshot`,
+      );
+    }
+    throw errorCode(error)?.startsWith('E') === true
+      ? new ExpectedError(`${name} cannot be written: ${reasonOf(error)}`)
+      : error;
+  }
+}

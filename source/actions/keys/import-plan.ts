@@ -1,0 +1,162 @@
+/** Plans to write the keys of a file. */
+
+import { commonPrefixLength, toBytes } from '../../base/bytes/byte-string.js';
+import { formatCount, formatNumber } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { isDenied } from '../../etcd/client/read-failure.js';
+import { isEncrypted } from '../../kubernetes/codec/envelope.js';
+import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
+import { confirmationFor } from '../plans/confirmation.js';
+import { type MaintenancePlan, type PlanCheck, type PlanResult, refusePlan } from '../plans/plan.js';
+import { cautionCheck, checkWrite } from '../plans/plan-checks.js';
+import { collectPlanEvidence } from '../prepare/prepare-plan.js';
+import { createKeysStep, describeBatches } from './apply-changes.js';
+import type { KeyPut } from './key-change.js';
+import type { KeyFile } from './key-file.js';
+import { KeyGuard } from './key-guard.js';
+import { compareWithTargets, listNeededPuts, PutTally } from './put-tally.js';
+import { countSelected, type KeysPorts } from './read-keys.js';
+import { createKeysCommand, nameKey, selectPrefix } from './selection.js';
+
+export interface ImportRequest {
+  readonly file: KeyFile;
+  /** The name of the file. Not safe text. */
+  readonly name: string;
+  /** True to write every key without its lease. Otherwise a key whose lease is gone is left out. */
+  readonly dropsLeases: boolean;
+  readonly bypasses: boolean;
+}
+
+/** Compares the file with the cluster at one revision. @throws EtcdError */
+export async function prepareImport(
+  ports: KeysPorts,
+  request: ImportRequest,
+  contextName: string,
+): Promise<PlanResult> {
+  const { file, dropsLeases, bypasses } = request;
+  const name = safeText(request.name);
+  const puts = dropsLeases
+    ? file.puts.map((put) => ({ ...put, lease: 0n }))
+    : await keepLiving(ports, file.puts);
+  const expired = file.puts.length - puts.length;
+  const [first] = puts;
+  if (first === undefined) {
+    return refusePlan(expired === 0 ? `${name} has no keys` : describeExpired(expired));
+  }
+  const { header } = await ports.client.kv.range(
+    { key: toBytes(first.key), countOnly: true },
+    { signal: ports.signal },
+  );
+  const revision = header?.revision ?? 0;
+  const pages = [puts.map((put) => ({ put }))];
+  const [tally, guard] = [new PutTally(), new KeyGuard(await ports.client.auth.limits())];
+  for await (const page of compareWithTargets(ports, pages, revision)) {
+    for (const compared of page) {
+      guard.add(compared.change.put.key, compared.change.put.value);
+      tally.add(compared);
+    }
+    ports.onProgress?.(`compared ${formatNumber(tally.total)} of ${formatCount(puts.length, 'key')}`);
+  }
+  const count = tally.total - tally.same;
+  if (count === 0) {
+    const leftOut = expired === 0 ? '' : `; ${describeExpired(expired)}`;
+    return { kind: 'needless', reason: `the cluster has the values of ${name} already${leftOut}` };
+  }
+  const [verdict, evidence] = await Promise.all([guard.judge(ports, bypasses), collectPlanEvidence(ports)]);
+  if ('reason' in verdict) {
+    return verdict;
+  }
+  if (evidence.clusterId === undefined) {
+    return refusePlan(describeMissingMembers(evidence));
+  }
+  const work = { change: 'import', revision, count, details: { file: name } } as const;
+  return {
+    kind: 'plan',
+    plan: {
+      action: 'import',
+      title: `Import ${formatCount(count, 'key')} from ${name}`,
+      happens: [
+        tally.describeCounts(),
+        `No key is deleted. A key that is written after rev ${formatNumber(revision)} stays.${describeBatches(count)}`,
+        ...(tally.leased === 0
+          ? []
+          : [`Leases that this cluster has are attached: ${formatCount(tally.leased, 'key')}.`]),
+      ],
+      sameAs: [],
+      checks: [
+        ...checkWrite(evidence, false),
+        ...tally.checkRoom(evidence, 'import'),
+        ...checkFile(file, expired, verdict.isKubernetes),
+      ],
+      ...(await describeUndo(ports, puts, tally, revision)),
+      confirmation: confirmationFor(contextName, evidence),
+      clusterId: evidence.clusterId,
+      steps: [createKeysStep({ ...work, list: (running) => listNeededPuts(running, pages) }, ports)],
+      preview: tally.preview(),
+    },
+  };
+}
+
+/** A lock or a registration without its lease would stay forever. */
+async function keepLiving(
+  { client, reads, signal }: KeysPorts,
+  puts: readonly KeyPut[],
+): Promise<readonly KeyPut[]> {
+  const living = new Set([0n]);
+  for (const id of new Set(puts.map(({ lease }) => lease).filter((lease) => lease !== 0n))) {
+    await reads.budget.waitForRequest(signal);
+    if ((await client.lease.timeToLive({ id }, { signal })).ttl > 0) {
+      living.add(id);
+    }
+  }
+  return puts.filter(({ lease }) => living.has(lease));
+}
+
+const describeExpired = (count: number): string =>
+  `left out, because this cluster lacks the lease: ${formatCount(count, 'key')}; etcdscope import --drop-leases writes such keys permanently`;
+
+function checkFile(
+  { puts, isPartial }: KeyFile,
+  expired: number,
+  isKubernetes: boolean,
+): readonly PlanCheck[] {
+  const encrypted = puts.find(({ value }) => isEncrypted(value));
+  const cautions = [
+    isPartial && 'the file has fewer keys than it counts: it was saved with --limit, or edited',
+    expired > 0 && describeExpired(expired),
+    isKubernetes && 'this bypasses the API server: nothing validates or converts the values',
+    encrypted !== undefined &&
+      `the API server must have the keys of encrypted values such as ${nameKey(encrypted.key)}: one that it cannot decrypt makes each list of that kind fail`,
+  ];
+  return cautions.flatMap((text) => (text === false ? [] : [cautionCheck(text)]));
+}
+
+async function describeUndo(
+  { client, signal }: KeysPorts,
+  puts: readonly KeyPut[],
+  tally: PutTally,
+  revision: number,
+): Promise<Pick<MaintenancePlan, 'undo' | 'undoCommands'>> {
+  const shared = puts.reduce(
+    (prefix, { key }) => prefix.slice(0, commonPrefixLength(prefix, key)),
+    puts[0]?.key ?? '',
+  );
+  const counted = await countSelected(client, selectPrefix(shared), signal, revision).catch(
+    (error: unknown) => {
+      if (!isDenied(error)) {
+        throw error;
+      }
+      return undefined;
+    },
+  );
+  if (counted?.count === 0 && shared !== '') {
+    return { undo: 'Delete the keys again.', undoCommands: [createKeysCommand('del', [shared], '--prefix')] };
+  }
+  return {
+    undo: `Until rev ${formatNumber(revision)} is compacted: list the new keys to delete them, and bring back the old ones.`,
+    undoCommands: [
+      createKeysCommand('diff', [shared], '--prefix', '--from', String(revision)),
+      ...tally.listRestoreCommands(revision),
+    ],
+  };
+}

@@ -1,0 +1,78 @@
+import {
+  Compare,
+  Compare_CompareResult as CompareResult,
+  Compare_CompareTarget as CompareTarget,
+  DeleteRangeRequest,
+  PutRequest,
+  RangeRequest,
+  RequestOp,
+  TxnRequest,
+  type TxnResponse,
+} from '../../../proto/generated/etcdserverpb.js';
+import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
+
+export interface KeyPut {
+  readonly key: ByteString;
+  readonly value: Uint8Array;
+  /** 0 for no lease. */
+  readonly lease: bigint;
+}
+
+/** A put, a deletion, or both at once, which is a move. */
+export interface KeyChange {
+  readonly put?: KeyPut;
+  readonly remove?: ByteString;
+  /** A key that must still have the lease of `put`. etcd refuses the whole request if that lease has expired. */
+  readonly leaseHolder?: ByteString;
+}
+
+/** The bytes that a change adds to a request, in which its keys stand several times. */
+export const measureChange = ({ put, remove = '', leaseHolder = '' }: KeyChange): number =>
+  (put?.value.length ?? 0) + 4 * ((put?.key.length ?? 0) + remove.length + leaseHolder.length) + 100;
+
+/**
+ * Builds a nested transaction that makes the change unless one of its keys was written after `revision`. So one busy
+ * key does not hold up the others of a request, and a request may be sent twice.
+ */
+export function buildChange(
+  { put, remove, leaseHolder }: KeyChange,
+  revision: number,
+  prevKv: boolean,
+): RequestOp {
+  const txn = { compare: [] as Compare[], success: [] as RequestOp[], failure: [] as RequestOp[] };
+  const compareRevision = (key: Uint8Array, result: CompareResult, modRevision: number): number =>
+    txn.compare.push(Compare.create({ key, result, target: CompareTarget.MOD, modRevision }));
+  if (put !== undefined) {
+    const key = toBytes(put.key);
+    compareRevision(key, CompareResult.LESS, revision + 1);
+    txn.success.push(RequestOp.create({ requestPut: PutRequest.create({ ...put, key }) }));
+    txn.failure.push(RequestOp.create({ requestRange: RangeRequest.create({ key }) }));
+  }
+  if (put !== undefined && leaseHolder !== undefined) {
+    const holds = { result: CompareResult.EQUAL, target: CompareTarget.LEASE, lease: put.lease };
+    txn.compare.push(Compare.create({ key: toBytes(leaseHolder), ...holds }));
+  }
+  if (remove !== undefined) {
+    const key = toBytes(remove);
+    compareRevision(key, CompareResult.LESS, revision + 1);
+    if (put !== undefined) {
+      // A move must not bring back a key that was deleted meanwhile.
+      compareRevision(key, CompareResult.GREATER, 0);
+    }
+    txn.success.push(RequestOp.create({ requestDeleteRange: DeleteRangeRequest.create({ key, prevKv }) }));
+    txn.failure.push(RequestOp.create({ requestRange: RangeRequest.create({ key, countOnly: true }) }));
+  }
+  return RequestOp.create({ requestTxn: TxnRequest.create(txn) });
+}
+
+/** True if the keys are as the change wants them, also when an earlier attempt lost its response. */
+export function isApplied({ put, remove }: KeyChange, response: TxnResponse | undefined): boolean {
+  if (response === undefined || response.succeeded) {
+    return response !== undefined;
+  }
+  const found = response.responses[0]?.responseRange?.kvs[0];
+  return (
+    (put === undefined || (found !== undefined && Buffer.compare(found.value, put.value) === 0)) &&
+    (remove === undefined || response.responses.at(-1)?.responseRange?.count === 0)
+  );
+}

@@ -1,0 +1,41 @@
+import { type ByteString, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { KeyScan, type ScannedKey, type ScanStart } from '../../keyspace/search/key-scan.js';
+import type { ListingPorts } from '../../keyspace/tree/listing.js';
+import type { PlanningPorts } from '../prepare/prepare-plan.js';
+import { findSharedPrefix, type KeySelection } from './selection.js';
+
+/** The I/O of an action on many keys. The client delivers stored bytes. */
+export interface KeysPorts extends PlanningPorts {
+  readonly reads: ListingPorts;
+  /** The likely roots of a Kubernetes registry. */
+  readonly registryRoots: readonly ByteString[];
+  pause(ms: number): Promise<void>;
+  /** Reports the reading before a plan. Safe text. */
+  readonly onProgress?: (text: string) => void;
+}
+
+/** Counts the selected keys with a quorum. @param revision 0 for the newest, which the result names */
+export async function countSelected(
+  { kv }: Pick<EtcdClient, 'kv'>,
+  { from, to }: KeySelection,
+  signal: AbortSignal | undefined,
+  revision = 0,
+): Promise<{ readonly count: number; readonly revision: number }> {
+  const request = { key: rangeStart(from), rangeEnd: rangeEnd(to), countOnly: true, revision };
+  const { count, header } = await kv.range(request, { signal });
+  return { count, revision: revision || (header?.revision ?? 0) };
+}
+
+/** Reads the selected keys in pages. No stream is used, because it would stay open while a slow caller writes. */
+export async function* scanSelected(
+  { reads: { stream: _, ...reads }, signal }: Pick<KeysPorts, 'reads' | 'signal'>,
+  selection: KeySelection,
+  start: Pick<ScanStart, 'revision' | 'total' | 'isPast' | 'withValues'>,
+): AsyncGenerator<readonly ScannedKey[]> {
+  const { from, to } = selection;
+  const scan = new KeyScan({ ...start, prefix: findSharedPrefix(selection), from, to }, reads);
+  while (!scan.done) {
+    yield await scan.next(signal);
+  }
+}

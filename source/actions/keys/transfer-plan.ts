@@ -1,0 +1,213 @@
+/** Plans to copy or move a key or a prefix inside one cluster. */
+
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import { formatCount, formatNumber } from '../../base/text/quantities.js';
+import { isEncrypted } from '../../kubernetes/codec/envelope.js';
+import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
+import { confirmationFor } from '../plans/confirmation.js';
+import { type MaintenancePlan, type PlanResult, type RefusedPlan, refusePlan } from '../plans/plan.js';
+import { cautionCheck, checkWrite } from '../plans/plan-checks.js';
+import { collectPlanEvidence } from '../prepare/prepare-plan.js';
+import { type ChangeWork, createKeysStep, describeBatches } from './apply-changes.js';
+import { KeyGuard } from './key-guard.js';
+import { compareWithTargets, listNeededPuts, type PutChange, PutTally } from './put-tally.js';
+import { countSelected, type KeysPorts, scanSelected } from './read-keys.js';
+import {
+  createKeysCommand,
+  describeSelection,
+  isSelected,
+  type KeySelection,
+  listPrefixFlag,
+  nameKey,
+  selectKey,
+  selectPrefix,
+} from './selection.js';
+
+export interface TransferRequest {
+  readonly change: 'copy' | 'move';
+  /** A key or a prefix. */
+  readonly source: KeySelection;
+  /** The key, or the prefix, that takes the place of the source's. */
+  readonly target: ByteString;
+  /** True to replace keys that have another value. */
+  readonly overwrites: boolean;
+  readonly bypasses: boolean;
+}
+
+/** A request, and the state of the cluster that its plan is for. */
+interface Transfer extends TransferRequest {
+  readonly revision: number;
+  readonly count: number;
+}
+
+/** Reads all values at one revision, and compares them with the targets. @throws EtcdError */
+export async function prepareTransfer(
+  ports: KeysPorts,
+  request: TransferRequest,
+  contextName: string,
+): Promise<PlanResult> {
+  const { change, source, target } = request;
+  if (isSelected(source, target)) {
+    return refusePlan(explainOverlap(request));
+  }
+  const transfer = { ...request, ...(await countSelected(ports.client, source, ports.signal)) };
+  if (transfer.count === 0) {
+    return refusePlan(`there is no key ${describeSelection(source)}`);
+  }
+  const survey = await surveyTransfer(ports, transfer);
+  if ('reason' in survey) {
+    return survey;
+  }
+  const { tally, isKubernetes } = survey;
+  const count = change === 'move' ? tally.total : tally.total - tally.same;
+  if (count === 0) {
+    return { kind: 'needless', reason: `${nameKey(target)} has the same values already` };
+  }
+  const evidence = await collectPlanEvidence(ports);
+  if (evidence.clusterId === undefined) {
+    return refusePlan(describeMissingMembers(evidence));
+  }
+  const what = source.kind === 'key' ? '' : `${formatCount(transfer.count, 'key')} from `;
+  return {
+    kind: 'plan',
+    plan: {
+      action: change === 'move' ? 'move-keys' : 'copy-keys',
+      title: `${change === 'move' ? 'Move' : 'Copy'} ${what}${nameKey(source.from)} to ${nameKey(target)}`,
+      happens: describeEffects(transfer, tally),
+      sameAs: [],
+      checks: [
+        ...checkWrite(evidence, false),
+        ...tally.checkRoom(evidence, change),
+        ...(tally.replaced === 0
+          ? []
+          : [cautionCheck(`this replaces ${formatCount(tally.replaced, 'existing value')}`)]),
+        ...(isKubernetes ? [cautionCheck(bypassCaution)] : []),
+      ],
+      ...(await describeUndo(ports, transfer, tally)),
+      confirmation: confirmationFor(contextName, evidence),
+      clusterId: evidence.clusterId,
+      steps: [createKeysStep(describeWork(transfer, count), ports)],
+      preview: tally.preview(),
+    },
+  };
+}
+
+const bypassCaution =
+  'this bypasses the API server: an object keeps its name, namespace and uid, which do not match another key';
+
+function explainOverlap({ source, target }: TransferRequest): string {
+  if (target === source.from) {
+    return 'source and target are the same; name another target';
+  }
+  const advice = source.from.endsWith('/')
+    ? 'name a target outside of it'
+    : 'end both with /, or name another target';
+  return `the target ${nameKey(target)} is among the keys ${describeSelection(source)}; ${advice}`;
+}
+
+async function* listPuts(ports: KeysPorts, transfer: Transfer): AsyncGenerator<readonly PutChange[]> {
+  const { change, source, target, revision, count } = transfer;
+  // A move checks each source when it writes, so it may continue after a compaction.
+  const start = { revision, total: count, withValues: true, isPast: change === 'copy' };
+  for await (const page of scanSelected(ports, source, start)) {
+    yield page.map(({ key, value = new Uint8Array(), lease }) => ({
+      put: { key: target + key.slice(source.from.length), value, lease },
+      ...(change === 'move' ? { remove: key } : lease !== 0n && { leaseHolder: key }),
+    }));
+  }
+}
+
+async function surveyTransfer(
+  ports: KeysPorts,
+  transfer: Transfer,
+): Promise<{ readonly tally: PutTally; readonly isKubernetes: boolean } | RefusedPlan> {
+  const { change, source, target, revision, count } = transfer;
+  const [tally, guard] = [new PutTally(), new KeyGuard(await ports.client.auth.limits())];
+  for await (const page of compareWithTargets(ports, listPuts(ports, transfer), revision)) {
+    for (const compared of page) {
+      const { key, value } = compared.change.put;
+      const from = source.from + key.slice(target.length);
+      if (isSelected(source, key)) {
+        return refusePlan(
+          `${nameKey(from)} would become ${nameKey(key)}, which is in the source again; name another target`,
+        );
+      }
+      if (isEncrypted(value)) {
+        return refusePlan(
+          `Kubernetes has encrypted ${nameKey(from)}, and may not decrypt it under another key; use kubectl, or etcdscope export to keep a copy`,
+        );
+      }
+      if (change === 'move') {
+        guard.add(from, value);
+      }
+      guard.add(key, value);
+      tally.add(compared, from);
+    }
+    ports.onProgress?.(`compared ${formatNumber(tally.total)} of ${formatCount(count, 'key')}`);
+  }
+  const verdict = await guard.judge(ports, transfer.bypasses);
+  if ('reason' in verdict) {
+    return verdict;
+  }
+  if (tally.firstReplaced !== undefined && !transfer.overwrites) {
+    const keys = `${formatCount(tally.replaced, 'key')} with another value, such as ${nameKey(tally.firstReplaced)}`;
+    return refusePlan(`the target has ${keys}; name another target, or add --overwrite`);
+  }
+  return { tally, ...verdict };
+}
+
+function describeWork(transfer: Transfer, count: number): ChangeWork {
+  const { change, source, target, revision } = transfer;
+  const work = {
+    change,
+    revision,
+    count,
+    details: { selection: describeSelection(source), target: nameKey(target) },
+  };
+  return change === 'copy'
+    ? { ...work, list: (ports) => listNeededPuts(ports, listPuts(ports, transfer)) }
+    : {
+        ...work,
+        list: (ports) => listPuts(ports, transfer),
+        countLeft: async ({ client, signal }) => (await countSelected(client, source, signal)).count,
+      };
+}
+
+function describeEffects({ change, revision, count }: Transfer, tally: PutTally): readonly string[] {
+  const rev = `rev ${formatNumber(revision)}`;
+  const how =
+    change === 'move'
+      ? `Each key is written and deleted in one transaction, and starts a new history. It stays if it or its target is written after ${rev}.`
+      : `Writes the values of ${rev}. A target that is written after it stays.`;
+  const leases =
+    change === 'move' ? 'Leases move along' : 'Copies share the lease of their source, and expire with it';
+  return [
+    tally.describeCounts(),
+    `${how}${describeBatches(count)}`,
+    ...(tally.leased === 0 ? [] : [`${leases}: ${formatCount(tally.leased, 'key')}.`]),
+  ];
+}
+
+/** A command is offered only if it would touch no key that the target had before. */
+async function describeUndo(
+  { client, signal }: KeysPorts,
+  { change, source, target, revision }: Transfer,
+  tally: PutTally,
+): Promise<Pick<MaintenancePlan, 'undo' | 'undoCommands'>> {
+  const flags = listPrefixFlag(source);
+  const targets = source.kind === 'key' ? selectKey(target) : selectPrefix(target);
+  if ((await countSelected(client, targets, signal, revision)).count === 0) {
+    return change === 'move'
+      ? { undo: 'Move it back.', undoCommands: [createKeysCommand('mv', [target, source.from], ...flags)] }
+      : { undo: 'Delete the copy.', undoCommands: [createKeysCommand('del', [target], ...flags)] };
+  }
+  const rev = ['--rev', String(revision)];
+  return {
+    undo: `Until rev ${formatNumber(revision)} is compacted: list the new keys to delete them, and bring back the old ones.`,
+    undoCommands: [
+      createKeysCommand('diff', [target], ...flags, '--from', String(revision)),
+      ...(change === 'move' ? [createKeysCommand('undelete', [source.from], ...flags, ...rev)] : []),
+      ...tally.listRestoreCommands(revision),
+    ],
+  };
+}

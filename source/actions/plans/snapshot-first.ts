@@ -1,0 +1,75 @@
+import type { FreeSpace } from '../../base/files/free-space.js';
+import { byteSize, duration } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import { findRespondingLeader, findRespondingMembers } from '../../triage/etcd/responding-members.js';
+import { listPlanMembers } from './compact-plan.js';
+import { findSnapshotShortage } from './disk-checks.js';
+import type { PlanCheck, PlanStep } from './plan.js';
+import { cautionCheck, failCheck, passCheck } from './plan-checks.js';
+
+/** The snapshot that is saved before anything is dropped. */
+export type SnapshotChoice =
+  | {
+      readonly kind: 'save';
+      readonly path: string;
+      /** The free space on the disk of the file. */
+      readonly space: FreeSpace;
+      /** True if this process may use the blocks that are reserved for root. */
+      readonly isRoot: boolean;
+    }
+  /** An earlier run has saved it. */
+  | {
+      readonly kind: 'saved';
+      readonly path: string;
+      readonly ageMs: number;
+      /** The newest revision in it. */
+      readonly revision: number;
+    }
+  /** The operator does not want one. */
+  | { readonly kind: 'none' };
+
+/** Takes the snapshot from a follower, because the leader has more to do. */
+export function planSnapshot(evidence: ClusterEvidence, snapshot: SnapshotChoice): readonly PlanStep[] {
+  if (snapshot.kind !== 'save') {
+    return [];
+  }
+  const leader = findRespondingLeader(evidence);
+  const voting = { ...evidence, members: evidence.members.filter(({ isLearner }) => !isLearner) };
+  const members = listPlanMembers(voting);
+  const member = members.find(({ id }) => id !== leader?.status.memberId) ?? members[0];
+  return member === undefined ? [] : [{ kind: 'save-snapshot', path: snapshot.path, member }];
+}
+
+export const measureSnapshot = (evidence: ClusterEvidence): number =>
+  Math.max(0, ...findRespondingMembers(evidence).map(({ status }) => status.dbSize));
+
+export function checkSnapshot(evidence: ClusterEvidence, snapshot: SnapshotChoice): readonly PlanCheck[] {
+  switch (snapshot.kind) {
+    case 'save': {
+      const [bytes, disks] = [measureSnapshot(evidence), evidence.host?.disks];
+      const shortage = findSnapshotShortage(
+        { bytes, space: snapshot.space },
+        disks?.known ? disks.value : [],
+        snapshot.isRoot,
+      );
+      return [
+        shortage === undefined
+          ? passCheck(`space for a snapshot of ${byteSize(bytes)}`)
+          : failCheck(`the snapshot's directory ${shortage}: name another disk`),
+      ];
+    }
+    case 'saved':
+      return [passCheck('the snapshot is complete')];
+    case 'none':
+      return [cautionCheck('no snapshot is saved first: if something goes wrong, there is no way back')];
+  }
+}
+
+export function describeSnapshot(snapshot: SnapshotChoice, [save]: readonly PlanStep[]): readonly string[] {
+  return snapshot.kind === 'save' && save?.kind === 'save-snapshot'
+    ? [`Saves a snapshot of ${save.member.name} as ${safeText(snapshot.path)}, and verifies its SHA-256.`]
+    : snapshot.kind === 'saved'
+      ? [`Keeps the snapshot ${safeText(snapshot.path)}, which is ${duration(snapshot.ageMs)} old.`]
+      : [];
+}

@@ -1,0 +1,60 @@
+import { errorMessage } from '../../../node-core/ports/error-message.js';
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { prepareImport } from '../../actions/keys/import-plan.js';
+import { type KeyFile, keyFileBytesMax, parseKeyFile } from '../../actions/keys/key-file.js';
+import { byteSize } from '../../base/text/quantities.js';
+import { inputName, readInput } from '../read/decode-input.js';
+import type { Command, CommandIo } from '../shared/command.js';
+import { withClient } from '../shared/connection.js';
+import { bypassFlag, withKeysPorts } from './many-keys.js';
+import { confirmAndRunPlan, gateFlags } from './run-maintenance.js';
+
+export const importCommand: Command = {
+  name: 'import',
+  summary:
+    'write the keys of a file from export or get -w json, also that of etcdctl; shows what would change',
+  operands: 'FILE',
+  minOperands: 1,
+  maxOperands: 1,
+  connects: true,
+  flags: [
+    {
+      name: 'drop-leases',
+      type: 'boolean',
+      description:
+        'write all keys without a lease; by default a key is left out if the cluster lacks its lease',
+    },
+    bypassFlag,
+    ...gateFlags,
+  ],
+  examples: [
+    { line: 'etcdscope import app.json --dry-run', does: 'show the new keys, and the changes of the others' },
+    { line: 'etcdscope import - --yes < app.json', does: 'in a script: import standard input' },
+  ],
+  run: async (invocation) => {
+    const { operands, flags, io } = invocation;
+    const [operand = ''] = operands;
+    const request = {
+      file: await readKeyFile(operand, io),
+      name: inputName(operand),
+      dropsLeases: flags.has('drop-leases'),
+      bypasses: flags.has(bypassFlag.name),
+    };
+    return withClient(invocation, async (client, target) => {
+      const planned = await withKeysPorts(client, target, io, (ports) =>
+        prepareImport(ports, request, target.contextName),
+      );
+      return confirmAndRunPlan(client, planned, target, invocation);
+    });
+  },
+};
+
+async function readKeyFile(operand: string, io: CommandIo): Promise<KeyFile> {
+  const tooLarge = `it is larger than ${byteSize(keyFileBytesMax)}; export smaller prefixes, or use etcdscope copy`;
+  try {
+    return parseKeyFile(await readInput(operand, io, { bytes: keyFileBytesMax, tooLarge }));
+  } catch (error) {
+    io.signal.throwIfAborted();
+    throw new ExpectedError(`${inputName(operand)}: ${errorMessage(error)}`);
+  }
+}

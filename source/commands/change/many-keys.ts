@@ -1,0 +1,26 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import type { KeysPorts } from '../../actions/keys/read-keys.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { likelyRoots } from '../../kubernetes/codec/resources.js';
+import type { CommandIo, FlagSpec } from '../shared/command.js';
+import type { ConnectionTarget } from '../shared/connection.js';
+import { createPacedReads } from '../shared/paced-reads.js';
+import { withProgress } from '../shared/progress.js';
+
+export const bypassFlag: FlagSpec = {
+  name: 'bypass-kubernetes',
+  type: 'boolean',
+  description: 'allow keys that belong to Kubernetes; the API server and its checks are bypassed',
+};
+
+/** Runs the reading for an action on many keys, and shows its progress. */
+export function withKeysPorts<T>(
+  client: EtcdClient,
+  { readHost, registryRoot }: ConnectionTarget,
+  io: CommandIo,
+  use: (ports: KeysPorts) => Promise<T>,
+): Promise<T> {
+  const reads = createPacedReads(client, io);
+  const ports = { client, readHost, reads, nowMs: io.now, registryRoots: likelyRoots(registryRoot) };
+  return withProgress(io, (task) => use({ ...ports, ...task, pause: (ms) => pause(ms) }));
+}

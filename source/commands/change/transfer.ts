@@ -1,0 +1,73 @@
+import { selectKey, selectPrefix } from '../../actions/keys/selection.js';
+import { prepareTransfer, type TransferRequest } from '../../actions/keys/transfer-plan.js';
+import { fromBytes } from '../../base/bytes/byte-string.js';
+import { type Command, type Invocation, UsageError } from '../shared/command.js';
+import { withClient } from '../shared/connection.js';
+import { parseKeyOperand } from '../shared/key-range.js';
+import { bypassFlag, withKeysPorts } from './many-keys.js';
+import { confirmAndRunPlan, gateFlags } from './run-maintenance.js';
+
+const shared = {
+  operands: 'KEY NEW_KEY',
+  minOperands: 2,
+  maxOperands: 2,
+  connects: true,
+  flags: [
+    {
+      name: 'prefix',
+      type: 'boolean',
+      description: 'all keys that begin with KEY; NEW_KEY replaces that beginning',
+    },
+    { name: 'overwrite', type: 'boolean', description: 'replace keys that exist with another value' },
+    bypassFlag,
+    { name: 'hex', type: 'boolean', description: 'KEY and NEW_KEY are hexadecimal' },
+    ...gateFlags,
+  ],
+} satisfies Partial<Command>;
+
+export const cpCommand: Command = {
+  ...shared,
+  name: 'cp',
+  summary: 'copy a key or a prefix inside the cluster; copy is for another cluster',
+  examples: [
+    { line: 'etcdscope cp /app/one/two /app/one/three', does: 'copy a key, after a confirmation' },
+    { line: 'etcdscope cp /app/ /staging/app/ --prefix', does: 'copy a directory as it is at one revision' },
+  ],
+  run: (invocation) => transfer('copy', invocation),
+};
+
+export const mvCommand: Command = {
+  ...shared,
+  name: 'mv',
+  aliases: ['rename'],
+  summary: 'rename or move a key or a prefix inside the cluster; each key moves in one transaction',
+  examples: [
+    { line: 'etcdscope mv /app/one/three /app/one/four', does: 'rename a key, after a confirmation' },
+    {
+      line: 'etcdscope mv /staging/ /test/ --prefix',
+      does: 'move a directory; run it again to resume after an interruption',
+    },
+  ],
+  run: (invocation) => transfer('move', invocation),
+};
+
+function transfer(change: TransferRequest['change'], invocation: Invocation): Promise<number> {
+  const { operands, flags, io } = invocation;
+  const [from = '', to = ''] = operands.map((text) => fromBytes(parseKeyOperand(text, flags.has('hex'))));
+  if (from === '' || to === '') {
+    throw new UsageError('KEY and NEW_KEY must not be empty');
+  }
+  const request = {
+    change,
+    source: flags.has('prefix') ? selectPrefix(from) : selectKey(from),
+    target: to,
+    overwrites: flags.has('overwrite'),
+    bypasses: flags.has(bypassFlag.name),
+  };
+  return withClient(invocation, async (client, target) => {
+    const planned = await withKeysPorts(client, target, io, (ports) =>
+      prepareTransfer(ports, request, target.contextName),
+    );
+    return confirmAndRunPlan(client, planned, target, invocation);
+  });
+}
