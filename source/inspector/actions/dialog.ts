@@ -1,8 +1,9 @@
 import type { MaintenancePlan } from '../../actions/plans/plan.js';
 import type { RecoveryGuide } from '../../actions/plans/recovery-guide.js';
 import type { RunResult, StepResult } from '../../actions/plans/run.js';
-import type { StepReport } from '../../actions/plans/steps.js';
+import type { StepReport } from '../../actions/plans/step-report.js';
 import type { JudgedLoad } from '../../actions/prepare/measure-load.js';
+import type { KeysForm } from './keys-form.js';
 import type { ActionId } from './list.js';
 
 /** The dialog of an action that is being prepared, confirmed or run, or that has ended. It is plain data. */
@@ -20,6 +21,7 @@ export type ActionsDialog =
   | { readonly kind: 'report-written'; readonly texts: readonly string[] }
   /** The operator types the name and the peer URL of a new member, or the new URL of an old one. */
   | MemberDialog
+  | KeysForm
   /** The guide for a lost quorum. */
   | {
       readonly kind: 'recovery';
@@ -49,6 +51,8 @@ export type ActionsDialog =
       readonly isMistyped?: boolean;
       /** True if the changes of a secret are shown. */
       readonly showsSecrets: boolean;
+      /** True for the plan of a `KeysForm`. */
+      readonly isFromForm?: boolean;
     }
   | RunningDialog
   | {
@@ -76,6 +80,7 @@ export interface RunningDialog {
   readonly steps: readonly StepProgress[];
   /** True after the operator pressed esc: the run ends after the current step. */
   readonly isStopping: boolean;
+  readonly isFromForm?: boolean;
 }
 
 export type StepProgress =
@@ -85,6 +90,10 @@ export type StepProgress =
   /** `sinceMs` is wall time in milliseconds. `report` is undefined when the step does not report anything. */
   | { readonly kind: 'working'; readonly sinceMs: number; readonly report?: StepReport }
   | { readonly kind: 'over'; readonly result: StepResult };
+
+export function createConfirmation(plan: MaintenancePlan): Extract<ActionsDialog, { kind: 'confirm' }> {
+  return { kind: 'confirm', plan, typed: '', showsSecrets: false };
+}
 
 export function createRunningDialog(plan: MaintenancePlan): RunningDialog {
   return { kind: 'running', plan, steps: plan.steps.map(() => ({ kind: 'waiting' })), isStopping: false };

@@ -10,8 +10,9 @@ import type { Intent } from '../state/intent.js';
 import type { SessionFacts } from '../state/session.js';
 import { type Reduce, step } from '../state/step.js';
 import { beginMemberChange, chooseAction, showRecovery } from './choose.js';
-import type { ActionsDialog, RunningDialog, StepProgress } from './dialog.js';
+import { type ActionsDialog, createConfirmation, type RunningDialog, type StepProgress } from './dialog.js';
 import { type ActionId, actionItems } from './list.js';
+import { beginKeysAction, reduceKeysForm } from './reduce-keys.js';
 import type { ActionsEffect, ActionsEvent, ActionsState, ActionsStep } from './state.js';
 import { setDialogText, submitText } from './submit.js';
 
@@ -38,6 +39,14 @@ export const reduceActions: Reduce<ActionsState, ActionsEvent, ActionsEffect> = 
       return submitText(state);
     case 'confirm-plan':
       return askConfirmation(state, event.plan);
+    case 'change-keys':
+      return beginKeysAction(state, event);
+    case 'keys-progressed':
+    case 'keys-counted':
+    case 'keys-planned':
+    case 'keys-refused':
+    case 'keys-finished':
+      return reduceKeysForm(state, event);
     case 'change-member':
       return beginMemberChange(state, event.change, event.id);
     case 'show-recovery':
@@ -125,10 +134,6 @@ function copyNextStep(
       ]);
 }
 
-function createConfirmation(plan: MaintenancePlan): ActionsDialog {
-  return { kind: 'confirm', plan, typed: '', showsSecrets: false };
-}
-
 /** Asks to confirm a plan of another pane. It does not replace an open dialog. */
 function askConfirmation(state: ActionsState, plan: MaintenancePlan): ActionsStep {
   if (!state.isWritable || state.dialog !== undefined) {
@@ -206,14 +211,16 @@ function endRun(state: ActionsState, result: RunResult, load: JudgedLoad | undef
     return step({ ...state, past }, [], [{ type: 'refresh-members' }]);
   }
   if (!isWrite(before.plan)) {
+    const changesKeys = before.plan.steps.some(({ kind }) => kind === 'change-keys');
     return step(
       { ...state, past, dialog: { kind: 'ended', plan: before.plan, result, load } },
       [],
-      [{ type: 'refresh-members' }],
+      [{ type: 'refresh-members' }, ...(changesKeys ? [{ type: 'write-ended', result } as const] : [])],
     );
   }
-  // On a conflict the pane that made the plan shows the other change.
-  const isConflict = result.steps.some(({ write }) => write?.kind === 'conflict');
+  // On a conflict the pane that made the plan shows the other change. No pane stands behind a new key.
+  const isConflict =
+    before.isFromForm !== true && result.steps.some(({ write }) => write?.kind === 'conflict');
   const dialog: ActionsDialog | undefined = isConflict
     ? undefined
     : { kind: 'ended', plan: before.plan, result };
@@ -233,6 +240,8 @@ function leaveDialog(state: ActionsState): ActionsStep {
   switch (state.dialog?.kind) {
     case 'running':
       return stopRun(state, state.dialog);
+    case 'keys-form':
+      return step(left, [{ type: 'stop-keys' }]);
     case 'report-writing':
       return step(left, [{ type: 'stop-report' }]);
     case 'confirm':

@@ -15,6 +15,7 @@ import type { Intent } from '../state/intent.js';
 import type { SessionEvent, SessionFacts } from '../state/session.js';
 import type { Step } from '../state/step.js';
 import type { ActionsDialog } from './dialog.js';
+import type { KeysForm } from './keys-form.js';
 import type { ActionId } from './list.js';
 
 export interface ActionsState {
@@ -41,7 +42,15 @@ export type ActionsEvent =
   | SessionEvent
   | Extract<
       Intent,
-      { type: 'cluster-judged' | 'confirm-plan' | 'change-member' | 'show-recovery' | 'suggest-action' }
+      {
+        type:
+          | 'cluster-judged'
+          | 'change-keys'
+          | 'confirm-plan'
+          | 'change-member'
+          | 'show-recovery'
+          | 'suggest-action';
+      }
     >
   | { readonly type: 'cursor-moved'; readonly by: number }
   | { readonly type: 'action-chosen' }
@@ -52,6 +61,13 @@ export type ActionsEvent =
   /** Copy the commands of the dialog. */
   | { readonly type: 'commands-copied' }
   | { readonly type: 'planned'; readonly action: ActionId; readonly planned: PlanResult }
+  | { readonly type: 'keys-progressed'; readonly text: string }
+  /** A deletion has found so many keys that it offers a snapshot in `file`. */
+  | { readonly type: 'keys-counted'; readonly note: string; readonly file: string }
+  | { readonly type: 'keys-planned'; readonly plan: MaintenancePlan }
+  | { readonly type: 'keys-refused'; readonly problem: string }
+  /** An action on keys has ended without a plan. */
+  | { readonly type: 'keys-finished'; readonly text: string }
   | { readonly type: 'run-progressed'; readonly event: RunEvent }
   /** `load` has the result of a load test that was done. */
   | { readonly type: 'run-ended'; readonly result: RunResult; readonly load?: JudgedLoad | undefined }
@@ -75,6 +91,13 @@ export type ActionsEffect =
       readonly snapshotFile: string | undefined;
       readonly contextName: string;
     }
+  | {
+      readonly type: 'plan-keys';
+      readonly form: KeysForm;
+      readonly contextName: string;
+      readonly commandFlags: CommandFlags;
+    }
+  | { readonly type: 'stop-keys' }
   | { readonly type: 'plan-defragment'; readonly contextName: string }
   | { readonly type: 'plan-rescue'; readonly commandFlags: CommandFlags }
   | { readonly type: 'plan-disarm'; readonly alarm: AlarmKind; readonly contextName: string }

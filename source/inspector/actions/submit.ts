@@ -8,6 +8,7 @@ import { canRun } from '../../actions/plans/plan.js';
 import { step } from '../state/step.js';
 import { beginPlanning, noSnapshot, planMember } from './choose.js';
 import { type ActionsDialog, createRunningDialog, type MemberDialog } from './dialog.js';
+import { submitKeysForm } from './reduce-keys.js';
 import type { ActionsState, ActionsStep } from './state.js';
 
 export function setDialogText(dialog: ActionsDialog | undefined, text: string): ActionsDialog | undefined {
@@ -16,6 +17,7 @@ export function setDialogText(dialog: ActionsDialog | undefined, text: string): 
     case 'snapshot':
     case 'member':
     case 'load':
+    case 'keys-form':
     case 'report-file':
       return { ...dialog, text, problem: undefined };
     case 'confirm':
@@ -49,6 +51,8 @@ export function submitText(state: ActionsState): ActionsStep {
             { type: 'plan-reclaim', snapshotFile, contextName },
           ]);
     }
+    case 'keys-form':
+      return submitKeysForm(state, dialog);
     case 'member':
       return submitMember(state, dialog);
     case 'load': {
@@ -85,7 +89,13 @@ function confirmPlan(state: ActionsState, dialog: Extract<ActionsDialog, { kind:
     return step(state);
   }
   return typed.trim() === plan.confirmation
-    ? step({ ...state, dialog: createRunningDialog(plan) }, [{ type: 'run-plan', plan }])
+    ? step(
+        {
+          ...state,
+          dialog: { ...createRunningDialog(plan), ...(dialog.isFromForm && { isFromForm: true }) },
+        },
+        [{ type: 'run-plan', plan }],
+      )
     : step({ ...state, dialog: { ...dialog, isMistyped: true } });
 }
 

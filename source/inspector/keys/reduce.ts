@@ -6,6 +6,7 @@ import { directoriesAbove } from '../../keyspace/tree/child.js';
 import type { Intent } from '../state/intent.js';
 import { type Reduce, step } from '../state/step.js';
 import { applyChanges } from './apply-changes.js';
+import { requestChange } from './change-request.js';
 import { cursorRow, type KeysStep, moveCursor, moveToEnd, settleCursor, stopReadingToEnd } from './cursor.js';
 import {
   addSeenDirectories,
@@ -496,6 +497,8 @@ const reduceTree: Reduce<KeysState, KeysEvent, KeysEffect> = (state, event) => {
     case 'usage-opened':
     case 'usage-left':
       return reduceUsage(state, event);
+    case 'change-wanted':
+      return requestChange(state, event.action);
     case 'usage-entered':
       return goToUsageRow(state);
     case 'end-wanted':

@@ -110,6 +110,7 @@ export type KeysEvent =
   | { readonly type: 'watch-wanted' }
   | { readonly type: 'count-wanted' }
   /** Offers to bring back the key, or what was deleted in the directory. */
+  | { readonly type: 'change-wanted'; readonly action: Extract<Intent, { type: 'change-keys' }>['action'] }
   | { readonly type: 'restore-wanted' }
   | { readonly type: 'reload-wanted' }
   /** Splits keys at another separator; an empty one does not split them. */

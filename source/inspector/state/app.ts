@@ -199,6 +199,7 @@ function routeIntent(intent: Intent): readonly AppEvent[] {
     case 'write-left':
     case 'access-regained':
       return [{ to: 'value', event: intent }];
+    case 'change-keys':
     case 'confirm-plan':
     case 'change-member':
     case 'show-recovery':

@@ -122,6 +122,17 @@ export type Intent =
       /** A value that the key had. It shows whether an API server keeps the key. */
       readonly value: Uint8Array | undefined;
     }
+  /** Begin an action on a key or a prefix. A new key gets `key` as its beginning. */
+  | {
+      readonly type: 'change-keys';
+      readonly action: 'new' | 'copy' | 'rename' | 'delete' | 'export' | 'import';
+      readonly key: ByteString;
+      readonly isPrefix: boolean;
+      /** The past revision that is shown; undefined for the present. */
+      readonly revision?: number | undefined;
+      /** True to delete keys of Kubernetes. */
+      readonly bypasses?: boolean;
+    }
   /** Show a plan, and carry it out after the user confirms it. */
   | { readonly type: 'confirm-plan'; readonly plan: MaintenancePlan }
   /** Plan a change of the members. `id` is the selected one; undefined to add one. */

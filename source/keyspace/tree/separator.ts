@@ -1,4 +1,5 @@
-import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import { parseKeyText } from '../../base/text/parse-key-text.js';
 import { childOf } from './child.js';
 
 export const defaultSeparator: ByteString = '/';
@@ -45,18 +46,5 @@ export function parseSeparator(text: string): ByteString | undefined {
   if (text === 'none') {
     return noSeparator;
   }
-  const parts = text.match(/\\x[0-9a-fA-F]{2}|\\[tnr0\\]|[^\\]+/gu) ?? [];
-  if (text === '' || parts.join('') !== text) {
-    return undefined;
-  }
-  return parts
-    .map((part) => (part.startsWith('\\') ? unescapeCharacter(part) : fromBytes(Buffer.from(part))))
-    .join('');
-}
-
-const named: Readonly<Record<string, ByteString>> = { t: '\t', n: '\n', r: '\r', '0': '\0', '\\': '\\' };
-
-function unescapeCharacter(escaped: string): ByteString {
-  const [, letter = ''] = escaped;
-  return named[letter] ?? String.fromCharCode(Number.parseInt(escaped.slice(2), 16));
+  return text === '' ? undefined : parseKeyText(text);
 }

@@ -37,6 +37,9 @@ import type { ActionsEffect, ActionsEvent } from '../state.js';
 /** Stops the run of a plan. Each run has an entry while it continues. */
 const stops = new WeakMap<MaintenancePlan, AbortController>();
 
+/** Stops the reading for an action on keys. */
+const keyReads = new WeakMap<Services, AbortController>();
+
 type Dispatch = (event: ActionsEvent) => void;
 
 /** A plan that was left must not open in place of the next one. */
@@ -48,6 +51,7 @@ export const actionsSlots: EffectSlots<ActionsEffect> = {
   'plan-member-change': 'plan',
   'plan-load': 'plan',
   'plan-rescue': 'plan',
+  'plan-keys': 'plan',
 };
 
 export const runActionsEffect: RunEffect<ActionsEffect, ActionsEvent, Services> = (
@@ -88,6 +92,16 @@ export const runActionsEffect: RunEffect<ActionsEffect, ActionsEvent, Services> 
     case 'plan-rescue':
       // The end of the inspector rejects it.
       reportPlan('rescue', planRescue(services, effect.commandFlags), dispatch).catch(() => undefined);
+      return;
+    case 'plan-keys': {
+      const stop = new AbortController();
+      keyReads.set(services, stop);
+      const signal = AbortSignal.any([stop.signal, services.signal]);
+      void import('./keys.js').then(({ planKeys }) => planKeys(effect, services, signal, dispatch));
+      return;
+    }
+    case 'stop-keys':
+      keyReads.get(services)?.abort();
       return;
     case 'write-report':
       void import('./report.js').then(({ writeReport }) => writeReport(effect, services, dispatch));

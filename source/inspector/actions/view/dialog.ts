@@ -12,6 +12,7 @@ import type { ActionsEvent, ActionsState } from '../state.js';
 import { cancel, close, copy, createEnterBinding } from './bindings.js';
 import { nextRows } from './command-rows.js';
 import { loadView, memberView, reportFileView, snapshotView, targetView } from './fields.js';
+import { keysFormView } from './keys-form.js';
 import { recoveryView } from './recovery.js';
 import { endedView, runningView } from './run.js';
 
@@ -35,6 +36,8 @@ export function dialogView(
       return memberView(dialog, columns);
     case 'load':
       return loadView(dialog, columns);
+    case 'keys-form':
+      return keysFormView(dialog, columns);
     case 'report-file':
       return reportFileView(dialog, columns);
     case 'report-writing':

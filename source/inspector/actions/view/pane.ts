@@ -188,6 +188,10 @@ function findTypingHandler({ dialog }: ActionsState): ((key: KeyPress) => readon
     case 'load':
     case 'report-file':
       return createTypingHandler(dialog.text);
+    case 'keys-form':
+      return dialog.field === undefined || dialog.progress !== undefined
+        ? null
+        : createTypingHandler(dialog.text);
     case 'confirm':
       return canRun(dialog.plan) ? createTypingHandler(dialog.typed) : null;
     default:

@@ -73,6 +73,9 @@ function describeEnding(plan: MaintenancePlan, current: PlanStep | undefined, is
   if (plan.action === 'rescue') {
     return 'The old data stays in its place until the new data is verified.';
   }
+  if (current?.kind === 'change-keys' && !isStopping) {
+    return 'Each key is changed completely or not at all. After a stop, the same action resumes.';
+  }
   if (isStopping) {
     return current !== undefined && stopsAtOnce(current) ? 'Stopping.' : 'Stopping after the current step.';
   }

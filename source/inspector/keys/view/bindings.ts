@@ -41,6 +41,29 @@ const nextOf = <Item extends string>(items: readonly [Item, ...Item[]], item: It
 const explainNoSearchText = ({ search }: KeysState): string | undefined =>
   search === undefined || search.text === '' ? 'Press / and type a part of a key first.' : undefined;
 
+function createChangeBinding(
+  key: string,
+  action: Extract<KeysEvent, { type: 'change-wanted' }>['action'],
+  description: string,
+): KeysBinding {
+  const needsRow = action !== 'new' && action !== 'import';
+  return {
+    keys: [key],
+    action: `keys.${action}`,
+    changes: action === 'export' ? 'this-host' : 'cluster',
+    description,
+    disabled: (state) => {
+      if (state.search !== undefined) {
+        return 'Go to a match with ⏎ first, or close the search.';
+      }
+      return needsRow && cursorRow(state)?.kind !== 'child'
+        ? 'Select a key or a directory first.'
+        : undefined;
+    },
+    run: () => [{ type: 'change-wanted', action }],
+  };
+}
+
 export const keysBindings: readonly KeysBinding[] = [
   {
     keys: ['return'],
@@ -115,6 +138,12 @@ export const keysBindings: readonly KeysBinding[] = [
     disabled: explainNoDirectory,
     run: () => [{ type: 'count-wanted' }],
   },
+  createChangeBinding('n', 'new', 'create a key here, also with a TTL'),
+  createChangeBinding('C', 'copy', 'copy the key or directory to another name'),
+  createChangeBinding('R', 'rename', 'rename or move the key or directory'),
+  createChangeBinding('delete', 'delete', 'delete the key or directory; counts first'),
+  createChangeBinding('E', 'export', 'export the key or directory to a file'),
+  createChangeBinding('I', 'import', 'import keys from a file; shows the changes first'),
   {
     keys: ['u'],
     action: 'keys.undelete',

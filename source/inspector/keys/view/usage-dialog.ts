@@ -167,6 +167,15 @@ const bindings: readonly KeysBinding[] = [
     run: () => [{ type: 'usage-sorted' }],
   },
   {
+    keys: ['delete'],
+    action: 'keys.usage-delete',
+    changes: 'cluster',
+    description: 'delete this directory; counts first',
+    hint: 'delete',
+    disabled: explainNoPlace,
+    run: () => [{ type: 'change-wanted', action: 'delete' }],
+  },
+  {
     keys: ['r'],
     action: 'keys.usage-retry',
     description: 'measure again after a failure',

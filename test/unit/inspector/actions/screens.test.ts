@@ -46,6 +46,22 @@ for (const size of sizes) {
     });
   });
 
+  test(`actions at ${name}: a new key asks for its name, value and TTL`, async () => {
+    await withScreen(
+      { client: new FakeClient(demoCluster).up(), ...size, writable: true },
+      async (screen) => {
+        await showPane(screen, '1');
+        await screen.press('n');
+        for (const answer of ['/maintenance', 'on', 'soon']) {
+          await screen.press('ctrl+u');
+          await screen.type(answer);
+          await screen.press('return');
+        }
+        assertGolden(screen, `keys-new-${name}`);
+      },
+    );
+  });
+
   test(`actions at ${name}: the plan of a compaction, from its target to its confirmation`, async () => {
     const client = new FakeClient(demoCluster).up();
     await withScreen({ client, ...size, writable: true }, async (screen) => {

@@ -39,6 +39,7 @@ const dialogs: {
     running: 'actions-running',
     ended: 'actions-ended',
     load: 'actions-load',
+    'keys-form': 'keys-new',
     'report-file': 'actions-report-file',
     'report-writing': 'actions-report-writing',
     'report-written': 'actions-report-written',

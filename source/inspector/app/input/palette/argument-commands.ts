@@ -1,5 +1,6 @@
 /** Commands of the palette that take an argument or open a plan, such as `:at 10m` and `:compact`. */
 
+import { parseKeyText } from '../../../../base/text/parse-key-text.js';
 import { offeredSeparators, parseSeparator } from '../../../../keyspace/tree/separator.js';
 import { type ActionId, actionItems } from '../../../actions/list.js';
 import type { Binding } from '../../../keymap/binding.js';
@@ -146,6 +147,39 @@ function createBypassCommand(
     keys: '',
     disabled: ({ value }) => obstacle(value),
     run: () => [focusPane('value'), { to: 'value', event: { type, bypasses: true } }],
+  };
+}
+
+function createPrefixDeletion(bypasses: boolean): Command {
+  return {
+    name: bypasses ? 'bypass-delete-prefix' : 'delete-prefix',
+    argument: { label: 'PREFIX', isRequired: true },
+    isChange: true,
+    description: bypasses
+      ? 'delete a prefix of Kubernetes without its API server, once its plan is confirmed'
+      : 'delete all keys with a prefix, once its plan is confirmed',
+    keys: '',
+    disabled: explainActionsDisabled,
+    run: (_, text) => {
+      const key = parseKeyText(text);
+      return key === undefined
+        ? [
+            {
+              to: 'ui',
+              event: {
+                type: 'notify',
+                tone: 'warning',
+                text: 'Write \\\\ for a backslash, and \\x00 for a byte.',
+              },
+            },
+          ]
+        : [
+            {
+              to: 'actions',
+              event: { type: 'change-keys', action: 'delete', key, isPrefix: true, bypasses },
+            },
+          ];
+    },
   };
 }
 
@@ -433,6 +467,8 @@ export const argumentCommands: readonly Command[] = [
     disabled: ({ value }) => explainNoKubectl(value),
     run: () => [{ to: 'value', event: { type: 'kubectl-copied' } }],
   },
+  createPrefixDeletion(false),
+  createPrefixDeletion(true),
   createBypassCommand('edit', 'edit-wanted', explainNoEdit),
   createBypassCommand('undo', 'undo-wanted', explainNoUndo),
   createBypassCommand('delete', 'delete-wanted', explainNoDelete),

@@ -1,0 +1,164 @@
+/** Reads the cluster for an action on keys, and returns its plan. An export has none, and is written at once. */
+
+import { readBoundedFile } from '../../../../node-core/ports/bounded-read.js';
+import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
+import { parseTtl } from '../../../actions/edit/parse-ttl.js';
+import { prepareWrite } from '../../../actions/edit/prepare-write.js';
+import { countDeletion, manyKeys, planDeletion } from '../../../actions/keys/delete-plan.js';
+import { exportKeys } from '../../../actions/keys/export-keys.js';
+import { prepareImport } from '../../../actions/keys/import-plan.js';
+import { keyFileBytesMax, parseKeyFile } from '../../../actions/keys/key-file.js';
+import type { KeysPorts } from '../../../actions/keys/read-keys.js';
+import { describeSelection, nameKey, selectKey, selectPrefix } from '../../../actions/keys/selection.js';
+import { prepareTransfer } from '../../../actions/keys/transfer-plan.js';
+import { type PlanResult, refusePlan } from '../../../actions/plans/plan.js';
+import { toBytes } from '../../../base/bytes/byte-string.js';
+import { explainError } from '../../../base/errors/explain-error.js';
+import { formatCount } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { reasonOf } from '../../../etcd/snapshots/snapshot-file.js';
+import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
+import { likelyRoots } from '../../../kubernetes/codec/resources.js';
+import { resolveUserPath } from '../../effects/private-file.js';
+import type { Services } from '../../effects/services.js';
+import { getListingPorts } from '../../keys/effects/run.js';
+import { noSnapshot } from '../choose.js';
+import { type KeysRequest, readKeyAnswer } from '../keys-form.js';
+import type { ActionsEffect, ActionsEvent } from '../state.js';
+
+type PlanKeys = Extract<ActionsEffect, { type: 'plan-keys' }>;
+
+const progressPauseMs = 250;
+
+/** @param signal ends the reading; no event follows then */
+export async function planKeys(
+  effect: PlanKeys,
+  services: Services,
+  signal: AbortSignal,
+  dispatch: (event: ActionsEvent) => void,
+): Promise<void> {
+  let reportedMs = services.nowMs();
+  const onProgress = (text: string): void => {
+    if (services.nowMs() - reportedMs >= progressPauseMs) {
+      reportedMs = services.nowMs();
+      dispatch({ type: 'keys-progressed', text });
+    }
+  };
+  try {
+    const result = await perform(effect, { ...createPorts(services), signal, onProgress }, services);
+    signal.throwIfAborted();
+    dispatch('type' in result ? result : toEvent(result, effect.form.request));
+  } catch (error) {
+    if (!signal.aborted) {
+      dispatch({ type: 'keys-refused', problem: safeText(explainError(error)) });
+    }
+  }
+}
+
+/** The reads share the budget of the tree, but they deliver the stored bytes of the present. */
+function createPorts(services: Services): KeysPorts {
+  const { client, readHost, registryRoot } = services;
+  return {
+    client,
+    readHost,
+    registryRoots: likelyRoots(registryRoot),
+    reads: {
+      ...getListingPorts(services),
+      range: (request, options) => client.kv.range(request, options),
+      batch: new RangeBatch(client.kv),
+    },
+    nowMs: () => services.nowMs(),
+    pause: (ms) => new Promise((done) => services.after(ms, done)),
+  };
+}
+
+function toEvent(planned: PlanResult, { action, key, isPrefix }: KeysRequest): ActionsEvent {
+  if (planned.kind === 'plan') {
+    return { type: 'keys-planned', plan: planned.plan };
+  }
+  if (planned.kind === 'needless') {
+    return { type: 'keys-finished', text: `Nothing to do: ${planned.reason}.` };
+  }
+  const command = isPrefix ? `:bypass-delete-prefix ${nameKey(key)}` : ':bypass-delete';
+  const bypass =
+    action === 'delete'
+      ? ` To delete anyway, type ${command}`
+      : ' Only the command line can do this anyway, with --bypass-kubernetes.';
+  return { type: 'keys-refused', problem: `${planned.reason}${planned.mayBypass === true ? bypass : ''}` };
+}
+
+async function perform(
+  effect: PlanKeys,
+  ports: KeysPorts,
+  { environment }: Services,
+): Promise<PlanResult | ActionsEvent> {
+  const { form, contextName } = effect;
+  const { action, key, isPrefix, revision = 0 } = form.request;
+  const selection = isPrefix ? selectPrefix(key) : selectKey(key);
+  const path = resolveUserPath(form.answers.file?.trim() ?? '', environment);
+  switch (action) {
+    case 'new':
+      return planNewKey(effect, ports);
+    case 'copy':
+    case 'rename': {
+      const change = action === 'copy' ? 'copy' : 'move';
+      // The plan warns of each value that is replaced, and the operator has to read it to its end.
+      const request = {
+        change,
+        source: selection,
+        target: readKeyAnswer(form),
+        overwrites: true,
+        bypasses: false,
+      } as const;
+      return prepareTransfer(ports, request, contextName);
+    }
+    case 'delete':
+      return planDelete(effect, ports, environment);
+    case 'export': {
+      const { message } = await exportKeys(ports, { selection, path, revision, overwrites: false });
+      return { type: 'keys-finished', text: message };
+    }
+    case 'import': {
+      const file = await readBoundedFile(path, keyFileBytesMax, ports.signal)
+        .then(parseKeyFile)
+        .catch((error: unknown) => {
+          throw new ExpectedError(`${path}: ${reasonOf(error)}`);
+        });
+      return prepareImport(ports, { file, name: path, dropsLeases: false, bypasses: false }, contextName);
+    }
+  }
+}
+
+async function planNewKey({ form, contextName }: PlanKeys, ports: KeysPorts): Promise<PlanResult> {
+  const key = readKeyAnswer(form);
+  const { value = '', ttl = '' } = form.answers;
+  const write = { key: toBytes(key), value: Buffer.from(value), ttlSeconds: parseTtl(ttl) };
+  const planned = await prepareWrite(
+    ports,
+    { ...write, change: 'put', expected: 0, lease: 0n, bypasses: false },
+    contextName,
+  );
+  return planned.kind === 'conflict'
+    ? refusePlan(`${nameKey(key)} exists already; e in the value pane edits it.`)
+    : planned;
+}
+
+async function planDelete(
+  { form, contextName, commandFlags }: PlanKeys,
+  ports: KeysPorts,
+  environment: Services['environment'],
+): Promise<PlanResult | ActionsEvent> {
+  const { key, isPrefix, bypasses = false } = form.request;
+  const counted = await countDeletion(ports, isPrefix ? selectPrefix(key) : selectKey(key), bypasses);
+  if (counted.kind !== 'counted') {
+    return counted;
+  }
+  const file = form.answers.snapshot?.trim();
+  if (file === undefined && counted.count >= manyKeys) {
+    const note = `There are ${formatCount(counted.count, 'key')} ${describeSelection(counted.selection)}.`;
+    return { type: 'keys-counted', note, file: `before-${counted.revision}.db` };
+  }
+  const snapshotPath =
+    file === undefined || file === noSnapshot ? undefined : resolveUserPath(file, environment);
+  return planDeletion(ports, counted, { snapshotPath, contextName, commandFlags });
+}

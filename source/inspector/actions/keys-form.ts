@@ -1,0 +1,67 @@
+/** The questions before an action on keys, such as the name of a copy. */
+
+import { parseTtl, ttlForms } from '../../actions/edit/parse-ttl.js';
+import { nameKey } from '../../actions/keys/selection.js';
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import { parseKeyText } from '../../base/text/parse-key-text.js';
+import type { Intent } from '../state/intent.js';
+
+export type KeysRequest = Extract<Intent, { type: 'change-keys' }>;
+
+export type KeysField = 'key' | 'value' | 'ttl' | 'target' | 'snapshot' | 'file';
+
+export interface KeysForm {
+  readonly kind: 'keys-form';
+  readonly request: KeysRequest;
+  readonly answers: Readonly<Partial<Record<KeysField, string>>>;
+  /** Undefined when there is nothing to ask. */
+  readonly field: KeysField | undefined;
+  readonly text: string;
+  /** Safe text. It is set while the cluster is read. */
+  readonly progress?: string | undefined;
+  /** Safe text above the question. */
+  readonly note?: string | undefined;
+  readonly problem?: string | undefined;
+}
+
+/** A deletion asks for its snapshot only after the count. */
+export const keysFields: Readonly<Record<KeysRequest['action'], readonly KeysField[]>> = {
+  new: ['key', 'value', 'ttl'],
+  copy: ['target'],
+  rename: ['target'],
+  delete: [],
+  export: ['file'],
+  import: ['file'],
+};
+
+export function createKeysForm(request: KeysRequest): KeysForm {
+  const [field] = keysFields[request.action];
+  return { kind: 'keys-form', request, answers: {}, field, text: suggestText(request) };
+}
+
+function suggestText({ action, key }: KeysRequest): string {
+  if (action === 'export') {
+    return `${key.match(/\w[\w.-]*/gu)?.join('-') ?? 'keys'}.json`;
+  }
+  return action === 'import' ? '' : nameKey(key);
+}
+
+/** Returns what is wrong with the typed text, or undefined. */
+export function checkAnswer({ field, text }: KeysForm): string | undefined {
+  if (field === 'value') {
+    return undefined;
+  }
+  if (field === 'ttl') {
+    return text === '' || parseTtl(text) !== undefined ? undefined : `Type ${ttlForms}, or nothing.`;
+  }
+  if (text.trim() === '') {
+    return 'Type a name first.';
+  }
+  const isKey = field === 'key' || field === 'target';
+  return isKey && parseKeyText(text) === undefined
+    ? 'Write \\\\ for a backslash, and \\x00 for a byte.'
+    : undefined;
+}
+
+export const readKeyAnswer = ({ answers }: KeysForm): ByteString =>
+  parseKeyText(answers.key ?? answers.target ?? '') ?? '';

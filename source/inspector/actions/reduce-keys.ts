@@ -1,0 +1,81 @@
+import { step } from '../state/step.js';
+import { createConfirmation } from './dialog.js';
+import { checkAnswer, createKeysForm, type KeysForm, type KeysRequest, keysFields } from './keys-form.js';
+import type { ActionsEvent, ActionsState, ActionsStep } from './state.js';
+
+export function beginKeysAction(state: ActionsState, request: KeysRequest): ActionsStep {
+  const obstacle = request.action === 'export' ? undefined : explainNoChange(state);
+  if (obstacle !== undefined) {
+    return step(state, [], [{ type: 'notify', tone: 'warning', text: obstacle }]);
+  }
+  if (state.dialog !== undefined) {
+    return step(state);
+  }
+  const form = createKeysForm(request);
+  return form.field === undefined ? sendForm(state, form) : step({ ...state, dialog: form });
+}
+
+function explainNoChange({ isFile, isPast, isWritable }: ActionsState): string | undefined {
+  if (isFile) {
+    return 'A file is only read.';
+  }
+  if (isPast) {
+    return 'The screen shows the past. Press esc to return to now.';
+  }
+  return isWritable ? undefined : 'Read-only: start etcdscope with --write to change keys.';
+}
+
+/** Takes the typed answer, and asks the next question or starts to read. */
+export function submitKeysForm(state: ActionsState, form: KeysForm): ActionsStep {
+  const { field, request, text } = form;
+  const problem = checkAnswer(form);
+  if (field === undefined || problem !== undefined) {
+    return step({ ...state, dialog: { ...form, problem } });
+  }
+  const answered = { ...form, answers: { ...form.answers, [field]: text }, problem: undefined };
+  const fields = keysFields[request.action];
+  const next = fields[fields.indexOf(field) + 1];
+  return next === undefined
+    ? sendForm(state, answered)
+    : step({ ...state, dialog: { ...answered, field: next, text: form.answers[next] ?? '' } });
+}
+
+function sendForm(state: ActionsState, form: KeysForm): ActionsStep {
+  const { contextName, commandFlags } = state;
+  return step({ ...state, dialog: { ...form, progress: 'reading' } }, [
+    { type: 'plan-keys', form, contextName, commandFlags },
+  ]);
+}
+
+/** Takes the result of the reading, unless the operator has left the dialog. */
+export function reduceKeysForm(
+  state: ActionsState,
+  event: Extract<ActionsEvent, { type: `keys-${string}` }>,
+): ActionsStep {
+  const { dialog: form } = state;
+  if (form?.kind !== 'keys-form' || form.progress === undefined) {
+    return step(state);
+  }
+  switch (event.type) {
+    case 'keys-progressed':
+      return step({ ...state, dialog: { ...form, progress: event.text } });
+    case 'keys-counted':
+      return step({
+        ...state,
+        dialog: { ...form, field: 'snapshot', text: event.file, note: event.note, progress: undefined },
+      });
+    case 'keys-planned':
+      return step({ ...state, dialog: { ...createConfirmation(event.plan), isFromForm: true } });
+    case 'keys-refused': {
+      // The first question returns, so that the operator can correct each answer.
+      const field = keysFields[form.request.action][0] ?? form.field;
+      const text = (field && form.answers[field]) ?? '';
+      return step({
+        ...state,
+        dialog: { ...form, field, text, progress: undefined, problem: event.problem },
+      });
+    }
+    case 'keys-finished':
+      return step({ ...state, dialog: undefined }, [], [{ type: 'notify', tone: 'ok', text: event.text }]);
+  }
+}
