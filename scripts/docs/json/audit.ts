@@ -67,7 +67,12 @@ export const auditShape: Shape = {
     ['target', 'string', 'the new key or prefix', 'a copy or move of `change-keys`'],
     ['planned', 'number', 'keys in the plan', '`change-keys`'],
     ['planned_revision', 'number', 'revision of the plan: it has the keys as they were', '`change-keys`'],
-    ['count', 'number', 'keys of the step, or those that were changed', '`revoke-lease`, `restore-keys`, `change-keys`'],
+    [
+      'count',
+      'number',
+      'keys of the step, or those that were changed',
+      '`revoke-lease`, `restore-keys`, `change-keys`',
+    ],
     [
       'keys',
       'string',
