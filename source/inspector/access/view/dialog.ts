@@ -83,7 +83,7 @@ function findContent(
     return undefined;
   }
   return kind === 'leases'
-    ? leaseContent(content, findSelectedLease(state), width)
+    ? leaseContent(content, findSelectedLease(state), width, state.isFile)
     : userContent(content, findSelectedAccount(state), width);
 }
 

@@ -22,10 +22,12 @@ const fixedColumns: readonly Column[] = [
 ];
 const fixedWidth = fixedColumns.reduce((sum, { width }) => sum + width + 2, 0);
 
+/** @param isFile a file does not have the time left */
 export function leaseContent(
   { ids, leases, readMs }: LeasePage,
   selected: Lease | undefined,
   width: number,
+  isFile: boolean,
 ): ListContent {
   const columns: readonly Column[] = [
     ...fixedColumns,
@@ -35,7 +37,10 @@ export function leaseContent(
     const id = ids[index] ?? 0n;
     const lease = leases.get(id);
     const unread = [span(''), span(leases.has(id) ? 'expired' : '…', 'dim')];
-    return tableRow(columns, [span(hexLease(id)), ...(lease === undefined ? unread : leaseCells(lease))]);
+    return tableRow(columns, [
+      span(hexLease(id)),
+      ...(lease === undefined ? unread : leaseCells(lease, isFile)),
+    ]);
   };
   return {
     title: [span(` ─ ${formatNumber(ids.length)} · read at ${clockTime(readMs)}`, 'dim')],
@@ -46,10 +51,10 @@ export function leaseContent(
   };
 }
 
-function leaseCells({ ttlSeconds, remainingSeconds, keyCount, keys: [first] }: Lease): Row {
+function leaseCells({ ttlSeconds, remainingSeconds, keyCount, keys: [first] }: Lease, isFile: boolean): Row {
   return [
     span(formatSeconds(ttlSeconds)),
-    span(formatSeconds(remainingSeconds)),
+    span(isFile ? unknownText : formatSeconds(remainingSeconds)),
     span(keyCount === undefined ? unknownText : formatNumber(keyCount)),
     span(first === undefined ? '' : keyText(first), 'key'),
   ];

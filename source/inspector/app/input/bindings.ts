@@ -162,6 +162,8 @@ export const globalBindings: readonly AppBinding[] = [
     keys: ['U'],
     action: 'app.users',
     description: "etcd's users and roles: what each may do; authentication",
+    disabled: ({ access }) =>
+      access.isFile ? 'Users and roles can be read only from a running cluster.' : undefined,
     run: () => [{ to: 'access', event: { type: 'list-opened', kind: 'users' } }],
   },
   {
