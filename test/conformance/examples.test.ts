@@ -174,11 +174,11 @@ function adaptExample(
     .replaceAll('--user root', '--user root:secret')
     .replaceAll('page-somebody', 'true');
   const asks =
-    /^etcdscope (?:lease (?:grant|keep-alive)|user add|role (?:add|grant-permission)|put|del|cp|mv|undelete|copy|reclaim|compact|defrag|search|check|triage --data)\b/u.test(
+    /^etcdscope (?:lease (?:grant|keep-alive)|user (?:add|grant-role|passwd|delete)|role (?:add|grant-permission)|put|del|cp|mv|undelete|copy|reclaim|compact|defrag|search|check|triage --data)\b/u.test(
       here,
     ) && !/--yes|--dry-run/u.test(here);
   const confirmed = asks ? `${here} --yes` : here;
-  return /^etcdscope user add /u.test(here) ? `echo secret | ${confirmed}` : confirmed;
+  return /^etcdscope user (?:add|passwd) /u.test(here) ? `echo secret | ${confirmed}` : confirmed;
 }
 
 /** Examples that run until they are stopped, or that need a member's host or another cluster, such as one of Kubernetes. */

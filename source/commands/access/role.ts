@@ -48,6 +48,11 @@ export const roleCommand = createActionCommand(
         does: 'let its users read and write all keys below /app/',
       },
       { line: 'etcdscope role list', does: 'list the roles with their permissions' },
+      { line: 'etcdscope role get app', does: 'show the permissions of one role' },
+      {
+        line: 'etcdscope role revoke-permission app /app/ --prefix --dry-run',
+        does: 'show who would lose these keys',
+      },
       { line: 'etcdscope role delete app --dry-run', does: 'show who would lose which keys' },
     ],
   },

@@ -58,10 +58,13 @@ export const userCommand = createActionCommand(
       },
     ],
     examples: [
-      { line: 'etcdscope user add ann', does: 'ask for a password, and add the user' },
-      { line: 'etcdscope user grant-role ann root --dry-run', does: 'show what ann could do with that role' },
-      { line: 'etcdscope user get ann', does: 'show which keys ann may read and write' },
       { line: 'etcdscope user list', does: 'list the users with their roles' },
+      { line: 'etcdscope user add ann', does: 'ask for a password, and add the user' },
+      { line: 'etcdscope user grant-role ann root', does: 'let ann do everything' },
+      { line: 'etcdscope user get ann', does: 'show which keys ann may read and write' },
+      { line: 'etcdscope user revoke-role ann root --dry-run', does: 'show what ann could still do' },
+      { line: 'etcdscope user passwd ann', does: 'ask for a new password, and set it' },
+      { line: 'etcdscope user delete ann', does: 'delete the user after a confirmation' },
     ],
   },
   {
