@@ -311,6 +311,17 @@ test('ctl adds to etcdctl', async (t) => {
     );
     assert.doesNotMatch(log, /hush/u);
   });
+
+  await t.test('a command waits for a member that starts, until its timeout', async () => {
+    await etcd.terminate();
+    const { code, stderr } = await runOurs(etcd, {
+      argv: ['get', 'audited'],
+      env: { ETCDCTL_COMMAND_TIMEOUT: '1s' },
+    });
+    assert.match(`${code} ${stderr}`, /^1 .*Error: context deadline exceeded\n$/su);
+    const [waiting] = await Promise.all([runOurs(etcd, { argv: ['put', 'late', 'x'] }), etcd.restart()]);
+    assert.equal(waiting.stdout, 'OK\n');
+  });
 });
 
 test('without endpoints, ctl takes the address and the certificates of this host’s member, and of no other', async (t) => {

@@ -133,7 +133,9 @@ export class Cluster {
 
   /** Prints the cause where etcdctl logs a line of JSON, and returns the error that scripts know. */
   async #giveUp(cause: EtcdError): Promise<Error> {
-    await writeText(this.#call.io.stderr, `Warning: ${cause.message}\n`);
+    // Scripts tell a stopped member from a slow one by these words of Go.
+    const words = cause.detail === 'refused' ? 'connection refused: ' : '';
+    await writeText(this.#call.io.stderr, `Warning: ${words}${cause.message}\n`);
     const timeout = new EtcdError('timeout', cause.message, 'deadline exceeded', cause.endpoint);
     const isLogin = this.settings.options.user !== undefined && this.client.connection.kind !== 'ready';
     return isLogin ? new ExitError(exitCodes.badConnection, describeError(timeout)) : timeout;
