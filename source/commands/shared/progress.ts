@@ -30,7 +30,7 @@ export class ProgressLine {
   }
 
   end(): void {
-    if (this.#isShown) {
+    if (Number.isFinite(this.#shownAtMs)) {
       this.#io.stderr.write('\r\u001b[K');
     }
   }
