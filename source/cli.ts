@@ -7,6 +7,7 @@ import { describeCommandLine, startDebugLog } from './commands/debug-flag.js';
 import { inspectFlags } from './commands/inspect-flags.js';
 import { areAllKnown, findCommandName, parseArguments } from './commands/parse.js';
 import { commandEntries, findCommand, loadCommands, loadInspector } from './commands/registry.js';
+import { restoreBytes } from './commands/shared/argument-bytes.js';
 import { type Command, type CommandIo, type FlagSpec, UsageError } from './commands/shared/command.js';
 import { connectionFlags } from './commands/shared/connection-flags.js';
 import { informationFlags } from './commands/shared/information-flags.js';
@@ -31,11 +32,18 @@ export async function main(argv: readonly string[]): Promise<number> {
 
 /** Runs one command line. @returns the exit code. Rejects with the errors that `main` reports. */
 export async function runCommandLine(argv: readonly string[], io: CommandIo): Promise<number> {
+  // This comes first, because the parser overwrites the kernel's copy of the arguments with the title of the process.
+  const undecoded = restoreBytes(argv).findIndex((argument) => !argument.isWellFormed());
   const { name, rest } = await chooseCommand(argv);
   const command = await loadCommand(name);
   if (command.raw === true) {
     debugLog?.event('command', { name: command.name, arguments: rest.length });
     return command.run({ operands: [], flags: new Map(), rest, io });
+  }
+  if (undecoded >= 0) {
+    throw new UsageError(
+      `argument ${undecoded + 1} is not UTF-8; give such a key with --hex and such a value with --file, or use etcdscope ctl`,
+    );
   }
   const specs = [...command.flags, ...(command.connects ? connectionFlags : []), ...informationFlags];
   const { operands, flags, repeated } = parseArguments(rest, specs);

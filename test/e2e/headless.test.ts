@@ -309,3 +309,23 @@ test('a table cuts a value between whole characters, by its width', async (t) =>
   await connect(t, { endpoints: etcd.endpoints }).kv.put({ key: Buffer.from('/a'), value });
   assert.match((await table(etcd, 'get', '/a'))[1]?.at(-1) ?? '', /^🚀{39}…$/u);
 });
+
+test('an argument that is not UTF-8 is refused, because Node has replaced its bytes', async () => {
+  const put = (bytes: string) =>
+    promisify(execFile)('sh', [
+      '-c',
+      `"$@" "$(printf '${bytes}')"`,
+      '-',
+      process.execPath,
+      bundle,
+      'put',
+      '--ttl=x',
+      '/k',
+    ]);
+  await assert.rejects(put('\\262\\342'), { code: 64, stderr: /argument 4 is not UTF-8.*--file/u });
+  await assert.rejects(
+    put('\\357\\277\\275'),
+    { code: 64, stderr: /--ttl takes/u },
+    'U+FFFD itself is UTF-8',
+  );
+});

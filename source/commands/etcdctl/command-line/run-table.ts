@@ -1,12 +1,12 @@
 import { explainError } from '../../../base/errors/explain-error.js';
 import { findLostOutput, Stopped } from '../../../process-io.js';
+import { restoreBytes } from '../../shared/argument-bytes.js';
 import type { CommandIo } from '../../shared/command.js';
 import { findNearestWord } from '../../shared/nearest-word.js';
 import { linesText } from '../../shared/output/write.js';
 import { ExitError, exitCodes } from '../exit-error.js';
 import { quote } from '../go/format.js';
 import { writeText } from '../printers/output.js';
-import { restoreBytes } from './argument-bytes.js';
 import type { CommandTable } from './command-table.js';
 import { addCompletion, completeCommand, listCompletions } from './completion.js';
 import type { Flag } from './flags.js';

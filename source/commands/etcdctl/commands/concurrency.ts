@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { keyText } from '../../../base/text/safe-text.js';
 import { campaign, type Holding, observe } from '../../../etcd/concurrency/queue.js';
 import { openSession, SessionExpiredError } from '../../../etcd/concurrency/session.js';
-import { argumentBytes } from '../command-line/argument-bytes.js';
+import { argumentBytes } from '../../shared/argument-bytes.js';
 import type { Context } from '../context.js';
 import { badArguments, ExitError, exitCodes } from '../exit-error.js';
 import { runChild } from '../run-child.js';

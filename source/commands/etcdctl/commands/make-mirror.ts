@@ -2,11 +2,11 @@ import { DeleteRangeRequest, PutRequest, RequestOp } from '../../../../proto/gen
 import { type Event, Event_EventType, KeyValue } from '../../../../proto/generated/mvccpb.js';
 import { fromBytes, keyAfter, toBytes } from '../../../base/bytes/byte-string.js';
 import { keyText } from '../../../base/text/safe-text.js';
+import { argumentBytes } from '../../shared/argument-bytes.js';
 import { type KeyRange, prefixRange } from '../../shared/key-range.js';
 import { Cluster } from '../cluster/cluster.js';
 import { confirmWrites } from '../cluster/confirm-writes.js';
 import { readDestination } from '../cluster/settings.js';
-import { argumentBytes } from '../command-line/argument-bytes.js';
 import { type Context, requireOperands } from '../context.js';
 import { badArguments, ExitError, exitCodes } from '../exit-error.js';
 

@@ -1,8 +1,8 @@
 import { Permission_Type } from '../../../../proto/generated/authpb.js';
 import { fromBytes } from '../../../base/bytes/byte-string.js';
 import { keyText } from '../../../base/text/safe-text.js';
+import { argumentBytes } from '../../shared/argument-bytes.js';
 import { fromKeyRange, type KeyRange, prefixRange } from '../../shared/key-range.js';
-import { argumentBytes } from '../command-line/argument-bytes.js';
 import { type Context, requireOperands } from '../context.js';
 import { badArguments } from '../exit-error.js';
 import { line } from '../printers/output.js';

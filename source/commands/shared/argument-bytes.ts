@@ -1,7 +1,7 @@
 /** Keys and values on a command line may be any bytes, but Node decodes arguments as UTF-8. */
 
 import { readFileSync } from 'node:fs';
-import { type ByteString, fromBytes, toBytes } from '../../../base/bytes/byte-string.js';
+import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 
 /** Lone surrogates stand for the bytes above ASCII, because no decoded argument has any. */
 const surrogateBase = 0xdc00;
