@@ -1,5 +1,6 @@
 /** Keys and values on a command line may be any bytes, but Node decodes arguments as UTF-8. */
 
+import { isUtf8 } from 'node:buffer';
 import { readFileSync } from 'node:fs';
 import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 
@@ -12,7 +13,7 @@ export function restoreBytes(argv: readonly string[]): readonly string[] {
   return argv.map((argument, index) => {
     const bytes = raw.at(index - argv.length);
     return bytes !== undefined &&
-      argument.includes('\uFFFD') &&
+      !isUtf8(toBytes(bytes)) &&
       Buffer.from(bytes, 'latin1').toString() === argument
       ? bytes.replace(/[\x80-\xff]/gu, (byte) => String.fromCharCode(surrogateBase + byte.charCodeAt(0)))
       : argument;
