@@ -12,7 +12,9 @@ import { type Command, type CommandIo, type FlagSpec, UsageError } from './comma
 import { connectionFlags } from './commands/shared/connection-flags.js';
 import { informationFlags } from './commands/shared/information-flags.js';
 import { findNearestWord } from './commands/shared/nearest-word.js';
+import { formatFlag } from './commands/shared/output/format.js';
 import { write } from './commands/shared/output/write.js';
+import { etcdctlNames, listAcceptedFlags } from './commands/spelling/global-flags.js';
 import { exitOnUnhandledErrors, findLostOutput, processIo, Stopped } from './process-io.js';
 
 /** Exit code for a wrong command line: EX_USAGE of sysexits. It differs from triage's 1, 2 and 3. */
@@ -45,7 +47,7 @@ export async function runCommandLine(argv: readonly string[], io: CommandIo): Pr
       `argument ${undecoded + 1} is not UTF-8; give such a key with --hex and such a value with --file, or use etcdscope ctl`,
     );
   }
-  const specs = [...command.flags, ...(command.connects ? connectionFlags : []), ...informationFlags];
+  const specs = [...listAcceptedFlags(command), ...informationFlags];
   const { operands, flags, repeated } = parseArguments(rest, specs);
   debugLog?.event('command', describeCommandLine(command, specs, { operands, flags }));
   if (flags.has('debug')) {
@@ -58,7 +60,16 @@ export async function runCommandLine(argv: readonly string[], io: CommandIo): Pr
     return printInformation(await helpText(command, operands[0], io), io);
   }
   checkOperands(command, operands);
-  const running = command.run({ operands, flags, repeated, rest, io });
+  const invocation = { operands, flags, repeated, rest, io };
+  if ('isTTY' in io.stderr && io.stderr.isTTY === true && etcdctlNames.has(command.name)) {
+    await (await import('./commands/spelling/difference-note.js')).noteDifferences(command.name, invocation);
+  }
+  if (flags.has('discovery-srv')) {
+    invocation.flags = await (await import('./commands/spelling/discover-endpoints.js')).discoverEndpoints(
+      invocation,
+    );
+  }
+  const running = command.run(invocation);
   return awaitExitCode(running, io, command.isListing?.(operands) === true);
 }
 
@@ -105,6 +116,10 @@ interface Choice {
 
 /** Splits the command line into the command's name and its arguments. Without a name the inspector runs. */
 async function chooseCommand(argv: readonly string[]): Promise<Choice> {
+  const position = await findCommandPosition(argv);
+  if (position !== undefined) {
+    return { name: argv[position], rest: argv.toSpliced(position, 1) };
+  }
   const name = findCommandName(argv, await loadFlagsBeforeCommand(argv));
   if (name === undefined) {
     return { name, rest: argv };
@@ -120,6 +135,18 @@ async function chooseCommand(argv: readonly string[]): Promise<Choice> {
   return { name, rest: [...argv.slice(0, at), ...argv.slice(at + 1)] };
 }
 
+/** Finds the first name of a command that is the first operand by that command's own flags: `-w` differs among them. */
+async function findCommandPosition(argv: readonly string[]): Promise<number | undefined> {
+  for (const [at, argument] of argv.entries()) {
+    const command = await findCommand(argument)?.load();
+    const specs = command && [...listAcceptedFlags(command), ...informationFlags];
+    if (specs !== undefined && findCommandName(argv.slice(0, at + 1), specs) === argument) {
+      return at;
+    }
+  }
+  return undefined;
+}
+
 /**
  * Loads the flags that may stand before the command's name. They show which words are values of flags. The
  * flags of all commands are needed only when the line begins with a flag, and has others than the inspector's.
@@ -130,7 +157,7 @@ async function loadFlagsBeforeCommand(argv: readonly string[]): Promise<readonly
     return own;
   }
   const commands = await loadCommands();
-  return [...commands.flatMap(({ flags }) => flags), ...own];
+  return [formatFlag, ...commands.flatMap(({ flags }) => flags), ...own];
 }
 
 async function loadCommand(name: string | undefined): Promise<Command> {
@@ -138,6 +165,9 @@ async function loadCommand(name: string | undefined): Promise<Command> {
     return loadInspector();
   }
   const command = await findCommand(name)?.load();
+  if (name === 'migrate') {
+    throw new UsageError((await import('./commands/etcdutl/table.js')).migrateRefusal);
+  }
   if (command === undefined) {
     const names = commandEntries.flatMap((entry) => [entry.name, ...entry.aliases]);
     const near = findNearestWord(name, names);

@@ -5,6 +5,7 @@ import { isDefect } from '../../node-core/ports/expected-error.js';
 import { type DebugFields, setDebugLog } from '../base/debug/debug-log.js';
 import { errorCode } from '../base/files/error-code.js';
 import { safeText } from '../base/text/safe-text.js';
+import { findCommand } from './registry.js';
 import {
   type Command,
   type CommandIo,
@@ -13,8 +14,10 @@ import {
   UsageError,
 } from './shared/command.js';
 import { write } from './shared/output/write.js';
+import { etcdctlNames } from './spelling/global-flags.js';
 
 const variable = 'ETCDSCOPE_DEBUG';
+const stderrPath = '/dev/stderr';
 
 /** The `--debug` of etcd and etcdctl is a switch, so these are not meant as file names. */
 const switchValue = /^(?:true|false|[01])$/iu;
@@ -45,20 +48,30 @@ export async function startDebugLog(argv: readonly string[], io: CommandIo): Pro
     return rest;
   }
   const sentence = `the debug log ${safeText(path)} cannot be written (${problem})`;
-  if (file !== undefined) {
+  if (file !== undefined && file !== stderrPath) {
     throw new UsageError(`${sentence}; give --debug another file`);
   }
   await write(io.stderr, `etcdscope: ${sentence}; continuing without it, set ${variable} to another file\n`);
   return rest;
 }
 
-/** Leaves a `--debug` without a value in place: the command's own parser says what is wrong with it. */
+/** Without a file, `--debug` is the switch of etcdctl's commands, and logs to stderr. Other commands refuse it. */
 function takeFlag(argv: readonly string[]): { readonly file?: string; readonly rest: readonly string[] } {
   const at = argv.findIndex((argument) => /^--(?:$|debug$|debug=)/u.test(argument));
   const [flag = '--', next = ''] = at === -1 ? [] : argv.slice(at);
   const isJoined = flag.includes('=');
   const file = isJoined ? flag.slice('--debug='.length) : next;
-  if (flag === '--' || file === '' || file.startsWith('-')) {
+  if (flag === '--' || (isJoined && (file === '' || file.startsWith('-')))) {
+    return { rest: argv };
+  }
+  const isCommand = (argument: string): boolean => findCommand(argument) !== undefined;
+  const isBeforeCommand =
+    isCommand(next) && !argv.slice(0, at).some(isCommand) && !isCommand(argv[at + 2] ?? '');
+  const isSwitch = isJoined ? switchValue.test(file) : file === '' || file.startsWith('-') || isBeforeCommand;
+  if (isSwitch && etcdctlNames.has(argv.find(isCommand) ?? '')) {
+    return { file: isJoined && /^[f0]/iu.test(file) ? '' : stderrPath, rest: argv.toSpliced(at, 1) };
+  }
+  if (file === '' || file.startsWith('-')) {
     return { rest: argv };
   }
   return { file, rest: argv.toSpliced(at, isJoined ? 1 : 2) };

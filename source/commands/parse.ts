@@ -38,7 +38,10 @@ export function parseArguments(argv: readonly string[], specs: readonly FlagSpec
       }
     } else if (negated !== undefined) {
       flags.set(spec.name, true);
-    } else if (value !== undefined && (value !== false || spec.environment !== undefined)) {
+    } else if (
+      value !== undefined &&
+      (value !== false || spec.environment !== undefined || spec.isOnByDefault === true)
+    ) {
       flags.set(spec.name, checkValue(spec, value));
     }
   }
@@ -101,13 +104,20 @@ function checkValue(spec: FlagSpec, value: unknown): string | boolean {
   if (spec.type === 'boolean') {
     return value === true;
   }
-  if (typeof value !== 'string' || value === '') {
+  if (typeof value !== 'string' || (value === '' && spec.canBeEmpty !== true)) {
     throw new UsageError(`--${spec.name} needs a value: --${spec.name} ${spec.placeholder ?? 'VALUE'}`);
   }
-  if (spec.choices !== undefined && !spec.choices.includes(value)) {
-    throw new UsageError(`--${spec.name} cannot be ${value}; use one of ${spec.choices.join(', ')}`);
+  if (spec.choices === undefined) {
+    return value;
   }
-  return value;
+  const meant = new Map(Object.entries(spec.synonyms ?? {})).get(value.toLowerCase()) ?? value;
+  const choice = spec.choices.find((each) => each.toLowerCase() === meant.toLowerCase());
+  if (choice === undefined) {
+    throw new UsageError(
+      `--${spec.name} cannot be ${safeText(value)}; use one of ${spec.choices.join(', ')}`,
+    );
+  }
+  return choice;
 }
 
 function describeUnknownFlag(key: string, argv: readonly string[], specs: readonly FlagSpec[]): string {

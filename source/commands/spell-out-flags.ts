@@ -12,12 +12,26 @@ export function spellOutFlags(argv: readonly string[], specs: readonly FlagSpec[
     const flag = spelled.at(-1);
     if (argument === '-' && flag !== undefined && takesValue.has(flag)) {
       spelled[spelled.length - 1] = `${flag}=-`;
+    } else if (argument.startsWith('--no-') && specs.some(({ name }) => argument === `--${name}`)) {
+      // meow would take a bare `--no-password` for the opposite of `--password`.
+      spelled.push(`${argument}=true`);
     } else {
       const isShort = /^-[a-z]/iu.test(argument);
       spelled.push(...((isShort ? spellOutShortFlags(argument.slice(1), specs) : undefined) ?? [argument]));
     }
   }
-  return [...spelled, ...operands];
+  return [...joinEndpoints(spelled), ...operands];
+}
+
+/** pflag joins the values of a list that is given several times. */
+function joinEndpoints(argv: readonly string[]): readonly string[] {
+  const values = argv.flatMap((argument, at) =>
+    argv[at - 1] === '--endpoints' ? argument : (/^--endpoints=(.*)$/su.exec(argument)?.[1] ?? []),
+  );
+  const others = argv.filter(
+    (argument, at) => argv[at - 1] !== '--endpoints' && !/^--endpoints(?:=|$)/u.test(argument),
+  );
+  return values.length > 1 ? [...others, `--endpoints=${values.join()}`] : argv;
 }
 
 /** Returns undefined unless each letter before a value is a flag. */
@@ -41,10 +55,6 @@ function spellOutShortFlags(letters: string, specs: readonly FlagSpec[]): readon
 export function spellOutBooleans(argv: readonly string[], specs: readonly FlagSpec[]): readonly string[] {
   const [before, operands] = splitAtDashes(argv);
   const spelled = before.map((argument) => {
-    // meow would take a bare `--no-password` for the opposite of `--password`.
-    if (argument.startsWith('--no-') && specs.some(({ name }) => argument === `--${name}`)) {
-      return `${argument}=true`;
-    }
     const [, name, value = ''] = /^--([^=]+)=(.*)$/su.exec(argument) ?? [];
     if (
       !specs.some(

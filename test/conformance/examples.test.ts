@@ -126,6 +126,7 @@ async function prepare(t: TestContext, etcd: RunningEtcd): Promise<string> {
   await chmod(program, 0o700);
   const object = (kind: string) => stored('v1', kind, field(1, field(1, 'web'), field(3, 'default')));
   await writeFile(path.join(directory, 'limits.json'), '{"rate":300}\n');
+  await writeFile(path.join(directory, 'swap.txt'), 'mod("k") = "7"\n\nput k v\n\n\n');
   await writeFile(path.join(directory, 'pod.bin'), object('Pod'));
   await writeFile(path.join(directory, 'service.bin'), object('Service'));
   for (const host of ['10.96.0.10', '10.96.0.11', '10.96.0.10']) {
@@ -184,7 +185,7 @@ function adaptExample(
 /** Examples that run until they are stopped, or that need a member's host or another cluster, such as one of Kubernetes. */
 const isElsewhere = (line: string): boolean =>
   line.includes('| kubectl') ||
-  /^etcdscope (?:local|node|member|check upgrade|rescue|rejoin|move-leader|context save|context use prod|kube serve|kube triage|triage --kubernetes)\b|^etcdscope open (?!backup)|--file (?:\/var\/lib|\.\/etcd-data)|^etcdscope$|^etcdscope --/u.test(
+  /^etcdscope (?:local|node|member(?! list)|downgrade|elect .* --listen|check upgrade|rescue|rejoin|move-leader|context save|context use prod|kube serve|kube triage|triage --kubernetes)\b|^etcdscope open (?!backup)|--file (?:\/var\/lib|\.\/etcd-data)|^etcdscope$|^etcdscope --/u.test(
     line,
   );
 

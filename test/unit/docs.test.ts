@@ -3,6 +3,9 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { readPages } from '../../scripts/docs/pages.js';
+import type { CommandTable } from '../../source/commands/etcdctl/command-line/command-table.js';
+import { etcdctlTable } from '../../source/commands/etcdctl/table.js';
+import { etcdutlTable } from '../../source/commands/etcdutl/table.js';
 import { findCommand, loadInspector } from '../../source/commands/registry.js';
 import { connectionFlags } from '../../source/commands/shared/connection-flags.js';
 import { informationFlags } from '../../source/commands/shared/information-flags.js';
@@ -53,7 +56,16 @@ function commandLines(text: string): readonly (readonly string[])[] {
     .filter(([first]) => first !== 'COMMAND' && first !== 'ARGS');
 }
 
+const listTableFlags = ({ flags = [], commands = [] }: CommandTable): readonly string[] => [
+  ...flags.map(({ name }) => `--${name}`),
+  ...commands.flatMap(listTableFlags),
+];
+
 async function flagsOf(first: string): Promise<readonly string[]> {
+  const table = { ctl: etcdctlTable, utl: etcdutlTable }[first];
+  if (table !== undefined) {
+    return listTableFlags(table);
+  }
   const entry = findCommand(first);
   assert.ok(entry !== undefined || /^(?:-|\[)/u.test(first), `etcdscope ${first} is no command`);
   const command = await (entry?.load() ?? loadInspector());

@@ -34,6 +34,7 @@ export const actionShapes: readonly Shape[] = [
             'disarm',
             'check-perf',
           ],
+          ...['txn', 'lock', 'elect', 'downgrade', 'check-datascale', 'defragment-file'],
           ...['add-member', 'promote-member', 'remove-member', 'replace-member', 'update-member'],
           ...['move-leader', 'rescue', 'rejoin'],
           ...accessActions,

@@ -33,6 +33,7 @@ export const auditShape: Shape = {
           'defragment',
         ],
         ...['disarm', 'test-write', 'load-test', 'compare-data', 'move-leader', 'replace-data'],
+        ...['txn', 'lock', 'elect', 'downgrade', 'check-datascale', 'defragment-file'],
         ...['add-member', 'await-member', 'promote-member', 'remove-member', 'update-member'],
         ...accessActions,
       ),

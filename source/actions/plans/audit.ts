@@ -1,7 +1,7 @@
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { hexId } from '../../base/text/quantities.js';
 import type { AccessAction } from './access-step.js';
-import type { PlanStep } from './plan.js';
+import type { PlanStep, RequestAction } from './plan.js';
 
 /** The user and the process that act, as the operating system knows them. */
 export interface Actor {
@@ -21,7 +21,8 @@ export interface AuditEntry {
   readonly action:
     | 'confirm'
     | AccessAction
-    | Exclude<PlanStep['kind'], 'change-access' | 'write'>
+    | RequestAction
+    | Exclude<PlanStep['kind'], 'change-access' | 'request' | 'write'>
     | 'put'
     | 'delete'
     | `etcd${'ctl' | 'utl'} ${string}`;

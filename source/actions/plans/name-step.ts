@@ -25,6 +25,8 @@ export function nameStep(step: PlanStep): string {
       return step.change;
     case 'replace-data':
       return 'new data directory';
+    case 'request':
+      return step.action.replace('-', ' ');
     case 'restore-keys':
       return `restore ${formatCount(step.keys.length, 'key')}`;
     case 'write':

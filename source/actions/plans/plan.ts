@@ -1,6 +1,7 @@
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import type { Json } from '../../base/text/json-output.js';
 import type { SalvageSection } from '../../local/salvage/text.js';
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import type { TypedCommand } from '../../triage/etcd/typed-command.js';
 import type { AccessAction, AccessStep } from './access-step.js';
 import type { StepReport } from './step-report.js';
@@ -31,6 +32,7 @@ export interface MaintenancePlan {
     | 'import'
     | 'undelete'
     | 'copy'
+    | RequestAction
     | 'rescue'
     | 'rejoin';
   /** A short text such as `Defragment 3 members`. */
@@ -146,6 +148,7 @@ export type PlanStep =
   | DataStep
   | KeysStep
   | LoadStep
+  | RequestStep
   | RestoreKeysStep
   | WriteStep;
 
@@ -201,6 +204,22 @@ export interface KeysOutcome {
     /** Empty unless the plan asks for them. */
     readonly deleted: readonly KeyValue[];
   };
+}
+
+export type RequestAction = 'txn' | 'lock' | 'elect' | 'downgrade' | 'check-datascale' | 'defragment-file';
+
+/** A step that brings its checks and its work along. */
+export interface RequestStep {
+  readonly kind: 'request';
+  readonly action: RequestAction;
+  /** Undefined for work on files, which needs no cluster. */
+  readonly check: ((evidence: ClusterEvidence) => readonly PlanCheck[]) | undefined;
+  /** @throws EtcdError, ArchiveError */
+  readonly perform: () => Promise<{
+    readonly outcome: 'done' | 'failed';
+    /** Safe text, for the audit log, too. */
+    readonly message: string;
+  }>;
 }
 
 /** Writes keys at a constant rate for a while, measures that, and removes the keys. */

@@ -224,7 +224,7 @@ async function waitUntilClear(
   stop: AbortSignal,
   reportObstacle: (obstacle?: string) => void,
 ): Promise<StepObstacle | undefined> {
-  if (step.kind === 'replace-data') {
+  if (step.kind === 'replace-data' || (step.kind === 'request' && step.check === undefined)) {
     return undefined;
   }
   const startMs = ports.nowMs();
@@ -295,6 +295,8 @@ function checkStep(
       return checkWrite(evidence, action === 'delete');
     case 'disarm':
       return checkDisarm(evidence, step.alarm, action === 'reclaim');
+    case 'request':
+      return step.check?.(evidence) ?? [];
     case 'compare-data':
       return checkDisarm(evidence, 'CORRUPT');
     case 'remove-member':
@@ -399,7 +401,7 @@ function stepEntry(
 }
 
 function nameAuditAction(step: PlanStep): AuditEntry['action'] {
-  if (step.kind === 'change-access') {
+  if (step.kind === 'change-access' || step.kind === 'request') {
     return step.action;
   }
   return step.kind === 'write' ? writeAction(step) : step.kind;
@@ -417,6 +419,7 @@ function memberOf(step: PlanStep): PlanMember | undefined {
     case 'change-keys':
     case 'copy-keys':
     case 'replace-data':
+    case 'request':
       return undefined;
     case 'add-member':
     case 'await-member':
@@ -447,6 +450,7 @@ function stepDetails(
     case 'change-access':
       return step.details;
     case 'test-write':
+    case 'request':
       return {};
     case 'load-test':
       return { prefix: safeText(step.prefix), per_second: step.perSecond };

@@ -85,6 +85,8 @@ export async function performStep(
       );
     case 'change-keys':
       return measureStep(ports, () => step.apply(stop, onProgress));
+    case 'request':
+      return measureStep(ports, step.perform);
     case 'restore-keys':
       return measureStep(ports, () => restoreKeys(step, ports.client));
     case 'compact':

@@ -26,21 +26,30 @@ export function parseWriteFlags(
   };
 }
 
-/** The new value, or the revision of the key that has it. */
-type GivenValue = WriteRequest['value'] | { readonly revision: number };
+/** The new value, the present one, or the revision of the key that has it. */
+type GivenValue = WriteRequest['value'] | 'keep' | { readonly revision: number };
 
 /** Plans the change from the current state of the key, shows the plan, asks and writes. */
 export function changeKey(
   request: Omit<WriteRequest, 'value'> & { readonly value: GivenValue },
   invocation: Invocation,
 ): Promise<number> {
-  const { value } = request;
+  const { flags, io } = invocation;
   return withClient(invocation, async (client, target) => {
+    const mustExist = request.value === 'keep' || flags.has('ignore-lease');
+    const [current] = mustExist
+      ? (await client.kv.range({ key: request.key }, { signal: io.signal })).kvs
+      : [];
+    if (mustExist && current === undefined) {
+      throw new ExpectedError(`${keyText(request.key)} does not exist, so it has no value or lease to keep`);
+    }
+    const value = request.value === 'keep' ? current?.value : request.value;
     const isPast = value !== undefined && 'revision' in value;
     const taken = isPast
       ? await readValueAt(client, request.key, value.revision, invocation.io.signal)
       : value;
-    return planAndRunWrite(client, { ...request, value: taken }, target, invocation);
+    const expected = request.expected ?? current?.modRevision;
+    return planAndRunWrite(client, { ...request, value: taken, expected }, target, invocation);
   });
 }
 
@@ -86,7 +95,7 @@ async function planAndRunWrite(
           ? 'does not exist'
           : `was last changed at rev ${formatNumber(planned.found.modRevision)}`;
       throw new ExpectedError(
-        `${keyText(request.key)} ${now}, which does not match --if-revision; nothing was done`,
+        `${keyText(request.key)} ${now}, which does not match ${invocation.flags.has('if-revision') ? '--if-revision' : 'what was just read'}; nothing was done`,
       );
     }
   }

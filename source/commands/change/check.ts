@@ -20,8 +20,8 @@ const couldNotTest = 3;
 export const checkCommand: Command = {
   name: 'check',
   summary:
-    'test write throughput and latency, and find the bottleneck; or find what would stop an upgrade of etcd',
-  operands: 'perf | upgrade VERSION',
+    'test write throughput and latency, and find the bottleneck; test memory use; or find what would stop an upgrade of etcd',
+  operands: 'perf | datascale | upgrade VERSION',
   minOperands: 1,
   maxOperands: 2,
   connects: true,
@@ -29,10 +29,11 @@ export const checkCommand: Command = {
     {
       name: 'load',
       type: 'string',
-      actions: ['perf'],
+      actions: ['perf', 'datascale'],
       choices: loadNames,
+      synonyms: { small: 's', medium: 'm', large: 'l', xlarge: 'xl' },
       description:
-        'writes per second: s 150 (default), m 1000, l 8000, xl 15000; for a Kubernetes of about 50, 250, 1000 or 3000 nodes',
+        'writes per second: s 150 (default), m 1000, l 8000, xl 15000; for a Kubernetes of about 50, 250, 1000 or 3000 nodes. datascale writes 10,000, 100,000, 1 or 3 million keys',
     },
     {
       name: 'duration',
@@ -44,9 +45,22 @@ export const checkCommand: Command = {
     {
       name: 'prefix',
       type: 'string',
-      actions: ['perf'],
+      actions: ['perf', 'datascale'],
       placeholder: 'PREFIX',
-      description: 'write below this prefix, which must have no keys (default /etcdscope-check-perf/)',
+      description:
+        'write below this prefix, which must have no keys (default /etcdscope-check-perf/ or /etcdscope-check-datascale/)',
+    },
+    {
+      name: 'auto-compact',
+      type: 'boolean',
+      actions: ['perf', 'datascale'],
+      description: 'afterwards, run compact --keep 1, with its plan',
+    },
+    {
+      name: 'auto-defrag',
+      type: 'boolean',
+      actions: ['perf', 'datascale'],
+      description: 'afterwards, run defrag, with its plan',
     },
     {
       name: 'all',
@@ -68,7 +82,9 @@ export const checkCommand: Command = {
       actions: ['upgrade'],
       description: 'the WAL of --data-dir, if it is elsewhere',
     },
-    ...gateFlags.map((flag) => (flag.type === 'boolean' ? { ...flag, actions: ['perf'] } : flag)),
+    ...gateFlags.map((flag) =>
+      flag.type === 'boolean' ? { ...flag, actions: ['perf', 'datascale'] } : flag,
+    ),
   ],
   exitCodes: [
     {
@@ -97,31 +113,63 @@ export const checkCommand: Command = {
 };
 
 const actions = new Map<string, Command['run']>([
-  ['perf', runPerf],
+  ['perf', (invocation) => runTest(testPerf, invocation)],
+  [
+    'datascale',
+    (invocation) =>
+      runTest(
+        async (options) => (await import('./check-datascale.js')).runDatascale(options.load, invocation),
+        invocation,
+      ),
+  ],
   [
     'upgrade',
     async (invocation) => (await import('../cluster/check-upgrade.js')).runCheckUpgrade(invocation),
   ],
 ]);
 
-async function runPerf(invocation: Invocation): Promise<number> {
-  if (invocation.operands.length > 1) {
-    throw new UsageError('check perf takes no further operand');
-  }
-  const options = parseRequest(invocation.flags);
-  try {
-    return await withClient(invocation, async (client, target) => {
-      const { io } = invocation;
-      const ports = { client, signal: io.signal, readHost: target.readHost, nowMs: io.now };
-      const planned = await prepareLoad(ports, options, target.contextName);
-      return confirmAndRunPlan(
-        client,
-        planned,
-        target,
-        invocation,
-        createLoadReport(client, target, invocation),
-      );
+function testPerf(options: LoadOptions, invocation: Invocation): Promise<number> {
+  return withClient(invocation, async (client, target) => {
+    const { io } = invocation;
+    const ports = { client, signal: io.signal, readHost: target.readHost, nowMs: io.now };
+    const planned = await prepareLoad(ports, options, target.contextName);
+    return confirmAndRunPlan(
+      client,
+      planned,
+      target,
+      invocation,
+      createLoadReport(client, target, invocation),
+    );
+  });
+}
+
+/** Runs the commands of `--auto-compact` and `--auto-defrag`. stdout keeps only the result of the test. */
+async function reclaimSpace(invocation: Invocation): Promise<void> {
+  const { toStderr } = await import('../spelling/run-with-plan.js');
+  const { flags, ...quiet } = { ...toStderr(invocation), operands: [] };
+  if (flags.has('auto-compact')) {
+    await (await import('./compact.js')).compactCommand.run({
+      ...quiet,
+      flags: new Map(flags).set('keep', '1'),
     });
+  }
+  if (flags.has('auto-defrag')) {
+    await (await import('./defrag.js')).defragCommand.run({ ...quiet, flags });
+  }
+}
+
+async function runTest(test: typeof testPerf, invocation: Invocation): Promise<number> {
+  const { operands, flags } = invocation;
+  if (operands.length > 1) {
+    throw new UsageError(`check ${operands[0]} takes no further operand`);
+  }
+  const options = parseRequest(flags);
+  try {
+    const exitCode = await test(options, invocation);
+    if (flags.has('auto-compact') || flags.has('auto-defrag')) {
+      await reclaimSpace(invocation);
+    }
+    return exitCode;
   } catch (error) {
     if (error instanceof UsageError || invocation.io.signal.aborted) {
       throw error;

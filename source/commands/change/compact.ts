@@ -8,6 +8,7 @@ import { confirmAndRunPlan, gateFlags } from './run-maintenance.js';
 
 export const compactCommand: Command = {
   name: 'compact',
+  aliases: ['compaction'],
   summary: 'remove history up to a revision; shows a plan and asks first',
   operands: '[REVISION]',
   minOperands: 0,
@@ -21,6 +22,7 @@ export const compactCommand: Command = {
       description:
         'keep the newest N revisions, or those of the last 1h or 2d; a time is estimated from the Leases and Events of Kubernetes; replaces REVISION',
     },
+    { name: 'physical', type: 'boolean', description: 'wait until the history is removed; always on' },
     ...gateFlags,
   ],
   examples: [

@@ -85,6 +85,7 @@ export const copyCommand: Command = {
       name: 'to-prefix',
       type: 'string',
       placeholder: 'PREFIX',
+      canBeEmpty: true,
       description: 'write the keys below this prefix instead of PREFIX; "" for none',
     },
     {
@@ -246,8 +247,9 @@ function connectToTarget(invocation: Invocation): Invocation {
   const own = new Map([...flags].filter(([name]) => !isOfSource(name)));
   // The names of contexts have no colon.
   own.set(to.includes(':') ? 'endpoints' : 'context', to);
-  for (const { name, of } of targetFlags) {
-    const value = flags.get(name);
+  // Only `make-mirror` has the last two.
+  for (const of of [...targetFlags.map((flag) => flag.of), 'password', 'insecure-transport']) {
+    const value = flags.get(`to-${of}`);
     if (value !== undefined) {
       own.set(of, value);
     }

@@ -2,8 +2,9 @@ import { planDefragment } from '../../actions/plans/defragment-plan.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { collectEvidence } from '../../triage/collect/evidence.js';
 import { addHostReport } from '../../triage/collect/host-report.js';
-import type { Command, Invocation } from '../shared/command.js';
+import { type Command, type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
+import { parseTextFlag } from '../shared/text-flag.js';
 import { findMember } from './find-member.js';
 import { confirmAndRunPlan, gateFlags } from './run-maintenance.js';
 
@@ -15,12 +16,30 @@ export const defragCommand: Command = {
   minOperands: 0,
   maxOperands: Number.POSITIVE_INFINITY,
   connects: true,
-  flags: gateFlags,
+  flags: [
+    { name: 'cluster', type: 'boolean', description: 'all members; the default without MEMBER' },
+    {
+      name: 'data-dir',
+      type: 'string',
+      placeholder: 'DIR',
+      description: 'defragment the data directory of a stopped member, as etcdutl does',
+    },
+    ...gateFlags,
+  ],
   examples: [
     { line: 'etcdscope defrag --dry-run', does: 'show the order, the pauses and the space to gain' },
     { line: 'etcdscope defrag m1', does: 'defragment one member, by name or id' },
   ],
-  run: (invocation) => withClient(invocation, (client, target) => defragMembers(client, target, invocation)),
+  run: async (invocation) => {
+    const { operands, flags } = invocation;
+    const directory = parseTextFlag(flags, 'data-dir');
+    if ([operands.length > 0, flags.has('cluster'), directory !== undefined].filter(Boolean).length > 1) {
+      throw new UsageError('use only one of MEMBER, --cluster and --data-dir');
+    }
+    return directory === undefined
+      ? withClient(invocation, (client, target) => defragMembers(client, target, invocation))
+      : (await import('./defrag-file.js')).defragFile(directory, invocation);
+  },
 };
 
 async function defragMembers(

@@ -26,7 +26,7 @@ export const disarmCommand: Command = {
   },
 };
 
-async function disarmAlarm(
+export async function disarmAlarm(
   client: EtcdClient,
   target: ConnectionTarget,
   alarm: AlarmKind,

@@ -15,8 +15,9 @@ import { planInterrupted, planReplacement } from '../../actions/plans/replacemen
 import { collectMembershipFacts } from '../../actions/prepare/prepare-plan.js';
 import { userHome } from '../../base/files/user-home.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import { type Command, type Invocation, UsageError } from '../shared/command.js';
+import { type Command, type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
+import { parseTextFlag } from '../shared/text-flag.js';
 import { findMember, findMemberIfAny } from './find-member.js';
 import { confirmAndRunPlan, gateFlags } from './run-maintenance.js';
 
@@ -56,8 +57,8 @@ export const memberCommand: Command = {
   name: 'member',
   summary: 'replace a lost member; add, promote, remove or update one; shows a plan and asks first',
   operands:
-    'replace MEMBER [NAME PEER_URL] | add NAME PEER_URL | promote MEMBER | remove MEMBER | update MEMBER PEER_URL',
-  minOperands: 2,
+    'list | replace MEMBER [NAME PEER_URL] | add NAME PEER_URL | promote MEMBER | remove MEMBER | update MEMBER PEER_URL',
+  minOperands: 1,
   maxOperands: 4,
   connects: true,
   flags: [
@@ -67,9 +68,25 @@ export const memberCommand: Command = {
       actions: ['add', 'promote'],
       description: 'wait until the new member runs and has caught up, then promote it',
     },
+    {
+      name: 'peer-urls',
+      type: 'string',
+      placeholder: 'URL',
+      actions: ['add', 'update'],
+      description: "PEER_URL, in etcdctl's spelling",
+    },
+    { name: 'learner', type: 'boolean', actions: ['add'], description: 'add it as a learner; always on' },
+    {
+      name: 'consistency',
+      type: 'string',
+      choices: ['l', 's'],
+      actions: ['list'],
+      description: 'l: linearizable (default); s: serializable, works without quorum',
+    },
     ...gateFlags,
   ],
   examples: [
+    { line: 'etcdscope member list -w table', does: 'list the members as etcdctl does, in each format' },
     {
       line: 'etcdscope member replace m3',
       does: 'remove the lost m3, add it again, show how to start it, wait until it has caught up, promote it; run it again to resume after an interruption',
@@ -89,18 +106,36 @@ export const memberCommand: Command = {
     },
   ],
   run: (invocation) => {
+    const { flags } = invocation;
     const [name = '', ...operands] = invocation.operands;
+    const wrong = memberCommand.flags.find(
+      (flag) => flags.has(flag.name) && flag.actions?.includes(name) === false,
+    );
+    if (wrong !== undefined && (name === 'list' || Object.hasOwn(actions, name))) {
+      throw new UsageError(`member ${name} does not take --${wrong.name}; leave it out`);
+    }
+    if (name === 'list' && operands.length === 0) {
+      return import('../spelling/run-as-etcdctl.js').then(({ runAsEtcdctl }) =>
+        runAsEtcdctl('member', invocation),
+      );
+    }
+    operands.push(...parsePeerUrlsFlag(flags));
     const action = actions[name];
     if (action === undefined || !action.operands.includes(operands.length)) {
       throw new UsageError(`usage: etcdscope member ${memberCommand.operands}`);
     }
-    const waits = invocation.flags.has('wait');
-    if (waits && name !== 'add' && name !== 'promote') {
-      throw new UsageError(`member ${name} does not take --wait; leave it out`);
-    }
+    const waits = flags.has('wait');
     return changeMembers((facts) => action.plan(facts, operands, waits), invocation);
   },
 };
+
+function parsePeerUrlsFlag(flags: FlagValues): readonly string[] {
+  const urls = parseTextFlag(flags, 'peer-urls')?.split(',') ?? [];
+  if (urls.length > 1) {
+    throw new UsageError('a plan takes one peer URL; etcdscope ctl member takes several');
+  }
+  return urls;
+}
 
 /** Plans a change on the present state of the cluster, and runs it after a confirmation. */
 export function changeMembers(

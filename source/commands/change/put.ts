@@ -19,7 +19,8 @@ export const putCommand: Command = {
       name: 'file',
       type: 'string',
       placeholder: 'FILE',
-      description: 'read the value from FILE, byte for byte; - is standard input, which needs --yes',
+      description:
+        'read the value from FILE, byte for byte; - is standard input (also without VALUE), which needs --yes',
     },
     {
       name: 'from-revision',
@@ -39,6 +40,9 @@ export const putCommand: Command = {
       placeholder: 'SECONDS|AGE',
       description: 'attach a new lease, so that the key is deleted after this time, such as 60 or 10m',
     },
+    { name: 'ignore-lease', type: 'boolean', description: 'the key must exist, and keeps its lease' },
+    { name: 'ignore-value', type: 'boolean', description: 'the key must exist, and keeps its value' },
+    { name: 'prev-kv', type: 'boolean', description: 'print the key as it was before' },
     ...changeFlags,
   ],
   examples: [
@@ -57,6 +61,12 @@ export const putCommand: Command = {
     const { operands, flags } = invocation;
     const requested = { ...parseWriteFlags(operands[0], flags), ttlSeconds: parseTtlFlag(invocation) };
     const lease = parseLeaseFlag(invocation);
+    if (flags.has('ignore-value')) {
+      if (operands.length > 1 || flags.has('file') || flags.has('from-revision')) {
+        throw new UsageError('--ignore-value keeps the value; give no other');
+      }
+      return changeKey({ ...requested, change: 'put', value: 'keep', lease }, invocation);
+    }
     if (flags.has('from-revision')) {
       if (operands.length > 1 || flags.has('file')) {
         throw new UsageError('use only one of VALUE, --file and --from-revision');
@@ -78,6 +88,13 @@ const withoutFile = (invocation: Invocation): Invocation => ({
 async function readGivenValue({ operands, flags, io }: Invocation): Promise<Uint8Array> {
   const [, operand] = operands;
   const file = flags.get('file');
+  if (operand === undefined && file === undefined && io.stdin.isTTY !== true) {
+    // As in etcdctl, empty input is no value: a script has probably lost its argument.
+    const piped = await readInput('-', io);
+    if (piped.length > 0) {
+      return piped;
+    }
+  }
   if ((operand === undefined) === (file === undefined)) {
     throw new UsageError('give either VALUE, --file FILE or --from-revision REVISION');
   }
@@ -111,8 +128,11 @@ function parseLeaseFlag({ flags }: Invocation): 'keep' | bigint {
   if (typeof text !== 'string') {
     return 'keep';
   }
+  if (flags.has('ignore-lease') && !/^0+$/u.test(text)) {
+    throw new UsageError('use only one of --lease and --ignore-lease');
+  }
   if (!/^[0-9a-f]{1,16}$/iu.test(text)) {
     throw new UsageError(`--lease takes up to 16 hexadecimal digits, not ${JSON.stringify(text)}`);
   }
-  return BigInt.asIntN(64, BigInt(`0x${text}`));
+  return flags.has('ignore-lease') ? 'keep' : BigInt.asIntN(64, BigInt(`0x${text}`));
 }

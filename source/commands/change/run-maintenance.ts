@@ -125,6 +125,16 @@ export async function confirmAndRunPlan(
   await printer.print({
     json: () => ({ ...resultJson(result, plan), prevKvs: previous?.json() }),
     text: () => `${resultText(result)}${isOpen ? snippetText(plan.start ?? plan.next) : ''}`,
+    etcdctl: async (format) =>
+      result.outcome === 'done'
+        ? (await import('./etcdctl-result.js')).formatAsResponse(
+            format,
+            client,
+            plan,
+            result,
+            previous?.masked() ?? [],
+          )
+        : [],
   });
   await previous?.printText();
   if (result.outcome !== 'done') {

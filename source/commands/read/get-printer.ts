@@ -16,7 +16,7 @@ import { TooLargeError } from '../../kubernetes/codec/print-lines.js';
 import { yamlText } from '../../kubernetes/codec/print-yaml.js';
 import { isSecretValue } from '../../kubernetes/codec/secret-value.js';
 import type { Invocation } from '../shared/command.js';
-import { formatFlag } from '../shared/output/format.js';
+import { formatFlag, hasEtcdctlFormat } from '../shared/output/format.js';
 import { createPrinter, type ListPrinter, type Printer } from '../shared/output/printer.js';
 import { maskedHint, printValue, showsManagedFields, type ValueForm } from '../shared/output/stored-value.js';
 import { rightAligned } from '../shared/output/table.js';
@@ -37,7 +37,7 @@ export function decodesValues({ flags, io }: Pick<Invocation, 'flags' | 'io'>): 
   return (
     format === 'yaml' ||
     format === 'table' ||
-    (format !== 'json' && io.stdout.isTTY === true && !flags.has('hex'))
+    (format !== 'json' && !hasEtcdctlFormat(flags) && io.stdout.isTTY === true && !flags.has('hex'))
   );
 }
 
@@ -53,11 +53,17 @@ const parsePrintOptions = ({ flags, io }: Pick<Invocation, 'flags' | 'io'>): Pri
 
 /** Formats keys as `get` does, for another command. */
 export function createKeyViews(invocation: Pick<Invocation, 'flags' | 'io'>): {
+  /** For etcdctl's printers. */
+  readonly masked: (kv: KeyValue) => KeyValue;
   readonly json: (kv: KeyValue) => Json;
   readonly text: (kv: KeyValue) => readonly Uint8Array[];
 } {
   const [options, remarks] = [parsePrintOptions(invocation), new Set<string>()];
-  return { json: (kv) => maskedJson(kv, options, remarks), text: createTextView(options, remarks) };
+  return {
+    masked: (kv: KeyValue) => maskOnTerminal(kv, options, new Set()),
+    json: (kv) => maskedJson(kv, options, remarks),
+    text: createTextView(options, remarks),
+  };
 }
 
 /** Prints the response of `get`, page by page. */
@@ -67,6 +73,8 @@ export class KeyPrinter {
   readonly #printer: Printer;
   readonly #options: PrintOptions;
   readonly #past: PrintedPast;
+  /** etcdctl's formats begin with the header of the response, so they wait for the end. */
+  readonly #kept: KeyValue[] | undefined;
   #list: ListPrinter<KeyValue> | undefined;
   #printed = 0;
 
@@ -74,6 +82,7 @@ export class KeyPrinter {
     this.#past = past;
     this.#printer = createPrinter({ flags, io });
     this.#options = parsePrintOptions({ flags, io });
+    this.#kept = hasEtcdctlFormat(flags) ? [] : undefined;
   }
 
   /** False if the write-ahead log has lacked some keys. */
@@ -81,22 +90,33 @@ export class KeyPrinter {
     return this.#past.gaps.isEmpty;
   }
 
-  async printCount(count: number): Promise<void> {
+  async printCount({ count, header }: RangeResponse): Promise<void> {
     const history = await this.#past.readJsonFields();
     await this.#printer.print({
       json: () => ({ count, ...history }),
       text: () => `${count}\n`,
       table: () => ({ columns: [], rows: [[`${formatNumber(count)} keys`]] }),
       yaml: () => `count: ${count}\n`,
+      etcdctl: (printer) => printer.get({ header, kvs: [], more: false, count }),
     });
   }
 
   async printPage(kvs: readonly KeyValue[]): Promise<void> {
     this.#printed += kvs.length;
-    await (await this.#begin()).add(kvs);
+    if (this.#kept === undefined) {
+      return (await this.#begin()).add(kvs);
+    }
+    for (const kv of kvs) {
+      this.#kept.push(maskOnTerminal(kv, this.#options, this.remarks));
+    }
   }
 
-  async end({ count, header }: Pick<RangeResponse, 'count' | 'header'>): Promise<void> {
+  async end({ count, header, more }: Omit<RangeResponse, 'kvs'>): Promise<void> {
+    const kvs = this.#kept;
+    if (kvs !== undefined) {
+      const response = { header, kvs, count, more: more && kvs.length < count };
+      return this.#printer.print({ json: () => null, etcdctl: (printer) => printer.get(response) });
+    }
     await (await this.#begin()).end({
       tail: { count, revision: header?.revision ?? 0, ...(await this.#past.readJsonFields()) },
       table: `${formatNumber(this.#printed)} of ${formatNumber(count)} keys\n`,
@@ -133,6 +153,18 @@ function maskedJson(kv: KeyValue, options: PrintOptions, remarks: Set<string>): 
   remarks.add(maskedHint);
   return { ...keyValueJson(kv, true), masked: true, valueBytes: kv.value.length };
 }
+
+function maskOnTerminal(kv: KeyValue, options: PrintOptions, remarks: Set<string>): KeyValue {
+  if (options.keysOnly || !options.isTerminal || !isMasked(kv, options)) {
+    return kv;
+  }
+  remarks.add(maskedHint);
+  return maskedValue(kv);
+}
+
+/** Replaces a secret value, for etcdctl's printers. */
+export const maskedValue = (kv: KeyValue): KeyValue =>
+  isSecretValue(fromBytes(kv.key), kv.value) ? { ...kv, value: Buffer.from('(masked)') } : kv;
 
 function keyValueJson(kv: KeyValue, keysOnly: boolean): { readonly [name: string]: Json | undefined } {
   return {

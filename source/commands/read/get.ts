@@ -32,6 +32,13 @@ import { decodesValues, KeyPrinter } from './get-printer.js';
 const firstKeys = 2_000;
 const firstValues = 128;
 
+const revisionFilters = [
+  { name: 'min-create-rev', field: 'minCreateRevision', words: 'created at or after' },
+  { name: 'max-create-rev', field: 'maxCreateRevision', words: 'created at or before' },
+  { name: 'min-mod-rev', field: 'minModRevision', words: 'last changed at or after' },
+  { name: 'max-mod-rev', field: 'maxModRevision', words: 'last changed at or before' },
+] as const;
+
 export const getCommand: Command = {
   name: 'get',
   summary: 'read a key, or the keys of a prefix or range',
@@ -65,6 +72,12 @@ export const getCommand: Command = {
       choices: ['KEY', 'VERSION', 'CREATE', 'MODIFY', 'VALUE'],
       description: 'sort by this field; the server then reads the whole range',
     },
+    ...revisionFilters.map(({ name, words }) => ({
+      name,
+      type: 'string' as const,
+      placeholder: 'REVISION',
+      description: `only keys ${words} this revision; counts still include the others, as in etcd`,
+    })),
     {
       name: 'consistency',
       type: 'string',
@@ -126,11 +139,10 @@ async function printKeys(
   const client = decodesValues({ flags, io }) ? past.decrypt() : past.client;
   const printer = new KeyPrinter({ flags, io }, past);
   if (flags.has('count-only')) {
-    const { count } = await client.kv.range({ ...request, countOnly: true }, { signal: io.signal });
-    await printer.printCount(count);
+    await printer.printCount(await client.kv.range({ ...request, countOnly: true }, { signal: io.signal }));
     return 0;
   }
-  const print = isSorted(request) ? printSorted : printPages;
+  const print = isSorted(request) || isFiltered(request) ? printSorted : printPages;
   const code = await print(client, request, limit, printer, io);
   for (const remark of printer.remarks) {
     await write(io.stderr, `etcdscope: ${remark}\n`);
@@ -145,6 +157,7 @@ function parseRangeRequest({ operands, flags }: Invocation): Partial<RangeReques
     ...parseKeyRange('get', operands, flags),
     serializable: flags.get('consistency') !== 'l',
     keysOnly: flags.has('keys-only'),
+    ...Object.fromEntries(revisionFilters.map(({ name, field }) => [field, parseCountFlag(flags, name, 0)])),
     sortTarget: parseSortTarget(sortBy),
     sortOrder:
       order === 'DESCEND' ? SortOrder.DESCEND : order === 'ASCEND' ? SortOrder.ASCEND : SortOrder.NONE,
@@ -170,7 +183,19 @@ function isSorted(request: Partial<RangeRequest>): boolean {
   return request.sortTarget !== SortTarget.KEY || request.sortOrder === SortOrder.DESCEND;
 }
 
-/** Reads a sorted range in one request, because it cannot be paged by key. Refuses one that is too large. */
+const isFiltered = (request: Partial<RangeRequest>): boolean =>
+  revisionFilters.some(({ field }) => (request[field] ?? 0) > 0);
+
+function passesFilters({ createRevision, modRevision }: KeyValue, request: Partial<RangeRequest>): boolean {
+  const isWithin = (revision: number, min = 0, max = 0): boolean =>
+    revision >= min && (max === 0 || revision <= max);
+  return (
+    isWithin(createRevision, request.minCreateRevision, request.maxCreateRevision) &&
+    isWithin(modRevision, request.minModRevision, request.maxModRevision)
+  );
+}
+
+/** Reads a sorted or filtered range in one request, because it cannot be paged by key. Refuses one that is too large. */
 async function printSorted(
   client: EtcdClient,
   request: Partial<RangeRequest>,
@@ -180,11 +205,12 @@ async function printSorted(
 ): Promise<number> {
   const { count } = await client.kv.range({ ...request, countOnly: true }, { signal: io.signal });
   refuseLargeRange(count, limit);
-  const response = await client.kv.range(
-    { ...request, limit: Number.isNaN(limit) ? 0 : limit },
-    { signal: io.signal },
-  );
-  await printer.printPage(response.kvs);
+  const read = (keys: number) => client.kv.range({ ...request, limit: keys }, { signal: io.signal });
+  const passes = (kv: KeyValue): boolean => passesFilters(kv, request);
+  const limited = await read(limit || 0);
+  // The past from a write-ahead log is not filtered.
+  const response = limited.more && !limited.kvs.every(passes) ? await read(0) : limited;
+  await printer.printPage(response.kvs.filter(passes).slice(0, limit || undefined));
   await printer.end(response);
   return 0;
 }

@@ -15,7 +15,14 @@ export interface FlagSpec {
    */
   readonly placeholder?: string;
   readonly description: string;
+  /** Any case is accepted. */
   readonly choices?: readonly string[];
+  /** Further spellings of choices, such as `small` for `s`. */
+  readonly synonyms?: Readonly<Record<string, string>>;
+  /** True for a switch that is turned off with `=false`. Its value is then `false`, not absent. */
+  readonly isOnByDefault?: boolean;
+  /** True if the value may be empty. */
+  readonly canBeEmpty?: boolean;
   /** True if the flag can be given several times. `Invocation.repeated` has all its values. */
   readonly isRepeatable?: boolean;
   /** The actions (first operands) that take this flag, such as `restore`; all actions when left out. */

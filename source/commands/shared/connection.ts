@@ -24,6 +24,7 @@ import { createHistoryOpener } from './history/opener.js';
 import { addHostKnowledge, hasStartFault, openHost } from './host-knowledge.js';
 import { checkToken, createKeyringOpener, readKeyringFlags } from './keyring.js';
 import { formatKeyringFlags } from './keyring-flags.js';
+import { parseCountFlag } from './numbers.js';
 import { createPrinter } from './output/printer.js';
 import { linesText, write } from './output/write.js';
 import { acceptsConnections, probeLoopback } from './reachability.js';
@@ -156,7 +157,7 @@ async function resolveTarget(invocation: Invocation): Promise<ConnectionTarget> 
   checkConnectionFlags(flags, io.env);
   const resolved = await resolveInvocation(invocation);
   await printNotes(resolved, invocation);
-  const options = await parseConnection({
+  const parsed = await parseConnection({
     flags,
     env: resolved.env,
     ground: resolved.ground,
@@ -165,6 +166,14 @@ async function resolveTarget(invocation: Invocation): Promise<ConnectionTarget> 
     nowMs: io.now(),
     askPassword: io.stdin.isTTY === true ? (user) => askPassword(user, io) : undefined,
   });
+  const [requestBytesMax, responseBytesMax] = ['max-request-bytes', 'max-recv-bytes'].map((name) =>
+    parseCountFlag(flags, name, 0),
+  );
+  const options = {
+    ...parsed,
+    ...(requestBytesMax ? { requestBytesMax } : {}),
+    ...(responseBytesMax ? { responseBytesMax } : {}),
+  };
   const contextName = resolved.contextName ?? safeText(clusterName(options.endpoints[0] ?? ''));
   const { source, notes, registryRoot, env, ground } = resolved;
   const commandFlags = commandFlagsOf({ flags, shell: io.env, env, ground });

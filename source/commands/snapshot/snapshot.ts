@@ -128,6 +128,13 @@ export const snapshotCommand: Command = {
       description: 'mark the history before the raised revision as compacted, so that watchers relist',
     },
     {
+      name: 'initial-memory-map-size',
+      type: 'string',
+      placeholder: 'BYTES',
+      actions: ['restore'],
+      description: "etcdutl's flag; has no effect, because this restore maps no memory",
+    },
+    {
       name: 'yes',
       type: 'boolean',
       actions: ['restore'],

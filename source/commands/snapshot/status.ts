@@ -22,6 +22,7 @@ export async function runStatus({ io, flags }: Invocation, path: string): Promis
   ];
   await createPrinter({ flags, io }, 'table').print({
     json: () => ({ ...survey, hasSha256: hasHash }),
+    etcdctl: (printer) => printer.snapshotStatus(survey),
     text: () => `${formatRow(String).join(', ')}\n`,
     table: () => ({
       columns: ['HASH', ...['REVISION', 'TOTAL KEYS', 'TOTAL SIZE'].map(rightAligned), 'STORAGE VERSION'],

@@ -4,7 +4,7 @@ import { byteSize, clockTime, clockTimeMs, formatNumber } from '../../base/text/
 import { keyText } from '../../base/text/safe-text.js';
 import { findIdentifyingValue } from '../../keyspace/watch/changed-object.js';
 import { describeChange } from '../../keyspace/watch/describe-change.js';
-import type { LoggedChange } from '../../keyspace/watch/log-entry.js';
+import { headBytes, type LoggedChange } from '../../keyspace/watch/log-entry.js';
 import { previewText } from '../../keyspace/watch/preview.js';
 import { holdsSecrets } from '../../keyspace/watch/secrets.js';
 import { registryKey } from '../../kubernetes/codec/registry-key.js';
@@ -26,16 +26,19 @@ function formatName(change: LoggedChange): string {
 const previewCharacters = 60;
 
 /** The size and beginning of a value, for a change that has no summary. */
-function formatPreview(change: LoggedChange): string {
-  if (change.size === undefined) {
+function formatPreview(
+  change: LoggedChange,
+  { head, size, after: whole }: Pick<LoggedChange, 'head' | 'size' | 'after'> = change,
+): string {
+  if (size === undefined) {
     return '';
   }
   if (holdsSecrets(change)) {
-    return `${byteSize(change.size)}, masked`;
+    return `${byteSize(size)}, masked`;
   }
-  const text = previewText(change.key, change.head, change.size, change.after);
+  const text = previewText(change.key, head, size, whole);
   const cut = cutEnd(text, previewCharacters + 1);
-  return `${byteSize(change.size)}  ${cut}`;
+  return `${byteSize(size)}  ${cut}`;
 }
 
 /** Printed in place of the time of a replayed change, which etcd does not know. As wide as a time. */
@@ -46,12 +49,16 @@ const formatEarlier = ({ writtenAfterMs }: LoggedChange): string =>
  * Formats a change as a line that is safe for a terminal:
  * `10:42:05.118  ~ pods default/web-1  phase Pending→Running  by kubelet  rev 29,253,467`.
  */
-export function eventLine(change: LoggedChange, isDecoded: boolean): string {
+export function eventLine(change: LoggedChange, isDecoded: boolean, withPrevious = false): string {
+  const before = withPrevious ? change.before : undefined;
   const words = isDecoded ? describeChange(change) : undefined;
   const parts = [
     change.isReplayed === true ? formatEarlier(change) : clockTimeMs(change.atMs),
     `${signs[change.type]} ${formatName(change)}`,
     words === undefined ? formatPreview(change) : words.parts.join(' · '),
+    before === undefined
+      ? ''
+      : `was ${formatPreview(change, { head: before.subarray(0, headBytes), size: before.length, after: before })}`,
     words === undefined || words.writer === '' ? '' : `by ${words.writer}`,
     `rev ${formatNumber(change.revision)}`,
   ];

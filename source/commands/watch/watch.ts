@@ -15,12 +15,13 @@ import { createDecryptingClient } from '../../kubernetes/encryption/decrypting-c
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { fileFlag } from '../shared/file-flag.js';
+import { findDashes } from '../shared/find-dashes.js';
 import { type KeyRange, parseKeyOperand, prefixRange } from '../shared/key-range.js';
 import { keyringFlags } from '../shared/keyring-flags.js';
 import { queueMessages } from '../shared/message-queue.js';
 import { findStart, type PastMoment, parseTimeFlag } from '../shared/moment-flags.js';
 import { parseCountFlag } from '../shared/numbers.js';
-import { formatFlag } from '../shared/output/format.js';
+import { formatFlag, hasEtcdctlFormat } from '../shared/output/format.js';
 import { createPrinter, type Printer } from '../shared/output/printer.js';
 import { linesText, write } from '../shared/output/write.js';
 import { CommandPast, pastBackupsFlag } from '../shared/past.js';
@@ -36,13 +37,14 @@ export const watchCommand: Command = {
   name: 'watch',
   aliases: ['tail'],
   summary: 'stream the changes below a prefix, with a summary of each',
-  operands: '[PREFIX]',
+  operands: '[PREFIX] [RANGE_END] [-- COMMAND...]',
   minOperands: 0,
-  maxOperands: 1,
+  maxOperands: Number.POSITIVE_INFINITY,
   connects: true,
   isListing: () => true,
   flags: [
     ...filterFlags,
+    { name: 'prefix', type: 'boolean', description: 'follow every key that begins with PREFIX; the default' },
     { name: 'exact', type: 'boolean', description: 'follow only the key PREFIX itself' },
     {
       name: 'rev',
@@ -56,6 +58,22 @@ export const watchCommand: Command = {
       type: 'string',
       placeholder: 'TIME',
       description: 'start with the changes after this time, such as 20m or 03:00',
+    },
+    {
+      name: 'prev-kv',
+      type: 'boolean',
+      description: 'also show the value before each change; JSON always has it',
+    },
+    {
+      name: 'progress-notify',
+      type: 'boolean',
+      description: 'say now and then up to which revision nothing is missing',
+    },
+    {
+      name: 'interactive',
+      short: 'i',
+      type: 'boolean',
+      description: "read etcdctl's watch requests from standard input, and print as etcdctl does",
     },
     { name: 'max-events', type: 'string', placeholder: 'N', description: 'exit after N events' },
     { name: 'hex', type: 'boolean', description: 'PREFIX is hexadecimal' },
@@ -90,7 +108,15 @@ export const watchCommand: Command = {
       does: 'save all changes since a revision, one JSON object per line',
     },
   ],
-  run: (invocation) => {
+  run: async (invocation) => {
+    const { operands, flags } = invocation;
+    const dashAt = findDashes(invocation) ?? 0;
+    if (flags.has('interactive') || hasEtcdctlFormat(flags) || (dashAt > 0 && dashAt < operands.length)) {
+      return watchAsEtcdctl(invocation);
+    }
+    if (operands.length > 2) {
+      throw new UsageError(`too many operands; usage: etcdscope watch ${watchCommand.operands}`);
+    }
     const options = parseWatchFlags(invocation);
     const since = parseSince(invocation);
     return withClient(invocation, async (client, target) => {
@@ -112,6 +138,19 @@ export const watchCommand: Command = {
     });
   },
 };
+
+/** The forms that only etcdctl has keep its output, and its meaning: KEY is one key without `--prefix`. */
+async function watchAsEtcdctl(invocation: Invocation): Promise<number> {
+  const { describeEntry, runAsEtcdctl } = await import('../spelling/run-as-etcdctl.js');
+  const shared = [formatFlag.name, 'exact', ...describeEntry('watch').flags.map(({ name }) => name)];
+  const other = watchCommand.flags.find(({ name }) => invocation.flags.has(name) && !shared.includes(name));
+  if (other !== undefined) {
+    throw new UsageError(
+      `--${other.name} does not go with -i, a COMMAND, or the formats fields and protobuf`,
+    );
+  }
+  return runAsEtcdctl('watch', invocation);
+}
 
 export interface TailOptions {
   readonly range: KeyRange;
@@ -172,9 +211,14 @@ function parseSince({ flags, io }: Invocation): PastMoment | undefined {
 function parseWatchFlags(invocation: Invocation): TailOptions {
   const { operands, flags } = invocation;
   const key = parseKeyOperand(operands[0] ?? '', flags.has('hex'));
+  const [, end] = operands;
+  if ([flags.has('prefix'), flags.has('exact'), end !== undefined].filter(Boolean).length > 1) {
+    throw new UsageError('use only one of --prefix, --exact and RANGE_END');
+  }
+  const rangeEnd = parseKeyOperand(end ?? '', flags.has('hex'));
   return {
-    range: flags.has('exact') ? { key, rangeEnd: new Uint8Array() } : prefixRange(key),
-    startRevision: parseCountFlag(flags, 'rev', 0, 1),
+    range: flags.has('exact') || end !== undefined ? { key, rangeEnd } : prefixRange(key),
+    startRevision: parseCountFlag(flags, 'rev', 0),
     eventsMax: parseCountFlag(flags, 'max-events', Number.POSITIVE_INFINITY, 1),
     filter: parseFilterFlags(flags, key),
     showsSecrets: flags.has('show-secrets'),
@@ -302,9 +346,14 @@ class Tail {
 
   /** Events go to stdout; what happened to the connection goes to stderr, or into the JSON Lines. */
   #print(message: PrintedMessage): Promise<void> {
+    const { flags } = this.#invocation;
     if (message.kind !== 'events') {
       return this.#printer.printRecords([
-        { json: () => connectionJson(message), notes: () => connectionLine(message) },
+        {
+          json: () => connectionJson(message),
+          notes: () =>
+            message.kind === 'progress' && !flags.has('progress-notify') ? '' : connectionLine(message),
+        },
       ]);
     }
     const { showsSecrets } = this.#options;
@@ -313,7 +362,7 @@ class Tail {
     return this.#printer.printRecords(
       this.#selectChanges(message).map((change) => ({
         json: () => changeJson(change, view),
-        text: () => eventLine(change, view.isDecoded),
+        text: () => eventLine(change, view.isDecoded, flags.has('prev-kv')),
       })),
     );
   }
@@ -428,7 +477,7 @@ function connectionLine(message: Exclude<PrintedMessage, { kind: 'events' }>): s
     case 'created':
       return `following from revision ${formatNumber(message.revision + 1)} at ${safeText(message.endpoint)}\n`;
     case 'progress':
-      return '';
+      return `progress: all changes up to revision ${formatNumber(message.revision)} are shown\n`;
     case 'interrupted':
       return `interrupted: ${message.error.message} Retrying${formatResumeRevision(message.nextRevision)} …\n`;
     case 'hole':

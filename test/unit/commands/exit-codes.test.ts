@@ -10,6 +10,7 @@ const ownCodes: Readonly<Record<string, readonly string[]>> = {
   snapshot: ['2', '3'],
   check: ['2', '3'],
   copy: ['3'],
+  'make-mirror': ['3'],
   diff: ['2'],
   search: ['2'],
   damaged: ['2'],

@@ -84,7 +84,11 @@ function describeExisting(prefix: string, { count, leftSeconds }: ExistingKeys):
 
 /** The checks before the test, and again when it begins. */
 export function checkLoad(evidence: ClusterEvidence, step: LoadStep): readonly PlanCheck[] {
-  return [...checkWrite(evidence, false), checkResponding(evidence), ...checkRoom(evidence, step)];
+  return [
+    ...checkWrite(evidence, false),
+    checkResponding(evidence),
+    ...checkLoadRoom(evidence, estimateGrowth(step).bytes),
+  ];
 }
 
 /** The size of a write in the database, with its deletion. A page of 4 kB has room for two. */
@@ -108,8 +112,6 @@ const roomLimits = {
 };
 
 /** Fails when the test would fill a database, because etcd then refuses all writes. */
-function checkRoom(evidence: ClusterEvidence, step: LoadStep): readonly PlanCheck[] {
-  return findRespondingMembers(evidence).map((responding) =>
-    checkQuotaRoom(responding, estimateGrowth(step).bytes, roomLimits),
-  );
+export function checkLoadRoom(evidence: ClusterEvidence, bytes: number): readonly PlanCheck[] {
+  return findRespondingMembers(evidence).map((responding) => checkQuotaRoom(responding, bytes, roomLimits));
 }

@@ -23,3 +23,11 @@ export const valueBytes = 1_024;
 
 /** A load passes with more than this part of its rate, and at most these times. */
 export const passCriteria = { rate: 0.9, slowestMs: 500, deviationMs: 100 } as const;
+
+/** The keys that `check datascale` writes. */
+export const datascaleKeys: Readonly<Record<LoadName, number>> = {
+  s: 10_000,
+  m: 100_000,
+  l: 1_000_000,
+  xl: 3_000_000,
+};

@@ -26,7 +26,12 @@ const patientTimeoutMs = 30_000;
 
 /** Reads the cluster that the global flags name. @throws ExitError */
 export async function readSettings(call: Call): Promise<Settings> {
-  const { flags, io } = call;
+  const { flags, io, connection } = call;
+  if (connection !== undefined) {
+    // A command about one endpoint must not reach another member in its place.
+    const options = { ...connection, otherMembers: undefined };
+    return { endpoints: connection.endpoints, options, isSecure: connection.tls !== undefined };
+  }
   if (flags.bool('debug')) {
     await writeText(io.stderr, describeFlags(call));
   }

@@ -6,7 +6,10 @@ import { quote } from '../go/format.js';
 import { writeText } from '../printers/output.js';
 
 /** Reads the endpoints of `--discovery-srv` from DNS. @throws ExitError if there are no records */
-export async function resolveEndpoints({ flags, io }: Call): Promise<readonly string[]> {
+export async function resolveEndpoints({
+  flags,
+  io,
+}: Pick<Call, 'flags' | 'io'>): Promise<readonly string[]> {
   const name = flags.string('discovery-srv-name');
   const lookUp = async (scheme: string, service: string) => {
     const records = await resolveSrv(

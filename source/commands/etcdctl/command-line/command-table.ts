@@ -1,3 +1,4 @@
+import type { ConnectOptions } from '../../../etcd/connect/options.js';
 import type { CommandIo } from '../../shared/command.js';
 import type { Flag, Flags } from './flags.js';
 
@@ -10,6 +11,8 @@ export interface Call {
   readonly dashAt: number | undefined;
   readonly flags: Flags;
   readonly io: CommandIo;
+  /** Replaces the flags of the connection, when one of our own commands runs this one. */
+  readonly connection?: ConnectOptions;
 }
 
 /** A program, a group such as `lease`, or a command. Commands inherit the flags of their program and group. */

@@ -1,6 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type LoadName, loadSizes, passCriteria } from '../../../actions/plans/load/load-size.js';
+import {
+  datascaleKeys,
+  type LoadName,
+  loadSizes,
+  passCriteria,
+} from '../../../actions/plans/load/load-size.js';
 import { writeLoad } from '../../../actions/plans/load/write-load.js';
 import { createSeriesParser } from '../../../etcd/metrics/parse-series.js';
 import { type KeyRange, prefixRange } from '../../shared/key-range.js';
@@ -13,12 +18,6 @@ import { badFeature, ExitError, exitCodes } from '../exit-error.js';
 import { quote } from '../go/format.js';
 
 const longNames: Readonly<Record<LoadName, string>> = { s: 'small', m: 'medium', l: 'large', xl: 'xLarge' };
-const datascaleKeys: Readonly<Record<LoadName, number>> = {
-  s: 10_000,
-  m: 100_000,
-  l: 1_000_000,
-  xl: 3_000_000,
-};
 /** Bytes of each key after the prefix, and of each value. */
 const datascaleBytes = 512;
 const perfDurationMs = 60_000;

@@ -1,4 +1,4 @@
-import type { FlagSpec } from '../command.js';
+import type { FlagSpec, FlagValues } from '../command.js';
 
 export const formatFlag: FlagSpec = {
   name: 'write-out',
@@ -7,3 +7,16 @@ export const formatFlag: FlagSpec = {
   choices: ['table', 'json', 'simple'],
   description: 'output format: table, json (stable field names, 64-bit ids as text) or simple',
 };
+
+/** The formats that etcdctl's printers make. Only the commands that etcdctl has, too, accept them. */
+export const etcdctlFormats: readonly string[] = ['fields', 'protobuf'];
+
+/** The flag of the commands that print only what etcdctl prints. */
+export const etcdctlFormatFlag: FlagSpec = {
+  ...formatFlag,
+  choices: ['simple', 'table', 'json', ...etcdctlFormats],
+  description: 'output format, as in etcdctl',
+};
+
+export const hasEtcdctlFormat = (flags: FlagValues): boolean =>
+  etcdctlFormats.some((format) => format === flags.get(formatFlag.name));

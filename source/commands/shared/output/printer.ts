@@ -1,8 +1,10 @@
 /** Commands describe a result once, and the printer of the `--write-out` format picks the view to print. */
 
 import { type Json, jsonText } from '../../../base/text/json-output.js';
+import type { Output } from '../../etcdctl/printers/output.js';
+import type { Printer as EtcdctlFormat } from '../../etcdctl/printers/printer.js';
 import type { CommandIo, Invocation } from '../command.js';
-import { formatFlag } from './format.js';
+import { formatFlag, hasEtcdctlFormat } from './format.js';
 import { type Column, type Row, type Table, TableWriter, tableText } from './table.js';
 import { write } from './write.js';
 
@@ -16,6 +18,8 @@ export interface Result {
   readonly table?: () => Table;
   /** Defaults to `text`. */
   readonly yaml?: () => string;
+  /** For `fields` and `protobuf`. Defaults to `text`, as in etcdctl where it has no form for a result. */
+  readonly etcdctl?: (printer: EtcdctlFormat) => Output | Promise<Output>;
   /** Follows `text`, on stderr. */
   readonly notes?: () => string | Promise<string>;
 }
@@ -141,6 +145,29 @@ class YamlPrinter extends SimplePrinter {
   }
 }
 
+class EtcdctlPrinter extends SimplePrinter {
+  readonly #flags: Invocation['flags'];
+  override readonly prose: Printer['prose'];
+
+  constructor({ flags, io }: Pick<Invocation, 'flags' | 'io'>) {
+    super(io);
+    this.#flags = flags;
+    this.prose = io.stderr;
+  }
+
+  override async print(result: Result): Promise<void> {
+    if (result.etcdctl === undefined) {
+      return super.print(result);
+    }
+    const { loadPrinter } = await import('../../etcdctl/printers/load-printer.js');
+    const { writeOutput } = await import('../../etcdctl/printers/output.js');
+    const printer = await loadPrinter(String(this.#flags.get(formatFlag.name)), {
+      isHex: this.#flags.has('hex'),
+    });
+    return writeOutput(this.io.stdout, await result.etcdctl(printer));
+  }
+}
+
 class JsonPrinter implements Printer {
   readonly #stdout: CommandIo['stdout'];
   readonly prose: Printer['prose'];
@@ -193,5 +220,8 @@ export function createPrinter(
   byDefault: OutputFormat = 'simple',
 ): Printer {
   const format = flags.get(formatFlag.name);
+  if (hasEtcdctlFormat(flags)) {
+    return new EtcdctlPrinter({ flags, io });
+  }
   return new printers[isFormat(format) ? format : byDefault](io);
 }

@@ -39,6 +39,7 @@ function stepWorker(step: PlanStep): string | undefined {
     case 'promote-member':
     case 'add-member':
     case 'update-member':
+    case 'request':
       return 'the cluster';
     case 'await-member':
     case 'load-test':

@@ -1,0 +1,59 @@
+import { stat } from 'node:fs/promises';
+import { basename, resolve } from 'node:path';
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { findLockHolder } from '../../../node-core/ports/file-lock.js';
+import type { MaintenancePlan } from '../../actions/plans/plan.js';
+import { failCheck, passCheck } from '../../actions/plans/plan-checks.js';
+import { byteSize } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { localConnection } from '../../etcd/connect/options.js';
+import { databasePathOf, defragmentDatabase } from '../../etcd/snapshots/defragment-database.js';
+import { reasonOf } from '../../etcd/snapshots/snapshot-file.js';
+import { noCommandFlags } from '../../triage/etcd/typed-command.js';
+import type { Invocation } from '../shared/command.js';
+import { openClient } from '../shared/connection.js';
+import { withProgress } from '../shared/progress.js';
+import { toReadableError } from '../snapshot/open-snapshot.js';
+import { confirmAndRunPlan } from './run-maintenance.js';
+
+/** `defrag --data-dir`: etcdutl's defragmentation of a stopped member, with a plan. */
+export async function defragFile(directory: string, invocation: Invocation): Promise<number> {
+  const path = resolve(databasePathOf(directory));
+  const name = safeText(path);
+  const { size } = await stat(path).catch((error: unknown) => {
+    throw new ExpectedError(`${name} cannot be read: ${reasonOf(error)}; name the data directory of an etcd`);
+  });
+  const holder = findLockHolder(path);
+  const perform = async () => {
+    const { before, after } = await withProgress(invocation.io, (task) =>
+      defragmentDatabase(directory, task),
+    ).catch((error: unknown) => Promise.reject(toReadableError(error, path)));
+    return { outcome: 'done', message: `${name}: ${byteSize(before)} → ${byteSize(after)}` } as const;
+  };
+  const plan: MaintenancePlan = {
+    action: 'defragment-file',
+    title: `Defragment ${name}`,
+    happens: [
+      `A copy without free pages is written next to it, which needs up to ${byteSize(size)} of free space.`,
+      'The copy is compared with the database, and then replaces it in one step.',
+    ],
+    sameAs: [{ program: 'host', words: ['etcdutl', 'defrag', `--data-dir=${directory}`] }],
+    checks: [
+      holder === undefined
+        ? passCheck('no process is known to hold the database')
+        : failCheck(`process ${holder} holds the database: stop that etcd, or leave out --data-dir`),
+    ],
+    undo: 'Nothing to undo: no key and no history is lost.',
+    confirmation: safeText(basename(resolve(directory))) || 'defrag',
+    clusterId: 0n,
+    steps: [{ kind: 'request', action: 'defragment-file', check: undefined, perform }],
+  };
+  // A run needs a client. This one has no endpoint that anything listens on, and the step sends no request.
+  const client = await openClient({ ...localConnection(path), socketPath: path });
+  return confirmAndRunPlan(
+    client,
+    { kind: 'plan', plan },
+    { commandFlags: noCommandFlags },
+    invocation,
+  ).finally(() => client.close());
+}

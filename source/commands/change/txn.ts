@@ -1,0 +1,113 @@
+import { addAbortSignal } from 'node:stream';
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import type { TxnResponse } from '../../../proto/generated/etcdserverpb.js';
+import { draftTxn, hasWrites } from '../../actions/keys/txn-plan.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { readTxn } from '../../etcd/txn-text/read-txn.js';
+import { RequestTextError } from '../../etcd/txn-text/text-error.js';
+import { loadPrinter } from '../etcdctl/printers/load-printer.js';
+import { writeOutput } from '../etcdctl/printers/output.js';
+import { maskedValue } from '../read/get-printer.js';
+import { type Command, type Invocation, UsageError } from '../shared/command.js';
+import { withClient } from '../shared/connection.js';
+import { etcdctlFormatFlag, etcdctlFormats } from '../shared/output/format.js';
+import { write } from '../shared/output/write.js';
+import { parseTextFlag } from '../shared/text-flag.js';
+import { confirmAndRunDraft } from '../spelling/run-with-plan.js';
+import { bypassFlag, withKeysPorts } from './many-keys.js';
+import { gateFlags } from './run-maintenance.js';
+
+export const txnCommand: Command = {
+  name: 'txn',
+  summary: "run a transaction in etcdctl's text; shows a plan and asks first if it can write",
+  operands: '',
+  minOperands: 0,
+  maxOperands: 0,
+  connects: true,
+  flags: [
+    {
+      name: 'interactive',
+      short: 'i',
+      type: 'boolean',
+      description:
+        'prompt for comparisons, requests on success, and requests on failure; an empty line ends each part',
+    },
+    bypassFlag,
+    {
+      name: 'show-secrets',
+      type: 'boolean',
+      description: 'also print the contents of Secrets on a terminal',
+    },
+    ...gateFlags.filter(({ type }) => type === 'boolean'),
+    { ...etcdctlFormatFlag, choices: ['simple', 'json', ...etcdctlFormats] },
+  ],
+  examples: [
+    {
+      line: 'etcdscope txn --yes < swap.txt',
+      does: 'the file has lines such as mod("k") = "7", an empty line, lines such as put k v, and two empty lines',
+    },
+  ],
+  run: (invocation) =>
+    withClient(invocation, async (client, target) => {
+      const { flags, io } = invocation;
+      const request = await readRequest(invocation);
+      const send = async (): Promise<TxnResponse> => {
+        response = await client.kv.txn(request);
+        return response;
+      };
+      let response: TxnResponse | undefined;
+      if (hasWrites(request)) {
+        const draft = await withKeysPorts(client, target, io, (ports) =>
+          draftTxn(ports, request, flags.has('bypass-kubernetes'), send),
+        );
+        if ('reason' in draft) {
+          throw new ExpectedError(
+            `${draft.reason}${draft.mayBypass ? ' To change keys anyway, add --bypass-kubernetes.' : ''}`,
+          );
+        }
+        await confirmAndRunDraft(client, target, draft, invocation);
+      } else {
+        await send();
+      }
+      if (response !== undefined) {
+        const printer = await loadPrinter(parseTextFlag(flags, 'write-out') ?? 'simple', {
+          isHex: flags.has('hex'),
+        });
+        const isMasked = io.stdout.isTTY === true && !flags.has('show-secrets');
+        await writeOutput(io.stdout, printer.txn(isMasked ? maskSecrets(response) : response));
+      }
+      return 0;
+    }),
+};
+
+async function readRequest({ flags, io }: Invocation) {
+  const prompts = flags.has('interactive') || io.stdin.isTTY === true;
+  const chunks = addAbortSignal(io.signal, io.stdin).iterator({ destroyOnReturn: false });
+  try {
+    return await readTxn(chunks, (text) => prompts && write(io.stderr, `${text}\n`));
+  } catch (error) {
+    if (!(error instanceof RequestTextError)) {
+      throw error;
+    }
+    throw new UsageError(
+      error.message === 'EOF'
+        ? 'the transaction is incomplete: end each of its three parts with an empty line'
+        : safeText(error.message),
+    );
+  } finally {
+    // The confirmation reads the same terminal.
+    await chunks.return?.();
+  }
+}
+
+function maskSecrets(response: TxnResponse): TxnResponse {
+  const responses = response.responses.map(
+    ({ responseRange: range, responsePut: put, responseDeleteRange: del }) => ({
+      responseRange: range && { ...range, kvs: range.kvs.map(maskedValue) },
+      responsePut: put && { ...put, prevKv: put.prevKv && maskedValue(put.prevKv) },
+      responseDeleteRange: del && { ...del, prevKvs: del.prevKvs.map(maskedValue) },
+      responseTxn: undefined,
+    }),
+  );
+  return { ...response, responses };
+}

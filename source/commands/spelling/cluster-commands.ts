@@ -1,0 +1,137 @@
+/** The commands of etcdctl and etcdutl about a cluster or a file. They print what those print. */
+
+import {
+  DowngradeRequest_DowngradeAction as Action,
+  AlarmType,
+} from '../../../proto/generated/etcdserverpb.js';
+import { checkQuorum, checkResponding } from '../../actions/plans/plan-checks.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { programVersion } from '../../base/version.js';
+import { disarmAlarm } from '../change/disarm.js';
+import { gateFlags } from '../change/run-maintenance.js';
+import { etcdutlTable } from '../etcdutl/table.js';
+import { type Command, type FlagSpec, UsageError } from '../shared/command.js';
+import { withClient } from '../shared/connection.js';
+import { etcdctlFormatFlag } from '../shared/output/format.js';
+import { write } from '../shared/output/write.js';
+import { describeEntry, runAsEtcdctl } from './run-as-etcdctl.js';
+import { runWithPlan } from './run-with-plan.js';
+
+const gatesOf = (...actions: string[]): readonly FlagSpec[] => [
+  ...gateFlags.filter(({ type }) => type === 'boolean').map((flag) => ({ ...flag, actions })),
+  etcdctlFormatFlag,
+];
+
+const endpoint = describeEntry('endpoint');
+
+export const endpointCommand: Command = {
+  ...endpoint,
+  summary: 'show the status, health or hash of each endpoint, as etcdctl prints them',
+  flags: [...endpoint.flags, etcdctlFormatFlag],
+  examples: [
+    {
+      line: 'etcdscope endpoint status --cluster -w table',
+      does: "etcdctl's table; etcdscope status shows more",
+    },
+    { line: 'etcdscope endpoint health', does: 'exit with 1 unless each endpoint is healthy' },
+    { line: 'etcdscope endpoint hashkv --cluster', does: 'print the hash of each member' },
+  ],
+  run: (invocation) => runAsEtcdctl('endpoint', invocation),
+};
+
+export const alarmCommand: Command = {
+  ...describeEntry('alarm'),
+  summary: 'list the alarms, or disarm all of them, with a plan for each kind',
+  flags: gatesOf('disarm'),
+  examples: [
+    { line: 'etcdscope alarm list', does: 'print nothing if no alarm is raised' },
+    { line: 'etcdscope alarm disarm --dry-run', does: 'check whether the alarms can be cleared' },
+  ],
+  run: (invocation) =>
+    invocation.operands[0] !== 'disarm'
+      ? runAsEtcdctl('alarm', invocation)
+      : withClient(invocation, async (client, target) => {
+          const { alarms } = await client.maintenance.alarm({}, { signal: invocation.io.signal });
+          const raised = (['CORRUPT', 'NOSPACE'] as const).filter((kind) =>
+            alarms.some(({ alarm }) => alarm === AlarmType[kind]),
+          );
+          for (const kind of raised.length === 0 ? (['NOSPACE'] as const) : raised) {
+            await disarmAlarm(client, target, kind, invocation);
+          }
+          return 0;
+        }),
+};
+
+export const downgradeCommand: Command = {
+  ...describeEntry('downgrade'),
+  maxOperands: 2,
+  flags: gatesOf('enable', 'cancel'),
+  examples: [
+    { line: 'etcdscope downgrade validate 3.5', does: 'check that a cluster of 3.6 can go back to 3.5' },
+    {
+      line: 'etcdscope downgrade enable 3.5',
+      does: 'lower its storage version; then replace the members one by one',
+    },
+    { line: 'etcdscope downgrade cancel', does: 'return to the newer version' },
+  ],
+  run: (invocation) => {
+    const [action, version] = invocation.operands;
+    if ((action === 'cancel') !== (version === undefined)) {
+      throw new UsageError(`usage: etcdscope downgrade ${downgradeCommand.operands}`);
+    }
+    if (action !== 'enable' && action !== 'cancel') {
+      return runAsEtcdctl('downgrade', invocation);
+    }
+    return runWithPlan(
+      'downgrade',
+      async ({ maintenance }) => {
+        if (version === undefined) {
+          return {
+            action: 'downgrade',
+            title: 'Cancel the downgrade',
+            happens: ['The cluster version rises again once all members run the newer etcd.'],
+            undo: 'Enable the downgrade again.',
+            check: checkQuorum,
+          };
+        }
+        await maintenance.downgrade({ action: Action.VALIDATE, version }, { signal: invocation.io.signal });
+        return {
+          action: 'downgrade',
+          title: `Enable a downgrade to ${safeText(version)}`,
+          happens: [
+            'The cluster version is lowered, and each member converts its storage. Newer features stop working.',
+            'Save a snapshot first. Afterwards, restart the members one by one with the older etcd.',
+          ],
+          undo: 'etcdscope downgrade cancel, as long as one member runs the newer etcd.',
+          check: (evidence) => [...checkQuorum(evidence), checkResponding(evidence)],
+        };
+      },
+      invocation,
+    );
+  },
+};
+
+const hashKv = describeEntry('hashkv', etcdutlTable);
+
+export const hashKvCommand: Command = {
+  ...hashKv,
+  connects: false,
+  flags: [...hashKv.flags, etcdctlFormatFlag],
+  examples: [
+    { line: 'etcdscope hashkv backup.db', does: 'the hash that endpoint hashkv prints for that revision' },
+  ],
+  run: (invocation) => runAsEtcdctl('hashkv', invocation, undefined, etcdutlTable),
+};
+
+export const versionCommand: Command = {
+  name: 'version',
+  summary: "print the versions of this program and of etcd's API",
+  operands: '',
+  minOperands: 0,
+  maxOperands: 0,
+  connects: false,
+  isListing: () => true,
+  flags: [],
+  examples: [{ line: 'etcdscope version', does: "etcdscope status shows the members' versions" }],
+  run: ({ io }) => write(io.stdout, `etcdscope version: ${programVersion}\nAPI version: 3.6\n`).then(() => 0),
+};

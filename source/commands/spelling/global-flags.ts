@@ -1,0 +1,44 @@
+import type { Command, FlagSpec } from '../shared/command.js';
+import { connectionFlags } from '../shared/connection-flags.js';
+import { etcdctlFormats, formatFlag } from '../shared/output/format.js';
+
+/** The commands that etcdctl or etcdutl have under the same name. */
+export const etcdctlNames: ReadonlySet<string> = new Set([
+  ...['get', 'put', 'del', 'txn', 'watch', 'compact', 'compaction', 'lease', 'lock', 'elect', 'make-mirror'],
+  ...['endpoint', 'alarm', 'defrag', 'member', 'move-leader', 'snapshot', 'downgrade', 'check', 'hashkv'],
+  ...['auth', 'user', 'role', 'version', 'completion'],
+]);
+
+/** The global flags of etcdctl that no help lists, unless the command has them itself. */
+const globalFlags: readonly FlagSpec[] = [
+  formatFlag,
+  { name: 'hex', type: 'boolean', description: 'print bytes and ids in hexadecimal' },
+  {
+    name: 'discovery-srv',
+    short: 'd',
+    type: 'string',
+    description: 'domain whose SRV records name the endpoints',
+  },
+  { name: 'discovery-srv-name', type: 'string', description: 'suffix of the service in these records' },
+  {
+    name: 'insecure-discovery',
+    type: 'boolean',
+    isOnByDefault: true,
+    description: 'accept records without TLS',
+  },
+  { name: 'max-request-bytes', type: 'string', placeholder: 'N', description: 'largest request' },
+  { name: 'max-recv-bytes', type: 'string', placeholder: 'N', description: 'largest response' },
+];
+
+/** Returns the flags that a command accepts: its own, and with a name of etcdctl's also all global ones of that. */
+export function listAcceptedFlags({ name, flags, connects }: Command): readonly FlagSpec[] {
+  if (!etcdctlNames.has(name)) {
+    return [...flags, ...(connects ? connectionFlags : [])];
+  }
+  const others = globalFlags.filter((global) => !flags.some((own) => own.name === global.name));
+  return [...flags, ...others, ...connectionFlags].map((flag) =>
+    flag.name === formatFlag.name
+      ? { ...flag, choices: [...new Set([...(flag.choices ?? []), ...etcdctlFormats])] }
+      : flag,
+  );
+}

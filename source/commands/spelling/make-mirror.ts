@@ -1,0 +1,83 @@
+import { copyCommand } from '../change/copy.js';
+import { type Command, type FlagSpec, type Invocation, UsageError } from '../shared/command.js';
+import { parseCountFlag } from '../shared/numbers.js';
+import { parseTextFlag } from '../shared/text-flag.js';
+
+const ownFlags: readonly FlagSpec[] = [
+  {
+    name: 'prefix',
+    type: 'string',
+    placeholder: 'PREFIX',
+    canBeEmpty: true,
+    description: 'copy the keys below this prefix (default: all keys)',
+  },
+  { name: 'no-dest-prefix', type: 'boolean', description: 'write the keys without --prefix' },
+  {
+    name: 'dest-password',
+    type: 'string',
+    placeholder: 'PASSWORD',
+    description: 'password of --dest-user; visible in the process list, so prefer --dest-password-file',
+  },
+  {
+    name: 'dest-insecure-transport',
+    type: 'boolean',
+    description: 'allow a target without TLS (default true); =false requires TLS',
+    isOnByDefault: true,
+  },
+  {
+    name: 'rev',
+    type: 'string',
+    placeholder: 'REVISION',
+    description: 'only 0: the copy keeps its position in the target, and resumes by itself',
+  },
+];
+
+export const makeMirrorCommand: Command = {
+  ...copyCommand,
+  name: 'make-mirror',
+  summary: "copy, in etcdctl's spelling",
+  operands: 'DESTINATION',
+  flags: [
+    ...ownFlags,
+    ...copyCommand.flags
+      .filter(({ name }) => name !== 'to' && name !== 'hex')
+      .map((flag) => ({
+        ...flag,
+        name: flag.name.replace(/^to-/u, 'dest-'),
+        description: flag.description.replace('--to-', '--dest-'),
+      })),
+  ],
+  examples: [
+    {
+      line: 'etcdscope make-mirror --prefix /app/ https://10.0.0.9:2379 --dry-run',
+      does: 'the same as etcdscope copy /app/ --to https://10.0.0.9:2379 --dry-run',
+    },
+  ],
+  run: (invocation) => copyCommand.run(toCopy(invocation)),
+};
+
+function toCopy(invocation: Invocation): Invocation {
+  const { operands, flags: given } = invocation;
+  if (parseCountFlag(given, 'rev', 0) > 0) {
+    throw new UsageError(
+      'the copy keeps its position in the target, and resumes by itself: leave out --rev, or use etcdscope ctl make-mirror',
+    );
+  }
+  if (given.has('no-dest-prefix') && parseTextFlag(given, 'dest-prefix')) {
+    throw new UsageError('use only one of --dest-prefix and --no-dest-prefix');
+  }
+  const flags = new Map([...given].map(([name, value]) => [name.replace(/^dest-/u, 'to-'), value]));
+  flags.delete('hex');
+  flags.set('to', operands[0] ?? '');
+  if (given.has('no-dest-prefix')) {
+    flags.set('to-prefix', '');
+  } else if (flags.get('to-prefix') === '') {
+    flags.delete('to-prefix');
+  }
+  // The name is repeated in suggested commands, so the password must not stay in it.
+  const [, user, password] = /^([^:]*):(.*)$/su.exec(parseTextFlag(given, 'dest-user') ?? '') ?? [];
+  if (user !== undefined && password !== undefined && !given.has('dest-password')) {
+    flags.set('to-user', user).set('to-password', password);
+  }
+  return { ...invocation, operands: [parseTextFlag(given, 'prefix') ?? ''], flags };
+}
