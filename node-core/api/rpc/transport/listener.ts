@@ -64,7 +64,7 @@ class PortListener implements Listener {
   readonly #httpServer;
   readonly #connections = new Set<Socket>();
   readonly #sessions = new Set<Http2Session>();
-  readonly #calls = new Set<GrpcStream>();
+  readonly #streams = new Set<GrpcStream>();
   #drainReason: Error | undefined;
 
   constructor(options: ListenerOptions) {
@@ -108,7 +108,7 @@ class PortListener implements Listener {
   async drain(reason: Error, graceMs: number): Promise<void> {
     this.#server.close();
     this.#drainReason = reason;
-    for (const call of [...this.#calls].filter((open) => open.isStreaming)) {
+    for (const call of [...this.#streams]) {
       call.finish(reason);
     }
     const sessionsClosed = [...this.#sessions].map((session) => session.drain());
@@ -164,13 +164,16 @@ class PortListener implements Listener {
   }
 
   /**
-   * Records an open call. A stream that the client starts during a shutdown is ended at once, because it
+   * Records an open stream. One that the client starts during a shutdown is ended at once, because it
    * would delay the shutdown.
    */
   #track(call: GrpcStream): void {
-    this.#calls.add(call);
-    call.onClose(() => this.#calls.delete(call));
-    if (this.#drainReason !== undefined && call.isStreaming) {
+    if (!call.isStreaming) {
+      return;
+    }
+    this.#streams.add(call);
+    call.onClose(() => this.#streams.delete(call));
+    if (this.#drainReason !== undefined) {
       call.finish(this.#drainReason);
     }
   }
