@@ -4,6 +4,13 @@ import { bytesField, type Json } from '../../base/text/json-output.js';
 import { duration, formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import {
+  addLockLeases,
+  buildLockQueue,
+  candidatesMax,
+  describeCandidate,
+  type LockQueue,
+} from '../../keyspace/leases/locks.js';
 import { Budget, ratesFor } from '../../keyspace/tree/budget.js';
 import type { Discovery } from '../../keyspace/tree/discovery.js';
 import { DirectoryListing, type ListingCost, noCost } from '../../keyspace/tree/listing.js';
@@ -133,6 +140,8 @@ interface Entries {
   readonly complete: boolean;
   /** True when the directory may have keys that the user may not read. */
   readonly isDenied: boolean;
+  /** Undefined unless the directory is a lock or an election. */
+  readonly queue: LockQueue | undefined;
 }
 
 class TreeReader {
@@ -161,9 +170,11 @@ class TreeReader {
   async read(prefix: ByteString, level: number, total?: number): Promise<Entries> {
     const listing = this.#listing(prefix, total);
     const entries = new Map<ByteString, Entry>();
+    const discoveries: Discovery[] = [];
     while (!listing.done && entries.size < this.#options.entriesMax) {
       for (const discovery of await listing.readDiscoveries(this.#io.signal)) {
         addEntry(entries, discovery);
+        discoveries.push(discovery);
       }
     }
     this.#addCost(listing.cost);
@@ -173,7 +184,25 @@ class TreeReader {
       entry.children = await this.read(entry.path, level + 1, entry.count);
     }
     const complete = listing.done && entries.size <= this.#options.entriesMax;
-    return { entries: shown, complete, isDenied: listing.denial !== undefined };
+    const isDenied = listing.denial !== undefined;
+    const mayBeLock =
+      complete && !isDenied && shown.length <= candidatesMax && !shown.some(({ directory }) => directory);
+    const queue = mayBeLock ? await this.#readQueue(discoveries, listing.revision ?? 0) : undefined;
+    return { entries: shown, complete, isDenied, queue };
+  }
+
+  async #readQueue(listed: readonly Discovery[], revision: number): Promise<LockQueue | undefined> {
+    const { signal } = this.#io;
+    const discoveries = await addLockLeases(listed, async (key) => {
+      await this.#budget.waitForRequest(signal);
+      this.#addCost({ ...noCost, requests: 1, keysRead: 1 });
+      const response = this.#client.kv.range({ key, revision, serializable: true }, { signal });
+      return response.then(
+        ({ kvs }) => kvs[0],
+        () => undefined,
+      );
+    });
+    return buildLockQueue(discoveries.flatMap((each) => (each.kind === 'leaf' ? each.found : [])));
   }
 
   #listing(prefix: ByteString, total: number | undefined): DirectoryListing {
@@ -228,24 +257,27 @@ function addEntry(entries: Map<ByteString, Entry>, discovery: Discovery): void {
   }
 }
 
-function entriesJson({ entries, complete, isDenied }: Entries): { readonly [name: string]: Json } {
+function entriesJson({ entries, complete, isDenied, queue }: Entries): { readonly [name: string]: Json } {
   return {
     entries: entries.map((entry) => ({
       ...bytesField('path', toBytes(entry.path)),
       kind: entry.directory ? 'directory' : 'key',
       ...(entry.count === undefined ? {} : { keys: entry.count }),
       ...(entry.modRevision === undefined ? {} : { modRevision: entry.modRevision }),
+      ...(queue === undefined ? {} : { lock: { ...queue.get(entry.path) } }),
       ...(entry.children === undefined ? {} : { children: entriesJson(entry.children) }),
     })),
     complete: complete && !isDenied,
   };
 }
 
-function treeLines({ entries, complete }: Entries, prefix: ByteString, indent: string): string[] {
+function treeLines({ entries, complete, queue }: Entries, prefix: ByteString, indent: string): string[] {
   const own = entries.flatMap((entry) => {
     const name = `${indent}${keyText(toBytes(entry.path.slice(prefix.length))) || '(the directory’s own key)'}`;
+    const candidate = queue?.get(entry.path);
+    const note = entry.directory ? countText(entry.count) : candidate && describeCandidate(candidate);
     return [
-      entry.directory ? `${name}  ${countText(entry.count)}\n` : `${name}\n`,
+      note === undefined ? `${name}\n` : `${name}  ${note}\n`,
       ...(entry.children === undefined ? [] : treeLines(entry.children, entry.path, `${indent}  `)),
     ];
   });

@@ -10,6 +10,8 @@ export interface FoundKey {
   readonly version: number;
   /** 0: no lease, or not known, because etcd leaves it out of a keys-only range from 3.7 on. */
   readonly lease: bigint;
+  /** True when the request for the lease of a lock's candidate failed. */
+  readonly isLeaseUnknown?: boolean;
 }
 
 export function toFoundKey({ key, createRevision, modRevision, version, lease }: KeyValue): FoundKey {

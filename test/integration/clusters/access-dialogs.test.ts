@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { type TestContext, test } from 'node:test';
+import { treeCommand } from '../../../source/commands/read/tree.js';
 import { findEtcd, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { type RunningEtcd, startEtcd } from '../../support/etcd/start-etcd.js';
 import { eventually } from '../../support/eventually.js';
+import { runCommand } from '../../support/program/run-command.js';
 import { openTerminal, type Terminal } from '../../support/program/terminal.js';
 
 function openInspector(t: TestContext, etcd: RunningEtcd, ...flags: readonly string[]): Terminal {
@@ -37,8 +39,13 @@ async function answer(terminal: Terminal, label: string, text: string): Promise<
 }
 
 /** Lets etcdctl campaign, and returns the leases in the order in which it joined. */
-async function campaign(t: TestContext, etcd: RunningEtcd, count: number): Promise<readonly string[]> {
-  const leases: string[] = [];
+async function campaign(
+  t: TestContext,
+  etcd: RunningEtcd,
+  count: number,
+  joined: readonly string[] = [],
+): Promise<readonly string[]> {
+  const leases = [...joined];
   while (leases.length < count) {
     const args = [`--endpoints=${etcd.endpoints[0]}`, 'elect', '/leader', 'me'];
     const child = spawn(findEtcd(etcd.version)?.etcdctl ?? '', args, { stdio: 'ignore' });
@@ -76,6 +83,14 @@ test('etcd 3.7: elections, leases, users and a restricted tree on the screen', a
     await screen.see('Leases of etcd ─ 1');
     screen.type('\x1b');
     await screen.see(new RegExp(`${second} +holder`, 'u'));
+  });
+
+  await t.test('a holder that has lost its lease is marked, also by the command', async () => {
+    const [, third] = await campaign(t, etcd, 2, [`${second}`]);
+    await etcd.etcdctl('put', `/leader/${second}`, 'stuck');
+    await screen.see(/holder, no lease.*\n.*waits #1/u);
+    const { stdout } = await runCommand(treeCommand, etcd, '/leader/');
+    assert.equal(stdout, `${second}  holder, no lease\n${third}  waits #1\n`);
   });
 
   await t.test('a new user has its password and the permission of its role', async () => {

@@ -153,6 +153,9 @@ async function readKeys({ run, start, finish, client }: Stage): Promise<void> {
   await run('get', 'get --from-key /');
   await run('get', 'get --prefix / --count-only');
   await run('tree', 'tree / --depth 2');
+  const { id } = await client.lease.grant({ ttl: 3600 });
+  await client.kv.put({ key: bytes(`/lock/${id.toString(16)}`), lease: id });
+  await run('tree', 'tree /lock/');
   await run('du', 'du /');
   await run('du', 'du /config/');
   await run('du', 'du --by kind --exact --yes');

@@ -6,9 +6,10 @@ import { formatKnown, formatNumber } from '../../../base/text/quantities.js';
 import type { Row, Span, Tone } from '../../../base/text/row.js';
 import { span, spreadRow } from '../../../base/text/rows.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
+import { type Candidate, describeCandidate } from '../../../keyspace/leases/locks.js';
 import type { ViewContext } from '../../components/pane-model.js';
 import type { Child, Leaf } from '../children.js';
-import { findLockPlace } from '../locks.js';
+import { findCandidate } from '../locks.js';
 import type { TreeRow } from '../rows.js';
 import type { SearchMatch } from '../search.js';
 import type { SortOrder } from '../sort.js';
@@ -53,11 +54,8 @@ function rightText({ leaf, directory }: Child, sortedBy: SortOrder): readonly [t
   return [leaf === undefined ? '' : leafText(leaf, sortedBy), 'dim'];
 }
 
-function lockText(place: number | undefined): readonly [text: string, tone: Tone] | undefined {
-  if (place === undefined) {
-    return undefined;
-  }
-  return place === 0 ? ['holder', 'ok'] : [`waits #${place}`, 'warning'];
+function lockText(candidate: Candidate): readonly [text: string, tone: Tone] {
+  return [describeCandidate(candidate), candidate.place === 0 && candidate.hasLease ? 'ok' : 'warning'];
 }
 
 /** The field by which the keys are sorted. */
@@ -83,11 +81,12 @@ export interface TreeStyle {
 
 function childRow(row: Extract<TreeRow, { kind: 'child' }>, { width, clock, sortedBy }: TreeStyle): Row {
   const { parent, child, isOpen, depth } = row;
-  const [right, tone] = lockText(findLockPlace(parent, child.name)) ?? rightText(child, sortedBy);
+  const candidate = findCandidate(parent, child.name);
+  const [right, tone] = candidate === undefined ? rightText(child, sortedBy) : lockText(candidate);
   const sign = child.directory === undefined ? '  ' : isOpen ? '▾ ' : '▸ ';
   const indent = indentation(depth, width);
   const changedMs = Math.max(child.leaf?.changedMs ?? 0, child.directory?.changedMs ?? 0);
-  const shownRight = width >= 24 + cellWidth(right) ? right : '';
+  const shownRight = width >= (candidate === undefined ? 24 : 12) + cellWidth(right) ? right : '';
   const room = width - indent.length - 2 - cellWidth(shownRight) - 3;
   const name = cutMiddle(nameText(parent, child), Math.max(4, room));
   return spreadRow(
