@@ -53,6 +53,11 @@ export function processIo(): CommandIo {
     process[name].on('error', (error: NodeJS.ErrnoException) => {
       stop.abort(process[name].isTTY ? Stopped.bySignal('SIGHUP') : Stopped.byOutput(name, error));
     });
+    // A pseudo-terminal that nobody has given a size, as below script or ssh -tt in a job, reports 0 by 0.
+    if (process[name].isTTY) {
+      process[name].columns ||= 80;
+      process[name].rows ||= 24;
+    }
   }
   return {
     // Node opens it at the first use, which most commands never make.
