@@ -123,6 +123,10 @@ const lines = [
   'get a --rev 999',
   'get a --min-mod-rev 5 --max-mod-rev 2',
   'get a --limit x',
+  'get a --consistency=x',
+  'get a --consistency=S',
+  'get a --max-recv-bytes 10',
+  'put a 0123456789 --max-request-bytes 10',
   'get a --order sideways',
   'get a b --prefix',
   'get a -w yaml',
@@ -194,6 +198,8 @@ const lines = [
   'get a --user u:wrong',
   'get a --user u --password pw',
   'put z z --user u:pw',
+  'snapshot save SNAPSHOT',
+  'snapshot save SNAPSHOT --user u:pw',
   'watch z --user u:pw',
   'endpoint health --user u:pw',
   '--user root:secret role get root',
@@ -240,7 +246,7 @@ test('ctl has the output, the errors and the exit codes of etcdctl 3.6', async (
       const ends: string[] = [];
       let lease = 'no lease';
       for (const line of lines) {
-        const run = parseLine(line, lease);
+        const run = parseLine(line.replace('SNAPSHOT', path.join(etcd.directory, 'snapshot.db')), lease);
         const ended = await runner(etcd, run);
         lease = /^lease (\w+) granted/u.exec(ended.stdout)?.[1] ?? lease;
         ends.push(`${line}\n${describeEnd(ended, etcd, lease, run)}`);

@@ -43,6 +43,14 @@ export function attemptUnaryCall<Request, Response>(
       if (error === null && response !== undefined) {
         resolve(response);
       } else {
+        // grpc-js does not say how large the request was. Go's text does.
+        const limit = /^Attempted to send message with a size larger than (\d+)/u.exec(
+          error?.details ?? '',
+        )?.[1];
+        if (error !== null && limit !== undefined) {
+          const { length } = serializer(definition.request)(request);
+          error.details = `trying to send message larger than max (${length} vs. ${limit})`;
+        }
         reject(error);
       }
     };

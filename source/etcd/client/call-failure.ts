@@ -239,6 +239,12 @@ function findResourceRule(detail: string, said: string): Rule {
     return noRetryRule('internal', `was refused: ${said}.`);
   }
   const [, size, limit] = sizes.map((bytes) => `${(Number(bytes) / 1e6).toFixed(1)} MB`);
+  if (detail.startsWith('trying to send')) {
+    return noRetryRule(
+      'too-large',
+      `was not sent: the request has ${size}, and --max-request-bytes allows ${limit}.`,
+    );
+  }
   // Go's server begins its text with "grpc: ". Otherwise the response was larger than this client's own limit.
   return detail.startsWith('grpc: ')
     ? noRetryRule(

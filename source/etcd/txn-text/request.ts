@@ -136,10 +136,13 @@ function buildGet(operands: readonly ByteString[], flags: Flags): Partial<Reques
       throw new RequestTextError(`getMin${name}Rev(=${min}) > getMax${name}Rev(=${max})`, 4);
     }
   }
+  const consistency = flags.get('consistency') ?? 'l';
+  if (consistency !== 'l' && consistency !== 's') {
+    throw new RequestTextError(`unknown consistency flag ${JSON.stringify(showLine(consistency))}`, 4);
+  }
   const requestRange = RangeRequest.create({
     ...buildRange('get', operands, flags),
-    serializable:
-      choose(flags.get('consistency'), { L: false, S: true }, 'unknown consistency flag') === true,
+    serializable: consistency === 's',
     sortOrder: choose(flags.get('order'), { ASCEND, DESCEND }, 'bad sort order'),
     sortTarget: choose(flags.get('sort-by'), { ...targets, MODIFY: MOD }, 'bad sort target'),
     limit: number('limit'),

@@ -4,6 +4,8 @@ import { ExitError } from '../exit-error.js';
 
 const deadlineText = 'context deadline exceeded';
 
+const rpcText = (code: string, text: string): string => `rpc error: code = ${code} desc = ${text}`;
+
 /** Returns the text that etcdctl has for a failed request. Other failures keep our sentence. */
 export function describeError(error: unknown): string {
   if (!(error instanceof EtcdError)) {
@@ -12,7 +14,24 @@ export function describeError(error: unknown): string {
   if (error.detail.startsWith('etcdserver: ')) {
     return error.detail;
   }
+  const [, size, limit] = /message larger than max \((\d+) vs\.? (\d+)\)/u.exec(error.detail) ?? [];
+  if (size !== undefined) {
+    const verb = error.detail.startsWith('trying to send') ? 'trying to send' : 'grpc: received';
+    return rpcText('ResourceExhausted', `${verb} message larger than max (${size} vs. ${limit})`);
+  }
   return error.kind === 'timeout' ? deadlineText : error.message;
+}
+
+const streamCodes: ReadonlyMap<string, string> = new Map([
+  ['etcdserver: permission denied', 'PermissionDenied'],
+  ['etcdserver: user name is empty', 'InvalidArgument'],
+]);
+
+/** etcdctl leaves gRPC's code in the refusal of a snapshot. */
+export function describeSnapshotError(error: unknown): string {
+  const text = describeError(error);
+  const code = streamCodes.get(text);
+  return code === undefined ? text : rpcText(code, text);
 }
 
 /** etcdctl logs in while it connects, so a failed login ends it with the exit code of a bad connection. */

@@ -1,6 +1,6 @@
 import type { SnapshotResponse } from '../../../../proto/generated/etcdserverpb.js';
 import { saveSnapshot } from '../../../etcd/snapshots/save-snapshot.js';
-import { describeError } from '../cluster/describe-error.js';
+import { describeSnapshotError } from '../cluster/describe-error.js';
 import { type Context, requireOperands } from '../context.js';
 import { ExitError, exitCodes } from '../exit-error.js';
 
@@ -31,7 +31,7 @@ export async function save(context: Context): Promise<void> {
       return saveSnapshot(noteVersion(chunks), path, () => {});
     }, 'patient')
     .catch((error: unknown) => {
-      throw new ExitError(exitCodes.interrupted, describeError(error));
+      throw new ExitError(exitCodes.interrupted, describeSnapshotError(error));
     });
   await context.say(`Snapshot saved at ${path}${version && `\nServer version ${version}`}`);
 }
