@@ -5,7 +5,7 @@ import type { Grant } from '../../etcd/client/errors.js';
 import { describeSpan, spanOf, toGrant } from '../../etcd/client/granted-keys.js';
 import { createAccessStep } from '../plans/access-step.js';
 import { refusePlan } from '../plans/plan.js';
-import { failCheck } from '../plans/plan-checks.js';
+import { cautionCheck, failCheck } from '../plans/plan-checks.js';
 import { checkApiServerUsers } from './api-server-login.js';
 import type { RoleChange } from './change.js';
 import {
@@ -121,7 +121,16 @@ async function draftGrant(role: Role, permission: Permission, context: AccountCo
         : `This replaces ${describeGrant(replaced)}.`,
       holders.text,
     ],
-    checks: isNarrowed ? checkApiServerUsers(holders.names, context) : [],
+    checks: [
+      ...(isNarrowed ? checkApiServerUsers(holders.names, context) : []),
+      ...(fromBytes(grant.key).endsWith('*')
+        ? [
+            cautionCheck(
+              '* is part of the key, not a wildcard: for all keys that begin alike, give their beginning and --prefix',
+            ),
+          ]
+        : []),
+    ],
     undo: describeUndo(replaced === undefined ? revocationWords(role, grant) : grantWords(role, replaced)),
     words: grantWords(role, grant),
     steps: [

@@ -23,14 +23,14 @@ export async function prepareWrite(
     throw new InvariantError('the plaintext of an encrypted value must not be written');
   }
   try {
-    const [limit, evidence, { kvs }] = await Promise.all([
-      findWriteLimit(client, request.key),
-      collectPlanEvidence(ports),
-      client.kv.range({ key: request.key }, { signal }),
-    ]);
+    const limit = await findWriteLimit(client, request.key);
     if (limit !== undefined) {
       return refuseWrite(limit);
     }
+    const [evidence, { kvs }] = await Promise.all([
+      collectPlanEvidence(ports),
+      client.kv.range({ key: request.key }, { signal }),
+    ]);
     const isKept = await probeKey(ports, request, kvs[0]?.value);
     const planned = planWrite(request, { evidence, current: kvs[0], isKept, contextName });
     const reason = planned.kind === 'plan' ? await askServer(ports, planned.plan, request) : undefined;

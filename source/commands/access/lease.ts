@@ -18,6 +18,7 @@ import {
 import { writeOutput } from '../etcdctl/printers/output.js';
 import { type Invocation, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
+import { parseLeaseId } from '../shared/lease-id.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { rightAligned, type Table } from '../shared/output/table.js';
@@ -92,10 +93,7 @@ export const leaseCommand = createActionCommand(
 );
 
 function parseLease({ operands: [text = ''] }: Invocation): bigint {
-  if (!/^[0-9a-f]{1,16}$/iu.test(text)) {
-    throw new UsageError(`LEASE is up to 16 hexadecimal digits, not ${safeText(JSON.stringify(text))}`);
-  }
-  return BigInt.asIntN(64, BigInt(`0x${text}`));
+  return parseLeaseId(text, 'LEASE');
 }
 
 function leaseJson({ id, ttlSeconds, remainingSeconds, keyCount, keys }: Lease) {

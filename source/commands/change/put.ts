@@ -3,6 +3,7 @@ import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { parseTtl, ttlForms } from '../../actions/edit/parse-ttl.js';
 import { inputName, readInput } from '../read/decode-input.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
+import { parseLeaseId } from '../shared/lease-id.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { changeKey, parseWriteFlags } from './change-key.js';
 import { changeFlags } from './run-maintenance.js';
@@ -131,8 +132,5 @@ function parseLeaseFlag({ flags }: Invocation): 'keep' | bigint {
   if (flags.has('ignore-lease') && !/^0+$/u.test(text)) {
     throw new UsageError('use only one of --lease and --ignore-lease');
   }
-  if (!/^[0-9a-f]{1,16}$/iu.test(text)) {
-    throw new UsageError(`--lease takes up to 16 hexadecimal digits, not ${JSON.stringify(text)}`);
-  }
-  return flags.has('ignore-lease') ? 'keep' : BigInt.asIntN(64, BigInt(`0x${text}`));
+  return flags.has('ignore-lease') ? 'keep' : parseLeaseId(text, '--lease');
 }

@@ -1,8 +1,10 @@
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { bytesField, type Json } from '../../base/text/json-output.js';
 import { byteSize, duration, formatCount, formatNumber, unknownText } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import { EtcdError } from '../../etcd/client/errors.js';
 import {
   bytesText,
   describeReadingCost,
@@ -112,10 +114,23 @@ export const duCommand: Command = {
     const query = parseUsageFlags(invocation);
     return withMoment(invocation, ({ revision, past, target }) => {
       const moment = revision === 0 ? {} : { revision, isPast: true };
-      return showUsage(past, { ...query, ...moment }, target, invocation);
+      return showUsage(past, { ...query, ...moment }, target, invocation).catch(suggestPrefix);
     });
   },
 };
+
+/** etcd refuses a range as a whole if it reaches beyond the user's permissions. */
+function suggestPrefix(error: unknown): never {
+  const grants = error instanceof EtcdError ? error.grants : undefined;
+  const prefix = grants?.find((grant) => grant.mayRead && grant.prefix !== undefined)?.prefix;
+  if (!(error instanceof EtcdError) || prefix === undefined) {
+    throw error;
+  }
+  throw new ExpectedError(
+    `${error.message} Give du a PREFIX that the user may read, such as ${keyText(prefix)}`,
+    { cause: error },
+  );
+}
 
 function parseUsageFlags({ operands, flags }: Invocation): UsageQuery {
   const hex = flags.has('hex');

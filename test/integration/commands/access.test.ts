@@ -66,6 +66,9 @@ async function testLeases(t: TestContext, { etcd, run, json, start }: Shell): Pr
       await etcd.etcdctl('put', '/jobs/b', '1', `--lease=${id}`);
       await etcd.etcdctl('put', '/jobs/a\x1b', '1', `--lease=${id}`);
       await grant('600');
+      for (const line of ['lease timetolive', 'put a b --lease']) {
+        await assert.rejects(run(`${line} 1516766081733625979`), /decimal, the id is 150ca2b71518087b/u);
+      }
       const { leases, total, complete } = await json('lease list', 'lease list --limit 1');
       assert.deepEqual(
         [leases.length, leases[0].lease, leases[0].keyCount, total, complete],
@@ -161,6 +164,12 @@ async function testRoles(t: TestContext, { etcd, run, json }: Shell): Promise<vo
     assert.deepEqual(read, [{ from: '/', to: '0', isPrefix: true }]);
     assert.deepEqual(write, [{ from: '/a', to: '/d', isPrefix: false }]);
     await putAsAnn('/c');
+    await assert.rejects(
+      run('put other 1 --dry-run --user ann:hunter3'),
+      /other may not be changed by this user/u,
+    );
+    await assert.rejects(run('du --user ann:hunter3'), /Give du a PREFIX .* such as \/$/u);
+    assert.match(await asRoot('role grant-permission app read /pub/* --dry-run'), /▲ \* is part of the key/u);
     await assert.rejects(putAsAnn('/d'), /permission denied/u);
     await assert.rejects(
       asRoot('role revoke-permission app /b'),
