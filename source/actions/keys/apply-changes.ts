@@ -9,7 +9,7 @@ import { isCompacted } from '../../etcd/client/read-failure.js';
 import { Retrier } from '../copy/retrier.js';
 import type { KeysOutcome, KeysStep } from '../plans/plan.js';
 import type { StepReport } from '../plans/step-report.js';
-import { buildChange, isApplied, type KeyChange, measureChange } from './key-change.js';
+import { buildBatch, isApplied, type KeyChange, measureChange } from './key-change.js';
 import type { KeysPorts } from './read-keys.js';
 import { nameKey } from './selection.js';
 
@@ -163,8 +163,8 @@ class ChangeRun {
 
   async #commit(batch: readonly KeyChange[]): Promise<void> {
     const { revision, keepsDeleted = false } = this.#work;
-    const success = batch.map((change) => buildChange(change, revision, keepsDeleted));
-    const { responses } = await this.#retrier.call(() => this.#ports.client.kv.txn({ success }));
+    const request = buildBatch(batch, revision, keepsDeleted);
+    const { responses } = await this.#retrier.call(() => this.#ports.client.kv.txn(request));
     for (const [index, change] of batch.entries()) {
       const response = responses[index]?.responseTxn;
       this.#deleted.push(...(response?.responses.at(-1)?.responseDeleteRange?.prevKvs ?? []));

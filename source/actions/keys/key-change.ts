@@ -34,11 +34,7 @@ export const measureChange = ({ put, remove = '', leaseHolder = '' }: KeyChange)
  * Builds a nested transaction that makes the change unless one of its keys was written after `revision`. So one busy
  * key does not hold up the others of a request, and a request may be sent twice.
  */
-export function buildChange(
-  { put, remove, leaseHolder }: KeyChange,
-  revision: number,
-  prevKv: boolean,
-): RequestOp {
+function buildChange({ put, remove, leaseHolder }: KeyChange, revision: number, prevKv: boolean): RequestOp {
   const txn = { compare: [] as Compare[], success: [] as RequestOp[], failure: [] as RequestOp[] };
   const compareRevision = (key: Uint8Array, result: CompareResult, modRevision: number): number =>
     txn.compare.push(Compare.create({ key, result, target: CompareTarget.MOD, modRevision }));
@@ -63,6 +59,24 @@ export function buildChange(
     txn.failure.push(RequestOp.create({ requestRange: RangeRequest.create({ key, countOnly: true }) }));
   }
   return RequestOp.create({ requestTxn: TxnRequest.create(txn) });
+}
+
+/**
+ * Builds the request for a batch. etcd 3.4's quota overlooks nested puts, even during a NOSPACE alarm. So the failure
+ * branch, which never runs, has a put that it counts.
+ */
+export function buildBatch(
+  changes: readonly KeyChange[],
+  revision: number,
+  prevKv: boolean,
+): Partial<TxnRequest> {
+  const key = changes.find(({ put }) => put !== undefined)?.put?.key;
+  const counted =
+    key === undefined ? [] : [PutRequest.create({ key: toBytes(key), ignoreValue: true, ignoreLease: true })];
+  return {
+    success: changes.map((change) => buildChange(change, revision, prevKv)),
+    failure: counted.map((requestPut) => RequestOp.create({ requestPut })),
+  };
 }
 
 /** True if the keys are as the change wants them, also when an earlier attempt lost its response. */

@@ -34,7 +34,7 @@ async function readAll(stream: Readable, limit: InputLimit): Promise<Buffer> {
 const reasons: Readonly<Record<string, string>> = {
   ENOENT: 'the file does not exist',
   EACCES: 'you have no permission to read it',
-  EISDIR: 'it is a directory; name a file that holds one value',
+  EISDIR: 'it is a directory; name a file',
 };
 
 function explainReadError(error: unknown, { tooLarge }: InputLimit): unknown {

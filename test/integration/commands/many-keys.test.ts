@@ -340,11 +340,17 @@ const cases: Readonly<Record<string, (stage: Stage) => Promise<void>>> = {
   },
   'a full database is emptied after a snapshot, and the printed command frees it': async (stage) => {
     await stage.reset({ '/kept': 'k' });
+    const moving = await prepareTransfer(
+      stage.createPorts(),
+      { ...move, source: selectPrefix('/kept') },
+      'c',
+    );
     await assert.rejects(async () => {
       for (let round = 0; round < 1_000; round += 1) {
         await stage.client.kv.put({ key: bytes(`/flood/${round}`), value: Buffer.alloc(100_000) });
       }
     }, /NOSPACE/u);
+    assert.match((await apply(moving)).message, /^0 of 1 key moved.*NOSPACE/u);
     const { stdout } = await stage.run('del /flood/ --prefix --snapshot ~/full.db --yes');
     assert.deepEqual(await stage.read(), { '/kept': 'k' });
     const [, reclaim = ''] = /^etcdscope (reclaim .*) --endpoints/mu.exec(stdout) ?? [];
