@@ -158,6 +158,8 @@ class Dialer {
       open: () =>
         new GrpcClient(channelTarget(address), channelCredentials(address, this.#secure), {
           ...this.#channelOptions(),
+          ...(address.socketPath !== undefined &&
+            address.port > 0 && { 'grpc.default_authority': `${address.host}:${address.port}` }),
           ...(debugLog && { callInvocationTransformer: logCalls(debugLog, endpoint) }),
         }),
       diagnose: () => this.#diagnose(address),

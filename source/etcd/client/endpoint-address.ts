@@ -15,9 +15,9 @@ export interface EndpointAddress extends HostAndPort {
 export function parseEndpoint(endpoint: Endpoint): EndpointAddress {
   const [, secure, socketPath] = /^unix(s?):(?:\/\/)?(.+)$/u.exec(endpoint) ?? [];
   if (socketPath !== undefined) {
-    // Go's client verifies the certificate against the socket's file name, which is HOST:PORT by convention.
-    const host = socketPath.replace(/^.*\/|:\d+$/gu, '');
-    return { endpoint, host, port: 0, secure: secure === 's', socketPath };
+    // Go's client takes the socket's file name for the server's name. It is HOST:PORT by convention.
+    const [, host = '', port = 0] = /([^/]*?)(?::(\d+))?$/u.exec(socketPath) ?? [];
+    return { endpoint, host, port: Number(port), secure: secure === 's', socketPath };
   }
   const address = parseEndpointUrl(endpoint);
   if (address === undefined) {
