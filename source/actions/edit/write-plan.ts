@@ -1,4 +1,5 @@
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
+import { suggestHex } from '../../base/text/escape-hint.js';
 import { byteSize, duration, formatNumber, hexLease } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
@@ -76,7 +77,7 @@ export function planWrite(request: WriteRequest, facts: WriteFacts): WritePlanRe
     return { kind: 'conflict', found: current };
   }
   if (value === undefined && current === undefined) {
-    return refuseWrite('the key does not exist');
+    return refuseWrite(`the key does not exist${suggestHex(request.key)}`);
   }
   if (isSame(request, current)) {
     return refuseWrite('the value is the same; there is nothing to write');

@@ -2,6 +2,7 @@ import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { fromBytes } from '../../base/bytes/byte-string.js';
 import { explainError } from '../../base/errors/explain-error.js';
+import { suggestHex } from '../../base/text/escape-hint.js';
 import { bytesField, type Json, leaseField, versionFields } from '../../base/text/json-output.js';
 import { byteSize, formatKnown, formatNumber, hexLease } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
@@ -268,7 +269,7 @@ function revisionBefore({ kv, revision }: KeyAt, key: Uint8Array): number {
     return kv.modRevision - 1;
   }
   throw new ExpectedError(
-    `${keyText(key)} does not exist at revision ${formatNumber(revision)}; choose --from and --to from etcdscope history`,
+    `${keyText(key)} does not exist at revision ${formatNumber(revision)}; choose --from and --to from etcdscope history${suggestHex(key)}`,
   );
 }
 

@@ -8,6 +8,7 @@ import {
 } from '../../../proto/generated/etcdserverpb.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { endOfKeys, fromBytes, keyAfter, sharedLength, toBytes } from '../../base/bytes/byte-string.js';
+import { suggestHex } from '../../base/text/escape-hint.js';
 import { formatNumber } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
@@ -282,7 +283,7 @@ function describeNothingFound({
   key = new Uint8Array(),
   rangeEnd = new Uint8Array(),
 }: Partial<RangeRequest>): string {
-  return rangeEnd.length === 0 ? `${keyText(key)} does not exist\n` : 'no keys found\n';
+  return `${rangeEnd.length === 0 ? `${keyText(key)} does not exist` : 'no keys found'}${suggestHex(key)}\n`;
 }
 
 function refuseLargeRange(count: number, limit: number): void {

@@ -1,4 +1,5 @@
 import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
+import { suggestHex } from '../../base/text/escape-hint.js';
 import { bytesField, type Json, leaseField } from '../../base/text/json-output.js';
 import {
   byteSize,
@@ -144,7 +145,7 @@ async function showHistory(past: CommandPast, { operands, flags, io }: Invocatio
   const { end } = reader;
   // The gaps of probes are not those of the list.
   const tail = { end: endJson(end), ...(await past.readJsonFields(new GapTally())) };
-  await list.end({ tail, text: endText(count, end) });
+  await list.end({ tail, text: endText(key, count, end) });
   await write(io.stderr, end?.reason === undefined ? '' : `${end.reason}\n`);
   const { requests, bytes, ms } = reader.cost;
   await write(
@@ -234,9 +235,9 @@ function endJson(end: HistoryEnd | undefined): Json {
       };
 }
 
-function endText(count: number, end: HistoryEnd | undefined): string {
+function endText(key: ByteString, count: number, end: HistoryEnd | undefined): string {
   if (end === undefined) {
     return 'there are older revisions (--limit N shows more)\n';
   }
-  return `${count === 0 ? 'the key does not exist; ' : ''}${describeEnd(end)}\n`;
+  return `${count === 0 ? 'the key does not exist; ' : ''}${describeEnd(end)}${count === 0 ? suggestHex(toBytes(key)) : ''}\n`;
 }
