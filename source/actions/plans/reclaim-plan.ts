@@ -205,6 +205,9 @@ function isFragmented(responding: RespondingMember, largestBytes: number): boole
   return free >= fragmentedMinBytes && free >= status.dbSize * fragmentedMinPart;
 }
 
+/** Keys and partly filled pages can take as much again as the values. */
+const mostlyLivePart = 0.5;
+
 /** Only a caution, because the size is an estimate. */
 function checkLiveValues({ evidence, liveBytes = 0 }: ReclaimFacts): readonly PlanCheck[] {
   const shares = findRespondingMembers(evidence)
@@ -212,7 +215,7 @@ function checkLiveValues({ evidence, liveBytes = 0 }: ReclaimFacts): readonly Pl
     .map((use) => (use === undefined || use.assumed ? 0 : liveBytes / use.bytes));
   const share = Math.max(...shares);
   const text = `current values alone take about ${percent(share)} of the quota, so this may not end the alarm: first delete what is not needed. etcdscope del PREFIX --prefix works during the alarm; it takes --bypass-kubernetes for objects that kubectl cannot delete`;
-  return share < nearlyFullPart ? [] : [cautionCheck(text)];
+  return share < mostlyLivePart ? [] : [cautionCheck(text)];
 }
 
 function describeDefragment(evidence: ClusterEvidence, steps: readonly PlanStep[]): readonly string[] {

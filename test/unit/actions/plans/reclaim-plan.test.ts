@@ -151,10 +151,10 @@ test('a member that stays full ends the run at once and keeps the alarm', async 
   assert.deepEqual(ports.calls, ['audit'], 'it neither waits nor disarms');
 });
 
-test('the plan warns when current values nearly fill the quota, and keeps its steps', () => {
-  const [history, flood] = [plan(three(full), { liveBytes: 4e8 }), plan(three(full), { liveBytes: 1.76e9 })];
+test('the plan warns when current values take most of the quota, and keeps its steps', () => {
+  const [history, flood] = [plan(three(full), { liveBytes: 4e8 }), plan(three(full), { liveBytes: 1.44e9 })];
   assert.doesNotMatch(JSON.stringify(planIn(history).checks), /current values/u);
-  assert.match(planIn(flood).checks.at(-1)?.text ?? '', /alone take about 88\s% of the quota.*first delete/u);
+  assert.match(planIn(flood).checks.at(-1)?.text ?? '', /alone take about 72\s% of the quota.*first delete/u);
   assert.deepEqual(stepsOf(flood), stepsOf(history));
   assert.ok(canRun(planIn(flood)));
 });
