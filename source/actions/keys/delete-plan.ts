@@ -28,6 +28,7 @@ import { KeyGuard } from './key-guard.js';
 import { countSelected, type KeysPorts, scanSelected } from './read-keys.js';
 import {
   createKeysCommand,
+  describeMissing,
   describeSelection,
   findSharedPrefix,
   type KeySelection,
@@ -61,7 +62,7 @@ export async function countDeletion(
 ): Promise<CountedDeletion | PlanResult> {
   const { count, revision } = await countSelected(ports.client, selection, ports.signal);
   if (count === 0) {
-    return { kind: 'needless', reason: `there is no key ${describeSelection(selection)}` };
+    return { kind: 'needless', reason: describeMissing(selection) };
   }
   const guard = new KeyGuard(await ports.client.auth.limits());
   const entries = new Map<ByteString, number>();
@@ -111,6 +112,12 @@ export async function planDeletion(
   const snapshot = await chooseSnapshot(ports, evidence, snapshotPath);
   if (snapshot.kind === 'refused') {
     return snapshot;
+  }
+  const limits = snapshot.kind === 'save' ? await ports.client.auth.limits() : undefined;
+  if (limits !== undefined) {
+    return refusePlan(
+      `only root may save a snapshot: log in as root, or delete without one (--no-snapshot). etcdscope export can save these keys first`,
+    );
   }
   const { selection, count, revision } = counted;
   const step = createKeysStep({ ...describeWork(counted), keepsDeleted }, ports);
@@ -216,8 +223,10 @@ function describeUndo(
     createKeysCommand('undelete', [findSharedPrefix(selection)], ...listPrefixFlag(selection), ...source);
   const when = hasAlarm(evidence, 'NOSPACE') ? 'Once the NOSPACE alarm is gone: from' : 'From';
   const later = snapshot.kind === 'none' ? '' : ', and from the snapshot after that';
+  const resumed =
+    snapshot.kind === 'saved' ? ' Only the snapshot also has the keys that an earlier run has deleted.' : '';
   return {
-    undo: `${when} the history until rev ${formatNumber(revision)} is compacted${later}.`,
+    undo: `${when} the history until rev ${formatNumber(revision)} is compacted${later}.${resumed}`,
     undoCommands: [
       undelete('--rev', String(revision)),
       ...(snapshot.kind === 'none' ? [] : [undelete('--file', snapshot.path)]),
@@ -225,9 +234,12 @@ function describeUndo(
   };
 }
 
-function listEntries({ entries, count }: CountedDeletion): readonly string[] {
+function listEntries({ selection, entries, count }: CountedDeletion): readonly string[] {
+  const nameStart = findSharedPrefix(selection).length + 1;
   const lines = Array.from(entries, ([name, keys]) =>
-    keys > 1 || name.endsWith('/') ? `- ${nameKey(name)}  ${formatCount(keys, 'key')}` : `- ${nameKey(name)}`,
+    count > entriesMax && name.includes('/', nameStart)
+      ? `- ${nameKey(name)}  ${formatCount(keys, 'key')}`
+      : `- ${nameKey(name)}`,
   );
   const more = count - [...entries.values()].reduce((sum, keys) => sum + keys, 0);
   return more > 0 ? [...lines, `… ${formatCount(more, 'more key')}`] : lines;

@@ -8,7 +8,7 @@ import { isCompacted } from '../../etcd/client/read-failure.js';
 import { reasonOf } from '../../etcd/snapshots/snapshot-file.js';
 import { formatFileEnd, formatFileKey, formatFileStart, keyFileBytesMax } from './key-file.js';
 import { countSelected, type KeysPorts, scanSelected } from './read-keys.js';
-import { describeSelection, type KeySelection } from './selection.js';
+import { describeMissing, type KeySelection } from './selection.js';
 
 export interface ExportRequest {
   readonly selection: KeySelection;
@@ -37,12 +37,12 @@ export async function exportKeys(ports: KeysPorts, request: ExportRequest): Prom
   const existing = await lstat(path).catch(() => undefined);
   if (existing !== undefined && !(overwrites && existing.isFile())) {
     throw new ExpectedError(
-      `${name} exists already${existing.isFile() ? '' : ', and is no regular file'}; name a new file`,
+      `${name} exists already${existing.isFile() ? '; name a new file, or replace it with etcdscope export --overwrite' : ', and is no regular file; name a new file'}`,
     );
   }
   const { count, revision } = await countSelected(ports.client, selection, ports.signal, request.revision);
   if (count === 0) {
-    throw new ExpectedError(`there is no key ${describeSelection(selection)}; no file was written`);
+    throw new ExpectedError(`${describeMissing(selection)}; no file was written`);
   }
   try {
     const bytes = await writeFileAtomically(path, overwrites ? 'replace' : 'new', async (file) => {

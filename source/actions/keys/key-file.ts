@@ -40,19 +40,19 @@ const expected = 'import reads the output of etcdscope export, and of get -w jso
  * Reads the JSON of etcdctl, which has a `header` and base64, or that of our `get`, which has text.
  * @throws ExpectedError with a clause about the file. It never quotes a value.
  */
-export function parseKeyFile(bytes: Uint8Array): KeyFile {
+export function parseKeyFile(bytes: Uint8Array, allowsEmpty = false): KeyFile {
   const root = parseJson(textOfFile(bytes));
   const { header, revision, kvs = [], count, more } = isObject(root) ? root : ({} as Fields);
   if ((!isObject(header) && typeof revision !== 'number') || !Array.isArray(kvs) || !kvs.every(isObject)) {
     throw new ExpectedError(`it is other JSON; ${expected}`);
   }
+  const puts = kvs.map((kv, index) => parseEntry(kv, index, isObject(header)));
   // etcdctl leaves out empty values, so only their absence everywhere shows --keys-only.
-  if (kvs.length > 0 && !kvs.some((kv) => 'value' in kv || 'valueBase64' in kv)) {
+  if (!allowsEmpty && kvs.length > 0 && !kvs.some((kv) => 'value' in kv || 'valueBase64' in kv)) {
     throw new ExpectedError(
-      'it has keys without any value, as --keys-only prints them; save it again with values',
+      'it has keys without any value, as --keys-only prints them; save it again with values, or if all are empty, use etcdscope import --empty-values',
     );
   }
-  const puts = kvs.map((kv, index) => parseEntry(kv, index, isObject(header)));
   const seen = new Set<ByteString>();
   const twice = puts.find(({ key }) => seen.size === seen.add(key).size);
   if (twice !== undefined) {

@@ -6,6 +6,7 @@ import {
   sharedLength,
   toBytes,
 } from '../../base/bytes/byte-string.js';
+import { suggestHex } from '../../base/text/escape-hint.js';
 import { keyText } from '../../base/text/safe-text.js';
 import { type EtcdscopeCommand, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
 
@@ -42,6 +43,9 @@ export function describeSelection({ kind, from, to }: KeySelection): string {
   }
   return `${kind === 'key' ? 'named' : 'with the prefix'} ${nameKey(from)}`;
 }
+
+export const describeMissing = (selection: KeySelection): string =>
+  `there is no key ${describeSelection(selection)}${selection.kind === 'range' ? '' : suggestHex(toBytes(selection.from))}`;
 
 /** Returns a command whose first operands are keys. They are hexadecimal if one of them cannot be typed. */
 export function createKeysCommand(

@@ -5,7 +5,13 @@ import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { isEncrypted } from '../../kubernetes/codec/envelope.js';
 import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
 import { confirmationFor } from '../plans/confirmation.js';
-import { type MaintenancePlan, type PlanResult, type RefusedPlan, refusePlan } from '../plans/plan.js';
+import {
+  type MaintenancePlan,
+  type PlanCheck,
+  type PlanResult,
+  type RefusedPlan,
+  refusePlan,
+} from '../plans/plan.js';
 import { cautionCheck, checkWrite } from '../plans/plan-checks.js';
 import { collectPlanEvidence } from '../prepare/prepare-plan.js';
 import { type ChangeWork, createKeysStep, describeBatches } from './apply-changes.js';
@@ -14,6 +20,7 @@ import { compareWithTargets, listNeededPuts, type PutChange, PutTally } from './
 import { countSelected, type KeysPorts, scanSelected } from './read-keys.js';
 import {
   createKeysCommand,
+  describeMissing,
   describeSelection,
   isSelected,
   type KeySelection,
@@ -52,7 +59,7 @@ export async function prepareTransfer(
   }
   const transfer = { ...request, ...(await countSelected(ports.client, source, ports.signal)) };
   if (transfer.count === 0) {
-    return refusePlan(`there is no key ${describeSelection(source)}`);
+    return refusePlan(await explainMissing(ports, source));
   }
   const survey = await surveyTransfer(ports, transfer);
   if ('reason' in survey) {
@@ -78,6 +85,7 @@ export async function prepareTransfer(
       checks: [
         ...checkWrite(evidence, false),
         ...tally.checkRoom(evidence, change),
+        ...checkSlashes(request),
         ...(tally.replaced === 0
           ? []
           : [cautionCheck(`this replaces ${formatCount(tally.replaced, 'existing value')}`)]),
@@ -94,6 +102,31 @@ export async function prepareTransfer(
 
 const bypassCaution =
   'this bypasses the API server: an object keeps its name, namespace and uid, which do not match another key';
+
+async function explainMissing({ client, signal }: KeysPorts, source: KeySelection): Promise<string> {
+  const directory = source.from.endsWith('/') ? source.from : `${source.from}/`;
+  // The count is only for a hint, and the user may lack the permission for it.
+  const below =
+    source.kind === 'key'
+      ? await countSelected(client, selectPrefix(directory), signal).catch(() => undefined)
+      : undefined;
+  const hint = below?.count
+    ? `; for the ${formatCount(below.count, 'key')} below ${nameKey(directory)}, end both names with / and add --prefix`
+    : '';
+  return describeMissing(source) + hint;
+}
+
+function checkSlashes({ source: { kind, from }, target }: TransferRequest): readonly PlanCheck[] {
+  if (kind !== 'prefix' || from === '' || target === '' || from.endsWith('/') === target.endsWith('/')) {
+    return [];
+  }
+  const [before, after] = from.endsWith('/') ? [`${from}a`, `${target}a`] : [`${from}/a`, `${target}/a`];
+  return [
+    cautionCheck(
+      `only one of the prefixes ends with /, so ${nameKey(before)} would become ${nameKey(after)}`,
+    ),
+  ];
+}
 
 function explainOverlap({ source, target }: TransferRequest): string {
   if (target === source.from) {

@@ -8,6 +8,7 @@ import {
 import { describeSelection, type KeySelection, selectPrefix } from '../../actions/keys/selection.js';
 import { endOfKeys, fromBytes } from '../../base/bytes/byte-string.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
 import { askLine } from '../shared/ask-line.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
@@ -122,7 +123,11 @@ function deleteSelection(selection: KeySelection, invocation: Invocation): Promi
         `--prev-kv prints ${formatNumber(prevKeysMax)} keys at most, not ${formatNumber(counted.count)}; save them with etcdscope export, then delete without it`,
       );
     }
-    const options = { ...target, keepsDeleted, snapshotPath: await offerSnapshot(counted, invocation) };
+    const options = {
+      ...target,
+      keepsDeleted,
+      snapshotPath: await offerSnapshot(counted, client, invocation),
+    };
     const planned = await withKeysPorts(client, target, io, (ports) => planDeletion(ports, counted, options));
     return confirmAndRunPlan(client, planned, target, invocation);
   });
@@ -130,10 +135,11 @@ function deleteSelection(selection: KeySelection, invocation: Invocation): Promi
 
 async function offerSnapshot(
   { count, selection, revision }: CountedDeletion,
+  { auth }: EtcdClient,
   { flags, io }: Invocation,
 ): Promise<string | undefined> {
   const isDecided = ['snapshot', 'no-snapshot', 'yes', 'dry-run'].some((name) => flags.has(name));
-  if (isDecided || count < manyKeys || io.stdin.isTTY !== true) {
+  if (isDecided || count < manyKeys || io.stdin.isTTY !== true || (await auth.limits()) !== undefined) {
     return parseTextFlag(flags, 'snapshot');
   }
   const file = `before-${revision}.db`;

@@ -24,6 +24,11 @@ export const importCommand: Command = {
       description:
         'write all keys without a lease; by default a key is left out if the cluster lacks its lease',
     },
+    {
+      name: 'empty-values',
+      type: 'boolean',
+      description: 'accept a file without any value, and write empty values',
+    },
     bypassFlag,
     ...gateFlags,
   ],
@@ -35,7 +40,7 @@ export const importCommand: Command = {
     const { operands, flags, io } = invocation;
     const [operand = ''] = operands;
     const request = {
-      file: await readKeyFile(operand, io),
+      file: await readKeyFile(operand, flags.has('empty-values'), io),
       name: inputName(operand),
       dropsLeases: flags.has('drop-leases'),
       bypasses: flags.has(bypassFlag.name),
@@ -49,10 +54,10 @@ export const importCommand: Command = {
   },
 };
 
-async function readKeyFile(operand: string, io: CommandIo): Promise<KeyFile> {
+async function readKeyFile(operand: string, allowsEmpty: boolean, io: CommandIo): Promise<KeyFile> {
   const tooLarge = `it is larger than ${byteSize(keyFileBytesMax)}; export smaller prefixes, or use etcdscope copy`;
   try {
-    return parseKeyFile(await readInput(operand, io, { bytes: keyFileBytesMax, tooLarge }));
+    return parseKeyFile(await readInput(operand, io, { bytes: keyFileBytesMax, tooLarge }), allowsEmpty);
   } catch (error) {
     io.signal.throwIfAborted();
     throw new ExpectedError(`${inputName(operand)}: ${errorMessage(error)}`);

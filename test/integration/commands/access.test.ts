@@ -168,6 +168,10 @@ async function testRoles(t: TestContext, { etcd, run, json }: Shell): Promise<vo
       run('put other 1 --dry-run --user ann:hunter3'),
       /other may not be changed by this user/u,
     );
+    await assert.rejects(
+      run(`del /c --prefix --snapshot ${etcd.directory}/ann.db --yes --user ann:hunter3`),
+      /only root may save a snapshot/u,
+    );
     await assert.rejects(run('du --user ann:hunter3'), /Give du a PREFIX .* such as \/$/u);
     assert.match(await asRoot('role grant-permission app read /pub/* --dry-run'), /▲ \* is part of the key/u);
     await assert.rejects(putAsAnn('/d'), /permission denied/u);

@@ -263,11 +263,19 @@ const cases: Readonly<Record<string, (stage: Stage) => Promise<void>>> = {
     await assert.rejects(stage.run('import ~/events.json --yes'), /--bypass-kubernetes/u);
     assert.deepEqual(await stage.read(), secret);
   },
+  'slips with directories and escapes get a hint': async (stage) => {
+    await stage.reset({ '/d/': '1', '/d/a ': '2' });
+    await assert.rejects(stage.run('cp /d /e --dry-run'), /2 keys below \/d\/.*--prefix/u);
+    assert.match((await stage.run('mv /d/ /e --prefix --dry-run')).stdout, /▲ .*\/d\/a would become \/ea/u);
+    assert.match((await stage.run('del /d/ --prefix --dry-run')).stdout, /- \/d\/\n/u);
+    assert.match((await stage.run('get /d/a\\x20')).stderr, /--hex 2f642f6120\n/u);
+    await assert.rejects(stage.run('del /d/a\\x20 --yes'), /--hex 2f642f6120/u);
+  },
   'export writes what etcdctl prints, and import reads all three kinds of file': async (stage) => {
     await stage.reset(odd);
     const file = (name: string) => path.join(stage.directory, name);
     await stage.run('export  ~/all.json');
-    await assert.rejects(stage.run('export /a ~/all.json'), /exists already/u);
+    await assert.rejects(stage.run('export /a ~/all.json'), /exists already.*--overwrite/u);
     assert.equal((await stat(file('all.json'))).mode & 0o777, 0o600);
     const theirs = await stage.etcd.etcdctl('get', '', '--prefix', '-w', 'json');
     const listKvs = (text: string) =>
@@ -286,6 +294,11 @@ const cases: Readonly<Record<string, (stage: Stage) => Promise<void>>> = {
       await stage.etcd.etcdctl('get', '', '--prefix', '--keys-only', '-w', 'json'),
     );
     await assert.rejects(stage.run('import ~/names.json --yes'), /--keys-only/u);
+    await stage.reset({});
+    await stage.run('import ~/names.json --empty-values --yes');
+    assert.equal((await stage.read())['/kept'], '');
+    await writeFile(file('masked.json'), '{"revision":1,"kvs":[{"key":"a","masked":true}]}');
+    await assert.rejects(stage.run('import ~/masked.json --empty-values --yes'), /masked secret/u);
     await writeFile(file('cut.json'), theirs.slice(0, -20));
     await assert.rejects(stage.run('import ~/cut.json --yes'), /no complete JSON/u);
   },
