@@ -6,6 +6,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
+import { ctlCommand } from '../../source/commands/etcdctl/command.js';
+import { utlCommand } from '../../source/commands/etcdutl/command.js';
 import { bytes, clientOf } from '../support/etcd/connect.js';
 import { haveEtcd } from '../support/etcd/etcd-binaries.js';
 import { type RunningEtcd, startEtcd } from '../support/etcd/start-etcd.js';
@@ -232,7 +234,9 @@ test('the examples in every --help work when they are pasted', async (t) => {
   assert.ok(names.length >= 20, names.join());
   for (const name of names) {
     const help = (await run(`etcdscope ${name} --help`)).stdout;
-    const examples = examplesOf(help);
+    // The help of a drop-in has the sections of etcdctl's, and so its examples are only in the manual.
+    const dropIn = [ctlCommand, utlCommand].find((command) => command.name === name);
+    const examples = dropIn?.examples.map(({ line }) => line) ?? examplesOf(help);
     assert.notEqual(examples.length, 0, `${name} has no example`);
     for (const example of examples.filter((line) => !isElsewhere(line))) {
       await undoEarlierExamples(example, { directory, etcd });
