@@ -160,6 +160,18 @@ async function loadFlagsBeforeCommand(argv: readonly string[]): Promise<readonly
   return [formatFlag, ...commands.flatMap(({ flags }) => flags), ...own];
 }
 
+/** Old guides still have the commands of etcdctl for the v2 API. */
+const v2Successors: ReadonlyMap<string, string> = new Map([
+  ['ls', 'tree'],
+  ['set', 'put'],
+  ['mk', 'put --if-revision 0'],
+  ['update', 'put'],
+  ['rm', 'del'],
+  ['rmdir', 'del --prefix'],
+  ['cluster-health', 'health'],
+  ['backup', 'snapshot save'],
+]);
+
 async function loadCommand(name: string | undefined): Promise<Command> {
   if (name === undefined) {
     return loadInspector();
@@ -171,7 +183,9 @@ async function loadCommand(name: string | undefined): Promise<Command> {
   if (command === undefined) {
     const names = commandEntries.flatMap((entry) => [entry.name, ...entry.aliases]);
     const near = findNearestWord(name, names);
-    const hint = near === undefined ? 'see etcdscope --help for all commands' : `did you mean ${near}?`;
+    const guess = near === undefined ? 'see etcdscope --help for all commands' : `did you mean ${near}?`;
+    const successor = v2Successors.get(name);
+    const hint = successor === undefined ? guess : `it is from etcd's v2 API, use etcdscope ${successor}`;
     throw new UsageError(`unknown command ${JSON.stringify(name)}; ${hint}`);
   }
   return command;
