@@ -13,7 +13,7 @@ import { keyText } from '../../base/text/safe-text.js';
 import type { RefusedPlan } from '../plans/plan.js';
 import { cautionCheck, checkWrite } from '../plans/plan-checks.js';
 import type { RequestDraft } from '../prepare/prepare-request.js';
-import { countDeletion } from './delete-plan.js';
+import { countDeletion, manyKeys } from './delete-plan.js';
 import { KeyGuard } from './key-guard.js';
 import type { KeysPorts } from './read-keys.js';
 import { describeSelection, type KeySelection, selectKey } from './selection.js';
@@ -32,6 +32,7 @@ export async function draftTxn(
   const guard = new KeyGuard(undefined);
   const texts = new Map<RequestOp, string>();
   let deletesKubernetes = false;
+  const risks: string[] = [];
   for (const request of [...success, ...failure]) {
     const { requestPut: put, requestDeleteRange: deletion, requestRange: range } = request;
     if (put !== undefined) {
@@ -44,8 +45,9 @@ export async function draftTxn(
         return counted;
       }
       deletesKubernetes ||= counted.kind === 'counted' && counted.isKubernetes;
-      const count = formatCount(counted.kind === 'counted' ? counted.count : 0, 'key');
-      texts.set(request, `delete ${count} ${describeSelection(selection)}`);
+      const count = counted.kind === 'counted' ? counted.count : 0;
+      risks.push(...listRisks(selection, count));
+      texts.set(request, `delete ${formatCount(count, 'key')} ${describeSelection(selection)}`);
     } else if (range !== undefined) {
       texts.set(request, `get keys ${describeSelection(toSelection(range))}`);
     }
@@ -57,10 +59,10 @@ export async function draftTxn(
   const list = (branch: readonly RequestOp[]): string =>
     branch.map((each) => texts.get(each)).join('; ') || 'nothing';
   const onlyDeletes = [...success, ...failure].every(({ requestPut }) => requestPut === undefined);
-  const cautions =
-    verdict.isKubernetes || deletesKubernetes
-      ? [cautionCheck('this bypasses the API server, which can stop controllers')]
-      : [];
+  if (verdict.isKubernetes || deletesKubernetes) {
+    risks.push('this bypasses the API server, which can stop controllers');
+  }
+  const cautions = Array.from(new Set(risks), cautionCheck);
   return {
     action: 'txn',
     title: `Transaction of ${formatCount(texts.size, 'request')}`,
@@ -80,6 +82,15 @@ export async function draftTxn(
       return { outcome: 'done', message: `${ran} at rev ${formatNumber(header?.revision ?? 0)}` };
     },
   };
+}
+
+function listRisks({ from, to }: KeySelection, count: number): readonly string[] {
+  return [
+    ...(from === '' && to === endOfKeys ? ['this deletes every key of the cluster'] : []),
+    ...(count >= manyKeys
+      ? ['no snapshot is saved first; etcdscope del can save one, and deletes in batches']
+      : []),
+  ];
 }
 
 function describePut({ key, value, ignoreValue, lease }: PutRequest): string {
