@@ -55,7 +55,12 @@ export interface WriteFacts {
  */
 export type WritePlanResult =
   | Extract<PlanResult, { kind: 'plan' }>
-  | { readonly kind: 'refused'; readonly reason: string; readonly mayBypass: boolean }
+  | {
+      readonly kind: 'refused';
+      readonly reason: string;
+      readonly mayBypass: boolean;
+      readonly isNeedless?: true;
+    }
   | { readonly kind: 'conflict'; readonly found: KeyValue | undefined };
 
 /** Refuses a write that no flag can force. */
@@ -80,7 +85,12 @@ export function planWrite(request: WriteRequest, facts: WriteFacts): WritePlanRe
     return refuseWrite(`the key does not exist${suggestHex(request.key)}`);
   }
   if (isSame(request, current)) {
-    return refuseWrite('the value is the same; there is nothing to write');
+    return {
+      kind: 'refused',
+      reason: 'the value is the same; there is nothing to write',
+      mayBypass: false,
+      isNeedless: true,
+    };
   }
   const step = buildWriteStep(request, current);
   return {

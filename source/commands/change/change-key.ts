@@ -86,6 +86,9 @@ async function planAndRunWrite(
     case 'plan':
       return confirmAndRunPlan(client, planned, target, invocation);
     case 'refused': {
+      if (planned.isNeedless) {
+        return confirmAndRunPlan(client, { kind: 'needless', reason: planned.reason }, target, invocation);
+      }
       const override = planned.mayBypass ? ' To change it anyway, add --bypass-kubernetes.' : '';
       throw new ExpectedError(`${planned.reason}${override}`);
     }

@@ -263,6 +263,17 @@ const cases: Readonly<Record<string, (stage: Stage) => Promise<void>>> = {
     await assert.rejects(stage.run('import ~/events.json --yes'), /--bypass-kubernetes/u);
     assert.deepEqual(await stage.read(), secret);
   },
+  'a put of the same value succeeds, and writes nothing': async (stage) => {
+    await stage.reset({ '/a': '1' });
+    assert.equal((await stage.run('put /a 1 --yes')).code, 0);
+    assert.equal((await stage.client.kv.range({ key: bytes('/a') })).kvs[0]?.version, 1);
+  },
+  'a transaction that deletes all keys gets the cautions of del': async (stage) => {
+    await stage.reset(numbered('/a/', 1_000));
+    const words = ['txn', '--dry-run', `--endpoints=${stage.etcd.endpoints[0]}`];
+    const { stdout, stderr } = await runProgram(words, { stdin: '\ndel "" --prefix\n\n\n' });
+    assert.match(stdout + stderr, /▲ this deletes every key.*▲ no snapshot/su);
+  },
   'slips with directories and escapes get a hint': async (stage) => {
     await stage.reset({ '/d/': '1', '/d/a ': '2' });
     await assert.rejects(stage.run('cp /d /e --dry-run'), /2 keys below \/d\/.*--prefix/u);
