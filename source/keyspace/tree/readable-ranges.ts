@@ -1,4 +1,4 @@
-import { type RangeRequest, RangeResponse } from '../../../proto/generated/etcdserverpb.js';
+import type { RangeRequest, RangeResponse } from '../../../proto/generated/etcdserverpb.js';
 import { rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
 import type { Grant } from '../../etcd/client/errors.js';
 import { joinGrants, spanOf } from '../../etcd/client/granted-keys.js';
@@ -29,10 +29,11 @@ export async function readGrantedParts(
   const header = responses[0]?.header;
   return requests.map(({ limit }, index) => {
     const own = responses.splice(0, parts[index]?.length);
-    return RangeResponse.create({
+    return {
       header,
+      more: false,
       kvs: own.flatMap(({ kvs }) => kvs).slice(0, limit),
       count: own.reduce((sum, { count }) => sum + count, 0),
-    });
+    };
   });
 }
