@@ -77,19 +77,19 @@ describe('a key that does nothing', () => {
   });
 
   test('says that it needs --write, and offers no pane that has no tab', () => {
-    const explain = (state: AppState, key: string) => spokenLines(pressKeys(state, '1', key).state)[1];
+    const explain = (state: AppState, key: string) => spokenLines(pressKeys(state, '3', key).state)[1];
     assert.equal(
       explain(readOnly, 'delete'),
-      'Notice: Del does nothing in Keys. In Value (2): delete the key (needs --write). In Members (4): remove the selected member (needs --write).',
+      'Notice: Del does nothing in Watch. It works in Keys (1) (needs --write), Value (2) (needs --write) and Members (4) (needs --write).',
     );
     assert.doesNotMatch(explain(writable, 'delete') ?? '', /--write/u);
-    assert.equal(explain(empty, 'O'), 'Notice: O does nothing in Keys. ? shows all keys.');
+    assert.equal(explain(empty, 'O'), 'Notice: O does nothing in Watch. ? shows all keys.');
   });
 
   test('is explained until the next key, and hides no notice', async () => {
     await withScreen({ client: new FakeClient(demoCluster).up(), notes: ['A note.'] }, async (screen) => {
-      await screen.press('1', 'delete');
-      assert.match(screen.frame, /▲ Del does nothing in Keys\. In Value \(2\)[\s\S]*A note\./u);
+      await screen.press('3', 'delete');
+      assert.match(screen.frame, /▲ Del does nothing in Watch\. It works in Keys \(1\)[\s\S]*A note\./u);
       await screen.press('2');
       assert.doesNotMatch(screen.frame, /does nothing/u);
       assert.match(screen.frame, /A note\./u);
