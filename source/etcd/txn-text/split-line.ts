@@ -1,4 +1,5 @@
 import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
+import { hasPrivateKey } from '../../base/text/private-key.js';
 import { RequestTextError } from './text-error.js';
 
 const shortEscapes: Readonly<Record<string, string>> = {
@@ -45,7 +46,10 @@ function decodeEscape(code: string): ByteString {
 }
 
 /** The text of a line for a message. */
-export const showLine = (line: ByteString): string => Buffer.from(line, 'latin1').toString();
+export const showLine = (line: ByteString): string =>
+  hasPrivateKey(line)
+    ? '(a line with a private key; write -- before a value that begins with -)'
+    : Buffer.from(line, 'latin1').toString();
 
 /** Parses as Go's `strconv.ParseInt` does. undefined for anything but a 64-bit integer. */
 export function parseInt64(text: string, radix: 10 | 16): bigint | undefined {
