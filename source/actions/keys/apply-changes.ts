@@ -25,6 +25,8 @@ export interface ChangeWork {
   readonly list: (ports: KeysPorts) => AsyncIterable<readonly KeyChange[]>;
   /** Counts the keys that are left although all changes were made. */
   readonly countLeft?: (ports: KeysPorts) => Promise<number>;
+  /** Names keys that the plan leaves out. The step then fails after its changes, so that a script notices. */
+  readonly shortfall?: string | undefined;
   /** True to return the deleted keys with their values. */
   readonly keepsDeleted?: boolean;
 }
@@ -93,9 +95,13 @@ class ChangeRun {
   async run(): Promise<KeysOutcome> {
     try {
       await this.#applyAll();
-      return this.#skipped > 0
-        ? this.#end('failed', this.#describeSkipped())
-        : this.#end('done', await this.#describeLeft());
+      const { shortfall } = this.#work;
+      if (this.#skipped > 0) {
+        return this.#end('failed', this.#describeSkipped());
+      }
+      return shortfall === undefined
+        ? this.#end('done', await this.#describeLeft())
+        : this.#end('failed', `; ${shortfall}`);
     } catch (error) {
       const mayBeApplied = error instanceof UnknownOutcomeError;
       if (this.#stop.aborted) {

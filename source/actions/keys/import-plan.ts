@@ -59,8 +59,9 @@ export async function prepareImport(
   }
   const count = tally.total - tally.same;
   if (count === 0) {
-    const leftOut = expired === 0 ? '' : `; ${describeExpired(expired)}`;
-    return { kind: 'needless', reason: `the cluster has the values of ${name} already${leftOut}` };
+    return expired === 0
+      ? { kind: 'needless', reason: `the cluster has the values of ${name} already` }
+      : refusePlan(describeExpired(expired));
   }
   const [verdict, evidence] = await Promise.all([guard.judge(ports, bypasses), collectPlanEvidence(ports)]);
   if ('reason' in verdict) {
@@ -69,7 +70,8 @@ export async function prepareImport(
   if (evidence.clusterId === undefined) {
     return refusePlan(describeMissingMembers(evidence));
   }
-  const work = { change: 'import', revision, count, details: { file: name } } as const;
+  const shortfall = expired === 0 ? undefined : describeExpired(expired);
+  const work = { change: 'import', revision, count, details: { file: name }, shortfall } as const;
   return {
     kind: 'plan',
     plan: {
@@ -153,7 +155,7 @@ async function describeUndo(
     return { undo: 'Delete the keys again.', undoCommands: [createKeysCommand('del', [shared], '--prefix')] };
   }
   return {
-    undo: `Until rev ${formatNumber(revision)} is compacted: list the new keys to delete them, and bring back the old ones.`,
+    undo: tally.describeUndo(revision),
     undoCommands: [
       createKeysCommand('diff', [shared], '--prefix', '--from', String(revision)),
       ...tally.listRestoreCommands(revision),

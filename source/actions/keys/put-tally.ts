@@ -75,6 +75,7 @@ export class PutTally {
   leased = 0;
   bytes = 0;
   firstReplaced: ByteString | undefined;
+  readonly #replacedKeys: ByteString[] = [];
   #replacedPrefix: ByteString | undefined;
   readonly #createdLines: string[] = [];
   readonly #replacedLines: string[] = [];
@@ -104,6 +105,7 @@ export class PutTally {
     this.firstReplaced ??= key;
     this.#replacedPrefix = key.slice(0, commonPrefixLength(key, this.#replacedPrefix ?? key));
     if (this.replaced <= previewKeysMax) {
+      this.#replacedKeys.push(key);
       const isSecret = isSecretValue(source, value) || isSecretValue(key, found.value);
       const diff = isSecret ? ['(a secret, masked)'] : previewLines(found.value, value);
       this.#replacedLines.push(
@@ -136,13 +138,21 @@ export class PutTally {
     return worst.slice(0, 1);
   }
 
+  /** Says how to undo the puts into a target that had keys. */
+  describeUndo(revision: number): string {
+    const undo = `Until rev ${formatNumber(revision)} is compacted: list the new keys to delete them, and bring back the old ones.`;
+    return this.replaced <= previewKeysMax
+      ? undo
+      : `${undo} That import also reverts later writes to other keys of its prefix: read its plan.`;
+  }
+
   /** Returns the commands that put the replaced values back, until the revision is compacted. */
   listRestoreCommands(revision: number): readonly TypedCommand[] {
     const file = `before-${revision}.json`;
-    return this.#replacedPrefix === undefined
-      ? []
+    return this.replaced <= previewKeysMax
+      ? this.#replacedKeys.map((key) => createKeysCommand('put', [key], '--from-revision', String(revision)))
       : [
-          createKeysCommand('export', [this.#replacedPrefix], file, '--rev', String(revision)),
+          createKeysCommand('export', [this.#replacedPrefix ?? ''], file, '--rev', String(revision)),
           createKeysCommand('import', [], file),
         ];
   }

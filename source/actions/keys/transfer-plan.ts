@@ -86,6 +86,7 @@ export async function prepareTransfer(
         ...checkWrite(evidence, false),
         ...tally.checkRoom(evidence, change),
         ...checkSlashes(request),
+        ...(await checkNeighbours(ports, transfer)),
         ...(tally.replaced === 0
           ? []
           : [cautionCheck(`this replaces ${formatCount(tally.replaced, 'existing value')}`)]),
@@ -114,6 +115,21 @@ async function explainMissing({ client, signal }: KeysPorts, source: KeySelectio
     ? `; for the ${formatCount(below.count, 'key')} below ${nameKey(directory)}, end both names with / and add --prefix`
     : '';
   return describeMissing(source) + hint;
+}
+
+/** `/app` also takes `/app2/`. */
+async function checkNeighbours(
+  { client, signal }: KeysPorts,
+  { source: { kind, from }, revision, count }: Transfer,
+): Promise<readonly PlanCheck[]> {
+  if (kind !== 'prefix' || from === '' || from.endsWith('/')) {
+    return [];
+  }
+  const below = (await countSelected(client, selectPrefix(`${from}/`), signal, revision)).count;
+  const others = `${formatCount(count - below, 'key')} outside the directory ${nameKey(from)}/`;
+  return below === 0 || below === count
+    ? []
+    : [cautionCheck(`the prefix does not end with /, so it also takes ${others}`)];
 }
 
 function checkSlashes({ source: { kind, from }, target }: TransferRequest): readonly PlanCheck[] {
@@ -236,7 +252,7 @@ async function describeUndo(
   }
   const rev = ['--rev', String(revision)];
   return {
-    undo: `Until rev ${formatNumber(revision)} is compacted: list the new keys to delete them, and bring back the old ones.`,
+    undo: tally.describeUndo(revision),
     undoCommands: [
       createKeysCommand('diff', [target], ...flags, '--from', String(revision)),
       ...(change === 'move' ? [createKeysCommand('undelete', [source.from], ...flags, ...rev)] : []),

@@ -230,6 +230,35 @@ const cases: Readonly<Record<string, (stage: Stage) => Promise<void>>> = {
       assert.deepEqual(await stage.read(), keys, line);
     }
   },
+  'the undo of a copy leaves later writes to similar keys': async (stage) => {
+    await stage.reset({ '/a/c1': 'new', '/b/c1': 'old', '/b/c10': 'old', '/a2/x': '1' });
+    assert.match(
+      (await stage.run('mv /a /c --prefix --dry-run')).stdout,
+      /▲ .*1 key outside the directory \/a\//u,
+    );
+    const said = await stage.run('cp /a/c1 /b/c1 --overwrite --yes');
+    await stage.client.kv.put({ key: bytes('/b/c10'), value: bytes('later') });
+    await stage.undo(said);
+    assert.deepEqual(await stage.read(), { '/a/c1': 'new', '/b/c1': 'old', '/b/c10': 'later', '/a2/x': '1' });
+  },
+  'an import that leaves out a key fails after it has written the others': async (stage) => {
+    await stage.reset({ '/a/kept': '1' });
+    await stage.run('put /a/leased 1 --ttl 10m --yes');
+    await stage.run('export /a/ ~/partly.json');
+    await stage.client.lease.revoke((await stage.readLease('/a/leased')) ?? 0n);
+    await stage.reset({});
+    await assert.rejects(stage.run('import ~/partly.json --yes'), /1 key imported; left out/u);
+    assert.deepEqual(await stage.read(), { '/a/kept': '1' });
+    await assert.rejects(stage.run('import ~/partly.json --yes'), /lacks the lease/u);
+  },
+  'a refused line of a transaction does not show its private key': async (stage) => {
+    const stdin = '\nput /k "-----BEGIN PRIVATE KEY-----\\nMIICsecretMIICsecretMIICsecret"\n\n\n';
+    const { stderr } = await runProgram(['txn', '--dry-run', `--endpoints=${stage.etcd.endpoints[0]}`], {
+      stdin,
+    });
+    assert.match(stderr, /a line with a private key/u);
+    assert.doesNotMatch(stderr, /MIIC/u);
+  },
   'leases follow a key through put --ttl, cp, mv, export and import': async (stage) => {
     await stage.reset({});
     await stage.run('put /a/x 1 --ttl 10m --yes');
