@@ -72,10 +72,14 @@ test('watchers that do not read cost little, lose no event, and do not delay oth
   };
   // As in etcd, the newest log entries stay in memory.
   const usual = await growth('v');
+  // The server may read the first puts before it has accepted a watcher's connection.
+  const now = await client.call(KVService.range, { key: bytes('w') });
+  assert.ok('response' in now && now.response.header !== undefined);
+  const next = now.response.header.revision + 1;
   const watchers = await Promise.all(
-    Array.from({ length: slowWatchers }, () => watchEverything(member.address, 0)),
+    Array.from({ length: slowWatchers }, () => watchEverything(member.address, next)),
   );
-  const vanishing = await watchEverything(member.address, 0);
+  const vanishing = await watchEverything(member.address, next);
   const held = (await growth('w')) - usual;
   const untaken = events * valueBytes * (slowWatchers + 1);
   t.diagnostic(
