@@ -107,7 +107,7 @@ test('nothing is begun while a gate is closed', async (t) => {
     assert.match(refused.stderr, reason);
   };
   await refusedFor(/give either --snapshot FILE or --no-snapshot/u);
-  await refusedFor(/--snapshot can only be set once/u, '--snapshot', 'a.db', '--no-snapshot');
+  await refusedFor(/give either --snapshot FILE or --no-snapshot/u, '--snapshot', 'a.db', '--no-snapshot');
   await refusedFor(/--keep "soon": give a number of revisions or a time/u, '--no-snapshot', '--keep', 'soon');
   await refusedFor(/The revision at .* is not known/u, '--no-snapshot', '--keep', '1h');
   const nowhere = path.join(directory, 'missing', 'before.db');
