@@ -1,6 +1,7 @@
 import type { RangeRequest } from '../../../../proto/generated/etcdserverpb.js';
-import { endOfKeys, fromBytes, keyAfter, prefixEnd } from '../../../base/bytes/byte-string.js';
+import { fromBytes, prefixEnd } from '../../../base/bytes/byte-string.js';
 import { keyText } from '../../../base/text/safe-text.js';
+import { spanOf } from '../../../etcd/client/granted-keys.js';
 import { isDenied } from '../../../etcd/client/read-failure.js';
 import { knownRoots } from '../../../kubernetes/codec/resources.js';
 import { RegistryProbe } from '../../../kubernetes/objects/registry-probe.js';
@@ -21,8 +22,7 @@ export async function confirmRegistryWrites(
   const roots = [...knownRoots, cluster.settings.host?.registryRoot ?? []].flat();
 
   async function isInRegistry(range: KeyRange): Promise<boolean> {
-    const [from, end] = [fromBytes(range.key), fromBytes(range.rangeEnd)];
-    const to = end === '' ? keyAfter(from) : end === '\0' ? endOfKeys : end;
+    const [from, to] = [fromBytes(range.key), spanOf(range).to];
     for (const root of roots.filter((each) => from < prefixEnd(each) && each < to)) {
       if (await probe.hasApiServer(root)) {
         return true;
