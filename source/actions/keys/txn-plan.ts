@@ -10,6 +10,7 @@ import {
 import { endOfKeys, fromBytes } from '../../base/bytes/byte-string.js';
 import { byteSize, formatCount, formatNumber, hexLease } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
+import { spanOf } from '../../etcd/client/granted-keys.js';
 import type { RefusedPlan } from '../plans/plan.js';
 import { cautionCheck, checkWrite } from '../plans/plan-checks.js';
 import type { RequestDraft } from '../prepare/prepare-request.js';
@@ -99,10 +100,7 @@ function describePut({ key, value, ignoreValue, lease }: PutRequest): string {
 }
 
 function toSelection({ key, rangeEnd }: Pick<DeleteRangeRequest, 'key' | 'rangeEnd'>): KeySelection {
-  const [from, end] = [fromBytes(key), fromBytes(rangeEnd)];
-  return end === ''
-    ? selectKey(from)
-    : { kind: 'range', from: from === '\0' ? '' : from, to: end === '\0' ? endOfKeys : end };
+  return rangeEnd.length === 0 ? selectKey(fromBytes(key)) : { kind: 'range', ...spanOf({ key, rangeEnd }) };
 }
 
 function describeComparison({ key, target, result, value, lease, ...numbers }: Compare): string {
