@@ -10,8 +10,12 @@ import { type Facts, Row } from './solver/facts.js';
 import { Flag } from './solver/program.js';
 import { no, yes } from './solver/truth.js';
 
-/** Returns false if the newest values of a backup are not those that the log put before it. */
-export function sharesLoggedPuts(facts: Facts, backup: Backup, base: Base): boolean {
+/**
+ * Returns false if the newest values of a backup are not those that the log put before it. The log's first puts may have
+ * been refused, or may have lost against a write before it.
+ * @param isAfterRestore true if there is a discarded history: those puts then count, too, unless another one is shared
+ */
+export function sharesLoggedPuts(facts: Facts, backup: Backup, base: Base, isAfterRestore: boolean): boolean {
   const { program } = facts;
   const position = program.positionOf(base.index);
   const verdicts = base.keys
@@ -27,9 +31,9 @@ export function sharesLoggedPuts(facts: Facts, backup: Backup, base: Base): bool
       );
       return { isShared, mayBeLogged: puts.length > 0, isLogged: mod > facts.high.get(0) };
     });
-  const isAnyShared = verdicts.some(({ isShared }) => isShared);
+  const isDoubted = isAfterRestore && !verdicts.some(({ isShared }) => isShared);
   return verdicts.every(
-    ({ isShared, mayBeLogged, isLogged }) => isShared || !(isAnyShared ? isLogged : mayBeLogged),
+    ({ isShared, mayBeLogged, isLogged }) => isShared || !(isDoubted ? mayBeLogged : isLogged),
   );
 }
 

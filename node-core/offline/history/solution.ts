@@ -147,7 +147,7 @@ export function* solve(evidence: Evidence): Steps<Solution | undefined> {
       if (solution === undefined) {
         continue;
       }
-      if (!continuesBase(solution.facts, base)) {
+      if (!continuesBase(solution.facts, base, evidence)) {
         break;
       }
       return (solution.needsDialect ? yield* solveByDialects(evidence, assumed) : undefined) ?? solution;
@@ -156,7 +156,7 @@ export function* solve(evidence: Evidence): Steps<Solution | undefined> {
   return undefined;
 }
 
-function continuesBase(facts: Facts, base: NamedBase | undefined): boolean {
+function continuesBase(facts: Facts, base: NamedBase | undefined, { beginsWithRestore }: Evidence): boolean {
   if (base?.backup === undefined) {
     return true;
   }
@@ -166,7 +166,7 @@ function continuesBase(facts: Facts, base: NamedBase | undefined): boolean {
   }
   return base.isRestored === true
     ? !mayReplaceWrites(facts, base.backup, base)
-    : sharesLoggedPuts(facts, base.backup, base);
+    : sharesLoggedPuts(facts, base.backup, base, beginsWithRestore);
 }
 
 /** The member's own dialects may fail after an upgrade. Only a replay from a base would show that. */

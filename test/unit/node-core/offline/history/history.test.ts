@@ -16,6 +16,7 @@ import {
   PutRequest,
   RequestOp,
   ResponseHeader,
+  TxnRequest,
 } from '../../../../../proto/generated/etcdserverpb.js';
 import { seededRandom } from '../../../../support/seeded-random.js';
 import { auditChanges, everything } from './audit.js';
@@ -23,6 +24,7 @@ import { Clients, kubernetesHabits } from './clients.js';
 import { RecordedCluster, RecordedLog } from './recorded-cluster.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdscope-history-'));
+const alarm = { memberID: 1n, alarm: AlarmType.NOSPACE };
 const clusters: RecordedCluster[] = [];
 after(async () => {
   rmSync(directory, { recursive: true });
@@ -146,8 +148,42 @@ describe('a backup of a history that a restore has discarded', () => {
   });
 });
 
+describe('a backup right after the beginning of the log', () => {
+  const other = PutRequest.create({ key: Buffer.from('/rest'), value: Buffer.from('other') });
+  const compare = [Compare.create({ key: other.key, target: Compare_CompareTarget.MOD, modRevision: 2 })];
+  for (const [name, before, failing] of [
+    ['an alarm refused', { alarm: { ...alarm, action: AlarmAction.ACTIVATE } }, { put: other }],
+    [
+      'lost a race',
+      {},
+      { txn: TxnRequest.create({ compare, success: [RequestOp.create({ requestPut: other })] }) },
+    ],
+  ] as const) {
+    test(`is a base although the log has a put that ${name}`, async () => {
+      const cluster = createCluster();
+      const backup = join(directory, `${name}.db`);
+      put(cluster, '/rest', 'first');
+      put(cluster, '/rest', 'old');
+      cluster.apply(before);
+      cluster.apply(failing);
+      const index = cluster.entries.length;
+      cluster.apply({ alarm: { ...alarm, action: AlarmAction.DEACTIVATE } });
+      await cluster.saveBackup(backup);
+      put(cluster, '/rest', 'new');
+      compact(cluster);
+      const result = await open(cluster, new RecordedLog(cluster, index), [backup]).range({
+        key: other.key,
+        revision: 3,
+      });
+      assert.deepEqual(
+        result?.response.kvs.map(({ value }) => fromBytes(value)),
+        ['old'],
+      );
+    });
+  }
+});
+
 describe('a backup of etcd 3.4, whose index lags,', () => {
-  const alarm = { memberID: 1n, alarm: AlarmType.NOSPACE };
   for (const [name, before, lease, after] of [
     ['grant of a lease', { leaseRevoke: { id: 7n } }, 7n, { leaseGrant: { id: 7n, ttl: 60 } }],
     [
