@@ -280,8 +280,10 @@ export class Clients {
     const leases = isExotic ? [...this.#leases, 3n] : this.#leases.slice(-1);
     const lease =
       !ignoreLease && leases.length > 0 && chance(5 * Math.min(this.#habits.leases, 8)) ? pick(leases) : 0n;
+    // An API server invents no guards.
+    const unique = `${this.#habits.invented === 0 ? 'k8s\0' : ''}${this.#id}`;
     const value = Buffer.from(
-      ignoreValue ? '' : chance(this.#habits.sameValues) ? `same ${below(2)}` : `${this.#id}`,
+      ignoreValue ? '' : chance(this.#habits.sameValues) ? `same ${below(2)}` : unique,
     );
     return RequestOp.create({
       requestPut: PutRequest.create({ key, value, lease, ignoreValue, ignoreLease }),

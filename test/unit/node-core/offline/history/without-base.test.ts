@@ -46,12 +46,23 @@ class Scene {
   }
 
   /** Writes as an API server. Without a guard it wins. */
-  write(name: string, { lease = 0n, guard = this.cluster.keys.get(name)?.modRevision ?? 0 } = {}): void {
+  write(
+    name: string,
+    {
+      lease = 0n,
+      guard = this.cluster.keys.get(name)?.modRevision ?? 0,
+      prefix = 'k8s\0',
+      username = '',
+    } = {},
+  ): void {
     const key = Buffer.from(name);
-    const value = Buffer.from(`${this.cluster.entries.length}`);
+    const value = Buffer.from(`${prefix}${this.cluster.entries.length}`);
     const compare = [Compare.create({ key, target: Compare_CompareTarget.MOD, modRevision: guard })];
     const success = [RequestOp.create({ requestPut: PutRequest.create({ key, value, lease }) })];
-    this.cluster.apply({ txn: { compare, success, failure: [] } });
+    this.cluster.apply({
+      txn: { compare, success, failure: [] },
+      header: { id: 1n, username, authRevision: 0 },
+    });
   }
 
   renew(count: number): void {
@@ -142,6 +153,22 @@ describe('a history without a base', () => {
     scene.renew(4);
     assert.equal(await scene.countMissingAfter(revision), 2);
   });
+
+  for (const [name, put, guess] of [
+    ['a client that stores no objects', { prefix: '' }, { prefix: '' }],
+    ['another user than the API server', {}, { username: 'admin' }],
+  ] as const) {
+    test(`does not for ${name}, whose only invented guard is off by one`, async (t) => {
+      const scene = new Scene(t);
+      scene.renew(120);
+      const { revision } = scene.cluster;
+      scene.revoke(BigInt(oldLeaseCount));
+      scene.write('/leases/0', put);
+      scene.write('/leases/0', { ...guess, guard: revision + 1 });
+      scene.renew(4);
+      assert.equal(await scene.countMissingAfter(revision), 2);
+    });
+  }
 
   test('assumes no revision next to a repeated request that won, although an empty lease evens the count', (t) => {
     const scene = new Scene(t);
