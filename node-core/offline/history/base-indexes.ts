@@ -9,7 +9,11 @@ import {
 } from '../../../proto/generated/etcdserverpb.js';
 import { decodeProposal } from '../../server/proposals/proposal-codec.js';
 import { AlarmStore } from '../../storage/alarm/alarm-store.js';
+import { AuthStore } from '../../storage/auth/auth-store.js';
+import { noTokens } from '../../storage/auth/no-tokens.js';
+import { FileBackend } from '../open/file-backend.js';
 import type { Backup } from './backups.js';
+import { replayAuthEntry } from './solver/admission.js';
 import type { Base } from './solver/base.js';
 import { Op, type Program } from './solver/program.js';
 
@@ -49,7 +53,16 @@ export function listBaseIndexes(program: Program, { backend }: Backup, base: Bas
       if (action !== AlarmAction.GET) {
         note(`${alarm} ${memberID}`, isRaised === (action === AlarmAction.ACTIVATE));
       }
+    } else if (rule !== undefined && lacksAuthEntry(base, program.readEntry(step).data)) {
+      break;
     }
   }
   return indexes;
+}
+
+function lacksAuthEntry({ database }: Base, data: Uint8Array): boolean {
+  const auth = new AuthStore(new FileBackend({ database }), noTokens);
+  const { revision, isEnabled } = auth;
+  replayAuthEntry(auth, data);
+  return auth.revision !== revision || auth.isEnabled !== isEnabled;
 }

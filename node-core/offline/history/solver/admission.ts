@@ -238,7 +238,8 @@ export class Admission {
   }
 
   #changeRules(step: number): void {
-    const { kind, body, caller } = decodeProposal(this.#program.readEntry(step).data);
+    const { data } = this.#program.readEntry(step);
+    const { kind, body } = decodeProposal(data);
     if (kind === 'alarm') {
       this.#changeAlarms(step, AlarmRequest.decode(body));
       return;
@@ -247,14 +248,8 @@ export class Admission {
       this.#unrestricted = undefined;
     }
     this.#currentGates.clear();
-    const auth = this.#auth;
-    if (auth !== undefined) {
-      // The store keeps views of the request.
-      const copy = new Uint8Array(body);
-      const entry = { index: 0, revision: 0 };
-      unlessMalformed(() =>
-        isAllowed(() => new AuthApplier(auth).apply(kind as AuthKind, copy, caller, entry)),
-      );
+    if (this.#auth !== undefined) {
+      replayAuthEntry(this.#auth, data);
     }
   }
 
@@ -341,6 +336,14 @@ export class Admission {
     const deeply = judge(false);
     return { deeply, shallowly: isTxn && deeply !== yes ? judge(true) : deeply };
   }
+}
+
+/** A request that etcd refuses changes nothing. */
+export function replayAuthEntry(auth: AuthStore, data: Uint8Array): void {
+  // The store keeps views of the request.
+  const { kind, body, caller } = decodeProposal(new Uint8Array(data));
+  const entry = { index: 0, revision: 0 };
+  unlessMalformed(() => isAllowed(() => new AuthApplier(auth).apply(kind as AuthKind, body, caller, entry)));
 }
 
 function isAllowed(check: () => void): boolean {
