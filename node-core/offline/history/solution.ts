@@ -46,7 +46,7 @@ export class Solution implements ValueSources {
   readonly live: LiveKeys;
   readonly cluster: Cluster;
   readonly backups: Backups;
-  readonly baseBackup: Backup | undefined;
+  readonly baseState: NamedBase | undefined;
   readonly base: { readonly revision: number; readonly backup: string | undefined } | undefined;
   /** The revisions of the first and the last exact position. Undefined if there is none. */
   revisions: { readonly oldest: number; readonly newest: number } | undefined;
@@ -62,7 +62,7 @@ export class Solution implements ValueSources {
     this.live = live;
     this.cluster = cluster;
     this.backups = backups;
-    this.baseBackup = base?.backup;
+    this.baseState = base;
     this.base = base && { revision: base.revision, backup: base.backup?.file.path };
   }
 

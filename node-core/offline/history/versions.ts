@@ -4,6 +4,7 @@ import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { emptyBytes } from '../../../proto/wire.js';
 import { fromBytes, toBytes } from '../../formats/schema/byte-string.js';
 import type { Backup, Backups } from './backups.js';
+import type { Base } from './solver/base.js';
 import { type Facts, Row, unknownLease } from './solver/facts.js';
 import { type Cluster, type LiveKeys, readRange } from './solver/live-keys.js';
 import { Flag } from './solver/program.js';
@@ -14,7 +15,7 @@ export interface ValueSources {
   readonly live: LiveKeys;
   readonly cluster: Cluster;
   readonly backups: Backups;
-  readonly baseBackup: Backup | undefined;
+  readonly baseState: (Base & { readonly backup: Backup | undefined }) | undefined;
   /** Caches the names of keys that change again and again. */
   readonly keyBytes: Map<number, Uint8Array>;
 }
@@ -60,7 +61,23 @@ export function describe(sources: ValueSources, row: number): KeyValue {
 /** Returns the value of a row if a file of this host has it. */
 export function readLocalValue(sources: ValueSources, row: number): Uint8Array | undefined {
   const { facts } = sources;
-  return readLoggedValue(facts, row) ?? findInBackups(sources, facts.sourceOf(row))?.value;
+  return (
+    readLoggedValue(facts, row) ??
+    (
+      findInBackups(sources, row, findStoredRevision(sources, row)) ??
+      findInBackups(sources, facts.sourceOf(row))
+    )?.value
+  );
+}
+
+/** A value that has stayed the same across the base is the base's, whichever put before it has made it. */
+function findStoredRevision({ facts, baseState }: ValueSources, row: number): number {
+  if (baseState === undefined) {
+    return facts.modOf(row);
+  }
+  const position = facts.program.positionOf(baseState.index);
+  const spansBase = facts.beginOf(facts.sourceOf(row)) <= position && position < facts.beginOf(row);
+  return spansBase ? baseState.keys.mod.get(facts.key.get(row)) : facts.modOf(row);
 }
 
 const isLoggedPut = (facts: Facts, row: number): boolean =>
@@ -84,8 +101,12 @@ export function readUnplaced(sources: ValueSources, row: number): KeyValue | und
   return value && { ...describe(sources, row), value };
 }
 
-const findInBackups = ({ facts, backups, baseBackup }: ValueSources, row: number): KeyValue | undefined =>
-  facts.modOf(row) === 0 ? undefined : backups.find(copyKey(facts, row), facts.modOf(row), baseBackup);
+const findInBackups = (
+  { facts, backups, baseState }: ValueSources,
+  row: number,
+  revision = facts.modOf(row),
+): KeyValue | undefined =>
+  revision === 0 ? undefined : backups.find(copyKey(facts, row), revision, baseState?.backup);
 
 /** A key-value with a value has its true lease and mod_revision. */
 const isDescribed = (facts: Facts, row: number): boolean =>

@@ -9,6 +9,7 @@ import type { LogHistory } from '../../../../../node-core/offline/history/log-hi
 import {
   AlarmRequest_AlarmAction as AlarmAction,
   AlarmType,
+  AuthUserAddRequest,
   Compare,
   Compare_CompareTarget,
   DeleteRangeRequest,
@@ -183,7 +184,48 @@ describe('a backup right after the beginning of the log', () => {
   }
 });
 
+test("a value that is compared after a base is the backup's, although it is older than the log", async () => {
+  const cluster = createCluster();
+  const backup = join(directory, 'compared.db');
+  const key = Buffer.from('/rest');
+  const keepValue = () => cluster.apply({ put: PutRequest.create({ key, ignoreValue: true }) });
+  put(cluster, '/rest', 'old');
+  keepValue();
+  compact(cluster);
+  await cluster.saveBackup(backup);
+  const { revision } = cluster;
+  keepValue();
+  const compare = [Compare.create({ key, target: Compare_CompareTarget.VALUE, value: Buffer.from('old') })];
+  const [success = [], failure = []] = ['same', 'other'].map((value) => [
+    RequestOp.create({ requestPut: PutRequest.create({ key, value: Buffer.from(value) }) }),
+  ]);
+  cluster.apply({ txn: { compare, success, failure } });
+  put(cluster, '/rest', 'new');
+  compact(cluster);
+  const history = open(cluster, new RecordedLog(cluster, 2), [backup]);
+  const request = { ...everything, fromRevision: revision + 1, toRevision: cluster.revision };
+  assert.deepEqual((await auditChanges(history, cluster, { ...request, values: 'both' })).inexact, []);
+});
+
 describe('a backup of etcd 3.4, whose index lags,', () => {
+  test('lies before a later change of users, although it has the alarms of the entries after that', async () => {
+    const cluster = createCluster();
+    const backup = join(directory, 'users.db');
+    cluster.apply({
+      authUserAdd: AuthUserAddRequest.create({ name: 'root', options: { noPassword: true } }),
+    });
+    cluster.apply({ authRoleAdd: { name: 'root' } });
+    cluster.apply({ authUserGrantRole: { user: 'root', role: 'root' } });
+    put(cluster, '/rest', 'old');
+    await cluster.saveBackup(backup);
+    cluster.apply({ alarm: { ...alarm, action: AlarmAction.ACTIVATE } });
+    cluster.apply({ authEnable: {} });
+    cluster.apply({ alarm: { ...alarm, action: AlarmAction.DEACTIVATE } });
+    put(cluster, '/rest', 'refused');
+    const { base } = await open(cluster, new RecordedLog(cluster, 4), [backup]).reach(0);
+    assert.deepEqual(base, { revision: 2, backup });
+  });
+
   for (const [name, before, lease, after] of [
     ['grant of a lease', { leaseRevoke: { id: 7n } }, 7n, { leaseGrant: { id: 7n, ttl: 60 } }],
     [
