@@ -66,14 +66,19 @@ async function startOnSmallDisk(t: TestContext): Promise<Small> {
   return { child, client: etcd, ballast: path.join(`/proc/${child.pid}/root`, mountPoint, 'ballast') };
 }
 
-/** Fills the disk completely. */
+/** Adds all free space to a file. */
 async function takeRest(file: string): Promise<void> {
-  await run('bash', ['-c', 'cat /dev/zero > "$0" 2>/dev/null || true', file]);
+  await run('bash', ['-c', 'cat /dev/zero >> "$0" 2>/dev/null || true', file]);
 }
 
-/** Puts until one fails. @returns the number of acknowledged puts */
-async function fill({ kv }: EtcdClient): Promise<number> {
+/**
+ * Puts until one fails. The free space is taken before each put, because the member gives back what it had written of a
+ * reservation that failed.
+ * @returns the number of acknowledged puts
+ */
+async function fill({ kv }: EtcdClient, ballast: string): Promise<number> {
   for (let count = 0; count < putsMax; count++) {
+    await takeRest(ballast);
     const wasTaken = await kv.put({ key: Buffer.from(`fill-${count}`), value }, { timeoutMs: 3_000 }).then(
       () => true,
       () => false,
@@ -90,8 +95,7 @@ test('a member with a full disk keeps running, continues when there is space, lo
     return;
   }
   const { child, client, ballast } = await startOnSmallDisk(t);
-  await takeRest(ballast);
-  const acknowledged = await fill(client);
+  const acknowledged = await fill(client, ballast);
   assert.ok(acknowledged > 0);
   const { kvs } = await client.kv.range({ key: Buffer.from('fill-0'), serializable: true });
   assert.deepEqual(kvs[0]?.value, value, 'serializable reads are answered');
@@ -111,8 +115,7 @@ test('a member with a full disk keeps running, continues when there is space, lo
   });
   assert.ok(count >= acknowledged, `${count} of ${acknowledged}`);
 
-  await takeRest(ballast);
-  await fill(client);
+  await fill(client, ballast);
   child.kill('SIGTERM');
   const [, signal] = await once(child, 'exit');
   assert.equal(signal, null, 'it ends by itself while the disk is full again');
