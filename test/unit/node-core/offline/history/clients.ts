@@ -216,7 +216,10 @@ export class Clients {
     });
   }
 
-  /** As etcd demands, no key is put twice. A deletion to the end of the keyspace may overlap with a put. */
+  /**
+   * As etcd demands, no key is put twice. A deletion to the end of the keyspace may overlap with a put, but not with one
+   * that keeps the value: etcd 3.4 to 3.7 panic at that.
+   */
   #transaction(written: Set<string>, depth: number): TxnRequest {
     const { chance, below } = this.#random;
     const operation = (): RequestOp[] => {
@@ -229,6 +232,7 @@ export class Clients {
         return [RequestOp.create({ requestRange: RangeRequest.create({ key, revision }) })];
       }
       if (chance(1)) {
+        written.add('to the end');
         return [
           RequestOp.create({
             requestDeleteRange: DeleteRangeRequest.create({ key, rangeEnd: Buffer.of(0) }),
@@ -236,7 +240,7 @@ export class Clients {
         ];
       }
       const isFree = written.size < written.add(key.toString()).size;
-      return isFree ? [this.#write(key, depth === 0 && chance(30))] : [];
+      return isFree ? [this.#write(key, depth === 0 && chance(30) && !written.has('to the end'))] : [];
     };
     const some = <T>(most: number, make: () => T[]) => Array.from({ length: below(most + 1) }, make).flat();
     return {
