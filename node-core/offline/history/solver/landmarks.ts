@@ -130,6 +130,11 @@ function findRuns(
     isClear &&= role !== Role.loser;
     if (last?.revision === expected) {
       last.position = step + 1;
+      const before = run[run.length - 2];
+      // The twin may have made the last claim's revision, and then the loser lies between the two claims.
+      if (before !== undefined && role === Role.twin) {
+        before.isClear &&= isClear;
+      }
     }
     if (revision <= 0 || role !== Role.writer) {
       continue;

@@ -101,6 +101,26 @@ class Scene {
     return createLogHistory(new RecordedLog(cluster, this.#firstIndex), cluster.ports, []);
   }
 
+  /** Returns by how much the landmarks differ from the true revisions. */
+  findLandmarkErrors(): Set<number> {
+    const { cluster } = this;
+    const log = Object.assign(new RecordedLog(cluster, 1), { firstIndex: 1 });
+    const program = new Program(log, createNames(), 1, true);
+    Array.from(program.read());
+    const errors: number[] = [];
+    findLandmarks(
+      program,
+      { keys: new KeyList(), puts: [], revision: cluster.revision },
+      0,
+      (at, low, high) => {
+        if (low === high) {
+          errors.push(low - (cluster.revisionAfter[program.index.get(at) - 1] ?? 0));
+        }
+      },
+    );
+    return new Set(errors);
+  }
+
   /** Fails at a wrong change. Returns the number of changes after a revision that the history lacks. */
   async countMissingAfter(revision: number): Promise<number> {
     const { cluster } = this;
@@ -172,27 +192,25 @@ describe('a history without a base', () => {
 
   test('assumes no revision next to a repeated request that won, although an empty lease evens the count', (t) => {
     const scene = new Scene(t);
-    const { cluster } = scene;
     scene.write('/events/new', { lease: newLease });
     scene.renew(20);
     scene.write('/events/new');
     scene.endEmptyLease();
     scene.renew(20);
-    const log = Object.assign(new RecordedLog(cluster, 1), { firstIndex: 1 });
-    const program = new Program(log, createNames(), 1, true);
-    Array.from(program.read());
-    const errors: number[] = [];
-    findLandmarks(
-      program,
-      { keys: new KeyList(), puts: [], revision: cluster.revision },
-      0,
-      (at, low, high) => {
-        if (low === high) {
-          errors.push(low - (cluster.revisionAfter[program.index.get(at) - 1] ?? 0));
-        }
-      },
-    );
-    assert.deepEqual(new Set(errors), new Set([0]));
+    assert.deepEqual(scene.findLandmarkErrors(), new Set([0]));
+  });
+
+  test('assumes none from an invented guard, although a later request with that guard wins', (t) => {
+    const scene = new Scene(t);
+    scene.renew(20);
+    scene.endEmptyLease();
+    scene.write('/new');
+    scene.write('/new', { guard: scene.cluster.revision + 1 });
+    scene.write('/new');
+    scene.write('/new');
+    scene.write('/new');
+    scene.renew(20);
+    assert.deepEqual(scene.findLandmarkErrors(), new Set([0]));
   });
 
   test('proves a creation by the end of its lease', async (t) => {
