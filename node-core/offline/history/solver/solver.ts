@@ -15,7 +15,7 @@ import { Outcomes } from './outcomes.js';
 import { Flag, type Program } from './program.js';
 import { countBack } from './transitions.js';
 import { Trials } from './trials.js';
-import { no, unknown } from './truth.js';
+import { no, unknown, yes } from './truth.js';
 
 export interface Premises {
   readonly live: LiveKeys;
@@ -97,6 +97,7 @@ export class Solver {
     const trials = new Trials(facts, this.#outcomes);
     for (let round = 0, hasLearned = true; hasLearned && round < roundsMax; round += 1) {
       this.#observeLive();
+      this.#boundChangesOfLiveKeys();
       this.#boundInitialRows();
       hasLearned =
         (yield* this.#sweep()) ||
@@ -190,6 +191,23 @@ export class Solver {
       }
       return row === 0;
     });
+  }
+
+  /** A change of a live key after its mod_revision is also after its page. That orders the steps around the reading. */
+  #boundChangesOfLiveKeys(): void {
+    const { facts } = this;
+    const { keys, seenAt, lowestRevision, highestRevision } = this.#premises.live;
+    const end = Math.min(facts.stepCount, facts.findFirstFrom(highestRevision + 1));
+    for (let step = Math.max(0, facts.findLastUpTo(lowestRevision - 1)); step < end; step += 1) {
+      for (let row = facts.firstRow.get(step); row < facts.endRow(step); row += 1) {
+        const key = facts.key.get(row);
+        const mod = keys.mod.get(key);
+        const position = facts.beginOf(row);
+        if (mod !== 0 && facts.isChange.get(row) === yes && facts.low.get(position) > mod) {
+          facts.narrowRevision(position, seenAt.get(key) + 1, Number.POSITIVE_INFINITY);
+        }
+      }
+    }
   }
 
   #findLiveRow(key: number, from: number, to: number): number {

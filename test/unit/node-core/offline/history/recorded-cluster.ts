@@ -51,10 +51,17 @@ export class RecordedCluster {
   readonly keys = new Map<string, KeyValue>();
   /** By index: the revision after the entry. */
   readonly revisionAfter = [1];
+  /** So many of the newest entries are committed, but reads do not see them yet. */
+  unapplied = 0;
   readonly #replay = new Replay(this.state);
 
   get revision(): number {
     return this.state.store.revision;
+  }
+
+  get applied(): { readonly index: number; readonly revision: number } {
+    const index = Math.max(0, this.entries.length - this.unapplied);
+    return { index, revision: this.revisionAfter[index] ?? 1 };
   }
 
   apply(request: Partial<InternalRaftRequest>): void {
@@ -97,10 +104,10 @@ export class RecordedCluster {
     if (revision > 0 && revision < this.state.store.compactRevision) {
       throw Object.assign(new ExpectedError('required revision has been compacted'), { kind: 'compacted' });
     }
-    const all = this.keysAt(revision || this.revision, key, rangeEnd);
+    const all = this.keysAt(revision || this.applied.revision, key, rangeEnd);
     const page = countOnly ? [] : all.slice(0, Math.min(limit || all.length, pageKeys));
     return {
-      header: ResponseHeader.create({ ...identity, revision: this.revision }),
+      header: ResponseHeader.create({ ...identity, revision: this.applied.revision }),
       kvs: page.map((kv) => (keysOnly ? { ...kv, value: emptyBytes, lease: 0n } : kv)),
       more: !countOnly && page.length < all.length,
       count: all.length,
@@ -108,15 +115,14 @@ export class RecordedCluster {
   }
 
   status(): StatusResponse {
-    const header = ResponseHeader.create({ ...identity, revision: this.revision });
-    const index = this.entries.length;
+    const header = ResponseHeader.create({ ...identity, revision: this.applied.revision });
     const errors = this.state.alarms.list(AlarmType.NONE).map(({ alarm }) => `alarm:${alarm}`);
     return StatusResponse.create({
       header,
       errors,
       version: etcdVersion,
-      raftIndex: index,
-      raftAppliedIndex: index,
+      raftIndex: this.entries.length,
+      raftAppliedIndex: this.applied.index,
       raftTerm: 2,
     });
   }

@@ -66,6 +66,8 @@ function open(
   );
 }
 
+const drawUnapplied = ({ chance, below }: SeededRandom): number => (chance(30) ? below(8) : 0);
+
 function drawSpan({ pick, below }: SeededRandom): Span {
   const key = Buffer.from(`/${below(4)}`);
   return pick([everything, { key, rangeEnd: Buffer.of() }, { key, rangeEnd: Buffer.from(`${key}~`) }]);
@@ -75,7 +77,7 @@ function drawSpan({ pick, below }: SeededRandom): Span {
 async function audit(history: LogHistory, run: Run, fromRevision: number): Promise<string[]> {
   const { random, cluster } = run;
   const lacking: string[] = [];
-  const toRevision = cluster.revision;
+  const toRevision = cluster.applied.revision;
   for (const back of [3, 10, 30, 100, 300, toRevision]) {
     const revision = Math.max(fromRevision, toRevision - random.below(back + 1));
     const range = {
@@ -103,6 +105,7 @@ describe('the history of a random program', () => {
   test('is exact from the beginning of the cluster, and follows it', () =>
     forSeeds(seeds, drawHabits, async (run) => {
       run.clients.send(run.random.below(200));
+      run.cluster.unapplied = drawUnapplied(run.random);
       const history = open(run, new RecordedLog(run.cluster, 1), { isBusy: run.random.chance(50) });
       await audit(history, run, 1);
       assert.deepEqual((await history.reach(0)).base, { revision: 1, backup: undefined });
@@ -136,6 +139,7 @@ describe('the history of a random program', () => {
       clients.send(2 + random.below(300));
       const log = new RecordedLog(cluster, clients.drawCut(), random.chance(10) ? 5 : 0);
       const history = open(run, log, { isBusy: random.chance(50), hasStatus: random.chance(85) });
+      cluster.unapplied = drawUnapplied(random);
       await audit(history, run, 1);
       clients.send(30);
       await audit(history, run, 1);

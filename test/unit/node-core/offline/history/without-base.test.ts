@@ -125,7 +125,7 @@ class Scene {
   async countMissingAfter(revision: number): Promise<number> {
     const { cluster } = this;
     const history = this.open();
-    const request = { ...everything, fromRevision: revision + 1, toRevision: cluster.revision };
+    const request = { ...everything, fromRevision: revision + 1, toRevision: cluster.applied.revision };
     const { changes, found } = await auditChanges(history, cluster, { ...request, values: 'new' });
     return changes - found;
   }
@@ -223,6 +223,25 @@ describe('a history without a base', () => {
     scene.renew(20);
     scene.revoke(newLease);
     scene.renew(20);
+    assert.equal(await scene.countMissingAfter(revision), 0);
+  });
+
+  test('proves it also if the live keys were read between that end and the next', async (t) => {
+    const scene = new Scene(t);
+    const later = newLease + 2n;
+    scene.renew(20);
+    scene.grant(later);
+    scene.write('/events/later', { lease: later });
+    scene.renew(20);
+    const { revision } = scene.cluster;
+    scene.grant(newLease);
+    scene.write('/events/new', { lease: newLease });
+    scene.endEmptyLease();
+    scene.renew(20);
+    scene.revoke(newLease);
+    scene.revoke(later);
+    // The second is the compaction of `open`.
+    scene.cluster.unapplied = 2;
     assert.equal(await scene.countMissingAfter(revision), 0);
   });
 
