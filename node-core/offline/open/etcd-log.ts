@@ -53,7 +53,7 @@ export async function readEtcdLog(
   );
   if (log.last.index < stored) {
     throw new OfflineError(
-      `the write-ahead log in ${wal} ends at entry ${log.last.index}, but the database in ${member} has entry ${stored}: they come from different data directories`,
+      `the write-ahead log in ${wal} ends at entry ${log.last.index}, but the database in ${member} has entry ${stored}: they come from different data directories, or were copied while etcd ran`,
     );
   }
   return { ...log, identity: { memberId: nodeID, clusterId: clusterID }, hardState };
