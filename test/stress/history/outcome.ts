@@ -25,11 +25,14 @@ export const listFailures = (cases: readonly Case[]): readonly string[] =>
 /** Copies the files of a run to a new temporary directory, adds the truth, and returns that directory. */
 export function keepFiles(source: string, truth: Truth): string {
   const directory = mkdtempSync(join(tmpdir(), 'etcdscope-history-'));
-  cpSync(source, directory, {
-    recursive: true,
-    preserveTimestamps: true,
-    filter: (path) => !path.endsWith('.tmp'),
-  });
+  // The members still run, and a log must not be older than its database.
+  for (const leftOut of ['.wal', '/db']) {
+    cpSync(source, directory, {
+      recursive: true,
+      preserveTimestamps: true,
+      filter: (path) => !path.endsWith('.tmp') && !path.endsWith(leftOut),
+    });
+  }
   truth.save(join(directory, 'truth.jsonl'));
   return directory;
 }
