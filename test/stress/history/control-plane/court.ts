@@ -67,6 +67,9 @@ export class Court {
         `${member.name} from entry ${entries[0]?.index}${name}`,
         hasBase,
         async () => {
+          // A live key pins a revision only if it has not expired before the history reads it.
+          await history.reach(0);
+          await this.#record.catchUp();
           const verdict = await judgeWhole(
             trial,
             entries,

@@ -84,9 +84,9 @@ export function findPlaceable(entries: readonly SeenEntry[], truth: Truth): Know
   const isPinned = ({ changes }: Step) =>
     changes.some(({ kv }) => pins.has(`${kv.modRevision} ${textOf(kv.key)}`));
   const steps = align(entries, truth, named);
-  const isBlind = createBlindTest(entries, steps);
   const fromRevision = steps.filter(isPinned)[edgePins]?.revision ?? Number.POSITIVE_INFINITY;
   const unplaced = new Set<number>();
+  const isBlind = createBlindTest(entries, steps, fromRevision, unplaced);
   let stretch: Step[] = [];
   for (const step of [...steps, undefined]) {
     if (step !== undefined && !isPinned(step)) {
@@ -143,19 +143,37 @@ function asksFor(
   return operations.some(isSame) && compares.every(({ modRevision = before }) => modRevision === before);
 }
 
-/** The outcome of a step is blind if its lease was granted before the log, or it compares with a write before it. */
-function createBlindTest(entries: readonly SeenEntry[], steps: readonly Step[]): (step: Step) => boolean {
-  const granted = new Set(entries.map((entry) => entry.granted));
-  const firstWrites = new Map(
-    steps
-      .toReversed()
-      .flatMap(({ entry, changes }) => changes.map(({ kv }) => [textOf(kv.key), entry.index] as const)),
+/**
+ * The end of a lease is blind if its grant or its keys are older than the first placed write. A comparison is blind until
+ * its key has a placed write.
+ * @param unplaced the revisions after `edgeRevision` that are not placed, as far as they are before the step
+ */
+function createBlindTest(
+  entries: readonly SeenEntry[],
+  steps: readonly Step[],
+  edgeRevision: number,
+  unplaced: ReadonlySet<number>,
+): (step: Step) => boolean {
+  const writes = steps.flatMap(({ entry, changes }) =>
+    changes.map(({ kv }) => ({ ...kv, index: entry.index })),
   );
+  const granted = new Set(entries.map((entry) => entry.granted));
+  for (const { lease } of writes.filter(({ modRevision }) => modRevision <= edgeRevision)) {
+    granted.delete(lease);
+  }
+  const writesByKey = Map.groupBy(writes, ({ key }) => textOf(key));
+  const hasPlacedWrite = (key: Uint8Array, beforeIndex: number) =>
+    writesByKey
+      .get(textOf(key))
+      ?.some(
+        ({ index, modRevision }) =>
+          index < beforeIndex && modRevision > edgeRevision && !unplaced.has(modRevision),
+      );
   return ({ entry: { index, revoked, compares } }) =>
     revoked === undefined
       ? compares.some(
           ({ key, modRevision = 0, version = 0 }) =>
-            (modRevision > 1 || version > 0) && (firstWrites.get(textOf(key)) ?? index) >= index,
+            (modRevision > 1 || version > 0) && !hasPlacedWrite(key, index),
         )
       : !granted.has(revoked);
 }
