@@ -38,6 +38,8 @@ export const createLogHistory = (
 
 /** Each attempt restarts with this many times the entries, so all earlier ones together cost a seventh of the last. */
 const growth = 8;
+/** For a request that only reaches a little further back than the last. */
+const leastGrowth = 2;
 /** Refused requests, leases and compactions make entries without a revision. */
 const entriesPerRevision = 1.25;
 /** A window with more of the log takes all of it. */
@@ -223,7 +225,9 @@ class History implements LogHistory {
       !window.program.isWhole &&
       fromRevision < (window.solution?.revisions?.oldest ?? Number.POSITIVE_INFINITY)
     ) {
-      window = await this.#open(Math.max(growth * this.#entries, needed), options);
+      // A window that was large enough has failed for a doubt, whose end may be far away.
+      const factor = needed > this.#entries ? leastGrowth : growth;
+      window = await this.#open(Math.max(factor * this.#entries, needed), options);
     }
     return window;
   }

@@ -8,6 +8,8 @@ export type LogBracket =
   | { readonly kind: 'too-old'; readonly first: RevisionSample; readonly oldestRevision: number };
 
 const firstStep = 256;
+/** The Lease's last renewal before the oldest revision is not read yet. */
+const edgeRevisions = 64;
 
 /**
  * Finds the samples around a time before `later`. It goes back in growing steps, so that the log is read little further
@@ -20,7 +22,7 @@ export async function findInLog(
   signal: AbortSignal | undefined,
 ): Promise<LogBracket> {
   let after = later;
-  for (let step = firstStep; ; step = nextStep(step, later, after, atMs)) {
+  for (let step = firstStep; ; ) {
     const wanted = Math.max(1, later.revision - step);
     const { oldestRevision } = await past.reachBack(wanted, signal);
     const revision = Math.max(wanted, oldestRevision);
@@ -41,7 +43,14 @@ export async function findInLog(
         return { kind: 'too-old', first: found.after, oldestRevision };
       }
     }
+    step = limitStep(step, nextStep(step, later, after, atMs), later.revision - oldestRevision);
   }
+}
+
+/** Tries the part that is read before it goes beyond: one revision more makes the history solve a larger part again. */
+function limitStep(last: number, next: number, readRevisions: number): number {
+  const edge = readRevisions - edgeRevisions;
+  return last < edge ? Math.min(next, edge) : next;
 }
 
 /** Aims a little beyond the time, at the rate of the revisions so far. A step grows by a quarter to fourfold. */

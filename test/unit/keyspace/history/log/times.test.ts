@@ -66,6 +66,29 @@ test('the search for a time brackets it, and reads little more of the log than l
   }
 });
 
+test('the search for a time inside the part that is read asks for no older revision', async (t) => {
+  const seed = testSeed();
+  t.diagnostic(`seed ${seed}`);
+  const random = seededRandom(seed);
+  for (let round = 0; round < 40; round += 1) {
+    const { timeOf, ticks, newest } = createCluster(random, 1);
+    const oldestRevision = 1_000 + random.below(15_000);
+    const wanted = oldestRevision + 100 + random.below(500);
+    const reachBack = async (revision: number) => {
+      assert.ok(revision >= oldestRevision, `${revision} is before ${oldestRevision}`);
+      return {
+        oldestRevision,
+        newestRevision: newest.revision,
+        isWhole: false,
+        base: undefined,
+        logBytes: 0,
+      };
+    };
+    const found = await findInLog(timeOf(wanted), newest, { past: { reachBack }, ticks }, undefined);
+    assert.ok(found.kind === 'between' && found.before.revision <= wanted && wanted < found.after.revision);
+  }
+});
+
 test('a change is dated before it was written, and at most 2 s before its last renewal', async (t) => {
   const seed = testSeed();
   t.diagnostic(`seed ${seed}`);
