@@ -61,14 +61,16 @@ export async function readLiveKeys(
   const revisions: number[] = [];
   const members = new Set([first.memberId]);
   const ids: number[] = [];
-  for (let key: Uint8Array | undefined = everyKey, limit = pageKeys.least; key !== undefined; ) {
+  let limit = pageKeys.least;
+  const readPage = (key: Uint8Array) =>
+    readRange(cluster, { key, rangeEnd: everyKey, limit, keysOnly: true });
+  for (let page: Promise<RangeResponse> | undefined = readPage(everyKey); page !== undefined; ) {
+    const { header, kvs, more, count }: RangeResponse = await page;
     signal?.throwIfAborted();
-    const { header, kvs, more, count } = await readRange(cluster, {
-      key,
-      rangeEnd: everyKey,
-      limit,
-      keysOnly: true,
-    });
+    const last = kvs.at(-1);
+    limit = Math.min(pageKeys.most, Math.max(limit, Math.floor(count * pageKeys.share)));
+    // etcd makes the next page while this one is indexed.
+    page = more && last !== undefined ? readPage(Buffer.concat([last.key, everyKey])) : undefined;
     revisions.push(header?.revision ?? 0);
     members.add(header?.memberId);
     for (const kv of kvs) {
@@ -77,9 +79,6 @@ export async function readLiveKeys(
       keys.set(id, kv, names.leases.idOf(kv.lease));
       seenAt.set(id, header?.revision ?? 0);
     }
-    const last = kvs.at(-1);
-    key = more && last !== undefined ? Buffer.concat([last.key, everyKey]) : undefined;
-    limit = Math.min(pageKeys.most, Math.max(limit, Math.floor(count * pageKeys.share)));
   }
   const samples = await readSamples(cluster, names, keys, ids);
   const isAuthOff = asksAuth && (await cluster.isAuthOff());
