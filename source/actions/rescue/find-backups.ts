@@ -158,9 +158,10 @@ export async function findClusterBackups(
   { cluster }: Pick<EtcdClient, 'cluster'>,
   named: string | undefined,
   ports: Ports,
+  member = findMember(openHost(ports)),
 ): Promise<FoundBackups> {
   const [etcd, list] = await Promise.all([
-    waitAtMost(findMember(openHost(ports)), undefined),
+    waitAtMost(member, undefined),
     // A learner lists no members.
     cluster.memberList({}, { signal: ports.signal }).catch(() => undefined),
   ]);

@@ -1,6 +1,7 @@
 /** Finds the logs that processes of this host are writing, also in containers and without any configuration file. */
 
-import { readdir, readFile, readlink, stat } from 'node:fs/promises';
+import { readFileSync } from 'node:fs';
+import { readdir, readlink, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { findSegments } from '../../../node-core/formats/wal/segment-name.js';
 import type { HostFiles } from '../../etcd/connect/discovery/host-files.js';
@@ -20,8 +21,9 @@ export async function findRunningLogs(host: HostFiles): Promise<readonly string[
 
 async function findLogOf(processDirectory: string): Promise<string | undefined> {
   // Unlike `cmdline`, these two do not wait for a process whose memory is locked.
-  const name = await readFile(join(processDirectory, 'comm'), 'latin1');
   const program = basename(await readlink(join(processDirectory, 'exe')));
+  // A master has hundreds of processes, and `readFile` takes five trips to the thread pool for each.
+  const name = readFileSync(join(processDirectory, 'comm'), 'utf8');
   if (!serverPattern.test(`${name} ${program}`) && program !== basename(process.execPath)) {
     return undefined;
   }

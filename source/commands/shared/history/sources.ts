@@ -56,9 +56,11 @@ export async function findSources(
     return findServedLog(place.path, named, ports);
   }
   const waitMs = Math.max(leastWaitMs, client.commandTimeoutMs);
+  const host = openHost(ports);
+  const member = findMember(host);
   const [searches, backups] = await Promise.all([
-    place.kind === 'own' ? [place.dataDirectories.map(walOf)] : findHostLogs(openHost(ports), waitMs),
-    findClusterBackups(client, named, ports),
+    place.kind === 'own' ? [place.dataDirectories.map(walOf)] : findHostLogs(host, member, waitMs),
+    findClusterBackups(client, named, ports, member),
   ]);
   const user = process.geteuid?.() === 0 ? '' : ' with sudo';
   const absence = searches.some((found) => found === undefined)
@@ -87,9 +89,13 @@ function describeServed(directory: string, backups: FoundBackups): FoundSources 
  * A unit or manifest may name a directory that its running member does not use yet, so processes come first.
  * @returns the directories of each search, or undefined for one that did not end
  */
-function findHostLogs(host: HostFiles, waitMs: number): Promise<(readonly string[] | undefined)[]> {
+function findHostLogs(
+  host: HostFiles,
+  member: Promise<HostEtcd | undefined>,
+  waitMs: number,
+): Promise<(readonly string[] | undefined)[]> {
   const findConfigured = async () => {
-    const etcd = await findMember(host);
+    const etcd = await member;
     const paths = etcd === undefined ? [] : await listConfiguredLogs(host, etcd);
     return Promise.all(paths.map((path) => host.actualPath(path)));
   };
