@@ -1,4 +1,4 @@
-import { cpSync, mkdtempSync } from 'node:fs';
+import { cpSync, mkdtempSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
@@ -26,11 +26,14 @@ export const listFailures = (cases: readonly Case[]): readonly string[] =>
 export function keepFiles(source: string, truth: Truth): string {
   const directory = mkdtempSync(join(tmpdir(), 'etcdscope-history-'));
   // The members still run, and a log must not be older than its database.
-  for (const leftOut of ['.wal', '/db']) {
+  for (const isLog of [false, true]) {
     cpSync(source, directory, {
       recursive: true,
       preserveTimestamps: true,
-      filter: (path) => !path.endsWith('.tmp') && !path.endsWith(leftOut),
+      filter: (path) =>
+        !path.endsWith('.tmp') &&
+        (path.endsWith('.wal') === isLog ||
+          statSync(path, { throwIfNoEntry: false })?.isDirectory() === true),
     });
   }
   truth.save(join(directory, 'truth.jsonl'));
