@@ -14,6 +14,7 @@ import {
 import type { UsageSurvey } from '../../../keyspace/search/usage-groups.js';
 import { Budget, unaskedKeysMax } from '../../../keyspace/tree/budget.js';
 import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
+import { getBackgroundReads } from '../../effects/background-reads.js';
 import type { Services } from '../../effects/services.js';
 import type { Filler, Usage } from '../state.js';
 
@@ -51,7 +52,7 @@ async function runWithin<Result>(
   services: Services,
   work: (ports: UsagePorts) => Promise<Result>,
 ): Promise<Result | undefined> {
-  const { kv } = services.client;
+  const kv = getBackgroundReads(services);
   const reached = new ExpectedError('The limit of the measurement was reached.');
   const budget = new Budget(
     { requestsPerSecond: requests, keysPerSecond: visits, savedSeconds: 1 },
@@ -59,7 +60,7 @@ async function runWithin<Result>(
   );
   try {
     return await work({
-      range: (request, options) => kv.range(request, options),
+      range: kv.range,
       batch: new RangeBatch(kv),
       budget,
       pause: () => new Promise((resolve) => services.after(0, resolve)),

@@ -6,6 +6,7 @@ import { isLoopbackUrl } from '../../../etcd/connect/endpoint.js';
 import { findMoment, readNewestRevision } from '../../../keyspace/history/find-moment.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import { createDecryptingClient } from '../../../kubernetes/encryption/decrypting-client.js';
+import { getBackgroundReads } from '../../effects/background-reads.js';
 import { getSessionPast } from '../../effects/past.js';
 import { perSession } from '../../effects/per-session.js';
 import type { Services } from '../../effects/services.js';
@@ -38,6 +39,7 @@ export const runTimeEffect: RunEffect<TimeEffect, TimeEvent, Services> = (effect
   };
   switch (effect.type) {
     case 'read-timeline': {
+      getBackgroundReads(services).yieldOnce();
       const signal = restart('timeline', services);
       void import('./read-bar.js').then(({ readBar }) => readBar(services, signal, sendEvent));
       return;
@@ -46,6 +48,7 @@ export const runTimeEffect: RunEffect<TimeEffect, TimeEvent, Services> = (effect
       restart('timeline', services);
       return;
     case 'find-moment':
+      getBackgroundReads(services).yieldOnce();
       void runFindMoment(effect, services).then(sendEvent);
       return;
     case 'show-revision':

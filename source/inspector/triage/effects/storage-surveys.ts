@@ -8,6 +8,7 @@ import type { StorageEvidence } from '../../../triage/kubernetes/evidence.js';
 import type { KubernetesFinding, KubernetesRule } from '../../../triage/kubernetes/finding.js';
 import { createStorageProbe } from '../../../triage/kubernetes/probe-storage.js';
 import type { ObjectReader } from '../../../triage/kubernetes/read-objects.js';
+import { getBackgroundReads } from '../../effects/background-reads.js';
 import { perSession } from '../../effects/per-session.js';
 import type { Services } from '../../effects/services.js';
 import { createSleep } from '../../effects/sleep.js';
@@ -70,11 +71,12 @@ class StorageSurveys {
       this.#last = { ...last, isReused: true };
       return;
     }
+    const kv = getBackgroundReads(this.#services);
     const probe = createStorageProbe(
       {
         root: reader.root,
-        range: (request, options) => client.kv.range(request, options),
-        batch: new RangeBatch(client.kv),
+        range: kv.range,
+        batch: new RangeBatch(kv),
         budget: new Budget(ratesFor(client), { nowMs, sleep: createSleep(this.#services) }),
         pause: () => new Promise((resolve) => setImmediate(resolve)),
         nowMs,
