@@ -68,6 +68,10 @@ export async function withClient<T>(
   use: (client: EtcdClient, target: ConnectionTarget) => Promise<T>,
 ): Promise<T> {
   const target = await findCluster(invocation);
+  if (['at', 'since'].some((name) => invocation.flags.has(name))) {
+    // Most times are compacted, so the thread of the log starts while the client connects.
+    target.openHistory?.prepare?.();
+  }
   try {
     const client = await openClient(target.options);
     try {

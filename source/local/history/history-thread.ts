@@ -21,9 +21,13 @@ declare const __ETCDSCOPE_HISTORY_WORKER__: string | undefined;
 /** A log that needs more ends the thread, and not the program. A small young generation keeps the peak low. */
 const resourceLimits = { maxOldGenerationSizeMb: 2_048, maxYoungGenerationSizeMb: 16 };
 
+/** Node parses the text of `eval` twice, to learn its kind of module. So the program comes as data. */
+const loader =
+  "require('node:vm').compileFunction(require('node:worker_threads').workerData, ['require'])(require)";
+
 const startWorker = (): Worker =>
   typeof __ETCDSCOPE_HISTORY_WORKER__ === 'string'
-    ? new Worker(__ETCDSCOPE_HISTORY_WORKER__, { eval: true, resourceLimits })
+    ? new Worker(loader, { eval: true, workerData: __ETCDSCOPE_HISTORY_WORKER__, resourceLimits })
     : new Worker(new URL('../../../node-core/offline/history/thread/worker.ts', import.meta.url), {
         resourceLimits,
       });
