@@ -72,7 +72,7 @@ export class Solution implements ValueSources {
 
   /** True if more may follow once authentication is known to be off. */
   get needsAuthState(): boolean {
-    return this.live.brackets?.first.isHealthy === true && this.#solver.isNewestUnadmitted;
+    return this.live.brackets?.first.hasAlarm === false && this.#solver.isNewestUnadmitted;
   }
 
   /** Solves the steps that the program has gained. @returns false after a contradiction: the solution is useless then */

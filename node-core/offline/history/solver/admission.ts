@@ -101,7 +101,7 @@ export class Admission {
    */
   noteLiveRules({ isAuthOff, brackets }: LiveKeys): void {
     const program = this.#program;
-    if (isAuthOff && brackets?.first.isHealthy === true && program.lastIndex >= brackets.last.applied.index) {
+    if (isAuthOff && brackets?.first.hasAlarm === false && program.lastIndex >= brackets.last.applied.index) {
       let fromStep = program.stepCount;
       while (fromStep > 0 && !this.#liftsRule(fromStep - 1)) {
         fromStep -= 1;

@@ -22,8 +22,7 @@ export interface Bracket {
   readonly revision: number;
   readonly fromIndex: number;
   readonly toIndex: number;
-  /** False if the member has an alarm, or no leader. */
-  readonly isHealthy: boolean;
+  readonly hasAlarm: boolean;
   readonly version: string;
   /** The last entry that the member has applied. */
   readonly applied: { readonly index: number; readonly term: number };
@@ -44,6 +43,8 @@ export interface LiveKeys {
   readonly samples: ReadonlyMap<number, KeyValue>;
 }
 
+/** All other errors of a status are alarms. */
+const noLeader = 'etcdserver: no leader';
 const everyKey = Uint8Array.of(0);
 /** etcd walks over the rest of the range for each page, so the pages of a large keyspace are larger. */
 const pageKeys = { least: 2_000, most: 10_000, share: 1 / 50 };
@@ -117,7 +118,7 @@ export async function readBracket(cluster: Cluster): Promise<{
     revision: header.revision,
     fromIndex: before.raftAppliedIndex,
     toIndex: Math.max(after.raftIndex, after.raftAppliedIndex),
-    isHealthy: after.errors.length === 0,
+    hasAlarm: after.errors.some((error) => error !== noLeader),
     version: after.version,
     applied: { index: after.raftAppliedIndex, term: after.raftTerm },
   };

@@ -89,7 +89,7 @@ export class Solver {
       }
     }
     this.#arrive(program.lastIndex + 1);
-    this.#admission.noteLivePuts(live.brackets?.first.isHealthy === true ? livePuts : []);
+    this.#admission.noteLivePuts(live.brackets?.first.hasAlarm === false ? livePuts : []);
     this.#addLiveRows();
     for (; this.#namedCount < program.names.keys.count; this.#namedCount += 1) {
       this.#unobserved.push(this.#namedCount);
