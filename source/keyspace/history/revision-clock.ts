@@ -67,7 +67,7 @@ export function revisionBetween(
   const spanMs = after.atMs - before.atMs;
   const share = spanMs <= 0 ? 0 : Math.min(1, Math.max(0, (atMs - before.atMs) / spanMs));
   const reached = Math.min(passed - 1, Math.floor(passed * share));
-  return { revision: before.revision + reached, doubtMs: passed === 1 ? 0 : spanMs };
+  return { revision: before.revision + reached, doubtMs: spanMs };
 }
 
 /** Estimates when a revision was written. Undefined for revisions before the first sample. */

@@ -11,14 +11,32 @@ const firstStep = 256;
 /** The Lease's last renewal before the oldest revision is not read yet. */
 const edgeRevisions = 64;
 
-/**
- * Finds the samples around a time before `later`. It goes back in growing steps, so that the log is read little further
- * than that time.
- */
+interface SearchPorts {
+  readonly past: Pick<Past, 'reachBack'>;
+  readonly ticks: LogTicks;
+}
+
+/** Finds the samples around a time before `now`. */
 export async function findInLog(
   atMs: number,
+  now: RevisionSample,
+  ports: SearchPorts,
+  signal: AbortSignal | undefined,
+): Promise<LogBracket> {
+  await ports.past.reachBack(Math.max(1, now.revision - firstStep), signal);
+  // An idle or stopped cluster has had its newest revision since long before now.
+  const last = await ports.ticks.at(now.revision);
+  const later = last?.revision === now.revision ? last : now;
+  return later.atMs <= atMs
+    ? { kind: 'between', before: later, after: now }
+    : searchBack(atMs, later, ports, signal);
+}
+
+/** Goes back in growing steps, so that the log is read little further than the time. */
+async function searchBack(
+  atMs: number,
   later: RevisionSample,
-  { past, ticks }: { readonly past: Pick<Past, 'reachBack'>; readonly ticks: LogTicks },
+  { past, ticks }: SearchPorts,
   signal: AbortSignal | undefined,
 ): Promise<LogBracket> {
   let after = later;

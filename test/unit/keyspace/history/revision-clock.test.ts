@@ -55,7 +55,8 @@ describe('the clock of revisions', () => {
 
   test('never takes the later sample’s revision for what was there before it', () => {
     const one = revisionBetween({ revision: 7, atMs: 0 }, { revision: 8, atMs: 1_000 }, 999);
-    assert.deepEqual(one, { revision: 7, doubtMs: 0 });
+    // Revision 8 may have been written at any time between the samples.
+    assert.deepEqual(one, { revision: 7, doubtMs: 1_000 });
   });
 
   test('gives the time of a revision, but of none before its first sample', () => {

@@ -7,6 +7,7 @@ import { LeaseRenewals } from '../../../../../source/keyspace/history/log/lease-
 import { type LogTicks, sampleMarks } from '../../../../../source/keyspace/history/log/log-clock.js';
 import { Past } from '../../../../../source/keyspace/history/log/past.js';
 import { readWriteTime } from '../../../../../source/keyspace/history/log/write-time.js';
+import { revisionBetween } from '../../../../../source/keyspace/history/revision-clock.js';
 import { ScriptedHistory } from '../../../../support/history/scripted-history.js';
 import { encodeObject } from '../../../../support/kubernetes/encode-object.js';
 import { type SeededRandom, seededRandom, testSeed } from '../../../../support/seeded-random.js';
@@ -87,6 +88,26 @@ test('the search for a time inside the part that is read asks for no older revis
     const found = await findInLog(timeOf(wanted), newest, { past: { reachBack }, ticks }, undefined);
     assert.ok(found.kind === 'between' && found.before.revision <= wanted && wanted < found.after.revision);
   }
+});
+
+test('the revision of a time does not depend on how long the cluster has been idle', async () => {
+  const { timeOf, ticks, newest } = createCluster(seededRandom(1), 1);
+  const reach = {
+    oldestRevision: 1,
+    newestRevision: newest.revision,
+    isWhole: true,
+    base: undefined,
+    logBytes: 0,
+  };
+  const find = async (atMs: number, idleMs: number) => {
+    const now = { ...newest, atMs: newest.atMs + idleMs };
+    const found = await findInLog(atMs, now, { past: { reachBack: async () => reach }, ticks }, undefined);
+    assert.equal(found.kind, 'between');
+    return revisionBetween(found.before, found.after, atMs);
+  };
+  assert.deepEqual(await find(newest.atMs + 20_000, 3_600_000), { revision: newest.revision, doubtMs: 0 });
+  const late = timeOf(newest.revision - 2);
+  assert.deepEqual(await find(late, 3_600_000), await find(late, 1));
 });
 
 test('a change is dated before it was written, and at most 2 s before its last renewal', async (t) => {
