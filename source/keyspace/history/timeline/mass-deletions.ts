@@ -152,8 +152,19 @@ export function findBursts(
     // The median, with the windows that have none. A history of one or two windows shows nothing as usual.
     const usual = windows < 3 ? 0 : (counts.sort((one, other) => other - one)[Math.floor(windows / 2)] ?? 0);
     const places = own.map(({ fromRevision }) => locate(fromRevision));
-    return splitRuns(selectDense(own, places, Math.max(keysMin, burstFactor * usual)), clock);
+    return splitRuns(selectDense(own, places, Math.max(keysMin, burstFactor * usual)), clock).map(
+      dropStragglers,
+    );
   });
+}
+
+/** A few deletions before one large request are no part of it. The state before them may have outdated values. */
+function dropStragglers(run: MassDeletion): MassDeletion {
+  const at = run.items.findIndex(({ count }) => count >= keysMin);
+  const large = run.items[at];
+  return large === undefined || countKeys(run.items.slice(0, at)) >= keysMin
+    ? run
+    : { ...run, fromRevision: large.fromRevision, items: run.items.slice(at) };
 }
 
 /** Selects the deletions that lie in a window with at least so many keys. */
