@@ -3,7 +3,7 @@ import { judgeBypass } from '../../../triage/kubernetes/rules/bypass.js';
 import type { Command } from '../../shared/command.js';
 import { withClient } from '../../shared/connection.js';
 import { fileFlag, identityFlag } from '../../shared/file-flag.js';
-import { keyringFlags } from '../../shared/keyring-flags.js';
+import { formatFileFlags, keyringFlags } from '../../shared/keyring-flags.js';
 import { parseTimeFlag } from '../../shared/moment-flags.js';
 import { parseCountFlag } from '../../shared/numbers.js';
 import { formatFlag } from '../../shared/output/format.js';
@@ -62,7 +62,12 @@ export const timelineCommand: Command = {
     return withClient(invocation, async (client, target) => {
       const timeline = await readCommandTimeline(since, client, target, io);
       const findings = judgeBypass(timeline).map((verdict) => ({ rule: 'bypass', ...verdict }));
-      const { commandFlags } = target;
+      // All suggested commands read the same past.
+      const ofPast = formatFileFlags([pastBackupsFlag, identityFlag], flags);
+      const commandFlags = {
+        ...target.commandFlags,
+        etcdscope: [...new Set([...target.commandFlags.etcdscope, ...ofPast])],
+      };
       const { columns } = io.stdout;
       const view = { findings, commandFlags, marksMax, columns, isAscii: drawsAsciiOnly(io.env) };
       await printer.print({
