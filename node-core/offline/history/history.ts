@@ -23,7 +23,7 @@ import type {
 import { type Solution, solve } from './solution.js';
 import { type Bracket, type Cluster, type LiveKeys, readBracket, readLiveKeys } from './solver/live-keys.js';
 import { Program } from './solver/program.js';
-import { countUnplacedDeletions } from './unnamed.js';
+import { countUnplacedDeletions, listUnplacedWrites } from './unnamed.js';
 
 /**
  * @param backups uncompressed snapshot files
@@ -88,7 +88,9 @@ class History implements LogHistory {
         isWhole: program.isWhole,
         base: solution?.base,
         logBytes: this.#log.totalBytes,
-        ...(!program.isWhole && { oldestFileEndMs: this.#log.oldestFileEndMs }),
+        ...(program.isWhole
+          ? { unplacedWrites: listUnplacedWrites(program, solution?.facts).length }
+          : { oldestFileEndMs: this.#log.oldestFileEndMs }),
       };
     });
   }
@@ -155,10 +157,12 @@ class History implements LogHistory {
         return [];
       }
       const { oldest } = solution.revisions;
-      const revisionOf = (index: number) =>
-        Math.max(oldest, solution.facts.low.get(program.positionOf(index)));
+      const place = (index: number) => {
+        const revision = solution.facts.low.get(program.positionOf(index));
+        return revision < oldest ? { revision: oldest, isUnplaced: true } : { revision };
+      };
       return findMarks(this.#log, program.firstIndex, program.lastIndex)
-        .map((mark) => ({ ...mark, revision: revisionOf(mark.index) }))
+        .map((mark) => ({ ...mark, ...place(mark.index) }))
         .filter(({ revision }) => revision >= fromRevision);
     });
   }

@@ -31,6 +31,8 @@ export interface Reach {
   readonly newestRevision: number;
   /** False while older parts of the log are unread. */
   readonly isWhole: boolean;
+  /** Once all is read: the number of requests up to `oldestRevision` that may have changed keys. */
+  readonly unplacedWrites?: number;
   /** The state from which the replay began, if there is one. The history after it has no gaps. */
   readonly base: { readonly revision: number; readonly backup: string | undefined } | undefined;
   /** The size of all files of the log, without their reserved room if that is known. */
@@ -114,7 +116,11 @@ export interface ChangesPage {
 }
 
 /** An entry or a file of the log that changes no key, but tells what happened or when. */
-export type LogMark = { readonly index: number } & (
+export type LogMark = {
+  readonly index: number;
+  /** True before the oldest proven revision, which the mark then has in place of its own. */
+  readonly isUnplaced?: boolean;
+} & (
   | { readonly kind: 'election'; readonly term: number }
   /** `startedMs` is the member's own clock, from its request ids. Those hold the low 16 bits of its id. */
   | {

@@ -21,20 +21,37 @@ export function listBlindSteps(facts: Facts, range: KeyRange, position: number):
   return [...new Set([...revocations, ...deletions.map(({ step }) => step)])];
 }
 
-/** Counts the requests before the first known revision that may have deleted keys of a range. */
+/** Lists the steps before the first known revision that may have changed keys. */
+export function listUnplacedWrites(program: Program, facts: Facts | undefined): number[] {
+  const steps: number[] = [];
+  for (let step = 0; step < program.stepCount && facts?.isExact(step) !== true; step += 1) {
+    if (program.canWrite(step) && facts?.wrote.get(step) !== no) {
+      steps.push(step);
+    }
+  }
+  return steps;
+}
+
+/** Counts those that may have deleted keys of a range. The end of a lease counts if a put has given it such a key. */
 export function countUnplacedDeletions(
   program: Program,
   facts: Facts | undefined,
   { key, rangeEnd }: ChangesRequest,
 ): number {
   const range = keyRange(key, rangeEnd);
+  const leases = new Set<number>();
   let count = 0;
-  for (let step = 0; step < program.stepCount && facts?.isExact(step) !== true; step += 1) {
+  for (const step of listUnplacedWrites(program, facts)) {
     let mayDelete = false;
     for (let op = program.firstOp.get(step); op < program.firstOp.get(step + 1); op += 1) {
-      mayDelete ||= program.kind.get(op) === Op.delete && overlap(range, rangeOf(program, op));
+      const [kind, lease] = [program.kind.get(op), program.number.get(op)];
+      if (kind === Op.put && lease !== 0 && overlap(range, rangeOf(program, op))) {
+        leases.add(lease);
+      }
+      mayDelete ||=
+        kind === Op.revoke ? leases.has(lease) : kind === Op.delete && overlap(range, rangeOf(program, op));
     }
-    count += Number(mayDelete && facts?.wrote.get(step) !== no);
+    count += Number(mayDelete);
   }
   return count;
 }

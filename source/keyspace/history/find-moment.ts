@@ -210,10 +210,10 @@ async function findByLog(
     return findBetween(found.before, found.after, atMs, ports);
   }
   const { first, oldestRevision } = found;
-  const next = oldestRevision > 1 ? 'or read an older backup with --file' : 'or a revision';
+  const next = oldestRevision > 1 ? 'add a backup with --backups, or read one with --file' : 'or a revision';
   return {
     kind: 'refused',
-    reason: `The history does not reach ${formatDayAndTime(atMs)}: the write-ahead log begins at rev ${formatNumber(oldestRevision)}, and its first known time is ${formatDayAndTime(first.atMs)} (rev ${formatNumber(first.revision)}). Specify a later time, ${next}.`,
+    reason: `The history does not reach ${formatDayAndTime(atMs)}: the write-ahead log proves nothing before rev ${formatNumber(oldestRevision)}, and its first known time is ${formatDayAndTime(first.atMs)} (rev ${formatNumber(first.revision)}). Specify a later time, ${next}.`,
     isCompacted: oldestRevision > 1,
     oldestLogged: oldestRevision,
   };

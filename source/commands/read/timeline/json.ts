@@ -20,7 +20,7 @@ const boundsJson = ({ earliestMs, latestMs }: TimeBounds) => ({
 });
 
 function markJson(
-  { kind, fromRevision, toRevision, time, text, facts, command }: TimelineMark,
+  { kind, fromRevision, toRevision, time, text, facts, command, isUnplaced }: TimelineMark,
   flags: CommandFlags,
 ): Json {
   const { isAtLeast, ...others } = facts;
@@ -28,6 +28,7 @@ function markJson(
     kind,
     fromRevision,
     toRevision,
+    unplaced: isUnplaced,
     ...boundsJson(time),
     text,
     ...others,
@@ -60,6 +61,7 @@ export function timelineJson(
     fromRevision,
     toRevision,
     atBeginning: isAtBeginning,
+    unplacedWrites: timeline.unplacedWrites,
     ...boundsJson(boundRevisions(clock, fromRevision, toRevision)),
     changes: countChanges(timeline),
     times: {

@@ -140,7 +140,7 @@ function formatMark(
   const margin = ' '.repeat(timeWidth + 5);
   // The revision stays in one piece.
   const lines = wrap(
-    `${mark.text}, rev\u00a0${formatNumber(mark.fromRevision)}`,
+    `${mark.text}, ${mark.isUnplaced ? 'before ' : ''}rev\u00a0${formatNumber(mark.fromRevision)}`,
     Math.max(20, columns - lead.length),
   );
   const command = formatCommand(mark, commandFlags);
@@ -159,7 +159,7 @@ export const listStoryRows = (timeline: Timeline, { marksMax, commandFlags }: St
   columns: ['TIME', rightAligned('REVISION'), 'KIND', 'EVENT', 'NEXT'],
   rows: selectMarks(timeline, marksMax).map((mark) => [
     formatBounds(mark.time, undefined),
-    formatNumber(mark.fromRevision),
+    `${mark.isUnplaced ? '< ' : ''}${formatNumber(mark.fromRevision)}`,
     mark.kind,
     mark.text,
     formatCommand(mark, commandFlags),

@@ -88,7 +88,7 @@ function createMarkReader({ past, signal }: TickPorts): (revision: number) => Pr
     const { oldestRevision: from } = await past.reachBack(revision, signal);
     if (known?.from !== from) {
       const marks = await past.read((history, options) => history.marks(from, options), signal);
-      known = { from, clock: sampleMarks(marks) };
+      known = { from, clock: sampleMarks(marks.filter(({ isUnplaced }) => isUnplaced !== true)) };
     }
     return known.clock;
   };

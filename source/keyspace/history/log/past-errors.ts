@@ -15,7 +15,7 @@ export class BeyondReachError extends EtcdError {
 }
 
 export const explainLogBeginning = (oldestRevision: number): string =>
-  `The write-ahead log begins at rev ${formatNumber(oldestRevision)}; for an older state, read a backup with --file.`;
+  `The write-ahead log proves nothing before rev ${formatNumber(oldestRevision)}; for an older state, add a backup with --backups, or read one with --file.`;
 
 /** The log does not show the state of a key at a revision. */
 export class UnknownPastError extends ExpectedError {

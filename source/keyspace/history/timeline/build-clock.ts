@@ -105,7 +105,9 @@ function findSkew(clock: TimelineClock, checks: ClockReadings['checks']): Timeli
 /** The time of a copied file may be that of the copy, which still shows what came before. */
 function listCeilings(marks: readonly PlacedLogMark[], end: RevisionSample | undefined): RevisionClock {
   const ends = marks.flatMap((mark) =>
-    mark.kind === 'file-end' ? [{ revision: mark.revision, atMs: mark.modifiedMs }] : [],
+    mark.kind === 'file-end' && mark.isUnplaced !== true
+      ? [{ revision: mark.revision, atMs: mark.modifiedMs }]
+      : [],
   );
   return end === undefined ? ends : [...ends, { ...end, revision: end.revision + 1 }];
 }

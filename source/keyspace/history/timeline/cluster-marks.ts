@@ -92,7 +92,9 @@ export function findRaftMarks(
   const nameOf = createNamer(marks, names);
   const all = addTimes(marks, clock).flatMap((mark) => {
     const description = describeMark(mark, nameOf);
-    return description === undefined ? [] : [{ ...after(mark.revision), time: mark.time, ...description }];
+    return description === undefined
+      ? []
+      : [{ ...after(mark.revision), time: mark.time, isUnplaced: mark.isUnplaced, ...description }];
   });
   return joinElections(all, clock);
 }

@@ -6,9 +6,16 @@ import { nameLog } from '../log/history-extent.js';
 import { formatSpan } from './time-bounds.js';
 import type { Bypass, Timeline, WritersCheck } from './timeline.js';
 
-export function describeOrigin({ origin, endMs, fromRevision, toRevision }: Timeline): string {
+export function describeOrigin({
+  origin,
+  endMs,
+  fromRevision,
+  toRevision,
+  unplacedWrites = 0,
+}: Timeline): string {
   if (origin.kind === 'log') {
-    return `History ${nameLog(endMs === undefined)}.`;
+    const older = `, which cannot prove ${formatCount(unplacedWrites, 'earlier write')}; a backup of that time can (--backups)`;
+    return `History ${nameLog(endMs === undefined)}${unplacedWrites === 0 ? '' : older}.`;
   }
   const holder = endMs === undefined ? 'file' : 'cluster';
   const extent = origin.isCut

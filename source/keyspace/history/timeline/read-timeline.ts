@@ -70,7 +70,7 @@ export async function readTimeline(since: Since | undefined, ports: TimelinePort
   let [size, shownMs]: [number, number] = [blockRevisions.first, Number.NEGATIVE_INFINITY];
   for (; ; size = Math.min(2 * size, blockRevisions.most)) {
     const wanted = Math.max(1, collector.fromRevision - 1 - size);
-    const { oldestRevision } = await source.reach(wanted, options);
+    const { oldestRevision, unplacedWrites } = await source.reach(wanted, options);
     const first = Math.max(wanted, oldestRevision) + 1;
     const times = await collector.readBack(Math.min(first, collector.fromRevision));
     const marks = await source.marks(collector.fromRevision - 1, options);
@@ -79,7 +79,8 @@ export async function readTimeline(since: Since | undefined, ports: TimelinePort
       const clock = collector.buildClock(marks);
       const fromRevision = Math.max(collector.fromRevision, findFirstRevision(start, clock));
       const view = { fromRevision, isAtBeginning: isAtBeginning && fromRevision === collector.fromRevision };
-      return collector.buildTimeline(clock, marks, { ...view, isFinal: true });
+      const timeline = collector.buildTimeline(clock, marks, { ...view, isFinal: true });
+      return view.isAtBeginning ? { ...timeline, unplacedWrites } : timeline;
     }
     if (onPart !== undefined && reads.nowMs() - shownMs >= partEveryMs) {
       const view = { fromRevision: collector.fromRevision, isAtBeginning, isFinal: false };

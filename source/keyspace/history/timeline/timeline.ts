@@ -72,6 +72,8 @@ export interface UntimedMark extends RevisionRange {
 export interface TimelineMark extends UntimedMark {
   /** The time of its beginning. */
   readonly time: TimeBounds;
+  /** True if it happened at an unknown revision before `fromRevision`. */
+  readonly isUnplaced?: boolean | undefined;
 }
 
 /** All that one name wrote to the registry past the API server. Texts are safe. */
@@ -104,6 +106,8 @@ export interface Timeline extends RevisionRange {
     | { readonly kind: 'cluster'; readonly reason: string; readonly isCut: boolean };
   /** True if the history that can be read begins at `fromRevision`. */
   readonly isAtBeginning: boolean;
+  /** At the beginning of a log: the number of earlier writes, whose revisions it does not prove. */
+  readonly unplacedWrites?: number | undefined;
   /** At `index`, the number of changed keys of the revisions from `fromRevision` to before `fromRevision + index`. */
   readonly totals: Float64Array;
   /** Ascending. Each of their revisions counts as one change, which is the least that it made. */

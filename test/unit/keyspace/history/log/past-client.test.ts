@@ -104,7 +104,7 @@ test('a revision that no log has stays compacted, with the reason', async () => 
   const read = (open: OpenHistory) => createPastClient(stored, open).kv.range({ ...range, revision: 5 });
   await assert.rejects(read(openHistory), {
     kind: 'compacted',
-    message: /The write-ahead log begins at rev 10;/u,
+    message: /The write-ahead log proves nothing before rev 10;/u,
   });
   await assert.rejects(
     read(async () => ({ reason: 'No log.' })),

@@ -188,6 +188,17 @@ describe('the times of a timeline', () => {
     assert.equal(timeline.writers, undefined);
   });
 
+  test('take neither a revision nor a latest time from marks before the first proven revision', async () => {
+    const history = new ScriptedHistory(startMs + 60 * minuteMs);
+    history.put('/app/a', 'x');
+    history.mark({ kind: 'file-end', modifiedMs: startMs, isUnplaced: true });
+    history.mark({ kind: 'election', term: 3, isUnplaced: true });
+    history.put('/app/b', 'x');
+    const timeline = await read(history);
+    assertBoundsHold(timeline, history);
+    assert.match(tell(timeline), /leader elected, term 3, before rev 3$/mu);
+  });
+
   test('show a hole as unknown, and a pause as quiet', async () => {
     const history = startKubernetes();
     history.run(220);
@@ -224,10 +235,10 @@ describe('the marks of a timeline', () => {
 
   test('agree with the reference of the JSON', async () => {
     const history = scriptIncident(startMs);
-    history.mark({ kind: 'alarm', alarm: 'NOSPACE', memberId: 2n, isRaised: true });
+    history.mark({ kind: 'alarm', alarm: 'NOSPACE', memberId: 2n, isRaised: true, isUnplaced: true });
     history.renew('kube-node-lease/n1', minuteMs);
     history.run(4);
-    const timeline = await read(history, { kind: 'revision', revision: 10 });
+    const timeline = { ...(await read(history, { kind: 'revision', revision: 10 })), unplacedWrites: 2 };
     const findings = judgeBypass(timeline).map((verdict) => ({ rule: 'bypass', ...verdict }));
     const reference = new JsonReference();
     reference.validate(
@@ -268,6 +279,20 @@ describe('the marks of a timeline', () => {
       '30 objects deleted below /registry/acme.io/widgets/ (widgets.acme.io 30)',
       'at least 30 objects deleted below /registry/ (pods 20, secrets 10)',
     ]);
+  });
+
+  test('begin at the request that deleted a prefix, so that the command restores the last values', async () => {
+    const history = new ScriptedHistory(startMs);
+    history.delete('/routes/retired');
+    history.put('/routes/1', 'last');
+    const before = history.revision;
+    history.write(Array.from({ length: 30 }, (_, each) => [`/routes/${each}`, undefined]));
+    const timeline = await read(history);
+    assert.deepEqual(listTexts(timeline), ['30 keys deleted below /routes/']);
+    assert.equal(
+      timeline.marks[0]?.command?.join(' '),
+      `undelete --prefix /routes/ --rev=${before} --dry-run`,
+    );
   });
 
   test('name a deleted CRD, however few objects went with it', async () => {

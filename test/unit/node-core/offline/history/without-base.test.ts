@@ -95,10 +95,10 @@ class Scene {
     this.cluster.apply({ deleteRange: DeleteRangeRequest.create(range) });
   }
 
-  open(): LogHistory {
+  open(ports = this.cluster.ports): LogHistory {
     const { cluster } = this;
     cluster.apply({ compaction: { revision: cluster.revision, physical: false } });
-    return createLogHistory(new RecordedLog(cluster, this.#firstIndex), cluster.ports, []);
+    return createLogHistory(new RecordedLog(cluster, this.#firstIndex), ports, []);
   }
 
   /** Returns by how much the landmarks differ from the true revisions. */
@@ -226,6 +226,39 @@ describe('a history without a base', () => {
     assert.equal(await scene.countMissingAfter(revision), 0);
   });
 
+  test('cannot if old leases end next to both, because another past has the same log and the same keys', async (t) => {
+    const play = (leaseOfEvent: bigint, leaseOfOther: bigint) => {
+      const put = (key: string, lease: bigint) => ({
+        put: PutRequest.create({ key: Buffer.from(key), lease }),
+      });
+      const scene = new Scene(
+        t,
+        put('/events/new', leaseOfEvent),
+        put('/events/other', leaseOfOther),
+        put('/gone', 3n),
+        { leaseRevoke: { id: 3n } },
+      );
+      const logged = scene.cluster.entries.length;
+      scene.renew(20);
+      const { revision } = scene.cluster;
+      scene.grant(newLease);
+      scene.write('/events/new', { lease: newLease, guard: 0 });
+      const hasWon = scene.cluster.revision > revision;
+      scene.revoke(1n);
+      scene.renew(20);
+      scene.revoke(2n);
+      scene.revoke(newLease);
+      scene.renew(20);
+      return { scene, revision, hasWon, evidence: [scene.cluster.entries.slice(logged), scene.cluster.keys] };
+    };
+    const [won, lost] = [play(3n, 3n), play(1n, 2n)];
+    assert.deepEqual([won.hasWon, lost.hasWon], [true, false]);
+    assert.deepEqual(won.evidence, lost.evidence);
+    for (const { scene, revision } of [won, lost]) {
+      assert.equal(await scene.countMissingAfter(revision), 2);
+    }
+  });
+
   test('proves it also if the live keys were read between that end and the next', async (t) => {
     const scene = new Scene(t);
     const later = newLease + 2n;
@@ -258,6 +291,42 @@ describe('a history without a base', () => {
     scene.revoke(won);
     scene.renew(20);
     assert.equal(await scene.countMissingAfter(revision), 0);
+  });
+});
+
+describe('a log of plain puts', () => {
+  test('reaches as far on a member without a leader', async (t) => {
+    const scene = new Scene(t);
+    const { cluster } = scene;
+    const { revision } = cluster;
+    for (let count = 0; count < 20; count += 1) {
+      scene.put('/status', String(count));
+    }
+    const history = scene.open({
+      ...cluster.ports,
+      readStatus: async () => ({ ...cluster.status(), errors: ['etcdserver: no leader'] }),
+      isAuthOff: async () => false,
+    });
+    assert.equal((await history.reach(0)).oldestRevision, revision);
+  });
+
+  test('counts what it cannot prove before the end of an alarm, also the end of a lease', async (t) => {
+    const scene = new Scene(t);
+    const { cluster } = scene;
+    const alarm = { memberID: 1n, alarm: AlarmType.NOSPACE };
+    scene.grant(newLease);
+    cluster.apply({ put: PutRequest.create({ key: Buffer.from('/leader'), lease: newLease }) });
+    cluster.apply({ alarm: { ...alarm, action: AlarmAction.ACTIVATE } });
+    scene.revoke(newLease);
+    cluster.apply({ alarm: { ...alarm, action: AlarmAction.DEACTIVATE } });
+    scene.put('/status');
+    const history = scene.open();
+    const span = { fromRevision: cluster.revision, toRevision: cluster.revision, values: 'none' } as const;
+    const countDeletions = async (key: string) =>
+      (await history.changes({ key: Buffer.from(key), rangeEnd: new Uint8Array(), ...span }))
+        .unplacedDeletions;
+    assert.equal((await history.reach(0)).unplacedWrites, 2);
+    assert.deepEqual([await countDeletions('/leader'), await countDeletions('/status')], [1, undefined]);
   });
 });
 
