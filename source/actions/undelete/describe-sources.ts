@@ -4,30 +4,32 @@ import { shellWord } from '../../../node-core/ports/shell-word.js';
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
+import type { Freshness } from './log/backup-values.js';
 import type { LogFindings, ValueSource } from './log/value-sources.js';
 import type { FoundDeletion } from './search.js';
 
-function describeSource(source: ValueSource): string {
+function describeSource(source: ValueSource, revision: number | undefined): string {
   switch (source.kind) {
     case 'etcd':
       return "from etcd's history";
     case 'log':
       return `from the write-ahead log${source.isLater ? ', as first written after that moment' : ''}`;
     case 'backup':
-      return `from ${safeText(source.path)}, ${freshnessTexts[source.freshness]}`;
+      return `from ${safeText(source.path)}, ${describeFreshness(revision === undefined ? 'since' : `up to rev ${formatNumber(revision)}`)[source.freshness]}`;
   }
 }
 
-const freshnessTexts = {
-  current: 'and not changed since',
-  unproven: 'and not changed since, unless a restore has discarded that backup',
+/** A key may have changed between a chosen moment and its deletion. */
+const describeFreshness = (span: string): Readonly<Record<Freshness, string>> => ({
+  current: `and not changed ${span}`,
+  unproven: `and not changed ${span}, unless a restore has discarded that backup`,
   older: 'and OLDER than the deleted value',
   unknown: 'and maybe older than the deleted value',
-} as const;
+});
 
 /** Returns the comments for the YAML. Empty unless the search went past the compaction. */
-export const labelSources = ({ log }: FoundDeletion): ReadonlyMap<ByteString, string> =>
-  new Map(Array.from(log?.sources ?? [], ([key, source]) => [key, describeSource(source)]));
+export const labelSources = ({ found, log }: FoundDeletion): ReadonlyMap<ByteString, string> =>
+  new Map(Array.from(log?.sources ?? [], ([key, source]) => [key, describeSource(source, found.revision)]));
 
 /** Returns a sentence that counts the values of each source, or says where the search has ended. */
 export function describeSources(deletion: FoundDeletion): readonly string[] {

@@ -283,7 +283,7 @@ async function restoreCompacted(t: TestContext, { host, client, api, keys }: Sho
   assert.equal(rest.code, 0, rest.stderr);
   assert.match(
     await readFile(at('rest.yaml'), 'utf8'),
-    /# from \S+hourly\.db, and not changed since\n(?:[^-].*\n)*kind: Secret\n/u,
+    /# from \S+hourly\.db, and not changed up to rev [\d,]+\n(?:[^-].*\n)*kind: Secret\n/u,
   );
   await api.kubectl(['apply', '-f', at('rest.yaml')]);
   assert.deepEqual(await readShop(api), before);
