@@ -193,11 +193,15 @@ async function explainNoDeletion(
   const name = keyText(toBytes(key));
   if (past === undefined) {
     return refuse(
-      `no deletion of ${name} was found in the log, which begins at rev ${formatNumber(since)}; ${snapshotAdvice}`,
+      `no deletion of ${name} was found in the log, which proves nothing before rev ${formatNumber(since)}; ${snapshotAdvice}`,
     );
   }
   const existed = ((await collectKeys(past.readKeys([key], signal, { keysOnly: true }))) ?? []).length > 0;
-  return refuse(existed ? `${name} exists` : `${name} did not exist at rev ${formatNumber(since)}`);
+  return refuse(
+    existed
+      ? `${name} exists; if it was overwritten, etcdscope get with --rev ${since} shows its earlier value`
+      : `${name} did not exist at rev ${formatNumber(since)}`,
+  );
 }
 
 async function isTerminating(scope: LostScope, ports: UndeletePorts): Promise<boolean> {
@@ -267,6 +271,18 @@ async function searchHistory(request: LostRequest, newest: number, ports: Undele
     );
   const deleted = [...deletions.keys()].toSorted(compareKeys);
   return { deleted, since, isComplete: replayed.isComplete, revisionOf, readPast };
+}
+
+/** Lists none if the cost needs consent. Every other search of the history then asks for it. */
+export async function listDeletedKeys(
+  prefix: ByteString,
+  isAgreed: boolean,
+  ports: UndeletePorts,
+): Promise<readonly ByteString[]> {
+  const { revision: newest } = await findProbeKey(ports.client, ports.signal);
+  const scope = { kind: 'ranges', prefixes: [prefix], keys: [] } as const;
+  const searched = await searchHistory({ scope, past: undefined, isAgreed }, newest, ports);
+  return 'cost' in searched ? [] : searched.deleted;
 }
 
 /** Keys are in byte order, which is that of their characters. */

@@ -5,22 +5,27 @@ import { KeyHistory } from '../../keyspace/history/key-history.js';
 import { describeValue } from '../../kubernetes/codec/describe.js';
 import { definitionsDirectory } from '../../kubernetes/codec/owners.js';
 import { builtInKinds } from '../../kubernetes/objects/built-in-kinds.js';
-import type { LostScope } from './find-lost.js';
+import { type LostScope, listDeletedKeys } from './find-lost.js';
 import { findLastDeletion } from './last-deletion.js';
 import { readStoredMap } from './past-keys.js';
 import type { LoggedDeletions, UndeletePorts } from './ports.js';
 import { isMarkedForDeletion, namespaceKey } from './terminating.js';
 
-/** @param revision the kinds are those that the cluster had then; the current ones when undefined */
+/** The kinds are those that the cluster had at `revision`, or without one at any time of its history. */
 export async function findNamespaceScope(
   root: ByteString,
   namespace: string,
-  revision: number | undefined,
+  { revision, isAgreed }: { readonly revision: number | undefined; readonly isAgreed: boolean },
   ports: UndeletePorts,
 ): Promise<LostScope> {
+  const prefix = root + definitionsDirectory;
+  const definitions = [
+    ...(await listKeys(prefix, revision, ports)),
+    ...(revision === undefined ? await listDeletedKeys(prefix, isAgreed, ports) : []),
+  ];
   const directories = new Set([
     ...builtInKinds.filter(({ isNamespaced }) => isNamespaced).map(({ directory }) => directory),
-    ...(await listCustomDirectories(root, revision, ports)),
+    ...definitions.map((key) => toDirectory(key.slice(prefix.length))),
   ]);
   const name = fromBytes(Buffer.from(namespace));
   return {
@@ -32,19 +37,20 @@ export async function findNamespaceScope(
 }
 
 /** A definition is named `<plural>.<group>`, so one that cannot be read hides no objects. */
-async function listCustomDirectories(
-  root: ByteString,
+function toDirectory(definition: ByteString): ByteString {
+  const [plural, ...group] = definition.split('.');
+  return `${group.join('.')}/${plural}/`;
+}
+
+async function listKeys(
+  prefix: ByteString,
   revision: number | undefined,
   { client, signal }: UndeletePorts,
 ): Promise<readonly ByteString[]> {
-  const prefix = root + definitionsDirectory;
   const range = { key: rangeStart(prefix), rangeEnd: rangeEnd(prefixEnd(prefix)) };
   const request = { ...range, revision: revision ?? 0, keysOnly: true, serializable: true };
   const { kvs } = await client.kv.range(request, { signal });
-  return kvs.map(({ key }) => {
-    const [plural, ...group] = fromBytes(key).slice(prefix.length).split('.');
-    return `${group.join('.')}/${plural}/`;
-  });
+  return kvs.map(({ key }) => fromBytes(key));
 }
 
 /** Changes of a Namespace while it is deleted: a few conditions, and the end of its finalizers. */

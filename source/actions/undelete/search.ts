@@ -71,7 +71,7 @@ async function searchStored(
 ): Promise<SearchResult> {
   const { target, revision, isAgreed } = search;
   const find = async () =>
-    findLostKeys({ ...(await resolveTarget(target, revision, source)), isAgreed }, cluster);
+    findLostKeys({ ...(await resolveTarget(target, revision, isAgreed, source)), isAgreed }, cluster);
   const found = await find().catch((error: unknown) => {
     if (!isCompacted(error)) {
       throw error;
@@ -112,7 +112,7 @@ async function searchLog(
   const { revision: newest } = await findProbeKey(source.client, source.signal);
   const oldest = await findOldestReadableRevision(source.client, newest, source.signal);
   const log = new LoggedPast(older, source, { oldest, newest });
-  const request = await resolveTarget(target, revision, log.ports);
+  const request = await resolveTarget(target, revision, isAgreed, log.ports);
   const partial = await findLostKeys({ ...request, isAgreed }, cluster ?? log.ports);
   if (partial.kind === 'refused' && target.kind === 'key') {
     return { ...partial, reason: (await explainDoubt(target.key, revision, log)) ?? partial.reason };
@@ -147,5 +147,5 @@ async function explainDoubt(
   const unproven = changes.unproven + changes.unplaced;
   return unproven === 0 || changes.deletions.size > 0
     ? undefined
-    : `the log has no value of ${keyText(toBytes(key))}, which ${formatCount(unproven, 'revision')} may have deleted without naming it; take it from a backup, by adding --file SNAPSHOT`;
+    : `the log proves no value of ${keyText(toBytes(key))}, which ${formatCount(unproven, 'revision')} may have deleted without naming it, or without proof; add --backups PATH, or take it from a backup with --file SNAPSHOT`;
 }

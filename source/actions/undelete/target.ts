@@ -20,6 +20,7 @@ export type UndeleteTarget =
 export async function resolveTarget(
   target: UndeleteTarget,
   revision: number | undefined,
+  isAgreed: boolean,
   ports: UndeletePorts,
 ): Promise<Omit<LostRequest, 'isAgreed'>> {
   const openPast = (at: number | undefined) =>
@@ -38,7 +39,10 @@ export async function resolveTarget(
     case 'namespace': {
       const { root, namespace } = target;
       const before = revision ?? (await findRevisionBeforeDeletion(root, namespace, ports));
-      return { scope: await findNamespaceScope(root, namespace, before, ports), past: openPast(before) };
+      return {
+        scope: await findNamespaceScope(root, namespace, { revision: before, isAgreed }, ports),
+        past: openPast(before),
+      };
     }
   }
 }

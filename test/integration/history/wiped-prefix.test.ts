@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { bytes, text } from '../../support/etcd/connect.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { field, stored } from '../../support/kubernetes/wire-writer.js';
 import { backUp, createMemberHost } from '../backups/member-host.js';
 import { compactAll, put, renewLease, writeObject } from '../backups/writes.js';
 
@@ -15,6 +16,7 @@ test('a restored cluster tells what its log cannot name, and its snapshot brings
   const host = await createMemberHost(t, '3.6');
   const [stale, origin] = [join(host.root, 'stale.db'), join(host.root, 'origin.db')];
   const first = await host.start();
+  await put(first, '/registry/namespaces/default', stored('v1', 'Namespace', field(1, field(1, 'default'))));
   await put(first, definitionKey, '{}');
   await put(first, '/routes/old', 'stale');
   await host.run('snapshot', 'save', stale);
@@ -35,11 +37,16 @@ test('a restored cluster tells what its log cannot name, and its snapshot brings
   await writeObject(client, definitionKey);
   await client.kv.deleteRange({ key: bytes('/routes/'), rangeEnd: bytes('/routes0') });
   await renewLease(client);
+  const inShop = ['undelete', '--namespace=shop', '--dry-run'];
+  const withoutDefinition = /^\/registry\/acme\.io\/dbs\/shop\/one$/mu;
+  assert.match((await host.run(...inShop)).stdout, withoutDefinition);
   await compactAll(client);
 
   const expectations = [
     [['timeline'], /at least 1 key deleted below \/routes\/; the log does not name older keys/u],
     [['timeline', `--backups=${origin}`], /^(?!.*does not name).*changes in rev/su],
+    [['timeline', `--backups=${origin}`], /etcdscope undelete .* --backups=\S+origin\.db$/mu],
+    [inShop, withoutDefinition],
     [['history', '/routes/old'], /1 revision may have deleted an earlier generation/u],
     [['history', '/leader'], / {2}lease ended$/mu],
     [['history', '/member'], / {2}deleted$/mu],
