@@ -86,26 +86,67 @@ export function findPlaceable(entries: readonly SeenEntry[], truth: Truth): Know
   const steps = align(entries, truth, named);
   const fromRevision = steps.filter(isPinned)[edgePins]?.revision ?? Number.POSITIVE_INFINITY;
   const unplaced = new Set<number>();
-  const isBlind = createBlindTest(entries, steps, fromRevision, unplaced);
-  let stretch: Step[] = [];
-  for (const step of [...steps, undefined]) {
-    if (step !== undefined && !isPinned(step)) {
-      stretch.push(step);
-      continue;
+  const dependsOnPast = createBlindTest(entries, steps, fromRevision, unplaced);
+  const stretches: Step[][] = [[]];
+  for (const step of steps) {
+    if (isPinned(step)) {
+      stretches.push([]);
+    } else {
+      stretches.at(-1)?.push(step);
     }
+  }
+  const replaceable = findReplaceable(entries, stretches);
+  const isBlind = (step: Step) => dependsOnPast(step) || replaceable.has(step);
+  for (const stretch of stretches) {
     const outcomes = new Set(stretch.filter(isBlind).map(({ changes }) => changes.length > 0));
     const doubtful =
       outcomes.size > 1 ? stretch.slice(stretch.findIndex(isBlind), stretch.findLastIndex(isBlind) + 1) : [];
     for (const { revision } of doubtful.filter(({ changes }) => changes.length > 0)) {
       unplaced.add(revision);
     }
-    stretch = [];
   }
   return {
     ...named,
     has: (change) =>
       named.has(change) && change.kv.modRevision > fromRevision && !unplaced.has(change.kv.modRevision),
   };
+}
+
+/**
+ * Finds the creations that may have lost, each with the end of its lease. That needs an empty lease from before the log
+ * next to each of the two: if those leases had had keys, this one among them, the log and the live keys would be the same.
+ */
+function findReplaceable(
+  entries: readonly SeenEntry[],
+  stretches: readonly (readonly Step[])[],
+): ReadonlySet<Step> {
+  const firstUses = new Map(
+    entries
+      .toReversed()
+      .flatMap(({ index, granted, revoked, operations }) =>
+        [granted, revoked, ...operations.map(({ requestPut }) => requestPut?.lease)].map(
+          (lease) => [lease, index] as const,
+        ),
+      ),
+  );
+  const isEmptyOldLease = ({ entry: { index, revoked }, changes }: Step) =>
+    revoked !== undefined && firstUses.get(revoked) === index && changes.length === 0;
+  const mentions = Map.groupBy(
+    entries.flatMap(({ compares }) => compares),
+    ({ key }) => textOf(key),
+  );
+  const candidates = stretches
+    .filter((stretch) => stretch.some(isEmptyOldLease))
+    .flatMap((stretch) => stretch.flatMap((step) => step.changes.map(({ kv }) => ({ step, stretch, kv }))))
+    .filter(({ step, kv }) => step.changes.length === 1 && mentions.get(textOf(kv.key))?.length === 1);
+  const lives = Map.groupBy(candidates, ({ kv }) => textOf(kv.key)).values();
+  return new Set(
+    [...lives].flatMap(([start, end]) =>
+      start?.kv.version === 1 && end?.step.entry.revoked !== undefined && start.stretch !== end.stretch
+        ? [start.step, end.step]
+        : [],
+    ),
+  );
 }
 
 /** Matches entries with revisions. An entry of Kubernetes made the next revision if it asks for just that change. */
