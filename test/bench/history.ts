@@ -95,7 +95,9 @@ async function measureLog(bytes: number, count: number) {
   }
   const directory = await mkdtemp(join(tmpdir(), 'etcdscope-bench-'));
   try {
-    const { firstRevision } = await writeDataDirectory(directory, bytes);
+    const { firstRevision, endSecond } = await writeDataDirectory(directory, bytes);
+    // Nothing writes during the rounds, so `10m` would cover less of the log in each.
+    const tenMinutes = `@${endSecond - 600}`;
     const reader = await buildProgram('read-log.ts', directory);
     const [client, peer] = (await freePorts(2)).map((port) => `http://127.0.0.1:${port}`);
     const etcd = await spawnEtcd(binary, [
@@ -120,9 +122,11 @@ async function measureLog(bytes: number, count: number) {
         results.whole.push(
           await measureRun({ command, args: [...get, `--rev=${firstRevision + 1_000}`], env }),
         );
-        results.recent.push(await measureRun({ command, args: [...get, '--at=10m'], env }));
+        results.recent.push(await measureRun({ command, args: [...get, `--at=${tenMinutes}`], env }));
         for (const { keys, result } of screens) {
-          results.screens.get(keys)?.push(await timeKeys(endpoints, env, keys, result));
+          results.screens
+            .get(keys)
+            ?.push(await timeKeys(endpoints, env, keys.replace('10m', tenMinutes), result));
         }
       }
       return results;

@@ -40,6 +40,8 @@ const bytesPerSecond = 9_950;
 export interface WrittenLog {
   /** The revision before the log's first entry. */
   readonly firstRevision: number;
+  /** The Unix time after its last entry. */
+  readonly endSecond: number;
 }
 
 /** The log's first files are purged, and the database is compacted at its last revision. */
@@ -68,7 +70,7 @@ export async function writeDataDirectory(directory: string, logBytes: number): P
     join(snap, 'db'),
     bucketNames.map((name) => ({ name, entries: contents[name] ?? [] })),
   );
-  return { firstRevision };
+  return { firstRevision, endSecond: startSecond + seconds };
 }
 
 class MemberLog {
