@@ -187,7 +187,7 @@ class MomentSearch {
     }
     return this.#reject(
       isInside
-        ? `the log does not reach back to ${path} (entries ${index + 1} to ${log.firstIndex - 1} are missing)`
+        ? `the log does not reach back to ${path} (it ends at entry ${index}, and the log is unbroken only from entry ${log.firstIndex})`
         : `${path} ${mayBeOther} (it ends at entry ${index}, the log at ${log.lastIndex})`,
     );
   }

@@ -1,15 +1,20 @@
 import type { KnownBackup, LackingMoment } from '../../../node-core/offline/moment/save-moment.js';
+import type { Salvage } from '../../../node-core/offline/open/salvage.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
-import { dropPeriod } from '../../base/text/sentence.js';
+import { capitalize, dropPeriod } from '../../base/text/sentence.js';
+import { describeSalvage } from '../../local/salvage/text.js';
 
 interface Circumstances {
   readonly revision: number;
   /** A sentence that says why there is no log. */
   readonly noLog: string | undefined;
-  /** True if the member's database is damaged. */
+  /** True if the member's database or its log is damaged. */
   readonly isDamaged: boolean;
+  readonly salvage: Salvage | undefined;
 }
+
+const namedDamagesMax = 3;
 
 const presentLacks = {
   leases: "etcd's own history lacks the TTLs of leases that have ended since",
@@ -17,11 +22,19 @@ const presentLacks = {
 } as const;
 
 /** Says why a moment cannot be rebuilt, and what to do next. Safe text. */
-export function explainLack(lack: LackingMoment, { revision, noLog, isDamaged }: Circumstances): string {
-  const gone = isDamaged ? "the member's database is damaged" : 'etcd has compacted it';
+export function explainLack(
+  lack: LackingMoment,
+  { revision, noLog, isDamaged, salvage }: Circumstances,
+): string {
+  const gone = isDamaged ? "the member's files are damaged" : 'etcd has compacted it';
   const stored = lack.present === undefined ? gone : presentLacks[lack.present];
-  const logged = noLog === undefined ? `${explainBases(lack)}. ${advise(lack, revision)}` : dropPeriod(noLog);
-  return safeText(`revision ${formatNumber(revision)} cannot be rebuilt exactly: ${stored}, and ${logged}.`);
+  const logged = noLog ?? explainBases(lack);
+  const sentences = [
+    safeText(`revision ${formatNumber(revision)} cannot be rebuilt exactly: ${stored}, and ${logged}`),
+    ...(salvage === undefined ? [] : describeSalvage(salvage, namedDamagesMax).damage),
+    ...(noLog === undefined ? [safeText(advise(lack, revision, isDamaged))] : []),
+  ];
+  return sentences.map((sentence) => `${dropPeriod(sentence)}.`).join(' ');
 }
 
 /** The first base that was tried is the named or the newest one. The clauses about older ones repeat it. */
@@ -38,15 +51,19 @@ function explainBases({ unfit: [first, ...others], later }: LackingMoment): stri
     : `all ${later.length} known backups are newer than that moment`;
 }
 
-function advise({ related }: LackingMoment, revision: number): string {
+function advise({ related }: LackingMoment, revision: number, isDamaged: boolean): string {
   const sorted = related.toSorted((one, other) => one.revision - other.revision);
   const nearest = sorted.findLast((backup) => backup.revision <= revision) ?? sorted[0];
-  const ways = [
-    'Name a backup from shortly before it with --backups PATH',
+  const sources = [
+    'name a backup from shortly before that revision with --backups PATH',
     "try another member's log",
+  ];
+  const ways = [
+    // No backup helps if the log is damaged after the moment.
+    ...(isDamaged ? sources.toReversed() : sources),
     ...(nearest === undefined ? [] : [describeNearest(nearest)]),
   ];
-  return `${ways.join(', ')}, or bring back only deleted keys with etcdscope undelete`;
+  return `${capitalize(ways.join(', '))}, or bring back only deleted keys with etcdscope undelete`;
 }
 
 const describeNearest = ({ path, revision }: KnownBackup): string =>

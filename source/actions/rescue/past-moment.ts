@@ -88,6 +88,7 @@ async function findAndRebuild(
       fetcher: task.fetcher,
       // A salvage may rest on the same backup, so it proves nothing.
       client: isSound ? client : undefined,
+      salvage: own?.salvage,
       requireRoom: choice.requireRoom,
     };
     return { moment, saved: await saveMoment(request, path, task), path, close };

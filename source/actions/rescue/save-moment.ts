@@ -6,6 +6,7 @@ import { dirname, join } from 'node:path';
 import type { CommittedLog } from '../../../node-core/offline/history/committed-log.js';
 import type { Witness } from '../../../node-core/offline/moment/compare-keys.js';
 import type { MomentSources, SavedMoment } from '../../../node-core/offline/moment/save-moment.js';
+import type { Salvage } from '../../../node-core/offline/open/salvage.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { fillPrivateFile } from '../../base/files/private-file.js';
 import { writeFileAtomically } from '../../base/files/write-atomically.js';
@@ -29,6 +30,8 @@ export interface MomentRequest extends Fetching {
   readonly backups: readonly string[];
   /** The cluster, or the server of the member's data directory. Undefined if that data is damaged. */
   readonly client: EtcdClient | undefined;
+  /** Names that damage. */
+  readonly salvage: Salvage | undefined;
   /** Rejects unless so many bytes can be written there. */
   requireRoom(directory: string, bytes: number): Promise<void>;
 }
@@ -85,8 +88,10 @@ async function fillSnapshot(request: MomentRequest, places: Places, task: Task):
       return result;
     }
     const noLog = 'reason' in opened ? opened.reason : undefined;
-    const isDamaged = request.client === undefined;
-    throw new ArchiveError(explainLack(result, { revision: request.revision, noLog, isDamaged }));
+    const { revision, client, salvage } = request;
+    throw new ArchiveError(
+      explainLack(result, { revision, noLog, isDamaged: client === undefined, salvage }),
+    );
   } finally {
     log?.close();
   }
@@ -183,5 +188,5 @@ export function describeProof({ origin, isCompared }: SavedMoment): string {
   }
   return isCompared
     ? 'Verified: replayed to its end, the log gives the keys and values that the member has.'
-    : "Not compared with the member's own data, which is damaged.";
+    : "Not compared with the member's own data, because its files are damaged.";
 }

@@ -63,6 +63,7 @@ export async function runSavePast(invocation: Invocation, path: string, wanted: 
       backups: chooseBases(backups, revision, wanted.kind === 'time' ? wanted.atMs : undefined),
       fetcher: ports.fetcher,
       client: target.file?.salvage === undefined ? client : undefined,
+      salvage: target.file?.salvage,
       requireRoom: (directory: string, bytes: number) => requireSpace('snapshot', directory, bytes, io),
     };
     const requireRoom = (bytes: number) => requireDestinationSpace('snapshot', output.destination, bytes, io);

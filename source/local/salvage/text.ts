@@ -23,7 +23,7 @@ export function summarizeSalvage(salvage: Salvage): string {
     `${formatCount(counts.proven, 'key')} proven`,
     ...others.map((state) => `${formatNumber(counts[state])} ${stateNames[state]}`),
     ...(others.length > 0 ? [] : [isExact(salvage) ? 'the result is exact' : 'but the result is not exact']),
-    ...(others.length > 0 && isComplete ? ['no entry is missing'] : []),
+    ...(others.length > 0 && isComplete ? ['the result is complete'] : []),
   ].join(', ');
 }
 
