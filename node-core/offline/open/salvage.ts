@@ -38,6 +38,8 @@ export interface Salvage {
   readonly rejected: readonly string[];
   /** True if the base shows no damage, and the log has every entry after it. Each key is then proven or unverified. */
   readonly isComplete: boolean;
+  /** True if the keys were pieced together, not replayed on a sound base. Revisions and versions may then be estimates. */
+  readonly isRenumbered: boolean;
   /** The index of the last entry that the result has. No file can show that there was no later one. */
   readonly lastEntry: number;
   /** Sentences about losses that no key names: unknown keys of a lost page, writes after the log's end, users, leases. */

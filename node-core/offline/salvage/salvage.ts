@@ -203,6 +203,7 @@ async function build(
       sources: [...describeSources(choice, log), ...sources],
       rejected: choice.rejected,
       isComplete: choice.isComplete && endDoubts.length === 0,
+      isRenumbered: !choice.isComplete,
       lastEntry: backend.consistent.index,
       doubts: [...endDoubts, ...doubts],
       ...tally.finish(),

@@ -28,6 +28,7 @@ export interface MomentData {
   readonly client: EtcdClient | undefined;
   readonly walDirectory: string;
   readonly backups: FoundBackups;
+  readonly salvage: DataFacts['salvage'];
 }
 
 export interface MomentChoice extends Pick<MomentRequest, 'requireRoom'> {
@@ -70,7 +71,7 @@ async function findAndRebuild(
 ): Promise<RebuiltMoment> {
   const walDirectory = directories.wal ?? join(directories.data, 'member', 'wal');
   const { client } = reader;
-  const moment = await choice.find({ client, walDirectory, backups });
+  const moment = await choice.find({ client, walDirectory, backups, salvage: own?.salvage });
   const isSound = own !== undefined && own.salvage === undefined;
   if (isSound && moment.revision > own.revision) {
     throw new RescueError(

@@ -16,7 +16,7 @@ export function chooseMoment(
   invocation: Invocation,
 ): MomentChoice {
   const { io } = invocation;
-  const find = async ({ client, walDirectory, backups }: MomentData): Promise<Moment> => {
+  const find = async ({ client, ...stopped }: MomentData): Promise<Moment> => {
     if (wanted.kind === 'revision') {
       return { revision: wanted.revision, time: undefined };
     }
@@ -24,7 +24,7 @@ export function chooseMoment(
       throw new ExpectedError("this member's data cannot be read, so that moment is not known: give --rev");
     }
     const openHistory = createHistoryOpener(
-      { kind: 'stopped', walDirectory, backups },
+      { kind: 'stopped', ...stopped },
       { ...invocation, choosesBase: true },
     );
     const target = { openHistory, openKeyring: createKeyringOpener(invocation), registryRoot };

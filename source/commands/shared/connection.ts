@@ -138,7 +138,7 @@ export async function openFile(file: string, invocation: Invocation): Promise<Co
 }
 
 export const fileTarget = (
-  { path, name, socketPath, file }: ServedFile,
+  { path, name, socketPath, file, contents }: ServedFile,
   invocation: Invocation,
 ): ConnectionTarget => ({
   contextName: name,
@@ -157,7 +157,7 @@ export const fileTarget = (
   },
   notes: [],
   openKeyring: createKeyringOpener(invocation),
-  openHistory: createHistoryOpener({ kind: 'file', path }, invocation),
+  openHistory: createHistoryOpener({ kind: 'file', path, contents }, invocation),
 });
 
 /** Opens a client. Its code is loaded only here, because loading takes a good part of the start. */

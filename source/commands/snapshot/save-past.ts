@@ -16,6 +16,7 @@ import { findProbeKey } from '../../etcd/client/probe-key.js';
 import { parseBackupName } from '../../etcd/snapshots/backup-name.js';
 import { ArchiveError } from '../../etcd/snapshots/errors.js';
 import { isDeltaPath } from '../../etcd/snapshots/gardener/part-name.js';
+import { findLogWithoutBase } from '../../local/salvage/groups.js';
 import { fetcherOf } from '../shared/backup-fetcher.js';
 import { type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
@@ -59,7 +60,8 @@ export async function runSavePast(invocation: Invocation, path: string, wanted: 
     }
     const request = {
       revision,
-      log: await findLog(client, target),
+      // The history refuses such a log, but a backup may still lead to a moment before its damage.
+      log: findLogWithoutBase(target.file?.salvage) ?? (await findLog(client, target)),
       backups: chooseBases(backups, revision, wanted.kind === 'time' ? wanted.atMs : undefined),
       fetcher: ports.fetcher,
       client: target.file?.salvage === undefined ? client : undefined,

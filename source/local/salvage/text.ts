@@ -6,7 +6,15 @@ import { toBytes } from '../../base/bytes/byte-string.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import { capitalize, dropPeriod } from '../../base/text/sentence.js';
-import { isExact, type KeyGroup, keyStates, listGroups, nameGroup, stateNames } from './groups.js';
+import {
+  findLogWithoutBase,
+  isExact,
+  type KeyGroup,
+  keyStates,
+  listGroups,
+  nameGroup,
+  stateNames,
+} from './groups.js';
 
 export interface SalvageSection {
   readonly label: string;
@@ -27,9 +35,12 @@ export function summarizeSalvage(salvage: Salvage): string {
   ].join(', ');
 }
 
+const renumbering = "Revisions and versions are renumbered, and may not be the cluster's.";
+
 /** Returns sentences that say what the result is relative to, and what the files cannot show. */
-export function describeLimits({ counts, isComplete, lastEntry }: Salvage): readonly string[] {
+export function describeLimits({ counts, isComplete, isRenumbered, lastEntry }: Salvage): readonly string[] {
   return [
+    ...(isRenumbered ? [renumbering] : []),
     ...(counts.proven > 0 || isComplete
       ? [`The result holds up to entry ${lastEntry}: files cannot show writes that never reached the disk.`]
       : []),
@@ -48,7 +59,15 @@ export function describeLimits({ counts, isComplete, lastEntry }: Salvage): read
 export function warnOfSalvage(salvage: Salvage, path: string, flags: readonly string[]): readonly string[] {
   const words = [path, ...flags].map(shellWord).join(' ');
   const details = safeText(`  etcdscope open ${words} | less names the damage and the keys`);
-  return [`▲ ${safeText(path)} is damaged, and was salvaged: ${summarizeSalvage(salvage)}`, details];
+  const advice =
+    findLogWithoutBase(salvage) === undefined
+      ? ''
+      : ' --backups PATH gives the real history, if the WAL reaches back to that backup.';
+  return [
+    `▲ ${safeText(path)} is damaged, and was salvaged: ${summarizeSalvage(salvage)}`,
+    ...(salvage.isRenumbered ? [`  ${renumbering}${advice}`] : []),
+    details,
+  ];
 }
 
 /** The most sentences of a kind, and the most groups or keys of a state, in the short form. */

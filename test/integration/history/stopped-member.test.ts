@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { truncate } from 'node:fs/promises';
+import { readFile, rm, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
@@ -28,4 +28,51 @@ test('a moment behind a damaged file of the log is refused with the name of that
     assert.match(stderr, /cannot be rebuilt.*0-0+\.wal .* Try another member's log/u);
     assert.doesNotMatch(stderr, /database is damaged|no entry is missing/u);
   }
+});
+
+test('a salvage without a base says that it is renumbered, and gives no history', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const host = await createMemberHost(t, '3.6');
+  const client = await host.start();
+  await put(client, 'k', 'v1');
+  const firstFile = await fillLogFile(host, client);
+  await put(client, 'k', 'v2');
+  const base = await backUp(host, client, 'base.db');
+  const revision = await put(client, 'k', 'v3');
+  await compactAll(client);
+  await host.stop();
+  await rm(firstFile);
+  await rm(join(host.data, 'member/snap/db'));
+  const history = ['history', 'k', `--file=${host.data}`];
+  const { stderr } = await host.run(...history);
+  assert.match(stderr, /Revisions and versions are renumbered.* --backups /u);
+  assert.match(stderr, /log gives no history/u);
+  assert.match((await host.run('rescue', '--at=1s', '--dry-run')).stderr, /log gives no history/u);
+  const real = await host.run(...history, `--backups=${base}`);
+  assert.match(real.stdout, new RegExp(`^ +${revision} +3 .*v2→v3`, 'mu'));
+  assert.doesNotMatch(real.stderr, /renumbered/u);
+});
+
+test('a renumbered salvage still gives a moment before the damage of its log', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const host = await createMemberHost(t, '3.6');
+  const client = await host.start();
+  const revision = await put(client, 'k', 'wanted');
+  for (const value of ['a', 'b', 'to be damaged', 'c', 'd']) {
+    await put(client, 'k', value);
+  }
+  await host.stop();
+  await rm(join(host.data, 'member/snap/db'));
+  const logFile = join(host.data, 'member/wal/0000000000000000-0000000000000000.wal');
+  const log = await readFile(logFile);
+  log.write('?', log.indexOf('to be damaged'));
+  await writeFile(logFile, log);
+  const path = join(host.root, 'moment.db');
+  const { stderr } = await host.run('snapshot', 'save', path, `--rev=${revision}`, `--file=${host.data}`);
+  assert.match(stderr, /are renumbered/u);
+  assert.match((await host.run('get', 'k', `--file=${path}`)).stdout, /wanted/u, stderr);
 });

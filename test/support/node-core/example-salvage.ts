@@ -12,6 +12,7 @@ export const exampleSalvage: Salvage = {
   ],
   rejected: [],
   isComplete: false,
+  isRenumbered: true,
   lastEntry: 134,
   doubts: ['The lost page may have had keys that nothing names.'],
   counts: { proven: 500, unverified: 0, stale: 40, lost: 2, guessed: 0 },

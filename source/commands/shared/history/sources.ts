@@ -3,6 +3,8 @@
 import { stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { LogSources } from '../../../../node-core/offline/history/thread/messages.js';
+import type { FileContents } from '../../../../node-core/offline/open/file-contents.js';
+import type { Salvage } from '../../../../node-core/offline/open/salvage.js';
 import { type FoundBackups, findClusterBackups } from '../../../actions/rescue/find-backups.js';
 import { findLogOptions } from '../../../actions/rescue/find-log-options.js';
 import { openHost, type RescuePorts } from '../../../actions/rescue/situation.js';
@@ -13,6 +15,7 @@ import type { HostFiles } from '../../../etcd/connect/discovery/host-files.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { isS3Url } from '../../../etcd/s3/location.js';
 import { isChainPath } from '../../../etcd/snapshots/gardener/is-chain.js';
+import { findLogWithoutBase } from '../../../local/salvage/groups.js';
 import { expandPlace } from '../../../triage/host/older-data.js';
 import { findRunningLogs } from '../../../triage/host/running-logs.js';
 import { waitAtMost } from '../../../triage/host/wait-at-most.js';
@@ -24,9 +27,14 @@ import { parseTextFlag } from '../text-flag.js';
 export type LogPlace =
   | { readonly kind: 'host' }
   /** The absolute path of `--file`. */
-  | { readonly kind: 'file'; readonly path: string }
+  | { readonly kind: 'file'; readonly path: string; readonly contents: Promise<FileContents> }
   /** The served data of a stopped member, whose log and backups are known. */
-  | { readonly kind: 'stopped'; readonly walDirectory: string; readonly backups: FoundBackups }
+  | {
+      readonly kind: 'stopped';
+      readonly walDirectory: string;
+      readonly backups: FoundBackups;
+      readonly salvage: Salvage | undefined;
+    }
   /** Members that this program has started. */
   | { readonly kind: 'own'; readonly dataDirectories: readonly string[] };
 
@@ -50,10 +58,10 @@ export async function findSources(
 ): Promise<FoundSources> {
   const named = parseTextFlag(flags, backupsFlag.name);
   if (place.kind === 'stopped') {
-    return describeServed(place.walDirectory, place.backups);
+    return refuseRenumbered(place.salvage) ?? describeServed(place.walDirectory, place.backups);
   }
   if (place.kind === 'file') {
-    return findServedLog(place.path, named, ports);
+    return refuseRenumbered((await place.contents).salvage) ?? findServedLog(place.path, named, ports);
   }
   const waitMs = Math.max(leastWaitMs, client.commandTimeoutMs);
   const host = openHost(ports);
@@ -68,6 +76,15 @@ export async function findSources(
     : `no write-ahead log of this cluster was found on this host: run etcdscope${user} on a member's host, or give --file with a stopped member's data directory`;
   const walDirectories = [...new Set(searches.flatMap((found) => found ?? []))];
   return { walDirectories, backups, isServed: false, absence };
+}
+
+/** The history takes the revisions of the served keys for facts. */
+function refuseRenumbered(salvage: Salvage | undefined): FoundSources | undefined {
+  const absence =
+    'the write-ahead log gives no history, because the salvage has renumbered the revisions: give --backups with a backup that the log reaches back to, or use the data directory of another member';
+  return findLogWithoutBase(salvage) === undefined
+    ? undefined
+    : { walDirectories: [], backups: undefined, isServed: true, absence };
 }
 
 async function findServedLog(path: string, named: string | undefined, ports: Ports): Promise<FoundSources> {
