@@ -1,12 +1,21 @@
+import { existsSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import type { LogOptions } from '../../../node-core/offline/open/file-contents.js';
 import { findMember } from '../../etcd/connect/discovery/discover.js';
 import { type FoundBackups, findBackups } from './find-backups.js';
 import { findConfiguredMember } from './local-member.js';
 import { openHost, type RescuePorts } from './situation.js';
 
+/** Splits a path into a data directory, and the name of the old data that a rescue or a rejoin has kept in it. */
+export function splitDataPath(path: string): { readonly data: string; readonly keptName?: string } {
+  const data = basename(path) === 'member' ? dirname(path) : path;
+  const keptName = basename(data);
+  return /^before-(?:rescue|rejoin)-/u.test(keptName) ? { data: dirname(data), keptName } : { data };
+}
+
 /**
  * Returns the options that show a data directory as a rescue reads it. If it is that of this host's member, they have
- * its `--wal-dir` and its backups.
+ * its `--wal-dir` and its backups. Kept data gets the log that was kept with it.
  * @param named a snapshot or a directory of them
  * @throws RescueError if `named` cannot be read
  */
@@ -16,10 +25,11 @@ export async function findLogOptions(
   ports: Pick<RescuePorts, 'environment' | 'signal' | 'fetcher'>,
 ): Promise<{ readonly options: LogOptions; readonly backups: FoundBackups }> {
   const host = openHost(ports);
+  const { data, keptName } = splitDataPath(directory);
   const configured = await findMember(host)
-    .then((etcd) => findConfiguredMember(host, etcd, directory))
+    .then((etcd) => findConfiguredMember(host, etcd, data))
     .catch(() => undefined);
-  const etcd = configured?.etcd;
+  const etcd = keptName === undefined ? configured?.etcd : undefined;
   const backups = await findBackups(
     { etcd, peerUrls: etcd?.peerUrls ?? [], stored: undefined },
     named,
@@ -30,5 +40,8 @@ export async function findLogOptions(
     backups: [...backups.paths, ...(backups.locked === undefined ? [] : [backups.locked])],
     includesGuesses,
   };
-  return { options: { directory: configured?.directories.wal, salvage }, backups };
+  const wal = configured?.directories.wal && join(configured.directories.wal, keptName ?? '');
+  // The operator may have moved a kept log into the kept data.
+  const hasOwnLog = keptName !== undefined && existsSync(join(data, keptName, 'member', 'wal'));
+  return { options: { directory: hasOwnLog ? undefined : wal, salvage }, backups };
 }

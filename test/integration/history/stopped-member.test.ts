@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readFile, rm, truncate, writeFile } from 'node:fs/promises';
+import { readdir, readFile, rename, rm, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
@@ -75,4 +75,34 @@ test('a renumbered salvage still gives a moment before the damage of its log', a
   const { stderr } = await host.run('snapshot', 'save', path, `--rev=${revision}`, `--file=${host.data}`);
   assert.match(stderr, /are renumbered/u);
   assert.match((await host.run('get', 'k', `--file=${path}`)).stdout, /wanted/u, stderr);
+});
+
+test('the data that a rescue has kept is read with the log that it has kept in --wal-dir', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const host = await createMemberHost(t, '3.6');
+  const unit = join(host.root, 'etc/systemd/system/etcd.service');
+  await writeFile(unit, `${(await readFile(unit, 'utf8')).trimEnd()} --wal-dir=/wal\n`);
+  const client = await host.start(`--wal-dir=${host.root}/wal`);
+  const revision = await put(client, 'k', 'old');
+  await put(client, 'k', 'new');
+  await compactAll(client);
+  await host.stop();
+  const read = (path: string) => host.run('get', 'k', `--rev=${revision}`, `--file=${path}`);
+  const assertSound = async (path: string) => {
+    const { stdout, stderr } = await read(path);
+    assert.doesNotMatch(stderr, /damaged/u);
+    assert.match(stdout, /old/u);
+  };
+  await assertSound(join(host.data, 'member'));
+  await host.run('rescue', '--yes');
+  const name = (await readdir(host.data)).find((each) => each.startsWith('before-rescue-')) ?? 'none';
+  const [kept, moved] = [join(host.data, name), join(host.root, name)];
+  await assertSound(kept);
+  await rename(kept, moved);
+  assert.match((await read(moved)).stderr, /--wal-dir, copy its subdirectory before-rescue-\w+ there/u);
+  await rename(moved, kept);
+  await rename(join(host.root, 'wal', name), join(kept, 'member/wal'));
+  await assertSound(kept);
 });

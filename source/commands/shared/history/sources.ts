@@ -6,7 +6,7 @@ import type { LogSources } from '../../../../node-core/offline/history/thread/me
 import type { FileContents } from '../../../../node-core/offline/open/file-contents.js';
 import type { Salvage } from '../../../../node-core/offline/open/salvage.js';
 import { type FoundBackups, findClusterBackups } from '../../../actions/rescue/find-backups.js';
-import { findLogOptions } from '../../../actions/rescue/find-log-options.js';
+import { findLogOptions, splitDataPath } from '../../../actions/rescue/find-log-options.js';
 import { openHost, type RescuePorts } from '../../../actions/rescue/situation.js';
 import { duration } from '../../../base/text/quantities.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
@@ -94,11 +94,12 @@ async function findServedLog(path: string, named: string | undefined, ports: Por
   }
   const { options, backups } = await findLogOptions(path, { named, includesGuesses: false }, ports);
   const directory = options.directory ?? (basename(path) === 'member' ? join(path, 'wal') : walOf(path));
-  return describeServed(directory, backups);
+  return describeServed(directory, backups, splitDataPath(path).keptName);
 }
 
-function describeServed(directory: string, backups: FoundBackups): FoundSources {
-  const absence = `the write-ahead log in ${directory} is missing or damaged: if etcd ran with --wal-dir, copy that directory there; otherwise use the data directory of another member`;
+function describeServed(directory: string, backups: FoundBackups, keptName?: string): FoundSources {
+  const source = keptName === undefined ? 'that directory' : `its subdirectory ${keptName}`;
+  const absence = `the write-ahead log in ${directory} is missing or damaged: if etcd ran with --wal-dir, copy ${source} there; otherwise use the data directory of another member`;
   return { walDirectories: [directory], backups, isServed: true, absence };
 }
 
