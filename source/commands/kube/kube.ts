@@ -262,5 +262,6 @@ const actions: ReadonlyMap<string, () => Promise<RunAction>> = new Map([
 
 async function runKube(invocation: Invocation): Promise<number> {
   const run = await findAction(kubeCommand, actions, invocation)();
-  return run(invocation, invocation.operands.slice(1));
+  const [action, ...operands] = invocation.operands;
+  return run({ ...invocation, canReadFile: action !== 'watch' }, operands);
 }

@@ -130,7 +130,7 @@ async function runDiff(invocation: Invocation): Promise<number> {
     throw new UsageError('--limit goes with --prefix');
   }
   try {
-    return await withSources(sources, invocation, async (before, after) => {
+    return await withSources(sources, { ...invocation, canReadFile: !areApart }, async (before, after) => {
       const nameSource = (at: number) => (areApart ? (sources[at] ?? 'the cluster') : undefined);
       const from = { ...(await before(sides.from, 'from')), source: nameSource(0) };
       const to = { ...(await after(sides.to, 'to')), source: nameSource(1) };

@@ -62,6 +62,8 @@ export interface Invocation {
   readonly checksWholeLog?: boolean;
   /** True if the command rebuilds a moment from one backup of `--backups`, so that its history downloads no others. */
   readonly choosesBase?: boolean;
+  /** True if the same command line also works with `--file`, and then needs no cluster. */
+  readonly canReadFile?: boolean;
 }
 
 export interface Example {

@@ -46,6 +46,8 @@ export interface ConnectionTarget {
   readonly notes: readonly string[];
   /** Reads what this host's files say about its etcd. */
   readonly readHost?: ReadHost;
+  /** The data directory of this host's member, when the endpoints are its own. */
+  readonly dataDirectory?: string | undefined;
   /** The `--etcd-prefix` of this host's API server, when it is set. */
   readonly registryRoot?: Resolved['registryRoot'];
   /** Opens the keys of values that Kubernetes has encrypted. */
@@ -81,6 +83,9 @@ export async function withClient<T>(
       await target.openHistory?.close?.();
       client.close();
     }
+  } catch (error) {
+    const { suggestOwnData } = await import('./suggest-own-data.js');
+    throw await suggestOwnData(error, target.dataDirectory, invocation);
   } finally {
     await target.close?.();
   }
@@ -198,6 +203,7 @@ async function resolveTarget(given: Invocation): Promise<ConnectionTarget> {
     commandFlags,
     notes,
     registryRoot,
+    dataDirectory: resolved.ownMember?.dataDirectory,
     openKeyring: createKeyringOpener(invocation),
     openHistory: createHistoryOpener({ kind: 'host' }, invocation),
     ...addHostKnowledge(resolved, options, io),

@@ -39,7 +39,7 @@ export async function runSavePast(invocation: Invocation, path: string, wanted: 
   await requireNewName(path, output);
   const ports = { environment: io.env, signal: io.signal, fetcher: fetcherOf(invocation) };
   let named: LocalBackup | undefined;
-  return withClient({ ...invocation, choosesBase: true }, async (client, target) => {
+  return withClient({ ...invocation, choosesBase: true, canReadFile: true }, async (client, target) => {
     const backups = await findClusterBackups(client, parseTextFlag(flags, backupsFlag.name), ports);
     // The search for the moment and its replay get the same copy.
     named = backups.named === undefined ? undefined : await fetchBackup(backups.named, ports);

@@ -31,7 +31,7 @@ export async function runSave(invocation: Invocation, path: string): Promise<num
   if (isS3Url(path) || invocation.flags.has('encrypt-to')) {
     return saveVerified(invocation, path);
   }
-  return withClient({ ...invocation, checksWholeLog: true }, (client) =>
+  return withClient({ ...invocation, checksWholeLog: true, canReadFile: true }, (client) =>
     saveToFile(client, path, invocation),
   );
 }
@@ -42,7 +42,7 @@ async function saveVerified(invocation: Invocation, path: string): Promise<numbe
   const source = new Source();
   const { bytes, doubt, problems } = await withProgress(io, async (task) => {
     const target = await openSaveTarget(path, invocation, task);
-    return withClient({ ...invocation, checksWholeLog: true }, async (client) => {
+    return withClient({ ...invocation, checksWholeLog: true, canReadFile: true }, async (client) => {
       const { header, dbSize } = await client.maintenance.status({ signal: io.signal });
       await requireDestinationSpace('snapshot', target.destination, dbSize, io);
       if (isS3Url(path)) {

@@ -93,7 +93,7 @@ export const topCommand: Command = {
     const key = parseKeyOperand(invocation.operands[0] ?? '', invocation.flags.has('hex'));
     const since = parseSince(invocation);
     if (since !== undefined) {
-      return withClient(invocation, (client, target) =>
+      return withClient({ ...invocation, canReadFile: true }, (client, target) =>
         showTopSince(since, key, options, { client, target }, invocation),
       );
     }

@@ -120,7 +120,8 @@ export const watchCommand: Command = {
     }
     const options = parseWatchFlags(invocation);
     const since = parseSince(invocation);
-    return withClient(invocation, async (client, target) => {
+    const canReadFile = since !== undefined || invocation.flags.has('rev');
+    return withClient({ ...invocation, canReadFile }, async (client, target) => {
       const startRevision =
         since === undefined
           ? options.startRevision

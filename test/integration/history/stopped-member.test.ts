@@ -106,3 +106,26 @@ test('the data that a rescue has kept is read with the log that it has kept in -
   await rename(join(host.root, 'wal', name), join(kept, 'member/wal'));
   await assertSound(kept);
 });
+
+test("with this host's etcd down, a command names --file only if that replaces the cluster", async (t) => {
+  const host = await createMemberHost(t, '3.6');
+  for (const [line, isNamed] of [
+    ['timeline', true],
+    ['history k', true],
+    ['get k --rev=2', true],
+    ['watch k --since=1h', true],
+    ['watch k --rev=2', true],
+    ['top --since=1h', true],
+    ['diff k --from=2', true],
+    ['kube get pods --at=1h', true],
+    [`snapshot save ${host.root}/moment.db --rev=2`, true],
+    [`snapshot save ${host.root}/present.db`, true],
+    [`timeline --endpoints=${host.endpoint}`, false],
+    ['undelete k --rev=2', false],
+    ['put k v', false],
+  ] as const) {
+    const { stderr } = await host.run(...line.split(' '));
+    assert.match(stderr, /refuses connections/u);
+    assert.equal(stderr.includes(`--file ${host.data} `), isNamed, `${line}: ${stderr}`);
+  }
+});
