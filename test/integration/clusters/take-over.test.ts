@@ -89,6 +89,25 @@ for (const version of chooseVersions(allVersions, '3.4')) {
   });
 }
 
+test('a copy whose log is older than its database is not taken over', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const etcd = await startEtcd({ version: '3.6' });
+  t.after(() => etcd.stop());
+  const copy = join(etcd.directory, 'copy');
+  const copyPart = (part: string) =>
+    cp(join(etcd.directory, 'm1', part), join(copy, part), { recursive: true });
+  await copyPart('member/wal');
+  await etcd.etcdctl('put', 'k', 'between the two copies');
+  await etcd.terminate();
+  await copyPart('member/snap');
+  await assert.rejects(
+    readTakenOver(copy, '--take-over'),
+    /ends at entry \d+, but the database .* copied while etcd ran/u,
+  );
+});
+
 interface Status {
   readonly leader: number;
   readonly header: { readonly member_id: number };
