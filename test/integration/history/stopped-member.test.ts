@@ -50,6 +50,7 @@ test('a salvage without a base says that it is renumbered, and gives no history'
   assert.match(stderr, /Revisions and versions are renumbered.* --backups /u);
   assert.match(stderr, /log gives no history/u);
   assert.match((await host.run('rescue', '--at=1s', '--dry-run')).stderr, /log gives no history/u);
+  assert.match((await host.run('timeline', `--file=${host.data}`)).stdout, /^No change can be read/u);
   const real = await host.run(...history, `--backups=${base}`);
   assert.match(real.stdout, new RegExp(`^ +${revision} +3 .*v2→v3`, 'mu'));
   assert.doesNotMatch(real.stderr, /renumbered/u);

@@ -87,6 +87,8 @@ class Replay {
     });
     try {
       await end.promise;
+      // A salvage raises its revision without a change.
+      this.oldestRevision = this.#revisions.size === 0 ? newest : this.oldestRevision;
     } finally {
       signal.removeEventListener('abort', cancel);
       subscription.cancel();
