@@ -81,7 +81,7 @@ class History implements LogHistory {
 
   reach(revision: number, options: ReadOptions = {}): Promise<Reach> {
     return this.#inTurn(options, async () => {
-      const { solution, program } = await this.#cover(revision, Number.POSITIVE_INFINITY, options);
+      const { solution, program } = await this.#coverToPresent(revision, options);
       return {
         oldestRevision: solution?.revisions?.oldest ?? this.#liveRevision,
         newestRevision: solution?.revisions?.newest ?? this.#liveRevision,
@@ -215,6 +215,18 @@ class History implements LogHistory {
     }
   }
 
+  /** After the end of an old lease, only a status without an entry in flight may prove the newest revisions. */
+  async #coverToPresent(fromRevision: number, options: ReadOptions): Promise<Window> {
+    let window = await this.#cover(fromRevision, Number.POSITIVE_INFINITY, options);
+    const present = this.#live?.brackets === undefined ? 0 : this.#liveRevision;
+    for (let attempt = 1; attempt < catchUp.attempts && endsBefore(window, present); attempt += 1) {
+      await setTimeout(catchUp.delayMs);
+      options.signal?.throwIfAborted();
+      window = await this.#cover(fromRevision, Number.POSITIVE_INFINITY, options);
+    }
+    return window;
+  }
+
   /** Returns a window with these revisions, as far as the log has them. */
   async #cover(fromRevision: number, toRevision: number, options: ReadOptions): Promise<Window> {
     if (this.#window !== undefined && toRevision > (this.#window.solution?.revisions?.newest ?? 0)) {
@@ -264,7 +276,7 @@ class History implements LogHistory {
     const { revision, bracket } = await readBracket(this.#cluster);
     await this.#catchUp(bracket);
     this.#liveRevision = Math.max(this.#liveRevision, revision);
-    if (program.lastIndex < this.#log.lastIndex) {
+    if (program.lastIndex < this.#log.lastIndex || endsBefore(window, bracket?.revision ?? 0)) {
       // An interrupted window is useless.
       this.#window = undefined;
       const uncancelled = { onProgress: options.onProgress };
@@ -349,6 +361,9 @@ function* scanBack(log: CommittedLog, index: number): Steps<boolean> {
   }
   return false;
 }
+
+const endsBefore = ({ solution }: Window, revision: number): boolean =>
+  (solution?.revisions?.newest ?? revision) < revision;
 
 /** Returns true if older entries or newer live keys may close gaps up to a revision. */
 const canLearnMore = ({ program, solution }: Window, revision: number): boolean =>

@@ -278,6 +278,26 @@ describe('a history without a base', () => {
     assert.equal(await scene.countMissingAfter(revision), 0);
   });
 
+  test('follows up to the present, although one status is read while an entry is applied', async (t) => {
+    const scene = new Scene(t);
+    const { cluster } = scene;
+    scene.renew(20);
+    const lags: number[] = [];
+    const history = scene.open({
+      ...cluster.ports,
+      readStatus: async () => ({
+        ...cluster.status(),
+        raftAppliedIndex: cluster.entries.length - (lags.pop() ?? 0),
+      }),
+    });
+    await history.reach(0);
+    scene.endEmptyLease();
+    scene.put('/a');
+    scene.put('/b');
+    lags.push(1);
+    assert.equal((await history.reach(0)).newestRevision, cluster.revision);
+  });
+
   test('knows that the lease of a lost race has no key', async (t) => {
     const scene = new Scene(t);
     const [won, lost] = [newLease, newLease + 2n];
