@@ -117,7 +117,10 @@ describe('the history of a random program', () => {
     forSeeds(seeds, drawHabits, async (run) => {
       const { random, cluster, clients } = run;
       const backup = join(directory, 'backup.db');
-      clients.send(1 + random.below(100));
+      // A cut log lacks the first entry, so it reaches only a backup that has one.
+      while (cluster.entries.length === 0) {
+        clients.send(1 + random.below(100));
+      }
       const oldestIndex = clients.drawCut();
       const { revision } = cluster;
       await cluster.saveBackup(backup);
