@@ -4,7 +4,7 @@ import { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { type KeyRange, keyRange } from '../../storage/mvcc/key-range.js';
 import type { ChangesPage, ChangesRequest, LoggedChange, LoggedRevision } from './log-history.js';
 import { type Facts, Row, unknownLease } from './solver/facts.js';
-import { findSpan, rangeOf } from './solver/key-order.js';
+import { listIds, rangeOf } from './solver/key-order.js';
 import { Flag, Op, type Program } from './solver/program.js';
 import { no, yes } from './solver/truth.js';
 import { listBlindSteps } from './unnamed.js';
@@ -84,9 +84,9 @@ function createFinder(
 ): (step: number) => Found | undefined {
   const { keys } = facts.program.names;
   const range = keyRange(request.key, request.rangeEnd);
-  const { from, to } = findSpan(keys, keys.sort(), range);
-  const ids = keys.sort().subarray(from, to);
-  const isWanted = new Uint8Array(keys.count);
+  const isEveryKey = range.start <= '\0' && range.end === undefined;
+  const ids = isEveryKey ? [] : listIds(keys, range);
+  const isWanted = new Uint8Array(keys.count).fill(Number(isEveryKey));
   for (const id of ids) {
     isWanted[id] = 1;
   }
@@ -158,8 +158,11 @@ class Page {
     const { facts } = this.#sources;
     this.#found.push(found);
     this.#changeCount += Math.max(1, found.rows.length);
+    if (!this.#hasValues) {
+      return;
+    }
     for (const row of found.rows.filter((one) => facts.isChange.get(one) === yes)) {
-      if (this.#hasValues && facts.kind.get(row) === Row.put) {
+      if (facts.kind.get(row) === Row.put) {
         this.#read(row);
       }
       if (this.#values === 'both' && facts.exists.get(facts.previous.get(row)) === yes) {
@@ -178,16 +181,16 @@ class Page {
     }
     return this.#found.map(({ step, rows, isBlind }) => {
       const blindRange = isBlind ? findDeletedRange(program, step) : undefined;
-      const changes = rows.flatMap((row) => this.#describeChange(row) ?? []);
-      return {
+      const changes = rows.map((row) => this.#describeChange(row)).filter((change) => change !== undefined);
+      const logged = {
         revision: facts.low.get(step + 1),
         index: program.index.get(step),
         user: program.callerOf(step).username,
         isLeaseEnd: program.kind.get(program.firstOp.get(step)) === Op.revoke,
         changes,
         isComplete: !isBlind && changes.length === rows.length,
-        ...(blindRange && { blindRange }),
       };
+      return blindRange === undefined ? logged : { ...logged, blindRange };
     });
   }
 

@@ -6,7 +6,7 @@ import { findFirst } from '../../formats/number-table.js';
 import { type KeyRange, keyRange } from '../../storage/mvcc/key-range.js';
 import type { Gaps } from './log-history.js';
 import { Row } from './solver/facts.js';
-import { findSpan } from './solver/key-order.js';
+import { findSpan, listIds } from './solver/key-order.js';
 import { no, yes } from './solver/truth.js';
 import { listBlindSteps } from './unnamed.js';
 import { describe, isUnplacedPut, keyOf, readUnplaced, readVersions, type ValueSources } from './versions.js';
@@ -44,20 +44,19 @@ export class Moment {
     this.#sources = sources;
     this.#revision = revision;
     this.#position = from;
-    this.#sorted = facts.program.names.keys.sort();
+    const { keys } = facts.program.names;
+    this.#sorted = single === undefined ? keys.sort() : listIds(keys, single);
     this.#unread = hasBase ? 0 : Math.max(0, live.highestRevision - facts.low.get(facts.stepCount));
-    this.#rows = new Int32Array(this.#sorted.length);
-    const nextRows = new Int32Array(this.#sorted.length);
-    const span = single && findSpan(facts.program.names.keys, this.#sorted, single);
-    const keys = this.#sorted.subarray(span?.from, span?.to);
-    const newest = single === undefined ? facts.rowCount - 1 : facts.lastRow.get(keys[0] ?? 0);
+    this.#rows = new Int32Array(keys.count);
+    const nextRows = new Int32Array(keys.count);
+    const newest = single === undefined ? facts.rowCount - 1 : facts.lastRow.get(this.#sorted[0] ?? 0);
     for (let row = newest; row > 0; row = single === undefined ? row - 1 : facts.previous.get(row)) {
       const key = facts.key.get(row);
       if (key !== 0 && this.#rows[key] === 0) {
         (facts.beginOf(row) > to ? nextRows : this.#rows)[key] = row;
       }
     }
-    keys.forEach((key, at) => {
+    this.#sorted.forEach((key, at) => {
       const row = this.#rows[key] ?? 0;
       const next = nextRows[key] ?? 0;
       const isSteady = row !== 0 && facts.isSteady(row, next, from, to);
@@ -68,7 +67,7 @@ export class Moment {
           (withUnplaced && isUnplacedPut(facts, row));
         const list = isSteady && isKnown && facts.exists.get(row) === yes ? this.#present : this.#undecided;
         list.rows.push(row);
-        list.places.push((span?.from ?? 0) + at);
+        list.places.push(at);
       }
     });
   }

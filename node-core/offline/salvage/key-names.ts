@@ -34,9 +34,25 @@ export class KeyNames {
 
   /** Returns the id of the key `[start, end)` of the bytes. */
   idOf(bytes: Uint8Array, start = 0, end = bytes.length): number {
-    const length = end - start;
+    const slot = this.#stage(bytes, start, end - start);
+    if (this.#slots[slot] === 0) {
+      this.#count += 1;
+      this.#slots[slot] = this.#count;
+      this.#usedBytes += Math.ceil((end - start) / wordBytes) * wordBytes;
+    }
+    return (this.#slots[slot] ?? 1) - 1;
+  }
+
+  /** As `idOf`, but an unknown key gets no id. */
+  find(bytes: Uint8Array): number | undefined {
+    const slot = this.#stage(bytes, 0, bytes.length);
+    const id = (this.#slots[slot] ?? 0) - 1;
+    return id < 0 ? undefined : id;
+  }
+
+  /** Copies a key to the place that a new one gets. @returns its slot */
+  #stage(bytes: Uint8Array, start: number, length: number): number {
     this.#makeRoom(length);
-    // The key is copied to the place that a new one gets, and stays there if it is new.
     const block = this.#block;
     const at = this.#usedBytes;
     let hash = this.#seed;
@@ -54,13 +70,7 @@ export class KeyNames {
     places[id * fields + field.start] = at;
     places[id * fields + field.length] = length;
     places[id * fields + field.hash] = Math.imul(hash ^ (hash >>> 15), 0x85eb_ca6b) ^ (hash >>> 13);
-    const slot = this.#findSlot(id);
-    if (this.#slots[slot] === 0) {
-      this.#slots[slot] = id + 1;
-      this.#count += 1;
-      this.#usedBytes += Math.ceil(length / wordBytes) * wordBytes;
-    }
-    return (this.#slots[slot] ?? 1) - 1;
+    return this.#findSlot(id);
   }
 
   at(id: number): ByteString {

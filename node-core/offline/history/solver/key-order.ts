@@ -16,6 +16,16 @@ export function findSpan(
   return { from, to: end === undefined ? sorted.length : Math.max(from, countBefore(end)) };
 }
 
+/** Lists the ids of a range in the order of their keys. One key needs no sort, which each new name would repeat. */
+export function listIds(keys: KeyNames, range: KeyRange): Uint32Array {
+  if (range.end === `${range.start}\0`) {
+    const id = keys.find(toBytes(range.start));
+    return Uint32Array.from(id === undefined ? [] : [id]);
+  }
+  const { from, to } = findSpan(keys, keys.sort(), range);
+  return keys.sort().subarray(from, to);
+}
+
 export function rangeOf({ names: { keys }, key, end }: Program, op: number): KeyRange {
   return keyRange(toBytes(keys.at(key.get(op))), toBytes(keys.at(end.get(op))));
 }
