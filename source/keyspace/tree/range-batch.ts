@@ -68,10 +68,15 @@ export class RangeBatch {
     try {
       return toRangeResponses(await this.#calls.txn({ success: some.map(readOp) }, options), some.length);
     } catch (error) {
-      if (!isBatchRefused(error)) {
+      const kind = error instanceof Error && 'kind' in error ? error.kind : undefined;
+      if (kind === 'no-space') {
+        // Before 3.4.20 and 3.5.7, a full etcd refuses every transaction, and raises its alarm for each.
+        this.#most = 1;
+      } else if (kind === 'invalid-argument' || kind === 'unimplemented' || kind === 'learner') {
+        this.#most = Math.max(1, Math.floor(some.length / 4));
+      } else {
         throw error;
       }
-      this.#most = Math.max(1, Math.floor(some.length / 4));
       return this.#readSome(requests, options);
     }
   }
@@ -93,9 +98,4 @@ function toRangeResponses({ header, responses }: TxnResponse, requested: number)
 class MissingResponseError extends ExpectedError {
   override readonly name = 'UnansweredRangeError';
   readonly kind = 'unimplemented';
-}
-
-function isBatchRefused(error: unknown): boolean {
-  const kind = error instanceof Error && 'kind' in error ? error.kind : undefined;
-  return kind === 'invalid-argument' || kind === 'unimplemented' || kind === 'learner';
 }

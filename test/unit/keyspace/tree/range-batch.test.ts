@@ -82,6 +82,12 @@ describe('several ranges in one request', () => {
     assert.equal(server.txns, before, 'it is not tried again');
   });
 
+  test('are asked one by one after the first refusal of a full database', async () => {
+    const server = new Server(0, new EtcdError('no-space', '…', 'etcdserver: mvcc: database space exceeded'));
+    assert.deepEqual(await askedKeys(new RangeBatch(server)), keys);
+    assert.equal(server.txns, 1);
+  });
+
   test('fail with the error of the server for any other reason', async () => {
     const server = new Server(0, new EtcdError('permission-denied', '…', 'etcdserver: permission denied'));
     await assert.rejects(new RangeBatch(server).readRanges(asks, {}), { kind: 'permission-denied' });
