@@ -389,11 +389,16 @@ export class ClusterChoice {
     return isDoubtful && !this.#isWaiting();
   }
 
-  #isHeldUp(cluster: RespondingCluster): boolean {
-    return (
-      this.#isWaiting() &&
-      this.#unknownTo(cluster).some((url) => this.#known === undefined || !this.#isOwn(url))
+  /**
+   * True while the only cluster that responds may just be the quickest. That it lists the other endpoints is not
+   * enough: a member that a restore left behind lists them too.
+   */
+  #isHeldUp(cluster: SurveyedCluster): boolean {
+    const isMinority = 2 * cluster.responders.length < this.#parts.endpoints.length;
+    const hasUnlisted = this.#unknownTo(cluster).some(
+      (url) => this.#known === undefined || !this.#isOwn(url),
     );
+    return this.#isWaiting() && (isMinority || !cluster.hasLeader || hasUnlisted);
   }
 
   /** Endpoints and members of the chosen cluster that do not respond. */

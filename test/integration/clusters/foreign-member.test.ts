@@ -102,6 +102,25 @@ async function judgesOneCluster(t: TestContext, endpoints: readonly string[]): P
   assert.ok(failedChecks(checkDefragment(evidence)).length > 0);
 }
 
+/** Asserts that a minority does not win because it responds first. Of the real cluster, only m1 runs. */
+async function waitsForSlowMember(t: TestContext, etcd: RunningEtcd, endpoints: string[]): Promise<void> {
+  const foreign = etcd.pids()[2];
+  assert.ok(foreign);
+  process.kill(foreign, 'SIGSTOP');
+  const client = connect(t, { endpoints, dialTimeoutMs: 60_000 });
+  const refusal = failure(read(client));
+  try {
+    // More round trips to m1 than the client needs for its status and member list.
+    const direct = connect(t, { endpoints: etcd.endpoints.slice(0, 1) });
+    for (let round = 0; round < 10; round += 1) {
+      await read(direct);
+    }
+  } finally {
+    process.kill(foreign, 'SIGCONT');
+  }
+  assert.equal((await refusal).kind, 'two-clusters');
+}
+
 /**
  * Runs a command until it succeeds, because etcd refuses to change members shortly after it lost or got one.
  */
@@ -151,6 +170,7 @@ for (const version of chooseVersions(etcdVersions, '3.4')) {
     await judgesOneCluster(t, [m1]);
 
     await etcd.kill(1);
+    await waitsForSlowMember(t, etcd, [m3, m1, m2]);
     const undecided = connect(t, { endpoints: [m3, m1, m2], dialTimeoutMs: 1_000 });
     assert.equal((await failure(read(undecided))).kind, 'two-clusters');
     const evidence = await look(undecided);
@@ -159,7 +179,10 @@ for (const version of chooseVersions(etcdVersions, '3.4')) {
     assert.ok(findings.some(({ rule, severity }) => rule === 'quorum' && severity === 'critical'));
     assert.equal(triageExitCode(evidence, findings), 2);
     assert.ok(failedChecks(checkCompact(evidence)).length > 0);
-    assert.equal(await read(connect(t, { endpoints: [m1] })), 'real');
+    const first = connect(t, { endpoints: [m1] });
+    assert.equal(await read(first), 'real');
+    await eventually('m1 has no leader', async () => (await first.maintenance.status()).leader === 0n);
+    await waitsForSlowMember(t, etcd, [m3, m1]);
 
     await etcd.kill(0);
     const lonely = connect(t, { endpoints: [m3, m1, m2], dialTimeoutMs: 1_000 });
