@@ -7,7 +7,6 @@ import {
   planRemoval,
   planUpdate,
 } from './membership-plan.js';
-import { parsePeerUrls } from './new-member.js';
 import { type NewMember, type PlanResult, refusePlan } from './plan.js';
 import { planReplacement } from './replacement-plan.js';
 
@@ -40,13 +39,3 @@ export function planMemberChange(facts: MembershipFacts, change: MemberChange): 
       return planLeaderMove(facts, member);
   }
 }
-
-/** Reads `m4 https://10.0.0.4:2380`. Undefined for another text. */
-export function parseNewMember(text: string): NewMember | undefined {
-  const [name = '', url = '', ...rest] = text.trim().split(/\s+/u);
-  const peerUrls = parsePeerUrls(url);
-  return peerUrls === undefined || rest.length > 0 || !isMemberName(name) ? undefined : { name, peerUrls };
-}
-
-/** Commas and equals signs separate the parts of `--initial-cluster`. */
-export const isMemberName = (name: string): boolean => /^[^\s=,]+$/u.test(name);

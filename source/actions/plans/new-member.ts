@@ -196,3 +196,13 @@ export function judgeJoining(evidence: ClusterEvidence, member: NewMember, isAdd
     ? { kind: 'ready', text: `${memberLabel(found)} has caught up` }
     : wait(text, progress.ratio);
 }
+
+/** Reads `m4 https://10.0.0.4:2380`. Undefined for another text. */
+export function parseNewMember(text: string): NewMember | undefined {
+  const [name = '', url = '', ...rest] = text.trim().split(/\s+/u);
+  const peerUrls = parsePeerUrls(url);
+  return peerUrls === undefined || rest.length > 0 || !isMemberName(name) ? undefined : { name, peerUrls };
+}
+
+/** Commas and equals signs separate the parts of `--initial-cluster`. */
+export const isMemberName = (name: string): boolean => /^[^\s=,]+$/u.test(name);

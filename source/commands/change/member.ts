@@ -1,7 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { auditPath, readAuditLog } from '../../actions/plans/audit-file.js';
-import { isMemberName } from '../../actions/plans/member-change.js';
 import {
   type MembershipFacts,
   planAddition,
@@ -9,7 +8,7 @@ import {
   planRemoval,
   planUpdate,
 } from '../../actions/plans/membership-plan.js';
-import { parsePeerUrl } from '../../actions/plans/new-member.js';
+import { isMemberName, parsePeerUrl } from '../../actions/plans/new-member.js';
 import type { NewMember, PlanResult } from '../../actions/plans/plan.js';
 import { planInterrupted, planReplacement } from '../../actions/plans/replacement-plan.js';
 import { collectMembershipFacts } from '../../actions/prepare/prepare-plan.js';

@@ -2,8 +2,7 @@
 
 import { parseCompactTarget } from '../../actions/plans/compact-target.js';
 import { parseLoadOptions } from '../../actions/plans/load/load-options.js';
-import { parseNewMember } from '../../actions/plans/member-change.js';
-import { parsePeerUrls } from '../../actions/plans/new-member.js';
+import { parseNewMember, parsePeerUrls } from '../../actions/plans/new-member.js';
 import { canRun } from '../../actions/plans/plan.js';
 import { step } from '../state/step.js';
 import { beginPlanning, noSnapshot, planMember } from './choose.js';

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { changeMembership } from '../../../../source/actions/plans/cluster-steps.js';
-import { parseNewMember } from '../../../../source/actions/plans/member-change.js';
 import {
   type MembershipFacts,
   planAddition,
@@ -9,6 +8,7 @@ import {
   planRemoval,
   planUpdate,
 } from '../../../../source/actions/plans/membership-plan.js';
+import { parseNewMember } from '../../../../source/actions/plans/new-member.js';
 import { findRememberedMembers } from '../../../../source/actions/plans/new-member-log.js';
 import { canRun, failedChecks, type PlanResult } from '../../../../source/actions/plans/plan.js';
 import { planInterrupted, planReplacement } from '../../../../source/actions/plans/replacement-plan.js';
