@@ -31,6 +31,16 @@ export function isTooLarge(error: unknown): boolean {
   return kindOf(error) === 'too-large';
 }
 
+/** Returns true when the server does not accept the request as it is, such as one with too many operations. */
+export function isInvalidRequest(error: unknown): boolean {
+  return kindOf(error) === 'invalid-argument';
+}
+
+/** Returns true when the database is above its quota. */
+export function isNoSpace(error: unknown): boolean {
+  return kindOf(error) === 'no-space';
+}
+
 /** Returns true when the user's roles do not allow the call. */
 export function isDenied(error: unknown): boolean {
   return kindOf(error) === 'permission-denied';

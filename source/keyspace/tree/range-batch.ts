@@ -6,6 +6,7 @@ import {
   type TxnRequest,
   type TxnResponse,
 } from '../../../proto/generated/etcdserverpb.js';
+import { isInvalidRequest, isNoSpace, isUnimplemented } from '../../etcd/client/read-failure.js';
 
 interface ReadOptions {
   readonly signal?: AbortSignal | undefined;
@@ -68,11 +69,10 @@ export class RangeBatch {
     try {
       return toRangeResponses(await this.#calls.txn({ success: some.map(readOp) }, options), some.length);
     } catch (error) {
-      const kind = error instanceof Error && 'kind' in error ? error.kind : undefined;
-      if (kind === 'no-space') {
+      if (isNoSpace(error)) {
         // Before 3.4.20 and 3.5.7, a full etcd refuses every transaction, and raises its alarm for each.
         this.#most = 1;
-      } else if (kind === 'invalid-argument' || kind === 'unimplemented' || kind === 'learner') {
+      } else if (isInvalidRequest(error) || isUnimplemented(error)) {
         this.#most = Math.max(1, Math.floor(some.length / 4));
       } else {
         throw error;
