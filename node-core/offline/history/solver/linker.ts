@@ -5,7 +5,7 @@ import type { Base } from './base.js';
 import { IntColumn } from './column.js';
 import { type Facts, noLease, Row, unknownLease } from './facts.js';
 import type { KeyList } from './key-list.js';
-import { findSpan, rangeOf } from './key-order.js';
+import { listIds, rangeOf } from './key-order.js';
 import { Flag, noGuard, Op, type Program } from './program.js';
 import { no, truthOf, yes } from './truth.js';
 
@@ -209,14 +209,8 @@ export class Linker {
   /** Lists the keys of an operation's range that have rows and may exist, in their order. */
   #listKeys(op: number): number[] {
     const { lastRow, exists } = this.#facts;
-    const { keys } = this.#program.names;
-    const sorted = keys.sort();
-    const { from, to } = findSpan(keys, sorted, rangeOf(this.#program, op));
-    return [
-      ...sorted
-        .subarray(from, to)
-        .filter((key) => lastRow.get(key) !== 0 && exists.get(lastRow.get(key)) !== no),
-    ];
+    const keys = listIds(this.#program.names.keys, rangeOf(this.#program, op));
+    return [...keys.filter((key) => lastRow.get(key) !== 0 && exists.get(lastRow.get(key)) !== no)];
   }
 
   #attach(key: number, lease: number): void {
