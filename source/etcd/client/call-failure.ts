@@ -164,6 +164,12 @@ export function internalError(error: unknown, policy: CallPolicy, endpoint: stri
   return new EtcdError('internal', message, detail, endpoint);
 }
 
+/** A compaction frees nothing if live keys fill the quota. */
+const refusedDeletionRule = noRetryRule(
+  'no-space',
+  'found the database full (NOSPACE): use etcdctl del, because a full etcd before 3.4.20 and 3.5.7 fails this transaction.',
+);
+
 /** Classifies an error that grpc-js reports for a call to `endpoint`. */
 export function classifyCallFailure(
   failure: ServiceError | StatusObject,
@@ -171,7 +177,8 @@ export function classifyCallFailure(
   endpoint: string,
 ): CallFailure {
   const detail = failure.details;
-  const rule = rulesByText.get(detail) ?? findRuleByCode(failure.code, detail, policy);
+  const usual = rulesByText.get(detail) ?? findRuleByCode(failure.code, detail, policy);
+  const rule = usual.kind === 'no-space' && policy.onlyDeletes === true ? refusedDeletionRule : usual;
   // etcd applies the write that crosses the quota, and returns NOSPACE for it all the same.
   const isUncertain =
     !policy.isIdempotent && (rule.remedy === 'elsewhere-if-idempotent' || rule.kind === 'no-space');

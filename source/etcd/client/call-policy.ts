@@ -13,6 +13,8 @@ export interface CallPolicy {
   readonly inEveryEtcd?: boolean;
   /** True when the response does not name its cluster. */
   readonly isAnonymous?: boolean;
+  /** True for a transaction that deletes keys and puts none. */
+  readonly onlyDeletes?: boolean;
 }
 
 /** The policy of reads that need a quorum. */

@@ -22,9 +22,9 @@ export function kvApi(caller: Caller): KvApi {
   };
 }
 
-function txnPolicy(request: Partial<TxnRequest>): CallPolicy {
+export function txnPolicy(request: Partial<TxnRequest>): CallPolicy {
   if (!onlyReads(request)) {
-    return writePolicy('txn');
+    return { ...writePolicy('txn'), onlyDeletes: !hasPut(request) };
   }
   return isLocal(request) ? localReadPolicy('txn') : quorumReadPolicy('txn');
 }
@@ -35,6 +35,13 @@ function txnPolicy(request: Partial<TxnRequest>): CallPolicy {
  */
 function isLocal({ success = [], failure = [] }: Partial<TxnRequest>): boolean {
   return [...success, ...failure].every(({ requestRange }) => requestRange?.serializable === true);
+}
+
+function hasPut({ success = [], failure = [] }: Partial<TxnRequest>): boolean {
+  return [...success, ...failure].some(
+    ({ requestPut, requestTxn }) =>
+      requestPut !== undefined || (requestTxn !== undefined && hasPut(requestTxn)),
+  );
 }
 
 /** Returns true when neither branch can change anything, nested transactions included. */
