@@ -79,7 +79,7 @@ export const history: Bench = {
       const { whole, peer: peers } = await measureLog(factor * fullBytes, 1);
       const [{ seconds = 0, residentMegabytes = 0 } = {}] = whole;
       report({
-        ...row(`the same with ${factor} times the log`, seconds, factor * wholeSeconds),
+        ...row(`the same with ${factor} times the log`, seconds, Math.floor(factor * wholeSeconds)),
         peer: peers[0]?.seconds ?? 0,
         note: `${Math.round(residentMegabytes)} MB`,
       });
