@@ -1,6 +1,7 @@
 import type { FlagSpec } from './shared/command.js';
 import { fileFlag, identityFlag } from './shared/file-flag.js';
 import { keyringFlags } from './shared/keyring-flags.js';
+import { backupsFlag } from './shared/salvage-flags.js';
 
 /** The inspector's own flags. They have a file of their own because every start parses them. */
 export const inspectFlags: readonly FlagSpec[] = [
@@ -10,6 +11,7 @@ export const inspectFlags: readonly FlagSpec[] = [
     description: 'allow actions that change the cluster; without this flag the inspector only reads',
   },
   fileFlag,
+  { ...backupsFlag, description: 'a snapshot, or a directory of them, for the past and for damaged data' },
   identityFlag,
   ...keyringFlags,
 ];

@@ -8,6 +8,7 @@ import { parseKeyOperand } from '../shared/key-range.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag } from '../shared/output/format.js';
 import { createPrinter } from '../shared/output/printer.js';
+import { backupsFlag } from '../shared/salvage-flags.js';
 import { withKeysPorts } from './many-keys.js';
 
 export const exportCommand: Command = {
@@ -28,6 +29,7 @@ export const exportCommand: Command = {
     { name: 'prefix', type: 'boolean', description: 'accepted as in get; PREFIX is always a prefix' },
     { name: 'hex', type: 'boolean', description: 'PREFIX is hexadecimal' },
     fileFlag,
+    backupsFlag,
     identityFlag,
     formatFlag,
   ],

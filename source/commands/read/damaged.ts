@@ -34,6 +34,7 @@ import { createPrinter } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
 import { ProgressLine } from '../shared/progress.js';
+import { backupsFlag } from '../shared/salvage-flags.js';
 import { confirmExtent, reportSearchFailure, searchToEnd, unfinishedExitCode } from './run-key-search.js';
 import { prepareTypeCheck, type UnreadableType } from './unreadable-types.js';
 
@@ -59,6 +60,7 @@ export const damagedCommand: Command = {
     { name: 'hex', type: 'boolean', description: 'PREFIX is hexadecimal' },
     formatFlag,
     fileFlag,
+    backupsFlag,
     identityFlag,
     ...keyringFlags,
   ],

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { inspectCommand } from '../../../source/commands/inspect.js';
 import { commandHelp, narrowToAction } from '../../../source/commands/program/help.js';
 import { loadCommands } from '../../../source/commands/registry.js';
+import { fileFlag } from '../../../source/commands/shared/file-flag.js';
 
 test('each action has a page with its usage, an example, and only the flags that it takes', async () => {
   const commands = (await loadCommands()).filter(({ actionSummaries }) => actionSummaries !== undefined);
@@ -18,4 +20,14 @@ test('each action has a page with its usage, an example, and only the flags that
       }
     }
   }
+});
+
+test('each command that reads a data directory takes --backups, which the warning of a salvage advises', async () => {
+  const readers = [inspectCommand, ...(await loadCommands())].filter(({ flags }) => flags.includes(fileFlag));
+  assert.ok(readers.includes(inspectCommand));
+  const lacking = readers.filter(({ flags }) => !flags.some(({ name }) => name === 'backups'));
+  assert.deepEqual(
+    lacking.map(({ name }) => name),
+    [],
+  );
 });
