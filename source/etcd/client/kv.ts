@@ -1,4 +1,4 @@
-import { KVService, type TxnRequest } from '../../../proto/generated/etcdserverpb.js';
+import { KVService, type RequestOp, type TxnRequest } from '../../../proto/generated/etcdserverpb.js';
 import type { KvApi } from './api.js';
 import { type CallPolicy, localReadPolicy, quorumReadPolicy, writePolicy } from './call-policy.js';
 import type { Caller } from './caller.js';
@@ -23,8 +23,10 @@ export function kvApi(caller: Caller): KvApi {
 }
 
 export function txnPolicy(request: Partial<TxnRequest>): CallPolicy {
-  if (!onlyReads(request)) {
-    return { ...writePolicy('txn'), onlyDeletes: !hasPut(request) };
+  const operations = listOperations(request);
+  if (operations.some(({ requestRange }) => requestRange === undefined)) {
+    const onlyDeletes = operations.every(({ requestPut }) => requestPut === undefined);
+    return { ...writePolicy('txn'), onlyDeletes };
   }
   return isLocal(request) ? localReadPolicy('txn') : quorumReadPolicy('txn');
 }
@@ -37,17 +39,9 @@ function isLocal({ success = [], failure = [] }: Partial<TxnRequest>): boolean {
   return [...success, ...failure].every(({ requestRange }) => requestRange?.serializable === true);
 }
 
-function hasPut({ success = [], failure = [] }: Partial<TxnRequest>): boolean {
-  return [...success, ...failure].some(
-    ({ requestPut, requestTxn }) =>
-      requestPut !== undefined || (requestTxn !== undefined && hasPut(requestTxn)),
-  );
-}
-
-/** Returns true when neither branch can change anything, nested transactions included. */
-function onlyReads(request: Partial<TxnRequest>): boolean {
-  return [...(request.success ?? []), ...(request.failure ?? [])].every(
-    ({ requestRange, requestTxn }) =>
-      requestRange !== undefined || (requestTxn !== undefined && onlyReads(requestTxn)),
+/** Lists the operations of both branches, with those of nested transactions in their place. */
+function listOperations({ success = [], failure = [] }: Partial<TxnRequest>): readonly RequestOp[] {
+  return [...success, ...failure].flatMap((operation) =>
+    operation.requestTxn === undefined ? operation : listOperations(operation.requestTxn),
   );
 }
