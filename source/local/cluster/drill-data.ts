@@ -1,7 +1,7 @@
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { AlarmRequest_AlarmAction as AlarmAction } from '../../../proto/generated/etcdserverpb.js';
 import type { CallOptions, Endpoint, EtcdClient } from '../../etcd/client/api.js';
-import { EtcdError } from '../../etcd/client/errors.js';
+import { isNoSpace } from '../../etcd/client/read-failure.js';
 
 /** The data of drills: one key, which is written again and again. etcd keeps every version until a compaction. */
 
@@ -66,7 +66,7 @@ export async function fillDatabase(
       await writeVersions(client, valueBytes, { signal });
     }
   } catch (error) {
-    if (error instanceof EtcdError && error.kind === 'no-space') {
+    if (isNoSpace(error)) {
       return;
     }
     throw error;
