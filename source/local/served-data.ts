@@ -17,6 +17,11 @@ export async function connectToSocket(socketPath: string, commandTimeoutMs: numb
   return createEtcdClient({ ...localConnection('local'), socketPath, commandTimeoutMs }, systemEnvironment);
 }
 
+/** Checks a backup's SHA-256. The contents of a damaged one then have a `salvage`. */
+export const checkedBackup: LogOptions = {
+  salvage: { backups: [], includesGuesses: false, isFallback: true },
+};
+
 export interface ServedData extends Pick<FileServer, 'checksum'> {
   readonly client: EtcdClient;
   readonly contents: FileContents;

@@ -1,12 +1,11 @@
 /** A stored state from which a log is replayed. */
 
-import { createHash } from 'node:crypto';
-import { fstatSync } from 'node:fs';
 import { decodeCompactRevision, metaKeys } from '../../formats/schema/meta.js';
 import { decodeRevisionKey } from '../../formats/schema/revision-key.js';
 import { Cluster } from '../../storage/membership/cluster.js';
 import type { CommittedLog } from '../history/committed-log.js';
-import { type DatabaseFile, readBytes } from '../open/database-file.js';
+import type { DatabaseFile } from '../open/database-file.js';
+import { checkHashInSteps, wrongHash } from '../open/snapshot-hash.js';
 import { decodeRequest } from '../salvage/log/requests.js';
 import { canWrite, findLastPut, listPuts } from './logged-put.js';
 import { MomentBackend } from './moment-backend.js';
@@ -100,31 +99,11 @@ function hasOtherTerm(backend: MomentBackend, log: CommittedLog): boolean {
   return isComparable && [...log.read(index, index)].some((entry) => entry.term !== term);
 }
 
-const hashBytes = 32;
-const sectorBytes = 512;
-const chunkBytes = 1 << 20;
-
-/** Returns the SHA-256 of the first bytes of a file. */
-export async function hashFile(descriptor: number, bytes: number, step: string, pace: Pace): Promise<Buffer> {
-  const hash = createHash('sha256');
-  const room = new Uint8Array(chunkBytes);
-  for (let offset = 0; offset < bytes; offset += chunkBytes) {
-    hash.update(readBytes(descriptor, offset, Math.min(chunkBytes, bytes - offset), room));
-    if (pace.isDue) {
-      await pace.pause(step, offset / bytes);
-    }
-  }
-  return hash.digest();
-}
-
 /** Returns a clause about a file that its SHA-256 does not prove complete. */
-export async function findHashProblem({ descriptor }: DatabaseFile, pace: Pace): Promise<string | undefined> {
-  const { size } = fstatSync(descriptor);
-  if (size % sectorBytes !== hashBytes) {
-    return 'is cut off, or was copied from a data directory (it has no SHA-256 at its end)';
-  }
-  const hash = await hashFile(descriptor, size - hashBytes, 'checking the backup', pace);
-  return hash.equals(readBytes(descriptor, size - hashBytes, hashBytes))
-    ? undefined
-    : 'is damaged (it does not match the SHA-256 at its end)';
+export async function findHashProblem(file: DatabaseFile, pace: Pace): Promise<string | undefined> {
+  return {
+    none: 'is cut off, or was copied from a data directory (it has no SHA-256 at its end)',
+    wrong: wrongHash,
+    right: undefined,
+  }[await pace.run('checking the backup', checkHashInSteps(file))];
 }

@@ -18,6 +18,18 @@ export class Pace {
     return performance.now() >= this.#dueMs;
   }
 
+  /** @param work yields the share that is done */
+  async run<T>(step: string, work: Generator<number, T>): Promise<T> {
+    for (let next = work.next(); ; next = work.next()) {
+      if (next.done === true) {
+        return next.value;
+      }
+      if (this.isDue) {
+        await this.pause(step, next.value);
+      }
+    }
+  }
+
   /** @throws the reason of the signal */
   async pause(step: string, share: number): Promise<void> {
     this.report(step, share);

@@ -5,8 +5,10 @@ import { encodeCompactRevision, encodeCounter, metaKeys } from '../../formats/sc
 import { momentMark } from '../../formats/schema/moment-mark.js';
 import { toDiskFile } from '../../ports/real-disk.js';
 import { Cluster } from '../../storage/membership/cluster.js';
+import { createReader } from '../open/database-file.js';
+import { hashInSteps } from '../open/snapshot-hash.js';
 import { updateConfState } from '../salvage/result/membership.js';
-import { hashFile, storesTerm } from './base.js';
+import { storesTerm } from './base.js';
 import type { MomentBackend } from './moment-backend.js';
 import type { MomentKeys } from './moment-keys.js';
 import type { Pace } from './pace.js';
@@ -30,7 +32,10 @@ export async function writeMoment(
   }));
   const bytes = await writeDatabase(file, buckets);
   await file.write(momentMark.offset, momentMark.bytes);
-  const hash = await hashFile(handle.fd, bytes, 'hashing the snapshot', pace);
+  const hash = await pace.run(
+    'hashing the snapshot',
+    hashInSteps({ read: createReader(handle.fd), sizeBytes: bytes }),
+  );
   await file.write(bytes, hash);
   return bytes + hash.length;
 }

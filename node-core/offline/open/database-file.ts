@@ -1,4 +1,5 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import type { ReadNow } from '../../formats/bbolt/file-order.js';
 import { SyncDatabase } from '../../formats/bbolt/sync-reader.js';
 import { readFlags } from '../../ports/bounded-read.js';
 import { OfflineError } from './errors.js';
@@ -7,7 +8,10 @@ import { OfflineError } from './errors.js';
 export interface DatabaseFile {
   readonly path: string;
   readonly descriptor: number;
+  readonly sizeBytes: number;
+  readonly read: ReadNow;
   readonly database: SyncDatabase;
+  readonly isUnchanged: () => boolean;
   /** @throws OfflineError if the file has changed since it was opened */
   requireUnchanged(): void;
   close(): void;
@@ -25,13 +29,19 @@ export function openDatabaseFile(path: string): DatabaseFile {
   const file = openSync(path, readFlags);
   try {
     const opened = fstatSync(file, { bigint: true });
+    const isUnchanged = (): boolean => {
+      const now = fstatSync(file, { bigint: true });
+      return now.mtimeNs === opened.mtimeNs && now.size === opened.size;
+    };
     return {
       path,
       descriptor: file,
+      sizeBytes: Number(opened.size),
+      read: createReader(file),
       database: openDatabase(file, Number(opened.size)),
+      isUnchanged,
       requireUnchanged: () => {
-        const now = fstatSync(file, { bigint: true });
-        if (now.mtimeNs !== opened.mtimeNs || now.size !== opened.size) {
+        if (!isUnchanged()) {
           throw changedError(path);
         }
       },
@@ -49,7 +59,12 @@ export function openDatabaseFile(path: string): DatabaseFile {
  * @throws CorruptDatabaseError
  */
 export const openDatabase = (descriptor: number, sizeBytes = anySize): SyncDatabase =>
-  new SyncDatabase((offset, length, into) => readBytes(descriptor, offset, length, into), sizeBytes);
+  new SyncDatabase(createReader(descriptor), sizeBytes);
+
+export const createReader =
+  (descriptor: number): ReadNow =>
+  (offset, length, into) =>
+    readBytes(descriptor, offset, length, into);
 
 export const changedError = (path: string): OfflineError =>
   new OfflineError(

@@ -5,7 +5,7 @@ export interface SalvageOptions {
   readonly backups: readonly string[];
   /** True to serve the keys that only unreachable pages have. They may have been deleted long ago. */
   readonly includesGuesses: boolean;
-  /** True to salvage only what cannot be read otherwise. A search for hidden damage takes several times as long. */
+  /** True to salvage only what cannot be read otherwise, or fails its SHA-256. A search for hidden damage takes several times as long. */
   readonly isFallback?: boolean | undefined;
 }
 

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { errorCode } from '../../ports/disk-error.js';
 import { errorMessage } from '../../ports/error-message.js';
 import { ExpectedError } from '../../ports/expected-error.js';
+import { checkHash } from '../open/snapshot-hash.js';
 import { column } from './database/change-rows.js';
 import { cellAt, createEmptyState, type StoredState } from './database/stored-state.js';
-import { checkHash } from './database/transactions.js';
 import {
   type Base,
   describeDamage,

@@ -4,6 +4,7 @@ import { encodeCounter, metaKeys } from '../../formats/schema/meta.js';
 import { errorCode } from '../../ports/disk-error.js';
 import { errorMessage } from '../../ports/error-message.js';
 import { ExpectedError } from '../../ports/expected-error.js';
+import { OfflineError } from '../open/errors.js';
 import { FileBackend } from '../open/file-backend.js';
 import {
   closeStores,
@@ -14,11 +15,11 @@ import {
   unknownIdentity,
 } from '../open/open-state.js';
 import type { SalvageSource } from '../open/salvage.js';
+import { checkHash, type HashVerdict, wrongHash } from '../open/snapshot-hash.js';
 import { copyBuckets, SalvagedBackend } from './backend.js';
 import { type BaseSources, type Choice, chooseBase } from './bases.js';
 import type { SmallBuckets } from './database/small-buckets.js';
 import { revisionOf } from './database/stored-state.js';
-import { checkHash } from './database/transactions.js';
 import { type Examination, examine } from './examination.js';
 import { SourceFiles } from './files.js';
 import type { MemberLog } from './log/member-log.js';
@@ -44,10 +45,14 @@ export async function openOrSalvage(options: SalvageStateOptions): Promise<Offli
   if (places === undefined) {
     return openOfflineState(options);
   }
+  const hash = checkSnapshot(places, progress);
   const salvaged =
-    options.log?.salvage?.isFallback === true || isIntactSnapshot(places)
+    hash === 'right' || (hash === 'none' && options.log?.salvage?.isFallback === true)
       ? undefined
       : await salvage(places, options, progress, [], options.log?.checkedEntries).catch(ignoreDenial);
+  if (hash === 'wrong' && salvaged === undefined) {
+    throw new OfflineError(`${options.name} ${wrongHash}: use another copy`);
+  }
   try {
     return salvaged ?? (await openSound());
   } catch (error) {
@@ -72,12 +77,12 @@ function ignoreDenial(error: unknown): undefined {
   return undefined;
 }
 
-function isIntactSnapshot({ database, member }: Places): boolean {
+function checkSnapshot({ database, member }: Places, progress: Progress): HashVerdict {
   const files = new SourceFiles();
   try {
-    return member === undefined && checkHash(files.open(database)) === 'right';
+    return member === undefined ? checkHash(files.open(database), progress.begin()) : 'none';
   } catch (error) {
-    return ignoreDenial(error) ?? false;
+    return ignoreDenial(error) ?? 'none';
   } finally {
     files.close();
   }

@@ -1,8 +1,6 @@
 /** Finds the transactions of a database that can still be read. */
 
-import { createHash } from 'node:crypto';
 import { readMetas } from '../../../formats/bbolt/tolerant-tree.js';
-import type { SourceFile } from '../files.js';
 import type { PageCensus } from './page-census.js';
 import { readIndexAt, readStoredState, revisionOf, type StoredState } from './stored-state.js';
 
@@ -89,21 +87,4 @@ function checkEnd([newest, ...older]: readonly Transaction[]): Transaction[] {
     damage: [...damage, 'the last changes are missing'],
   };
   return [wentBack && holes.at(-1) !== changes.length ? { ...newest, state } : newest, ...older];
-}
-
-const hashBytes = 32;
-const chunkBytes = 1 << 20;
-
-/** Checks the SHA-256 at the end of a snapshot. A copied database has none. */
-export function checkHash({ read, sizeBytes }: SourceFile): 'none' | 'right' | 'wrong' {
-  if (sizeBytes % 512 !== hashBytes) {
-    return 'none';
-  }
-  const end = sizeBytes - hashBytes;
-  const hash = createHash('sha256');
-  const room = new Uint8Array(chunkBytes);
-  for (let offset = 0; offset < end; offset += chunkBytes) {
-    hash.update(read(offset, Math.min(chunkBytes, end - offset), room));
-  }
-  return hash.digest().equals(read(end, hashBytes)) ? 'right' : 'wrong';
 }

@@ -9,7 +9,7 @@ import { dropPeriod } from '../../../base/text/sentence.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { inspectFile } from '../../../etcd/snapshots/listed-file.js';
 import { storedBytesOf } from '../../../kubernetes/codec/decryption-record.js';
-import { everyKey, withServedData } from '../../../local/served-data.js';
+import { checkedBackup, everyKey, withServedData } from '../../../local/served-data.js';
 import { type KeyAt, readRanges, readStoredMap, type StoredKey } from '../past-keys.js';
 import { createUndeletePorts, type UndeletePorts } from '../ports.js';
 import type { KnownBackups, OlderSources } from './logged-past.js';
@@ -102,9 +102,12 @@ function readBackup(
   const onProgress = (text: string) => ports.onProgress?.(`${safeText(basename(path))}: ${text}`);
   return withServedData(
     path,
-    {},
+    checkedBackup,
     { signal, onProgress, fetcher: sources.fetcher },
-    async (client, { revision, members }) => {
+    async (client, { revision, members, salvage }) => {
+      if (salvage !== undefined) {
+        return 'it is damaged; --file shows what it still has';
+      }
       const { reads } = createUndeletePorts({ client, reads: ports.reads, signal }, sources.openKeyring);
       const isSame = await sharesKeys(sources.client, { reads, signal }, revision);
       if (isSame === false) {

@@ -10,7 +10,7 @@ import type { BackupSurvey } from '../../../keyspace/storage/key-use.js';
 import { isReadWhole } from '../../../keyspace/storage/kind-storage.js';
 import { createKeyring } from '../../../kubernetes/encryption/create-keyring.js';
 import type { Keyring } from '../../../kubernetes/encryption/keyring.js';
-import { withServedData } from '../../../local/served-data.js';
+import { checkedBackup, withServedData } from '../../../local/served-data.js';
 import { collectEvidence } from '../../../triage/collect/evidence.js';
 import { addHostReport } from '../../../triage/collect/host-report.js';
 import { findHostEtcd } from '../../../triage/etcd/host.js';
@@ -139,10 +139,10 @@ async function readBackup(
         fetcher: fetcherOf({ io, flags }),
         onProgress: (text: string) => onProgress(`${safeText(basename(path))}: ${text}`),
       };
-      return withServedData(path, {}, task, async (client, { salvage }) => {
+      return withServedData(path, checkedBackup, task, async (client, { salvage }) => {
         const kinds = await surveyFile(client, async () => keyring, { ...task, io }, root);
-        const isWhole = salvage === undefined && kinds.every(isReadWhole);
-        return { path, kinds, problem: isWhole ? undefined : 'only a part of it can be read' };
+        const lack = kinds.every(isReadWhole) ? undefined : 'only a part of it can be read';
+        return { path, kinds, problem: salvage === undefined ? lack : 'it is damaged' };
       });
     });
   } catch (error) {
