@@ -7,7 +7,9 @@ import { isDefect } from '../../ports/expected-error.js';
 import { Cluster as Membership } from '../../storage/membership/cluster.js';
 import { type DatabaseFile, openDatabaseFile } from '../open/database-file.js';
 import { FileBackend } from '../open/file-backend.js';
+import { checkHash } from '../open/snapshot-hash.js';
 import type { Names } from '../salvage/names.js';
+import type { LogProgress, UnusedBackup } from './log-history.js';
 import { type Base, readBase } from './solver/base.js';
 import { type Cluster, type LiveKeys, readRange } from './solver/live-keys.js';
 
@@ -19,6 +21,8 @@ export interface Backup {
    * may be of the history that it discarded.
    */
   sharedRevision: number;
+  /** Undefined until something is taken from it: a directory has many backups, and the check reads a whole file. */
+  isSound?: boolean;
 }
 
 /** Both histories may have the same write by chance, so several are compared. */
@@ -30,15 +34,23 @@ export class Backups {
   readonly #memberId: bigint;
   readonly #cluster: Cluster;
   readonly #names: Names;
+  readonly #onProgress: (progress: LogProgress) => void;
   readonly #opened: Backup[] = [];
   #isOpen = false;
 
   /** @param memberId the member whose log is read */
-  constructor(paths: readonly string[], memberId: bigint, cluster: Cluster, names: Names) {
+  constructor(
+    paths: readonly string[],
+    memberId: bigint,
+    cluster: Cluster,
+    names: Names,
+    onProgress: (progress: LogProgress) => void,
+  ) {
     this.#paths = paths;
     this.#memberId = memberId;
     this.#cluster = cluster;
     this.#names = names;
+    this.#onProgress = onProgress;
   }
 
   /** Opens the files, and compares them with the live keys. There is no backup before the first call. */
@@ -60,6 +72,9 @@ export class Backups {
           this.#opened.push(backup);
         }
       }
+      if (backup === undefined) {
+        this.#cluster.onUnusedBackup?.({ path, reason: file === undefined ? 'unreadable' : 'foreign' });
+      }
     }
     this.#isOpen = true;
   }
@@ -76,8 +91,11 @@ export class Backups {
     return this.#opened.slice(0, count);
   }
 
-  readBase({ file, backend }: Backup): Base | undefined {
-    return unlessUnreadable(() => readBase(file.database, this.#names, backend.consistent.index));
+  readBase(backup: Backup): Base | undefined {
+    const { file, backend } = backup;
+    return this.#isSound(backup)
+      ? unlessUnreadable(() => readBase(file.database, this.#names, backend.consistent.index))
+      : undefined;
   }
 
   /** @param base the backup that the log continues: all of its writes are of this history */
@@ -85,7 +103,7 @@ export class Backups {
     for (const backup of this.#opened) {
       const isShared = backup === base || modRevision <= backup.sharedRevision;
       const kv = isShared ? findVersion(backup, key, modRevision) : undefined;
-      if (kv !== undefined) {
+      if (kv !== undefined && this.#isSound(backup)) {
         return kv;
       }
     }
@@ -96,6 +114,34 @@ export class Backups {
     for (const { file } of this.#opened.splice(0)) {
       file.close();
     }
+  }
+
+  #isSound(backup: Backup): boolean {
+    if (backup.isSound !== false) {
+      const reason = this.#findFault(backup);
+      backup.isSound = reason === undefined;
+      if (reason !== undefined) {
+        this.#cluster.onUnusedBackup?.({ path: backup.file.path, reason });
+      }
+    }
+    return backup.isSound;
+  }
+
+  /** A job may overwrite the file while an inspector has it open. */
+  #findFault({ file, isSound }: Backup): UnusedBackup['reason'] | undefined {
+    if (unlessUnreadable(file.isUnchanged) !== true) {
+      return 'changed';
+    }
+    if (isSound === true) {
+      return undefined;
+    }
+    const totalBytes = file.sizeBytes;
+    const hash = unlessUnreadable(() =>
+      checkHash(file, (share) =>
+        this.#onProgress({ readBytes: share * totalBytes, totalBytes, isOfBackup: true }),
+      ),
+    );
+    return hash === undefined ? 'unreadable' : hash === 'wrong' ? 'damaged' : undefined;
   }
 
   /** A backup must have each live key that is not newer than itself. Samples of all ages stand for them. */

@@ -16,6 +16,7 @@ import type {
   Gaps,
   LivePorts,
   LogHistory,
+  LogProgress,
   PastRangeRequest,
   Reach,
   ReadOptions,
@@ -69,13 +70,17 @@ class History implements LogHistory {
   #liveRevision = 0;
   /** Undefined until a solution needs it. If it is true, it is checked again with each reading of the live keys. */
   #isAuthOff: boolean | undefined;
+  /** That of the running call. */
+  #onProgress: ReadOptions['onProgress'];
   #nextProgressMs = 0;
   #queue: Promise<unknown> = Promise.resolve();
 
   constructor(log: CommittedLog, cluster: Cluster, backups: readonly string[], leastEntries: number) {
     this.#log = log;
     this.#cluster = cluster;
-    this.#backups = new Backups(backups, log.identity.memberId, cluster, this.#names);
+    this.#backups = new Backups(backups, log.identity.memberId, cluster, this.#names, (progress) =>
+      this.#report(() => progress),
+    );
     this.#leastEntries = leastEntries;
   }
 
@@ -177,7 +182,7 @@ class History implements LogHistory {
   }
 
   /** Calls run one after the other. One that is cancelled while it waits rejects at once. */
-  #inTurn<T>({ signal }: ReadOptions, work: () => Promise<T>): Promise<T> {
+  #inTurn<T>({ signal, onProgress }: ReadOptions, work: () => Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       const cancel = () => reject(signal?.reason);
       signal?.addEventListener('abort', cancel, { once: true });
@@ -185,6 +190,7 @@ class History implements LogHistory {
         .then(() => {
           signal?.throwIfAborted();
           this.#nextProgressMs = performance.now() + progressMs;
+          this.#onProgress = onProgress;
           return work();
         })
         .then(resolve, reject)
@@ -230,7 +236,7 @@ class History implements LogHistory {
   /** Returns a window with these revisions, as far as the log has them. */
   async #cover(fromRevision: number, toRevision: number, options: ReadOptions): Promise<Window> {
     if (this.#window !== undefined && toRevision > (this.#window.solution?.revisions?.newest ?? 0)) {
-      await this.#follow(this.#window, options);
+      await this.#follow(this.#window);
     }
     await this.#readLive(options);
     const revisions =
@@ -271,7 +277,7 @@ class History implements LogHistory {
   }
 
   /** Adds what etcd has appended. If that contradicts the window, the live keys are read again. */
-  async #follow(window: Window, options: ReadOptions): Promise<void> {
+  async #follow(window: Window): Promise<void> {
     const { program, solution } = window;
     const { revision, bracket } = await readBracket(this.#cluster);
     await this.#catchUp(bracket);
@@ -279,7 +285,7 @@ class History implements LogHistory {
     if (program.lastIndex < this.#log.lastIndex || endsBefore(window, bracket?.revision ?? 0)) {
       // An interrupted window is useless.
       this.#window = undefined;
-      const uncancelled = { onProgress: options.onProgress };
+      const uncancelled = {};
       await this.#run(program.read(), uncancelled, () => 1);
       if (solution && (await this.#run(solution.advance(bracket), uncancelled, () => 1))) {
         this.#window = window;
@@ -328,20 +334,24 @@ class History implements LogHistory {
     return this.#window;
   }
 
+  #report(measure: () => LogProgress): void {
+    if (performance.now() >= this.#nextProgressMs) {
+      this.#nextProgressMs = performance.now() + progressMs;
+      this.#onProgress?.(measure());
+    }
+  }
+
   /** @param share returns how much of the work on the scanned bytes is done */
-  async #run<T>(steps: Steps<T>, { signal, onProgress }: ReadOptions, share: () => number): Promise<T> {
+  async #run<T>(steps: Steps<T>, { signal }: ReadOptions, share: () => number): Promise<T> {
     for (let turnEndMs = performance.now() + turnMs; ; ) {
       const step = steps.next();
       if (step.done === true) {
         return step.value;
       }
-      if (performance.now() >= this.#nextProgressMs) {
-        this.#nextProgressMs = performance.now() + progressMs;
-        onProgress?.({
-          readBytes: Math.floor(share() * this.#log.scannedBytes),
-          totalBytes: this.#log.totalBytes,
-        });
-      }
+      this.#report(() => ({
+        readBytes: Math.floor(share() * this.#log.scannedBytes),
+        totalBytes: this.#log.totalBytes,
+      }));
       if (performance.now() >= turnEndMs) {
         await setImmediate();
         turnEndMs = performance.now() + turnMs;

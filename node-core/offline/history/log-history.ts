@@ -15,13 +15,25 @@ export interface LivePorts {
   readonly readStatus: ReadStatus;
   /** True if authentication is known to be off. etcd may log a failed login for it, so it is the last resort. */
   isAuthOff(): Promise<boolean>;
+  onUnusedBackup?(backup: UnusedBackup): void;
+}
+
+export interface LogProgress {
+  readonly readBytes: number;
+  readonly totalBytes: number;
+  /** True while the bytes are those of a backup whose SHA-256 is checked. */
+  readonly isOfBackup?: boolean;
+}
+
+/** A backup that the history passes over. A `foreign` one contradicts the live keys. */
+export interface UnusedBackup {
+  readonly path: string;
+  readonly reason: 'unreadable' | 'foreign' | 'damaged' | 'changed';
 }
 
 export interface ReadOptions {
   readonly signal?: AbortSignal | undefined;
-  readonly onProgress?:
-    | ((progress: { readonly readBytes: number; readonly totalBytes: number }) => void)
-    | undefined;
+  readonly onProgress?: ((progress: LogProgress) => void) | undefined;
 }
 
 /** The revisions that were read so far. */

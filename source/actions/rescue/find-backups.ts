@@ -31,6 +31,8 @@ export interface FoundBackups {
   readonly paths: readonly string[];
   /** The one backup that the operator has named. It is the first of `paths`. */
   readonly named: string | undefined;
+  /** That one, or the directory that the operator has named. */
+  readonly given?: string | undefined;
   /** The newest one in the directories to go back to. Unlike `paths`, it includes Gardener's deltas. */
   readonly newest?: string | undefined;
   /** All those in directories that must be downloaded or decrypted, newest first. `paths` has only the newest. */
@@ -114,6 +116,7 @@ export async function findBackups(
   return {
     paths: [...new Set([...first, ...sortByTime(files).map(({ path }) => path)])],
     named: first[0],
+    given: given?.path,
     newest: sortByTime(restorable)[0]?.path,
     costly: sortByTime(costly).filter(({ path }) => path !== first[0]),
     packed: sortByTime(packed),

@@ -1,3 +1,4 @@
+import type { LogProgress } from '../../../node-core/offline/history/log-history.js';
 import type { Json } from '../../base/text/json-output.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
@@ -9,7 +10,7 @@ import {
   type HistoryExtent,
 } from '../../keyspace/history/log/history-extent.js';
 import { type LogTicks, openLogTicks } from '../../keyspace/history/log/log-clock.js';
-import type { LogProgress } from '../../keyspace/history/log/past.js';
+import { describeProgress } from '../../keyspace/history/log/past.js';
 import { createPastClient, type PastClient } from '../../keyspace/history/log/past-client.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
 import { createDecryptingClient } from '../../kubernetes/encryption/decrypting-client.js';
@@ -58,9 +59,7 @@ export class CommandPast {
     this.#target = target;
     const line = new ProgressLine(io);
     const onProgress = (progress: LogProgress | undefined): void =>
-      progress === undefined
-        ? line.end()
-        : line.showBytes('reading the write-ahead log:', progress.readBytes, progress.totalBytes);
+      progress === undefined ? line.end() : line.show(describeProgress(progress));
     const { openHistory } = target;
     const options = { onProgress, isWanted: () => isWanted };
     this.probes = createPastClient(storedClient, openHistory, options);

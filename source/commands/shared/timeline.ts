@@ -2,6 +2,7 @@ import { explainError } from '../../base/errors/explain-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { readApiServerName } from '../../etcd/connect/discovery/api-server-name.js';
+import { describeProgress } from '../../keyspace/history/log/past.js';
 import { readTimeline, type Since } from '../../keyspace/history/timeline/read-timeline.js';
 import type { Timeline, WritersCheck } from '../../keyspace/history/timeline/timeline.js';
 import type { CommandIo } from './command.js';
@@ -28,8 +29,7 @@ export async function readCommandTimeline(
     apiServerName: isFile ? undefined : await readApiServerName(openHost(io)),
     isFile,
     signal: io.signal,
-    onProgress: ({ readBytes, totalBytes }) =>
-      line.showBytes('reading the write-ahead log:', readBytes, totalBytes),
+    onProgress: (progress) => line.show(describeProgress(progress)),
   }).finally(() => line.end());
 }
 

@@ -1,9 +1,8 @@
-import type { Gaps } from '../../../node-core/offline/history/log-history.js';
+import type { Gaps, LogProgress } from '../../../node-core/offline/history/log-history.js';
 import { debugLog } from '../../base/debug/debug-log.js';
 import { GapTally } from '../../keyspace/history/log/gap-tally.js';
 import { describeOrigin, findExtent } from '../../keyspace/history/log/history-extent.js';
 import { type LogTicks, openLogTicks } from '../../keyspace/history/log/log-clock.js';
-import type { LogProgress } from '../../keyspace/history/log/past.js';
 import {
   createPastClient,
   type PastClient,

@@ -1,7 +1,7 @@
 // Time travel: which revision belongs to which time, and the past revision that all panes show.
 
+import type { LogProgress } from '../../../node-core/offline/history/log-history.js';
 import { formatNumber } from '../../base/text/quantities.js';
-import type { LogProgress } from '../../keyspace/history/log/past.js';
 import type { LoggedMoment, Moment } from '../../keyspace/history/moment.js';
 import { parseMoment, type RequestedMoment } from '../../keyspace/history/parse-moment.js';
 import { addSample, type RevisionClock } from '../../keyspace/history/revision-clock.js';
@@ -53,6 +53,7 @@ export type TimeEvent =
     }
   | { readonly type: 'moment-refused'; readonly reason: string }
   | { readonly type: 'moment-logged'; readonly logged: LoggedMoment }
+  | { readonly type: 'log-warned'; readonly text: string }
   | { readonly type: 'log-progressed'; readonly progress: LogProgress | undefined }
   /** Undefined if it could not be read. */
   | { readonly type: 'oldest-found'; readonly oldest: number | undefined };
@@ -216,6 +217,8 @@ export const reduceTime: Reduce<TimeState, TimeEvent, TimeEffect> = (state, even
       return showLogged(state, event.logged);
     case 'moment-previewed':
       return step(state, [], [event]);
+    case 'log-warned':
+      return step(state, [], [createWarning(event.text)]);
     case 'log-progressed':
       return step({ ...state, logProgress: event.progress });
     case 'cluster-judged':

@@ -1,7 +1,7 @@
 /** The messages between a history's thread and the program. Either side calls the other. */
 
 import type { RangeRequest } from '../../../../proto/generated/etcdserverpb.js';
-import type { ChangesRequest, PastRangeRequest, ReadOptions } from '../log-history.js';
+import type { ChangesRequest, LogProgress, PastRangeRequest, UnusedBackup } from '../log-history.js';
 
 /** The places where the log of a cluster may be. */
 export interface LogSources {
@@ -23,9 +23,8 @@ export type HistoryCall =
 
 export type ProgramCall =
   | { readonly method: 'sources' | 'status' | 'isAuthOff' }
+  | { readonly method: 'unusedBackup'; readonly backup: UnusedBackup }
   | { readonly method: 'range'; readonly request: Partial<RangeRequest> };
-
-export type Progress = Parameters<NonNullable<ReadOptions['onProgress']>>[0];
 
 /** An error loses its class between threads. */
 export interface Failure {
@@ -48,4 +47,4 @@ export type ToThread =
 export type FromThread =
   | Outcome
   | { readonly type: 'call'; readonly id: number; readonly call: ProgramCall }
-  | { readonly type: 'progress'; readonly id: number; readonly progress: Progress };
+  | { readonly type: 'progress'; readonly id: number; readonly progress: LogProgress };

@@ -35,7 +35,16 @@ const keeper = new HistoryKeeper({
   nowMs: Date.now,
   findSources: () => ask({ method: 'sources' }),
   createHistory: (log, backups) =>
-    createLogHistory(log, { readLive, readStatus, isAuthOff: () => ask({ method: 'isAuthOff' }) }, backups),
+    createLogHistory(
+      log,
+      {
+        readLive,
+        readStatus,
+        isAuthOff: () => ask({ method: 'isAuthOff' }),
+        onUnusedBackup: (backup) => void ask({ method: 'unusedBackup', backup }),
+      },
+      backups,
+    ),
 });
 
 async function run(

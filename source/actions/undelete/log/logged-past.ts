@@ -9,11 +9,11 @@ import {
   rangeStart,
   toBytes,
 } from '../../../base/bytes/byte-string.js';
-import { byteSize } from '../../../base/text/quantities.js';
+import { capitalize } from '../../../base/text/sentence.js';
 import type { Fetching } from '../../../etcd/backup-store/backup-fetcher.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import type { OpenHistory } from '../../../keyspace/history/log/open-history.js';
-import type { Past } from '../../../keyspace/history/log/past.js';
+import { describeProgress, type Past } from '../../../keyspace/history/log/past.js';
 import { createPastClient } from '../../../keyspace/history/log/past-client.js';
 import { RangeBatch, type RangeCalls } from '../../../keyspace/tree/range-batch.js';
 import type { OpenKeyring } from '../../../kubernetes/encryption/keyring.js';
@@ -56,11 +56,7 @@ export class LoggedPast implements LoggedDeletions {
     this.#newest = stored.newest;
     const pastClient = createPastClient(client, openHistory, {
       withUnplaced: true,
-      onProgress: (read) =>
-        read &&
-        onProgress?.(
-          `Reading the write-ahead log: ${byteSize(read.readBytes)} of ${byteSize(read.totalBytes)}`,
-        ),
+      onProgress: (read) => read && onProgress?.(capitalize(describeProgress(read))),
       onGaps: ({ undecided }) => {
         for (const key of undecided) {
           this.undecided.add(fromBytes(key));

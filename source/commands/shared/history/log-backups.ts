@@ -1,5 +1,6 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { UnusedBackup } from '../../../../node-core/offline/history/log-history.js';
 import type { LogSources } from '../../../../node-core/offline/history/thread/messages.js';
 import { chooseAround, chooseForHistory } from '../../../actions/rescue/choose-backups.js';
 import { explainError } from '../../../base/errors/explain-error.js';
@@ -10,16 +11,27 @@ import type { LocalBackup } from '../../../etcd/backup-store/local-backup.js';
 import { unpackPrivately } from '../../../etcd/snapshots/unpack.js';
 import type { FoundSources } from './sources.js';
 
+const reasons: Readonly<Record<UnusedBackup['reason'], string>> = {
+  unreadable: 'it cannot be read as a snapshot; etcdscope snapshot verify says why',
+  foreign: 'it is of another cluster, from before a restore, or damaged',
+  damaged: 'it does not match the SHA-256 at its end; use another copy',
+  changed: 'it has changed since it was opened; start etcdscope again',
+};
+
 /** Keeps the backups of a history as local files, because its thread reads them at any time. */
 export class LogBackups {
   readonly #fetcher: BackupFetcher;
   readonly #isFrugal: boolean;
+  readonly #warn: (sentence: string) => void;
   readonly #copies: Promise<LocalBackup>[] = [];
+  /** By the path of the local file. A backup is removed when it is reported. */
+  readonly #unreported = new Map<string, { readonly name: string; readonly isGiven: boolean }>();
 
   /** @param isFrugal true to fetch no backup of a directory */
-  constructor(fetcher: BackupFetcher, isFrugal: boolean) {
+  constructor(fetcher: BackupFetcher, isFrugal: boolean, warn: (sentence: string) => void) {
     this.#fetcher = fetcher;
     this.#isFrugal = isFrugal;
+    this.#warn = warn;
   }
 
   /** Rejects if the one backup that the operator has named cannot be fetched. */
@@ -28,7 +40,7 @@ export class LogBackups {
     if (backups === undefined || sources.walDirectories.length === 0) {
       return { ...sources, backups: paths };
     }
-    const { costly, packed = [] } = backups;
+    const { costly, packed = [], given } = backups;
     const isNeeded = costly.length + packed.length > 0 && !this.#isFrugal;
     const reachMs = isNeeded ? await findReach(sources.walDirectories) : undefined;
     const unpacked = chooseAround(packed, reachMs);
@@ -37,15 +49,30 @@ export class LogBackups {
       const copy = this.#fetch(name, name === backups.named || unpacked.includes(name), signal);
       this.#copies.push(copy);
       try {
-        paths.push((await copy).path);
+        const { path } = await copy;
+        const isLeftPacked = path === name && packed.some((each) => each.path === name);
+        paths.push(path);
+        this.#unreported.set(path, {
+          name,
+          isGiven: given !== undefined && name.startsWith(given) && !isLeftPacked,
+        });
       } catch (error) {
         if (name === backups.named || signal.aborted) {
           throw error;
         }
-        this.#fetcher.ports.announce(`etcdscope: a backup was not used: ${safeText(explainError(error))}`);
+        this.#warn(`A backup was not used: ${safeText(explainError(error))}`);
       }
     }
     return { ...sources, backups: paths };
+  }
+
+  /** It is usual that a backup which the operator has not named is compressed, or older than a restore. */
+  reportUnused({ path, reason }: UnusedBackup): void {
+    const backup = this.#unreported.get(path);
+    if (backup !== undefined && (backup.isGiven || reason === 'damaged' || reason === 'changed')) {
+      this.#unreported.delete(path);
+      this.#warn(`The history does not use ${safeText(backup.name)}: ${reasons[reason]}.`);
+    }
   }
 
   /** The history passes over a compressed file. */

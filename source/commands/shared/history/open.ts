@@ -22,14 +22,21 @@ export function openHistory(
   place: LogPlace,
   storedClient: EtcdClient,
   { flags, io, choosesBase }: HistoryInvocation,
+  onWarning: (sentence: string) => void,
 ): HistoryAttempt {
   const fetcher = fetcherOf({ flags, io });
-  const backups = new LogBackups(fetcher, choosesBase === true);
-  const history = new ThreadedHistory(storedClient, async (signal) =>
-    backups.fetch(
-      await findSources(place, storedClient, flags, { environment: io.env, signal, fetcher }),
-      signal,
-    ),
+  const backups = new LogBackups(fetcher, choosesBase === true, (sentence) => {
+    fetcher.ports.announce(`▲ ${sentence}`);
+    onWarning(sentence);
+  });
+  const history = new ThreadedHistory(
+    storedClient,
+    async (signal) =>
+      backups.fetch(
+        await findSources(place, storedClient, flags, { environment: io.env, signal, fetcher }),
+        signal,
+      ),
+    (backup) => backups.reportUnused(backup),
   );
   const close = (): Promise<void> => {
     io.signal.removeEventListener('abort', close);

@@ -6,9 +6,13 @@ import type { LogPlace } from './sources.js';
 /** Loads no code before the first call. A call that finds no log is not remembered: its member may start again. */
 export function createHistoryOpener(place: LogPlace, invocation: HistoryInvocation): OpenHistory {
   let current: Promise<HistoryAttempt> | undefined;
+  let listener: ((sentence: string) => void) | undefined;
   const open = async (storedClient: EtcdClient) => {
     const attempt =
-      current ?? import('./open.js').then(({ openHistory }) => openHistory(place, storedClient, invocation));
+      current ??
+      import('./open.js').then(({ openHistory }) =>
+        openHistory(place, storedClient, invocation, (sentence) => listener?.(sentence)),
+      );
     current = attempt;
     let isOpen = false;
     try {
@@ -30,5 +34,8 @@ export function createHistoryOpener(place: LogPlace, invocation: HistoryInvocati
       .then(({ startSpareThread }) => current === undefined && startSpareThread())
       .catch(() => undefined);
   };
-  return Object.assign(open, { prepare, close });
+  const onWarning: OpenHistory['onWarning'] = (next) => {
+    listener = next;
+  };
+  return Object.assign(open, { prepare, onWarning, close });
 }

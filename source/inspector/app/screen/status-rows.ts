@@ -107,7 +107,8 @@ function pastRow(
   if (logProgress !== undefined) {
     const share = formatProgress(logProgress.readBytes / Math.max(1, logProgress.totalBytes));
     const past = moment === undefined ? [] : [span(`▲ PAST${preview} `, 'warning', true)];
-    return [...past, span(`reading the log: ${share}${isRoomy ? ', esc stops' : ''}`, 'accent'), span('  ')];
+    const work = logProgress.isOfBackup === true ? 'checking a backup' : 'reading the log';
+    return [...past, span(`${work}: ${share}${isRoomy ? ', esc stops' : ''}`, 'accent'), span('  ')];
   }
   if (moment !== undefined) {
     const source = preview || (logged === undefined ? '' : logged.hasGaps ? ' (log, gaps)' : ' (log)');

@@ -62,6 +62,7 @@ export const runTimeEffect: RunEffect<TimeEffect, TimeEvent, Services> = (effect
         onMoment: (logged) => sendEvent({ type: 'moment-logged', logged }),
         onPreview: (isPreview) => sendEvent({ type: 'moment-previewed', isPreview }),
       };
+      services.openHistory?.onWarning?.((text) => sendEvent({ type: 'log-warned', text }));
       void findOldest(effect.known, services).then((oldest) => {
         if (effect.known === undefined && mayNeedLog(oldest, services)) {
           services.openHistory?.prepare?.();

@@ -1,20 +1,20 @@
 import type {
   Gaps,
   LogHistory,
+  LogProgress,
   Reach,
   ReadOptions,
 } from '../../../../node-core/offline/history/log-history.js';
 import { ExpectedError, isDefect } from '../../../../node-core/ports/expected-error.js';
 import type { RangeRequest } from '../../../../proto/generated/etcdserverpb.js';
+import { byteSize } from '../../../base/text/quantities.js';
 import { capitalize, dropPeriod } from '../../../base/text/sentence.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { EtcdError } from '../../../etcd/client/errors.js';
 import type { OpenHistory } from './open-history.js';
 
-export interface LogProgress {
-  readonly readBytes: number;
-  readonly totalBytes: number;
-}
+export const describeProgress = ({ readBytes, totalBytes, isOfBackup }: LogProgress): string =>
+  `${isOfBackup === true ? 'checking a backup' : 'reading the write-ahead log'}: ${byteSize(readBytes)} of ${byteSize(totalBytes)}`;
 
 export interface PastListener {
   /** Called with undefined when the call that reported progress has ended. */

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { hash } from 'node:crypto';
+import { appendFileSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, test } from 'node:test';
@@ -90,6 +91,33 @@ describe('a value from before the log', () => {
     compact(cluster);
     assert.deepEqual(await read([ours]), { values: ['ours'], withoutValue: [] });
     assert.deepEqual(await read([twins]), { values: [], withoutValue: ['/rest'] });
+  });
+
+  test('is missing if any bit of its backup is flipped, or comes from the next backup', async () => {
+    const [sound, flipped] = [join(directory, 'sound.db'), join(directory, 'flipped.db')];
+    const { cluster, read } = await deleteKeyAtRest('ours', sound);
+    compact(cluster);
+    appendFileSync(sound, hash('sha256', readFileSync(sound), 'buffer'));
+    const stored = readFileSync(sound).indexOf('/rest');
+    for (let offset = stored - 24; offset < stored + 48; offset += 1) {
+      const bytes = readFileSync(sound);
+      bytes.writeUInt8(bytes.readUInt8(offset) ^ (1 << (offset % 8)), offset);
+      writeFileSync(flipped, bytes);
+      assert.deepEqual(await read([flipped]), { values: [], withoutValue: ['/rest'] });
+      assert.deepEqual(await read([flipped, sound]), { values: ['ours'], withoutValue: [] });
+    }
+  });
+
+  test('is not taken from a backup that was overwritten after its check', async () => {
+    const path = join(directory, 'overwritten.db');
+    const { cluster } = await deleteKeyAtRest('ours', path);
+    compact(cluster);
+    utimesSync(path, 0, 0);
+    const history = open(cluster, new RecordedLog(cluster, 5), [path]);
+    const request = { key: Buffer.from('/rest'), revision: cluster.revision - 10 };
+    assert.equal((await history.range(request))?.response.kvs.length, 1);
+    writeFileSync(path, readFileSync(path, 'latin1').replace('ours', 'ourS'), 'latin1');
+    assert.equal((await history.range(request))?.gaps.withoutValueCount, 1);
   });
 });
 
