@@ -20,6 +20,8 @@ export interface TimeState {
   readonly logged: LoggedMoment | undefined;
   /** Set while the write-ahead log is being read. */
   readonly logProgress: LogProgress | undefined;
+  /** The last warning about a backup. The notice of a moment would cover it at once, and so repeats it. */
+  readonly logWarning?: string;
   readonly clock: RevisionClock;
   /** The oldest revision that can be read; undefined while it is not known. */
   readonly oldest: number | undefined;
@@ -171,8 +173,13 @@ function showLogged(state: TimeState, logged: LoggedMoment): TimeStep {
     return step(state);
   }
   const source = `Compacted in etcd: ${logged.origin?.text ?? 'this comes from the log'}.`;
-  const text = [...(isFirst ? [source] : []), ...logged.newGaps].join(' ');
-  const notice: Intent = { type: 'notify', tone: logged.hasGaps ? 'warning' : 'ok', text };
+  const warnings = state.logWarning === undefined ? [] : [state.logWarning];
+  const text = [...(isFirst ? [source, ...warnings] : []), ...logged.newGaps].join(' ');
+  const notice: Intent = {
+    type: 'notify',
+    tone: logged.hasGaps || warnings.length > 0 ? 'warning' : 'ok',
+    text,
+  };
   return step({ ...state, logged }, [], logged.hasGaps ? [notice, { type: 'moment-incomplete' }] : [notice]);
 }
 
@@ -218,7 +225,7 @@ export const reduceTime: Reduce<TimeState, TimeEvent, TimeEffect> = (state, even
     case 'moment-previewed':
       return step(state, [], [event]);
     case 'log-warned':
-      return step(state, [], [createWarning(event.text)]);
+      return step({ ...state, logWarning: event.text }, [], [createWarning(event.text)]);
     case 'log-progressed':
       return step({ ...state, logProgress: event.progress });
     case 'cluster-judged':
