@@ -147,6 +147,7 @@ export function describeValue(value: Uint8Array, selection?: FieldSelection): Ku
   if (isCbor(bytes)) {
     return describeCbor(bytes);
   }
-  const encryption = readEncryption(bytes);
+  // The reason of a failed decryption is recorded for the array itself, not for a view of it.
+  const encryption = readEncryption(value);
   return encryption === undefined ? describePlain(bytes) : { kind: 'encrypted', ...encryption };
 }
