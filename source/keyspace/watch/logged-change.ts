@@ -50,5 +50,9 @@ export function changeType({ type, kv }: Event): 'created' | 'updated' | 'delete
   if (type === Event_EventType.DELETE) {
     return 'deleted';
   }
-  return kv?.version === 1 ? 'created' : 'updated';
+  // The write-ahead log may know the revision of a creation, but not the version.
+  return kv?.version === 1 ||
+    (kv?.version === 0 && kv.modRevision > 0 && kv.createRevision === kv.modRevision)
+    ? 'created'
+    : 'updated';
 }
