@@ -40,6 +40,8 @@ export class NoLogError extends ExpectedError {
 }
 
 const withoutOpener = 'No write-ahead log is known for this connection.';
+const withoutPermission =
+  'The write-ahead log is checked against all keys, which this user may not read: connect as a user with the role root.';
 
 /** The log of one connection, for one reader. It is opened by the first read. */
 export class Past {
@@ -128,6 +130,9 @@ export class Past {
 function classifyFailure(error: unknown, signal: AbortSignal | undefined): unknown {
   if (signal?.aborted === true) {
     return new EtcdError('cancelled', 'The request was cancelled.', '');
+  }
+  if (error instanceof EtcdError && error.kind === 'permission-denied') {
+    return new NoLogError(withoutPermission, { cause: error });
   }
   const isOfLog = error instanceof Error && !isDefect(error) && !(error instanceof EtcdError);
   return isOfLog ? new NoLogError(`${capitalize(dropPeriod(error.message))}.`, { cause: error }) : error;
