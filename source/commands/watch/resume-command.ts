@@ -2,8 +2,8 @@ import { shellWord } from '../../../node-core/ports/shell-word.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { FlagValues } from '../shared/command.js';
 
-/** Flags that are not repeated. `user` and `password` may hold a password, and others can read the output. */
-const unrepeated: ReadonlySet<string> = new Set(['user', 'password', 'rev', 'since', 'max-events']);
+/** Flags that are not repeated. Others can read the output. */
+const unrepeated: ReadonlySet<string> = new Set(['password', 'rev', 'since', 'max-events']);
 
 /** The command line that resumes where this one stopped. A password has to be given again. */
 export function formatResumeCommand(
@@ -13,6 +13,7 @@ export function formatResumeCommand(
 ): string {
   const repeated = [...flags]
     .filter(([name]) => !unrepeated.has(name))
+    .map(([name, value]) => [name, name === 'user' ? String(value).replace(/:.*/su, '') : value] as const)
     .map(([name, value]) => (typeof value === 'boolean' ? `--${name}` : `--${name}=${shellWord(value)}`));
   const words = ['etcdscope', ...commandAndOperands.map(shellWord), `--rev=${nextRevision}`, ...repeated];
   return safeText(words.join(' '));
