@@ -2,7 +2,7 @@ import type { Reach } from '../../../../node-core/offline/history/log-history.js
 import type { Json } from '../../../base/text/json-output.js';
 import { calendarDay, clockTime, dayMs, formatNumber } from '../../../base/text/quantities.js';
 import type { LogOrigin } from '../moment.js';
-import type { RevisionSample } from '../revision-clock.js';
+import { narrowBracket, type RevisionSample } from '../revision-clock.js';
 import type { LogTicks } from './log-clock.js';
 import type { Past } from './past.js';
 
@@ -42,7 +42,8 @@ async function findFirstSample(
     const revision = Math.min(oldestRevision + step, newestRevision);
     const tick = await ticks.at(revision);
     if (tick !== undefined && tick.revision >= oldestRevision) {
-      return tick;
+      const before = { revision: oldestRevision + Math.floor(step / 2), atMs: Number.NEGATIVE_INFINITY };
+      return (await narrowBracket({ before, after: tick }, before.atMs, ticks.at)).after;
     }
     if (revision === newestRevision) {
       return undefined;

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import type { EtcdClient } from '../../../../../source/etcd/client/api.js';
 import { dateRevisions } from '../../../../../source/keyspace/history/log/date-revisions.js';
 import { findInLog } from '../../../../../source/keyspace/history/log/find-in-log.js';
+import { findExtent } from '../../../../../source/keyspace/history/log/history-extent.js';
 import { LeaseRenewals } from '../../../../../source/keyspace/history/log/lease-renewals.js';
 import { type LogTicks, sampleMarks } from '../../../../../source/keyspace/history/log/log-clock.js';
 import { Past } from '../../../../../source/keyspace/history/log/past.js';
@@ -123,6 +124,18 @@ test('a change is dated before it was written, and at most 2 s before its last r
       atMs <= timeOf(revision) && atMs >= timeOf(revision - (revision % 10)) - 2_000,
       `rev ${revision}`,
     );
+  }
+});
+
+test('the extent of a log begins at its first known time', async () => {
+  const reach = { oldestRevision: 100, newestRevision: 300, isWhole: true };
+  const past = { readReach: async () => reach } as unknown as Past;
+  for (let first = 100; first <= 300; first += 1) {
+    const ticks: LogTicks = {
+      at: async (revision) => (revision < first ? undefined : { revision, atMs: revision }),
+    };
+    const { since } = await findExtent(past, async () => ticks, new AbortController().signal);
+    assert.equal(since?.atMs, first);
   }
 });
 
