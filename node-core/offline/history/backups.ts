@@ -7,9 +7,9 @@ import { isDefect } from '../../ports/expected-error.js';
 import { Cluster as Membership } from '../../storage/membership/cluster.js';
 import { type DatabaseFile, openDatabaseFile } from '../open/database-file.js';
 import { FileBackend } from '../open/file-backend.js';
-import { checkHash } from '../open/snapshot-hash.js';
+import { checkHash, hasHash } from '../open/snapshot-hash.js';
 import type { Names } from '../salvage/names.js';
-import type { LogProgress, UnusedBackup } from './log-history.js';
+import type { BackupFault, LogProgress } from './log-history.js';
 import { type Base, readBase } from './solver/base.js';
 import { type Cluster, type LiveKeys, readRange } from './solver/live-keys.js';
 
@@ -27,6 +27,8 @@ export interface Backup {
 
 /** Both histories may have the same write by chance, so several are compared. */
 export const comparedWrites = 8;
+
+const hashFaults = { right: undefined, none: 'unchecked', wrong: 'damaged', ragged: 'damaged' } as const;
 
 /** A backup that is missing, damaged, or of another history is passed over: the log then has its gaps. */
 export class Backups {
@@ -73,7 +75,7 @@ export class Backups {
         }
       }
       if (backup === undefined) {
-        this.#cluster.onUnusedBackup?.({ path, reason: file === undefined ? 'unreadable' : 'foreign' });
+        this.#cluster.onBackupFault?.({ path, reason: file === undefined ? 'unreadable' : 'foreign' });
       }
     }
     this.#isOpen = true;
@@ -100,7 +102,8 @@ export class Backups {
 
   /** @param base the backup that the log continues: all of its writes are of this history */
   find(key: Uint8Array, modRevision: number, base: Backup | undefined): KeyValue | undefined {
-    for (const backup of this.#opened) {
+    const rank = ({ file }: Backup) => (hasHash(file.sizeBytes) ? 0 : 1);
+    for (const backup of this.#opened.toSorted((one, other) => rank(one) - rank(other))) {
       const isShared = backup === base || modRevision <= backup.sharedRevision;
       const kv = isShared ? findVersion(backup, key, modRevision) : undefined;
       if (kv !== undefined && this.#isSound(backup)) {
@@ -119,16 +122,16 @@ export class Backups {
   #isSound(backup: Backup): boolean {
     if (backup.isSound !== false) {
       const reason = this.#findFault(backup);
-      backup.isSound = reason === undefined;
+      backup.isSound = reason === undefined || reason === 'unchecked';
       if (reason !== undefined) {
-        this.#cluster.onUnusedBackup?.({ path: backup.file.path, reason });
+        this.#cluster.onBackupFault?.({ path: backup.file.path, reason });
       }
     }
     return backup.isSound;
   }
 
   /** A job may overwrite the file while an inspector has it open. */
-  #findFault({ file, isSound }: Backup): UnusedBackup['reason'] | undefined {
+  #findFault({ file, isSound }: Backup): BackupFault['reason'] | undefined {
     if (unlessUnreadable(file.isUnchanged) !== true) {
       return 'changed';
     }
@@ -141,7 +144,7 @@ export class Backups {
         this.#onProgress({ readBytes: share * totalBytes, totalBytes, isOfBackup: true }),
       ),
     );
-    return hash === undefined ? 'unreadable' : hash === 'wrong' ? 'damaged' : undefined;
+    return hash === undefined ? 'unreadable' : hashFaults[hash];
   }
 
   /** A backup must have each live key that is not newer than itself. Samples of all ages stand for them. */

@@ -15,7 +15,7 @@ export interface LivePorts {
   readonly readStatus: ReadStatus;
   /** True if authentication is known to be off. etcd may log a failed login for it, so it is the last resort. */
   isAuthOff(): Promise<boolean>;
-  onUnusedBackup?(backup: UnusedBackup): void;
+  onBackupFault?(backup: BackupFault): void;
 }
 
 export interface LogProgress {
@@ -25,10 +25,10 @@ export interface LogProgress {
   readonly isOfBackup?: boolean;
 }
 
-/** A backup that the history passes over. A `foreign` one contradicts the live keys. */
-export interface UnusedBackup {
+/** A `foreign` backup contradicts the live keys. Only an `unchecked` one is used: it has no SHA-256. */
+export interface BackupFault {
   readonly path: string;
-  readonly reason: 'unreadable' | 'foreign' | 'damaged' | 'changed';
+  readonly reason: 'unreadable' | 'foreign' | 'damaged' | 'changed' | 'unchecked';
 }
 
 export interface ReadOptions {

@@ -101,9 +101,11 @@ function hasOtherTerm(backend: MomentBackend, log: CommittedLog): boolean {
 
 /** Returns a clause about a file that its SHA-256 does not prove complete. */
 export async function findHashProblem(file: DatabaseFile, pace: Pace): Promise<string | undefined> {
-  return {
-    none: 'is cut off, or was copied from a data directory (it has no SHA-256 at its end)',
-    wrong: wrongHash,
-    right: undefined,
-  }[await pace.run('checking the backup', checkHashInSteps(file))];
+  const hash = await pace.run('checking the backup', checkHashInSteps(file));
+  if (hash === 'right') {
+    return undefined;
+  }
+  return hash === 'wrong'
+    ? wrongHash
+    : 'is cut off, or was copied from a data directory (it has no SHA-256 at its end)';
 }

@@ -8,14 +8,16 @@ export interface HashedFile {
   readonly sizeBytes: number;
 }
 
-/** A copied database has none. */
-export type HashVerdict = 'none' | 'right' | 'wrong';
+/** A copied database has `none`. A `ragged` file ends neither with a page nor with a SHA-256. */
+export type HashVerdict = 'none' | 'ragged' | 'right' | 'wrong';
 
 export const wrongHash = 'is damaged (it does not match the SHA-256 at its end)';
 
 const hashBytes = 32;
 const sectorBytes = 512;
 const chunkBytes = 1 << 20;
+
+export const hasHash = (sizeBytes: number): boolean => sizeBytes % sectorBytes === hashBytes;
 
 /** Yields the share that is done, from 0 to 1. */
 export function* hashInSteps({ read, sizeBytes }: HashedFile): Generator<number, Buffer> {
@@ -29,8 +31,8 @@ export function* hashInSteps({ read, sizeBytes }: HashedFile): Generator<number,
 }
 
 export function* checkHashInSteps({ read, sizeBytes }: HashedFile): Generator<number, HashVerdict> {
-  if (sizeBytes % sectorBytes !== hashBytes) {
-    return 'none';
+  if (!hasHash(sizeBytes)) {
+    return sizeBytes % sectorBytes === 0 ? 'none' : 'ragged';
   }
   const end = sizeBytes - hashBytes;
   return (yield* hashInSteps({ read, sizeBytes: end })).equals(read(end, hashBytes)) ? 'right' : 'wrong';

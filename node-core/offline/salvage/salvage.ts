@@ -46,10 +46,14 @@ export async function openOrSalvage(options: SalvageStateOptions): Promise<Offli
     return openOfflineState(options);
   }
   const hash = checkSnapshot(places, progress);
+  const known =
+    hash === 'ragged'
+      ? [`${options.name} is cut off or has bytes appended, so it has no SHA-256 at its end.`]
+      : [];
   const salvaged =
     hash === 'right' || (hash === 'none' && options.log?.salvage?.isFallback === true)
       ? undefined
-      : await salvage(places, options, progress, [], options.log?.checkedEntries).catch(ignoreDenial);
+      : await salvage(places, options, progress, known, options.log?.checkedEntries).catch(ignoreDenial);
   if (hash === 'wrong' && salvaged === undefined) {
     throw new OfflineError(`${options.name} ${wrongHash}: use another copy`);
   }

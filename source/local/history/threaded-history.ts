@@ -1,8 +1,4 @@
-import type {
-  LogHistory,
-  ReadOptions,
-  UnusedBackup,
-} from '../../../node-core/offline/history/log-history.js';
+import type { BackupFault, LogHistory, ReadOptions } from '../../../node-core/offline/history/log-history.js';
 import type {
   HistoryCall,
   LogSources,
@@ -25,7 +21,7 @@ export class ThreadedHistory implements OpenedHistory {
   walDirectory: string | undefined;
   readonly #client: Pick<EtcdClient, 'kv' | 'maintenance' | 'auth'>;
   readonly #findSources: (signal: AbortSignal) => Promise<LogSources>;
-  readonly #onUnusedBackup: ((backup: UnusedBackup) => void) | undefined;
+  readonly #onBackupFault: ((backup: BackupFault) => void) | undefined;
   #thread: HistoryThread | undefined;
   /** The result of a search that began before the thread asked for it. */
   #earlySources: Promise<LogSources> | undefined;
@@ -36,11 +32,11 @@ export class ThreadedHistory implements OpenedHistory {
   constructor(
     storedClient: Pick<EtcdClient, 'kv' | 'maintenance' | 'auth'>,
     findSources: (signal: AbortSignal) => Promise<LogSources>,
-    onUnusedBackup?: (backup: UnusedBackup) => void,
+    onBackupFault?: (backup: BackupFault) => void,
   ) {
     this.#client = storedClient;
     this.#findSources = findSources;
-    this.#onUnusedBackup = onUnusedBackup;
+    this.#onBackupFault = onBackupFault;
   }
 
   /** Rejects with a sentence if no directory has the cluster's current log. */
@@ -99,8 +95,8 @@ export class ThreadedHistory implements OpenedHistory {
         this.#earlySources = undefined;
         return early ?? this.#findSources(signal);
       }
-      case 'unusedBackup':
-        return this.#onUnusedBackup?.(call.backup);
+      case 'backupFault':
+        return this.#onBackupFault?.(call.backup);
       case 'status':
         return this.#client.maintenance.status({ signal, unexplained: true });
       case 'isAuthOff':

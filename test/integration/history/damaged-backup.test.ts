@@ -33,6 +33,7 @@ test('a flipped bit in a backup is never given as the past, and the file is name
   const files = {
     'origin.db': await flip(origin),
     'inside.db.gz': gzipSync(await flip(inside)),
+    'ragged.db': (await flip(inside)).subarray(0, -5),
     'cut.db': (await readFile(inside)).subarray(0, 10_000),
   };
   for (const [name, content] of Object.entries(files)) {
@@ -58,6 +59,10 @@ test('a flipped bit in a backup is never given as the past, and the file is name
   ]) {
     assert.match((await host.run(...words, file)).stderr, /origin\.db is damaged/u);
   }
+
+  const copied = join(directory, 'copied.db');
+  await writeFile(copied, (await flip(inside)).subarray(0, -32));
+  assert.match((await host.run(...get, `--backups=${copied}`)).stderr, /copied\.db: it has no SHA-256/u);
 
   await writeFile(join(directory, 'sound.db'), await readFile(inside));
   const { code, stderr } = await host.run('undelete', '/rest', '--yes', `--backups=${directory}`);

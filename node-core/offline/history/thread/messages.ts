@@ -1,7 +1,7 @@
 /** The messages between a history's thread and the program. Either side calls the other. */
 
 import type { RangeRequest } from '../../../../proto/generated/etcdserverpb.js';
-import type { ChangesRequest, LogProgress, PastRangeRequest, UnusedBackup } from '../log-history.js';
+import type { BackupFault, ChangesRequest, LogProgress, PastRangeRequest } from '../log-history.js';
 
 /** The places where the log of a cluster may be. */
 export interface LogSources {
@@ -23,7 +23,7 @@ export type HistoryCall =
 
 export type ProgramCall =
   | { readonly method: 'sources' | 'status' | 'isAuthOff' }
-  | { readonly method: 'unusedBackup'; readonly backup: UnusedBackup }
+  | { readonly method: 'backupFault'; readonly backup: BackupFault }
   | { readonly method: 'range'; readonly request: Partial<RangeRequest> };
 
 /** An error loses its class between threads. */

@@ -41,7 +41,7 @@ const keeper = new HistoryKeeper({
         readLive,
         readStatus,
         isAuthOff: () => ask({ method: 'isAuthOff' }),
-        onUnusedBackup: (backup) => void ask({ method: 'unusedBackup', backup }),
+        onBackupFault: (backup) => void ask({ method: 'backupFault', backup }),
       },
       backups,
     ),

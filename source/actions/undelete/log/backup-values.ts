@@ -38,7 +38,7 @@ export interface BackupValue {
 
 export interface BackupValues {
   readonly values: ReadonlyMap<ByteString, BackupValue>;
-  /** Safe sentences about the backups that could not be used. */
+  /** Safe sentences about the backups that could not be used or checked. */
   readonly problems: readonly string[];
 }
 
@@ -52,8 +52,12 @@ export async function readBackupValues(
   const problems: string[] = [];
   let pending = wanted;
   for (const path of paths) {
-    const listed = costly.find((backup) => backup.path === path);
-    if (pending.length === 0 || (await isAfterDeletions(path, listed?.revision, pending))) {
+    if (pending.length === 0) {
+      break;
+    }
+    const file = await inspectFile(path, basename(path));
+    const snapshot = file?.kind === 'snapshot' ? file : undefined;
+    if (isAfterDeletions((snapshot ?? costly.find((backup) => backup.path === path))?.revision, pending)) {
       continue;
     }
     const read = await readBackup(path, pending, sources, ports).catch((error: unknown) => {
@@ -63,6 +67,9 @@ export async function readBackupValues(
     if (typeof read === 'string') {
       problems.push(safeText(`${path} was not used: ${read}.`));
       continue;
+    }
+    if (snapshot?.hasHash === false && read.values.length > 0) {
+      problems.push(safeText(`${path} has no SHA-256, so its values are not checked.`));
     }
     for (const value of read.values) {
       values.set(value.stored.key, value);
@@ -75,14 +82,7 @@ export async function readBackupValues(
   return { values, problems };
 }
 
-/** Reads only a few pages of the file. */
-async function isAfterDeletions(
-  path: string,
-  listedRevision: number | undefined,
-  wanted: readonly WantedValue[],
-): Promise<boolean> {
-  const file = await inspectFile(path, basename(path));
-  const revision = file?.kind === 'snapshot' ? file.revision : listedRevision;
+function isAfterDeletions(revision: number | undefined, wanted: readonly WantedValue[]): boolean {
   return (
     revision !== undefined &&
     wanted.every(({ deletedAt }) => deletedAt !== undefined && deletedAt <= revision)

@@ -1,6 +1,6 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { UnusedBackup } from '../../../../node-core/offline/history/log-history.js';
+import type { BackupFault } from '../../../../node-core/offline/history/log-history.js';
 import type { LogSources } from '../../../../node-core/offline/history/thread/messages.js';
 import { chooseAround, chooseForHistory } from '../../../actions/rescue/choose-backups.js';
 import { explainError } from '../../../base/errors/explain-error.js';
@@ -11,10 +11,11 @@ import type { LocalBackup } from '../../../etcd/backup-store/local-backup.js';
 import { unpackPrivately } from '../../../etcd/snapshots/unpack.js';
 import type { FoundSources } from './sources.js';
 
-const reasons: Readonly<Record<UnusedBackup['reason'], string>> = {
+const reasons: Readonly<Record<BackupFault['reason'], string>> = {
   unreadable: 'it cannot be read as a snapshot; etcdscope snapshot verify says why',
   foreign: 'it is of another cluster, from before a restore, or damaged',
-  damaged: 'it does not match the SHA-256 at its end; use another copy',
+  damaged: 'it is cut off, or does not match the SHA-256 at its end; use another copy',
+  unchecked: 'it has no SHA-256, so a damaged value in it would not be noticed',
   changed: 'it has changed since it was opened; start etcdscope again',
 };
 
@@ -67,11 +68,13 @@ export class LogBackups {
   }
 
   /** It is usual that a backup which the operator has not named is compressed, or older than a restore. */
-  reportUnused({ path, reason }: UnusedBackup): void {
+  reportFault({ path, reason }: BackupFault): void {
     const backup = this.#unreported.get(path);
-    if (backup !== undefined && (backup.isGiven || reason === 'damaged' || reason === 'changed')) {
+    if (backup !== undefined && (backup.isGiven || (reason !== 'foreign' && reason !== 'unreadable'))) {
       this.#unreported.delete(path);
-      this.#warn(`The history does not use ${safeText(backup.name)}: ${reasons[reason]}.`);
+      this.#warn(
+        `The history ${reason === 'unchecked' ? 'cannot check' : 'does not use'} ${safeText(backup.name)}: ${reasons[reason]}.`,
+      );
     }
   }
 

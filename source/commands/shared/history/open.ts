@@ -36,7 +36,7 @@ export function openHistory(
         await findSources(place, storedClient, flags, { environment: io.env, signal, fetcher }),
         signal,
       ),
-    (backup) => backups.reportUnused(backup),
+    (backup) => backups.reportFault(backup),
   );
   const close = (): Promise<void> => {
     io.signal.removeEventListener('abort', close);

@@ -15,7 +15,7 @@ export interface OpenHistory {
   (storedClient: EtcdClient): Promise<OpenedHistory | { readonly reason: string }>;
   /** Makes the first call faster. It reads nothing, and does not look for the log. */
   readonly prepare?: () => void;
-  /** Sets the listener for safe sentences about backups that are not used. Without a screen they go to stderr. */
+  /** Sets the listener for safe sentences about faults of backups. Without a screen they go to stderr. */
   readonly onWarning?: (listener: (sentence: string) => void) => void;
   /** Closes the history with its connection. A later call opens another. */
   readonly close?: () => Promise<void>;
