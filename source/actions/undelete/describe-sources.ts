@@ -88,7 +88,7 @@ export function describeLacks({ found, restoration, log }: FoundDeletion): reado
     ...(unproven === 0
       ? []
       : [
-          `More may be missing: ${formatCount(unproven, 'revision')} since rev ${formatNumber(found.since)} may have deleted keys that the log never names; ${adviseBackup(log)}.`,
+          `More may be missing: ${formatCount(unproven, 'revision')} since rev ${formatNumber(found.since)} may have deleted keys that the log never names, or does not prove; ${adviseBackup(log)}.`,
         ]),
     ...(unplaced === 0
       ? []

@@ -99,7 +99,7 @@ function describeOtherKeys({ unreadable, plain }: Restoration): readonly string[
 function describeSearch(deletion: FoundDeletion): string {
   const { lost, again, revision, since } = deletion.found;
   if (chooseExitCode(deletion) !== 0) {
-    return 'no YAML: not everything could be read';
+    return 'nothing is brought back: not everything could be read';
   }
   if (lost.length > 0) {
     return 'no object to create again';

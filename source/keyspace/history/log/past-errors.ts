@@ -28,7 +28,7 @@ export class UnknownPastError extends ExpectedError {
     const at = `at rev ${formatNumber(revision)}`;
     super(
       isPresent
-        ? `${keyText(key)} existed ${at}, but its value was written before the log begins; only a backup can have it.`
+        ? `${keyText(key)} existed ${at}, but its value was written before the log begins; only a backup can have it: read an older one with --file.`
         : `The log does not prove the state of ${keyText(key)} ${at}; try another revision, or a backup.`,
     );
     this.isPresent = isPresent;
