@@ -52,7 +52,7 @@ export function parseTimeFlag(flags: FlagValues, name: string, nowMs: number): P
 
 type SearchArguments = Parameters<typeof searchMoment>;
 
-function searchMoment(
+async function searchMoment(
   wanted: PastMoment,
   past: CommandPast,
   io: CommandIo,
@@ -63,7 +63,7 @@ function searchMoment(
     throw new ExpectedError(`The backup ends at ${end}: specify an earlier time, or none.`);
   }
   const client = past.decrypt(past.probes);
-  return findMoment(wanted, {
+  const found = await findMoment(wanted, {
     client,
     past: past.probes.past,
     clock: merge?.clock ?? [],
@@ -72,6 +72,15 @@ function searchMoment(
     registryRoots: likelyRoots(registryRoot),
     reads: createPacedReads(client, io),
   });
+  const guess = found.kind === 'moment' ? found.moment.time?.guess : undefined;
+  if (guess !== undefined) {
+    const span = `${formatNumber(guess.fromRevision)} to ${formatNumber(guess.toRevision)}`;
+    await write(
+      io.stderr,
+      `▲ The revision of that time is a guess: it may be any from ${span}. To be exact, take one from etcdscope timeline or history.\n`,
+    );
+  }
+  return found;
 }
 
 /** Finds a moment, also in the log. @throws ExpectedError when it cannot be read, or its time is not known */

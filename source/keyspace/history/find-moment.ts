@@ -204,7 +204,7 @@ async function findByLog(
   ports: SearchPorts,
 ): Promise<MomentResult> {
   const { client, signal } = ports;
-  const ticks = await openLogTicks({ client, past, roots: rootsOf(ports), lease, signal });
+  const ticks = await openLogTicks({ client, past, roots: rootsOf(ports), lease, wantedMs: atMs, signal });
   const found = await findInLog(atMs, after, { past, ticks }, signal);
   if (found.kind === 'between') {
     return findBetween(found.before, found.after, atMs, ports);
@@ -291,5 +291,7 @@ async function findBetween(
   if (found.kind === 'refused') {
     return found;
   }
-  return { kind: 'moment', moment: { revision, time: { atMs, doubtMs } } };
+  const isGuess = before !== undefined && doubtMs > 0 && (before.isMark === true || after.isMark === true);
+  const guess = isGuess && { guess: { fromRevision: before.revision, toRevision: after.revision } };
+  return { kind: 'moment', moment: { revision, time: { atMs, doubtMs, ...guess } } };
 }

@@ -9,6 +9,8 @@ export interface Moment {
 export interface MomentTime {
   readonly atMs: number;
   readonly doubtMs: number;
+  /** Set if no clock was written near that time. Any of these revisions may have been the newest. */
+  readonly guess?: { readonly fromRevision: number; readonly toRevision: number };
 }
 
 /** Says where the past comes from and how far back it goes: whole, and as `since Tue 14:02`. */

@@ -6,6 +6,8 @@ import type { MomentTime } from './moment.js';
 export interface RevisionSample {
   readonly revision: number;
   readonly atMs: number;
+  /** True for the end of a file or the start of a member. The revision may have been written long before. */
+  readonly isMark?: boolean;
 }
 
 /**

@@ -14,7 +14,11 @@ export async function dateRevisions(
 ): Promise<readonly (number | undefined)[]> {
   const times: (number | undefined)[] = revisions.map(() => undefined);
   const date = async (index: number): Promise<void> => {
-    times[index] = (await ticks.at(revisions[index] ?? 0))?.atMs;
+    const revision = revisions[index] ?? 0;
+    const tick = await ticks.at(revision);
+    times[index] = (
+      tick?.isMark === true && tick.revision === revision ? await ticks.at(revision - 1) : tick
+    )?.atMs;
   };
   const fill = async (low: number, high: number, concurrency: number): Promise<void> => {
     if (high - low <= 1 || (times[high] ?? 0) - (times[low] ?? 0) <= resolutionMs) {

@@ -17,6 +17,8 @@ export interface TickPorts {
   readonly roots: readonly ByteString[];
   /** The key of the Lease that shows the time, if it was found elsewhere. */
   readonly lease?: ByteString | undefined;
+  /** The time that is searched for. It decides among several times of one revision. */
+  readonly wantedMs?: number;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -37,7 +39,7 @@ export async function openLogTicks(ports: TickPorts): Promise<LogTicks> {
     return {
       at: async (revision) =>
         (await readObjectTick(revision, ports)) ??
-        (await readMarks(revision)).findLast((sample) => sample.revision <= revision),
+        chooseMark(await readMarks(revision), revision, ports.wantedMs),
     };
   }
   const renewals = new LeaseRenewals(past, lease, signal);
@@ -47,6 +49,17 @@ export async function openLogTicks(ports: TickPorts): Promise<LogTicks> {
       (await readLeaseTick(client, lease, revision, { signal })) ??
       (await readObjectTick(revision, ports)),
   };
+}
+
+/** An idle cluster has many marks at one revision, which was the newest all the time between them. */
+function chooseMark(
+  marks: RevisionClock,
+  revision: number,
+  wantedMs = Number.POSITIVE_INFINITY,
+): RevisionSample | undefined {
+  const last = marks.findLast((mark) => mark.revision <= revision);
+  const same = marks.filter((mark) => mark.revision === last?.revision);
+  return same.findLast(({ atMs }) => atMs <= wantedMs) ?? same[0];
 }
 
 /** So many revisions are searched for an object that shows the time. */
@@ -104,10 +117,10 @@ export function sampleMarks(marks: readonly (LogMark & { readonly revision: numb
   for (const mark of marks.toReversed()) {
     const laterMs = samples.at(-1)?.atMs ?? Number.POSITIVE_INFINITY;
     if (mark.kind === 'start' && mark.startedMs < laterMs) {
-      samples.push({ revision: mark.revision, atMs: mark.startedMs });
+      samples.push({ revision: mark.revision, atMs: mark.startedMs, isMark: true });
     } else if (mark.kind === 'file-end') {
       if (mark.modifiedMs < Math.min(laterMs, nextFileMs - copiedWithinMs)) {
-        samples.push({ revision: mark.revision, atMs: mark.modifiedMs });
+        samples.push({ revision: mark.revision, atMs: mark.modifiedMs, isMark: true });
       }
       nextFileMs = mark.modifiedMs;
     }
