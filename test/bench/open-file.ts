@@ -3,7 +3,8 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { socketVariable } from '../../source/local/file-server.js';
+import { logVariable, socketVariable } from '../../source/local/file-server.js';
+import { checkedBackup } from '../../source/local/served-data.js';
 import { findEtcd } from '../support/etcd/etcd-binaries.js';
 import { bundle } from '../support/program/bundle.js';
 import { openTerminal } from '../support/program/terminal.js';
@@ -98,7 +99,11 @@ async function openSnapshot(snapshot: string): Promise<Usage> {
   return measureRun({
     command: process.execPath,
     args: [bundle, 'open', snapshot],
-    env: { ...process.env, [socketVariable]: join(directory, 'etcd.sock') },
+    env: {
+      ...process.env,
+      [socketVariable]: join(directory, 'etcd.sock'),
+      [logVariable]: JSON.stringify(checkedBackup),
+    },
     untilDone: untilServed,
   });
 }
