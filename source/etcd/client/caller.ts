@@ -86,7 +86,7 @@ export class Caller {
   readonly #parts: CallerParts;
   readonly #check: ClusterCheck;
   /** The grants of the user that were read last. */
-  #grants: { readonly untilMs: number; readonly reading: ReturnType<typeof readGrants> } | undefined;
+  #grants: { readonly readAtMs: number; readonly reading: ReturnType<typeof readGrants> } | undefined;
 
   constructor(parts: CallerParts) {
     this.#parts = parts;
@@ -123,13 +123,13 @@ export class Caller {
 
   /**
    * Adds to a `permission-denied` error what the user may do instead. Returns every other error unchanged.
-   * @param mayRequest - false: use the roles that were read last, and send no request
+   * @param maxAgeMs - roles of this age are read again
    */
-  async explainRefusal(error: EtcdError, mayRequest = true): Promise<EtcdError> {
+  async explainRefusal(error: EtcdError, maxAgeMs?: number): Promise<EtcdError> {
     if (error.kind !== 'permission-denied') {
       return error;
     }
-    const limits = await this.#readRoles(mayRequest);
+    const limits = await this.#readRoles(maxAgeMs);
     if (limits === undefined) {
       return error;
     }
@@ -167,18 +167,18 @@ export class Caller {
     return name === undefined ? undefined : { name: name.replaceAll(/\\(.)/gu, '$1'), by: 'certificate' };
   }
 
-  async #readRoles(mayRequest = true): Promise<Limits | undefined> {
+  async #readRoles(maxAgeMs = grantsLastMs): Promise<Limits | undefined> {
     const { environment } = this.#parts;
     const user = this.findLogin();
     if (user === undefined) {
       return undefined;
     }
     const nowMs = environment.nowMs();
-    if (mayRequest && (this.#grants === undefined || nowMs >= this.#grants.untilMs)) {
+    if (this.#grants === undefined || nowMs - this.#grants.readAtMs >= maxAgeMs) {
       const reading = readGrants((...parameters) => this.callUnary(...parameters), user.name);
-      this.#grants = { untilMs: nowMs + grantsLastMs, reading };
+      this.#grants = { readAtMs: nowMs, reading };
     }
-    const grants = await this.#grants?.reading;
+    const grants = await this.#grants.reading;
     return grants && { grants, inWords: describeGrants(user.name, grants) };
   }
 

@@ -296,8 +296,9 @@ export class WatchHub {
     this.#leaving.add(watch);
     this.#leave(watch);
     watch.course.markRefused();
-    const isNews = watch.refusedFor?.detail !== error.detail;
-    void this.#parts.caller.explainRefusal(error, isNews).then((explained) => {
+    // A new refusal may come from a change of roles. A repeated one must add nothing to the Raft log.
+    const maxAgeMs = watch.refusedFor?.detail === error.detail ? Number.POSITIVE_INFINITY : 0;
+    void this.#parts.caller.explainRefusal(error, maxAgeMs).then((explained) => {
       if (watch.refusedFor?.message !== explained.message) {
         watch.refusedFor = explained;
         watch.deliver([{ kind: 'refused', error: explained }]);

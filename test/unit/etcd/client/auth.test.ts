@@ -158,7 +158,10 @@ for (const version of etcdVersions) {
       await etcd.etcdctl('user', 'revoke-role', 'ann', 'reader');
       await etcd.etcdctl('put', 'a', 'while it may not be seen');
       await proxy.restore();
-      await Promise.all([all.see('refused', 2), part.see('refused')]);
+      for (const refusal of await Promise.all([all.see('refused', 2), part.see('refused')])) {
+        assert.ok(refusal.kind === 'refused');
+        assert.match(refusal.error.message, /ann may read and write nothing\.$/u);
+      }
       await etcd.etcdctl('user', 'grant-role', 'ann', 'reader');
       await Promise.all([all.see('events', 2), part.see('events')]);
       assert.deepEqual(
