@@ -38,7 +38,7 @@ export interface WatchOptions {
   readonly filters?: readonly etcd.WatchCreateRequest_FilterType[];
   /** True for a watch that reads the past, and is cancelled at the present. It gets `progress` as soon as it is there. */
   readonly isReplay?: boolean;
-  /** Awaited between two pages of changes that come from the write-ahead log, faster than a reader may take them. */
+  /** Awaited before each page of the changes that come from the write-ahead log, faster than a reader may take them. */
   readonly pace?: () => Promise<void>;
   /** Asks for `writtenAfterMs` of the changes that come from the write-ahead log. */
   readonly withTimes?: boolean;

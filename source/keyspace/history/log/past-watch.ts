@@ -90,10 +90,10 @@ class Replay {
         const times = ticks && (await dateRevisions(revisions, ticks));
         const marked = await bypasses.markPage(page);
         next = page.nextRevision;
-        // The history's thread makes the next page while this one is delivered.
+        // The request leaves during the pause, so the history's thread makes the next page while this one is delivered.
         reading = this.#ask(next, toRevision);
-        this.#sendPage(marked, times ?? []);
         await pace?.();
+        this.#sendPage(marked, times ?? []);
       }
       this.#listener({ kind: 'progress', revision: toRevision });
     } catch (error) {
