@@ -55,14 +55,7 @@ export class BypassCheck {
   async markPage(page: ChangesPage): Promise<ChangesPage> {
     const revisions: LoggedRevision[] = [];
     for (const logged of page.revisions) {
-      const changes = [...logged.changes];
-      for (const [index, change] of logged.changes.entries()) {
-        const bypassUser = await this.#findUser(logged, fromBytes(change.kv.key));
-        if (bypassUser !== undefined) {
-          changes[index] = { ...change, kv: addBypassUser(change.kv, bypassUser) };
-        }
-      }
-      revisions.push({ ...logged, changes });
+      revisions.push(this.#isOfApiServer(logged) ? logged : await this.#markRevision(logged));
     }
     return { ...page, revisions };
   }
@@ -78,6 +71,26 @@ export class BypassCheck {
       }
     }
     return users;
+  }
+
+  /** Decides almost all revisions, without parsing their keys. */
+  #isOfApiServer({ user, changes }: LoggedRevision): boolean {
+    return changes.every(({ kv }) => {
+      const key = fromBytes(kv.key);
+      const root = knownRoots.find((each) => key.startsWith(each));
+      return root !== undefined && this.#getRegistry(root).servers.names.has(user);
+    });
+  }
+
+  async #markRevision(logged: LoggedRevision): Promise<LoggedRevision> {
+    const changes = [...logged.changes];
+    for (const [index, change] of logged.changes.entries()) {
+      const bypassUser = await this.#findUser(logged, fromBytes(change.kv.key));
+      if (bypassUser !== undefined) {
+        changes[index] = { ...change, kv: addBypassUser(change.kv, bypassUser) };
+      }
+    }
+    return { ...logged, changes };
   }
 
   async #findUser(
