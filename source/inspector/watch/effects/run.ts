@@ -139,7 +139,8 @@ class LoggedWatch {
     if (this.#isClosed) {
       return;
     }
-    this.lookAgain();
+    // The replay counts as a flood, whose next tick is a quarter of a second away.
+    this.#tick();
     if (completion !== undefined) {
       this.#successor = new LoggedWatch(this.#services, this.#dispatch);
       this.#successor.open(completion, this);
