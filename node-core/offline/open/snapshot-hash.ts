@@ -13,10 +13,11 @@ export type HashVerdict = 'none' | 'ragged' | 'right' | 'wrong';
 
 export const wrongHash = 'is damaged (it does not match the SHA-256 at its end)';
 
-const hashBytes = 32;
+export const hashBytes = 32;
 const sectorBytes = 512;
 const chunkBytes = 1 << 20;
 
+/** A snapshot is a database, whose size is a multiple of a sector, followed by its SHA-256. */
 export const hasHash = (sizeBytes: number): boolean => sizeBytes % sectorBytes === hashBytes;
 
 /** Yields the share that is done, from 0 to 1. */

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { FileHandle } from 'node:fs/promises';
+import { hasHash, hashBytes } from '../../../node-core/offline/open/snapshot-hash.js';
 import { writeFileAtomically } from '../../base/files/write-atomically.js';
 import { writeChunks } from '../../base/files/write-chunks.js';
 import { safeText } from '../../base/text/safe-text.js';
@@ -17,9 +18,6 @@ export interface SaveProgress {
   readonly receivedBytes: number;
   readonly remainingBytes: number;
 }
-
-const hashBytes = 32;
-const sectorBytes = 512;
 
 /**
  * Writes a snapshot stream to a file that only its owner can read, and checks its SHA-256. The file gets its
@@ -61,7 +59,7 @@ export async function receiveChunks(
     }
   };
   await writeChunks(readBlobs(), file);
-  if (receivedBytes % sectorBytes !== hashBytes) {
+  if (!hasHash(receivedBytes)) {
     throw new ArchiveError(
       `the stream ended after ${receivedBytes} bytes without its SHA-256: nothing was saved, retry.`,
     );

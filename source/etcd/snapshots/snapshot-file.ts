@@ -3,14 +3,12 @@
 import { createHash } from 'node:crypto';
 import { type FileHandle, open } from 'node:fs/promises';
 import type { ReadAt } from '../../../node-core/formats/bbolt/read-at.js';
+import { hashBytes, hasHash as isHashedSize } from '../../../node-core/offline/open/snapshot-hash.js';
 import { readFlags } from '../../../node-core/ports/bounded-read.js';
 import { errorCode } from '../../base/files/error-code.js';
 import { beginningBytes, describeCompression } from './compression.js';
 import { ArchiveError } from './errors.js';
 
-/** A snapshot is a database, whose size is a multiple of a sector, followed by its SHA-256. */
-const hashBytes = 32;
-const sectorBytes = 512;
 const readBytes = 1 << 20;
 
 /** A file that messages may name by what it is a copy of. */
@@ -76,7 +74,7 @@ export function measureDatabase(fileBytes: number): {
   readonly hasHash: boolean;
   readonly databaseBytes: number;
 } {
-  const hasHash = fileBytes % sectorBytes === hashBytes;
+  const hasHash = isHashedSize(fileBytes);
   return { hasHash, databaseBytes: hasHash ? fileBytes - hashBytes : fileBytes };
 }
 
