@@ -95,3 +95,17 @@ test('a return to the present ends the reading of older entries', async () => {
     assert.doesNotMatch(screen.frame, /PAST/u);
   });
 });
+
+test('the notice that names the source of a moment keeps a warning about a backup', async () => {
+  const { history } = createLog();
+  const listeners: ((sentence: string) => void)[] = [];
+  const open = async () => {
+    listeners.pop()?.('old.db is damaged.');
+    return history;
+  };
+  const openHistory = Object.assign(open, { onWarning: listeners.push.bind(listeners) });
+  await withScreen({ client: createCompactedClient(), openHistory }, async (screen) => {
+    await showMoment(screen, '50');
+    assert.match(screen.frame, /history since rev 2.*old\.db/su);
+  });
+});
