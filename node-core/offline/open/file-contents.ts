@@ -33,6 +33,8 @@ export interface FileContents {
   readonly replayed: number;
   /** Entries at the end of the log that are left out, because the cluster may not have accepted them. */
   readonly uncertain: number;
+  /** True for a snapshot that matches its SHA-256. That is checked only with `LogOptions.salvage`. */
+  readonly isVerified?: boolean | undefined;
   /** Set if the files are damaged, and `LogOptions.salvage` was given. */
   readonly salvage?: Salvage | undefined;
 }

@@ -37,6 +37,8 @@ export interface OfflineState {
   readonly identity: MemberIdentity;
   /** Undefined for a single file. */
   readonly log: ReplayedLog | undefined;
+  /** True if the file's SHA-256 was checked, and matches. */
+  readonly isVerified?: boolean;
   /** Set if the state was salvaged from damaged files. */
   readonly salvage?: Salvage;
   /** Wall time in milliseconds. */

@@ -56,7 +56,7 @@ export async function serveOffline(
     logOptions?.salvage === undefined
       ? openOfflineState
       : (await import('../salvage/salvage.js')).openOrSalvage;
-  const { state, identity, log, salvage, writtenMs, close } = await open({
+  const { state, identity, log, isVerified, salvage, writtenMs, close } = await open({
     path,
     name,
     unpack,
@@ -90,6 +90,7 @@ export async function serveOffline(
       members: state.cluster.members().map(({ name, peerUrls }) => ({ name, peerUrls })),
       replayed: log?.replayed ?? 0,
       uncertain: log?.uncertain ?? 0,
+      ...(isVerified && { isVerified }),
       ...(salvage && { salvage }),
     };
     onReady(contents, async ({ saveTo }, onBytes) =>

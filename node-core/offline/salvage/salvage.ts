@@ -58,7 +58,7 @@ export async function openOrSalvage(options: SalvageStateOptions): Promise<Offli
     throw new OfflineError(`${options.name} ${wrongHash}: use another copy`);
   }
   try {
-    return salvaged ?? (await openSound());
+    return salvaged ?? { ...(await openSound()), isVerified: hash === 'right' };
   } catch (error) {
     // The strict readers refuse a few things that the examination passes over, such as a missing `.snap` file.
     const refusal = `${errorMessage(error).replace(/[;:] (?:what|use) .*/, '')}.`;

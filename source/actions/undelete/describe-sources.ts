@@ -71,7 +71,8 @@ export function describeLacks({ found, restoration, log }: FoundDeletion): reado
     .filter((key) => isDoubtful(sources.get(key)));
   // Once the namespace is back, its deletion no longer decides the moment.
   const again = found.revision === undefined ? '' : `--rev ${found.revision} `;
-  const inBackup = backups.length === 0 ? 'no backup is known' : 'no known backup has them';
+  const none = problems.length === 0 ? 'no backup is known' : 'no backup could be used';
+  const inBackup = backups.length === 0 ? none : 'no known backup has them';
   return [
     ...problems,
     ...listKeys('Check these, whose backup may lack their last change:', doubtful),

@@ -46,6 +46,7 @@ test('a flipped bit in a backup is never given as the past, and the file is name
       assert.equal(code, 1, stdout + stderr);
       assert.doesNotMatch(stdout, /ancien/u);
       assert.ok(stderr.includes(`The history does not use ${path}: `), stderr);
+      assert.doesNotMatch(stdout + stderr, /no known backup has/u);
     }
   }
   const read = async () =>
@@ -64,7 +65,13 @@ test('a flipped bit in a backup is never given as the past, and the file is name
   await writeFile(copied, (await flip(inside)).subarray(0, -32));
   assert.match((await host.run(...get, `--backups=${copied}`)).stderr, /copied\.db: it has no SHA-256/u);
 
+  const packed = join(host.root, 'copied.db.gz');
+  await writeFile(packed, gzipSync(await readFile(copied)));
+  const plan = await host.run('undelete', '/rest', '--dry-run', `--backups=${packed}`);
+  assert.match(plan.stdout + plan.stderr, /copied\.db\.gz has no SHA-256, so its values/u);
+
   await writeFile(join(directory, 'sound.db'), await readFile(inside));
   const { code, stderr } = await host.run('undelete', '/rest', '--yes', `--backups=${directory}`);
   assert.deepEqual([code, await read()], [0, ['ancient']], stderr);
+  assert.doesNotMatch(stderr, /sound\.db has no SHA-256/u);
 });

@@ -38,6 +38,8 @@ export interface BackupValue {
 
 export interface BackupValues {
   readonly values: ReadonlyMap<ByteString, BackupValue>;
+  /** The paths of the backups that are damaged, unreadable, or not known to be of this cluster. */
+  readonly rejected: ReadonlySet<string>;
   /** Safe sentences about the backups that could not be used or checked. */
   readonly problems: readonly string[];
 }
@@ -50,6 +52,7 @@ export async function readBackupValues(
 ): Promise<BackupValues> {
   const values = new Map<ByteString, BackupValue>();
   const problems: string[] = [];
+  const rejected = new Set<string>();
   let pending = wanted;
   for (const path of paths) {
     if (pending.length === 0) {
@@ -65,10 +68,11 @@ export async function readBackupValues(
       return dropPeriod(explainError(error));
     });
     if (typeof read === 'string') {
+      rejected.add(path);
       problems.push(safeText(`${path} was not used: ${read}.`));
       continue;
     }
-    if (snapshot?.hasHash === false && read.values.length > 0) {
+    if (!read.isVerified && read.values.length > 0) {
       problems.push(safeText(`${path} has no SHA-256, so its values are not checked.`));
     }
     for (const value of read.values) {
@@ -79,7 +83,7 @@ export async function readBackupValues(
       ({ key, revision, value }) => !values.has(key) && (revision < read.revision || value !== undefined),
     );
   }
-  return { values, problems };
+  return { values, rejected, problems };
 }
 
 function isAfterDeletions(revision: number | undefined, wanted: readonly WantedValue[]): boolean {
@@ -104,7 +108,7 @@ function readBackup(
     path,
     checkedBackup,
     { signal, onProgress, fetcher: sources.fetcher },
-    async (client, { revision, members, salvage }) => {
+    async (client, { revision, members, isVerified = false, salvage }) => {
       if (salvage !== undefined) {
         return 'it is damaged; --file shows what it still has';
       }
@@ -131,7 +135,7 @@ function readBackup(
           ? [{ stored, path, freshness: judgeFreshness(each, stored, revision, shared) }]
           : [];
       });
-      return { values, revision };
+      return { values, revision, isVerified };
     },
   );
 }

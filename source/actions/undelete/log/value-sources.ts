@@ -37,7 +37,7 @@ export interface LogFindings {
   readonly unplaced: number;
   /** True if the deletion of the namespace began before the log does. */
   readonly isCut: boolean;
-  /** The known backups, newest first. They are only looked for if the log lacks something. */
+  /** The known backups that were not rejected, newest first. They are only looked for if the log lacks something. */
   readonly backups: readonly string[];
   /** The file of `--identity`, which these may need. */
   readonly identity?: string | undefined;
@@ -67,7 +67,7 @@ export async function completeValues(
   const unplaced = found.revision === undefined ? changes.unplaced : 0;
   const backups =
     wanted.length + changes.unproven + unplaced > 0 ? await older.findBackups() : { paths: [], problems: [] };
-  const { values, problems } = await readBackupValues(wanted, backups, older, log.ports);
+  const { values, rejected, problems } = await readBackupValues(wanted, backups, older, log.ports);
   const later = await readLaterValues(lacking, changes, log);
   const chosen = [
     ...[...found.lost, ...found.leaving].map((stored) => ({
@@ -90,7 +90,7 @@ export async function completeValues(
       unproven: changes.unproven,
       unplaced,
       isCut: beginsInDeletion(scope, [...lost, ...leaving]),
-      backups: backups.paths,
+      backups: backups.paths.filter((path) => !rejected.has(path)),
       identity: older.fetcher?.ports.identity,
       problems: [...backups.problems, ...problems],
     },
