@@ -41,6 +41,7 @@ export const noGuard = -1;
 export const noParent = -1;
 
 const entriesPerStep = 2048;
+const manyOps = 32;
 const longestTtlSeconds = 9_000_000_000;
 /** etcd draws the id of a lease from its request ids, right before the id of the request that grants it. */
 const idDistanceMax = 1n << 16n;
@@ -79,6 +80,8 @@ export class Program {
   readonly #guardedPut = new GuardedPutReader();
   /** The caller of the last guarded put that was decoded in full. */
   #usualCaller: { readonly bytes: Uint8Array; readonly id: number } | undefined;
+  /** By step, for large transactions: decoding one for each of its values would take quadratic time. */
+  readonly #valueSpans = new Map<number, Uint32Array>();
   #opCount = 0;
 
   constructor(log: CommittedLog, names: Names, firstIndex: number, isWhole: boolean) {
@@ -160,13 +163,30 @@ export class Program {
     if (this.kind.get(op) === Op.put && put.read(entry.data)) {
       return copyValue(entry.data.subarray(put.valueStart, put.valueEnd));
     }
+    const spans = this.#valueSpans.get(step) ?? this.#findValueSpans(step, entry);
+    const at = 2 * (op - this.firstOp.get(step));
+    return copyValue(entry.data.subarray(spans[at], spans[at + 1]));
+  }
+
+  /** Returns the start and the end of each operation's value in the entry's data. Decoded values are views of that. */
+  #findValueSpans(step: number, entry: Entry): Uint32Array {
     const request = decodeRequest(entry);
-    const values = request.kind === 'write' ? listValues(request.txn) : [];
-    let before = 0;
-    for (let other = this.firstOp.get(step); other < op; other += 1) {
-      before += Number(this.kind.get(other) === Op.put || this.kind.get(other) === Op.compare);
+    const values = (request.kind === 'write' ? listValues(request.txn) : []).values();
+    const first = this.firstOp.get(step);
+    const count = this.firstOp.get(step + 1) - first;
+    const spans = new Uint32Array(2 * count);
+    for (let at = 0; at < count; at += 1) {
+      const kind = this.kind.get(first + at);
+      const value = kind === Op.put || kind === Op.compare ? values.next().value : undefined;
+      if (value !== undefined && value.length > 0) {
+        const start = value.byteOffset - entry.data.byteOffset;
+        spans.set([start, start + value.length], 2 * at);
+      }
     }
-    return copyValue(values[before] ?? emptyBytes);
+    if (count >= manyOps) {
+      this.#valueSpans.set(step, spans);
+    }
+    return spans;
   }
 
   #addEntry(entry: Entry): void {
