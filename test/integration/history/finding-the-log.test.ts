@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { type TestContext, test } from 'node:test';
 import { createHistoryOpener } from '../../../source/commands/shared/history/opener.js';
+import type { LogPlace } from '../../../source/commands/shared/history/sources.js';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import type { OpenedHistory } from '../../../source/keyspace/history/log/open-history.js';
 import { bytes, connect, text } from '../../support/etcd/connect.js';
@@ -19,11 +20,11 @@ async function start(t: TestContext, version: EtcdVersion, members = 1) {
 }
 
 /** @param root of the host; without it, this machine's processes are seen */
-function createOpener(t: TestContext, home: string, root?: string) {
+function createOpener(t: TestContext, home: string, root?: string, place: LogPlace = { kind: 'host' }) {
   const stream = new PassThrough();
   const env = { XDG_STATE_HOME: home, ETCDSCOPE_ROOT: root };
   const io = { stdin: stream, stdout: stream, stderr: stream, env, signal: t.signal, now: Date.now };
-  const open = createHistoryOpener({ kind: 'host' }, { flags: new Map(), io });
+  const open = createHistoryOpener(place, { flags: new Map(), io });
   t.after(() => open.close?.());
   return open;
 }
@@ -110,6 +111,30 @@ test('a directory from before a new start under the same cluster id gives no pas
     await readAt(await stale(other.client), first),
     /^No write-ahead log of this cluster .*--file/u,
   );
+});
+
+test('of two clusters with one id and at one entry, neither gives its past to the other', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const { etcd, client } = await start(t, '3.6');
+  const writeUpTo = async ({ kv, maintenance }: EtcdClient, index: number) => {
+    while ((await maintenance.status()).raftIndex < index) {
+      await kv.put({ key: bytes('k'), value: bytes('same') });
+    }
+  };
+  const first = await putAndCompact(client, 'twin', 'same');
+  await writeUpTo(client, 20);
+  const [twin, own] = [join(etcd.directory, 'twin'), join(etcd.directory, 'm1')];
+  await cp(own, twin, { recursive: true, filter: (path) => !path.endsWith('.tmp') });
+  await etcd.secede(0);
+  const again = connect(t, { endpoints: etcd.endpoints });
+  await putAndCompact(again, 'own', 'same');
+  await writeUpTo(again, 20);
+  const open = createOpener(t, etcd.directory, undefined, { kind: 'own', dataDirectories: [twin, own] });
+  assert.match(await readAt(await open(again), first), /two clusters with the same id.*after a write/u);
+  await writeUpTo(again, 21);
+  assert.equal(await readAt(await open(again), first), 'own');
 });
 
 test('the log of another member takes over when the first one stops', async (t) => {

@@ -67,6 +67,18 @@ export async function requireCurrent(
   }
 }
 
+/** Empty entries are the same in all clusters, so several are compared. */
+const comparedEntries = 16;
+
+/** Returns true if two logs have committed different requests at the end of the shorter one. */
+export function haveDiverged(one: CommittedLog, other: CommittedLog): boolean {
+  const to = Math.min(one.lastIndex, other.lastIndex);
+  const from = Math.max(one.firstIndex, other.firstIndex, to - comparedEntries + 1);
+  const readEnd = (log: CommittedLog) =>
+    Buffer.concat(Array.from(log.read(from, to), ({ data }) => Buffer.from(data)));
+  return !readEnd(one).equals(readEnd(other));
+}
+
 /** Without a status, only a member that has just written in the cluster's term shows that it is running. */
 async function requireRecent(log: CommittedLog, directory: string, ports: ClusterPorts): Promise<void> {
   const header = await readHeader(ports);

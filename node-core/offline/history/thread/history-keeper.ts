@@ -9,6 +9,7 @@ import { openCommittedLog } from '../log/open-committed-log.js';
 import type { LogHistory } from '../log-history.js';
 import {
   type ClusterPorts,
+  haveDiverged,
   readHeader,
   readStatusIfAllowed,
   requireCurrent,
@@ -80,6 +81,10 @@ export class HistoryKeeper {
     if (isServed || Math.abs(this.#ports.nowMs() - this.#checkedAtMs) < checkedMs) {
       return true;
     }
+    return await this.#isCurrent(log, directory);
+  }
+
+  async #isCurrent(log: CommittedLog, directory: string): Promise<boolean> {
     try {
       await requireCurrent(log, directory, this.#ports);
     } catch (error) {
@@ -108,17 +113,44 @@ export class HistoryKeeper {
     ]);
     const clusterId = (status?.header ?? (await readHeader(ports)))?.clusterId;
     const obstacles: ExpectedError[] = [];
-    for (const directory of walDirectories) {
+    for (const [at, directory] of walDirectories.entries()) {
       const found = await this.#openLog(directory, clusterId, isServed);
       if (found instanceof ExpectedError) {
         obstacles.push(found);
       } else if (found !== undefined) {
+        await this.#refuseTwins(found, directory, walDirectories.slice(at + 1)).catch((error: unknown) => {
+          found.close();
+          throw error;
+        });
         return { directory, log: found, isServed, history: ports.createHistory(found, backups) };
       }
     }
     throw (
       obstacles.find((each) => each instanceof StaleLogError) ?? obstacles[0] ?? new ExpectedError(absence)
     );
+  }
+
+  /** Clones, and clusters with etcd's default URLs, share their id. They may be at the same entry, too. */
+  async #refuseTwins(log: CommittedLog, directory: string, others: readonly string[]): Promise<void> {
+    for (const other of others) {
+      if (await this.#isTwin(log, other)) {
+        throw new ExpectedError(
+          `the logs in ${directory} and ${other} are of two clusters with the same id, and both fit the endpoint: try again after a write to one of them, or give --file with a copy of the right data directory`,
+        );
+      }
+    }
+  }
+
+  async #isTwin(log: CommittedLog, directory: string): Promise<boolean> {
+    const other = tryToOpen(directory, log.identity.clusterId, false);
+    if (other === undefined || other instanceof ExpectedError) {
+      return false;
+    }
+    try {
+      return haveDiverged(log, other) && (await this.#isCurrent(other, directory));
+    } finally {
+      other.close();
+    }
   }
 
   /** Returns undefined if the directory has no log of the cluster, and an error if it may have one. */
