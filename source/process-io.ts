@@ -3,9 +3,12 @@ import { constants } from 'node:os';
 import { ExpectedError } from '../node-core/ports/expected-error.js';
 import { explainDefect } from './base/errors/explain-error.js';
 import type { CommandIo } from './commands/shared/command.js';
+import { rejectStalledWrites } from './commands/shared/output/write.js';
 
 /** EX_IOERR of sysexits. It differs from the verdicts of `triage` and `diff`. */
 const writeErrorExitCode = 74;
+/** The time that a reader of the output gets after SIGTERM. Control-C may be meant for a pager, so it waits. */
+const stalledMs = 2_000;
 
 /** The `reason` of `CommandIo.signal` when a command is stopped from outside. */
 export class Stopped extends ExpectedError {
@@ -48,6 +51,7 @@ export function processIo(): CommandIo {
     // A second signal ends the process at once, in case a command hangs while it stops.
     process.once(signal, () => stop.abort(Stopped.bySignal(signal)));
   }
+  process.once('SIGTERM', () => rejectStalledWrites(stalledMs, Stopped.bySignal('SIGTERM')));
   // Without a listener, a closed pipe would end the process with a stack trace.
   for (const name of ['stdout', 'stderr'] as const) {
     process[name].on('error', (error: NodeJS.ErrnoException) => {

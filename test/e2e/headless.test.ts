@@ -279,6 +279,26 @@ test('a closed pipe ends a listing with 0, and never a verdict or a change', asy
   }
 });
 
+test('SIGTERM ends a command whose output nobody reads', async (t) => {
+  if (!haveEtcd(t, '3.4')) {
+    return;
+  }
+  const etcd = await oneEtcd(t, '3.4');
+  const { kv } = connect(t, { endpoints: etcd.endpoints });
+  await kv.put({ key: Buffer.from('/a'), value: Buffer.alloc(1_400_000, 'x') });
+  const stop = async (line: string) => {
+    const child = spawn(process.execPath, [bundle, ...line.split(' '), ...endpoints(etcd)]);
+    t.after(() => child.kill('SIGKILL'));
+    child.stdout.on('readable', () => undefined);
+    await eventually(`${line} prints the value`, () => child.stdout.readableLength > 10_000);
+    child.kill('SIGTERM');
+    await eventually(`${line} ends`, () => child.exitCode !== null);
+    child.stdout.destroy();
+    assert.equal(child.exitCode, 143, line);
+  };
+  await Promise.all(['get /a', 'watch /a --rev 1 -w json', 'ctl get /a', 'ctl watch /a --rev 1'].map(stop));
+});
+
 test('get says that its output is incomplete when a compaction overtakes it', async (t) => {
   if (!haveEtcd(t, '3.4')) {
     return;
