@@ -52,6 +52,8 @@ export type TimeEvent =
       readonly moment: Moment;
       /** The newest revision at the time of the search. */
       readonly newest: number;
+      /** True if the write-ahead log begins after the wanted time, with this moment. */
+      readonly isLogStart?: boolean;
     }
   | { readonly type: 'moment-refused'; readonly reason: string }
   | { readonly type: 'moment-logged'; readonly logged: LoggedMoment }
@@ -66,6 +68,7 @@ export type TimeEffect =
   | {
       readonly type: 'find-moment';
       readonly wanted: Exclude<RequestedMoment, { kind: 'now' }>;
+      readonly use: MomentUse;
       readonly clock: RevisionClock;
       readonly knownOldest: number | undefined;
     }
@@ -126,7 +129,7 @@ function startMomentSearch(state: TimeState, text: string, use: MomentUse): Time
     return step({ ...state, search: undefined }, [], [{ type: 'choose-moment', moment: undefined }]);
   }
   return step({ ...state, search: { text, use } }, [
-    { type: 'find-moment', wanted: parsed.wanted, clock: state.clock, knownOldest: state.oldest },
+    { type: 'find-moment', wanted: parsed.wanted, use, clock: state.clock, knownOldest: state.oldest },
   ]);
 }
 
@@ -145,10 +148,13 @@ function watchSince({ revision }: Moment, newest: number): readonly Intent[] {
 
 function applyFoundMoment(
   state: TimeState,
-  { moment, newest }: Extract<TimeEvent, { type: 'moment-found' }>,
+  { moment, newest, isLogStart }: Extract<TimeEvent, { type: 'moment-found' }>,
 ): TimeStep {
+  const warnings = isLogStart
+    ? [createWarning('No known time of the write-ahead log is that early, so this is all of it.')]
+    : [];
   return state.search?.use === 'log'
-    ? finishMomentSearch(state, watchSince(moment, newest))
+    ? finishMomentSearch(state, [...warnings, ...watchSince(moment, newest)])
     : finishMomentSearch(state, [{ type: 'choose-moment', moment }]);
 }
 

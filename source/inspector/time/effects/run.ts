@@ -77,7 +77,7 @@ const mayNeedLog = (oldest: number | undefined, { client }: Services): boolean =
   oldest !== undefined && oldest > 1 && client.endpoints.some(isLoopbackUrl);
 
 async function runFindMoment(
-  { wanted, clock, knownOldest }: Extract<TimeEffect, { type: 'find-moment' }>,
+  { wanted, use, clock, knownOldest }: Extract<TimeEffect, { type: 'find-moment' }>,
   services: Services,
 ): Promise<TimeEvent> {
   const signal = restart('search', services);
@@ -93,6 +93,10 @@ async function runFindMoment(
       registryRoots: likelyRoots(services.registryRoot),
       reads: getListingPorts(services),
     });
+    if (use === 'log' && found.kind === 'refused' && found.oldestLogged !== undefined) {
+      const moment = { revision: found.oldestLogged + 1, time: undefined };
+      return { type: 'moment-found', moment, newest: found.newest, isLogStart: true };
+    }
     return found.kind === 'moment'
       ? { type: 'moment-found', moment: found.moment, newest: found.newest }
       : { type: 'moment-refused', reason: found.reason };

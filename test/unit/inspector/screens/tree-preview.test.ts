@@ -109,3 +109,16 @@ test('the notice that names the source of a moment keeps a warning about a backu
     assert.match(screen.frame, /history since rev 2.*old\.db/su);
   });
 });
+
+test('a time before the log begins is refused for the tree, and shows all changes in Watch', async () => {
+  const { history, older } = createLog();
+  older.resolve();
+  await withScreen({ client: createCompactedClient(), openHistory: async () => history }, async (screen) => {
+    await showMoment(screen, '9h');
+    assert.match(screen.frame, /does not reach/u);
+    await screen.type(':since 9h');
+    await screen.press('return');
+    await screen.advance(1_000);
+    assert.match(screen.frame, /this is all of it/u);
+  });
+});
