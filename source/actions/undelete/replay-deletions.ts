@@ -14,8 +14,8 @@ import {
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import type { WatchMessage, WatchOptions } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
-import { sendsProgressReliably } from '../../etcd/client/progress-requests.js';
 import { isDenied } from '../../etcd/client/read-failure.js';
+import { sendsProgressReliably } from '../../etcd/client/watch-fixes.js';
 import type { KeyRanges, UndeletePorts } from './ports.js';
 
 /** The revisions after `after`, up to `newest`. */

@@ -1,7 +1,7 @@
 import type { Event } from '../../../proto/generated/mvccpb.js';
 import type { EtcdClient, WatchMessage } from '../../etcd/client/api.js';
-import { sendsProgressReliably } from '../../etcd/client/progress-requests.js';
 import { isDenied } from '../../etcd/client/read-failure.js';
+import { sendsProgressReliably } from '../../etcd/client/watch-fixes.js';
 import { prefixRange } from '../shared/key-range.js';
 import { queueMessages } from '../shared/message-queue.js';
 import { findFatalError } from './fatal-error.js';

@@ -89,13 +89,14 @@ export function createEtcdClient(options: ConnectOptions, environment: ClientEnv
   });
   const certificate = options.tls?.certificate;
   const caller = new Caller({ pool, identities, user, certificate, commandTimeoutMs, environment, closed });
-  const hubParts = { pool, caller, environment, haveUser: user !== undefined, closed };
+  const isPrivate = options.socketPath !== undefined;
+  const hubParts = { pool, caller, identities, isPrivate, environment, haveUser: user !== undefined, closed };
   const watches = new WatchHub(hubParts);
   // Replays have a stream of their own: etcd sends no progress while any watch waits for a future revision.
   const replays = new WatchHub({ ...hubParts, isReplay: true });
   return {
     endpoints,
-    isPrivate: options.socketPath !== undefined,
+    isPrivate,
     readKnownMembers: options.readKnownMembers,
     commandTimeoutMs,
     get connection() {

@@ -5,6 +5,7 @@ import type { ReadyEndpoint } from './link.js';
 export interface Identity {
   readonly clusterId: bigint;
   readonly memberId: bigint;
+  readonly version: string;
   /** The revision when it was asked. */
   readonly revision: number;
   /** False when it was a learner or had no leader then. */

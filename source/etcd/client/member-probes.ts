@@ -45,7 +45,8 @@ export class MemberProbes {
       return undefined;
     }
     const { clusterId, memberId, revision } = response.header;
-    return { clusterId, memberId, revision, isServing: response.leader !== 0n && !response.isLearner };
+    const { version, leader, isLearner } = response;
+    return { clusterId, memberId, version, revision, isServing: leader !== 0n && !isLearner };
   }
 
   /** Reads the member list that this member has. Empty when it refuses, or does not respond in time. */

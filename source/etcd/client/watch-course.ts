@@ -12,8 +12,10 @@ export class WatchCourse {
   readonly #options: WatchOptions;
   /** 0: start with the next change. The server's response then gives the revision. */
   #nextRevision: number;
-  /** The start revision of the latest request. */
+  /** The first revision that the latest request is for. */
   #requestedFrom = 0;
+  /** A request for this revision starts with the one before it. */
+  #doubtedRevision: number | undefined;
   #fragments: Event[] = [];
   #lastReport: 'nothing' | 'created' | 'interrupted' | 'refused' = 'nothing';
 
@@ -35,11 +37,24 @@ export class WatchCourse {
       ...(rangeEnd === undefined ? {} : { rangeEnd }),
       filters: [...(filters ?? [])],
       prevKv: prevKv === true,
-      startRevision: this.#nextRevision,
+      startRevision: this.#nextRevision - Number(this.#nextRevision === this.#doubtedRevision),
       progressNotify: true,
       fragment: inFragments,
       watchId,
     };
+  }
+
+  /**
+   * Makes a watch of the past start one revision earlier, so that etcd reports a compaction at its first one.
+   * @returns true if the watch must be requested again for that
+   */
+  startEarlierIfBehind(creation: WatchResponse): boolean {
+    const next = this.#nextRevision;
+    if (next <= 1 || next > revisionOf(creation) || next === this.#doubtedRevision) {
+      return false;
+    }
+    this.#doubtedRevision = next;
+    return true;
   }
 
   receiveCreation(response: WatchResponse, endpoint: Endpoint): readonly WatchMessage[] {

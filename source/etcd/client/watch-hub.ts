@@ -7,16 +7,20 @@ import { localReadPolicy } from './call-policy.js';
 import type { Caller } from './caller.js';
 import type { ClientEnvironment } from './environment.js';
 import { EtcdError, type EtcdErrorKind } from './errors.js';
+import type { Identities } from './identities.js';
 import type { ReadyEndpoint } from './link.js';
 import type { Pool } from './pool.js';
-import { sendsProgressInOrder } from './progress-requests.js';
 import { LoginFailed } from './token-source.js';
 import { WatchCourse } from './watch-course.js';
+import { keepsLastDeletions, sendsProgressInOrder } from './watch-fixes.js';
 import { type Watch, WatchStream, watchPolicy } from './watch-stream.js';
 
 export interface WatchHubParts {
   readonly pool: Pool;
   readonly caller: Caller;
+  readonly identities: Identities;
+  /** True for the server of a file, which any version of etcd may have compacted. */
+  readonly isPrivate: boolean;
   readonly environment: ClientEnvironment;
   readonly haveUser: boolean;
   /** Aborted when the client is closed. */
@@ -132,12 +136,19 @@ export class WatchHub {
     try {
       const at = await pool.pick({ signal: closed });
       const token = await caller.tokens.getToken(at);
-      this.#start(at, token);
+      this.#start(at, token, await this.#mayLackDeletions(at));
     } catch (error) {
       this.#handleOpenFailure(error);
     } finally {
       this.#opening = false;
     }
+  }
+
+  /** Only recent versions of etcd deny their status to a user. */
+  async #mayLackDeletions(at: ReadyEndpoint): Promise<boolean> {
+    const { identities, isPrivate } = this.#parts;
+    const identity = await identities.requestIdentity(at);
+    return isPrivate || (identity !== undefined && !keepsLastDeletions(identity.version));
   }
 
   /** Waits for a cluster that is down. Retries a failed login only if it may succeed. */
@@ -156,13 +167,14 @@ export class WatchHub {
     }
   }
 
-  #start(at: ReadyEndpoint, token: string | undefined): void {
+  #start(at: ReadyEndpoint, token: string | undefined, mayLackDeletions: boolean): void {
     if (this.#watches.size === 0 || this.#parts.closed.aborted) {
       return;
     }
     const stream = new WatchStream({
       at,
       token,
+      mayLackDeletions,
       environment: this.#parts.environment,
       inFragments: this.#inFragments,
       nextId: () => {

@@ -43,6 +43,8 @@ export interface WatchStreamParts {
   readonly environment: ClientEnvironment;
   /** Requests batches in fragments, because a whole one was larger than a response may be. */
   readonly inFragments: boolean;
+  /** True if the server may accept a watch at its compacted revision, and leave out the deletions of that one. */
+  readonly mayLackDeletions: boolean;
   /** Returns an id that this client has never used, so that a late response cannot reach another watch. */
   nextId(): bigint;
   /** Called when the server refuses a watch. `reason` is the server's text. */
@@ -202,8 +204,11 @@ export class WatchStream {
       return;
     }
     this.productive = true;
-    if (watch.ended) {
+    // A caller with `onResponse` wants what etcd sends, with its faults.
+    const isDoubtful = this.#parts.mayLackDeletions && watch.onResponse === undefined;
+    if (watch.ended || (isDoubtful && watch.course.startEarlierIfBehind(response))) {
       this.#send({ cancelRequest: { watchId: id } });
+      this.add(watch);
       return;
     }
     watch.loginRenewed = false;

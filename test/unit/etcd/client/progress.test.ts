@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { WatchMessage } from '../../../../source/etcd/client/api.js';
 import { type ClientEnvironment, systemEnvironment } from '../../../../source/etcd/client/environment.js';
-import { sendsProgressInOrder } from '../../../../source/etcd/client/progress-requests.js';
+import { sendsProgressInOrder } from '../../../../source/etcd/client/watch-fixes.js';
 import { bytes, connect } from '../../../support/etcd/connect.js';
 import { haveEtcd } from '../../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../../support/etcd/start-etcd.js';

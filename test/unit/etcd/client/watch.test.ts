@@ -230,6 +230,27 @@ for (const version of etcdVersions) {
     assert.deepEqual(fromThePast.revisions(), [7, 8]);
   });
 
+  test(`etcd ${version}: from any start, each revision comes once or is in a hole, also a compacted deletion`, async (t) => {
+    if (!haveEtcd(t, version)) {
+      return;
+    }
+    const client = connect(t, { endpoints: (await start(t, version)).endpoints });
+    await put(client, 'k');
+    await client.kv.deleteRange({ key: bytes('k') });
+    await client.kv.compact({ revision: 3, physical: true });
+    await put(client, 'k');
+    await put(client, 'k');
+    for (const startRevision of range(2, 5)) {
+      const watch = record(client, { startRevision });
+      await watch.hasRevision(5);
+      const missing = watch.messages.flatMap((message) =>
+        message.kind === 'hole' ? range(message.fromRevision, message.toRevision) : [],
+      );
+      assert.deepEqual([...missing, ...watch.revisions()], range(startRevision, 5));
+      assert.ok(missing.every((revision) => revision <= 3));
+    }
+  });
+
   test(`etcd ${version}: an impossible range is refused, the others continue`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

@@ -10,6 +10,9 @@ export const sendsProgressInOrder = (version: string): boolean => hasFix(version
  */
 export const sendsProgressReliably = (version: string): boolean => hasFix(version, 31, 13);
 
+/** Returns true when a compaction keeps the deletions of its own revision, which a watch may start at (etcd issue 18089). */
+export const keepsLastDeletions = (version: string): boolean => hasFix(version, 34, 16);
+
 function hasFix(version: string, patchOf34: number, patchOf35: number): boolean {
   const [major = 0, minor = 0, patch = 0] = version.split('.').map((part) => Number.parseInt(part, 10));
   if (major !== 3 || minor > 5) {
