@@ -128,15 +128,17 @@ export class WatchHub {
   }
 
   async #open(): Promise<void> {
-    const { pool, caller, closed } = this.#parts;
+    const { pool, caller, identities, closed } = this.#parts;
     if (this.#opening || this.#stream !== undefined || this.#watches.size === 0 || closed.aborted) {
       return;
     }
     this.#opening = true;
     try {
+      // The connection may break while its member tells its version, so the stream picks again.
+      await identities.requestIdentity(await pool.pick({ signal: closed }));
       const at = await pool.pick({ signal: closed });
       const token = await caller.tokens.getToken(at);
-      this.#start(at, token, await this.#mayLackDeletions(at));
+      this.#start(at, token);
     } catch (error) {
       this.#handleOpenFailure(error);
     } finally {
@@ -145,9 +147,9 @@ export class WatchHub {
   }
 
   /** Only recent versions of etcd deny their status to a user. */
-  async #mayLackDeletions(at: ReadyEndpoint): Promise<boolean> {
+  #mayLackDeletions({ client }: ReadyEndpoint): boolean {
     const { identities, isPrivate } = this.#parts;
-    const identity = await identities.requestIdentity(at);
+    const identity = identities.findKnownIdentity(client);
     return isPrivate || (identity !== undefined && !keepsLastDeletions(identity.version));
   }
 
@@ -167,14 +169,14 @@ export class WatchHub {
     }
   }
 
-  #start(at: ReadyEndpoint, token: string | undefined, mayLackDeletions: boolean): void {
+  #start(at: ReadyEndpoint, token: string | undefined): void {
     if (this.#watches.size === 0 || this.#parts.closed.aborted) {
       return;
     }
     const stream = new WatchStream({
       at,
       token,
-      mayLackDeletions,
+      mayLackDeletions: this.#mayLackDeletions(at),
       environment: this.#parts.environment,
       inFragments: this.#inFragments,
       nextId: () => {
