@@ -1,13 +1,13 @@
 /** Snapshots of the cluster. One inside the log's reach is a base; any has the values of keys at rest. */
 
 import { KeyValue } from '../../../proto/generated/mvccpb.js';
+import { checkHash, hasHash } from '../../formats/checksum/snapshot-hash.js';
 import { toBytes } from '../../formats/schema/byte-string.js';
 import { decodeRevisionKey, encodeRevisionKey } from '../../formats/schema/revision-key.js';
 import { isDefect } from '../../ports/expected-error.js';
 import { Cluster as Membership } from '../../storage/membership/cluster.js';
 import { type DatabaseFile, openDatabaseFile } from '../open/database-file.js';
 import { FileBackend } from '../open/file-backend.js';
-import { checkHash, hasHash } from '../open/snapshot-hash.js';
 import type { Names } from '../salvage/names.js';
 import type { BackupFault, LogProgress } from './log-history.js';
 import { type Base, readBase } from './solver/base.js';

@@ -1,11 +1,11 @@
 /** A stored state from which a log is replayed. */
 
+import { checkHashInSteps, wrongHash } from '../../formats/checksum/snapshot-hash.js';
 import { decodeCompactRevision, metaKeys } from '../../formats/schema/meta.js';
 import { decodeRevisionKey } from '../../formats/schema/revision-key.js';
 import { Cluster } from '../../storage/membership/cluster.js';
 import type { CommittedLog } from '../history/committed-log.js';
 import type { DatabaseFile } from '../open/database-file.js';
-import { checkHashInSteps, wrongHash } from '../open/snapshot-hash.js';
 import { decodeRequest } from '../salvage/log/requests.js';
 import { canWrite, findLastPut, listPuts } from './logged-put.js';
 import { MomentBackend } from './moment-backend.js';

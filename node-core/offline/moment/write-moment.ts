@@ -1,12 +1,12 @@
 import type { FileHandle } from 'node:fs/promises';
 import { writeDatabase } from '../../formats/bbolt/writer.js';
+import { hashInSteps } from '../../formats/checksum/snapshot-hash.js';
 import { bucketNames } from '../../formats/schema/buckets.js';
 import { encodeCompactRevision, encodeCounter, metaKeys } from '../../formats/schema/meta.js';
 import { momentMark } from '../../formats/schema/moment-mark.js';
 import { toDiskFile } from '../../ports/real-disk.js';
 import { Cluster } from '../../storage/membership/cluster.js';
 import { createReader } from '../open/database-file.js';
-import { hashInSteps } from '../open/snapshot-hash.js';
 import { updateConfState } from '../salvage/result/membership.js';
 import { storesTerm } from './base.js';
 import type { MomentBackend } from './moment-backend.js';

@@ -2,10 +2,10 @@
 
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { checkHash } from '../../formats/checksum/snapshot-hash.js';
 import { errorCode } from '../../ports/disk-error.js';
 import { errorMessage } from '../../ports/error-message.js';
 import { ExpectedError } from '../../ports/expected-error.js';
-import { checkHash } from '../open/snapshot-hash.js';
 import { column } from './database/change-rows.js';
 import { cellAt, createEmptyState, type StoredState } from './database/stored-state.js';
 import {

@@ -1,10 +1,10 @@
 /** Reads the files of a member, and compares its database with its log. */
 
+import { checkHash } from '../../formats/checksum/snapshot-hash.js';
 import { fromBytes } from '../../formats/schema/byte-string.js';
 import type { MemberState } from '../../server/state.js';
 import { type ClusterMember, decodeMemberJson } from '../../storage/membership/member-json.js';
 import type { SalvageSource } from '../open/salvage.js';
-import { checkHash } from '../open/snapshot-hash.js';
 import { PageCensus } from './database/page-census.js';
 import type { SmallBuckets } from './database/small-buckets.js';
 import type { StoredState } from './database/stored-state.js';

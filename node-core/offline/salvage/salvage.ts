@@ -1,5 +1,6 @@
 /** Serves what damaged files of etcd still have, and says how far each key can be trusted. */
 
+import { checkHash, type HashVerdict, wrongHash } from '../../formats/checksum/snapshot-hash.js';
 import { encodeCounter, metaKeys } from '../../formats/schema/meta.js';
 import { errorCode } from '../../ports/disk-error.js';
 import { errorMessage } from '../../ports/error-message.js';
@@ -15,7 +16,6 @@ import {
   unknownIdentity,
 } from '../open/open-state.js';
 import type { SalvageSource } from '../open/salvage.js';
-import { checkHash, type HashVerdict, wrongHash } from '../open/snapshot-hash.js';
 import { copyBuckets, SalvagedBackend } from './backend.js';
 import { type BaseSources, type Choice, chooseBase } from './bases.js';
 import type { SmallBuckets } from './database/small-buckets.js';

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { FileHandle } from 'node:fs/promises';
-import { hasHash, hashBytes } from '../../../node-core/offline/open/snapshot-hash.js';
+import { hasHash, hashBytes } from '../../../node-core/formats/checksum/snapshot-hash.js';
 import { writeFileAtomically } from '../../base/files/write-atomically.js';
 import { writeChunks } from '../../base/files/write-chunks.js';
 import { safeText } from '../../base/text/safe-text.js';

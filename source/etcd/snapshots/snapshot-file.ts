@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { type FileHandle, open } from 'node:fs/promises';
 import type { ReadAt } from '../../../node-core/formats/bbolt/read-at.js';
-import { hashBytes, hasHash as isHashedSize } from '../../../node-core/offline/open/snapshot-hash.js';
+import { hashBytes, hasHash as isHashedSize } from '../../../node-core/formats/checksum/snapshot-hash.js';
 import { readFlags } from '../../../node-core/ports/bounded-read.js';
 import { errorCode } from '../../base/files/error-code.js';
 import { beginningBytes, describeCompression } from './compression.js';

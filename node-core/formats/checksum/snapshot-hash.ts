@@ -1,7 +1,7 @@
 /** The SHA-256 at the end of a snapshot. bbolt has no checksums, so nothing else shows a changed value. */
 
 import { createHash } from 'node:crypto';
-import type { ReadNow } from '../../formats/bbolt/file-order.js';
+import type { ReadNow } from '../bbolt/file-order.js';
 
 export interface HashedFile {
   readonly read: ReadNow;
