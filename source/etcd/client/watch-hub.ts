@@ -196,11 +196,13 @@ export class WatchHub {
   }
 
   async #requestProgress(stream: WatchStream): Promise<void> {
-    const options = { endpoint: stream.at.endpoint, signal: this.#parts.closed };
-    const status = await this.#parts.caller
-      .callUnary(MaintenanceService.status, {}, localReadPolicy('status'), options)
-      .catch(() => undefined);
-    const { isReplay = false } = this.#parts;
+    const { identities, caller, closed, isReplay = false } = this.#parts;
+    const options = { endpoint: stream.at.endpoint, signal: closed };
+    const status =
+      identities.findKnownIdentity(stream.at.client) ??
+      (await caller
+        .callUnary(MaintenanceService.status, {}, localReadPolicy('status'), options)
+        .catch(() => undefined));
     // Only recent versions of etcd deny their status to a user.
     const isInOrder = status === undefined ? isReplay : sendsProgressInOrder(status.version);
     if (isInOrder && this.#stream === stream) {
