@@ -81,7 +81,11 @@ export class HistoryKeeper {
     if (isServed || Math.abs(this.#ports.nowMs() - this.#checkedAtMs) < checkedMs) {
       return true;
     }
-    return await this.#isCurrent(log, directory);
+    const isCurrent = await this.#isCurrent(log, directory);
+    if (isCurrent) {
+      this.#checkedAtMs = this.#ports.nowMs();
+    }
+    return isCurrent;
   }
 
   async #isCurrent(log: CommittedLog, directory: string): Promise<boolean> {
@@ -93,7 +97,6 @@ export class HistoryKeeper {
       }
       throw error;
     }
-    this.#checkedAtMs = this.#ports.nowMs();
     return true;
   }
 
