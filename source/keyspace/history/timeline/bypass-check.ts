@@ -73,11 +73,10 @@ export class BypassCheck {
     return users;
   }
 
-  /** Decides almost all revisions, without parsing their keys. */
+  /** Decides almost all revisions, without an `await` for each change. */
   #isOfApiServer({ user, changes }: LoggedRevision): boolean {
     return changes.every(({ kv }) => {
-      const key = fromBytes(kv.key);
-      const root = knownRoots.find((each) => key.startsWith(each));
+      const root = findRegistryPlace(knownRoots, fromBytes(kv.key))?.root;
       return root !== undefined && this.#getRegistry(root).servers.names.has(user);
     });
   }
