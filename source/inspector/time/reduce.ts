@@ -52,10 +52,13 @@ export type TimeEvent =
       readonly moment: Moment;
       /** The newest revision at the time of the search. */
       readonly newest: number;
-      /** True if the write-ahead log begins after the wanted time, with this moment. */
-      readonly isLogStart?: boolean;
     }
-  | { readonly type: 'moment-refused'; readonly reason: string }
+  | {
+      readonly type: 'moment-refused';
+      readonly reason: string;
+      /** The revisions of the write-ahead log, if it begins after the wanted time. */
+      readonly reach?: { readonly oldest: number; readonly newest: number };
+    }
   | { readonly type: 'moment-logged'; readonly logged: LoggedMoment }
   | { readonly type: 'log-warned'; readonly text: string }
   | { readonly type: 'log-progressed'; readonly progress: LogProgress | undefined }
@@ -68,7 +71,6 @@ export type TimeEffect =
   | {
       readonly type: 'find-moment';
       readonly wanted: Exclude<RequestedMoment, { kind: 'now' }>;
-      readonly use: MomentUse;
       readonly clock: RevisionClock;
       readonly knownOldest: number | undefined;
     }
@@ -129,7 +131,7 @@ function startMomentSearch(state: TimeState, text: string, use: MomentUse): Time
     return step({ ...state, search: undefined }, [], [{ type: 'choose-moment', moment: undefined }]);
   }
   return step({ ...state, search: { text, use } }, [
-    { type: 'find-moment', wanted: parsed.wanted, use, clock: state.clock, knownOldest: state.oldest },
+    { type: 'find-moment', wanted: parsed.wanted, clock: state.clock, knownOldest: state.oldest },
   ]);
 }
 
@@ -148,14 +150,24 @@ function watchSince({ revision }: Moment, newest: number): readonly Intent[] {
 
 function applyFoundMoment(
   state: TimeState,
-  { moment, newest, isLogStart }: Extract<TimeEvent, { type: 'moment-found' }>,
+  { moment, newest }: Extract<TimeEvent, { type: 'moment-found' }>,
 ): TimeStep {
-  const warnings = isLogStart
-    ? [createWarning('No known time of the write-ahead log is that early, so this is all of it.')]
-    : [];
   return state.search?.use === 'log'
-    ? finishMomentSearch(state, [...warnings, ...watchSince(moment, newest)])
+    ? finishMomentSearch(state, watchSince(moment, newest))
     : finishMomentSearch(state, [{ type: 'choose-moment', moment }]);
+}
+
+function applyRefusal(
+  state: TimeState,
+  { reason, reach }: Extract<TimeEvent, { type: 'moment-refused' }>,
+): TimeStep {
+  if (reach === undefined || state.search?.use !== 'log') {
+    return finishMomentSearch(state, [createWarning(reason)]);
+  }
+  return finishMomentSearch(state, [
+    createWarning('No known time of the write-ahead log is that early, so this is all of it.'),
+    ...watchSince({ revision: reach.oldest + 1, time: undefined }, reach.newest),
+  ]);
 }
 
 /** Ends a search with intents. If the user has chosen a moment meanwhile, the result is dropped. */
@@ -241,7 +253,7 @@ export const reduceTime: Reduce<TimeState, TimeEvent, TimeEffect> = (state, even
     case 'moment-found':
       return applyFoundMoment(state, event);
     case 'moment-refused':
-      return finishMomentSearch(state, [createWarning(event.reason)]);
+      return applyRefusal(state, event);
     case 'moment-lost':
       return leaveLostMoment(state, event.revision);
     case 'bar-opened':

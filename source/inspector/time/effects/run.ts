@@ -77,7 +77,7 @@ const mayNeedLog = (oldest: number | undefined, { client }: Services): boolean =
   oldest !== undefined && oldest > 1 && client.endpoints.some(isLoopbackUrl);
 
 async function runFindMoment(
-  { wanted, use, clock, knownOldest }: Extract<TimeEffect, { type: 'find-moment' }>,
+  { wanted, clock, knownOldest }: Extract<TimeEffect, { type: 'find-moment' }>,
   services: Services,
 ): Promise<TimeEvent> {
   const signal = restart('search', services);
@@ -93,13 +93,11 @@ async function runFindMoment(
       registryRoots: likelyRoots(services.registryRoot),
       reads: getListingPorts(services),
     });
-    if (use === 'log' && found.kind === 'refused' && found.oldestLogged !== undefined) {
-      const moment = { revision: found.oldestLogged + 1, time: undefined };
-      return { type: 'moment-found', moment, newest: found.newest, isLogStart: true };
+    if (found.kind === 'moment') {
+      return { type: 'moment-found', moment: found.moment, newest: found.newest };
     }
-    return found.kind === 'moment'
-      ? { type: 'moment-found', moment: found.moment, newest: found.newest }
-      : { type: 'moment-refused', reason: found.reason };
+    const { reason, oldestLogged: oldest, newest } = found;
+    return { type: 'moment-refused', reason, ...(oldest !== undefined && { reach: { oldest, newest } }) };
   } catch (error) {
     return { type: 'moment-refused', reason: explainError(error) };
   }
