@@ -3,6 +3,7 @@ import { errorMessage } from '../../node-core/ports/error-message.js';
 import { safeText } from '../base/text/safe-text.js';
 import { dropPeriod } from '../base/text/sentence.js';
 import { type FlagSpec, type FlagValues, UsageError } from './shared/command.js';
+import type { FlagName } from './shared/flag-name.js';
 import { findNearestWord } from './shared/nearest-word.js';
 import { spellOutBooleans, spellOutFlags } from './spell-out-flags.js';
 
@@ -10,7 +11,7 @@ export interface ParsedArguments {
   readonly operands: readonly string[];
   readonly flags: FlagValues;
   /** All values of the repeatable flags. */
-  readonly repeated: ReadonlyMap<string, readonly string[]>;
+  readonly repeated: ReadonlyMap<FlagName, readonly string[]>;
 }
 
 /**
@@ -21,7 +22,7 @@ export function parseArguments(argv: readonly string[], specs: readonly FlagSpec
   const parsed = parseLoosely(spellOutBooleans(spellOutFlags(argv, specs), specs), specs);
   const known = new Map(specs.map((spec) => [camelCase(spec.name), spec]));
   const flags = new Map<string, string | boolean>();
-  const repeated = new Map<string, readonly string[]>();
+  const repeated = new Map<FlagName, readonly string[]>();
   for (const [key, value] of Object.entries(parsed.flags)) {
     // The parser takes `--no-headers` for `--headers` that is off.
     const negated = value === false ? known.get(camelCase(`no-${key}`)) : undefined;

@@ -10,6 +10,7 @@ import { explainError } from '../../base/errors/explain-error.js';
 import { bytesField, type Json } from '../../base/text/json-output.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
+import type { ConnectionFlagName } from '../../etcd/connect/flags.js';
 import { connectionFlags } from '../../etcd/connect/flags.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
 import { type Command, type FlagSpec, type Invocation, UsageError } from '../shared/command.js';
@@ -29,7 +30,7 @@ const different = 1;
 const couldNotCopy = 3;
 
 /** The flags of the target's connection, by the flags of a connection that they stand for. */
-const targetFlags: readonly (FlagSpec & { readonly of: string })[] = [
+const targetFlags: readonly (FlagSpec & { readonly of: ConnectionFlagName })[] = [
   {
     name: 'to-cacert',
     of: 'cacert',
@@ -257,7 +258,7 @@ function connectToTarget(invocation: Invocation): Invocation {
   // The names of contexts have no colon.
   own.set(to.includes(':') ? 'endpoints' : 'context', to);
   // Only `make-mirror` has the last two.
-  for (const of of [...targetFlags.map((flag) => flag.of), 'password', 'insecure-transport']) {
+  for (const of of [...targetFlags.map((flag) => flag.of), 'password', 'insecure-transport'] as const) {
     const value = flags.get(`to-${of}`);
     if (value !== undefined) {
       own.set(of, value);

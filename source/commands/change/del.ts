@@ -138,7 +138,7 @@ async function offerSnapshot(
   { auth }: EtcdClient,
   { flags, io }: Invocation,
 ): Promise<string | undefined> {
-  const isDecided = ['snapshot', 'no-snapshot', 'yes', 'dry-run'].some((name) => flags.has(name));
+  const isDecided = (['snapshot', 'no-snapshot', 'yes', 'dry-run'] as const).some((name) => flags.has(name));
   if (isDecided || count < manyKeys || io.stdin.isTTY !== true || (await auth.limits()) !== undefined) {
     return parseTextFlag(flags, 'snapshot');
   }

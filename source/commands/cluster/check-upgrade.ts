@@ -25,7 +25,7 @@ export async function runCheckUpgrade(invocation: Invocation): Promise<number> {
       `name the new version, as in etcdscope check upgrade 3.6; it knows ${formatList(targetVersions)}`,
     );
   }
-  const [dataDirectory, walDirectory] = ['data-dir', 'wal-dir'].map((name) => {
+  const [dataDirectory, walDirectory] = (['data-dir', 'wal-dir'] as const).map((name) => {
     const path = flags.get(name);
     return typeof path === 'string' ? resolve(path) : undefined;
   });

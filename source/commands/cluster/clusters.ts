@@ -7,12 +7,7 @@ import type { EtcdClient } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { contextsPath, readContexts } from '../../etcd/connect/contexts/contexts-file.js';
 import { noContexts, type SavedContexts } from '../../etcd/connect/contexts/saved-context.js';
-import {
-  type ConnectionFlagName,
-  type Environment,
-  findSetting,
-  type GivenFlags,
-} from '../../etcd/connect/flags.js';
+import { type ConnectionFlagName, type Environment, findSetting } from '../../etcd/connect/flags.js';
 import type { ConnectOptions } from '../../etcd/connect/options.js';
 import { parseConnection } from '../../etcd/connect/parse-connection.js';
 import { ofCluster, type Resolved, resolveConnection } from '../../etcd/connect/resolve-connection.js';
@@ -24,7 +19,7 @@ import type { OwnMembers } from '../../local/cluster/own-members.js';
 import type { ReadHost } from '../../triage/collect/host-report.js';
 import type { CommandFlags } from '../../triage/etcd/typed-command.js';
 import { clusterName } from '../shared/cluster-name.js';
-import type { CommandIo } from '../shared/command.js';
+import type { CommandIo, FlagValues } from '../shared/command.js';
 import { fullCommandFlags } from '../shared/command-flags.js';
 import { openClient } from '../shared/connection.js';
 import { createHistoryOpener } from '../shared/history/opener.js';
@@ -56,8 +51,8 @@ const hostId = 'host';
 /**
  * The clusters that a session can switch to: the one it started with, saved contexts, and this host's own.
  */
-export function createClusters(started: StartedCluster, flags: GivenFlags, io: CommandIo): Clusters {
-  const keptFlags: GivenFlags = new Map([...flags].filter(([name]) => kept.includes(name)));
+export function createClusters(started: StartedCluster, flags: FlagValues, io: CommandIo): Clusters {
+  const keptFlags: FlagValues = new Map([...flags].filter(([name]) => kept.includes(name)));
   const path = contextsPath(io.env, userHome());
   const resolveCluster = (contextName: string | undefined, env: Environment): Promise<Resolved> =>
     resolveConnection({

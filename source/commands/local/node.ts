@@ -9,6 +9,7 @@ import { cutWord } from '../../local/cluster/member-process.js';
 import { removeTemporaryData } from '../../local/temporary-data.js';
 import { exampleSection, exitCodeSection, flagSection } from '../program/help.js';
 import type { Command, CommandIo, FlagSpec, Invocation } from '../shared/command.js';
+import type { FlagName } from '../shared/flag-name.js';
 import { debugFlag } from '../shared/information-flags.js';
 import { write } from '../shared/output/write.js';
 import { createConfirm } from './confirm-new-data.js';
@@ -40,7 +41,8 @@ export const nodeCommand: Command = {
 async function loadRawFlags(): Promise<readonly FlagSpec[]> {
   const { flags } = await import('../../../node-core/config/flags.js');
   return Object.entries<Flag>(flags).map(([name, { kind, help, choices }]) => ({
-    name,
+    // These flags are only listed. The server parses them itself.
+    name: name as FlagName,
     type: kind === 'boolean' ? 'boolean' : 'string',
     description: help,
     ...(choices === undefined

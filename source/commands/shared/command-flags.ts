@@ -6,15 +6,15 @@ import {
   connectionFlags,
   type Environment,
   findSetting,
-  type GivenFlags,
   removeOverruled,
 } from '../../etcd/connect/flags.js';
 import type { CommandFlags } from '../../triage/etcd/typed-command.js';
+import type { FlagValues } from './command.js';
 import { formatKeyringFlags } from './keyring-flags.js';
 
 /** The settings that a connection was made from. */
 export interface ConnectionOrigin {
-  readonly flags: GivenFlags;
+  readonly flags: FlagValues;
   /** All variables of the shell. */
   readonly shell: Environment;
   /** The variables that count for this connection. */

@@ -1,10 +1,11 @@
 import type { Readable, Writable } from 'node:stream';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import type { FlagName } from './flag-name.js';
 
 /** A flag as data: parsing, `--help` and shell completion are made from it. */
 export interface FlagSpec {
   /** Without dashes, in etcdctl's spelling: `write-out`. */
-  readonly name: string;
+  readonly name: FlagName;
   readonly short?: string;
   /** The name in earlier releases. It is still accepted, but not shown. */
   readonly formerName?: string;
@@ -34,7 +35,10 @@ export interface FlagSpec {
 }
 
 /** Values by flag name, only for flags that were given. A flag that is off is absent, unless it overrides a variable. */
-export type FlagValues = ReadonlyMap<string, string | boolean>;
+export interface FlagValues extends Iterable<[string, string | boolean]> {
+  readonly has: (name: FlagName) => boolean;
+  readonly get: (name: FlagName) => string | boolean | undefined;
+}
 
 /** The outside of a command: everything it reads, writes or waits for. */
 export interface CommandIo {
@@ -52,7 +56,7 @@ export interface Invocation {
   readonly operands: readonly string[];
   readonly flags: FlagValues;
   /** All values of the repeatable flags, by name. `flags` has only the first of each. */
-  readonly repeated?: ReadonlyMap<string, readonly string[]>;
+  readonly repeated?: ReadonlyMap<FlagName, readonly string[]>;
   /** The arguments after the command's name, unparsed, for commands that take another program's flags. */
   readonly rest: readonly string[];
   readonly io: CommandIo;

@@ -70,7 +70,7 @@ export async function withClient<T>(
   use: (client: EtcdClient, target: ConnectionTarget) => Promise<T>,
 ): Promise<T> {
   const target = await findCluster(invocation);
-  if (['at', 'since'].some((name) => invocation.flags.has(name))) {
+  if ((['at', 'since'] as const).some((name) => invocation.flags.has(name))) {
     // Most times are compacted, so the thread of the log starts while the client connects.
     target.openHistory?.prepare?.();
   }
@@ -112,7 +112,7 @@ export function findGivenFile({ flags }: Invocation): string | undefined {
   if (typeof file !== 'string') {
     return undefined;
   }
-  const other = ['endpoints', 'context', 'discovery-srv'].find((name) => flags.has(name));
+  const other = (['endpoints', 'context', 'discovery-srv'] as const).find((name) => flags.has(name));
   if (other !== undefined) {
     throw new UsageError(`use only one of --file and --${other}`);
   }
@@ -186,7 +186,7 @@ async function resolveTarget(given: Invocation): Promise<ConnectionTarget> {
     nowMs: io.now(),
     askPassword: io.stdin.isTTY === true ? (user) => askPassword(user, io) : undefined,
   });
-  const [requestBytesMax, responseBytesMax] = ['max-request-bytes', 'max-recv-bytes'].map((name) =>
+  const [requestBytesMax, responseBytesMax] = (['max-request-bytes', 'max-recv-bytes'] as const).map((name) =>
     parseCountFlag(flags, name, 0),
   );
   const options = {

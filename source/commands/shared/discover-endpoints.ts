@@ -6,7 +6,7 @@ import { parseTextFlag } from './text-flag.js';
 
 /** Replaces `--discovery-srv` by the endpoints that DNS names. Its variable counts if nothing else names a cluster. */
 export async function discoverEndpoints({ flags, io: { env } }: Invocation): Promise<FlagValues> {
-  const other = ['endpoints', 'context'].find((name) => flags.has(name));
+  const other = (['endpoints', 'context'] as const).find((name) => flags.has(name));
   const typed = parseTextFlag(flags, 'discovery-srv');
   if (typed && other !== undefined) {
     throw new UsageError(`use only one of --${other} and --discovery-srv`);

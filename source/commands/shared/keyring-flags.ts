@@ -1,6 +1,5 @@
-import type { GivenFlags } from '../../etcd/connect/flags.js';
 import type { CommandFlags } from '../../triage/etcd/typed-command.js';
-import type { FlagSpec } from './command.js';
+import type { FlagSpec, FlagValues } from './command.js';
 
 export const configurationFlag: FlagSpec = {
   name: 'encryption-provider-config',
@@ -20,7 +19,7 @@ export const tokenFlag: FlagSpec = {
 export const keyringFlags: readonly FlagSpec[] = [configurationFlag, tokenFlag];
 
 /** Returns those of some flags of files that were given, for suggested commands. A pipe cannot be read again. */
-export const formatFileFlags = (specs: readonly FlagSpec[], flags: GivenFlags): string[] =>
+export const formatFileFlags = (specs: readonly FlagSpec[], flags: FlagValues): string[] =>
   specs.flatMap(({ name }) => {
     const path = flags.get(name);
     return typeof path === 'string' && !/^\/(?:dev\/(?:fd\/|stdin)|proc\/self\/)/u.test(path)
@@ -28,7 +27,7 @@ export const formatFileFlags = (specs: readonly FlagSpec[], flags: GivenFlags): 
       : [];
   });
 
-export function formatKeyringFlags(flags: GivenFlags): Pick<CommandFlags, 'keyring'> {
+export function formatKeyringFlags(flags: FlagValues): Pick<CommandFlags, 'keyring'> {
   const keyring = formatFileFlags(keyringFlags, flags);
   return keyring.length === 0 ? {} : { keyring };
 }

@@ -8,6 +8,7 @@ import { parseMoment, type RequestedMoment } from '../../keyspace/history/parse-
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
 import { type CommandIo, type FlagSpec, type FlagValues, type Invocation, UsageError } from './command.js';
 import { type ConnectionTarget, withClient } from './connection.js';
+import type { FlagName } from './flag-name.js';
 import { parseCountFlag } from './numbers.js';
 import { write } from './output/write.js';
 import { createPacedReads } from './paced-reads.js';
@@ -41,7 +42,7 @@ export function parseMomentFlags(flags: FlagValues, nowMs: number): PastMoment |
 }
 
 /** Parses a flag that takes a time or a revision. undefined: not given, or now. @throws UsageError */
-export function parseTimeFlag(flags: FlagValues, name: string, nowMs: number): PastMoment | undefined {
+export function parseTimeFlag(flags: FlagValues, name: FlagName, nowMs: number): PastMoment | undefined {
   const text = flags.get(name);
   const parsed = parseMoment(typeof text === 'string' ? text : 'now', nowMs);
   if (parsed.kind === 'refused') {

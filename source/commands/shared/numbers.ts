@@ -1,10 +1,11 @@
 import { type FlagValues, UsageError } from './command.js';
+import type { FlagName } from './flag-name.js';
 
 /**
  * Parses a flag that holds a number.
  * @throws UsageError unless it is a whole number in [minimum, 2^53).
  */
-export function parseCountFlag(flags: FlagValues, name: string, otherwise: number, minimum = 0): number {
+export function parseCountFlag(flags: FlagValues, name: FlagName, otherwise: number, minimum = 0): number {
   const text = flags.get(name);
   return typeof text === 'string' ? parseCount(text, `--${name}`, minimum) : otherwise;
 }

@@ -1,5 +1,6 @@
 import { copyCommand } from '../change/copy.js';
 import { type Command, type FlagSpec, type Invocation, UsageError } from '../shared/command.js';
+import type { FlagName } from '../shared/flag-name.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { parseTextFlag } from '../shared/text-flag.js';
 
@@ -43,7 +44,7 @@ export const makeMirrorCommand: Command = {
       .filter(({ name }) => name !== 'to' && name !== 'hex')
       .map((flag) => ({
         ...flag,
-        name: flag.name.replace(/^to-/u, 'dest-'),
+        name: flag.name.replace(/^to-/u, 'dest-') as FlagName,
         description: flag.description.replace('--to-', '--dest-'),
       })),
   ],

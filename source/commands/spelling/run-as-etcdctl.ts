@@ -15,6 +15,7 @@ import {
 } from '../shared/command.js';
 import { type ConnectionTarget, findCluster } from '../shared/connection.js';
 import { findDashes } from '../shared/find-dashes.js';
+import type { FlagName } from '../shared/flag-name.js';
 
 function findEntry({ commands = [], name: parent }: CommandTable, name = ''): CommandTable {
   const entry = commands.find((each) => each.name === name);
@@ -31,7 +32,7 @@ export function describeEntry(name: string, program = etcdctlTable) {
   const { summary, commands } = entry;
   const toSpecs = ({ flags = [] }: CommandTable, more: Partial<FlagSpec>): FlagSpec[] =>
     flags.map(({ name: flag, short, type, description, default: initial }) => ({
-      name: flag,
+      name: flag as FlagName,
       ...(short && { short }),
       ...(type === 'bool' ? { type: 'boolean' } : { type: 'string', placeholder: 'N' }),
       description: initial === undefined ? description : `${description} (default ${initial})`,
@@ -56,7 +57,8 @@ export function describeEntry(name: string, program = etcdctlTable) {
 }
 
 /** Takes the values of those flags that the tables have. */
-export function convertFlags(given: FlagValues, tables: readonly CommandTable[]): Flags {
+export function convertFlags(values: FlagValues, tables: readonly CommandTable[]): Flags {
+  const given = new Map(values);
   const flags = new Flags(listFlags(tables));
   for (const spec of flags.specs.filter(({ name }) => given.has(name))) {
     flags.set(spec, String(given.get(spec.name)));

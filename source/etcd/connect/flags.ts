@@ -114,7 +114,7 @@ export const connectionFlags = [
 export type ConnectionFlagName = (typeof connectionFlags)[number]['name'];
 
 /** The values of given flags, by name. */
-export type GivenFlags = ReadonlyMap<string, string | boolean>;
+export type GivenFlags = Pick<ReadonlyMap<ConnectionFlagName | 'context', string | boolean>, 'get' | 'has'>;
 export type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Values from a saved context or from the host's files. Flags and variables override them. */

@@ -57,12 +57,15 @@ test('a flag that is turned off counts as not given, and a value that is no bool
   }
   refused(['--keys-only=client'], /--keys-only cannot be "client"/);
   const overriding: FlagSpec = {
-    name: 'insecure',
+    name: 'insecure-transport',
     type: 'boolean',
     description: '',
     environment: 'INSECURE',
   };
-  assert.deepEqual([...parseArguments(['--insecure=false'], [overriding]).flags], [['insecure', false]]);
+  assert.deepEqual(
+    [...parseArguments(['--insecure-transport=false'], [overriding]).flags],
+    [['insecure-transport', false]],
+  );
 });
 
 test('every word after -- is an operand', () => {
@@ -111,4 +114,9 @@ test('a switch in camel case is on, and does not take the next operand for its v
 
 test('a flag that is given twice is named as it is written', () => {
   refused(['--write-out', 'json', '-w', 'table'], /^the flag --write-out can only be set once$/u);
+});
+
+test('a misspelt flag name does not compile', () => {
+  // @ts-expect-error
+  assert.equal(parseArguments(['--keys-only'], specs).flags.has('keysonly'), false);
 });

@@ -128,7 +128,7 @@ export const undeleteCommand: Command = {
   run: (invocation) => {
     validateArguments(invocation);
     // Only the old values come from the file, and a token opens its keys. All other flags are about the cluster.
-    const ofFile = invocation.flags.has(fileFlag.name) ? [fileFlag.name, tokenFlag.name] : [];
+    const ofFile: string[] = invocation.flags.has(fileFlag.name) ? [fileFlag.name, tokenFlag.name] : [];
     const flags = new Map([...invocation.flags].filter(([name]) => !ofFile.includes(name)));
     return withClient({ ...invocation, flags }, (client, target) => undelete(client, target, invocation));
   },

@@ -1,6 +1,6 @@
 import { ConnectionError } from '../../../etcd/connect/connection-error.js';
 import { machineHostFiles } from '../../../etcd/connect/discovery/host-files.js';
-import type { ConnectionDefaults, GivenFlags } from '../../../etcd/connect/flags.js';
+import type { ConnectionDefaults } from '../../../etcd/connect/flags.js';
 import { resolveConnection } from '../../../etcd/connect/resolve-connection.js';
 import type { CommandIo } from '../../shared/command.js';
 import { probeLoopback } from '../../shared/reachability.js';
@@ -16,7 +16,7 @@ export interface HostEndpoint {
  * @returns undefined if the default address is to be used
  */
 export async function discoverOnHost(
-  flags: GivenFlags,
+  flags: ReadonlyMap<string, string | boolean>,
   io: Pick<CommandIo, 'env' | 'now'>,
 ): Promise<HostEndpoint | undefined> {
   try {

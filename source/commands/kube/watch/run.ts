@@ -67,7 +67,7 @@ function choosesLog(ranges: readonly ObjectRange[], flags: FlagValues): boolean 
     throw new UsageError("kube watch does not follow Helm's releases; use kube get helm -w");
   }
   const isLog =
-    ['log', 'rev', 'max-events'].some((name) => flags.has(name)) ||
+    (['log', 'rev', 'max-events'] as const).some((name) => flags.has(name)) ||
     !ranges.every(({ kind }) => isViewedByWorkload(kind));
   if (isLog && flags.has('once')) {
     throw new UsageError(
