@@ -4,6 +4,7 @@
 const orders = {
   source: ['base', 'etcd', 'kubernetes', 'keyspace', 'triage', 'local', 'actions', 'inspector', 'commands'],
   'source/etcd': [
+    'identity',
     'distributions',
     'metrics',
     's3',

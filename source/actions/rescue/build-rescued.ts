@@ -6,6 +6,7 @@ import { makeDirectory } from '../../../node-core/ports/make-directory.js';
 import { byteSize } from '../../base/text/quantities.js';
 import type { Fetching } from '../../etcd/backup-store/backup-fetcher.js';
 import { openBackup } from '../../etcd/backup-store/open-backup.js';
+import { createRescuedClusterId } from '../../etcd/identity/rescued-cluster.js';
 import {
   type Restored,
   type RestoreTarget,
@@ -22,7 +23,6 @@ import {
   serveData,
 } from '../../local/served-data.js';
 import { tryRestore } from '../../local/trial-restore.js';
-import { createRescuedClusterId } from '../../triage/etcd/rescued-cluster.js';
 import { RescueError } from './errors.js';
 import type { LocalMember } from './local-member.js';
 import { type DataFacts, describeData, wholeLogOf } from './source-data.js';

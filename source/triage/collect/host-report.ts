@@ -1,5 +1,6 @@
 import { totalmem } from 'node:os';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
+import { findRescuedRevision } from '../../etcd/identity/rescued-cluster.js';
 import type {
   CertificateFilesEvidence,
   ClusterEvidence,
@@ -9,7 +10,6 @@ import type {
 } from '../etcd/evidence.js';
 import { addHostQuota, findMemberOnHost, plainUrl } from '../etcd/host.js';
 import type { LogEvidence } from '../etcd/log-evidence.js';
-import { findRescuedRevision } from '../etcd/rescued-cluster.js';
 import { isRunning, isUnstarted } from '../etcd/responding-members.js';
 import type { StartEvidence } from '../etcd/start/cause.js';
 import { parseVersion } from '../etcd/version.js';

@@ -1,8 +1,8 @@
 import { duration, formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { findRescuedRevision } from '../../../etcd/identity/rescued-cluster.js';
 import type { ClusterEvidence, OlderData, SeenCluster } from '../evidence.js';
 import { type Verdict, wholeCluster } from '../finding.js';
-import { findRescuedRevision } from '../rescued-cluster.js';
 import { findRespondingMembers } from '../responding-members.js';
 import { etcdscopeCommand, hostCommand } from '../typed-command.js';
 import { describeLastBackup } from './backups.js';

@@ -4,7 +4,7 @@ import { foundingCluster } from '../../../../node-core/storage/membership/foundi
 import {
   createRescuedClusterId,
   findRescuedRevision,
-} from '../../../../source/triage/etcd/rescued-cluster.js';
+} from '../../../../source/etcd/identity/rescued-cluster.js';
 
 test('the id of a rescued cluster gives back its revision, and differs by its nonce', () => {
   for (const revision of [1, 2, 39, 29_253_467, 7_000_000_021, 2 ** 36 - 1]) {

@@ -1,0 +1,209 @@
+/**
+ * Decides whether two sets of data are of one cluster. A cluster id cannot: etcd derives it from peer URLs and a token,
+ * so clusters with the same flags are twins with one id, a restore usually keeps the id, and a rescue changes it.
+ * History decides where the samples overlap. Rescues, ids and members decide the rest.
+ */
+
+import { formatNumber } from '../../base/text/quantities.js';
+import {
+  compareMembers,
+  type MemberIdentity,
+  type MemberOverlap,
+  type Membership,
+} from './compare-members.js';
+import { compareHistories, type HistoryOverlap, type HistorySample } from './history-sample.js';
+import { findRescuedRevision } from './rescued-cluster.js';
+
+/** Leave out each part that was not read. */
+export interface ClusterIdentity extends Membership {
+  /** A snapshot has none, unless its file name has it. */
+  readonly clusterId?: bigint | undefined;
+  readonly revision?: number | undefined;
+  readonly history?: HistorySample | undefined;
+}
+
+export interface Rescue {
+  /** The id of the cluster that the rescue created. */
+  readonly clusterId: bigint;
+  /** The revision of its source, before any bump. */
+  readonly revision: number;
+  /** The cluster whose data it continues. */
+  readonly previous: {
+    readonly clusterId: bigint | undefined;
+    readonly members: readonly MemberIdentity[];
+  };
+  /** Wall time in milliseconds. */
+  readonly atMs: number;
+}
+
+export interface Comparison {
+  /**
+   * - `same`: `later` is the cluster of `earlier`, at the same revision or a higher one.
+   * - `ancestor`: `later` continues the data of `earlier` under other ids, as after a rescue.
+   * - `diverged`: they have a common past, but `earlier` has writes that `later` lacks.
+   * - `unrelated`: they are two clusters, and no common past was found.
+   * - `unknown`: the parts that were read do not decide it.
+   */
+  readonly relation: 'same' | 'ancestor' | 'diverged' | 'unrelated' | 'unknown';
+  /** A clause about both, such as "their histories differ at revision 7". It has no text from a cluster. */
+  readonly reason: string;
+  /** Set if a rescue separates them: the last revision that both can have in common. */
+  readonly rescuedRevision?: number;
+}
+
+interface Evidence extends HistoryOverlap, MemberOverlap {
+  /** The cluster ids are equal or, if one is unknown, a member id is. */
+  readonly hasSameId: boolean;
+}
+
+const noHistory: HistorySample = { puts: [], listings: [], spans: [] };
+
+/**
+ * Samples can prove a difference, but can miss one: `same` and `ancestor` do not say that all keys were compared.
+ * @param earlier a backup, or the side that was not rescued
+ * @param rescues this host's record. Without one, a rescue is recognized by the id of `later`
+ */
+export function compareClusters(
+  earlier: ClusterIdentity,
+  later: ClusterIdentity,
+  rescues: readonly Rescue[],
+): Comparison {
+  const evidence: Evidence = {
+    ...compareHistories(earlier.history ?? noHistory, later.history ?? noHistory),
+    ...compareMembers(earlier, later),
+    hasSameId: haveSameId(earlier, later),
+  };
+  const rescued = evidence.hasSameId
+    ? undefined
+    : (followRescues(earlier, later, rescues) ??
+      followRescues(later, earlier, rescues) ??
+      inferRescue(earlier, later, evidence));
+  const { conflictRevision, sharesCreation } = evidence;
+  if (conflictRevision !== undefined) {
+    const differ = `their histories differ at revision ${formatNumber(conflictRevision)}`;
+    return sharesCreation || conflictRevision > (rescued ?? Infinity)
+      ? {
+          relation: 'diverged',
+          reason: `they have a common past, but ${differ}`,
+          ...(rescued !== undefined && { rescuedRevision: rescued }),
+        }
+      : { relation: 'unrelated', reason: `${differ}, and no common past was found` };
+  }
+  return rescued === undefined
+    ? compareWithoutConflict(earlier, later, evidence)
+    : compareAcrossRescue(earlier, rescued);
+}
+
+const haveSameId = (one: ClusterIdentity, other: ClusterIdentity): boolean =>
+  one.clusterId === undefined || other.clusterId === undefined
+    ? compareMembers(one, other).sharesId
+    : one.clusterId === other.clusterId;
+
+/** Returns the highest revision of `source` that the recorded rescues have carried into `result`. */
+function followRescues(
+  source: ClusterIdentity,
+  result: ClusterIdentity,
+  rescues: readonly Rescue[],
+): number | undefined {
+  const rescue = rescues.find(({ clusterId }) => clusterId === result.clusterId);
+  if (rescue === undefined || haveSameId(source, rescue.previous)) {
+    return rescue?.revision;
+  }
+  const before = followRescues(
+    source,
+    rescue.previous,
+    rescues.filter((each) => each !== rescue),
+  );
+  return before === undefined ? undefined : Math.min(before, rescue.revision);
+}
+
+/** Other hosts and earlier releases have no record. The id says at which revision a cluster was rescued, but not from which cluster. */
+function inferRescue(
+  earlier: ClusterIdentity,
+  later: ClusterIdentity,
+  evidence: Evidence,
+): number | undefined {
+  const revision = findRescuedRevision(later.clusterId);
+  const { sharedRevision, sharesPeerUrl, isGeneric } = evidence;
+  const isLinked = sharedRevision !== undefined || (sharesPeerUrl && !isGeneric);
+  // A snapshot without a cluster id may be of the rescued cluster itself, with members that were replaced since.
+  const mayBeAfter = earlier.clusterId === undefined && (sharedRevision ?? 0) > (revision ?? 0);
+  return isLinked && !mayBeAfter ? revision : undefined;
+}
+
+function compareAcrossRescue({ revision }: ClusterIdentity, rescuedRevision: number): Comparison {
+  const rescue = `a rescue continued the data of revision ${formatNumber(rescuedRevision)}`;
+  if (revision === undefined) {
+    return {
+      relation: 'unknown',
+      reason: `${rescue}, but the revision of the other side was not read`,
+      rescuedRevision,
+    };
+  }
+  return revision <= rescuedRevision
+    ? { relation: 'ancestor', reason: rescue, rescuedRevision }
+    : {
+        relation: 'diverged',
+        reason: `${rescue}, and only one side has the later writes up to revision ${formatNumber(revision)}`,
+        rescuedRevision,
+      };
+}
+
+function compareWithoutConflict(
+  earlier: ClusterIdentity,
+  later: ClusterIdentity,
+  evidence: Evidence,
+): Comparison {
+  const { sharedRevision, sharesCreation, hasSameId, isGeneric } = evidence;
+  const [from, to] = [earlier.revision ?? 0, later.revision ?? Infinity];
+  if (sharedRevision === undefined && !(sharesCreation && hasSameId && !isGeneric)) {
+    return hasSameId ? compareEqualIds(earlier, later, evidence) : compareOtherIds(earlier, later, evidence);
+  }
+  if (from > to) {
+    return {
+      relation: 'diverged',
+      reason: `they have a common past, but the revision went back from ${formatNumber(from)} to ${formatNumber(to)}`,
+    };
+  }
+  return hasSameId
+    ? { relation: 'same', reason: 'their ids and the samples of their histories agree' }
+    : { relation: 'ancestor', reason: 'the samples of their histories agree, although their ids differ' };
+}
+
+function compareEqualIds(
+  earlier: ClusterIdentity,
+  later: ClusterIdentity,
+  { isGeneric }: Evidence,
+): Comparison {
+  const unknown = (doubt: string): Comparison => ({
+    relation: 'unknown',
+    reason: `their ids agree, but ${doubt}`,
+  });
+  if (earlier.revision === 1) {
+    return { relation: 'same', reason: 'their ids agree, and nothing had been written yet' };
+  }
+  if ((earlier.revision ?? 0) > (later.revision ?? Infinity)) {
+    return unknown('the revision went back');
+  }
+  if (earlier.history !== undefined && later.history !== undefined) {
+    return unknown('the samples of their histories have no write in common');
+  }
+  return isGeneric
+    ? unknown('all clusters with the same flags have these ids, and the histories were not compared')
+    : { relation: 'same', reason: 'their ids agree; the histories were not compared' };
+}
+
+function compareOtherIds(earlier: ClusterIdentity, later: ClusterIdentity, evidence: Evidence): Comparison {
+  const { isKnown, sharesPeerUrl, sharesName, sharesCreation } = evidence;
+  if (!isKnown || sharesPeerUrl || sharesName || sharesCreation) {
+    return { relation: 'unknown', reason: 'no id or write was found that both have' };
+  }
+  // All members may have been replaced, which keeps the cluster id, or readdressed during a rescue.
+  const areTwo =
+    earlier.clusterId !== undefined &&
+    later.clusterId !== undefined &&
+    findRescuedRevision(later.clusterId) === undefined;
+  return areTwo
+    ? { relation: 'unrelated', reason: 'they have different cluster ids and no member in common' }
+    : { relation: 'unknown', reason: 'no member or write was found that both have' };
+}
