@@ -5,7 +5,7 @@ import { explainError } from './base/errors/explain-error.js';
 import { programVersion } from './base/version.js';
 import { describeCommandLine, startDebugLog } from './commands/debug-flag.js';
 import { inspectFlags } from './commands/inspect-flags.js';
-import { areAllKnown, findCommandName, parseArguments } from './commands/parse.js';
+import { areAllKnown, findFirstOperand, parseArguments } from './commands/parse.js';
 import { commandEntries, findCommand, loadCommands, loadInspector } from './commands/registry.js';
 import { restoreBytes } from './commands/shared/argument-bytes.js';
 import { type Command, type CommandIo, type FlagSpec, UsageError } from './commands/shared/command.js';
@@ -50,7 +50,7 @@ export async function runCommandLine(argv: readonly string[], io: CommandIo): Pr
     );
   }
   const specs = [...listAcceptedFlags(command), ...informationFlags];
-  const { operands, flags, repeated } = parseArguments(rest, specs);
+  const { operands, flags, repeated } = parseArguments(rest, specs, command);
   debugLog?.event('command', describeCommandLine(command, specs, { operands, flags }));
   if (flags.has('debug')) {
     throw new UsageError('--debug takes one file, once: --debug FILE');
@@ -117,10 +117,11 @@ async function chooseCommand(argv: readonly string[]): Promise<Choice> {
   if (position !== undefined) {
     return { name: argv[position], rest: argv.toSpliced(position, 1) };
   }
-  const name = findCommandName(argv, await loadFlagsBeforeCommand(argv));
-  if (name === undefined) {
-    return { name, rest: argv };
+  const at = findFirstOperand(argv, await loadFlagsBeforeCommand(argv));
+  if (at === undefined) {
+    return { name: undefined, rest: argv };
   }
+  const name = argv[at];
   if (name === 'help') {
     const [asked = '', action] = argv.filter((word) => word !== 'help');
     return {
@@ -128,8 +129,7 @@ async function chooseCommand(argv: readonly string[]): Promise<Choice> {
       rest: ['--help', ...(action?.startsWith('-') === false ? [action] : [])],
     };
   }
-  const at = argv.indexOf(name);
-  return { name, rest: [...argv.slice(0, at), ...argv.slice(at + 1)] };
+  return { name, rest: argv.toSpliced(at, 1) };
 }
 
 /** Finds the first name of a command that is the first operand by that command's own flags: `-w` differs among them. */
@@ -137,7 +137,7 @@ async function findCommandPosition(argv: readonly string[]): Promise<number | un
   for (const [at, argument] of argv.entries()) {
     const command = await findCommand(argument)?.load();
     const specs = command && [...listAcceptedFlags(command), ...informationFlags];
-    if (specs !== undefined && findCommandName(argv.slice(0, at + 1), specs) === argument) {
+    if (specs !== undefined && findFirstOperand(argv.slice(0, at + 1), specs) === at) {
       return at;
     }
   }

@@ -5,7 +5,8 @@ import { dropPeriod } from '../base/text/sentence.js';
 import { type FlagSpec, type FlagValues, UsageError } from './shared/command.js';
 import type { FlagName } from './shared/flag-name.js';
 import { findNearestWord } from './shared/nearest-word.js';
-import { spellOutBooleans, spellOutFlags } from './spell-out-flags.js';
+import { type FlagToken, type Token, tokenize } from './shared/tokenize.js';
+import { resolveSwitchWords, type Usage } from './switch-words.js';
 
 export interface ParsedArguments {
   readonly operands: readonly string[];
@@ -18,72 +19,93 @@ export interface ParsedArguments {
  * Splits arguments into operands and the flags of `specs`.
  * @throws UsageError on a flag that is unknown, given twice, or has no value or a wrong one.
  */
-export function parseArguments(argv: readonly string[], specs: readonly FlagSpec[]): ParsedArguments {
-  const parsed = parseLoosely(spellOutBooleans(spellOutFlags(argv, specs), specs), specs);
-  const known = new Map(specs.map((spec) => [camelCase(spec.name), spec]));
-  const flags = new Map<string, string | boolean>();
+export function parseArguments(
+  argv: readonly string[],
+  specs: readonly FlagSpec[],
+  usage?: Usage,
+): ParsedArguments {
+  const typed = readTokens(argv, specs);
+  const parsed = runMeow(
+    spellOut(usage === undefined ? typed : resolveSwitchWords(typed, usage), specs),
+    specs,
+  );
+  const flags = new Map<FlagName, string | boolean>();
   const repeated = new Map<FlagName, readonly string[]>();
-  for (const [key, value] of Object.entries(parsed.flags)) {
-    // The parser takes `--no-headers` for `--headers` that is off.
-    const negated = value === false ? known.get(camelCase(`no-${key}`)) : undefined;
-    const spec = negated ?? known.get(key);
-    if (spec === undefined) {
-      throw new UsageError(describeUnknownFlag(key, argv, specs));
-    }
-    if (Array.isArray(value)) {
-      const values = value.map((each) => String(checkValue(spec, each)));
-      const [first] = values;
-      if (first !== undefined) {
-        repeated.set(spec.name, values);
-        flags.set(spec.name, first);
-      }
-    } else if (negated !== undefined) {
-      flags.set(spec.name, true);
-    } else if (
-      value !== undefined &&
-      (value !== false || spec.environment !== undefined || spec.isOnByDefault === true)
-    ) {
-      flags.set(spec.name, checkValue(spec, value));
+  for (const spec of specs) {
+    const value = parsed.flags[camelCase(spec.name)];
+    if (Array.isArray(value) && value.length > 0) {
+      repeated.set(spec.name, value.map(String));
+      flags.set(spec.name, spec.name === listFlag ? value.join() : String(value[0]));
+    } else if (typeof value === 'string' || value === true) {
+      flags.set(spec.name, value);
+    } else if (value === false && (spec.environment !== undefined || spec.isOnByDefault === true)) {
+      flags.set(spec.name, false);
     }
   }
   return { operands: parsed.input, flags, repeated };
 }
 
-/**
- * Returns the name of the command: the first operand. Flags of `specs` may stand before it. undefined when
- * there is no operand.
- */
-export function findCommandName(argv: readonly string[], specs: readonly FlagSpec[]): string | undefined {
-  const first = argv[0];
-  if (first === undefined || !first.startsWith('-')) {
-    return first;
-  }
-  const byName = new Map(specs.map((spec) => [spec.name, spec]));
-  const distinct = [...byName.values()];
-  return parseLoosely(spellOutFlags(argv, distinct), distinct).input[0];
+/** Returns the index of the first operand, which names the command. Flags of `specs` may stand before it. */
+export const findFirstOperand = (argv: readonly string[], specs: readonly FlagSpec[]): number | undefined =>
+  readTokens(argv, specs).find((token) => token.kind === 'operand')?.at;
+
+export const areAllKnown = (argv: readonly string[], specs: readonly FlagSpec[]): boolean =>
+  readTokens(argv, specs).every((token) => token.kind !== 'flag' || token.flag !== undefined);
+
+/** As in etcdctl, the values of this flag are joined if it is given several times. */
+const listFlag: FlagName = 'endpoints';
+
+/** True for a flag whose value can be any text, so that quotes belong to it. */
+const takesAnyText = ({ placeholder = '' }: FlagSpec): boolean =>
+  /^(?:PASSWORD|PREFIX|PATTERN|TEXT|TERMS|KEY)$/u.test(placeholder);
+
+/** Beyond pflag's syntax, this accepts `--keysOnly`, `--no-SWITCH`, `--SWITCH false`, and operands such as `-5`. */
+function readTokens(argv: readonly string[], specs: readonly FlagSpec[]): readonly Token<FlagSpec>[] {
+  const findShort = (letter: string) => specs.findLast(({ short }) => short === letter);
+  const findLong = (typed: string) => {
+    const wanted = kebabCase(typed);
+    return (
+      specs.findLast(({ name, formerName }) => name === wanted || formerName === wanted) ??
+      specs.find(({ name, type }) => type === 'boolean' && `no-${name}` === wanted) ??
+      findShort(typed)
+    );
+  };
+  const takesNext = (flag: FlagSpec | undefined, next: string): boolean => {
+    if (flag?.type === 'boolean') {
+      return next === 'true' || next === 'false';
+    }
+    // pflag takes any argument, so `--snapshot $UNSET --dry-run` would not be a dry run.
+    const [, name] = /^--?([^=]*)/u.exec(next) ?? [];
+    if (name === undefined || flag === undefined) {
+      return name === undefined;
+    }
+    const isFlag = next.startsWith('--') && flag.placeholder !== 'PASSWORD';
+    return next !== '--' && !isFlag && findLong(name) === undefined;
+  };
+  const isSwitch = ({ type }: FlagSpec) => type === 'boolean';
+  const dashedOperand = /^(?:-(?:\d+|\d*\.\d+)$|---+(?:=|$))/u;
+  return [...tokenize(argv, { findLong, findShort, isSwitch, takesNext, dashedOperand })];
 }
 
-/** Returns true when every argument that begins with a dash is a flag of `specs`. */
-export function areAllKnown(argv: readonly string[], specs: readonly FlagSpec[]): boolean {
-  const known = new Set(
-    specs.flatMap(({ name, short }) => [
-      `-${name}`,
-      `--${name}`,
-      ...(short === undefined ? [] : [`-${short}`]),
-    ]),
-  );
-  return argv.every((argument) => !argument.startsWith('-') || known.has(argument.replace(/=.*/su, '')));
+/** Returns `--name=value … -- operands`, a form that leaves meow nothing to guess. */
+function spellOut(tokens: readonly Token<FlagSpec>[], specs: readonly FlagSpec[]): readonly string[] {
+  const flags = tokens
+    .filter((token) => token.kind === 'flag')
+    .map((token) => {
+      const { flag } = token;
+      if (flag === undefined) {
+        throw new UsageError(describeUnknownFlag(token, specs));
+      }
+      // meow removes one pair of quotes.
+      return `--${flag.name}=${flag.type === 'boolean' ? readSwitch(flag, token) : `"${readValue(flag, token)}"`}`;
+    });
+  return [...flags, '--', ...tokens.flatMap((token) => (token.kind === 'operand' ? token.value : []))];
 }
 
-function parseLoosely(argv: readonly string[], specs: readonly FlagSpec[]) {
+function runMeow(argv: readonly string[], specs: readonly FlagSpec[]) {
   const flags: Record<string, AnyFlags[string]> = {};
-  for (const spec of specs) {
-    flags[camelCase(spec.name)] = {
-      type: spec.type,
-      isMultiple: spec.isRepeatable === true,
-      ...(spec.short === undefined ? {} : { shortFlag: spec.short }),
-      ...(spec.formerName === undefined ? {} : { aliases: [camelCase(spec.formerName)] }),
-    };
+  for (const { name, type, isRepeatable } of specs) {
+    flags[camelCase(name)] = { type, isMultiple: isRepeatable === true || name === listFlag };
   }
   try {
     return meow('', {
@@ -101,11 +123,22 @@ function parseLoosely(argv: readonly string[], specs: readonly FlagSpec[]) {
   }
 }
 
-function checkValue(spec: FlagSpec, value: unknown): string | boolean {
-  if (spec.type === 'boolean') {
-    return value === true;
+function readSwitch(spec: FlagSpec, { name, value }: FlagToken<FlagSpec>): boolean {
+  const isNegated = kebabCase(name) === `no-${spec.name}`;
+  if (value === undefined) {
+    return !isNegated;
   }
-  if (typeof value !== 'string' || (value === '' && spec.canBeEmpty !== true)) {
+  if (isNegated || !/^(?:[01tf]|true|false)$/iu.test(value)) {
+    const shown = spec.name === 'no-password' ? 'given a value' : safeText(JSON.stringify(value));
+    throw new UsageError(`--${name} cannot be ${shown}; write --${name}, or leave it out`);
+  }
+  return /^[1t]/iu.test(value);
+}
+
+function readValue(spec: FlagSpec, { value: typed = '', valueAt }: FlagToken<FlagSpec>): string {
+  // No shell removes the quotes of `--cacert="ca.crt"` in a manifest or a variable.
+  const value = valueAt !== undefined || takesAnyText(spec) ? typed : typed.replace(/^(["'])(.*)\1$/su, '$2');
+  if (value === '' && spec.canBeEmpty !== true) {
     throw new UsageError(`--${spec.name} needs a value: --${spec.name} ${spec.placeholder ?? 'VALUE'}`);
   }
   if (spec.choices === undefined) {
@@ -121,14 +154,12 @@ function checkValue(spec: FlagSpec, value: unknown): string | boolean {
   return choice;
 }
 
-function describeUnknownFlag(key: string, argv: readonly string[], specs: readonly FlagSpec[]): string {
-  const name = kebabCase(key);
-  // The parser has changed the case of long flags.
-  const letters = (text: string): string => text.replaceAll(/[-_]|=.*/gsu, '').toLowerCase();
-  const typed = argv.find((each) => each.startsWith('--') && letters(each) === letters(key));
-  const dashed = key.length === 1 ? `-${key}` : (typed?.replace(/=.*/su, '') ?? `--${name}`);
+function describeUnknownFlag({ name, text }: FlagToken<FlagSpec>, specs: readonly FlagSpec[]): string {
+  // The rest may be a secret, as in `--user:root:pw` or a private key that was meant as a value.
+  const shown = name.replace(/(?<=[\s:]).+/su, '...');
+  const dashed = `${text.startsWith('--') ? '--' : '-'}${shown}`;
   const near = findNearestWord(
-    name,
+    kebabCase(/\w[\w-]*/u.exec(text)?.[0] ?? name),
     specs.map((spec) => spec.name),
   );
   const hint = near === undefined ? 'see --help for all flags' : `did you mean --${near}?`;
@@ -140,7 +171,7 @@ function camelCase(name: string): string {
 }
 
 function kebabCase(name: string): string {
-  return name.replace(/[A-Z]/gu, (letter) => `-${letter.toLowerCase()}`);
+  return name.replace(/_|(?<=[a-z])(?=[A-Z])/gu, '-').toLowerCase();
 }
 
 /** meow writes a sentence, and names flags in camel case. */

@@ -31,6 +31,7 @@ export async function runCommandWith(
   const { operands, flags, repeated } = parseArguments(
     [...argv, ...endpoints],
     [...command.flags, ...connectionFlags],
+    command,
   );
   const said = { stdout: '', stderr: '' };
   stdout.setEncoding('utf8').on('data', (text: string) => {

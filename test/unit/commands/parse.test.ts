@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { areAllKnown, findCommandName, parseArguments } from '../../../source/commands/parse.js';
+import { areAllKnown, findFirstOperand, parseArguments } from '../../../source/commands/parse.js';
 import { commandEntries } from '../../../source/commands/registry.js';
 import { type FlagSpec, UsageError } from '../../../source/commands/shared/command.js';
 
@@ -45,7 +45,7 @@ test('a short flag may have its value attached, and follow other short flags, as
     assert.deepEqual(Object.fromEntries(flags), { all: true, 'write-out': 'json' }, argv.join(' '));
     assert.deepEqual(operands, ['-wtable']);
   }
-  assert.equal(findCommandName(['-wjson', 'get'], specs), 'get');
+  assert.equal(findFirstOperand(['-wjson', 'get'], specs), 1);
 });
 
 test('a flag that is turned off counts as not given, and a value that is no boolean is refused', () => {
@@ -89,9 +89,9 @@ test('bad flags get one sentence that says what to write', () => {
 });
 
 test('the command is the first operand, also after flags', () => {
-  assert.equal(findCommandName(['get', 'x'], specs), 'get');
-  assert.equal(findCommandName(['-w', 'json', 'status'], specs), 'status');
-  assert.equal(findCommandName([], specs), undefined);
+  assert.equal(findFirstOperand(['get', 'x'], specs), 0);
+  assert.equal(findFirstOperand(['-w', 'json', 'status'], specs), 2);
+  assert.equal(findFirstOperand([], specs), undefined);
 });
 
 test('a flag of another command before the name is noticed', () => {

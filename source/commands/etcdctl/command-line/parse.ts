@@ -1,5 +1,6 @@
 /** Reads a command line by the rules of Go's cobra and pflag. */
 
+import { type FlagToken, tokenize } from '../../shared/tokenize.js';
 import type { Call, CommandTable } from './command-table.js';
 import type { Flag } from './flags.js';
 import { Flags, flagError } from './flags.js';
@@ -55,54 +56,37 @@ export type ParsedArguments = Pick<Call, 'operands' | 'dashAt' | 'flags'>;
 export function parseArguments(argv: readonly string[], specs: readonly Flag[]): ParsedArguments {
   const flags = new Flags(specs);
   const operands: string[] = [];
-  const pending = [...argv];
-  for (let argument = pending.shift(); argument !== undefined; argument = pending.shift()) {
-    if (argument === '--') {
-      return { operands: [...operands, ...pending], dashAt: operands.length, flags };
-    }
-    if (argument.startsWith('--')) {
-      readLongFlag(argument, pending, flags);
-    } else if (argument.startsWith('-') && argument.length > 1) {
-      readShortFlags(argument.slice(1), pending, flags);
+  let dashAt: number | undefined;
+  const tokens = tokenize(argv, {
+    findLong: (typed) => specs.find(({ name }) => name === typed),
+    findShort: (letter) => specs.find(({ short }) => short === letter),
+    isSwitch: ({ type }) => type === 'bool',
+    takesNext: (flag) => flag?.type !== 'bool',
+  });
+  for (const token of tokens) {
+    if (token.kind === 'operand') {
+      operands.push(token.value);
+    } else if (token.kind === 'dashes') {
+      dashAt = operands.length;
+    } else if (token.flag !== undefined && (token.value !== undefined || token.flag.type === 'bool')) {
+      flags.set(token.flag, token.value ?? 'true');
     } else {
-      operands.push(argument);
+      throw flagError(describeBadFlag(token));
     }
   }
-  return { operands, dashAt: undefined, flags };
+  return { operands, dashAt, flags };
 }
 
-function readLongFlag(argument: string, pending: string[], flags: Flags): void {
-  const [, name, inline] = /^--([^=-][^=]*)(?:=(.*))?$/su.exec(argument) ?? [];
-  const flag = flags.specs.find((each) => each.name === name);
-  if (flag === undefined) {
-    throw flagError(name === undefined ? `bad flag syntax: ${argument}` : `unknown flag: --${name}`);
+function describeBadFlag({ flag, name, text }: FlagToken<Flag>): string {
+  // Unlike pflag, this leaves out the value of `-password=…` and `-uroot:…`.
+  const shown = text.replace(/(?<=^-+(?:u|p|new-user|dest-)[^=:]*[=:]).+/su, '***');
+  if (!text.startsWith(`--${name}`)) {
+    return `${flag === undefined ? 'unknown shorthand flag' : 'flag needs an argument'}: '${name}' in ${shown}`;
   }
-  const value = inline ?? (flag.type === 'bool' ? 'true' : pending.shift());
-  if (value === undefined) {
-    throw flagError(`flag needs an argument: ${argument}`);
+  if (flag !== undefined) {
+    return `flag needs an argument: ${text}`;
   }
-  flags.set(flag, value);
-}
-
-/** Reads `-i`, `-w json`, `-wjson`, `-w=json` and `-iw json`. */
-function readShortFlags(letters: string, pending: string[], flags: Flags): void {
-  const [letter, rest] = [letters.charAt(0), letters.slice(1)];
-  const flag = flags.specs.find(({ short }) => short === letter);
-  if (flag === undefined) {
-    throw flagError(`unknown shorthand flag: '${letter}' in -${letters}`);
-  }
-  if (rest.length > 1 && rest.startsWith('=')) {
-    flags.set(flag, rest.slice(1));
-  } else if (flag.type === 'bool') {
-    flags.set(flag, 'true');
-    if (rest !== '') {
-      readShortFlags(rest, pending, flags);
-    }
-  } else {
-    const value = rest || pending.shift();
-    if (value === undefined) {
-      throw flagError(`flag needs an argument: '${letter}' in -${letters}`);
-    }
-    flags.set(flag, value);
-  }
+  return /^[^-]/u.test(name)
+    ? `unknown flag: --${name.replace(/(?<=[\s:]).+/su, '***')}`
+    : `bad flag syntax: ${shown}`;
 }
