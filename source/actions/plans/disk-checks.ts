@@ -3,12 +3,11 @@
 import type { FreeSpace } from '../../base/files/free-space.js';
 import { byteSize, formatCount } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
+import { databaseStepBytes, inodesMin } from '../../etcd/files/reserve.js';
 import type { ClusterEvidence, DiskEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
 import { findMemberOnHost } from '../../triage/etcd/host.js';
 import { memberLabel } from '../../triage/etcd/responding-members.js';
 import {
-  databaseStepBytes,
-  inodesMin,
   lacksInodes,
   measureDefragment,
   measureMargin,

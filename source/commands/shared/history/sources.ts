@@ -13,11 +13,11 @@ import type { EtcdClient } from '../../../etcd/client/api.js';
 import { findMember } from '../../../etcd/connect/discovery/discover.js';
 import type { HostFiles } from '../../../etcd/connect/discovery/host-files.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
+import { findRunningMembers } from '../../../etcd/files/running-members.js';
 import { isS3Url } from '../../../etcd/s3/location.js';
 import { isChainPath } from '../../../etcd/snapshots/gardener/is-chain.js';
 import { findLogWithoutBase } from '../../../local/salvage/groups.js';
 import { expandPlace } from '../../../triage/host/older-data.js';
-import { findRunningLogs } from '../../../triage/host/running-logs.js';
 import { waitAtMost } from '../../../triage/host/wait-at-most.js';
 import type { FlagValues } from '../command.js';
 import { backupsFlag } from '../salvage-flags.js';
@@ -112,13 +112,15 @@ function findHostLogs(
   member: Promise<HostEtcd | undefined>,
   waitMs: number,
 ): Promise<(readonly string[] | undefined)[]> {
+  const findRunning = async () =>
+    (await findRunningMembers(await host.actualPath('/proc'))).map(({ wal }) => wal);
   const findConfigured = async () => {
     const etcd = await member;
     const paths = etcd === undefined ? [] : await listConfiguredLogs(host, etcd);
     return Promise.all(paths.map((path) => host.actualPath(path)));
   };
   return Promise.all(
-    [findRunningLogs(host), findConfigured()].map((search) => waitAtMost(search, undefined, waitMs)),
+    [findRunning(), findConfigured()].map((search) => waitAtMost(search, undefined, waitMs)),
   );
 }
 

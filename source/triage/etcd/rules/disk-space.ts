@@ -3,6 +3,7 @@
 import { walSegmentBytes } from '../../../../node-core/formats/wal/segment-size.js';
 import { byteSize, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { databaseStepBytes, inodesMin } from '../../../etcd/files/reserve.js';
 import type { ClusterEvidence, DiskEvidence, MemberEvidence } from '../evidence.js';
 import { reportOk, reportUnknown, type Verdict } from '../finding.js';
 import { findMemberOnHost } from '../host.js';
@@ -10,10 +11,6 @@ import { findDownMember } from '../host-member.js';
 import { memberLabel } from '../responding-members.js';
 import { hostCommand } from '../typed-command.js';
 
-/** The step by which a large database file grows (bbolt: AllocSize). */
-export const databaseStepBytes = 16 * 1024 ** 2;
-/** etcd creates WAL segments, Raft snapshots and a copy of its database before it removes older ones. */
-export const inodesMin = 16;
 /** The kubelet begins to evict pods at this share of free inodes. */
 const inodeShareMin = 0.05;
 

@@ -1,0 +1,50 @@
+import { existsSync } from 'node:fs';
+import { realpath } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { findMember } from '../connect/discovery/discover.js';
+import { type HostFiles, machineHostFiles } from '../connect/discovery/host-files.js';
+import { findRunningMembers, locateMemberFiles, type MemberDirectories } from './running-members.js';
+
+export interface HostMember extends MemberDirectories {
+  /** False if no process was seen. The member may still run, for example outside this container. */
+  readonly isRunning: boolean;
+}
+
+/**
+ * Finds the members that a write to a path could harm: those that run on this host, the one that the host's files
+ * configure, and one whose data directory contains the path. No connection flag or context has a say in this.
+ */
+export async function findHostMembers(...realPaths: readonly string[]): Promise<readonly HostMember[]> {
+  const host = machineHostFiles(process.env['ETCDSCOPE_ROOT'] || '/');
+  const procs = new Set(['/proc', await host.actualPath('/proc')]);
+  const [configured, ...running] = await Promise.all([
+    findConfigured(host),
+    ...[...procs].map(findRunningMembers),
+  ]);
+  const enclosing = [...new Set(realPaths.flatMap(listAncestors))]
+    .map((directory) => locateMemberFiles(directory))
+    .filter(({ database, wal }) => existsSync(database) || existsSync(wal));
+  return [
+    ...running.flat().map((member) => ({ ...member, isRunning: true })),
+    ...[...configured, ...enclosing].map((member) => ({ ...member, isRunning: false })),
+  ];
+}
+
+async function findConfigured(host: HostFiles): Promise<readonly MemberDirectories[]> {
+  const { dataDirectory, walDirectory } = (await findMember(host)) ?? {};
+  if (dataDirectory === undefined || !(await host.exists(dataDirectory))) {
+    return [];
+  }
+  const { database, wal } = locateMemberFiles(dataDirectory, walDirectory);
+  return [{ database: await host.actualPath(database), wal: await host.actualPath(wal) }];
+}
+
+/** Lists an absolute path and the directories above it. */
+export const listAncestors = (path: string): readonly string[] =>
+  dirname(path) === path ? [path] : [path, ...listAncestors(dirname(path))];
+
+/** Follows the symbolic links of a path whose end may not exist yet. */
+export const resolveLinks = (path: string): Promise<string> =>
+  realpath(path).catch(async () =>
+    dirname(path) === path ? path : join(await resolveLinks(dirname(path)), basename(path)),
+  );

@@ -1,0 +1,127 @@
+/** The checks that every user-named file and every large temporary file gets. */
+
+import { type Stats, statfsSync } from 'node:fs';
+import { stat } from 'node:fs/promises';
+import { freemem, tmpdir } from 'node:os';
+import { basename, dirname, join } from 'node:path';
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { measureFreeSpace } from '../../base/files/free-space.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { findHostMembers, type HostMember, listAncestors, resolveLinks } from './host-members.js';
+import { isMemberFile } from './member-files.js';
+import { type DiskUse, findShortage } from './reserve.js';
+
+/** A file is not written. `message` is a sentence of safe text, and `reason` the clause in it that says why. */
+export class WriteError extends ExpectedError {
+  override readonly name = 'WriteError';
+  readonly reason: string;
+
+  constructor(subject: string, reason: string, advice: string) {
+    super(safeText(`${subject} cannot be written: ${reason}; ${advice}`));
+    this.reason = reason;
+  }
+}
+
+/** Both methods measure the disk anew, because etcd and other programs also write to it. They throw WriteError. */
+export interface WriteGuard {
+  /** Refuses a file whose size is known before any of it is written. */
+  requireRoom(bytes: number): void;
+  /** Refuses a write that would take from etcd's reserve. `fileBytes` is the size of the file after it. */
+  requireGrowth(bytes: number, fileBytes: number): void;
+}
+
+export interface GuardOptions {
+  /** Names the file in messages, in place of its path. */
+  readonly subject?: string;
+  /** What the operator can do besides freeing space. */
+  readonly advice?: string;
+  /**
+   * Set for the data of a member. A stopped member needs no reserve against its own repair. `in-place` also allows a
+   * path among the member's files, for a caller that has made sure that the member is stopped.
+   */
+  readonly memberData?: 'new' | 'in-place';
+}
+
+/** @param path a file or a directory, which need not exist @throws WriteError if it belongs to a member */
+export async function guardPath(path: string, options: GuardOptions = {}): Promise<WriteGuard> {
+  const { subject = path, advice = 'name a file on another disk', memberData } = options;
+  const target = await resolveLinks(path);
+  // A new file replaces a symbolic link at the end of its path, so both ends of the link count.
+  const entry = join(await resolveLinks(dirname(path)), basename(path));
+  const members = await findHostMembers(target, entry);
+  for (const each of memberData === 'in-place' ? [] : new Set([target, entry])) {
+    if (await isMemberFile(each, members)) {
+      throw new WriteError(
+        subject,
+        'it is among the files of an etcd member',
+        "choose a place outside etcd's directories",
+      );
+    }
+  }
+  const isDirectory = (await stat(target).catch(() => undefined))?.isDirectory() === true;
+  const disk = await findExisting(isDirectory ? target : dirname(entry));
+  const others = memberData === undefined ? members : await dropRepaired(members, target);
+  const etcd = await findDiskUse(disk.stats.dev, others);
+  const check = (bytes: number, fileBytes: number): void => {
+    const space = measureFreeSpace(statfsSync(disk.path), freemem());
+    const shortage = findShortage(space, { bytes, fileBytes, isRoot: process.geteuid?.() === 0 }, etcd);
+    if (shortage !== undefined) {
+      throw new WriteError(subject, shortage, `free some space there, or ${advice}`);
+    }
+  };
+  return {
+    requireRoom: (bytes) => check(bytes, bytes),
+    requireGrowth: etcd === undefined ? () => undefined : check,
+  };
+}
+
+/** @param subject names the file in messages, such as `a copy of x.db` */
+export const guardTemporary = (subject: string): Promise<WriteGuard> =>
+  guardPath(tmpdir(), { subject: `${subject} in ${tmpdir()}`, advice: 'set TMPDIR to another disk' });
+
+/** Runs the checks for a plan. @returns the refusal as a sentence of safe text, or undefined */
+export async function checkFileWrite(path: string, bytes: number): Promise<string | undefined> {
+  try {
+    (await guardPath(path)).requireRoom(bytes);
+    return undefined;
+  } catch (error) {
+    if (error instanceof WriteError) {
+      return error.message;
+    }
+    throw error;
+  }
+}
+
+/** Leaves out a stopped member if the path is its data or WAL directory, or lies in one. */
+async function dropRepaired(members: readonly HostMember[], path: string): Promise<readonly HostMember[]> {
+  const others: HostMember[] = [];
+  for (const member of members) {
+    const { database, wal, isRunning } = member;
+    const own = database === undefined ? [wal] : [wal, database, dirname(dirname(database))];
+    const resolved = await Promise.all(own.map(resolveLinks));
+    if (isRunning || !listAncestors(path).some((directory) => resolved.includes(directory))) {
+      others.push(member);
+    }
+  }
+  return others;
+}
+
+async function findDiskUse(device: number, members: readonly HostMember[]): Promise<DiskUse | undefined> {
+  const uses: DiskUse[] = [];
+  for (const { database, wal } of members) {
+    for (const directory of [wal, database ?? wal]) {
+      const { dev, uid } = (await findExisting(directory)).stats;
+      uses.push(...(dev === device ? [{ holdsWal: directory === wal, isRoot: uid === 0 }] : []));
+    }
+  }
+  return uses.length === 0
+    ? undefined
+    : { holdsWal: uses.some((use) => use.holdsWal), isRoot: uses.every((use) => use.isRoot) };
+}
+
+/** Finds the nearest directory on the way to the root that exists and that this user can see. */
+const findExisting = (path: string): Promise<{ readonly path: string; readonly stats: Stats }> =>
+  stat(path).then(
+    (stats) => ({ path, stats }),
+    (error: unknown) => (dirname(path) === path ? Promise.reject(error) : findExisting(dirname(path))),
+  );
