@@ -68,18 +68,18 @@ export interface FormerMember {
 /**
  * Returns the step that brings a member of the old cluster into the rescued one.
  * @param rescuedUrls the peer URLs of the rescued member, which a host without data may not know
- * @param acceptsLoss true if the operator has chosen to throw away writes that this member has
+ * @param flags the flags of `rejoin` that repeat the operator's choices for the rescue
  */
 export function describeRejoining(
   { label, name, peerUrls }: FormerMember,
   rescuedUrls: readonly string[],
-  acceptsLoss = false,
+  flags: readonly string[] = [],
 ): ProcedureStep {
   const addition = commandElsewhere('member', 'add', name || 'NAME', peerUrls.join() || 'PEER_URL', '--wait');
   return {
     text: `On the host of ${label}, if it still exists: have it join the new cluster`,
     lines: [
-      commandElsewhere('rejoin', ...rescuedUrls.slice(0, 1), ...(acceptsLoss ? ['--accept-loss'] : [])),
+      commandElsewhere('rejoin', ...rescuedUrls.slice(0, 1), ...flags),
       safeText(`# For a new host in its place, on a member that runs: ${addition}`),
     ],
   };

@@ -2,10 +2,12 @@
 
 import { randomInt, randomUUID } from 'node:crypto';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { makeDirectory } from '../../../node-core/ports/make-directory.js';
 import { byteSize } from '../../base/text/quantities.js';
 import type { Fetching } from '../../etcd/backup-store/backup-fetcher.js';
 import { openBackup } from '../../etcd/backup-store/open-backup.js';
+import type { ClusterIdentity } from '../../etcd/identity/compare-clusters.js';
 import { createRescuedClusterId } from '../../etcd/identity/rescued-cluster.js';
 import {
   type Restored,
@@ -23,6 +25,7 @@ import {
   serveData,
 } from '../../local/served-data.js';
 import { tryRestore } from '../../local/trial-restore.js';
+import { readBackupIdentity } from './backup-origin.js';
 import { RescueError } from './errors.js';
 import type { LocalMember } from './local-member.js';
 import { type DataFacts, describeData, wholeLogOf } from './source-data.js';
@@ -32,6 +35,8 @@ export interface RescuedData {
   readonly member: LocalMember;
   /** Undefined for the member's own data. */
   readonly snapshot: string | undefined;
+  /** The snapshot as the plan has checked it. */
+  readonly identity: ClusterIdentity | undefined;
   /** Serves the snapshot, or the member's own data. */
   serveSource(task: Task): Promise<ServedData>;
   /** The data that the operator has confirmed. */
@@ -58,6 +63,9 @@ export async function buildRescuedData(
   const { saved, checksum, digest } = await readSource(rescued, task);
   const file = await openBackup(saved?.path ?? snapshot ?? '', task);
   try {
+    if (snapshot !== undefined && !isDeepStrictEqual(await readBackupIdentity(file), rescued.identity)) {
+      throw new RescueError(`${snapshot} was replaced after the plan was made: run the command again`);
+    }
     const server = digest === undefined ? 'the bundled server' : await tryEtcd(file, etcd, digest, task);
     const target = {
       member: {

@@ -3,6 +3,8 @@ import { explainError } from '../../base/errors/explain-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { Fetching } from '../../etcd/backup-store/backup-fetcher.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import { readLiveIdentity } from '../../etcd/client/live-identity.js';
+import type { ClusterIdentity } from '../../etcd/identity/compare-clusters.js';
 import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
 import { type ServedData, serveData } from '../../local/served-data.js';
 import { fingerprintData, isDatabaseLocked } from './data-in-use.js';
@@ -67,6 +69,17 @@ export class OwnDataReader {
     const isInUse =
       fingerprintData(directories) !== this.fingerprint || (await isDatabaseLocked(directories));
     return isInUse ? { kind: 'in-use' } : data;
+  }
+
+  /** Undefined unless the data was read. A partial salvage has none, because its revisions may be estimates. */
+  async readIdentity(
+    against: ClusterIdentity | undefined,
+    signal: AbortSignal,
+  ): Promise<ClusterIdentity | undefined> {
+    const served = this.#served;
+    return served === undefined || served.contents.salvage?.isComplete === false
+      ? undefined
+      : readLiveIdentity(served.client, { against, signal });
   }
 
   /** Hands the server to a caller that holds the lock of the data directory, and that closes the server. */

@@ -1,5 +1,6 @@
 import type { CommandFlags } from '../../triage/etcd/typed-command.js';
 import type { PlanCheck } from '../plans/plan.js';
+import type { BackupOrigin } from './backup-origin.js';
 import type { FoundBackups } from './find-backups.js';
 import type { OwnData } from './own-data.js';
 import type { RebuiltMoment } from './past-moment.js';
@@ -22,6 +23,8 @@ export interface PlanFacts {
 export interface RescueFacts extends PlanFacts {
   readonly obstacle: Obstacle | undefined;
   readonly snapshot: string | undefined;
+  /** Undefined unless the operator has named a snapshot. */
+  readonly origin: BackupOrigin | undefined;
   /** True if the operator goes back to a snapshot or a moment. */
   readonly goesBack: boolean;
   /** Set if `snapshot` was rebuilt for a past moment. */

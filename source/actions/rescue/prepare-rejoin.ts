@@ -8,6 +8,9 @@ import { Metadata } from '../../../proto/generated/etcdserverpb.js';
 import { hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import { readLiveIdentity } from '../../etcd/client/live-identity.js';
+import type { ClusterIdentity } from '../../etcd/identity/compare-clusters.js';
+import { readRescues } from '../../etcd/identity/rescue-record.js';
 import { findRescuedRevision } from '../../etcd/identity/rescued-cluster.js';
 import { countKeys } from '../../local/served-data.js';
 import { collectEvidence } from '../../triage/collect/evidence.js';
@@ -20,8 +23,10 @@ import { checkDisk } from './host-checks.js';
 import { planInterruptedSwap } from './interrupted-plan.js';
 import type { LocalMember, MemberOptions } from './local-member.js';
 import { factsOf, markInUse, type OwnData, OwnDataReader } from './own-data.js';
-import { isRunning, joinMembers, memberAt } from './probe-members.js';
+import { readOwnIdentity } from './own-identity.js';
+import { isRunning, joinMembers, memberAt, type ProbedMember } from './probe-members.js';
 import { findListed, planRejoin, type RejoinFacts } from './rejoin-plan.js';
+import { relateToCluster } from './rejoin-relation.js';
 import { rememberCluster } from './remember-cluster.js';
 import { createDataStep, nameKeptDirectory } from './replace-data.js';
 import { namesOf } from './rescue-checks.js';
@@ -33,13 +38,13 @@ import {
   type RescuePorts,
   type Situation,
 } from './situation.js';
-import type { DataFacts } from './source-data.js';
 import { type DataDirectories, isSwapInterrupted } from './swap.js';
 
 export interface RejoinRequest extends MemberOptions {
   /** The peer URL of a member of the cluster to join. A host without data may know none. */
   readonly peerUrl: string | undefined;
   readonly acceptsLoss: boolean;
+  readonly allowsOtherCluster: boolean;
   readonly isDryRun: boolean;
   /** The arguments that make this request again, for the lines that are printed. */
   readonly again: readonly string[];
@@ -55,8 +60,14 @@ export async function findClusterToJoin(
 ): Promise<{ readonly situation: Situation; readonly endpoints: readonly string[] }> {
   const member = await locateStoppedMember(ports, request);
   const situation = await probeUntilLed(member, request.peerUrl, ports);
-  const led = situation.others.filter(({ hasLeader }) => hasLeader);
+  const led = chooseLed(situation, request.peerUrl);
   const unprobed = situation.others.filter((each) => isRunning(each) && each.endpoint === undefined);
+  const elsewhere = situation.others.filter(({ hasLeader }) => hasLeader);
+  if (led.length === 0 && elsewhere.length > 0) {
+    throw new RescueError(
+      `the member at ${safeText(request.peerUrl ?? '')} reports no leader: start it, or name the peer URL of one that has a leader (${namesOf(elsewhere)})`,
+    );
+  }
   if (led.length === 0) {
     throw new RescueError(
       unprobed.length === 0
@@ -67,10 +78,27 @@ export async function findClusterToJoin(
   if (new Set(led.map(({ clusterId }) => clusterId)).size > 1) {
     const clusters = led.map(({ label, clusterId }) => `${label} in ${hexId(clusterId ?? 0n)}`).join(', ');
     throw new RescueError(
-      `the other members run several clusters (${clusters}): stop those of the wrong one first`,
+      `the other members run several clusters (${clusters}): name a member of the one to join (etcdscope rejoin PEER_URL)`,
     );
   }
   return { situation, endpoints: led.flatMap(({ endpoint }) => endpoint ?? []) };
+}
+
+const findNamed = ({ others }: Situation, peerUrl: string | undefined): ProbedMember | undefined =>
+  others.find(({ member }) => sharesUrl(member.peerUrls, [peerUrl ?? '']));
+
+/** In a split brain, the peer URL chooses the side. Without one, the members in this host's data come first. */
+function chooseLed(situation: Situation, peerUrl: string | undefined): readonly ProbedMember[] {
+  const led = situation.others.filter(({ hasLeader }) => hasLeader);
+  const certain = led.filter(({ member }) => member.isHint !== true);
+  const named = findNamed(situation, peerUrl);
+  if (named === undefined) {
+    return certain.length > 0 ? certain : led;
+  }
+  if (named.clusterId === undefined) {
+    return certain.filter(({ clusterId }) => clusterId !== situation.member.stored?.clusterId);
+  }
+  return named.hasLeader ? [named] : led.filter(({ clusterId }) => clusterId === named.clusterId);
 }
 
 /** The kubelet needs a while to start a member that was just rescued. */
@@ -84,19 +112,19 @@ async function probeUntilLed(
   ports: RescuePorts,
 ): Promise<Situation> {
   const known = joinMembers(
-    await listKnownMembers(member, ports),
     peerUrl === undefined ? [] : [memberAt(peerUrl)],
+    await listKnownMembers(member, ports, true),
   );
   const untilMs = performance.now() + startMs;
   for (;;) {
     const situation = await probeSituation(member, known, ports);
-    const named = situation.others.find((each) => sharesUrl(each.member.peerUrls, [peerUrl ?? '']));
+    const named = findNamed(situation, peerUrl);
     // A member of the old cluster has not been rescued yet.
     const isStarting =
       named?.port === 'closed' ||
       (named?.port === 'open' &&
         (named.clusterId === undefined || findRescuedRevision(named.clusterId) !== undefined));
-    if (!isStarting || situation.others.some(({ hasLeader }) => hasLeader) || performance.now() > untilMs) {
+    if (!isStarting || chooseLed(situation, peerUrl).length > 0 || performance.now() > untilMs) {
       return situation;
     }
     ports.onProgress(`waiting until ${named.label} has a leader`);
@@ -121,11 +149,19 @@ export async function prepareRejoin(
   // A user without the right to read all keys may still change members.
   const counted = await countKeys(client, 0, signal).catch(() => undefined);
   signal.throwIfAborted();
+  const damage = describeDamage(data) ?? (data.kind === 'in-use' ? member.damage : undefined);
+  const sides = {
+    member,
+    own: data.identity,
+    cluster: await readLiveIdentity(client, { against: data.identity, signal }),
+    isNamed: request.peerUrl !== undefined,
+    isDamaged: damage !== undefined,
+  };
   const facts: RejoinFacts = {
     ...request,
     ownData: factsOf(data) ?? (revision === undefined ? undefined : { revision }),
-    damage: describeDamage(data) ?? (data.kind === 'in-use' ? member.damage : undefined),
-    sharesKeys: await sharesAnyKey(client, factsOf(data)?.sample ?? [], signal).catch(() => undefined),
+    damage,
+    relation: relateToCluster(sides, await readRescues(ports.environment)),
     situation: markInUse(situation, data),
     evidence,
     clusterData: counted ?? { revision: newestRevision(evidence) },
@@ -140,34 +176,22 @@ export async function prepareRejoin(
 async function readOwnData(
   { member, isInUse }: Situation,
   ports: RescuePorts,
-): Promise<OwnData & { readonly fingerprint: string }> {
+): Promise<OwnData & { readonly fingerprint: string; readonly identity: ClusterIdentity }> {
   const reader = new OwnDataReader(member, { backups: [], includesGuesses: false });
   const { fingerprint } = reader;
   // A learner that has not started yet has a log, but no members and no database.
-  if (isInUse || member.stored?.members.length === 0) {
-    return { kind: isInUse ? 'in-use' : 'none', fingerprint };
+  const isReadable = !isInUse && member.stored?.members.length !== 0;
+  try {
+    const data: OwnData = isReadable ? await reader.read(ports) : { kind: isInUse ? 'in-use' : 'none' };
+    return { ...data, fingerprint, identity: await readOwnIdentity(member, reader, undefined, ports) };
+  } finally {
+    await reader.close();
   }
-  return { ...(await reader.read(ports).finally(() => reader.close())), fingerprint };
 }
 
 function describeDamage(data: OwnData): string | undefined {
   const salvage = factsOf(data)?.salvage;
   return data.kind === 'unreadable' ? data.reason : salvage && safeText(salvage.damage[0] ?? '');
-}
-
-/** True if the cluster has one of these keys from the same write. Undefined without any key. */
-async function sharesAnyKey(
-  { kv }: EtcdClient,
-  sample: DataFacts['sample'],
-  signal: AbortSignal,
-): Promise<boolean | undefined> {
-  for (const { key, modRevision, value } of sample) {
-    const [found] = (await kv.range({ key }, { signal })).kvs;
-    if (found?.modRevision === modRevision && Buffer.compare(found.value, value) === 0) {
-      return true;
-    }
-  }
-  return sample.length === 0 ? undefined : false;
 }
 
 function createRejoinStep(

@@ -10,11 +10,14 @@ import { dropPeriod } from '../../base/text/sentence.js';
 import { fetchBackup, resolveBackup } from '../../etcd/backup-store/backup-fetcher.js';
 import { openBackup } from '../../etcd/backup-store/open-backup.js';
 import type { KnownMember } from '../../etcd/distributions/known-members.js';
+import type { ClusterIdentity } from '../../etcd/identity/compare-clusters.js';
+import { recordRescue } from '../../etcd/identity/rescue-record.js';
 import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
 import { serveData, withServedData } from '../../local/served-data.js';
 import { findLackOfSpace } from '../../local/trial-restore.js';
 import { type DataStep, type PlanCheck, type PlanResult, refusePlan } from '../plans/plan.js';
 import { failCheck } from '../plans/plan-checks.js';
+import { checkBackupOrigin, readBackupIdentity } from './backup-origin.js';
 import { buildRescuedData } from './build-rescued.js';
 import { measureDatabase } from './data-in-use.js';
 import { RescueError } from './errors.js';
@@ -50,6 +53,7 @@ export interface RescueRequest extends MemberOptions {
   /** Set to go back to a past moment. `snapshot` is then the first base to try for the log. */
   readonly moment?: MomentChoice | undefined;
   readonly skipsHashCheck?: boolean;
+  readonly allowsOtherCluster?: boolean;
   /** A snapshot or a directory of them, as bases for the log of damaged data. */
   readonly backups?: string | undefined;
   readonly includesGuesses?: boolean;
@@ -98,7 +102,7 @@ async function collectAndPlan(
   if (await isSwapInterrupted(member.directories)) {
     return planFinishing(member, ports);
   }
-  const { moment } = request;
+  const { moment, allowsOtherCluster = false } = request;
   const given =
     request.snapshot === undefined
       ? undefined
@@ -113,12 +117,15 @@ async function collectAndPlan(
   resources.push(reader);
   const own = await reader.read(ports);
   const read = given?.facts ?? factsOf(own);
-  // Damaged data may not say who the members are, while the backup below it does.
-  const listed = given !== undefined || !member.stored?.members.length ? (read?.members ?? []) : [];
-  const known = addSnapshotMembers(await listKnownMembers(member, ports), listed, member);
+  const origin =
+    given && (await checkBackupOrigin(given.identity, { member, reader, allowsOtherCluster }, ports));
+  const listed = origin?.members ?? listSalvagedMembers(member, read);
+  const known = addSnapshotMembers(await listKnownMembers(member, ports), listed, member).filter(
+    ({ isHint }) => !(isHint === true && allowsOtherCluster),
+  );
   const situation = markInUse(await probeSituation(member, known, ports), own);
   const obstacle = findObstacle(situation, describeSource(goesBack, read, own));
-  const isPossible = obstacle === undefined && !situation.isInUse;
+  const isPossible = obstacle === undefined && !situation.isInUse && origin?.check.result !== 'failed';
   const rebuilt =
     moment !== undefined && isPossible
       ? await rebuildMoment(
@@ -144,6 +151,7 @@ async function collectAndPlan(
     situation,
     obstacle,
     snapshot: snapshot?.path,
+    origin,
     goesBack,
     rebuilt,
     source,
@@ -159,8 +167,18 @@ async function collectAndPlan(
     commandFlags: ports.commandFlags,
     nowMs: ports.nowMs(),
   };
-  return { kind: 'plan', plan: planRescue(facts, createRescueStep(facts, request, known, reader, ports)) };
+  return {
+    kind: 'plan',
+    plan: planRescue(
+      facts,
+      createRescueStep(facts, request, { known, reader, identity: snapshot?.identity }, ports),
+    ),
+  };
 }
+
+/** Damaged data may not say who the members are, while the backup below it does. */
+const listSalvagedMembers = ({ stored }: LocalMember, read: DataFacts | undefined): readonly KnownMember[] =>
+  stored?.members.length ? [] : (read?.members ?? []);
 
 async function planFinishing(member: LocalMember, ports: RescuePorts): Promise<PlanResult> {
   const { others } = await probeSituation(member, await listKnownMembers(member, ports), ports);
@@ -227,7 +245,7 @@ async function readSnapshot(
     const facts = await withServedData(path, {}, task, (client, contents) =>
       describeServed(client, contents, task.signal),
     );
-    return { path, facts };
+    return { path, facts, identity: await readBackupIdentity(file) };
   } finally {
     await file.close();
   }
@@ -251,11 +269,27 @@ function chooseBump(
   return usualBump + Math.max(0, seenRevision - (source?.revision ?? seenRevision));
 }
 
+/** The inputs of the plan that its step checks again. */
+interface PlanInputs {
+  readonly known: readonly KnownMember[];
+  readonly reader: OwnDataReader;
+  /** Undefined without a snapshot. */
+  readonly identity: ClusterIdentity | undefined;
+}
+
 function createRescueStep(
-  { situation: { member, own }, snapshot, rebuilt, source, ownData, bumpRevision, keptName }: RescueFacts,
+  {
+    situation: { member, own },
+    snapshot,
+    origin,
+    rebuilt,
+    source,
+    ownData,
+    bumpRevision,
+    keptName,
+  }: RescueFacts,
   { skipsHashCheck = false, includesGuesses = false, etcd }: RescueRequest,
-  known: readonly KnownMember[],
-  reader: OwnDataReader,
+  { known, reader, identity }: PlanInputs,
   ports: RescuePorts,
 ): DataStep {
   const salvage = source?.salvage;
@@ -276,6 +310,7 @@ function createRescueStep(
       revision: source?.revision ?? 0,
       ...(rebuilt && { discarded_up_to: factsOf(ownData)?.revision ?? 0 }),
       bump_revision: bumpRevision,
+      ...(origin?.isOtherCluster === true && { other_cluster: 'allowed' }),
       kept: describeKept(member, keptName),
       ...(salvage && auditSalvage(salvage, includesGuesses)),
     },
@@ -283,7 +318,16 @@ function createRescueStep(
       if (source === undefined) {
         throw new InvariantError('a rescue runs without data that was read');
       }
-      const rescued = { member, snapshot, serveSource, planned: source, skipsHashCheck, bumpRevision, etcd };
+      const rescued = {
+        member,
+        snapshot,
+        identity,
+        serveSource,
+        planned: source,
+        skipsHashCheck,
+        bumpRevision,
+        etcd,
+      };
       const built = await buildRescuedData(rescued, staged, { ...task, fetcher });
       task.onProgress('probing the other members again');
       const now = await probeSituation(member, known, { ...ports, ...task });
@@ -297,9 +341,19 @@ function createRescueStep(
       return `${safeText(member.name)} has ${describeData(built)} as cluster ${hexId(built.clusterId)}, verified by ${built.server}${alarm}`;
     },
     afterSwap: async () => {
+      const { clusterId, members = [] } = member.stored ?? identity ?? {};
+      const rescue = {
+        revision: source?.revision ?? 0,
+        previous: { clusterId, members },
+        atMs: ports.nowMs(),
+      };
       const [, report] = await Promise.allSettled([
         result && rememberCluster(result, [{ ...own.member, isLearner: false }], ports),
         salvage && writeSalvageReport(salvage, join(member.directories.data, keptName)),
+        // A cluster that was seeded from another one continues neither that one nor this host's.
+        result &&
+          origin?.isOtherCluster !== true &&
+          recordRescue({ clusterId: result.clusterId, ...rescue }, ports.environment),
       ]);
       return report.status === 'fulfilled'
         ? report.value

@@ -18,10 +18,15 @@ import {
   readPeerRevision,
 } from '../../triage/host/peer-port.js';
 
+export interface CandidateMember extends KnownMember {
+  /** True if only a source that may be out of date names it. It then counts only while it runs under this name. */
+  readonly isHint?: boolean;
+}
+
 export interface ProbedMember {
   /** Safe text. */
   readonly label: string;
-  readonly member: KnownMember;
+  readonly member: CandidateMember;
   /** `open` for each member that runs. */
   readonly port: PortState;
   /** The client URL at which it has responded. */
@@ -51,8 +56,8 @@ export function isSameMember(one: KnownMember, other: KnownMember): boolean {
 }
 
 /** Joins lists of members. The first list that has a member names it, and all give their client URLs. */
-export function joinMembers(...lists: readonly (readonly KnownMember[])[]): readonly KnownMember[] {
-  const joined: KnownMember[] = [];
+export function joinMembers(...lists: readonly (readonly CandidateMember[])[]): readonly CandidateMember[] {
+  const joined: CandidateMember[] = [];
   for (const member of lists.flat()) {
     const index = joined.findIndex((each) => isSameMember(each, member));
     const first = joined[index] ?? member;
@@ -112,6 +117,25 @@ export async function probeMember(
   const revision = await readPeerRevision(peerUrl, { ...options, timeoutMs: hashTimeoutMs });
   signal.throwIfAborted();
   return { ...silent, clusterId: cluster.clusterId, revision };
+}
+
+/** Hosts that have left the cluster are usually gone, so they get less time. */
+const hintTimeoutMs = 1_500;
+
+/** False if nothing listens at the member's peer URLs, or if another cluster uses its host under another name. */
+export async function isStillThere(
+  { name, peerUrls }: KnownMember,
+  { peerTls, signal }: ProbePorts,
+): Promise<boolean> {
+  const responses = peerUrls.map(async (url) => {
+    if ((await probePort(url, hintTimeoutMs)) !== 'open') {
+      return false;
+    }
+    const cluster = await readPeerCluster(url, { tls: peerTls, timeoutMs: hintTimeoutMs, signal });
+    const listed = cluster?.members.find((each) => sharesUrl(each.peerUrls, peerUrls));
+    return !name || !listed?.name || listed.name === name;
+  });
+  return (await Promise.all(responses)).includes(true);
 }
 
 /** Returns the status at the first of these client URLs that responds. */

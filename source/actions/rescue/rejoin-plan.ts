@@ -23,6 +23,8 @@ import { formatSteps, runWhileStopped, startLines } from '../plans/recovery-step
 import { checkStopped, forcesNewCluster } from './host-checks.js';
 import type { LocalMember } from './local-member.js';
 import type { PlanFacts } from './plan-facts.js';
+import type { RejoinRelation } from './rejoin-relation.js';
+import { namesOf } from './rescue-checks.js';
 import { describeKept, describeSettings } from './rescue-plan.js';
 import { describeData } from './source-data.js';
 
@@ -41,8 +43,8 @@ export interface RejoinFacts extends PlanFacts {
   readonly ownData: Amount | undefined;
   /** The reason why the member's data cannot be used. Safe text. */
   readonly damage: string | undefined;
-  /** Whether the cluster has any of the member's first keys unchanged. Undefined when that was not checked. */
-  readonly sharesKeys: boolean | undefined;
+  readonly relation: RejoinRelation;
+  readonly allowsOtherCluster: boolean;
   readonly acceptsLoss: boolean;
 }
 
@@ -64,6 +66,7 @@ export function planRejoin(facts: RejoinFacts, step: DataStep): MaintenancePlan 
         checkStopped(situation, facts.isDryRun),
         ...checkCluster(facts, changes),
         ...checkData(facts),
+        ...checkOtherSide(facts),
         ...facts.diskChecks,
       ];
   const voters = formatList(
@@ -122,11 +125,14 @@ function describeOwnData(facts: RejoinFacts): string {
 function isListedWithItsData(facts: RejoinFacts): boolean {
   const { situation, evidence, damage, acceptsLoss, ownData, clusterData } = facts;
   const { stored } = situation.member;
+  const { otherCluster, divergence } = facts.relation;
   const isSame =
-    stored?.clusterId === evidence.clusterId && evidence.members.some(({ id }) => id === stored?.memberId);
+    (otherCluster ?? divergence) === undefined &&
+    stored?.clusterId === evidence.clusterId &&
+    evidence.members.some(({ id }) => id === stored?.memberId);
   const isAhead = !situation.isInUse && (ownData?.revision ?? 0) > clusterData.revision;
   return (
-    findListed(evidence, situation.member)?.status.known === true ||
+    (otherCluster === undefined && findListed(evidence, situation.member)?.status.known === true) ||
     (isSame && damage === undefined && !isAhead && !acceptsLoss)
   );
 }
@@ -184,6 +190,9 @@ function checkData(facts: RejoinFacts): readonly PlanCheck[] {
         ),
       ]
     : [];
+  if (facts.relation.otherCluster !== undefined) {
+    return [...forced, checkOtherCluster(facts)];
+  }
   if (!hasData(facts)) {
     return [
       ...forced,
@@ -197,9 +206,7 @@ function checkData(facts: RejoinFacts): readonly PlanCheck[] {
   if (loss === undefined) {
     return [
       ...forced,
-      passCheck(
-        'revision and number of keys show no writes that only this member has; the keys were not compared',
-      ),
+      passCheck('no writes were found that only this member has; not all keys were compared'),
     ];
   }
   const advice =
@@ -210,8 +217,34 @@ function checkData(facts: RejoinFacts): readonly PlanCheck[] {
   return [...forced, acceptsLoss || isChosen ? cautionCheck(loss) : failCheck(`${loss}. ${advice}`)];
 }
 
+function checkOtherCluster({ relation, situation, allowsOtherCluster, acceptsLoss }: RejoinFacts): PlanCheck {
+  const { otherCluster, hasKnownMember } = relation;
+  const text = `${situation.own.label} ${otherCluster}`;
+  const advice = hasKnownMember
+    ? 'One of the two may have been bootstrapped by accident. To give up the data of this member'
+    : 'Check PEER_URL, --endpoints, ETCDCTL_ENDPOINTS and the context. To join anyway';
+  // A cluster on this host's own peers is not a mistaken address, so only the loss is left to accept.
+  return allowsOtherCluster || (acceptsLoss && hasKnownMember)
+    ? cautionCheck(text)
+    : failCheck(`${text}. ${advice}, add --allow-other-cluster`);
+}
+
+function checkOtherSide({ situation, evidence }: RejoinFacts): readonly PlanCheck[] {
+  const left = situation.others.filter(
+    ({ member, clusterId, hasLeader }) =>
+      hasLeader && member.isHint !== true && clusterId !== evidence.clusterId,
+  );
+  return left.length === 0
+    ? []
+    : [
+        cautionCheck(
+          `a second cluster may still take writes on ${namesOf(left)}: stop etcd there, and rejoin there, too`,
+        ),
+      ];
+}
+
 function describeLoss(
-  { clusterData, evidence, sharesKeys, situation }: RejoinFacts,
+  { clusterData, evidence, relation, situation }: RejoinFacts,
   data: Amount,
 ): string | undefined {
   // A partial salvage has a revision above all that it may have had, and its first keys may be long out of date.
@@ -219,10 +252,14 @@ function describeLoss(
   const own = isPartial ? { ...data, revision: situation.member.stored?.revision ?? 0 } : data;
   const isOther = situation.member.stored?.clusterId !== evidence.clusterId;
   const rescued = isOther ? findRescuedRevision(evidence.clusterId) : undefined;
+  if (rescued !== undefined && own.revision > rescued) {
+    return `the cluster was rescued from data up to revision ${formatNumber(rescued)}, and this member has later writes, up to ${formatNumber(own.revision)}`;
+  }
+  if (relation.divergence !== undefined) {
+    return `this member has writes that the cluster lacks (${relation.divergence})`;
+  }
   if (rescued !== undefined) {
-    return own.revision > rescued
-      ? `the cluster was rescued from data up to revision ${formatNumber(rescued)}, and this member has later writes, up to ${formatNumber(own.revision)}`
-      : undefined;
+    return undefined;
   }
   const accident = 'so that cluster may have been bootstrapped by accident';
   if (
@@ -231,8 +268,8 @@ function describeLoss(
   ) {
     return `this member has ${describeAmount(own)}, more than the cluster, ${accident}`;
   }
-  return sharesKeys === false && !isPartial
-    ? `the cluster has none of this member's first keys, ${accident}`
+  return relation.isUnproven && !isPartial
+    ? `the cluster has none of this member's sampled writes, ${accident}`
     : undefined;
 }
 

@@ -42,8 +42,12 @@ export function findObstacle(situation: Situation, source: RescueSource): Obstac
     ({ clusterId }) => ownCluster !== undefined && (clusterId ?? ownCluster) !== ownCluster,
   );
   if (foreign !== undefined) {
+    const override =
+      foreign.member.isHint === true
+        ? '. If that host has left this cluster permanently, add --allow-other-cluster'
+        : '';
     return {
-      text: `${foreign.label} runs in another cluster (${hexId(foreign.clusterId ?? 0n)})${atRevision(foreign)}, and there must never be two: join that one, or stop it if it was bootstrapped by accident`,
+      text: `${foreign.label} runs in another cluster (${hexId(foreign.clusterId ?? 0n)})${atRevision(foreign)}, and there must never be two: join that one, or stop it if it was bootstrapped by accident${override}`,
       command: 'rejoin',
     };
   }

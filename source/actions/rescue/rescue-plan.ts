@@ -45,16 +45,18 @@ export function planRescue(facts: RescueFacts, step: DataStep): MaintenancePlan 
   const salvage = obstacle === undefined ? facts.source?.salvage : undefined;
   const hasNoDamage =
     obstacle === undefined && !facts.goesBack && facts.source !== undefined && salvage === undefined;
+  const origin = facts.origin === undefined ? [] : [facts.origin.check];
   const checks =
     obstacle === undefined
       ? [
           checkStopped(situation, facts.isDryRun),
+          ...origin,
           ...checkOthers(situation),
           ...checkSource(facts),
           ...checkSalvage(facts),
           ...facts.diskChecks,
         ]
-      : [failCheck(obstacle.text)];
+      : [...failedChecks(origin), failCheck(obstacle.text)];
   return {
     action: 'rescue',
     title: `Rescue ${own.label} as a new cluster of one`,
@@ -153,10 +155,18 @@ function describeUndo({ directories: { data, wal }, stored, damage }: LocalMembe
   );
 }
 
-function checkSource({ situation, goesBack, rebuilt, source, ownData }: RescueFacts): readonly PlanCheck[] {
+function checkSource({
+  situation,
+  origin,
+  goesBack,
+  rebuilt,
+  source,
+  ownData,
+}: RescueFacts): readonly PlanCheck[] {
   const { member, others } = situation;
   const soundRevision = isDamaged(ownData) ? 0 : (factsOf(ownData)?.revision ?? 0);
-  const isOlder = goesBack && source !== undefined && soundRevision > source.revision;
+  const isOlder =
+    goesBack && origin?.isOtherCluster !== true && source !== undefined && soundRevision > source.revision;
   return [
     ...(isOlder
       ? [
@@ -192,12 +202,18 @@ function checkSource({ situation, goesBack, rebuilt, source, ownData }: RescueFa
 
 function describeAfterwards({
   situation: { member, others },
-  rebuilt,
+  goesBack,
+  origin,
 }: RescueFacts): readonly ProcedureStep[] {
+  // The operator has confirmed here what the other members give up.
+  const flags = [
+    ...(goesBack ? ['--accept-loss'] : []),
+    ...(origin?.isOtherCluster === true ? ['--allow-other-cluster'] : []),
+  ];
   return [
     { text: 'Here: start etcd, unless it runs by now', lines: startLines(member.etcd) },
     ...others.map(({ label, member: other }) =>
-      describeRejoining({ ...other, label }, member.peerUrls, rebuilt !== undefined),
+      describeRejoining({ ...other, label }, member.peerUrls, flags),
     ),
   ];
 }
@@ -205,9 +221,13 @@ function describeAfterwards({
 function describeInstead({
   situation,
   obstacle,
+  origin,
   again,
   commandFlags,
 }: RescueFacts): readonly ProcedureStep[] {
+  if (origin?.check.result === 'failed') {
+    return [];
+  }
   if (obstacle?.on !== undefined) {
     return [
       {

@@ -7,16 +7,29 @@ import { findMember } from '../../etcd/connect/discovery/discover.js';
 import { machineHostFiles } from '../../etcd/connect/discovery/host-files.js';
 import type { KnownMember } from '../../etcd/distributions/known-members.js';
 import { isManagedByDistribution } from '../../etcd/distributions/procedures/procedure.js';
+import { compareClusters } from '../../etcd/identity/compare-clusters.js';
+import type { MemberIdentity } from '../../etcd/identity/compare-members.js';
+import { readRescues } from '../../etcd/identity/rescue-record.js';
 import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
 import { collectEvidence } from '../../triage/collect/evidence.js';
 import { addHostReport, type ReadHost } from '../../triage/collect/host-report.js';
 import type { CommandFlags } from '../../triage/etcd/typed-command.js';
-import { sharesUrl } from '../../triage/host/merge-members.js';
+import { readMembersBeforeRescue } from '../../triage/host/former-members.js';
+import { readKnownMembers } from '../../triage/host/known-members.js';
+import { listConfigured, sharesUrl } from '../../triage/host/merge-members.js';
 import { readPeerTls } from '../../triage/host/peer-port.js';
 import { isDatabaseLocked } from './data-in-use.js';
 import { RescueError } from './errors.js';
 import { findLocalMember, type LocalMember, type MemberOptions } from './local-member.js';
-import { isRunning, isSameMember, joinMembers, type ProbedMember, probeMember } from './probe-members.js';
+import {
+  type CandidateMember,
+  isRunning,
+  isSameMember,
+  isStillThere,
+  joinMembers,
+  type ProbedMember,
+  probeMember,
+} from './probe-members.js';
 
 export interface RescuePorts extends Task, Fetching {
   readonly client: EtcdClient;
@@ -76,40 +89,81 @@ export async function locateStoppedMember(ports: RescuePorts, options: MemberOpt
   return locateMember(ports, options);
 }
 
-/** Lists the members that the data, the cluster, this host's files and earlier runs name. */
+const toHint = ({ id, name, peerUrls }: MemberIdentity): CandidateMember => ({
+  id,
+  name,
+  peerUrls,
+  clientUrls: [],
+  isLearner: false,
+  isHint: true,
+});
+
+/** Lists the members that this host's data, configuration and earlier runs name. The connection has no part in it. */
+export async function listHostMembers(
+  { etcd, stored }: LocalMember,
+  ports: Pick<RescuePorts, 'environment'>,
+): Promise<readonly CandidateMember[]> {
+  const { environment } = ports;
+  const rescue = (await readRescues(environment)).find(({ clusterId }) => clusterId === stored?.clusterId);
+  const recorded = rescue?.previous.members.map(toHint) ?? [];
+  if (etcd === undefined) {
+    return joinMembers(stored?.members ?? [], recorded);
+  }
+  const host = openHost(ports);
+  const { members } = await readKnownMembers({ host, etcd, environment, canGuess: false });
+  const former = [...listConfigured(etcd), ...(await readMembersBeforeRescue(host, etcd))];
+  return joinMembers(stored?.members ?? [], members, recorded, former.map(toHint));
+}
+
+/**
+ * Adds the members of the connection's cluster to those that this host knows. A context or a variable may lead to any
+ * cluster, so its members count only if it is this host's, or if this host knows no cluster.
+ * @param keepsStrangers true to list the members of another cluster as hints
+ */
 export async function listKnownMembers(
   member: LocalMember,
   ports: RescuePorts,
-): Promise<readonly KnownMember[]> {
+  keepsStrangers = false,
+): Promise<readonly CandidateMember[]> {
   const { client, nowMs, signal, readHost } = ports;
   ports.onProgress('probing the members');
-  const { members } = await addHostReport(
+  const { members, clusterId } = await addHostReport(
     await collectEvidence(client, undefined, nowMs, signal),
     undefined,
     readHost,
   );
   signal.throwIfAborted();
+  const ofHost = await listHostMembers(member, ports);
   const stored = member.stored?.members ?? [];
-  // The connection may lead to another cluster than that of the directory which the operator has named.
+  const own = { clusterId: member.stored?.clusterId, members: stored };
   const isRelated =
-    member.etcd !== undefined ||
-    stored.length === 0 ||
-    members.some((each) => stored.some((known) => isSameMember(each, known)));
-  return joinMembers(stored, isRelated ? members : []);
+    (stored.length === 0 && ofHost.length <= 1) ||
+    members.some((each) => ofHost.some((known) => isSameMember(each, known))) ||
+    compareClusters(own, { clusterId, members }, []).relation === 'same';
+  return isRelated
+    ? joinMembers(stored, members, ofHost)
+    : joinMembers(ofHost, keepsStrangers ? members.map((each) => ({ ...each, isHint: true })) : []);
 }
 
-/** Adds the members of a snapshot, if it is of this member's cluster. Without data, nothing else may name them. */
-export const addSnapshotMembers = (
-  known: readonly KnownMember[],
-  listed: readonly KnownMember[],
+/** Adds the members of a snapshot. Without data, nothing else may name them. */
+export function addSnapshotMembers(
+  known: readonly CandidateMember[],
+  listed: readonly MemberIdentity[],
   { peerUrls }: LocalMember,
-): readonly KnownMember[] =>
-  listed.some((each) => sharesUrl(each.peerUrls, peerUrls)) ? joinMembers(known, listed) : known;
+): readonly CandidateMember[] {
+  const isHint = !listed.some((each) => sharesUrl(each.peerUrls, peerUrls));
+  const certain = known.filter((each) => each.isHint !== true);
+  return joinMembers(
+    certain,
+    listed.map((each) => ({ ...toHint(each), isHint })),
+    known,
+  );
+}
 
 /** Probes this host's member and all others at the same time. */
 export async function probeSituation(
   member: LocalMember,
-  known: readonly KnownMember[],
+  known: readonly CandidateMember[],
   ports: RescuePorts,
 ): Promise<Situation> {
   const { name, peerUrls, etcd, stored, directories } = member;
@@ -130,9 +184,18 @@ export async function probeSituation(
     isLearner: listed[0]?.isLearner === true,
   };
   const probePorts = { ...ports, peerTls: await readPeerTls(openHost(ports), etcd) };
+  const probeOther = async (each: CandidateMember) =>
+    each.isHint === true && !(await isStillThere(each, probePorts))
+      ? []
+      : [await probeMember(each, false, probePorts)];
   const [own, others] = await Promise.all([
     probeMember(self, true, probePorts),
-    Promise.all(known.filter((each) => !isOwn(each)).map((each) => probeMember(each, false, probePorts))),
+    Promise.all(known.filter((each) => !isOwn(each)).map(probeOther)),
   ]);
-  return { member, own, others, isInUse: isRunning(own) || (await isDatabaseLocked(directories)) };
+  return {
+    member,
+    own,
+    others: others.flat(),
+    isInUse: isRunning(own) || (await isDatabaseLocked(directories)),
+  };
 }

@@ -2,14 +2,13 @@
 
 import type { FileContents, LogOptions } from '../../../node-core/offline/open/file-contents.js';
 import type { Salvage } from '../../../node-core/offline/open/salvage.js';
-import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import type { KnownMember } from '../../etcd/distributions/known-members.js';
 import { isRegistryKey } from '../../kubernetes/codec/registry-key.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
 import { findObjectsRoot } from '../../kubernetes/objects/find-root.js';
-import { countKeys, everyKey } from '../../local/served-data.js';
+import { countKeys } from '../../local/served-data.js';
 import type { DataDirectories } from './swap.js';
 
 export interface DataFacts {
@@ -21,13 +20,9 @@ export interface DataFacts {
   /** Wall time in milliseconds. A copy may have the time of the copying. */
   readonly writtenMs: number;
   readonly members: readonly KnownMember[];
-  /** The first keys with their values. */
-  readonly sample: readonly KeyValue[];
   /** Undefined for sound data. */
   readonly salvage: Salvage | undefined;
 }
-
-const sampleSize = 50;
 
 /** All of the log counts: an entry that was not known to be committed here may have been acknowledged by the leader. */
 export const wholeLogOf = ({ wal }: DataDirectories): LogOptions => ({
@@ -50,7 +45,6 @@ export async function describeServed(
       (await findObjectsRoot(client, likelyRoots(undefined), signal)) !== undefined,
     writtenMs,
     salvage,
-    sample: (await client.kv.range({ ...everyKey, limit: sampleSize }, { signal })).kvs,
     members: members.map((member) => ({ ...member, id: undefined, clientUrls: [], isLearner: false })),
   };
 }

@@ -1,6 +1,7 @@
 import { findClusterToJoin, prepareRejoin } from '../../actions/rescue/prepare-rejoin.js';
 import type { Command, FlagSpec, Invocation } from '../shared/command.js';
 import { openClient } from '../shared/connection.js';
+import { otherClusterFlag } from '../shared/other-cluster-flag.js';
 import { withProgress } from '../shared/progress.js';
 import { repeatArguments } from '../shared/repeat-arguments.js';
 import { readPeerUrl } from './member.js';
@@ -12,7 +13,12 @@ const ownFlags: readonly FlagSpec[] = [
   {
     name: 'accept-loss',
     type: 'boolean',
-    description: 'join although this member has a higher revision or far more keys than the cluster',
+    description:
+      'join although this member has writes that the cluster lacks, as after a split brain; they stay only in the old data',
+  },
+  {
+    ...otherClusterFlag,
+    description: "join a cluster that is unrelated to this host's data and configuration",
   },
 ];
 
@@ -33,7 +39,7 @@ export const rejoinCommand: Command = {
     },
     {
       line: 'etcdscope rejoin https://10.0.0.1:2380',
-      does: 'the same on a host that knows no member of that cluster',
+      does: 'join the cluster of that member: on a host that knows none, or to choose a side of a split brain',
     },
   ],
   run: runRejoin,
@@ -45,6 +51,7 @@ function runRejoin(invocation: Invocation): Promise<number> {
     ...parseMemberFlags(invocation),
     peerUrl: operands[0] === undefined ? undefined : readPeerUrl(operands[0]),
     acceptsLoss: flags.has('accept-loss'),
+    allowsOtherCluster: flags.has(otherClusterFlag.name),
     isDryRun: flags.has('dry-run'),
     again: repeatArguments('rejoin', ownFlags, invocation),
   };

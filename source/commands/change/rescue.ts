@@ -5,6 +5,7 @@ import { identityFlag } from '../shared/file-flag.js';
 import { keyringFlags } from '../shared/keyring-flags.js';
 import { parseMomentFlags } from '../shared/moment-flags.js';
 import { parseCountFlag } from '../shared/numbers.js';
+import { otherClusterFlag } from '../shared/other-cluster-flag.js';
 import { withProgress } from '../shared/progress.js';
 import { repeatArguments } from '../shared/repeat-arguments.js';
 import { backupsFlag, guessesFlag } from '../shared/salvage-flags.js';
@@ -30,6 +31,7 @@ const ownFlags: readonly FlagSpec[] = [
   identityFlag,
   ...keyringFlags,
   guessesFlag,
+  otherClusterFlag,
   {
     name: 'list-keys',
     type: 'boolean',
@@ -93,6 +95,7 @@ async function runRescue(invocation: Invocation): Promise<number> {
     snapshot: operands[0],
     backups: parseTextFlag(flags, backupsFlag.name),
     includesGuesses: flags.has(guessesFlag.name),
+    allowsOtherCluster: flags.has(otherClusterFlag.name),
     listsKeys: flags.has('list-keys'),
     skipsHashCheck: flags.has('skip-hash-check'),
     bumpRevision: flags.has('bump-revision') ? parseCountFlag(flags, 'bump-revision', 0) : undefined,

@@ -10,14 +10,6 @@ import {
   claimForOwner,
   findOwnership,
 } from '../../actions/rescue/ownership.js';
-import { isRunning, memberAt } from '../../actions/rescue/probe-members.js';
-import { namesOf } from '../../actions/rescue/rescue-checks.js';
-import {
-  addSnapshotMembers,
-  listKnownMembers,
-  locateMember,
-  probeSituation,
-} from '../../actions/rescue/situation.js';
 import { listDirectories } from '../../actions/rescue/swap.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { findMember } from '../../etcd/connect/discovery/discover.js';
@@ -25,10 +17,8 @@ import type { HostFiles } from '../../etcd/connect/discovery/host-files.js';
 import { isLoopbackUrl } from '../../etcd/connect/endpoint.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import type { RestoreTarget } from '../../etcd/snapshots/restore-snapshot.js';
-import { createRescuePorts, withMemberClient } from '../change/stopped-member.js';
 import type { Invocation } from '../shared/command.js';
 import { openHost } from '../shared/host-knowledge.js';
-import { withProgress } from '../shared/progress.js';
 import { parseTextFlag } from '../shared/text-flag.js';
 
 /** This host's etcd. */
@@ -61,7 +51,6 @@ export interface FittedRestore {
 /**
  * A restore into the data directory of this host's member gets that member's log directory and owner.
  * @param peerUrlsBefore the peer URLs of the members in the snapshot
- * @throws Error if it would begin a second cluster next to one that may work
  */
 export async function fitToHost(
   given: RestoreTarget,
@@ -78,9 +67,6 @@ export async function fitToHost(
   }
   const { etcd, directories } = configured;
   const isAlone = given.member.peerUrls.size === 1;
-  if (isAlone) {
-    await requireNoQuorum(peerUrlsBefore, invocation);
-  }
   // With etcd's default token, a cluster that this member has founded would get its old id, and its old members.
   const needsToken = isAlone && !invocation.flags.has('initial-cluster-token');
   const member = needsToken ? { ...given.member, clusterToken: randomUUID() } : given.member;
@@ -141,25 +127,4 @@ function warnOfOtherSettings(
           `warning: this host's etcd has --wal-dir ${etcd.walDirectory}, whose old log does not fit this directory. etcdscope rescue SNAPSHOT replaces both`,
         ]),
   ].map(safeText);
-}
-
-/** A member that runs and does not say whether it has a leader may have one. */
-function requireNoQuorum(peerUrlsBefore: readonly string[], invocation: Invocation): Promise<void> {
-  const before = peerUrlsBefore.map(memberAt);
-  return withMemberClient(invocation, (client, connection) =>
-    withProgress(invocation.io, async (task) => {
-      const ports = createRescuePorts(client, connection, invocation, task);
-      const member = await locateMember(ports, {});
-      const known = addSnapshotMembers(await listKnownMembers(member, ports), before, member);
-      const { others } = await probeSituation(member, known, ports);
-      const working = others.filter(
-        (each) => each.hasLeader || (isRunning(each) && each.endpoint === undefined),
-      );
-      if (working.length > 0) {
-        throw new ExpectedError(
-          `etcd runs at ${namesOf(working)}, and this would begin a second cluster: have this member join with etcdscope rejoin, or stop the others first`,
-        );
-      }
-    }),
-  );
 }

@@ -12,18 +12,19 @@ import { linesText, write } from '../shared/output/write.js';
  * Says so when this host has data with later revisions than the snapshot, because the new cluster will lack them. On a
  * terminal, it asks whether to continue. Scripts continue.
  * @param revision that of the snapshot
+ * @returns true if it has asked
  * @throws Error when the response is no
  */
 export async function confirmOverLaterData(
   revision: number,
   dataDirectory: string,
   { io, flags }: Invocation,
-): Promise<void> {
+): Promise<boolean> {
   const path = resolve(dataDirectory);
   // A restore refuses a directory that is not empty, so there is nothing to ask.
   const later = (await isEmpty(path)) ? await findLaterData(path, revision, io.env) : [];
   if (later.length === 0) {
-    return;
+    return false;
   }
   const lines = [
     `This makes a new cluster with the data up to revision ${formatNumber(revision)}, in ${safeText(path)}.`,
@@ -36,12 +37,13 @@ export async function confirmOverLaterData(
   ];
   await write(io.stderr, linesText(lines));
   if (flags.has('yes') || io.stdin.isTTY !== true) {
-    return;
+    return false;
   }
   await requireYes(
     { question: 'Continue?', declined: 'not confirmed; nothing was restored', hasNoDefault: true },
     io,
   );
+  return true;
 }
 
 const isEmpty = (directory: string): Promise<boolean> =>

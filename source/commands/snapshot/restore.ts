@@ -20,6 +20,7 @@ import { findRestoreHost, fitToHost } from './host-settings.js';
 import { parseRestoredMember } from './initial-cluster.js';
 import { confirmOverLaterData } from './later-data.js';
 import { toReadableError, withSnapshot } from './open-snapshot.js';
+import { checkRestoreOnHost } from './restore-checks.js';
 
 /** `snapshot restore FILE`: creates a data directory that etcd starts with. The flags are etcdutl's. */
 export async function runRestore(invocation: Invocation, path: string): Promise<number> {
@@ -39,9 +40,14 @@ export async function runRestore(invocation: Invocation, path: string): Promise<
   }
   const { restored, target } = await withSnapshot(path, invocation, async (file) => {
     const { revision, peerUrls } = await readSnapshotFacts(file);
+    const check = async () =>
+      host.configured === undefined ? [] : checkRestoreOnHost(file, given, invocation);
+    const warnings = await check();
     const fitted = await fitToHost(given, host, peerUrls, invocation);
-    await write(io.stderr, linesText(fitted.notes));
-    await confirmOverLaterData(revision, given.dataDirectory, invocation);
+    await write(io.stderr, linesText([...fitted.notes, ...warnings]));
+    if (await confirmOverLaterData(revision, given.dataDirectory, invocation)) {
+      await check();
+    }
     const result = await withProgress(io, (task) => restoreSnapshot(file, fitted.target, task));
     await fitted.finish();
     return { restored: result, target: fitted.target };

@@ -2,6 +2,7 @@ import { type Command, type Invocation, UsageError } from '../shared/command.js'
 import { fileFlag, identityFlag } from '../shared/file-flag.js';
 import { findAction } from '../shared/find-action.js';
 import { keyringFlags } from '../shared/keyring-flags.js';
+import { otherClusterFlag } from '../shared/other-cluster-flag.js';
 import { formatFlag } from '../shared/output/format.js';
 import { backupsFlag } from '../shared/salvage-flags.js';
 
@@ -129,6 +130,11 @@ export const snapshotCommand: Command = {
       placeholder: 'N',
       actions: ['restore'],
       description: 'raise the revision by N, above all that clients have seen; needs --mark-compacted',
+    },
+    {
+      ...otherClusterFlag,
+      actions: ['restore'],
+      description: "restore a backup of another cluster into the data directory of this host's member",
     },
     {
       name: 'mark-compacted',

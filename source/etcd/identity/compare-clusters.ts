@@ -49,6 +49,8 @@ export interface Comparison {
   readonly reason: string;
   /** Set if a rescue separates them: the last revision that both can have in common. */
   readonly rescuedRevision?: number;
+  /** Set for `diverged` if both have written since the fork: the lowest revision at which a difference was found. */
+  readonly conflictRevision?: number;
 }
 
 interface Evidence extends HistoryOverlap, MemberOverlap {
@@ -85,6 +87,7 @@ export function compareClusters(
       ? {
           relation: 'diverged',
           reason: `they have a common past, but ${differ}`,
+          conflictRevision,
           ...(rescued !== undefined && { rescuedRevision: rescued }),
         }
       : { relation: 'unrelated', reason: `${differ}, and no common past was found` };

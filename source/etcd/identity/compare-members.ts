@@ -19,6 +19,8 @@ export interface MemberOverlap {
   readonly sharesPeerUrl: boolean;
   /** True if a side has only loopback peer URLs. Any host can have those, and the ids that etcd derives from them. */
   readonly isGeneric: boolean;
+  /** True if both have etcd's default peer URL. */
+  readonly hasDefaultUrl: boolean;
 }
 
 export function compareMembers(one: Membership, other: Membership): MemberOverlap {
@@ -30,6 +32,9 @@ export function compareMembers(one: Membership, other: Membership): MemberOverla
     sharesId: shares(listIds),
     sharesName: shares(listNames),
     sharesPeerUrl: shares(listAddresses),
+    hasDefaultUrl: shares((side) =>
+      listAddresses(side).filter((each) => /^(localhost|127\.0\.0\.1):2380$/u.test(each)),
+    ),
     isGeneric: known.length === 0 || known.some((side) => listAddresses(side).every(isLoopback)),
   };
 }

@@ -62,7 +62,7 @@ export interface HistoryOverlap {
 }
 
 /** Two installations of one application, such as Kubernetes, can begin with a few identical writes. */
-const bootstrap = { revisionsMax: 16, repeatedKeysMin: 8 };
+export const bootstrap = { revisionsMax: 16, repeatedKeysMin: 8 };
 
 export function compareHistories(one: HistorySample, other: HistorySample): HistoryOverlap {
   const othersByKey = Map.groupBy(other.puts, ({ key }) => key);

@@ -1,0 +1,100 @@
+/** Checks that a backup which is to replace the data of this host's member is of that member's cluster. */
+
+import { basename } from 'node:path';
+import { safeText } from '../../base/text/safe-text.js';
+import { isLoopbackUrl } from '../../etcd/connect/endpoint.js';
+import { type ClusterIdentity, compareClusters, type Rescue } from '../../etcd/identity/compare-clusters.js';
+import { compareMembers, type MemberIdentity } from '../../etcd/identity/compare-members.js';
+import { explainOtherCluster } from '../../etcd/identity/other-cluster.js';
+import { readRescues } from '../../etcd/identity/rescue-record.js';
+import { readSnapshotIdentity } from '../../etcd/identity/snapshot-identity.js';
+import { parseBackupName } from '../../etcd/snapshots/backup-name.js';
+import type { SnapshotFile } from '../../etcd/snapshots/snapshot-file.js';
+import { responseTimeoutMs } from '../../triage/collect/status.js';
+import { formatList } from '../../triage/etcd/responding-members.js';
+import { sharesUrl } from '../../triage/host/merge-members.js';
+import { probePort } from '../../triage/host/peer-port.js';
+import type { PlanCheck } from '../plans/plan.js';
+import { cautionCheck, failCheck, passCheck } from '../plans/plan-checks.js';
+import type { LocalMember } from './local-member.js';
+import type { OwnDataReader } from './own-data.js';
+import { readKeptIdentities, readOwnIdentity } from './own-identity.js';
+import type { RescuePorts } from './situation.js';
+
+export const readBackupIdentity = async (file: SnapshotFile): Promise<ClusterIdentity> => ({
+  ...(await readSnapshotIdentity(file)),
+  clusterId: parseBackupName(basename(file.path))?.clusterId,
+});
+
+export interface BackupOrigin {
+  readonly check: PlanCheck;
+  readonly isOtherCluster: boolean;
+  /** The members in the backup that must not run. Those of another cluster may. */
+  readonly members: readonly MemberIdentity[];
+}
+
+interface Destination {
+  readonly member: LocalMember;
+  readonly reader?: OwnDataReader;
+  readonly allowsOtherCluster: boolean;
+}
+
+export async function checkBackupOrigin(
+  backup: ClusterIdentity,
+  { member, reader, allowsOtherCluster }: Destination,
+  ports: RescuePorts,
+): Promise<BackupOrigin> {
+  const rescues = await readRescues(ports.environment);
+  const current = await readOwnIdentity(member, reader, backup, ports);
+  const kept = current.history === undefined ? await readKeptIdentities(member, backup) : [];
+  const own =
+    kept.find((each) => explainOtherCluster(backup, each, rescues) === undefined) ?? kept[0] ?? current;
+  const other = explainOtherCluster(backup, own, rescues);
+  const isElsewhere = !compareMembers(backup, current).sharesPeerUrl;
+  const members = isElsewhere && (allowsOtherCluster || other !== undefined) ? [] : (backup.members ?? []);
+  if (other === undefined) {
+    return { check: describeRelation(backup, own, rescues), isOtherCluster: false, members };
+  }
+  const running = (await isAnyRunning(backup, member, ports)) ? ', and etcd still runs there' : '';
+  const text = `the backup ${other}. It was saved from ${describeMembers(backup)}${running}`;
+  const check = allowsOtherCluster
+    ? cautionCheck(text)
+    : failCheck(`${text}. Name a backup of this host's cluster, or add --allow-other-cluster`);
+  return { check, isOtherCluster: true, members };
+}
+
+function describeRelation(
+  backup: ClusterIdentity,
+  own: ClusterIdentity,
+  rescues: readonly Rescue[],
+): PlanCheck {
+  const { relation, reason, conflictRevision } = compareClusters(backup, own, rescues);
+  const saved = `the backup was saved from ${describeMembers(backup)}`;
+  if (own.history === undefined) {
+    return cautionCheck(`${saved}; this host has no data to compare it with`);
+  }
+  if (relation === 'unknown' || conflictRevision !== undefined) {
+    return cautionCheck(`${saved}, and was compared with this host's data: ${reason}`);
+  }
+  return compareMembers(backup, own).sharesPeerUrl
+    ? passCheck("the backup is of this host's cluster: members and sampled history agree")
+    : cautionCheck(
+        `${saved}, which this host does not know, but its sampled history agrees with this host's data`,
+      );
+}
+
+const describeMembers = ({ members = [] }: ClusterIdentity): string =>
+  formatList(members.map(({ name, peerUrls }) => safeText(`${name} at ${peerUrls.join()}`.trim()))) ||
+  'unknown members';
+
+/** Only opens connections: another cluster must not get this one's credentials. */
+async function isAnyRunning(
+  { members = [] }: ClusterIdentity,
+  own: LocalMember,
+  { client }: RescuePorts,
+): Promise<boolean> {
+  const urls = members
+    .flatMap(({ peerUrls }) => peerUrls)
+    .filter((url) => !isLoopbackUrl(url) && !sharesUrl([url], own.peerUrls));
+  return (await Promise.all(urls.map((url) => probePort(url, responseTimeoutMs(client))))).includes('open');
+}

@@ -1,0 +1,58 @@
+/** Reads the identity of the cluster that this host's member belongs to, from this host's files only. */
+
+import { join } from 'node:path';
+import { machineHostFiles } from '../../etcd/connect/discovery/host-files.js';
+import type { ClusterIdentity } from '../../etcd/identity/compare-clusters.js';
+import { compareMembers } from '../../etcd/identity/compare-members.js';
+import { readSnapshotIdentity } from '../../etcd/identity/snapshot-identity.js';
+import { expandPlace } from '../../triage/host/older-data.js';
+import { withFile } from '../../triage/host/stored/read-file.js';
+import type { LocalMember } from './local-member.js';
+import type { OwnDataReader } from './own-data.js';
+import { listHostMembers, type RescuePorts } from './situation.js';
+
+/**
+ * Has no history if the member has no data that can be read.
+ * @param reader has the writes that are only in the WAL, too
+ * @param against the identity that the result will be compared with
+ */
+export async function readOwnIdentity(
+  member: LocalMember,
+  reader: OwnDataReader | undefined,
+  against: ClusterIdentity | undefined,
+  ports: RescuePorts,
+): Promise<ClusterIdentity> {
+  const database = await readDatabaseIdentity(member.directories.data, against);
+  const data = (await reader?.readIdentity(against, ports.signal)) ?? database;
+  const members = await listHostMembers(member, ports);
+  const isDescribed = member.etcd !== undefined || members.length > 0;
+  return {
+    clusterId: member.stored?.clusterId,
+    members: isDescribed ? [...members, { name: member.name, peerUrls: member.peerUrls }] : [],
+    removedMemberIds: database?.removedMemberIds,
+    revision: data?.revision,
+    history: data?.revision === 1 ? undefined : data?.history,
+  };
+}
+
+/** Reads this member's data that was moved aside: by a rescue, a rejoin, or the operator before a restore. */
+export async function readKeptIdentities(
+  { directories: { data }, name, peerUrls }: LocalMember,
+  against: ClusterIdentity,
+): Promise<readonly ClusterIdentity[]> {
+  const places = [`${data}*`, `${data}/before-*`].map((place) => expandPlace(machineHostFiles('/'), place));
+  const found = (await Promise.all(places))
+    .flat()
+    .map((directory) => readDatabaseIdentity(directory, against));
+  return (await Promise.all(found))
+    .filter((each) => each !== undefined)
+    .filter(
+      (each) => each.revision !== 1 && compareMembers(each, { members: [{ name, peerUrls }] }).sharesPeerUrl,
+    );
+}
+
+/** Undefined for a database that is missing or damaged. */
+const readDatabaseIdentity = (directory: string, against: ClusterIdentity | undefined) =>
+  withFile(join(directory, 'member', 'snap', 'db'), (database) =>
+    readSnapshotIdentity({ database }, against),
+  ).catch(() => undefined);

@@ -1,0 +1,53 @@
+/** Compares the data of this host's member with the cluster that it is to join. */
+
+import { type ClusterIdentity, compareClusters, type Rescue } from '../../etcd/identity/compare-clusters.js';
+import { compareMembers } from '../../etcd/identity/compare-members.js';
+import { explainOtherCluster } from '../../etcd/identity/other-cluster.js';
+import { findRescuedRevision } from '../../etcd/identity/rescued-cluster.js';
+import { sharesUrl } from '../../triage/host/merge-members.js';
+import type { LocalMember } from './local-member.js';
+
+/** The texts are clauses of safe text. */
+export interface RejoinRelation {
+  /** Set if the member is of another cluster. */
+  readonly otherCluster: string | undefined;
+  /** Set if the member has writes that the cluster lacks. */
+  readonly divergence: string | undefined;
+  /** True if both histories were sampled, and nothing connects them. */
+  readonly isUnproven: boolean;
+  /** True if the cluster has a member that this host's files name. */
+  readonly hasKnownMember: boolean;
+}
+
+interface Sides {
+  readonly member: LocalMember;
+  readonly own: ClusterIdentity;
+  readonly cluster: ClusterIdentity;
+  /** True if the operator has typed a peer URL of the cluster. */
+  readonly isNamed: boolean;
+  readonly isDamaged: boolean;
+}
+
+export function relateToCluster(
+  { member, own, cluster, isNamed, isDamaged }: Sides,
+  rescues: readonly Rescue[],
+): RejoinRelation {
+  const { relation, reason, conflictRevision } = compareClusters(own, cluster, rescues);
+  const knowsNoCluster =
+    own.history === undefined &&
+    (own.members ?? []).every(({ peerUrls }) => sharesUrl(peerUrls, member.peerUrls));
+  // A rescue on a new host makes a cluster without any of the old members.
+  const mayBeRescued = relation !== 'unrelated' && findRescuedRevision(cluster.clusterId) !== undefined;
+  // Within one cluster, the end of a WAL may have entries that were never committed, and damage may change a value.
+  const isCommitted =
+    Math.min(conflictRevision ?? Infinity, own.revision ?? 0) <= (member.stored?.revision ?? 0);
+  const isCertain = own.clusterId !== cluster.clusterId || (isCommitted && !isDamaged);
+  return {
+    otherCluster:
+      isNamed && (knowsNoCluster || mayBeRescued) ? undefined : explainOtherCluster(own, cluster, rescues),
+    divergence: relation === 'diverged' && isCertain ? reason : undefined,
+    isUnproven:
+      relation === 'unknown' && (own.history?.puts.length ?? 0) > 0 && cluster.history !== undefined,
+    hasKnownMember: compareMembers(own, cluster).sharesPeerUrl,
+  };
+}

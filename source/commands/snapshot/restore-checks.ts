@@ -1,0 +1,64 @@
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { checkBackupOrigin, readBackupIdentity } from '../../actions/rescue/backup-origin.js';
+import { isRunning } from '../../actions/rescue/probe-members.js';
+import { namesOf } from '../../actions/rescue/rescue-checks.js';
+import {
+  addSnapshotMembers,
+  listKnownMembers,
+  locateMember,
+  probeSituation,
+} from '../../actions/rescue/situation.js';
+import type { RestoreTarget } from '../../etcd/snapshots/restore-snapshot.js';
+import type { SnapshotFile } from '../../etcd/snapshots/snapshot-file.js';
+import { sharesUrl } from '../../triage/host/merge-members.js';
+import { createRescuePorts, withMemberClient } from '../change/stopped-member.js';
+import type { Invocation } from '../shared/command.js';
+import { otherClusterFlag } from '../shared/other-cluster-flag.js';
+import { withProgress } from '../shared/progress.js';
+
+/**
+ * Checks a restore into the data directory of this host's member.
+ * @returns warnings, as safe text
+ * @throws ExpectedError if the snapshot is of another cluster, or the restore would begin a second cluster
+ */
+export function checkRestoreOnHost(
+  file: SnapshotFile,
+  target: RestoreTarget,
+  invocation: Invocation,
+): Promise<readonly string[]> {
+  const allowsOtherCluster = invocation.flags.has(otherClusterFlag.name);
+  const restoredUrls = [...target.member.peerUrls.values()].flat();
+  return withMemberClient(invocation, (client, connection) =>
+    withProgress(invocation.io, async (task) => {
+      const ports = createRescuePorts(client, connection, invocation, task);
+      const member = await locateMember(ports, {});
+      const { check, members } = await checkBackupOrigin(
+        await readBackupIdentity(file),
+        { member, allowsOtherCluster },
+        ports,
+      );
+      if (check.result === 'failed') {
+        throw new ExpectedError(`nothing was restored: ${check.text}`);
+      }
+      const known = addSnapshotMembers(await listKnownMembers(member, ports), members, member);
+      const { others } = await probeSituation(member, known, ports);
+      // A member that runs and does not say whether it has a leader may have one.
+      const working = others.filter(
+        (each) => each.hasLeader || (isRunning(each) && each.endpoint === undefined),
+      );
+      const runs = `etcd runs at ${namesOf(working)}`;
+      // Members of the new cluster may have been restored and started already.
+      if (working.some((each) => !sharesUrl(each.member.peerUrls, restoredUrls))) {
+        throw new ExpectedError(
+          `${runs}, and this would begin a second cluster: have this member join with etcdscope rejoin, or stop the others first`,
+        );
+      }
+      return [
+        ...(check.result === 'passed' ? [] : [`warning: ${check.text}`]),
+        ...(working.length === 0
+          ? []
+          : [`warning: ${runs}. Do not start this member until the same snapshot is restored there`]),
+      ];
+    }),
+  );
+}

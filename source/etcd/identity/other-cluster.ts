@@ -1,0 +1,36 @@
+import { type ClusterIdentity, compareClusters, type Rescue } from './compare-clusters.js';
+import { compareMembers } from './compare-members.js';
+import { bootstrap } from './history-sample.js';
+
+/**
+ * Decides whether data may go into a cluster without `--allow-other-cluster`.
+ * @param data a backup, or the data of a member that is to join
+ * @returns undefined if it may, or else a predicate such as "is of another cluster (their histories differ…)"
+ */
+export function explainOtherCluster(
+  data: ClusterIdentity,
+  cluster: ClusterIdentity,
+  rescues: readonly Rescue[],
+): string | undefined {
+  const { relation, reason, rescuedRevision, conflictRevision } = compareClusters(data, cluster, rescues);
+  const { isKnown, sharesId, sharesName, sharesPeerUrl, hasDefaultUrl } = compareMembers(data, cluster);
+  const isSamePlace =
+    sharesId || sharesPeerUrl || (data.clusterId !== undefined && data.clusterId === cluster.clusterId);
+  const suspicion = `seems to be of another cluster (${reason})`;
+  switch (relation) {
+    case 'same':
+    case 'ancestor':
+      return undefined;
+    case 'unrelated':
+      return `is of another cluster (${reason})`;
+    case 'diverged': {
+      // A cluster diverges from its own backups when it is restored. So does a clone on other hosts, such as staging.
+      const mayBeTwin =
+        hasDefaultUrl && rescuedRevision === undefined && (conflictRevision ?? 0) <= bootstrap.revisionsMax;
+      return conflictRevision === undefined || (isSamePlace && !mayBeTwin) ? undefined : suspicion;
+    }
+    case 'unknown':
+      // A host without data that replaces a lost one often has only its name.
+      return !isKnown || isSamePlace || (sharesName && cluster.history === undefined) ? undefined : suspicion;
+  }
+}
