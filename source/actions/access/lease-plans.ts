@@ -6,6 +6,8 @@ import { parseLockKey } from '../../keyspace/leases/locks.js';
 import { formatSeconds, type Lease, readLease } from '../../keyspace/leases/read-lease.js';
 import { type ProbeOptions, RegistryProbe } from '../../kubernetes/objects/registry-probe.js';
 import type { AccessStep } from '../plans/access-step.js';
+import { createKeys } from '../plans/effects/effect.js';
+import { measureWrite, noWrites, sumVolumes } from '../plans/effects/write-volume.js';
 import { refusePlan } from '../plans/plan.js';
 import { cautionCheck } from '../plans/plan-checks.js';
 import type { LeaseChange } from './change.js';
@@ -42,7 +44,15 @@ function draftGrant(ttl: number, { client }: DraftContext): Drafted {
     ],
     undo: 'Revoke the lease, or let it expire.',
     words: ['lease', 'grant', String(ttl)],
-    steps: [{ kind: 'change-access', action: 'grant-lease', details: { ttl_seconds: ttl }, perform }],
+    steps: [
+      {
+        kind: 'change-access',
+        action: 'grant-lease',
+        effects: [createKeys(noWrites)],
+        details: { ttl_seconds: ttl },
+        perform,
+      },
+    ],
   };
 }
 
@@ -66,7 +76,15 @@ function draftRenewal(lease: Lease, isRepeated: boolean, { client }: DraftContex
       : [],
     undo: 'The lease expires after its TTL unless it is renewed again.',
     words: ['lease', 'keep-alive', ...(isRepeated ? [] : ['--once']), name],
-    steps: [{ kind: 'change-access', action: 'renew-lease', details: { lease: name }, perform }],
+    steps: [
+      {
+        kind: 'change-access',
+        action: 'renew-lease',
+        effects: [{ kind: 'proposes' }],
+        details: { lease: name },
+        perform,
+      },
+    ],
   };
 }
 
@@ -91,6 +109,7 @@ async function draftRevocation(lease: Lease, bypasses: boolean, context: DraftCo
     );
   }
   const named = keys.slice(0, namedKeysMax).map(keyText);
+  const volume = sumVolumes(keys.map((key) => measureWrite(key, 0, 0)));
   const more = keyCount - named.length;
   return {
     kind: 'draft',
@@ -108,12 +127,13 @@ async function draftRevocation(lease: Lease, bypasses: boolean, context: DraftCo
         ? [cautionCheck('the owner loses its place in a lock or election, and may work on without noticing')]
         : []),
     ],
-    undo: `The lease cannot be restored.${keyCount === 0 ? '' : ' Until the next compaction, undelete brings its keys back without a lease.'}`,
+    undo: `The lease cannot be restored.${keyCount === 0 ? '' : ' Until the next compaction, undelete --drop-leases brings its keys back without a lease.'}`,
     words: ['lease', 'revoke', name],
     steps: [
       {
         kind: 'change-access',
         action: 'revoke-lease',
+        effects: [{ kind: 'deletes-keys', volume, leases: [], wayBack: 'none' }],
         details: { lease: name, count: keyCount, keys: named.join(' ') },
         perform: () => revoke(lease, context),
       },

@@ -4,7 +4,6 @@ import { isDenied } from '../../etcd/client/read-failure.js';
 import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
 import { confirmationFor } from '../plans/confirmation.js';
 import { type PlanResult, refusePlan } from '../plans/plan.js';
-import { checkAccessChange } from '../plans/plan-checks.js';
 import { collectPlanEvidence, type PlanningPorts } from '../prepare/prepare-plan.js';
 import { AccountReader } from './accounts.js';
 import { draftAuthChange } from './auth-plans.js';
@@ -40,9 +39,10 @@ export async function prepareAccessChange(
       ...plan,
       action: change.kind,
       sameAs: isTyped ? [{ program: 'etcdctl', words }] : [],
-      checks: [...checkAccessChange(evidence, change.kind), ...checks],
+      checks,
       confirmation: confirmationFor(contextName, evidence),
       clusterId: evidence.clusterId,
+      evidence,
     },
   };
 }

@@ -2,11 +2,12 @@ import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { byteSize, formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { describeMissingMembers, findRespondingMembers } from '../../triage/etcd/responding-members.js';
+import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
 import { confirmationFor } from '../plans/confirmation.js';
+import type { KeysEffect } from '../plans/effects/effect.js';
+import type { WriteVolume } from '../plans/effects/write-volume.js';
 import { type CopyStep, type PlanCheck, type PlanResult, refusePlan } from '../plans/plan.js';
-import { cautionCheck, checkWrite, failCheck, passCheck } from '../plans/plan-checks.js';
-import { checkQuotaRoom } from '../plans/quota-room.js';
+import { cautionCheck, failCheck, passCheck } from '../plans/plan-checks.js';
 import { markName } from './copy-mark.js';
 import { describeWayBack, type LostSource } from './lost-source.js';
 import type { TargetState } from './target-state.js';
@@ -21,6 +22,8 @@ export interface CopyFacts extends LostSource {
   readonly keys: number;
   /** Keys and values, estimated from a sample. */
   readonly bytes: number;
+  /** The space that all keys of the source need. */
+  readonly volume: WriteVolume;
   readonly revision: number;
   /** True when an API server keeps its objects there. */
   readonly isKubernetes: boolean;
@@ -33,7 +36,7 @@ export interface CopyFacts extends LostSource {
 }
 
 /** Plans to copy keys to another cluster. */
-export function planCopy(facts: CopyFacts, copy: CopyStep['copy']): PlanResult {
+export function planCopy(facts: CopyFacts, perform: CopyStep['perform']): PlanResult {
   const { evidence, targetName, sourceName, sourceClusterId, keys } = facts;
   if (evidence.clusterId === undefined) {
     return refusePlan(describeMissingMembers(evidence));
@@ -51,13 +54,9 @@ export function planCopy(facts: CopyFacts, copy: CopyStep['copy']): PlanResult {
       happens: describeEffects(facts),
       sameAs: [],
       checks: [
-        ...checkWrite(evidence, false),
         passCheck('source and target are two clusters'),
         ...(facts.writeLimit === undefined ? [] : [failCheck(facts.writeLimit)]),
         ...checkTarget(facts),
-        ...findRespondingMembers(evidence).map((responding) =>
-          checkQuotaRoom(responding, estimateGrowth(facts), roomLimits),
-        ),
         ...(facts.isKubernetes ? kubernetesCautions : []),
       ],
       undo: `${describeUndo(facts, confirmation)} The source is only read.`,
@@ -65,10 +64,12 @@ export function planCopy(facts: CopyFacts, copy: CopyStep['copy']): PlanResult {
         findAccident(facts) !== undefined && { next: describeWayBack(facts, evidence.clusterId) }),
       confirmation,
       clusterId: evidence.clusterId,
+      evidence,
       steps: [
         {
           kind: 'copy-keys',
-          copy,
+          perform,
+          effect: describeWrites(facts),
           details: {
             source: safeText(sourceName),
             source_cluster: hexId(sourceClusterId),
@@ -199,21 +200,17 @@ const refuseOr = (isAllowed: boolean, text: string): PlanCheck =>
     ? cautionCheck(text)
     : failCheck(`${text}: choose another --to-prefix, or allow it with --replace`);
 
-/** Pages are on average two thirds full, and each key has its revisions next to it. */
-const storedShare = 1.5;
-const storedPerKey = 100;
-
-function estimateGrowth({ keys, bytes, target }: CopyFacts): number {
+function describeWrites({ keys, volume, target, targetRevision, operationsMax }: CopyFacts): KeysEffect {
   const missing = Math.max(0, keys - target.equal);
-  return keys === 0 ? 0 : (missing / keys) * (bytes + keys * storedPerKey) * storedShare;
+  const share = missing / Math.max(1, keys);
+  return {
+    kind: 'writes-keys',
+    volume: { ...volume, storedBytes: volume.storedBytes * share, requestBytes: volume.requestBytes * share },
+    operations: Math.min(operationsMax, missing + target.onlyOnTarget + 1),
+    leases: [],
+    wayBack: target.lost === 0 ? 'none' : { revision: targetRevision, isOnlyCopy: false },
+  };
 }
-
-const roomLimits = {
-  much: 0.8,
-  max: 0.95,
-  action: 'copy',
-  advice: 'raise --quota-backend-bytes there first',
-};
 
 export const kubernetesCautions: readonly PlanCheck[] = [
   cautionCheck(

@@ -4,6 +4,8 @@ import { keyText, safeText } from '../../base/text/safe-text.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { isCompacted, isRevisionGone } from '../../etcd/client/read-failure.js';
 import { hasSameValue, type KeyChange, KeysDiff, type KeyVersion } from '../../keyspace/history/keys-diff.js';
+import type { CheckBatch } from '../plans/effects/effect.js';
+import { measureWrite, sumVolumes } from '../plans/effects/write-volume.js';
 import { type CopyMark, markName, parseMark } from './copy-mark.js';
 import { type CopySide, NamesAt, rangeOf, readRevision } from './copy-side.js';
 import { FollowedChanges } from './followed-changes.js';
@@ -32,6 +34,7 @@ export interface CopyPorts {
   onPhase(text: string): Promise<void>;
   /** Called often, with the progress in safe text. */
   onProgress(text: string): void;
+  readonly checkBatch: CheckBatch;
 }
 
 /** The comparison at the end, and what was written. */
@@ -172,6 +175,9 @@ export class KeyCopy {
 
   async #write(writes: readonly KeyWrite[], revision: number, next?: ByteString): Promise<void> {
     const { source, sourceClusterId: clusterId } = this.#options;
+    await this.#ports.checkBatch(
+      sumVolumes(writes.map(({ key, value }) => measureWrite(key, value?.length))),
+    );
     await this.#writer.write(writes, {
       clusterId,
       prefix: source.prefix,

@@ -8,8 +8,11 @@ import { EtcdError, UnknownOutcomeError } from '../../etcd/client/errors.js';
 import { isCompacted } from '../../etcd/client/read-failure.js';
 import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
 import { confirmationFor } from '../plans/confirmation.js';
+import { CheckFailure } from '../plans/effects/batch-checks.js';
+import { createKeys } from '../plans/effects/effect.js';
+import { measureWrite, noWrites, sumVolumes } from '../plans/effects/write-volume.js';
 import { type CopyStep, type PlanResult, refusePlan } from '../plans/plan.js';
-import { cautionCheck, checkWrite, failCheck } from '../plans/plan-checks.js';
+import { cautionCheck, failCheck } from '../plans/plan-checks.js';
 import { collectPlanEvidence } from '../prepare/prepare-plan.js';
 import { describeTitle, kubernetesCautions } from './copy-plan.js';
 import { type CopySide, rangeOf } from './copy-side.js';
@@ -57,6 +60,8 @@ export async function prepareMirror(request: MirrorRequest, ports: CopyPlanningP
     startRevision > revision + 1 &&
       `the source is at revision ${formatNumber(revision)}: its changes before ${rev} are left out`,
   ];
+  // The changes are not known yet, so only the checks between the batches measure them.
+  const effect = { ...createKeys(noWrites), wayBack: { revision: now?.revision ?? 0, isOnlyCopy: false } };
   const details = {
     source: safeText(source.name),
     source_cluster: hexId(clusterId),
@@ -76,7 +81,6 @@ export async function prepareMirror(request: MirrorRequest, ports: CopyPlanningP
       ],
       sameAs: [],
       checks: [
-        ...checkWrite(evidence, false),
         ...(writeLimit === undefined ? [] : [failCheck(writeLimit)]),
         ...cautions.flatMap((text) => (text === false ? [] : [cautionCheck(text)])),
         ...((await hasObjects(source, registryRoots, signal)) ||
@@ -87,7 +91,8 @@ export async function prepareMirror(request: MirrorRequest, ports: CopyPlanningP
       undo: `Revision ${formatNumber(now?.revision ?? 0)} of ${confirmation} has its keys as they are now, until it is compacted; save a snapshot of it first. The source is only read.`,
       confirmation,
       clusterId: evidence.clusterId,
-      steps: [{ kind: 'copy-keys', details, copy: createRun(request, ports) }],
+      evidence,
+      steps: [{ kind: 'copy-keys', details, effect, perform: createRun(request, ports) }],
     },
   };
 }
@@ -99,9 +104,9 @@ function hasCompacted(side: CopySide, revision: number, signal: AbortSignal): Pr
   );
 }
 
-function createRun(request: MirrorRequest, ports: CopyPlanningPorts): CopyStep['copy'] {
+function createRun(request: MirrorRequest, ports: CopyPlanningPorts): CopyStep['perform'] {
   const { target, startRevision } = request;
-  return async (stop, onProgress) => {
+  return async (stop, onProgress, checkBatch) => {
     const onWait = (reason: string) => ports.onPhase(`waiting for a response: ${reason}`);
     const retrier = new Retrier({ ...ports, onWait, stop });
     let [changes, next] = [0, startRevision];
@@ -113,6 +118,10 @@ function createRun(request: MirrorRequest, ports: CopyPlanningPorts): CopyStep['
           ...request,
           targetPrefix: target.prefix,
           commit: async (success, following) => {
+            const writes = success.map(({ requestPut: put, requestDeleteRange: deletion }) =>
+              measureWrite((put ?? deletion)?.key ?? '', put?.value.length),
+            );
+            await checkBatch(sumVolumes(writes));
             await retrier.call(() => target.client.kv.txn({ success }));
             [changes, next] = [changes + success.length, following];
             onProgress(`following, rev ${formatNumber(next - 1)}, ${describe()}`);
@@ -127,7 +136,7 @@ function createRun(request: MirrorRequest, ports: CopyPlanningPorts): CopyStep['
             message: `${describe()}, then the source compacted changes that were not read yet; leave out --rev to compare all keys`,
           };
     } catch (error) {
-      if (!(error instanceof EtcdError)) {
+      if (!(error instanceof EtcdError || error instanceof CheckFailure)) {
         throw error;
       }
       return {

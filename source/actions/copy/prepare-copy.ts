@@ -3,10 +3,9 @@ import { keyText, safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import { EtcdError, UnknownOutcomeError } from '../../etcd/client/errors.js';
 import { mayChange } from '../../etcd/client/granted-keys.js';
-import { sampleUsage, surveyUsage } from '../../keyspace/search/usage.js';
-import { defaultSeparator } from '../../keyspace/tree/separator.js';
 import { RegistryProbe } from '../../kubernetes/objects/registry-probe.js';
 import { addHostReport } from '../../triage/collect/host-report.js';
+import { CheckFailure } from '../plans/effects/batch-checks.js';
 import { type PlanResult, refusePlan } from '../plans/plan.js';
 import { collectPlanEvidence, type PlanningPorts } from '../prepare/prepare-plan.js';
 import { markName } from './copy-mark.js';
@@ -16,6 +15,7 @@ import { describeCopyResult } from './describe-result.js';
 import { type CopyPorts, type CopyResult, KeyCopy } from './key-copy.js';
 import type { CopyCommands } from './lost-source.js';
 import { readPosition } from './source-position.js';
+import { measureSource } from './source-volume.js';
 import { readTargetState } from './target-state.js';
 import { CopyFailure } from './target-writer.js';
 
@@ -34,7 +34,9 @@ export interface CopyRequest {
   readonly registryRoots: readonly ByteString[];
 }
 
-export interface CopyPlanningPorts extends Omit<CopyPorts, 'onProgress'>, Pick<PlanningPorts, 'readHost'> {
+export interface CopyPlanningPorts
+  extends Omit<CopyPorts, 'onProgress' | 'checkBatch'>,
+    Pick<PlanningPorts, 'readHost'> {
   readonly signal: AbortSignal;
   /** Called with the comparison at the end. */
   readonly onResult: (result: CopyResult) => void;
@@ -70,7 +72,7 @@ export async function prepareCopy(request: CopyRequest, ports: CopyPlanningPorts
     sourcePrefix: source.prefix,
     targetPrefix: target.prefix,
     keys,
-    bytes: keys === 0 ? 0 : await estimateBytes(source, signal),
+    ...(await measureSource(request, keys, ports)),
     revision: header?.revision ?? 0,
     isKubernetes: await hasObjects(source, request.registryRoots, signal),
     hasTargetObjects:
@@ -84,16 +86,16 @@ export async function prepareCopy(request: CopyRequest, ports: CopyPlanningPorts
     operationsMax,
   };
   const copyOptions = { source, target, sourceClusterId, position, operationsMax, isOnce, replaceUpTo };
-  return planCopy(facts, async (stop, onProgress) => {
+  return planCopy(facts, async (stop, onProgress, checkBatch) => {
     try {
-      const result = await new KeyCopy(copyOptions, { ...ports, onProgress }, stop).run();
+      const result = await new KeyCopy(copyOptions, { ...ports, onProgress, checkBatch }, stop).run();
       ports.onResult(result);
       return { outcome: 'done', message: describeCopyResult(result) };
     } catch (error) {
       if (error instanceof CopyFailure) {
         return { outcome: 'failed', message: error.message };
       }
-      if (error instanceof EtcdError) {
+      if (error instanceof EtcdError || error instanceof CheckFailure) {
         const reason = dropPeriod(safeText(error.message));
         return {
           outcome: 'failed',
@@ -114,14 +116,6 @@ export async function haveSameRevisions(source: CopySide, target: CopySide): Pro
   const before = await readRevision(source);
   const between = await readRevision(target);
   return before <= between && between <= (await readRevision(source));
-}
-
-/** Estimates the bytes of keys and values from a sample. */
-async function estimateBytes({ prefix, reads }: CopySide, signal: AbortSignal): Promise<number> {
-  const ports = { ...reads, signal };
-  const question = { by: 'prefix', prefix, separator: defaultSeparator, depth: 1 } as const;
-  const rows = await sampleUsage(await surveyUsage(question, ports), false, ports);
-  return rows.reduce((sum, { estimate }) => sum + (estimate?.bytes ?? 0), 0);
 }
 
 /** Returns true when an API server of Kubernetes keeps objects among these keys. Reads a key for each root. */

@@ -6,9 +6,7 @@ import { findStoredForm } from '../../kubernetes/codec/decryption-record.js';
 import { isStoredObject } from '../../kubernetes/codec/registry-key.js';
 import { defaultRoot } from '../../kubernetes/codec/resources.js';
 import { type ProbeOptions, RegistryProbe } from '../../kubernetes/objects/registry-probe.js';
-import type { MaintenancePlan } from '../plans/plan.js';
 import { collectPlanEvidence, type PlanningPorts } from '../prepare/prepare-plan.js';
-import { findExcessSize, findMissingLease } from './server-refusal.js';
 import { findWriteLimit } from './write-limit.js';
 import { planWrite, refuseWrite, type WritePlanResult, type WriteRequest } from './write-plan.js';
 
@@ -27,35 +25,19 @@ export async function prepareWrite(
     if (limit !== undefined) {
       return refuseWrite(limit);
     }
-    const [evidence, { kvs }] = await Promise.all([
+    const [evidence, { kvs, header }] = await Promise.all([
       collectPlanEvidence(ports),
       client.kv.range({ key: request.key }, { signal }),
     ]);
     const isKept = await probeKey(ports, request, kvs[0]?.value);
-    const planned = planWrite(request, { evidence, current: kvs[0], isKept, contextName });
-    const reason = planned.kind === 'plan' ? await askServer(ports, planned.plan, request) : undefined;
-    return reason === undefined ? planned : refuseWrite(reason);
+    const revision = header?.revision ?? 0;
+    return planWrite(request, { evidence, current: kvs[0], revision, isKept, contextName });
   } catch (error) {
     if (!(error instanceof EtcdError)) {
       throw error;
     }
     return refuseWrite(safeText(error.message));
   }
-}
-
-/** The probe of the size sends 0.5 MB more than the value. A real write of a small value is its own probe. */
-const probedBytesMin = 1_000_000;
-
-async function askServer(
-  ports: PlanningPorts,
-  { steps: [step] }: MaintenancePlan,
-  { isDryRun }: WriteRequest,
-): Promise<string | undefined> {
-  if (step?.kind !== 'write' || step.value === undefined) {
-    return undefined;
-  }
-  const isProbed = isDryRun === true || step.value.length >= probedBytesMin;
-  return (await findMissingLease(ports, step)) ?? (isProbed ? findExcessSize(ports, step) : undefined);
 }
 
 async function probeKey(

@@ -1,3 +1,4 @@
+import { TxnRequest } from '../../../proto/generated/etcdserverpb.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { suggestHex } from '../../base/text/escape-hint.js';
 import { byteSize, duration, formatNumber, hexLease } from '../../base/text/quantities.js';
@@ -11,8 +12,10 @@ import {
 import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
 import type { TypedCommand } from '../../triage/etcd/typed-command.js';
 import { confirmationFor } from '../plans/confirmation.js';
+import type { KeysEffect } from '../plans/effects/effect.js';
+import { measureWrite } from '../plans/effects/write-volume.js';
 import type { PlanCheck, PlanResult, StoredBefore, WriteStep } from '../plans/plan.js';
-import { checkWrite } from '../plans/plan-checks.js';
+import { buildTransaction } from '../plans/write-step.js';
 import { previewLines } from './preview.js';
 import { type Change, findRefusal, isKubernetes, isSecretSubject } from './refusal.js';
 
@@ -33,8 +36,6 @@ export interface WriteRequest {
   readonly ttlSeconds?: number | undefined;
   /** True to change keys that Kubernetes keeps. */
   readonly bypasses: boolean;
-  /** True if the plan will not run, so that no response of etcd can show a mistake. */
-  readonly isDryRun?: boolean;
   /** More facts that the operator should know, one safe sentence each. */
   readonly remarks?: readonly string[];
 }
@@ -44,6 +45,8 @@ export interface WriteFacts {
   readonly evidence: ClusterEvidence;
   /** The key as it is now. Undefined when it does not exist. */
   readonly current: KeyValue | undefined;
+  /** The cluster's revision at that read. */
+  readonly revision: number;
   /** True when an API server keeps the key, or would read it. */
   readonly isKept?: boolean;
   readonly contextName: string;
@@ -92,7 +95,7 @@ export function planWrite(request: WriteRequest, facts: WriteFacts): WritePlanRe
       isNeedless: true,
     };
   }
-  const step = buildWriteStep(request, current);
+  const step = buildWriteStep(request, facts);
   return {
     kind: 'plan',
     plan: {
@@ -100,10 +103,11 @@ export function planWrite(request: WriteRequest, facts: WriteFacts): WritePlanRe
       title: `${titleWord(request, current)} ${keyText(key)}`,
       happens: describeEffects(request, current),
       sameAs: equivalentCommands(step, findRespondingLeader(evidence) ?? findRespondingMembers(evidence)[0]),
-      checks: [...checkWrite(evidence, value === undefined), ...checkKey(request, facts)],
+      checks: checkKey(request, facts),
       undo: undoText(current, hasAlarm(evidence, 'NOSPACE')),
       confirmation: confirmationFor(contextName, evidence),
       clusterId: evidence.clusterId,
+      evidence,
       steps: [step],
       preview: { lines: previewLines(current?.value, value), isSecret: step.isSecret },
     },
@@ -119,14 +123,16 @@ function isSame({ value, lease, ttlSeconds }: WriteRequest, current: KeyValue | 
 
 function buildWriteStep(
   { key, value, lease, ttlSeconds }: WriteRequest,
-  current: KeyValue | undefined,
+  { current, revision }: WriteFacts,
 ): WriteStep {
   const before: StoredBefore | undefined =
-    current === undefined ? undefined : { modRevision: current.modRevision, value: current.value };
+    current === undefined
+      ? undefined
+      : { modRevision: current.modRevision, value: current.value, lease: current.lease };
   const isSecret = [current?.value, value].some((each) => isSecretSubject({ key, value: each }));
   // etcd can keep a lease only for a key that exists.
   const kept = lease === 'keep' && current === undefined ? 0n : lease;
-  return {
+  const step = {
     kind: 'write',
     key,
     value,
@@ -134,7 +140,15 @@ function buildWriteStep(
     lease: kept,
     isSecret,
     ...(ttlSeconds !== undefined && { ttlSeconds }),
+  } as const;
+  const requestBytes = TxnRequest.encode(TxnRequest.create(buildTransaction(step))).length;
+  const effect: KeysEffect = {
+    kind: value === undefined ? 'deletes-keys' : 'writes-keys',
+    volume: measureWrite(key, value?.length, requestBytes),
+    leases: kept === 'keep' ? [] : [kept],
+    wayBack: current === undefined ? 'none' : { revision, isOnlyCopy: true },
   };
+  return { ...step, effect };
 }
 
 function titleWord({ change, value }: WriteRequest, current: KeyValue | undefined): string {

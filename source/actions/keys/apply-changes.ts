@@ -7,6 +7,9 @@ import { safeText } from '../../base/text/safe-text.js';
 import { EtcdError, UnknownOutcomeError } from '../../etcd/client/errors.js';
 import { isCompacted } from '../../etcd/client/read-failure.js';
 import { Retrier } from '../copy/retrier.js';
+import { CheckFailure } from '../plans/effects/batch-checks.js';
+import type { CheckBatch, KeysEffect } from '../plans/effects/effect.js';
+import { sumVolumes } from '../plans/effects/write-volume.js';
 import type { KeysOutcome, KeysStep } from '../plans/plan.js';
 import type { StepReport } from '../plans/step-report.js';
 import type { ChangeIdentity } from './earlier-runs.js';
@@ -14,7 +17,7 @@ import { buildBatch, isApplied, type KeyChange, measureChange } from './key-chan
 import type { KeysPorts } from './read-keys.js';
 import { nameKey } from './selection.js';
 
-export interface ChangeWork {
+export interface ChangeWork extends Pick<KeysEffect, 'volume' | 'leases' | 'wayBack'> {
   readonly identity: ChangeIdentity;
   /** The revision of the plan. Keys that were written after it stay as they are. */
   readonly revision: number;
@@ -54,7 +57,7 @@ export function describeBatches(count: number): string {
 }
 
 export function createKeysStep(work: ChangeWork, ports: KeysPorts): KeysStep {
-  const { identity, revision, count, undoneRevision } = work;
+  const { identity, revision, count, undoneRevision, volume, leases, wayBack } = work;
   return {
     kind: 'change-keys',
     change: identity.change,
@@ -64,7 +67,8 @@ export function createKeysStep(work: ChangeWork, ports: KeysPorts): KeysStep {
       planned_revision: revision,
       ...(undoneRevision && { undone_revision: undoneRevision }),
     },
-    apply: (stop, onProgress) => new ChangeRun(work, ports, stop, onProgress).run(),
+    effect: { kind: identity.change === 'delete' ? 'deletes-keys' : 'writes-keys', volume, leases, wayBack },
+    perform: (stop, onProgress, checkBatch) => new ChangeRun(work, ports, stop, onProgress, checkBatch).run(),
   };
 }
 
@@ -73,6 +77,7 @@ class ChangeRun {
   readonly #ports: KeysPorts;
   readonly #stop: AbortSignal;
   readonly #onProgress: (progress: StepReport) => void;
+  readonly #checkBatch: CheckBatch;
   readonly #retrier: Retrier;
   readonly #deleted: KeyValue[] = [];
   /** The most keys that this server has not refused in one request. */
@@ -91,7 +96,9 @@ class ChangeRun {
     ports: KeysPorts,
     stop: AbortSignal,
     onProgress: (progress: StepReport) => void,
+    checkBatch: CheckBatch,
   ) {
+    this.#checkBatch = checkBatch;
     this.#work = work;
     this.#stop = stop;
     this.#lastRevision = work.revision;
@@ -124,6 +131,9 @@ class ChangeRun {
       if (this.#stop.aborted) {
         return { ...this.#end('failed', '; stopped as asked'), mayBeApplied };
       }
+      if (error instanceof CheckFailure) {
+        return this.#end('failed', `; stopped, because ${error.message}`);
+      }
       if (!(error instanceof EtcdError)) {
         throw error;
       }
@@ -148,7 +158,7 @@ class ChangeRun {
   #countNext(waiting: readonly KeyChange[]): number {
     let bytes = 0;
     const beyond = waiting.findIndex((change, index) => {
-      bytes += measureChange(change);
+      bytes += measureChange(change).requestBytes;
       return index >= this.#keysNext || (index > 0 && bytes > batchBytesMax);
     });
     return beyond < 0 ? waiting.length : beyond;
@@ -158,6 +168,7 @@ class ChangeRun {
   async #applyNext(waiting: readonly KeyChange[]): Promise<readonly KeyChange[]> {
     this.#stop.throwIfAborted();
     const batch = waiting.slice(0, this.#countNext(waiting));
+    await this.#retrier.call(() => this.#checkBatch(sumVolumes(batch.map(measureChange))));
     const startMs = this.#ports.nowMs();
     try {
       await this.#commit(batch);

@@ -2,6 +2,7 @@
 
 import { type ByteString, endOfKeys } from '../../base/bytes/byte-string.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
 import { addHostReport } from '../../triage/collect/host-report.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
@@ -13,14 +14,16 @@ import {
   etcdscopeCommand,
 } from '../../triage/etcd/typed-command.js';
 import { confirmationFor } from '../plans/confirmation.js';
+import { addVolumes, noWrites, type WriteVolume } from '../plans/effects/write-volume.js';
 import {
   failedChecks,
   type MaintenancePlan,
   type PlanCheck,
   type PlanResult,
+  refuseFile,
   refusePlan,
 } from '../plans/plan.js';
-import { cautionCheck, checkWrite } from '../plans/plan-checks.js';
+import { cautionCheck } from '../plans/plan-checks.js';
 import {
   checkSnapshot,
   describeSnapshot,
@@ -30,6 +33,7 @@ import {
 import { chooseSnapshot, collectPlanEvidence } from '../prepare/prepare-plan.js';
 import { type ChangeWork, createKeysStep, describeBatches } from './apply-changes.js';
 import { describeUndo } from './describe-undo.js';
+import { measureChange } from './key-change.js';
 import { KeyGuard } from './key-guard.js';
 import { countSelected, type KeysPorts, scanSelected } from './read-keys.js';
 import {
@@ -52,6 +56,7 @@ export interface CountedDeletion {
   readonly count: number;
   /** The last revision at which one of them was written. */
   readonly lastWritten: number;
+  readonly volume: WriteVolume;
   readonly isKubernetes: boolean;
   /** The first keys and directories, with their numbers of keys. */
   readonly entries: ReadonlyMap<ByteString, number>;
@@ -75,10 +80,11 @@ export async function countDeletion(
   const guard = new KeyGuard(await ports.client.auth.limits());
   const entries = new Map<ByteString, number>();
   const nameStart = findSharedPrefix(selection).length + 1;
-  let [listed, lastWritten] = [0, 0];
+  let [listed, lastWritten, volume] = [0, 0, noWrites];
   for await (const page of scanSelected(ports, selection, { revision, total: count, withValues: false })) {
     for (const { key, modRevision } of page) {
       guard.add(key);
+      volume = addVolumes(volume, measureChange({ remove: key }));
       lastWritten = Math.max(lastWritten, modRevision);
       const entry = count <= entriesMax ? key : key.slice(0, key.indexOf('/', nameStart) + 1 || undefined);
       if (entries.has(entry) || entries.size < entriesMax) {
@@ -96,7 +102,7 @@ export async function countDeletion(
   const verdict = await guard.judge(ports, bypasses);
   return 'reason' in verdict
     ? verdict
-    : { kind: 'counted', selection, revision, count, lastWritten, ...verdict, entries };
+    : { kind: 'counted', selection, revision, count, lastWritten, volume, ...verdict, entries };
 }
 
 export interface DeletionOptions {
@@ -121,6 +127,11 @@ export async function planDeletion(
   if (snapshot.kind === 'refused') {
     return snapshot;
   }
+  if (snapshot.kind === 'saved' && snapshot.revision < counted.lastWritten) {
+    return refuseFile(
+      `${safeText(snapshot.path)} exists already, and lacks later writes to these keys: it ends at rev ${formatNumber(snapshot.revision)}`,
+    );
+  }
   const limits = snapshot.kind === 'save' ? await ports.client.auth.limits() : undefined;
   if (limits !== undefined) {
     return refusePlan(
@@ -128,15 +139,11 @@ export async function planDeletion(
     );
   }
   const { selection, count, revision } = counted;
-  const work = { ...describeWork(counted), keepsDeleted };
+  const work = { ...describeWork(counted, snapshot), keepsDeleted };
   const undo = await describeUndo(ports, evidence.clusterId, work, createCommand(counted));
   const save = planSnapshot(evidence, snapshot);
   const needsSpace = count >= manyKeys || hasAlarm(evidence, 'NOSPACE');
-  const checks = [
-    ...checkWrite(evidence, true),
-    ...checkKeys(counted),
-    ...checkWayBack(counted, evidence, snapshot),
-  ];
+  const checks = [...checkKeys(counted), ...checkWayBack(counted, evidence, snapshot)];
   const reclaim = etcdscopeCommand('reclaim', '--keep', '1', '--snapshot', `after-${revision}.db`);
   return {
     kind: 'plan',
@@ -153,6 +160,7 @@ export async function planDeletion(
       ...addSnapshotUndo(undo, counted, evidence, snapshot),
       confirmation: confirmationFor(contextName, evidence),
       clusterId: evidence.clusterId,
+      evidence,
       steps: [...save, createKeysStep(work, ports)],
       ...(needsSpace &&
         failedChecks(checks).length === 0 && {
@@ -183,11 +191,18 @@ export const recallDeletion = (selection: KeySelection, revision: number, total?
     },
   }) satisfies PlannedChange;
 
-function describeWork({ selection, revision, count }: CountedDeletion): ChangeWork {
+function describeWork(
+  { selection, revision, count, volume, lastWritten }: CountedDeletion,
+  choice: SnapshotChoice,
+): ChangeWork {
+  const snapshot = choice.kind === 'none' ? undefined : { path: choice.path, revision: lastWritten };
   return {
     ...recallDeletion(selection, revision, count),
     revision,
     count,
+    volume,
+    leases: [],
+    wayBack: { revision, isOnlyCopy: snapshot === undefined, snapshot },
     countLeft: async ({ client, signal }) => (await countSelected(client, selection, signal)).count,
   };
 }
@@ -212,7 +227,7 @@ function checkKeys({
 }
 
 function checkWayBack(
-  { count, lastWritten }: CountedDeletion,
+  { count }: CountedDeletion,
   evidence: ClusterEvidence,
   snapshot: SnapshotChoice,
 ): readonly PlanCheck[] {
@@ -221,13 +236,7 @@ function checkWayBack(
       ? []
       : [cautionCheck('no snapshot is saved first: after a compaction there is no way back')];
   }
-  return snapshot.kind === 'saved' && snapshot.revision < lastWritten
-    ? [
-        cautionCheck(
-          `the snapshot ends at rev ${formatNumber(snapshot.revision)}, and lacks later writes to these keys`,
-        ),
-      ]
-    : checkSnapshot(evidence, snapshot);
+  return checkSnapshot(evidence, snapshot);
 }
 
 function createCommand({ selection: { kind, from, to }, isKubernetes }: CountedDeletion): EtcdscopeCommand {

@@ -1,6 +1,7 @@
 /** Finds the runs of a change in this host's audit log. The cluster does not show which client changed a key. */
 
 import { hexId } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
 import type { KeysStep } from '../plans/plan.js';
 
 /** The audit details that all runs of one change share. */
@@ -63,6 +64,24 @@ export function findLoggedRuns(
     }
   }
   return [...runs.values()];
+}
+
+/** Returns the id of a cluster on which this change was planned at the revision, as safe text. */
+export function findClusterOfRun(
+  log: string,
+  revision: number,
+  identity: ChangeIdentity,
+): string | undefined {
+  const run = log
+    .split('\n')
+    .filter((line) => line.includes(`"planned_revision":${revision}`))
+    .map(parseEntry)
+    .find(
+      (entry) =>
+        entry['planned_revision'] === revision &&
+        identityFields.every((name) => entry[name] === identity[name]),
+    );
+  return run && safeText(String(run['cluster']));
 }
 
 /** Returns the runs that a plan at this revision resumes, the newest first. */

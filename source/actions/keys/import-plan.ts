@@ -8,15 +8,15 @@ import { describeMissingMembers } from '../../triage/etcd/responding-members.js'
 import { etcdscopeCommand } from '../../triage/etcd/typed-command.js';
 import { confirmationFor } from '../plans/confirmation.js';
 import { type PlanCheck, type PlanResult, refusePlan } from '../plans/plan.js';
-import { cautionCheck, checkWrite } from '../plans/plan-checks.js';
+import { cautionCheck } from '../plans/plan-checks.js';
 import { collectPlanEvidence } from '../prepare/prepare-plan.js';
 import { createKeysStep, describeBatches } from './apply-changes.js';
 import { describeUndo } from './describe-undo.js';
-import type { KeyPut } from './key-change.js';
+import { chooseByLease } from './former-leases.js';
 import type { KeyFile } from './key-file.js';
 import { KeyGuard } from './key-guard.js';
 import { compareWithTargets, listNeededPuts, PutTally } from './put-tally.js';
-import { isLeaseAlive, type KeysPorts } from './read-keys.js';
+import type { KeysPorts } from './read-keys.js';
 import { listBypassFlag, nameKey } from './selection.js';
 import type { PlannedChange } from './undo-plan.js';
 
@@ -37,13 +37,13 @@ export async function prepareImport(
 ): Promise<PlanResult> {
   const { file, dropsLeases, bypasses } = request;
   const name = nameFile(request.name);
-  const puts = dropsLeases
-    ? file.puts.map((put) => ({ ...put, lease: 0n }))
-    : await keepLiving(ports, file.puts);
-  const expired = file.puts.length - puts.length;
+  const { puts, leftOut, checks } = await chooseByLease(ports, file.puts, {
+    override: 'etcdscope import --drop-leases',
+    dropsLeases,
+  });
   const [first] = puts;
   if (first === undefined) {
-    return refusePlan(expired === 0 ? `${name} has no keys` : describeExpired(expired));
+    return refusePlan(leftOut ?? `${name} has no keys`);
   }
   const { header } = await ports.client.kv.range(
     { key: toBytes(first.key), countOnly: true },
@@ -61,9 +61,9 @@ export async function prepareImport(
   }
   const count = tally.total - tally.same;
   if (count === 0) {
-    return expired === 0
+    return leftOut === undefined
       ? { kind: 'needless', reason: `the cluster has the values of ${name} already` }
-      : refusePlan(describeExpired(expired));
+      : refusePlan(leftOut);
   }
   const [verdict, evidence] = await Promise.all([guard.judge(ports, bypasses), collectPlanEvidence(ports)]);
   if ('reason' in verdict) {
@@ -72,8 +72,15 @@ export async function prepareImport(
   if (evidence.clusterId === undefined) {
     return refusePlan(describeMissingMembers(evidence));
   }
-  const shortfall = expired === 0 ? undefined : describeExpired(expired);
-  const work = { identity: recallImport(file, request.name).identity, revision, count, shortfall };
+  const work = {
+    identity: recallImport(file, request.name).identity,
+    revision,
+    count,
+    shortfall: leftOut,
+    volume: tally.volume,
+    leases: [...tally.leases],
+    wayBack: { revision, isOnlyCopy: tally.replaced > 0 },
+  };
   const operand = /^-./u.test(request.name) ? `./${request.name}` : request.name;
   const command = etcdscopeCommand('import', operand, ...listBypassFlag(verdict.isKubernetes));
   const { undo, undoCommands } = await describeUndo(ports, evidence.clusterId, work, command);
@@ -90,15 +97,12 @@ export async function prepareImport(
           : [`Leases that this cluster has are attached: ${formatCount(tally.leased, 'key')}.`]),
       ],
       sameAs: [],
-      checks: [
-        ...checkWrite(evidence, false),
-        ...tally.checkRoom(evidence, 'import'),
-        ...checkFile(file, expired, verdict.isKubernetes),
-      ],
+      checks: [...checks, ...tally.checkChangedLeases(), ...checkFile(file, verdict.isKubernetes)],
       undo: `${undo} It needs the same ${operand === '-' ? 'input' : 'file'} again.`,
       undoCommands,
       confirmation: confirmationFor(contextName, evidence),
       clusterId: evidence.clusterId,
+      evidence,
       steps: [createKeysStep({ ...work, list: (running) => listNeededPuts(running, pages) }, ports)],
       preview: tally.preview(),
     },
@@ -113,29 +117,10 @@ export const recallImport = ({ puts }: KeyFile, name: string): PlannedChange => 
   list: () => [puts.map((put) => ({ put }))],
 });
 
-/** A lock or a registration without its lease would stay forever. */
-async function keepLiving(ports: KeysPorts, puts: readonly KeyPut[]): Promise<readonly KeyPut[]> {
-  const living = new Set([0n]);
-  for (const id of new Set(puts.map(({ lease }) => lease).filter((lease) => lease !== 0n))) {
-    if (await isLeaseAlive(ports, id)) {
-      living.add(id);
-    }
-  }
-  return puts.filter(({ lease }) => living.has(lease));
-}
-
-const describeExpired = (count: number): string =>
-  `left out, because this cluster lacks the lease: ${formatCount(count, 'key')}; etcdscope import --drop-leases writes such keys permanently`;
-
-function checkFile(
-  { puts, isPartial }: KeyFile,
-  expired: number,
-  isKubernetes: boolean,
-): readonly PlanCheck[] {
+function checkFile({ puts, isPartial }: KeyFile, isKubernetes: boolean): readonly PlanCheck[] {
   const encrypted = puts.find(({ value }) => isEncrypted(value));
   const cautions = [
     isPartial && 'the file has fewer keys than it counts: it was saved with --limit, or edited',
-    expired > 0 && describeExpired(expired),
     isKubernetes && 'this bypasses the API server: nothing validates or converts the values',
     encrypted !== undefined &&
       `the API server must have the keys of encrypted values such as ${nameKey(encrypted.key)}: one that it cannot decrypt makes each list of that kind fail`,

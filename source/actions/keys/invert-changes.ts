@@ -3,6 +3,7 @@
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { KeyChange } from './key-change.js';
+import { isSameContent } from './key-change.js';
 import { KeyReader } from './key-reader.js';
 import type { KeysPorts } from './read-keys.js';
 
@@ -21,6 +22,7 @@ export interface KeyCourse extends Moments<State> {
 
 /** The course of one planned change. */
 export interface Inversion {
+  readonly source: KeyChange['source'];
   /** True if the keys were as the change wanted them after the run, and otherwise before it. */
   readonly wasApplied: boolean;
   /** The keys to set back. For a move, the source comes first. */
@@ -33,18 +35,15 @@ const hasValue = (state: State, value: Uint8Array | undefined): boolean =>
   state === undefined || value === undefined ? state === value : Buffer.compare(state.value, value) === 0;
 
 /** Revisions are not compared, because the undo of a later run writes a key again. */
-const isSame = (one: State, other: State): boolean =>
-  hasValue(one, other?.value) && one?.lease === other?.lease;
-
-function invert({ put }: KeyChange, courses: readonly KeyCourse[]): Inversion {
+function invert({ put, source }: KeyChange, courses: readonly KeyCourse[]): Inversion {
   const wasApplied =
     courses.every(({ key, after }) => hasValue(after, key === put?.key ? put.value : undefined)) &&
-    courses.some(({ before, after }) => !hasValue(before, after?.value));
+    courses.some(({ before, after }) => !isSameContent(before, after));
   const differing = courses.filter(
-    ({ before, after, now }) => before?.modRevision !== after?.modRevision && !isSame(before, now),
+    ({ before, after, now }) => before?.modRevision !== after?.modRevision && !isSameContent(before, now),
   );
-  const foreign = differing.find(({ after, now }) => !wasApplied || !isSame(after, now))?.key;
-  return { wasApplied, reverted: foreign === undefined ? differing : [], foreign };
+  const foreign = differing.find(({ after, now }) => !wasApplied || !isSameContent(after, now))?.key;
+  return { source, wasApplied, reverted: foreign === undefined ? differing : [], foreign };
 }
 
 const listKeys = ({ put, remove }: KeyChange): readonly ByteString[] =>

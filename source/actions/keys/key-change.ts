@@ -10,6 +10,7 @@ import {
   type TxnResponse,
 } from '../../../proto/generated/etcdserverpb.js';
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
+import { addVolumes, measureWrite, type WriteVolume } from '../plans/effects/write-volume.js';
 
 export interface KeyPut {
   readonly key: ByteString;
@@ -22,13 +23,28 @@ export interface KeyPut {
 export interface KeyChange {
   readonly put?: KeyPut;
   readonly remove?: ByteString;
+  /** The key that the value of `put` comes from. Its name may show that the value is a secret. */
+  readonly source?: ByteString;
   /** A key that must still have the lease of `put`. etcd refuses the whole request if that lease has expired. */
   readonly leaseHolder?: ByteString;
 }
 
-/** The bytes that a change adds to a request, in which its keys stand several times. */
-export const measureChange = ({ put, remove = '', leaseHolder = '' }: KeyChange): number =>
-  (put?.value.length ?? 0) + 4 * ((put?.key.length ?? 0) + remove.length + leaseHolder.length) + 100;
+export function measureChange({ put, remove = '', leaseHolder = '' }: KeyChange): WriteVolume {
+  // A request names each key several times.
+  const requestBytes =
+    (put?.value.length ?? 0) + 4 * ((put?.key.length ?? 0) + remove.length + leaseHolder.length) + 100;
+  const volume = measureWrite(put?.key ?? remove, put?.value.length, requestBytes);
+  return put === undefined || remove === '' ? volume : addVolumes(volume, measureWrite(remove, 0, 0));
+}
+
+/** A key with the same value and another lease is not the same: only one of them expires. */
+export const isSameContent = (
+  one: Omit<KeyPut, 'key'> | undefined,
+  other: Omit<KeyPut, 'key'> | undefined,
+): boolean =>
+  one === undefined || other === undefined
+    ? one === other
+    : one.lease === other.lease && Buffer.compare(one.value, other.value) === 0;
 
 /**
  * Builds a nested transaction that makes the change unless one of its keys was written after `revision`. So one busy
@@ -86,7 +102,7 @@ export function isApplied({ put, remove }: KeyChange, response: TxnResponse | un
   }
   const found = response.responses[0]?.responseRange?.kvs[0];
   return (
-    (put === undefined || (found !== undefined && Buffer.compare(found.value, put.value) === 0)) &&
+    (put === undefined || isSameContent(found, put)) &&
     (remove === undefined || response.responses.at(-1)?.responseRange?.count === 0)
   );
 }

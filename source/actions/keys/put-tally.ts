@@ -1,13 +1,13 @@
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import type { ByteString } from '../../base/bytes/byte-string.js';
-import { byteSize, formatCount, formatNumber } from '../../base/text/quantities.js';
+import { byteSize, formatCount, formatNumber, hexLease } from '../../base/text/quantities.js';
 import { isSecretValue } from '../../kubernetes/codec/secret-value.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { findRespondingMembers } from '../../triage/etcd/responding-members.js';
 import { previewLines } from '../edit/preview.js';
+import { addVolumes, noWrites } from '../plans/effects/write-volume.js';
 import type { PlanCheck, PlanPreview } from '../plans/plan.js';
-import { checkQuotaRoom } from '../plans/quota-room.js';
+import { cautionCheck } from '../plans/plan-checks.js';
 import type { KeyChange, KeyPut } from './key-change.js';
+import { isSameContent, measureChange } from './key-change.js';
 import { KeyReader } from './key-reader.js';
 import type { KeysPorts } from './read-keys.js';
 import { nameKey } from './selection.js';
@@ -20,8 +20,7 @@ export interface ComparedPut {
   readonly found: KeyValue | undefined;
 }
 
-export const isSameValue = ({ change, found }: ComparedPut): boolean =>
-  found !== undefined && Buffer.compare(found.value, change.put.value) === 0;
+const isNeedless = ({ change, found }: ComparedPut): boolean => isSameContent(found, change.put);
 
 /** Reads the keys that the puts would write. @param revision 0 for the newest */
 export async function* compareWithTargets(
@@ -37,20 +36,20 @@ export async function* compareWithTargets(
   }
 }
 
-/** Leaves out the puts that would change no value. That is how a copy or an import resumes. */
+/** Leaves out the puts that would change neither a value nor a lease. That is how a copy or an import resumes. */
 export async function* listNeededPuts(
   ports: KeysPorts,
   pages: Parameters<typeof compareWithTargets>[1],
 ): AsyncGenerator<readonly KeyChange[]> {
   for await (const compared of compareWithTargets(ports, pages, 0)) {
-    yield compared.filter((each) => !isSameValue(each)).map(({ change }) => change);
+    yield compared.filter((each) => !isNeedless(each)).map(({ change }) => change);
   }
 }
 
 const previewKeysMax = 20;
 const previewDiffLinesMax = 12;
-/** etcd stores a revision and a page header with each value, and fills its pages only partly. */
-const overheadBytes = 100;
+
+const nameLease = (id: bigint): string => (id === 0n ? 'no lease' : `lease ${hexLease(id)}`);
 
 /** Counts what puts would change, and keeps the first changes of each sort for the preview. */
 export class PutTally {
@@ -59,8 +58,11 @@ export class PutTally {
   same = 0;
   removed = 0;
   leased = 0;
-  bytes = 0;
+  volume = noWrites;
+  readonly leases = new Set<bigint>();
   firstReplaced: ByteString | undefined;
+  /** Existing keys that get another lease, or lose theirs. */
+  #changedLeases = 0;
   readonly #removedLines: string[] = [];
   readonly #createdLines: string[] = [];
   readonly #replacedLines: string[] = [];
@@ -69,16 +71,19 @@ export class PutTally {
     return this.created + this.replaced + this.same;
   }
 
-  /** @param source the key that the value comes from, which may show that it is a secret */
-  add(compared: ComparedPut, source = compared.change.put.key): void {
-    const { key, value, lease } = compared.change.put;
-    const { found } = compared;
-    if (isSameValue(compared)) {
+  add(compared: ComparedPut): void {
+    const { change, found } = compared;
+    const { key, value, lease } = change.put;
+    // A move also writes a target that is equal.
+    if (!isNeedless(compared) || change.remove !== undefined) {
+      this.volume = addVolumes(this.volume, measureChange(change));
+    }
+    if (isNeedless(compared)) {
       this.same += 1;
       return;
     }
     this.leased += Number(lease !== 0n);
-    this.bytes += key.length + value.length;
+    this.leases.add(lease);
     if (found === undefined) {
       this.created += 1;
       if (this.created <= previewKeysMax) {
@@ -87,12 +92,14 @@ export class PutTally {
       return;
     }
     this.replaced += 1;
+    this.#changedLeases += Number(found.lease !== lease);
     this.firstReplaced ??= key;
     if (this.replaced <= previewKeysMax) {
-      const isSecret = isSecretValue(source, value) || isSecretValue(key, found.value);
+      const isSecret = isSecretValue(change.source ?? key, value) || isSecretValue(key, found.value);
       const diff = isSecret ? ['(a secret, masked)'] : previewLines(found.value, value);
       this.#replacedLines.push(
         `~ ${nameKey(key)}  ${byteSize(found.value.length)} → ${byteSize(value.length)}`,
+        ...(found.lease === lease ? [] : [`    ${nameLease(found.lease)} → ${nameLease(lease)}`]),
         ...diff.slice(0, previewDiffLinesMax).map((line) => `    ${line}`),
         ...(diff.length > previewDiffLinesMax ? ['    …'] : []),
       );
@@ -101,6 +108,7 @@ export class PutTally {
 
   addRemoval(key: ByteString): void {
     this.removed += 1;
+    this.volume = addVolumes(this.volume, measureChange({ remove: key }));
     if (this.removed <= previewKeysMax) {
       this.#removedLines.push(`- ${nameKey(key)}`);
     }
@@ -121,14 +129,13 @@ export class PutTally {
     };
   }
 
-  /** Checks the member that has the least room. */
-  checkRoom(evidence: ClusterEvidence, action: string): readonly PlanCheck[] {
-    const growth = this.bytes + overheadBytes * (this.created + this.replaced);
-    const limits = { much: 0.8, max: 1, action, advice: 'free space first, with etcdscope reclaim' };
-    const checks = findRespondingMembers(evidence).map((member) => checkQuotaRoom(member, growth, limits));
-    const worst = (['failed', 'caution', 'passed'] as const).flatMap((result) =>
-      checks.filter((check) => check.result === result),
-    );
-    return worst.slice(0, 1);
+  checkChangedLeases(): readonly PlanCheck[] {
+    return this.#changedLeases === 0
+      ? []
+      : [
+          cautionCheck(
+            `this changes the lease of ${formatCount(this.#changedLeases, 'existing key')}, which decides when a key expires`,
+          ),
+        ];
   }
 }

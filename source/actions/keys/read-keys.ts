@@ -29,11 +29,6 @@ export async function countSelected(
   return { count, revision: revision || (header?.revision ?? 0) };
 }
 
-export async function isLeaseAlive({ client, reads, signal }: KeysPorts, id: bigint): Promise<boolean> {
-  await reads.budget.waitForRequest(signal);
-  return (await client.lease.timeToLive({ id }, { signal })).ttl > 0;
-}
-
 /** Reads the selected keys in pages. No stream is used, because it would stay open while a slow caller writes. */
 export async function* scanSelected(
   { reads: { stream: _, ...reads }, signal }: Pick<KeysPorts, 'reads' | 'signal'>,

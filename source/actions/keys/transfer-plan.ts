@@ -6,7 +6,7 @@ import { isEncrypted } from '../../kubernetes/codec/envelope.js';
 import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
 import { confirmationFor } from '../plans/confirmation.js';
 import { type PlanCheck, type PlanResult, type RefusedPlan, refusePlan } from '../plans/plan.js';
-import { cautionCheck, checkWrite } from '../plans/plan-checks.js';
+import { cautionCheck } from '../plans/plan-checks.js';
 import { collectPlanEvidence } from '../prepare/prepare-plan.js';
 import { type ChangeWork, createKeysStep, describeBatches } from './apply-changes.js';
 import { describeUndo } from './describe-undo.js';
@@ -33,7 +33,7 @@ export interface TransferRequest {
   readonly source: KeySelection;
   /** The key, or the prefix, that takes the place of the source's. */
   readonly target: ByteString;
-  /** True to replace keys that have another value. */
+  /** True to replace keys that have another value or lease. */
   readonly overwrites: boolean;
   readonly bypasses: boolean;
 }
@@ -72,7 +72,7 @@ export async function prepareTransfer(
     return refusePlan(describeMissingMembers(evidence));
   }
   const what = source.kind === 'key' ? '' : `${formatCount(transfer.count, 'key')} from `;
-  const work = describeWork(transfer, count);
+  const work = describeWork(transfer, count, tally);
   const flags = [...listPrefixFlag(source), ...listBypassFlag(isKubernetes)];
   const command = createKeysCommand(change === 'move' ? 'mv' : 'cp', [source.from, target], ...flags);
   return {
@@ -83,8 +83,7 @@ export async function prepareTransfer(
       happens: describeEffects(transfer, tally),
       sameAs: [],
       checks: [
-        ...checkWrite(evidence, false),
-        ...tally.checkRoom(evidence, change),
+        ...tally.checkChangedLeases(),
         ...checkSlashes(request),
         ...(await checkNeighbours(ports, transfer)),
         ...(tally.replaced === 0
@@ -95,6 +94,7 @@ export async function prepareTransfer(
       ...(await describeUndo(ports, evidence.clusterId, work, command)),
       confirmation: confirmationFor(contextName, evidence),
       clusterId: evidence.clusterId,
+      evidence,
       steps: [createKeysStep(work, ports)],
       preview: tally.preview(),
     },
@@ -164,6 +164,7 @@ async function* listPuts(
   for await (const page of scanSelected(ports, source, start)) {
     yield page.map(({ key, value = new Uint8Array(), lease }) => ({
       put: { key: target + key.slice(source.from.length), value, lease },
+      source: key,
       ...(change === 'move' ? { remove: key } : lease !== 0n && { leaseHolder: key }),
     }));
   }
@@ -193,7 +194,7 @@ async function surveyTransfer(
         guard.add(from, value);
       }
       guard.add(key, value);
-      tally.add(compared, from);
+      tally.add(compared);
     }
     ports.onProgress?.(`compared ${formatNumber(tally.total)} of ${formatCount(count, 'key')}`);
   }
@@ -202,7 +203,7 @@ async function surveyTransfer(
     return verdict;
   }
   if (tally.firstReplaced !== undefined && !transfer.overwrites) {
-    const keys = `${formatCount(tally.replaced, 'key')} with another value, such as ${nameKey(tally.firstReplaced)}`;
+    const keys = `${formatCount(tally.replaced, 'key')} with another value or lease, such as ${nameKey(tally.firstReplaced)}`;
     return refusePlan(`the target has ${keys}; name another target, or add --overwrite`);
   }
   return { tally, ...verdict };
@@ -220,9 +221,11 @@ export const recallTransfer = (request: TransferRequest, revision: number): Plan
   list: (ports) => listPuts(ports, { ...request, revision }),
 });
 
-function describeWork(transfer: Transfer, count: number): ChangeWork {
+function describeWork(transfer: Transfer, count: number, { volume, replaced }: PutTally): ChangeWork {
   const { change, source, revision } = transfer;
-  const work = { identity: identify(transfer), revision, count };
+  const wayBack = { revision, isOnlyCopy: replaced > 0 };
+  // Each change checks that its source still has the lease, so a lease that ends holds up no other key.
+  const work = { identity: identify(transfer), revision, count, volume, leases: [], wayBack };
   return change === 'copy'
     ? { ...work, list: (ports) => listNeededPuts(ports, listPuts(ports, transfer)) }
     : {

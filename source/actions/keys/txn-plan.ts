@@ -2,6 +2,7 @@ import {
   type Compare,
   type DeleteRangeRequest,
   type PutRequest,
+  type RangeRequest,
   type RequestOp,
   Compare_CompareTarget as Target,
   type TxnRequest,
@@ -11,25 +12,33 @@ import { endOfKeys, fromBytes } from '../../base/bytes/byte-string.js';
 import { byteSize, formatCount, formatNumber, hexLease } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
 import { spanOf } from '../../etcd/client/granted-keys.js';
+import { measureWrite, noWrites, type WriteVolume } from '../plans/effects/write-volume.js';
 import type { RefusedPlan } from '../plans/plan.js';
-import { cautionCheck, checkWrite } from '../plans/plan-checks.js';
+import { cautionCheck } from '../plans/plan-checks.js';
 import type { RequestDraft } from '../prepare/prepare-request.js';
 import { countDeletion, manyKeys } from './delete-plan.js';
 import { KeyGuard } from './key-guard.js';
 import type { KeysPorts } from './read-keys.js';
 import { describeSelection, type KeySelection, selectKey } from './selection.js';
+import { areAllTrue, compareWithPresent, listTxnEffects, requireReadPermissions } from './txn-checks.js';
 
 export const hasWrites = ({ success, failure }: TxnRequest): boolean =>
   [...success, ...failure].some(({ requestRange }) => requestRange === undefined);
 
+const noKeys = { count: 0, volume: noWrites, isKubernetes: false };
+
 /** Describes both branches without any value, and guards the keys of both. @throws EtcdError */
 export async function draftTxn(
   ports: KeysPorts,
-  { compare, success, failure }: TxnRequest,
-  bypasses: boolean,
+  txn: TxnRequest,
+  { bypasses, isPrompted }: { readonly bypasses: boolean; readonly isPrompted: boolean },
   send: () => Promise<TxnResponse>,
 ): Promise<RequestDraft | RefusedPlan> {
-  // etcd checks the permissions of the whole transaction before it changes anything.
+  const { compare, success, failure } = txn;
+  await requireReadPermissions(ports, txn);
+  const unchanged = isPrompted ? await compareWithPresent(ports, txn) : [];
+  const volumes = new Map<RequestOp, WriteVolume>();
+  // Each member checks the permissions of all writes before it changes anything.
   const guard = new KeyGuard(undefined);
   const texts = new Map<RequestOp, string>();
   let deletesKubernetes = false;
@@ -38,6 +47,7 @@ export async function draftTxn(
     const { requestPut: put, requestDeleteRange: deletion, requestRange: range } = request;
     if (put !== undefined) {
       guard.add(fromBytes(put.key), put.value);
+      volumes.set(request, measureWrite(put.key, put.value.length));
       texts.set(request, describePut(put));
     } else if (deletion !== undefined) {
       const selection = toSelection(deletion);
@@ -45,12 +55,13 @@ export async function draftTxn(
       if (counted.kind === 'refused') {
         return counted;
       }
-      deletesKubernetes ||= counted.kind === 'counted' && counted.isKubernetes;
-      const count = counted.kind === 'counted' ? counted.count : 0;
+      const { count, volume, isKubernetes } = counted.kind === 'counted' ? counted : noKeys;
+      deletesKubernetes ||= isKubernetes;
+      volumes.set(request, volume);
       risks.push(...listRisks(selection, count));
       texts.set(request, `delete ${formatCount(count, 'key')} ${describeSelection(selection)}`);
     } else if (range !== undefined) {
-      texts.set(request, `get keys ${describeSelection(toSelection(range))}`);
+      texts.set(request, describeRange(range));
     }
   }
   const verdict = await guard.judge(ports, bypasses);
@@ -59,11 +70,9 @@ export async function draftTxn(
   }
   const list = (branch: readonly RequestOp[]): string =>
     branch.map((each) => texts.get(each)).join('; ') || 'nothing';
-  const onlyDeletes = [...success, ...failure].every(({ requestPut }) => requestPut === undefined);
   if (verdict.isKubernetes || deletesKubernetes) {
     risks.push('this bypasses the API server, which can stop controllers');
   }
-  const cautions = Array.from(new Set(risks), cautionCheck);
   return {
     action: 'txn',
     title: `Transaction of ${formatCount(texts.size, 'request')}`,
@@ -76,14 +85,23 @@ export async function draftTxn(
             `else ${list(failure)}.`,
           ],
     undo: 'Until the next compaction: etcdscope undelete, and etcdscope put --from-revision.',
-    check: (evidence) => [...checkWrite(evidence, onlyDeletes), ...cautions],
+    checks: Array.from(new Set(risks), cautionCheck),
+    effects: listTxnEffects(txn, volumes),
     perform: async () => {
+      if (!(await areAllTrue(ports, unchanged))) {
+        const message =
+          'another client wrote keys of the transaction after the plan; nothing was done, so plan again';
+        return { outcome: 'failed', message };
+      }
       const { succeeded, header } = await send();
       const ran = succeeded ? list(success) : `a comparison failed, so: ${list(failure)}`;
       return { outcome: 'done', message: `${ran} at rev ${formatNumber(header?.revision ?? 0)}` };
     },
   };
 }
+
+const describeRange = (range: RangeRequest): string =>
+  `get keys ${describeSelection(toSelection(range))}${range.revision === 0 ? '' : ` as of rev ${formatNumber(range.revision)}`}`;
 
 function listRisks({ from, to }: KeySelection, count: number): readonly string[] {
   return [

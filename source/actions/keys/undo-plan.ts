@@ -1,20 +1,21 @@
 /** Plans to take back one run of a deletion, a copy, a move or an import. */
 
 import type { ByteString } from '../../base/bytes/byte-string.js';
-import { formatCount, formatNumber } from '../../base/text/quantities.js';
+import { formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
 import { isCompacted } from '../../etcd/client/read-failure.js';
 import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
 import { confirmationFor } from '../plans/confirmation.js';
 import { type PlanCheck, type PlanResult, refusePlan } from '../plans/plan.js';
-import { cautionCheck, checkWrite } from '../plans/plan-checks.js';
+import { cautionCheck } from '../plans/plan-checks.js';
 import { collectPlanEvidence } from '../prepare/prepare-plan.js';
 import { type ChangeWork, createKeysStep, describeBatches } from './apply-changes.js';
-import { type ChangeIdentity, findLoggedRuns, type LoggedRun } from './earlier-runs.js';
+import { type ChangeIdentity, findClusterOfRun, findLoggedRuns, type LoggedRun } from './earlier-runs.js';
+import { isLeaseAlive } from './former-leases.js';
 import { type Inversion, invertChanges, type Moments, toChanges } from './invert-changes.js';
 import type { KeyChange } from './key-change.js';
 import { KeyGuard } from './key-guard.js';
 import { PutTally } from './put-tally.js';
-import { countSelected, isLeaseAlive, type KeysPorts } from './read-keys.js';
+import { countSelected, type KeysPorts } from './read-keys.js';
 import { nameKey, selectKey } from './selection.js';
 
 /** A change as it was planned at a revision. */
@@ -29,6 +30,7 @@ export interface UndoRequest extends PlannedChange {
   /** The revision of the run's plan. */
   readonly revision: number;
   readonly bypasses: boolean;
+  readonly allowsOtherCluster?: boolean;
 }
 
 const nouns = { delete: 'deletion', copy: 'copy', move: 'move', import: 'import', restore: 'undo' } as const;
@@ -59,8 +61,15 @@ export async function prepareUndo(
       `the cluster is at rev ${formatNumber(now)}, before ${rev}: check the revision and the cluster`,
     );
   }
-  const runs = findLoggedRuns(await ports.readAuditLog(), evidence.clusterId, identity);
+  const log = await ports.readAuditLog();
+  const runs = findLoggedRuns(log, evidence.clusterId, identity);
   const run = runs.find((each) => each.revision === revision);
+  const other = run === undefined ? findClusterOfRun(log, revision, identity) : undefined;
+  if (other !== undefined && other !== hexId(evidence.clusterId) && request.allowsOtherCluster !== true) {
+    return refusePlan(
+      `the audit log has this ${nouns[identity.change]} on cluster ${other}, and cluster ${hexId(evidence.clusterId)} responds: check the context, or add --allow-other-cluster`,
+    );
+  }
   const next = runs.find((each) => each.revision > revision);
   const after = Math.min(run?.lastRevision ?? next?.revision ?? now, now);
   const undo = new Undo(request, { before: revision, after, now });
@@ -93,6 +102,9 @@ export async function prepareUndo(
     undoneRevision: revision,
     count,
     shortfall,
+    volume: puts.volume,
+    leases: [...puts.leases],
+    wayBack: { revision, isOnlyCopy: false },
     list: (running) => undo.list(running),
   };
   return {
@@ -106,8 +118,6 @@ export async function prepareUndo(
       ],
       sameAs: [],
       checks: [
-        ...checkWrite(evidence, puts.total === 0),
-        ...(puts.total === 0 ? [] : puts.checkRoom(evidence, 'undo')),
         ...checkAuthor(run, undo.applied, after),
         ...(shortfall === undefined ? [] : [cautionCheck(shortfall)]),
         ...(verdict.isKubernetes
@@ -117,6 +127,7 @@ export async function prepareUndo(
       undo: `Run the ${nouns[identity.change]} again.`,
       confirmation: confirmationFor(contextName, evidence),
       clusterId: evidence.clusterId,
+      evidence,
       steps: [createKeysStep(work, ports)],
       preview: puts.preview(),
     },
@@ -204,7 +215,7 @@ class Undo {
     return texts.join('; ') || undefined;
   }
 
-  #add({ reverted }: Inversion, guard: KeyGuard): void {
+  #add({ source, reverted }: Inversion, guard: KeyGuard): void {
     this.reverted += Math.sign(reverted.length);
     this.count += toChanges(reverted).length;
     for (const { key, before, now } of reverted) {
@@ -212,8 +223,7 @@ class Undo {
       if (before === undefined) {
         this.puts.addRemoval(key);
       } else {
-        // The value that is replaced came from the other key of a move, whose name may show that it is a secret.
-        this.puts.add({ change: { put: { ...before, key } }, found: now }, reverted[0]?.key);
+        this.puts.add({ change: { put: { ...before, key }, source: source ?? key }, found: now });
       }
     }
   }

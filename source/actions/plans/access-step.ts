@@ -1,4 +1,5 @@
 import type { ResponseHeader } from '../../../proto/generated/etcdserverpb.js';
+import type { Effects } from './effects/effect.js';
 
 export type AccessAction =
   | 'grant-lease'
@@ -30,6 +31,7 @@ export interface AccessResponse {
 export interface AccessStep {
   readonly kind: 'change-access';
   readonly action: AccessAction;
+  readonly effects: Effects;
   /** For the audit log. Safe text. */
   readonly details: Readonly<Record<string, string | number>>;
   /** @throws EtcdError */
@@ -50,6 +52,7 @@ export function createAccessStep(
   return {
     kind: 'change-access',
     action,
+    effects: [{ kind: 'proposes' }],
     details,
     perform: async () => ({ outcome: 'done', message, response: await send() }),
   };

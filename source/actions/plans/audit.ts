@@ -22,7 +22,7 @@ export interface AuditEntry {
     | 'confirm'
     | AccessAction
     | RequestAction
-    | Exclude<PlanStep['kind'], 'change-access' | 'request' | 'write'>
+    | PlanStep['kind']
     | 'put'
     | 'delete'
     | `etcd${'ctl' | 'utl'} ${string}`;

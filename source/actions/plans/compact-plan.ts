@@ -69,6 +69,7 @@ export function planCompact(facts: CompactFacts, target: DatedTarget): PlanResul
       backup: offerBackup(evidence),
       confirmation: confirmationFor(contextName, evidence),
       clusterId: evidence.clusterId,
+      evidence,
       steps,
     },
   };

@@ -91,6 +91,7 @@ export function planDefragment(facts: DefragmentFacts, members: 'all' | Readonly
       undo: 'Cannot be undone, but no data is lost.',
       confirmation: confirmationFor(contextName, evidence),
       clusterId: evidence.clusterId,
+      evidence,
       steps,
     },
   };

@@ -59,6 +59,7 @@ export function planDisarm({ evidence, contextName }: DisarmFacts, kind: AlarmKi
       undo: 'No data is lost. etcd raises the alarm again if the cause is still there.',
       confirmation: confirmationFor(contextName, evidence),
       clusterId: evidence.clusterId,
+      evidence,
       steps: kind === 'CORRUPT' ? [compareStep(evidence), ...disarm] : disarm,
     },
   };

@@ -78,6 +78,12 @@ async function inspectFile(
   }
 }
 
+/** Returns the newest revision in a snapshot, or undefined if the file cannot be read. */
+export const readSavedRevision = (path: string): Promise<number | undefined> =>
+  openSnapshotFile(path)
+    .then((file) => readRevision(file).finally(() => file.close()))
+    .catch(() => undefined);
+
 /** Undefined when there is no such file yet. @throws ArchiveError */
 async function readTime(path: string): Promise<number | undefined> {
   try {

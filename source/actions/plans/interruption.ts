@@ -1,15 +1,4 @@
-import type { MaintenancePlan, PlanStep } from './plan.js';
-
-const stoppable: ReadonlySet<PlanStep['kind']> = new Set([
-  'save-snapshot',
-  'load-test',
-  'change-keys',
-  'await-member',
-  'replace-data',
-]);
-
-/** True for a step that ends in the middle when the run is stopped, because that leaves nothing half done. */
-export const stopsAtOnce = ({ kind }: PlanStep): boolean => stoppable.has(kind);
+import type { MaintenancePlan } from './plan.js';
 
 /** True for a plan that has only the steps that are left, so that it can be made again after any end. */
 export function canResume({ action, steps }: MaintenancePlan): boolean {

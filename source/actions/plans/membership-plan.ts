@@ -260,7 +260,7 @@ const moveCommand = ({ from, to }: LeaderMove): TypedCommand => ({
 
 export function buildPlan(
   { evidence, contextName }: MembershipFacts,
-  parts: Omit<MaintenancePlan, 'confirmation' | 'clusterId'>,
+  parts: Omit<MaintenancePlan, 'confirmation' | 'clusterId' | 'evidence'>,
 ): PlanResult {
   if (evidence.clusterId === undefined) {
     return refusePlan(describeMissingMembers(evidence));
@@ -271,6 +271,7 @@ export function buildPlan(
       ...parts,
       confirmation: confirmationFor(contextName, evidence),
       clusterId: evidence.clusterId,
+      evidence,
     },
   };
 }

@@ -19,7 +19,6 @@ import { judgeData } from '../../triage/etcd/rules/data.js';
 import { judgeApplyLag, judgeRaftLag } from '../../triage/etcd/rules/lag.js';
 import { measureMargin } from '../../triage/etcd/rules/quorum.js';
 import { reclaimableBytes } from '../../triage/etcd/rules/storage.js';
-import type { AccessAction } from './access-step.js';
 import type { PlanCheck } from './plan.js';
 
 export const passCheck = (text: string): PlanCheck => ({ result: 'passed', text });
@@ -41,13 +40,6 @@ export function checkCompact(evidence: ClusterEvidence): readonly PlanCheck[] {
 export function checkWrite(evidence: ClusterEvidence, isDeletion: boolean): readonly PlanCheck[] {
   const gates = checkCompact(evidence);
   return isDeletion ? gates : [...gates, checkSpace(evidence)];
-}
-
-/** An alarm stops only the granting and revoking of leases. Users and roles can be changed in spite of it. */
-export function checkAccessChange(evidence: ClusterEvidence, action: AccessAction): readonly PlanCheck[] {
-  return action === 'grant-lease' || action === 'revoke-lease'
-    ? checkWrite(evidence, action === 'revoke-lease')
-    : checkQuorum(evidence);
 }
 
 /**

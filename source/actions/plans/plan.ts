@@ -1,9 +1,11 @@
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import type { Json } from '../../base/text/json-output.js';
+import type { ClusterIdentity } from '../../etcd/identity/compare-clusters.js';
 import type { SalvageSection } from '../../local/salvage/text.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import type { TypedCommand } from '../../triage/etcd/typed-command.js';
 import type { AccessAction, AccessStep } from './access-step.js';
+import type { CheckBatch, Effects, KeysEffect, PromisedSnapshot } from './effects/effect.js';
 import type { StepReport } from './step-report.js';
 
 /**
@@ -48,6 +50,7 @@ export interface MaintenancePlan {
   readonly happens: readonly string[];
   /** Commands that do the same by hand. Empty when there are none. */
   readonly sameAs: readonly TypedCommand[];
+  /** The checks of this action alone. `checkPlan` adds those that follow from the effects of the steps. */
   readonly checks: readonly PlanCheck[];
   /** Says how to undo the action, or what is lost. */
   readonly undo: string;
@@ -58,6 +61,10 @@ export interface MaintenancePlan {
   readonly confirmation: string;
   /** The cluster that the plan is for. No step runs on another one. */
   readonly clusterId: bigint;
+  /** The probe that the plan rests on. Undefined for work on files, which needs no cluster. */
+  readonly evidence: ClusterEvidence | undefined;
+  /** The cluster's history when the operator was asked. */
+  readonly identity?: ClusterIdentity | undefined;
   readonly steps: readonly PlanStep[];
   /**
    * The lines that start a new member on its host, to be copied as they stand. The operator types them while
@@ -94,10 +101,17 @@ export interface PlanCheck {
 
 export type PlanStep =
   /** Saves a snapshot of the member in a file on this host, and checks it. */
-  | { readonly kind: 'save-snapshot'; readonly path: string; readonly member: PlanMember }
+  | {
+      readonly kind: 'save-snapshot';
+      readonly path: string;
+      readonly bytes: number;
+      readonly member: PlanMember;
+    }
   | {
       readonly kind: 'compact';
       readonly revision: number;
+      /** The file that keeps the dropped history. */
+      readonly snapshot?: PromisedSnapshot | undefined;
       /** Members whose file sizes are read before and after. */
       readonly members: readonly PlanMember[];
     }
@@ -153,6 +167,8 @@ export type PlanStep =
   | RestoreKeysStep
   | WriteStep;
 
+export type StepOf<Kind> = Extract<PlanStep, { readonly kind: Kind }>;
+
 /**
  * Copies keys from another cluster, and compares both at the end. The plan brings the work along, because a run knows
  * only the cluster that is changed.
@@ -161,10 +177,12 @@ export interface CopyStep {
   readonly kind: 'copy-keys';
   /** The copied keys, for the audit log. Safe text. */
   readonly details: Readonly<Record<string, string | number>>;
+  readonly effect: KeysEffect;
   /** @param stop ends the copy, with the comparison */
-  readonly copy: (
+  readonly perform: (
     stop: AbortSignal,
     onProgress: (text: string) => void,
+    checkBatch: CheckBatch,
   ) => Promise<{
     readonly outcome: 'done' | 'failed';
     readonly mayBeApplied?: boolean;
@@ -181,7 +199,10 @@ export interface DataStep {
   /** For the audit log. Safe text. */
   readonly details: Readonly<Record<string, string | number>>;
   /** @param stop ends the step, unless the directories are being swapped */
-  readonly replace: CopyStep['copy'];
+  readonly perform: (
+    stop: AbortSignal,
+    onProgress: (text: string) => void,
+  ) => ReturnType<CopyStep['perform']>;
 }
 
 /** Deletes or writes many keys, in paced transactions. Each key is changed completely or not at all. */
@@ -190,8 +211,13 @@ export interface KeysStep {
   readonly change: 'delete' | 'copy' | 'move' | 'import' | 'restore';
   /** For the audit log. Safe text. */
   readonly details: Readonly<Record<string, string | number>>;
+  readonly effect: KeysEffect;
   /** @param stop ends the step after the current transaction */
-  readonly apply: (stop: AbortSignal, onProgress: (progress: StepReport) => void) => Promise<KeysOutcome>;
+  readonly perform: (
+    stop: AbortSignal,
+    onProgress: (progress: StepReport) => void,
+    checkBatch: CheckBatch,
+  ) => Promise<KeysOutcome>;
 }
 
 export interface KeysOutcome {
@@ -213,12 +239,11 @@ export interface KeysOutcome {
 
 export type RequestAction = 'txn' | 'lock' | 'elect' | 'downgrade' | 'check-datascale' | 'defragment-file';
 
-/** A step that brings its checks and its work along. */
+/** A step that brings its work along. */
 export interface RequestStep {
   readonly kind: 'request';
   readonly action: RequestAction;
-  /** Undefined for work on files, which needs no cluster. */
-  readonly check: ((evidence: ClusterEvidence) => readonly PlanCheck[]) | undefined;
+  readonly effects: Effects;
   /** @throws EtcdError, ArchiveError */
   readonly perform: () => Promise<{
     readonly outcome: 'done' | 'failed';
@@ -273,6 +298,7 @@ export interface Replacement {
 /** Writes or deletes one key, unless it has changed since the plan was made. */
 export interface WriteStep {
   readonly kind: 'write';
+  readonly effect: KeysEffect;
   readonly key: Uint8Array;
   /** The new value. Undefined to delete the key. */
   readonly value: Uint8Array | undefined;
@@ -289,6 +315,8 @@ export interface WriteStep {
 export interface StoredBefore {
   readonly modRevision: number;
   readonly value: Uint8Array;
+  /** 0 for no lease. */
+  readonly lease: bigint;
 }
 
 export interface PlanMember {

@@ -115,6 +115,7 @@ export function planReclaim(facts: ReclaimFacts, target: DatedTarget): PlanResul
           : 'Cannot be undone: the dropped history is gone, unless a snapshot holds it.',
       confirmation: confirmationFor(contextName, evidence),
       clusterId: evidence.clusterId,
+      evidence,
       steps,
     },
   };

@@ -9,19 +9,43 @@ import {
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import { isInvalidRequest, isTooLarge } from '../../etcd/client/read-failure.js';
 import type { KeyToRestore, RestoreKeysStep } from './plan.js';
 
 /** Somebody else may create a key between two attempts, but hardly so often. */
 const attemptsMax = 5;
 
+interface Restored {
+  readonly outcome: 'done' | 'failed';
+  readonly message: string;
+}
+
 /**
- * Creates deleted keys again, all in one transaction. Keys that exist meanwhile are left out of it.
+ * Creates deleted keys again, in one transaction if the server's limits allow it. Keys that exist meanwhile are left out.
  * @throws EtcdError
  */
-export async function restoreKeys(
-  { keys }: RestoreKeysStep,
+export async function restoreKeys(step: RestoreKeysStep, client: Pick<EtcdClient, 'kv'>): Promise<Restored> {
+  const { keys } = step;
+  try {
+    return await createMissing(keys, client);
+  } catch (error) {
+    if (keys.length === 1 || !(isTooLarge(error) || isInvalidRequest(error))) {
+      throw error;
+    }
+  }
+  const middle = keys.length >> 1;
+  const first = await restoreKeys({ ...step, keys: keys.slice(0, middle) }, client);
+  if (first.outcome === 'failed') {
+    return first;
+  }
+  const second = await restoreKeys({ ...step, keys: keys.slice(middle) }, client);
+  return { ...second, message: `${first.message}; ${second.message}` };
+}
+
+async function createMissing(
+  keys: readonly KeyToRestore[],
   { kv }: Pick<EtcdClient, 'kv'>,
-): Promise<{ readonly outcome: 'done' | 'failed'; readonly message: string }> {
+): Promise<Restored> {
   let missing = keys;
   for (let attempt = 0; attempt < attemptsMax && missing.length > 0; attempt += 1) {
     const { succeeded, responses, header } = await kv.txn({
@@ -59,9 +83,4 @@ export async function restoreKeys(
 function nameKeys(keys: readonly KeyToRestore[]): string {
   const [first] = keys;
   return first !== undefined && keys.length === 1 ? keyText(first.key) : formatCount(keys.length, 'key');
-}
-
-/** Details for the audit log. The names are there, because a log of changes is useless without them. */
-export function describeRestoredKeys({ keys }: RestoreKeysStep): Readonly<Record<string, string | number>> {
-  return { count: keys.length, keys: keys.map(({ key }) => keyText(key)).join(' ') };
 }

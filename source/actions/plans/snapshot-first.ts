@@ -2,11 +2,12 @@ import type { FreeSpace } from '../../base/files/free-space.js';
 import { byteSize, duration } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { findRespondingLeader, findRespondingMembers } from '../../triage/etcd/responding-members.js';
+import { findRespondingMembers } from '../../triage/etcd/responding-members.js';
 import { listPlanMembers } from './compact-plan.js';
 import { findSnapshotShortage } from './disk-checks.js';
 import type { PlanCheck, PlanStep } from './plan.js';
 import { cautionCheck, failCheck, passCheck } from './plan-checks.js';
+import { chooseSnapshotSource } from './snapshot-source.js';
 
 /** The snapshot that is saved before anything is dropped. */
 export type SnapshotChoice =
@@ -29,16 +30,17 @@ export type SnapshotChoice =
   /** The operator does not want one. */
   | { readonly kind: 'none' };
 
-/** Takes the snapshot from a follower, because the leader has more to do. */
 export function planSnapshot(evidence: ClusterEvidence, snapshot: SnapshotChoice): readonly PlanStep[] {
   if (snapshot.kind !== 'save') {
     return [];
   }
-  const leader = findRespondingLeader(evidence);
-  const voting = { ...evidence, members: evidence.members.filter(({ isLearner }) => !isLearner) };
-  const members = listPlanMembers(voting);
-  const member = members.find(({ id }) => id !== leader?.status.memberId) ?? members[0];
-  return member === undefined ? [] : [{ kind: 'save-snapshot', path: snapshot.path, member }];
+  const source = chooseSnapshotSource(evidence);
+  const members = listPlanMembers(evidence);
+  // Without a source, the checks of the step say why no member can be used.
+  const member =
+    source.kind === 'member' ? members.find(({ id }) => id === source.responding.member.id) : members[0];
+  const bytes = measureSnapshot(evidence);
+  return member === undefined ? [] : [{ kind: 'save-snapshot', path: snapshot.path, bytes, member }];
 }
 
 export const measureSnapshot = (evidence: ClusterEvidence): number =>

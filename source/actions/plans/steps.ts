@@ -6,14 +6,11 @@ import { EtcdError } from '../../etcd/client/errors.js';
 import { saveSnapshot } from '../../etcd/snapshots/save-snapshot.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import type { AccessResponse } from './access-step.js';
-import { awaitMember } from './await-member.js';
-import { changeMembership, compareData, disarm, writeTestKey } from './cluster-steps.js';
 import { defragmentTimeoutMs } from './defragment-plan.js';
+import type { CheckBatch } from './effects/effect.js';
 import type { LoadFigures } from './load/load-figures.js';
-import { testLoad } from './load/test-load.js';
-import type { KeysOutcome, PlanMember, PlanStep } from './plan.js';
-import { restoreKeys } from './restore-keys-step.js';
-import type { StepBytes, StepReport } from './step-report.js';
+import type { KeysOutcome, PlanMember, StepOf } from './plan.js';
+import type { StepReport } from './step-report.js';
 import { performWrite, type WriteOutcome } from './write-step.js';
 
 /** The sizes of a member's file before and after a step. */
@@ -56,76 +53,21 @@ interface StepPorts {
   pause(ms: number): Promise<void>;
 }
 
-/**
- * @param stop ends a step in the middle if that leaves nothing half done
- * @throws EtcdError when the server refuses or does not respond, and ArchiveError when a file cannot be written
- */
-export async function performStep(
-  step: PlanStep,
-  ports: StepPorts,
-  stop: AbortSignal,
-  onProgress: (progress: StepReport) => void,
-): Promise<StepOutcome> {
-  switch (step.kind) {
-    case 'save-snapshot':
-      return measureStep(ports, () => save(step, ports, stop, onProgress));
-    case 'change-access':
-      return measureStep(ports, step.perform);
-    case 'test-write':
-      return measureStep(ports, () => writeTestKey(ports.client));
-    case 'load-test':
-      return measureStep(ports, () => testLoad(step, ports, stop, onProgress));
-    case 'copy-keys':
-      return measureStep(ports, () =>
-        step.copy(stop, (inWords) => onProgress({ doneBytes: 0, ofBytes: 0, inWords })),
-      );
-    case 'replace-data':
-      return measureStep(ports, () =>
-        step.replace(stop, (inWords) => onProgress({ doneBytes: 0, ofBytes: 0, inWords })),
-      );
-    case 'change-keys':
-      return measureStep(ports, () => step.apply(stop, onProgress));
-    case 'request':
-      return measureStep(ports, step.perform);
-    case 'restore-keys':
-      return measureStep(ports, () => restoreKeys(step, ports.client));
-    case 'compact':
-      return compact(step, ports);
-    case 'defragment':
-      return defragment(step, ports);
-    case 'move-leader':
-      return moveLeader(step, ports);
-    case 'write':
-      return writeKey(step, ports);
-    case 'disarm':
-      return measureStep(ports, () => disarm(step, ports.client));
-    case 'compare-data':
-      return measureStep(ports, () => compareData(step, ports.client));
-    case 'remove-member':
-    case 'promote-member':
-    case 'add-member':
-    case 'update-member':
-      return measureStep(ports, () => changeMembership(step, ports.client, (ms) => ports.pause(ms)));
-    case 'await-member':
-      return measureStep(ports, () => awaitMember(step, ports, stop, onProgress));
-  }
+/** The runner measures the duration, unless the step does. */
+export type PerformedStep = Pick<StepOutcome, 'outcome' | 'message'> & Partial<StepOutcome>;
+
+export interface StepRun {
+  readonly ports: StepPorts;
+  /** Ends a step in the middle if that leaves nothing half done. */
+  readonly stop: AbortSignal;
+  readonly onProgress: (progress: StepReport) => void;
+  readonly checkBatch: CheckBatch;
 }
 
-async function measureStep(
-  { nowMs }: StepPorts,
-  perform: () => Promise<Pick<StepOutcome, 'outcome' | 'message' | 'load'>>,
-): Promise<StepOutcome> {
-  const startedMs = nowMs();
-  const outcome = await perform();
-  return { ...outcome, sizes: [], durationMs: nowMs() - startedMs };
-}
-
-async function save(
-  { path, member }: Extract<PlanStep, { kind: 'save-snapshot' }>,
-  { client }: StepPorts,
-  signal: AbortSignal,
-  onProgress: (progress: StepBytes) => void,
-): Promise<Pick<StepOutcome, 'outcome' | 'message'>> {
+export async function save(
+  { path, member }: StepOf<'save-snapshot'>,
+  { ports: { client }, stop: signal, onProgress }: StepRun,
+): Promise<PerformedStep> {
   const chunks = client.maintenance.snapshot({ endpoint: member.endpoint, signal });
   const bytes = await saveSnapshot(chunks, path, ({ receivedBytes, remainingBytes }) =>
     onProgress({ doneBytes: receivedBytes, ofBytes: receivedBytes + remainingBytes }),
@@ -140,8 +82,8 @@ const compactTimeoutMs = 10 * 60_000;
 /** A member counts freed pages only when it commits its next batch. etcd commits ten times a second. */
 const commitPauseMs = 300;
 
-async function compact(
-  { revision, members }: Extract<PlanStep, { kind: 'compact' }>,
+export async function compact(
+  { revision, members }: StepOf<'compact'>,
   ports: StepPorts,
 ): Promise<StepOutcome> {
   const { client } = ports;
@@ -159,8 +101,8 @@ async function compact(
   };
 }
 
-async function defragment(
-  { member, pauseMs }: Extract<PlanStep, { kind: 'defragment' }>,
+export async function defragment(
+  { member, pauseMs }: StepOf<'defragment'>,
   ports: StepPorts,
 ): Promise<StepOutcome> {
   const { client } = ports;
@@ -186,8 +128,8 @@ function defragmentedText(member: PlanMember, change: SizeChange | undefined): s
   return `${member.name} freed ${byteSize(freed)}`;
 }
 
-async function moveLeader(
-  { from, to }: Extract<PlanStep, { kind: 'move-leader' }>,
+export async function moveLeader(
+  { from, to }: StepOf<'move-leader'>,
   ports: StepPorts,
 ): Promise<StepOutcome> {
   const { client } = ports;
@@ -205,20 +147,9 @@ async function moveLeader(
   return { outcome: 'done', message, sizes: [], durationMs };
 }
 
-async function writeKey(
-  step: Extract<PlanStep, { kind: 'write' }>,
-  { client, nowMs }: StepPorts,
-): Promise<StepOutcome> {
-  const startedMs = nowMs();
-  const { message, write: outcome } = await performWrite(step, client);
-  const durationMs = nowMs() - startedMs;
-  return {
-    outcome: outcome.kind === 'written' ? 'done' : 'failed',
-    message,
-    sizes: [],
-    durationMs,
-    write: outcome,
-  };
+export async function writeKey(step: StepOf<'write'>, { client }: StepPorts): Promise<PerformedStep> {
+  const { message, write } = await performWrite(step, client);
+  return { outcome: write.kind === 'written' ? 'done' : 'failed', message, write };
 }
 
 function refuseWrongMember(member: PlanMember, status: etcd.StatusResponse): StepOutcome {

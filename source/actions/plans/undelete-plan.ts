@@ -1,10 +1,10 @@
-import { byteSize, formatCount, formatNumber, hexLease } from '../../base/text/quantities.js';
+import { byteSize, formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
 import { confirmationFor } from './confirmation.js';
 import { type KeyToRestore, type PlanCheck, type PlanResult, type PlanStep, refusePlan } from './plan.js';
-import { cautionCheck, checkWrite, failCheck } from './plan-checks.js';
+import { cautionCheck, failCheck } from './plan-checks.js';
 
 /** Plans to write deleted keys back as they were. */
 
@@ -12,10 +12,10 @@ export interface UndeleteFacts {
   readonly evidence: ClusterEvidence;
   /** The operator's name for the cluster. */
   readonly contextName: string;
-  /** The deleted keys, with the leases that they had. */
+  /** The deleted keys, with the leases that they get. */
   readonly keys: readonly KeyToRestore[];
-  /** Those of the leases that still exist. */
-  readonly livingLeases: ReadonlySet<bigint>;
+  /** Cautions about keys that are left out for their leases, or that lose them. */
+  readonly leaseChecks: readonly PlanCheck[];
   /** The revision that the values are from. Undefined when each is of its own. */
   readonly revision: number | undefined;
   /** The number of keys that an API server of Kubernetes keeps. */
@@ -39,7 +39,7 @@ const stepBytesMax = 1_000_000;
 const previewLinesMax = 300;
 
 export function planUndelete(facts: UndeleteFacts): PlanResult {
-  const { evidence, contextName, keys, livingLeases } = facts;
+  const { evidence, contextName, keys, leaseChecks } = facts;
   if (evidence.clusterId === undefined) {
     return refusePlan(describeMissingMembers(evidence));
   }
@@ -47,7 +47,6 @@ export function planUndelete(facts: UndeleteFacts): PlanResult {
   if (first === undefined) {
     return { kind: 'needless', reason: 'nothing is missing' };
   }
-  const restored = keys.map((each) => ({ ...each, lease: livingLeases.has(each.lease) ? each.lease : 0n }));
   return {
     kind: 'plan',
     plan: {
@@ -55,35 +54,31 @@ export function planUndelete(facts: UndeleteFacts): PlanResult {
       title: `Restore ${keys.length === 1 ? keyText(first.key) : formatCount(keys.length, 'deleted key')}`,
       happens: describeEffects(facts),
       sameAs: [],
-      checks: [...checkWrite(evidence, false), ...checkObjects(facts), ...checkEncryption(facts)],
+      checks: [...leaseChecks, ...checkObjects(facts), ...checkEncryption(facts)],
       undo: keys.length === 1 ? 'Delete the key again.' : 'Delete the keys again.',
       confirmation: confirmationFor(contextName, evidence),
       clusterId: evidence.clusterId,
-      steps: splitKeys(restored),
+      evidence,
+      steps: splitKeys(keys),
       preview: { lines: listKeys(keys), isSecret: false },
     },
   };
 }
 
 function describeEffects(facts: UndeleteFacts): readonly string[] {
-  const { keys, livingLeases, revision, again, doubtful } = facts;
+  const { keys, revision, again, doubtful } = facts;
   const bytes = keys.reduce((sum, { value }) => sum + value.length, 0);
   const [it, was] = keys.length === 1 ? ['The key is', 'it was'] : ['The keys are', 'they were'];
   const when =
     revision === undefined ? `as ${was} before the deletion` : `as ${was} at rev ${formatNumber(revision)}`;
-  const lost = new Set(
-    keys.map(({ lease }) => lease).filter((lease) => lease !== 0n && !livingLeases.has(lease)),
-  );
-  const [lease] = lost;
-  const leases =
-    lost.size === 1 && lease !== undefined ? `Lease ${hexLease(lease)} is` : `${lost.size} leases are`;
+  const leased = keys.filter(({ lease }) => lease !== 0n).length;
   return [
     `${it} created again ${when}, byte for byte: ${byteSize(bytes)}.`,
     ...(doubtful === 0
       ? []
       : [`Exception: a backup gives ${formatCount(doubtful, 'value')}, and may lack the last change.`]),
     'A key that exists by then stays as it is.',
-    ...(lost.size === 0 ? [] : [`${leases} gone, so such keys stay until they are deleted.`]),
+    ...(leased === 0 ? [] : [`Leases are attached again: ${formatCount(leased, 'key')}.`]),
     ...(again === 0
       ? []
       : [

@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import {
   Compare,
   Compare_CompareResult as CompareResult,
@@ -11,7 +10,7 @@ import {
 } from '../../../proto/generated/etcdserverpb.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { formatNumber, hexLease } from '../../base/text/quantities.js';
-import { keyLine, keyText } from '../../base/text/safe-text.js';
+import { keyText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import type { WriteStep } from './plan.js';
 
@@ -57,7 +56,7 @@ function conflictText(name: string, found: KeyValue | undefined): string {
   return `${name} ${now}, so nothing was written`;
 }
 
-export function buildTransaction(step: WriteStep): Partial<TxnRequest> {
+export function buildTransaction(step: Omit<WriteStep, 'effect'>): Partial<TxnRequest> {
   const { key } = step;
   const compare = Compare.create({
     key,
@@ -69,33 +68,10 @@ export function buildTransaction(step: WriteStep): Partial<TxnRequest> {
   return { compare: [compare], success: [buildWriteRequest(step)], failure: [read] };
 }
 
-function buildWriteRequest({ key, value, lease }: WriteStep): RequestOp {
+function buildWriteRequest({ key, value, lease }: Omit<WriteStep, 'effect'>): RequestOp {
   if (value === undefined) {
     return RequestOp.create({ requestDeleteRange: DeleteRangeRequest.create({ key }) });
   }
   const leased = lease === 'keep' ? { ignoreLease: true } : { lease };
   return RequestOp.create({ requestPut: PutRequest.create({ key, value, ...leased }) });
-}
-
-export function writeAction({ value }: WriteStep): 'put' | 'delete' {
-  return value === undefined ? 'delete' : 'put';
-}
-
-/** Details for the audit log: sizes, hashes and revisions identify a value without showing it. */
-export function writeDetails(
-  { key, value, before, isSecret }: WriteStep,
-  outcome: WriteOutcome | undefined,
-): Readonly<Record<string, string | number>> {
-  const hashField = (name: string, bytes: Uint8Array | undefined) =>
-    bytes === undefined || isSecret ? {} : { [name]: createHash('sha256').update(bytes).digest('hex') };
-  return {
-    key: keyLine(key),
-    expected_revision: before?.modRevision ?? 0,
-    ...(outcome?.kind === 'written' ? { revision: outcome.revision } : {}),
-    ...(outcome?.kind === 'conflict' ? { found_revision: outcome.found?.modRevision ?? 0 } : {}),
-    ...(before === undefined ? {} : { size_before: before.value.length }),
-    ...(value === undefined ? {} : { size: value.length }),
-    ...hashField('sha256_before', before?.value),
-    ...hashField('sha256', value),
-  };
 }

@@ -1,5 +1,4 @@
 import { addHostReport } from '../../triage/collect/host-report.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
 import { confirmationFor } from '../plans/confirmation.js';
 import type { RequestStep } from '../plans/plan.js';
@@ -9,14 +8,14 @@ import { collectPlanEvidence, type PlanningPorts } from './prepare-plan.js';
 /** A change of one step. All text is safe for a terminal. */
 export interface RequestDraft
   extends Pick<MaintenancePlan, 'title' | 'happens' | 'undo'>,
-    Pick<RequestStep, 'action' | 'perform'> {
-  readonly check: (evidence: ClusterEvidence) => readonly PlanCheck[];
+    Pick<RequestStep, 'action' | 'effects' | 'perform'> {
+  readonly checks?: readonly PlanCheck[];
 }
 
 /** Probes the cluster, and completes the draft to a plan. */
 export async function prepareRequest(
   ports: PlanningPorts,
-  { action, check, perform, ...texts }: RequestDraft,
+  { action, checks = [], effects, perform, ...texts }: RequestDraft,
   contextName: string,
 ): Promise<PlanResult> {
   const evidence = await addHostReport(await collectPlanEvidence(ports), undefined, ports.readHost);
@@ -29,10 +28,11 @@ export async function prepareRequest(
       ...texts,
       action,
       sameAs: [],
-      checks: check(evidence),
+      checks,
       confirmation: confirmationFor(contextName, evidence),
       clusterId: evidence.clusterId,
-      steps: [{ kind: 'request', action, check, perform }],
+      evidence,
+      steps: [{ kind: 'request', action, effects, perform }],
     },
   };
 }

@@ -28,6 +28,7 @@ export function planInterruptedSwap(
       undo: 'Stop etcd, and exchange the new data with the old.',
       confirmation: safeText(name),
       clusterId: 0n,
+      evidence: undefined,
       steps: [createFinishingStep(member)],
       next: formatSteps([{ text: 'Here: start etcd, unless it runs by now', lines: startLines(etcd) }]),
     },

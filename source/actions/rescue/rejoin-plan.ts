@@ -99,6 +99,7 @@ export function planRejoin(facts: RejoinFacts, step: DataStep): MaintenancePlan 
     undo: 'Stop etcd here, and remove the learner with etcdscope member remove.',
     confirmation: own.label,
     clusterId: evidence.clusterId ?? 0n,
+    evidence,
     steps: [...changes, step],
     next: formatSteps(describeNext(facts, isMember, failedChecks(checks).length)),
   };

@@ -107,7 +107,7 @@ function createStep(
   return {
     kind: 'replace-data',
     details,
-    replace: (signal, onProgress) =>
+    perform: (signal, onProgress) =>
       workAlone({ signal, onProgress }).then(
         (message) => ({ outcome: 'done', message }),
         (error: unknown) => ({ outcome: 'failed', message: describeFailure(error, directories) }),

@@ -69,6 +69,7 @@ export function planRescue(facts: RescueFacts, step: DataStep): MaintenancePlan 
     undo: describeUndo(member, keptName),
     confirmation: own.label,
     clusterId: member.stored?.clusterId ?? 0n,
+    evidence: undefined,
     steps: [step],
     next: formatSteps(failedChecks(checks).length === 0 ? describeAfterwards(facts) : describeInstead(facts)),
   };

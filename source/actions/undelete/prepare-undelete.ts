@@ -1,10 +1,10 @@
 import { toBytes } from '../../base/bytes/byte-string.js';
 import { keyText } from '../../base/text/safe-text.js';
-import type { EtcdClient } from '../../etcd/client/api.js';
 import { mayChange } from '../../etcd/client/granted-keys.js';
 import { isEncrypted } from '../../kubernetes/codec/envelope.js';
 import { isRegistryKey } from '../../kubernetes/codec/registry-key.js';
 import type { OpenKeyring } from '../../kubernetes/encryption/keyring.js';
+import { chooseByLease } from '../keys/former-leases.js';
 import { type PlanResult, refusePlan } from '../plans/plan.js';
 import { planUndelete, type UndeleteFacts } from '../plans/undelete-plan.js';
 import { collectPlanEvidence, type PlanningPorts } from '../prepare/prepare-plan.js';
@@ -16,23 +16,26 @@ import { isMarkedObject } from './terminating.js';
 
 type KeyWritingPorts = PlanningPorts & { readonly openKeyring?: OpenKeyring | undefined };
 
-/** More leases are taken for gone, because each costs a request. */
-const leasesMax = 100;
-
 /** Probes the cluster, and plans to write the keys back. Rejects with an EtcdError. */
 export async function prepareUndelete(
   ports: KeyWritingPorts,
   { found, restoration, log }: FoundDeletion,
-  options: RestoreOptions,
+  options: RestoreOptions & { readonly dropsLeases?: boolean },
   contextName: string,
 ): Promise<PlanResult> {
   const { client } = ports;
-  const lost = chooseKeys(found.lost, restoration, options);
-  const [limits, evidence, livingLeases] = await Promise.all([
-    client.auth.limits(),
-    collectPlanEvidence(ports),
-    findLivingLeases(client, lost, ports.signal),
-  ]);
+  const {
+    puts: lost,
+    leftOut,
+    checks,
+  } = await chooseByLease(ports, chooseKeys(found.lost, restoration, options), {
+    override: 'etcdscope undelete --drop-leases',
+    dropsLeases: options.dropsLeases === true,
+  });
+  if (lost.length === 0 && leftOut !== undefined) {
+    return refusePlan(leftOut);
+  }
+  const [limits, evidence] = await Promise.all([client.auth.limits(), collectPlanEvidence(ports)]);
   const keys = lost.map(({ key, value, lease }) => ({ key: toBytes(key), value, lease }));
   const forbidden = keys.find(({ key }) => limits !== undefined && !mayChange(limits.grants, key));
   if (forbidden !== undefined && limits !== undefined) {
@@ -42,7 +45,7 @@ export async function prepareUndelete(
     evidence,
     contextName,
     keys,
-    livingLeases,
+    leaseChecks: checks,
     revision: found.revision,
     again: found.again.length,
     terminating: restoration.terminating,
@@ -51,17 +54,6 @@ export async function prepareUndelete(
     objects: lost.filter(({ key, content }) => isRegistryKey(key, content)).length,
     marked: lost.filter(isMarkedObject).map(({ key }) => keyText(toBytes(key))),
   });
-}
-
-async function findLivingLeases(
-  { lease }: EtcdClient,
-  lost: readonly StoredKey[],
-  signal: AbortSignal | undefined,
-): Promise<ReadonlySet<bigint>> {
-  const ids = [...new Set(lost.map((each) => each.lease))].filter((id) => id !== 0n).slice(0, leasesMax);
-  const options = { signal };
-  const responses = await Promise.all(ids.map((id) => lease.timeToLive({ id }, options)));
-  return new Set(ids.filter((_, index) => (responses[index]?.ttl ?? 0) > 0));
 }
 
 /** Only this host's configuration is known to be that of the cluster. A given one may belong to a backup. */

@@ -1,9 +1,14 @@
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { prepareWrite } from '../../actions/edit/prepare-write.js';
 import type { WriteRequest } from '../../actions/edit/write-plan.js';
-import { formatNumber } from '../../base/text/quantities.js';
+import { chooseByLease } from '../../actions/keys/former-leases.js';
+import { createKeysCommand, listBypassFlag } from '../../actions/keys/selection.js';
+import type { MaintenancePlan } from '../../actions/plans/plan.js';
+import { fromBytes } from '../../base/bytes/byte-string.js';
+import { formatNumber, hexLease } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
 import { type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { parseKeyOperand } from '../shared/key-range.js';
@@ -45,28 +50,63 @@ export function changeKey(
     }
     const value = request.value === 'keep' ? current?.value : request.value;
     const isPast = value !== undefined && 'revision' in value;
-    const taken = isPast
-      ? await readValueAt(client, request.key, value.revision, invocation.io.signal)
-      : value;
+    const taken = isPast ? await readKeyAt(client, request, value.revision, io.signal) : { value };
     const expected = request.expected ?? current?.modRevision;
-    return planAndRunWrite(client, { ...request, value: taken, expected }, target, invocation);
+    return planAndRunWrite(client, { ...request, ...taken, expected }, target, invocation);
   });
 }
 
-async function readValueAt(
+/** A deleted key comes back with its lease, unless a flag names another one. */
+async function readKeyAt(
   client: EtcdClient,
-  key: Uint8Array,
+  { key, lease, ttlSeconds }: Omit<WriteRequest, 'value'>,
   revision: number,
   signal: AbortSignal,
-): Promise<Uint8Array> {
-  const { kvs } = await client.kv.range({ key, revision }, { signal });
-  const [kv] = kvs;
-  if (kv !== undefined) {
-    return kv.value;
+): Promise<Pick<WriteRequest, 'value' | 'lease'>> {
+  const [past] = (await client.kv.range({ key, revision }, { signal })).kvs;
+  if (past === undefined) {
+    throw new ExpectedError(
+      `${keyText(key)} did not exist at revision ${formatNumber(revision)}; etcdscope history shows when it did`,
+    );
   }
-  throw new ExpectedError(
-    `${keyText(key)} did not exist at revision ${formatNumber(revision)}; etcdscope history shows when it did`,
-  );
+  const isLeaseChosen = lease !== 'keep' || ttlSeconds !== undefined;
+  if (isLeaseChosen || (await client.kv.range({ key, countOnly: true }, { signal })).count > 0) {
+    return { value: past.value, lease };
+  }
+  const override = { override: '--lease 0', dropsLeases: false };
+  const { leftOut } = await chooseByLease({ client, signal }, [{ ...past, key: fromBytes(key) }], override);
+  if (leftOut !== undefined) {
+    throw new ExpectedError(leftOut);
+  }
+  return { value: past.value, lease: past.lease };
+}
+
+/** The plan's own undo names a key of the inspector. */
+function addUndoCommand(plan: MaintenancePlan, { bypasses }: WriteRequest): MaintenancePlan {
+  const [step] = plan.steps;
+  if (step?.kind !== 'write') {
+    return plan;
+  }
+  const { wayBack } = step.effect;
+  const create = (name: string, ...flags: readonly string[]) => [
+    createKeysCommand(name, [fromBytes(step.key)], ...flags, ...listBypassFlag(bypasses)),
+  ];
+  if (wayBack === 'none') {
+    return { ...plan, undoCommands: create('del') };
+  }
+  const isFull = plan.evidence !== undefined && hasAlarm(plan.evidence, 'NOSPACE');
+  const lease = step.before?.lease ?? 0n;
+  const isLeaseless = lease === 0n && step.lease === 'keep' && step.ttlSeconds === undefined;
+  return {
+    ...plan,
+    undo: `Until rev ${formatNumber(wayBack.revision)} is compacted.${isFull ? ' It needs room: the NOSPACE alarm must be gone.' : ''}`,
+    undoCommands: create(
+      'put',
+      '--from-revision',
+      String(wayBack.revision),
+      ...(isLeaseless ? [] : ['--lease', lease === 0n ? '0' : hexLease(lease)]),
+    ),
+  };
 }
 
 async function planAndRunWrite(
@@ -77,14 +117,15 @@ async function planAndRunWrite(
 ): Promise<number> {
   const { io } = invocation;
   const ports = { client, signal: io.signal, nowMs: io.now };
-  const planned = await prepareWrite(
-    ports,
-    { ...request, isDryRun: invocation.flags.has('dry-run') },
-    target.contextName,
-  );
+  const planned = await prepareWrite(ports, request, target.contextName);
   switch (planned.kind) {
     case 'plan':
-      return confirmAndRunPlan(client, planned, target, invocation);
+      return confirmAndRunPlan(
+        client,
+        { ...planned, plan: addUndoCommand(planned.plan, request) },
+        target,
+        invocation,
+      );
     case 'refused': {
       if (planned.isNeedless) {
         return confirmAndRunPlan(client, { kind: 'needless', reason: planned.reason }, target, invocation);

@@ -46,7 +46,10 @@ export async function defragFile(directory: string, invocation: Invocation): Pro
     undo: 'Nothing to undo: no key and no history is lost.',
     confirmation: safeText(basename(resolve(directory))) || 'defrag',
     clusterId: 0n,
-    steps: [{ kind: 'request', action: 'defragment-file', check: undefined, perform }],
+    evidence: undefined,
+    steps: [
+      { kind: 'request', action: 'defragment-file', effects: [{ kind: 'replaces-member-files' }], perform },
+    ],
   };
   // A run needs a client. This one has no endpoint that anything listens on, and the step sends no request.
   const client = await openClient({ ...localConnection(path), socketPath: path });

@@ -1,11 +1,13 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { auditPath, machineActor, machineFiles, openAuditLog } from '../../actions/plans/audit-file.js';
+import { checkPlan } from '../../actions/plans/effects/check-plan.js';
 import { joinSizes } from '../../actions/plans/join-sizes.js';
-import { nameStep } from '../../actions/plans/name-step.js';
 import { canRun, failedChecks, type MaintenancePlan, type PlanResult } from '../../actions/plans/plan.js';
 import { listPlanSections, type PlanSection, sizeText } from '../../actions/plans/plan-sections.js';
 import { type RunEvent, type RunResult, runPlan } from '../../actions/plans/run.js';
+import { addIdentity } from '../../actions/plans/same-cluster.js';
+import { nameStep } from '../../actions/plans/step-kinds.js';
 import type { StepReport } from '../../actions/plans/step-report.js';
 import { userHome } from '../../base/files/user-home.js';
 import { type Json, leaseField } from '../../base/text/json-output.js';
@@ -85,7 +87,8 @@ export async function confirmAndRunPlan(
     });
     return 0;
   }
-  const { plan } = planned;
+  const ports = createPorts(client, io, readHost);
+  const plan = await checkPlan(planned.plan, { ...ports, signal: io.signal });
   const { prose } = printer;
   await write(prose, planText(plan, commandFlags, flags.has('show-secrets'), prose.columns));
   if (!canRun(plan)) {
@@ -103,14 +106,15 @@ export async function confirmAndRunPlan(
     });
     return 0;
   }
+  const identified = flags.has('yes') ? plan : await addIdentity(plan, { client, signal: io.signal });
   if (!flags.has('yes')) {
     await confirmPlan(plan, io);
   }
   await frame?.begin();
   const line = new ProgressLine(io);
   const result = await runPlan(
-    plan,
-    createPorts(client, io, readHost),
+    identified,
+    ports,
     io.signal,
     // Lost output aborts the signal, so the run stops between two steps and audits that.
     (event) => void showProgress(event, plan, line, { prose, stderr: io.stderr }).catch(() => undefined),
@@ -153,6 +157,7 @@ function snippetText(lines: readonly string[] = []): string {
 function createPorts(client: EtcdClient, io: CommandIo, readHost: ReadHost | undefined) {
   return {
     client,
+    readHost,
     collect: async () => addHostReport(await collectEvidence(client, undefined, io.now), undefined, readHost),
     audit: openAuditLog(auditPath(io.env, userHome()), machineFiles),
     actor: machineActor(io.env),

@@ -5,6 +5,7 @@ import { draftTxn, hasWrites } from '../../actions/keys/txn-plan.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { readTxn } from '../../etcd/txn-text/read-txn.js';
 import { RequestTextError } from '../../etcd/txn-text/text-error.js';
+import { isSecretKey } from '../../kubernetes/codec/registry-key.js';
 import { loadPrinter } from '../etcdctl/printers/load-printer.js';
 import { writeOutput } from '../etcdctl/printers/output.js';
 import { maskedValue } from '../read/get-printer.js';
@@ -58,7 +59,12 @@ export const txnCommand: Command = {
       let response: TxnResponse | undefined;
       if (hasWrites(request)) {
         const draft = await withKeysPorts(client, target, io, (ports) =>
-          draftTxn(ports, request, flags.has('bypass-kubernetes'), send),
+          draftTxn(
+            ports,
+            request,
+            { bypasses: flags.has('bypass-kubernetes'), isPrompted: !flags.has('yes') },
+            send,
+          ),
         );
         if ('reason' in draft) {
           throw new ExpectedError(
@@ -92,12 +98,18 @@ async function readRequest({ flags, io }: Invocation) {
     throw new UsageError(
       error.message === 'EOF'
         ? 'the transaction is incomplete: end each of its three parts with an empty line'
-        : safeText(error.message),
+        : safeText(cutAfterSecretKey(error.message)),
     );
   } finally {
     // The confirmation reads the same terminal.
     await chunks.return?.();
   }
+}
+
+/** The message quotes the wrong line, in which the value follows the key. */
+function cutAfterSecretKey(message: string): string {
+  const key = [...message.matchAll(/[^\s"'`]+/g)].find(([word]) => isSecretKey(word));
+  return key === undefined ? message : `${message.slice(0, key.index)}${key[0]} (the rest is masked)`;
 }
 
 function maskSecrets(response: TxnResponse): TxnResponse {

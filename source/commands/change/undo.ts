@@ -25,6 +25,11 @@ export const undoCommand: Command = {
     { name: 'from-key', type: 'boolean', description: 'as in the del' },
     { name: 'hex', type: 'boolean', description: 'the keys are hexadecimal' },
     bypassFlag,
+    {
+      name: 'allow-other-cluster',
+      type: 'boolean',
+      description: 'undo here although the audit log has the change on another cluster',
+    },
     ...gateFlags,
   ],
   examples: [
@@ -45,7 +50,12 @@ export const undoCommand: Command = {
     }
     const revision = Number(number);
     const change = await recallChange(name, revision, { ...invocation, operands });
-    const request = { ...change, revision, bypasses: flags.has(bypassFlag.name) };
+    const request = {
+      ...change,
+      revision,
+      bypasses: flags.has(bypassFlag.name),
+      allowsOtherCluster: flags.has('allow-other-cluster'),
+    };
     return withClient(invocation, async (client, target) => {
       const planned = await withKeysPorts(client, target, io, (ports) =>
         prepareUndo(ports, request, target.contextName),

@@ -4,7 +4,6 @@ import {
   DowngradeRequest_DowngradeAction as Action,
   AlarmType,
 } from '../../../proto/generated/etcdserverpb.js';
-import { checkQuorum, checkResponding } from '../../actions/plans/plan-checks.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { programVersion } from '../../base/version.js';
 import { disarmAlarm } from '../change/disarm.js';
@@ -91,7 +90,7 @@ export const downgradeCommand: Command = {
             title: 'Cancel the downgrade',
             happens: ['The cluster version rises again once all members run the newer etcd.'],
             undo: 'Enable the downgrade again.',
-            check: checkQuorum,
+            effects: [{ kind: 'proposes' }],
           };
         }
         await maintenance.downgrade({ action: Action.VALIDATE, version }, { signal: invocation.io.signal });
@@ -103,7 +102,7 @@ export const downgradeCommand: Command = {
             'Save a snapshot first. Afterwards, restart the members one by one with the older etcd.',
           ],
           undo: 'etcdscope downgrade cancel, as long as one member runs the newer etcd.',
-          check: (evidence) => [...checkQuorum(evidence), checkResponding(evidence)],
+          effects: [{ kind: 'involves-all-members' }],
         };
       },
       invocation,

@@ -1,7 +1,8 @@
 /** `lock` and `elect`, which wait in one queue with Go's clients. */
 
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
-import { checkWrite } from '../../actions/plans/plan-checks.js';
+import { createKeys } from '../../actions/plans/effects/effect.js';
+import { measureWrite } from '../../actions/plans/effects/write-volume.js';
 import { fromBytes } from '../../base/bytes/byte-string.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { RegistryProbe } from '../../kubernetes/objects/registry-probe.js';
@@ -70,7 +71,7 @@ function joinQueue(
   ttl: number,
   invocation: Invocation,
 ) {
-  const [name = ''] = invocation.operands;
+  const [name = '', proposal = ''] = invocation.operands;
   const { signal } = invocation.io;
   return runWithPlan(
     action,
@@ -84,7 +85,9 @@ function joinQueue(
         title: `${verb} ${safeText(name)}`,
         happens: [`A key with a lease of ${ttl} s is written below ${safeText(name)}/.`, happens],
         undo: `The key is deleted at the end, or within ${ttl} s if etcdscope is killed.`,
-        check: (evidence) => checkWrite(evidence, false),
+        effects: [
+          createKeys(measureWrite(Buffer.from(name), action === 'elect' ? Buffer.byteLength(proposal) : 0)),
+        ],
       };
     },
     invocation,

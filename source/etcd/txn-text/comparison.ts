@@ -18,7 +18,7 @@ const numericTargets = [
   { names: ['c', 'create'], target: Target.CREATE, field: 'createRevision' },
   { names: ['m', 'mod'], target: Target.MOD, field: 'modRevision' },
 ] as const;
-const quoted = '("(?:[^"\\\\]|\\\\.)*"|`[^`]*`)';
+const quoted = '("[^"\\\\]*(?:\\\\.[^"\\\\]*)*"|`[^`]*`)';
 /** As in etcdctl, the parts that match are quoted in the error, and text after the value is ignored. */
 const pattern = new RegExp(
   `^([^(]*)\\([ \\t]*(?:${quoted}(?:\\)[ \\t]+([^ \\t]+)(?:[ \\t]+${quoted})?)?)?`,

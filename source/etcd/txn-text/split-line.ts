@@ -16,8 +16,34 @@ const shortEscapes: Readonly<Record<string, string>> = {
 
 /** Splits a line of `txn` or `watch -i` into arguments as etcdctl does. Double quotes take Go's escapes. */
 export function splitLine(line: ByteString): ByteString[] {
-  const found = line.match(/"(?:[^"\\]|\\.)*"|'[^']*'|[^'" \t\n\f\r][^ \t\n\f\r]*/gu) ?? [];
-  return found.map((argument) => (/^["']/u.test(argument) ? unquote(argument) : argument));
+  const found: ByteString[] = [];
+  const start = /"|'[^']*'|[^'" \t\n\f\r][^ \t\n\f\r]*/g;
+  let canClose = true;
+  for (let match = start.exec(line); match !== null; match = start.exec(line)) {
+    const [text] = match;
+    if (text !== '"') {
+      found.push(text.startsWith("'") ? unquote(text) : text);
+      continue;
+    }
+    // etcdctl skips a quote that is never closed.
+    const end: number | undefined = canClose ? findQuotedEnd(line, match.index) : undefined;
+    canClose = end !== undefined;
+    if (end !== undefined) {
+      found.push(unquote(line.slice(match.index, end)));
+      start.lastIndex = end;
+    }
+  }
+  return found;
+}
+
+/** Returns the index after the closing double quote. A pattern for this overflows the stack on a value of megabytes. */
+function findQuotedEnd(line: ByteString, start: number): number | undefined {
+  for (let at = start + 1; at < line.length; at += line[at] === '\\' ? 2 : 1) {
+    if (line[at] === '"') {
+      return at + 1;
+    }
+  }
+  return undefined;
 }
 
 /** Returns the bytes of a quoted string. */

@@ -7,7 +7,7 @@ import { findMemberOnHost } from '../etcd/host.js';
 import { buildProbeFailure, captureResult, responseTimeoutMs } from './status.js';
 
 interface MetricsPorts {
-  readonly client: EtcdClient;
+  readonly client: Pick<EtcdClient, 'metricsPage' | 'commandTimeoutMs'>;
   readonly signal?: AbortSignal | undefined;
   /** Wall time in milliseconds. */
   nowMs(): number;

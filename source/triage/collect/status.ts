@@ -15,7 +15,7 @@ const timeoutMinMs = 1_500;
  * The timeout of each request of a probe, in milliseconds. A probe makes up to three requests in a row,
  * which together fit into `--command-timeout`. A higher value there helps when members are slow.
  */
-export function responseTimeoutMs({ commandTimeoutMs }: EtcdClient): number {
+export function responseTimeoutMs({ commandTimeoutMs }: Pick<EtcdClient, 'commandTimeoutMs'>): number {
   return Math.max(timeoutMinMs, 0.3 * commandTimeoutMs);
 }
 

@@ -6,11 +6,13 @@ import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import type { DiskEvidence, ProbeResult } from '../etcd/evidence.js';
 import { waitAtMost } from './wait-at-most.js';
 
+type MemberFiles = Pick<HostEtcd, 'dataDirectory' | 'walDirectory'> & Partial<Pick<HostEtcd, 'user'>>;
+
 /**
  * Reads the file systems of a member's database and log, that of the database first. Never rejects.
  * @returns no disk when the data directory is missing or not known
  */
-export function readDisks(host: HostFiles, etcd: HostEtcd): Promise<ProbeResult<readonly DiskEvidence[]>> {
+export function readDisks(host: HostFiles, etcd: MemberFiles): Promise<ProbeResult<readonly DiskEvidence[]>> {
   const fail = (reason: 'timeout' | 'failed', problem: string) =>
     ({ known: false, why: { reason, message: `${etcd.dataDirectory} ${problem}` } }) as const;
   const reading = listDisks(host, etcd).then(
@@ -23,7 +25,7 @@ export function readDisks(host: HostFiles, etcd: HostEtcd): Promise<ProbeResult<
   return waitAtMost(reading, fail('timeout', 'does not respond'));
 }
 
-async function listDisks(host: HostFiles, etcd: HostEtcd): Promise<readonly DiskEvidence[]> {
+async function listDisks(host: HostFiles, etcd: MemberFiles): Promise<readonly DiskEvidence[]> {
   const { dataDirectory, walDirectory } = etcd;
   const data = dataDirectory === undefined ? undefined : await readDisk(host, etcd, dataDirectory);
   if (data === undefined) {
@@ -43,7 +45,7 @@ async function listDisks(host: HostFiles, etcd: HostEtcd): Promise<readonly Disk
 
 async function readDisk(
   host: HostFiles,
-  { user = 'root' }: HostEtcd,
+  { user = 'root' }: MemberFiles,
   directory: string,
 ): Promise<Omit<DiskEvidence, 'holds'> | undefined> {
   try {

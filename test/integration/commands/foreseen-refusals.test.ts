@@ -36,7 +36,7 @@ for (const version of chooseVersions(etcdVersions, '3.6')) {
     assert.match(await put(fitting, '--dry-run'), /^exit 0/u);
     assert.match(await put(excessive, '--dry-run'), /would exceed the member's --max-request-bytes/u);
     assert.equal(await etcd.etcdctl('get', 'k'), '');
-    assert.match(await put(excessive, '--yes'), /larger than the server's limit/u);
+    assert.match(await put(excessive, '--yes'), /would exceed the member's --max-request-bytes/u);
     assert.match(await put(fitting, '--yes'), /^exit 0/u);
   });
 }

@@ -110,7 +110,7 @@ function apply(
 ): Promise<KeysOutcome> {
   const step = planned.kind === 'plan' ? planned.plan.steps.at(-1) : undefined;
   assert.ok(step?.kind === 'change-keys', JSON.stringify(planned, ['kind', 'reason']));
-  return step.apply(stop, onProgress);
+  return step.perform(stop, onProgress, async () => undefined);
 }
 
 const move = {

@@ -80,11 +80,11 @@ for (const version of etcdVersions) {
       for (let count = 0; count < 40; count += 1) {
         await put('/other', String(count));
       }
-      const dry = await undelete('/app/a', '--dry-run');
+      const dry = await undelete('/app/a', '--drop-leases', '--dry-run');
       assert.match(dry.stdout, /Restore \/app\/a/u);
-      assert.match(dry.stdout, /Lease [\da-f]+ is gone/u);
+      await assert.rejects(undelete('/app/a', '--yes'), /--drop-leases/u);
       assert.equal((await client.kv.range({ key: bytes('/app/a') })).kvs.length, 0);
-      await undelete('/app/a', '--yes');
+      await undelete('/app/a', '--drop-leases', '--yes');
       const [kv] = (await client.kv.range({ key: bytes('/app/a') })).kvs;
       assert.deepEqual([kv && Buffer.from(kv.value), kv?.lease], [value, 0n]);
       const log = (await readFile(join(directory, 'etcdscope', 'audit.log'), 'utf8')).trimEnd().split('\n');

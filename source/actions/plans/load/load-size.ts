@@ -1,5 +1,8 @@
 /** The loads of `etcdctl check perf` (etcd: etcdctl/ctlv3/command/check.go), and how it judges them. */
 
+import { createKeys, type Effects } from '../effects/effect.js';
+import { addVolumes, measureWrites, type WriteVolume } from '../effects/write-volume.js';
+
 export const loadNames = ['s', 'm', 'l', 'xl'] as const;
 export type LoadName = (typeof loadNames)[number];
 
@@ -31,3 +34,12 @@ export const datascaleKeys: Readonly<Record<LoadName, number>> = {
   l: 1_000_000,
   xl: 3_000_000,
 };
+
+/** Measures the keys of a test, each with its deletion. */
+export const measureLoad = (writes: number): WriteVolume =>
+  addVolumes(measureWrites(writes, keyBytes + valueBytes), measureWrites(writes, keyBytes));
+
+export const describeLoadEffects = (writes: number): Effects => [
+  { ...createKeys(measureLoad(writes)), isTestLoad: true },
+  { kind: 'involves-all-members' },
+];

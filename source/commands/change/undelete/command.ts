@@ -77,6 +77,12 @@ const undeleteFlags: readonly FlagSpec[] = [
       'also objects that Kubernetes recreates, such as the pods of a Deployment, and finished jobs',
   },
   {
+    name: 'drop-leases',
+    type: 'boolean',
+    description:
+      'write all keys without leases, so that they never expire; otherwise keys whose lease has ended, and released locks, are left out',
+  },
+  {
     name: 'show-secrets',
     type: 'boolean',
     description:
@@ -171,7 +177,7 @@ async function undelete(
   const { flags, io } = invocation;
   const deletion = await findDeletion(openSource(client, target, invocation), invocation);
   const { found, restoration } = deletion;
-  const options = { withNeedless: flags.has('all') };
+  const options = { withNeedless: flags.has('all'), dropsLeases: flags.has('drop-leases') };
   const isDirect = flags.has('keys') || (restoration.objects.length === 0 && restoration.plain.length > 0);
   if (!isDirect) {
     return flags.has('dry-run') ? listFound(deletion, invocation) : printRestoration(deletion, invocation);

@@ -5,6 +5,7 @@ import { explainError } from '../../../base/errors/explain-error.js';
 import { isDenied } from '../../../etcd/client/read-failure.js';
 import { listLeaseIds, readLeases } from '../../../keyspace/leases/read-lease.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
+import { checkPlanned } from '../../effects/check-planned.js';
 import type { Services } from '../../effects/services.js';
 import type { EffectSlots, RunEffect } from '../../state/step.js';
 import { type AccessEffect, type AccessEvent, type Accounts, type LeasePage, listRowsMax } from '../state.js';
@@ -50,7 +51,8 @@ async function perform(effect: AccessEffect, services: Services): Promise<Access
         nowMs: () => services.nowMs(),
         registryRoots: likelyRoots(registryRoot),
       };
-      return { type: 'planned', planned: await prepareAccessChange(ports, change, contextName) };
+      const planned = await prepareAccessChange(ports, change, contextName);
+      return { type: 'planned', planned: await checkPlanned(planned, services) };
     }
   }
 }

@@ -21,6 +21,7 @@ import { isS3Url } from '../../../etcd/s3/location.js';
 import { reasonOf } from '../../../etcd/snapshots/snapshot-file.js';
 import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
+import { checkPlanned } from '../../effects/check-planned.js';
 import { resolveUserPath } from '../../effects/private-file.js';
 import type { Services } from '../../effects/services.js';
 import { getListingPorts } from '../../keys/effects/run.js';
@@ -49,8 +50,10 @@ export async function planKeys(
   };
   try {
     const result = await perform(effect, { ...createPorts(services), signal, onProgress }, services);
+    const event =
+      'type' in result ? result : toEvent(await checkPlanned(result, services), effect.form.request);
     signal.throwIfAborted();
-    dispatch('type' in result ? result : toEvent(result, effect.form.request));
+    dispatch(event);
   } catch (error) {
     if (!signal.aborted) {
       dispatch({ type: 'keys-refused', problem: safeText(explainError(error)) });

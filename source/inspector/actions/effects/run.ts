@@ -22,6 +22,7 @@ import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import { addHostReport } from '../../../triage/collect/host-report.js';
 import type { CommandFlags } from '../../../triage/etcd/typed-command.js';
 import { LocalEvidence } from '../../../triage/host/local-evidence.js';
+import { checkPlanned } from '../../effects/check-planned.js';
 import type { Services } from '../../effects/services.js';
 import { getListingPorts } from '../../keys/effects/run.js';
 import type { EffectSlots, RunEffect } from '../../state/step.js';
@@ -54,12 +55,13 @@ export const runActionsEffect: RunEffect<ActionsEffect, ActionsEvent, Services> 
   services,
   dispatch,
 ) => {
+  const reportPlan = async (action: ActionId, planning: Promise<PlanResult>): Promise<void> =>
+    dispatch({ type: 'planned', action, planned: await checkPlanned(await planning, services) });
   switch (effect.type) {
     case 'plan-compact':
       void reportPlan(
         'compact',
         prepareCompact(createHistoryPorts(services, effect.clock), effect.target, effect.contextName),
-        dispatch,
       );
       return;
     case 'plan-reclaim': {
@@ -68,28 +70,24 @@ export const runActionsEffect: RunEffect<ActionsEffect, ActionsEvent, Services> 
         target: undefined,
         snapshotPath: file === undefined || isS3Url(file) ? file : resolve(file),
       };
-      void reportPlan(
-        'reclaim',
-        prepareReclaim(createHistoryPorts(services, []), options, contextName),
-        dispatch,
-      );
+      void reportPlan('reclaim', prepareReclaim(createHistoryPorts(services, []), options, contextName));
       return;
     }
     case 'plan-defragment':
-      void reportPlan('defragment', prepareDefragment(services, effect.contextName), dispatch);
+      void reportPlan('defragment', prepareDefragment(services, effect.contextName));
       return;
     case 'plan-disarm':
-      void reportPlan('disarm', prepareDisarm(services, effect.alarm, effect.contextName), dispatch);
+      void reportPlan('disarm', prepareDisarm(services, effect.alarm, effect.contextName));
       return;
     case 'plan-member-change':
-      void reportPlan('members', prepareMemberChange(services, effect.change, effect.contextName), dispatch);
+      void reportPlan('members', prepareMemberChange(services, effect.change, effect.contextName));
       return;
     case 'plan-load':
-      void reportPlan('check-perf', prepareLoad(services, effect.options, effect.contextName), dispatch);
+      void reportPlan('check-perf', prepareLoad(services, effect.options, effect.contextName));
       return;
     case 'plan-rescue':
       // The end of the inspector rejects it.
-      reportPlan('rescue', planRescue(services, effect.commandFlags), dispatch).catch(() => undefined);
+      reportPlan('rescue', planRescue(services, effect.commandFlags)).catch(() => undefined);
       return;
     case 'plan-keys': {
       const stop = new AbortController();
@@ -156,14 +154,6 @@ async function planRescue(services: Services, commandFlags: CommandFlags): Promi
   );
 }
 
-async function reportPlan(
-  action: ActionId,
-  planning: Promise<PlanResult>,
-  dispatch: Dispatch,
-): Promise<void> {
-  dispatch({ type: 'planned', action, planned: await planning });
-}
-
 /** Runs a plan. If the inspector ends, the run ends after the current step. */
 async function executePlan(plan: MaintenancePlan, services: Services, dispatch: Dispatch): Promise<void> {
   const stop = new AbortController();
@@ -184,6 +174,7 @@ function createPorts(services: Services): MaintenancePorts {
   const { environment } = services;
   return {
     client: services.client,
+    readHost: services.readHost,
     collect: async () => addHostReport(await collectPlanEvidence(services), undefined, services.readHost),
     audit: openAuditLog(findAuditLog(services), machineFiles),
     actor: machineActor(environment),

@@ -1,9 +1,9 @@
-import { canResume, restartAdvice, stopsAtOnce } from '../../../actions/plans/interruption.js';
+import { canResume, restartAdvice } from '../../../actions/plans/interruption.js';
 import { joinSizes } from '../../../actions/plans/join-sizes.js';
-import { nameStep } from '../../../actions/plans/name-step.js';
 import type { MaintenancePlan, PlanStep } from '../../../actions/plans/plan.js';
 import { sizeText } from '../../../actions/plans/plan-sections.js';
 import type { RunResult } from '../../../actions/plans/run.js';
+import { nameStep, stopsAtOnce } from '../../../actions/plans/step-kinds.js';
 import { fit, fitRight, wrap } from '../../../base/text/cells.js';
 import { progressBar } from '../../../base/text/progress-bar.js';
 import { byteSize, duration } from '../../../base/text/quantities.js';

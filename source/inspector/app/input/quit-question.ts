@@ -1,6 +1,7 @@
 /** Asks before quitting while an action runs. */
 
 import type { PlanStep } from '../../../actions/plans/plan.js';
+import { kindOf } from '../../../actions/plans/step-kinds.js';
 import { wrap } from '../../../base/text/cells.js';
 import { span } from '../../../base/text/rows.js';
 import type { ActionsState } from '../../actions/state.js';
@@ -20,32 +21,8 @@ export function quit({ ui, actions }: AppState): readonly AppEvent[] {
 
 /** Undefined while a step only waits, because it ends with the program. */
 function stepWorker(step: PlanStep): string | undefined {
-  switch (step.kind) {
-    case 'defragment':
-    case 'save-snapshot':
-      return step.member.name;
-    case 'move-leader':
-      return step.from.name;
-    case 'compact':
-    case 'write':
-    case 'disarm':
-    case 'change-access':
-    case 'test-write':
-    case 'restore-keys':
-    case 'change-keys':
-    case 'copy-keys':
-    case 'compare-data':
-    case 'remove-member':
-    case 'promote-member':
-    case 'add-member':
-    case 'update-member':
-    case 'request':
-      return 'the cluster';
-    case 'await-member':
-    case 'load-test':
-    case 'replace-data':
-      return undefined;
-  }
+  const { worker, member } = kindOf(step);
+  return { member: member?.(step)?.name, cluster: 'the cluster', program: undefined }[worker];
 }
 
 /** Returns the step that is being carried out. Undefined between two steps, and when nothing runs. */

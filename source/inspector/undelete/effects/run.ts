@@ -9,6 +9,7 @@ import { saveApplyFile } from '../../../actions/undelete/save-apply-file.js';
 import { type FoundDeletion, searchDeleted } from '../../../actions/undelete/search.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { checkPlanned } from '../../effects/check-planned.js';
 import { resolveUserPath } from '../../effects/private-file.js';
 import type { Services } from '../../effects/services.js';
 import { getListingPorts } from '../../keys/effects/run.js';
@@ -113,7 +114,8 @@ async function planKeys(
   dispatch: Dispatch,
 ): Promise<void> {
   try {
-    dispatch({ type: 'planned', planned: await prepareUndelete(services, deletion, options, contextName) });
+    const planned = await prepareUndelete(services, deletion, options, contextName);
+    dispatch({ type: 'planned', planned: await checkPlanned(planned, services) });
   } catch (error) {
     dispatch({ type: 'planned', planned: { kind: 'refused', reason: safeText(explainError(error)) } });
   }

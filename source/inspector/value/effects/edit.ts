@@ -1,14 +1,17 @@
 // Effects of a change: opens the editor, reads the value to restore, and plans the write.
 
+import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
 import { prepareWrite } from '../../../actions/edit/prepare-write.js';
 import { findWriteLimit } from '../../../actions/edit/write-limit.js';
 import { refuseWrite, type WriteRequest } from '../../../actions/edit/write-plan.js';
+import { chooseByLease } from '../../../actions/keys/former-leases.js';
 import { toBytes } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { layOutJson } from '../../../base/text/one-line-json.js';
 import { plainText } from '../../../base/text/plain-text.js';
-import { formatCount, formatNumber, hexLease } from '../../../base/text/quantities.js';
+import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { checkPlanned } from '../../effects/check-planned.js';
 import type { Services } from '../../effects/services.js';
 import type { EditEffect, EditEvent, Edited } from '../edit-state.js';
 import { editText } from './editor.js';
@@ -29,7 +32,7 @@ export async function runEditEffect(
       dispatch({
         type: 'write-planned',
         request,
-        planned: await prepareWrite(services, request, contextName),
+        planned: await checkPlanned(await prepareWrite(services, request, contextName), services),
       });
       return;
     }
@@ -87,10 +90,10 @@ async function readPrior({ key, target }: UndoEffect, services: Services): Promi
 async function planUndo(effect: UndoEffect, services: Services, dispatch: Dispatch): Promise<void> {
   try {
     const request = await buildUndoRequest(effect, await readPrior(effect, services), services);
-    const planned = await prepareWrite(services, request, effect.contextName);
+    const planned = await checkPlanned(await prepareWrite(services, request, effect.contextName), services);
     dispatch({ type: 'write-planned', request, planned });
   } catch (error) {
-    const reason = `The earlier value cannot be read: ${explainError(error)}`;
+    const reason = `The earlier value cannot be restored: ${explainError(error)}`;
     dispatch({ type: 'write-planned', request: undefined, planned: refuseWrite(safeText(reason)) });
   }
 }
@@ -110,17 +113,10 @@ async function buildUndoRequest(
   if (expected !== 0 || prior.lease === 0n) {
     return { ...shared, value: prior.value, lease: 'keep', remarks: [was] };
   }
-  const lives = await isLeaseAlive(prior.lease, services);
-  const lost = `Its lease ${hexLease(prior.lease)} is gone, so the key will stay until it is deleted.`;
-  return {
-    ...shared,
-    value: prior.value,
-    lease: lives ? prior.lease : 0n,
-    remarks: lives ? [was] : [was, lost],
-  };
-}
-
-async function isLeaseAlive(id: bigint, { client, signal }: Services): Promise<boolean> {
-  const { ttl } = await client.lease.timeToLive({ id }, { signal });
-  return ttl > 0;
+  const override = { override: 'etcdscope undelete --drop-leases', dropsLeases: false };
+  const { leftOut } = await chooseByLease(services, [{ ...prior, key }], override);
+  if (leftOut !== undefined) {
+    throw new ExpectedError(leftOut);
+  }
+  return { ...shared, value: prior.value, lease: prior.lease, remarks: [was] };
 }

@@ -18,7 +18,7 @@ const headBytes = 512;
 /** Reads whose log this host has, without reading its entries. Undefined when that fails. */
 export function readIds(
   host: HostFiles,
-  { dataDirectory, walDirectory }: HostEtcd,
+  { dataDirectory, walDirectory }: Pick<HostEtcd, 'dataDirectory' | 'walDirectory'>,
 ): Promise<Ids | undefined> {
   const directory = walDirectory ?? (dataDirectory && `${dataDirectory}/member/wal`);
   return directory ? waitAtMost(readHead(host, directory), undefined) : Promise.resolve(undefined);

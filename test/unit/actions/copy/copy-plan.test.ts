@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type CopyFacts, planCopy } from '../../../../source/actions/copy/copy-plan.js';
-import { failedChecks } from '../../../../source/actions/plans/plan.js';
+import { measureWrites } from '../../../../source/actions/plans/effects/write-volume.js';
 import { noCommandFlags } from '../../../../source/triage/etcd/typed-command.js';
 import { clusterOf, memberId, membersOf, withStatus } from '../../../support/triage/cluster-evidence.js';
+import { listRefusals } from '../plans/fake-ports.js';
 
 const empty = { equal: 0, otherValue: 0, onlyOnTarget: 0, lost: 0, example: undefined, earlier: undefined };
 const earlier = { isOfSource: true, revision: 9, wasComplete: true, foreign: undefined };
@@ -17,6 +18,7 @@ const facts: CopyFacts = {
   targetPrefix: '/a/',
   keys: 1_000,
   bytes: 1_000_000,
+  volume: measureWrites(1_000, 1_000),
   revision: 5_000,
   isKubernetes: false,
   target: empty,
@@ -39,37 +41,34 @@ function plan(change: Partial<CopyFacts>) {
   return planned.plan;
 }
 
-const refusalsOf = (change: Partial<CopyFacts>): string =>
-  failedChecks(plan(change).checks)
-    .map(({ text }) => text)
-    .join('; ');
+const refusalsOf = async (change: Partial<CopyFacts>) => (await listRefusals(plan(change))).join('; ');
 
-test('the operator confirms with the name of the target', () => {
+test('the operator confirms with the name of the target', async () => {
   assert.equal(plan({}).confirmation, 'new');
-  assert.equal(refusalsOf({}), '');
+  assert.equal(await refusalsOf({}), '');
 });
 
-test('a copy is refused where it would harm the target', () => {
+test('a copy is refused where it would harm the target', async () => {
   const alarms = [{ memberId: memberId(2), alarm: 'NOSPACE' }];
   const filled = { ...empty, equal: 5, otherValue: 2, onlyOnTarget: 1, lost: 3, example: '/a/x\x1b[2J' };
   const begun = { ...empty, equal: 8, earlier: { ...earlier, foreign: '/a/y' } };
   const cases: readonly (readonly [RegExp, Partial<CopyFacts>])[] = [
     [/NOSPACE/u, { evidence: clusterOf([1, 2, 3].map((each) => withStatus(each, { alarms }))) }],
-    [/m1 will use about .* of its quota: raise/u, { bytes: 3e9 }],
+    [/m1 will use about .* of its quota: raise/u, { volume: measureWrites(3_000, 1e6) }],
     [/3 keys of the target would be lost/u, { target: filled }],
     [/somebody else has written \/a\/y on the target/u, { target: begun }],
     [/another copy into this prefix/u, { target: { ...empty, earlier: { ...earlier, isOfSource: false } } }],
     [/may not/u, { writeLimit: 'may not' }],
   ];
   for (const [expected, change] of cases) {
-    assert.match(refusalsOf(change), expected);
-    assert.doesNotMatch(refusalsOf(change), /\x1b/u);
+    assert.match(await refusalsOf(change), expected);
+    assert.doesNotMatch(await refusalsOf(change), /\x1b/u);
   }
-  assert.equal(refusalsOf({ target: filled, replaces: true }), '');
+  assert.equal(await refusalsOf({ target: filled, replaces: true }), '');
   assert.match(plan({ target: filled, replaces: true }).happens.join(' '), /REPLACES 2 keys.*DELETES 1 key/u);
 });
 
-test('--replace does not let a source that lost its data empty the target', () => {
+test('--replace does not let a source that lost its data empty the target', async () => {
   const most = { ...empty, equal: 3, onlyOnTarget: 57, lost: 57, example: '/a/x' };
   const cases: readonly (readonly [RegExp, Partial<CopyFacts>])[] = [
     [/went back from revision 9 to 4/u, { revision: 4, target: { ...empty, equal: 3, earlier } }],
@@ -78,11 +77,11 @@ test('--replace does not let a source that lost its data empty the target', () =
     [/lacks 57 of the 60/u, { target: { ...most, earlier: { ...earlier, isOfSource: false } } }],
   ];
   for (const [expected, change] of cases) {
-    assert.match(refusalsOf({ ...change, replaces: true }), expected);
+    assert.match(await refusalsOf({ ...change, replaces: true }), expected);
   }
-  assert.equal(refusalsOf({ target: most, replaces: true }), '');
+  assert.equal(await refusalsOf({ target: most, replaces: true }), '');
   const interrupted = { ...most, earlier: { ...earlier, wasComplete: false } };
-  assert.equal(refusalsOf({ target: interrupted, replaces: true }), '');
+  assert.equal(await refusalsOf({ target: interrupted, replaces: true }), '');
 });
 
 test('the way back from a lost source keeps its password from the target, and writes no key to a wrong place', () => {
@@ -98,16 +97,16 @@ test('the way back from a lost source keeps its password from the target, and wr
   }
 });
 
-test('deletions that the source made since an earlier copy are counted, and need no flag', () => {
+test('deletions that the source made since an earlier copy are counted, and need no flag', async () => {
   const target = { ...empty, onlyOnTarget: 57, earlier };
-  assert.equal(refusalsOf({ target, keys: 0 }), '');
+  assert.equal(await refusalsOf({ target, keys: 0 }), '');
   assert.match(plan({ target }).happens.join(' '), /DELETES 57 keys/u);
   assert.doesNotMatch(plan({ target }).undo, /^Delete/u);
 });
 
-test('room is needed only for keys that are missing', () => {
+test('room is needed only for keys that are missing', async () => {
   const target = { ...empty, equal: 990, earlier };
-  assert.equal(refusalsOf({ bytes: 3e9, target }), '');
+  assert.equal(await refusalsOf({ bytes: 3e9, target }), '');
 });
 
 test('Kubernetes objects bring their cautions', () => {

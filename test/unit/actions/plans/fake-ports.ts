@@ -1,5 +1,8 @@
+import assert from 'node:assert/strict';
 import * as etcd from '../../../../proto/generated/etcdserverpb.js';
 import type { AuditLog } from '../../../../source/actions/plans/audit.js';
+import { checkPlan } from '../../../../source/actions/plans/effects/check-plan.js';
+import { failedChecks, type MaintenancePlan } from '../../../../source/actions/plans/plan.js';
 import type { MaintenancePorts } from '../../../../source/actions/plans/run.js';
 import { EtcdError } from '../../../../source/etcd/client/errors.js';
 import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
@@ -66,6 +69,9 @@ function fakeClient(
   const refuse = (): Promise<never> =>
     Promise.reject(new EtcdError('unimplemented', 'The script does not answer this.', ''));
   return {
+    commandTimeoutMs: 5_000,
+    metricsPage: refuse,
+    watch: () => assert.fail('The script has no watch.'),
     openBulkConnection: refuse,
     cluster: {
       memberList: refuse,
@@ -76,7 +82,7 @@ function fakeClient(
     },
     lease: { grant: refuse, revoke: refuse, keepAliveOnce: refuse, timeToLive: refuse, list: refuse },
     kv: {
-      range: refuse,
+      range: async () => etcd.RangeResponse.create(),
       rangeStream: refuseStream,
       put: refuse,
       deleteRange: refuse,
@@ -120,4 +126,11 @@ function statusAt(evidence: ClusterEvidence, endpoint: string): etcd.StatusRespo
     dbSizeInUse: dbSizeInUse ?? 0,
     leader: leader ?? 0n,
   });
+}
+
+/** Returns the failed checks of a plan as it is shown. */
+export async function listRefusals(plan: MaintenancePlan): Promise<readonly string[]> {
+  assert.ok(plan.evidence !== undefined);
+  const { checks } = await checkPlan(plan, fakePorts({ probes: [plan.evidence] }));
+  return failedChecks(checks).map(({ text }) => text);
 }

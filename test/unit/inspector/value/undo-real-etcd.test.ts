@@ -62,7 +62,7 @@ for (const version of etcdVersions) {
     await client.kv.compact({ revision: second, physical: true });
     const planned = await undo(client, { kind: 'revision', revision: second - 1 }, second);
     assert.ok(planned.kind === 'refused');
-    assert.match(planned.reason, /^The earlier value cannot be read: .*compacted/u);
+    assert.match(planned.reason, /^The earlier value cannot be restored: .*compacted/u);
     assert.equal((await read(client))?.modRevision, second);
   });
 
@@ -81,7 +81,7 @@ for (const version of etcdVersions) {
     assert.equal(Buffer.from((await read(client))?.value ?? []).toString(), 'one');
   });
 
-  test(`etcd ${version}: a key is restored without its lease if that is gone, and the plan says so`, async (t) => {
+  test(`etcd ${version}: a key whose lease is gone is not restored, and the refusal names the flag`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;
     }
@@ -91,12 +91,8 @@ for (const version of etcdVersions) {
     await client.lease.revoke(id);
     assert.equal(await read(client), undefined);
     const planned = await undo(client, { kind: 'revision', revision: leased }, 0);
-    assert.ok(planned.kind === 'plan');
-    const gone = `Its lease ${id.toString(16).padStart(16, '0')} is gone, so the key will stay until it is deleted.`;
-    assert.ok(planned.plan.happens.includes(gone), planned.plan.happens.join('\n'));
-    assert.equal((await carriedOut(t, client, planned)).outcome, 'done');
-    const back = await read(client);
-    assert.deepEqual([Buffer.from(back?.value ?? []).toString(), back?.lease], ['leased', 0n]);
+    assert.ok(planned.kind === 'refused');
+    assert.match(planned.reason, /undelete --drop-leases/u);
   });
 
   test(`etcd ${version}: a lease that ends between plan and write takes nothing with it`, async (t) => {

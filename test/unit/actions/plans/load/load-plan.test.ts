@@ -24,6 +24,7 @@ import {
   silentMember,
   withStatus,
 } from '../../../../support/triage/cluster-evidence.js';
+import { listRefusals } from '../fake-ports.js';
 
 const options: LoadOptions = { load: 's', durationMs: 60_000, prefix: '/test/' };
 const none: ExistingKeys = { count: 0, leftSeconds: undefined };
@@ -31,14 +32,14 @@ const none: ExistingKeys = { count: 0, leftSeconds: undefined };
 const plan = (evidence: ClusterEvidence, change: Partial<LoadOptions> = {}, existing = none) =>
   planLoad({ evidence, contextName: 'prod', existing }, { ...options, ...change });
 
-function refusalsOf(evidence: ClusterEvidence, change: Partial<LoadOptions> = {}): readonly string[] {
+function refusalsOf(evidence: ClusterEvidence, change: Partial<LoadOptions> = {}) {
   const planned = plan(evidence, change);
   assert.ok(planned.kind === 'plan', planned.kind);
-  return failedChecks(planned.plan.checks).map(({ text }) => text);
+  return listRefusals(planned.plan);
 }
 
-test('a load test is refused on a cluster that it could harm', () => {
-  assert.deepEqual(refusalsOf(clusterOf(membersOf(3))), []);
+test('a load test is refused on a cluster that it could harm', async () => {
+  assert.deepEqual(await refusalsOf(clusterOf(membersOf(3))), []);
   const alarm = (name: string) =>
     clusterOf(
       [1, 2, 3].map((each) => withStatus(each, { alarms: [{ memberId: memberId(2), alarm: name }] })),
@@ -52,7 +53,7 @@ test('a load test is refused on a cluster that it could harm', () => {
     [/m2 will use/u, clusterOf([memberOf(1), withStatus(2, { dbSize: 1.9e9, dbSizeInUse: 1.9e9 })])],
   ];
   for (const [expected, evidence, change] of cases) {
-    assert.match(refusalsOf(evidence, change).join('; '), expected);
+    assert.match((await refusalsOf(evidence, change)).join('; '), expected);
   }
 });
 

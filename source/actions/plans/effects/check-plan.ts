@@ -1,0 +1,43 @@
+import { addHostReport } from '../../../triage/collect/host-report.js';
+import { MetricsReader } from '../../../triage/collect/metrics-reader.js';
+import type { MaintenancePlan } from '../plan.js';
+import { canRun, failedChecks } from '../plan.js';
+import { listEffects, type StepEffect } from '../step-kinds.js';
+import { addQuotas, type CheckPorts, deriveChecks } from './derive-checks.js';
+import type { KeysEffect } from './effect.js';
+import { sumVolumes } from './write-volume.js';
+
+/** Adds the checks that follow from the effects of the steps. Every plan passes through here before it is shown. */
+export async function checkPlan(plan: MaintenancePlan, ports: CheckPorts): Promise<MaintenancePlan> {
+  const [first] = plan.steps;
+  if (first === undefined || plan.evidence === undefined) {
+    return plan;
+  }
+  const effects = joinWrites(plan.steps.flatMap((step) => listEffects(step, plan)));
+  const withHost = await addHostReport(plan.evidence, plan.evidence, ports.readHost);
+  const evidence = await addQuotas(withHost, effects, new MetricsReader(ports));
+  const derived = await deriveChecks(
+    { ...ports, evidence, moment: 'plan' },
+    listEffects(first, plan),
+    effects,
+  );
+  // A plan of several steps also predicts the state for the later ones, partly with the same checks.
+  const checks = new Map([...derived, ...plan.checks].map((check) => [check.text, check]));
+  const { next: _, ...withoutNext } = plan;
+  // The lines that follow a successful run must not be taken for the remedy of a failed check.
+  const isRefusedHere = canRun(plan) && failedChecks(derived).length > 0;
+  return { ...(isRefusedHere ? withoutNext : plan), checks: [...checks.values()] };
+}
+
+/** The keys that several steps create must fit together. */
+function joinWrites(effects: readonly StepEffect[]): readonly StepEffect[] {
+  const isCreation = (effect: StepEffect): effect is KeysEffect =>
+    effect.kind === 'writes-keys' && effect.wayBack === 'none';
+  const creations = effects.filter(isCreation);
+  const joined = creations.slice(0, 1).map((first) => ({
+    ...first,
+    volume: sumVolumes(creations.map(({ volume }) => volume)),
+    leases: creations.flatMap(({ leases }) => leases),
+  }));
+  return [...effects.filter((effect) => !isCreation(effect)), ...joined];
+}

@@ -1,0 +1,179 @@
+/** Derives the checks of steps from their effects. */
+
+import { safeText } from '../../../base/text/safe-text.js';
+import type { EtcdClient } from '../../../etcd/client/api.js';
+import { EtcdError } from '../../../etcd/client/errors.js';
+import { checkFileWrite } from '../../../etcd/files/write-guard.js';
+import type { ReadHost } from '../../../triage/collect/host-report.js';
+import type { MetricsReader } from '../../../triage/collect/metrics-reader.js';
+import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
+import {
+  findRespondingLeader,
+  findRespondingMembers,
+  findVoters,
+} from '../../../triage/etcd/responding-members.js';
+import { checkDisarm } from '../disarm-plan.js';
+import { checkDiskSpace } from '../disk-checks.js';
+import { checkLeaderMove, checkMembership, findOtherLeader } from '../membership-checks.js';
+import { failedChecks, type PlanCheck } from '../plan.js';
+import {
+  checkCompact,
+  checkDefragment,
+  checkQuorum,
+  checkResponding,
+  checkWrite,
+  failCheck,
+} from '../plan-checks.js';
+import type { StepEffect } from '../step-kinds.js';
+import type { KeysEffect } from './effect.js';
+import { checkLearnerUpdate, checkReadAtRevision } from './known-bugs.js';
+import { listProbedDisks, locateMemberDisks } from './member-disks.js';
+import { checkRoom, notableBytes } from './room.js';
+import { checkLeases, checkLimits } from './server-refusal.js';
+import { checkHistory, checkSnapshotFile, checkUpToDate } from './way-back.js';
+
+export interface CheckPorts {
+  readonly client: Pick<
+    EtcdClient,
+    'kv' | 'cluster' | 'watch' | 'lease' | 'maintenance' | 'metricsPage' | 'commandTimeoutMs'
+  >;
+  readonly signal?: AbortSignal | undefined;
+  readonly readHost?: ReadHost | undefined;
+  /** Wall time in milliseconds. */
+  nowMs(): number;
+}
+
+interface CheckContext extends CheckPorts {
+  readonly evidence: ClusterEvidence;
+  /** `plan` before the confirmation, `step` right before a step. */
+  readonly moment: 'plan' | 'step';
+}
+
+type Checks = readonly PlanCheck[];
+
+interface EffectChecks<Effect> {
+  /** The state that the cluster must be in. Earlier steps may bring it about, and a run waits for it. */
+  readonly state: (effect: Effect, evidence: ClusterEvidence) => Checks;
+  /** The harm that the step could do in that state. A plan checks it for all its steps, and a failure ends a run. */
+  readonly harm?: (effect: Effect, context: CheckContext) => Checks | Promise<Checks>;
+}
+
+type EffectOf<Kind> = StepEffect & { readonly kind: Kind };
+
+const effectChecks: { readonly [Kind in StepEffect['kind']]: EffectChecks<EffectOf<Kind>> } = {
+  'writes-keys': { state: (_, evidence) => checkWrite(evidence, false), harm: checkKeys },
+  'deletes-keys': { state: (_, evidence) => checkWrite(evidence, true), harm: checkKeys },
+  'writes-file': { state: () => [], harm: checkFile },
+  'copies-member': {
+    state: (_, evidence) => checkCompact(evidence),
+    harm: ({ member }, context) => checkUpToDate(context, member),
+  },
+  'drops-history': {
+    state: ({ step }, evidence) => [...checkCompact(evidence), ...checkDiskSpace(evidence, [step])],
+    harm: ({ step: { snapshot } }, { moment }) =>
+      snapshot && moment === 'step' ? checkSnapshotFile(snapshot) : [],
+  },
+  'pauses-member': {
+    state: ({ step }, evidence) => [
+      ...checkDefragment(evidence),
+      ...checkDiskSpace(evidence, [step]),
+      ...(findVoters(evidence).length > 1 &&
+      findRespondingLeader(evidence)?.status.memberId === step.member.id
+        ? refuseLeader(step.member.name)
+        : []),
+    ],
+  },
+  'moves-leader': {
+    state: ({ step, isBeforePause }, evidence) =>
+      isBeforePause
+        ? checkDefragment(evidence)
+        : [...checkLeaderMove(evidence, step.to), ...refuseLeader(findOtherLeader(evidence, step.from))],
+  },
+  'changes-members': {
+    state: ({ step }, evidence) => checkMembership(evidence, step),
+    harm: ({ step }, { evidence }) =>
+      step.kind === 'update-member' ? checkLearnerUpdate(evidence, step.member) : [],
+  },
+  'clears-alarm': { state: ({ alarm, isReclaimed }, evidence) => checkDisarm(evidence, alarm, isReclaimed) },
+  proposes: { state: (_, evidence) => checkQuorum(evidence) },
+  'involves-all-members': { state: (_, evidence) => [...checkQuorum(evidence), checkResponding(evidence)] },
+  'reads-revision-and-writes': { state: () => [], harm: (_, { evidence }) => checkReadAtRevision(evidence) },
+  'replaces-member-files': { state: () => [] },
+  'only-waits': { state: () => [] },
+};
+
+const findChecks = <Kind extends StepEffect['kind']>(kind: Kind): EffectChecks<EffectOf<Kind>> =>
+  effectChecks[kind];
+
+const refuseLeader = (name: string | undefined): Checks =>
+  name === undefined ? [] : [failCheck(`${name} is the leader now: plan again`)];
+
+async function checkFile({ path, bytes }: EffectOf<'writes-file'>): Promise<Checks> {
+  const refusal = await checkFileWrite(path, bytes);
+  return refusal === undefined ? [] : [failCheck(refusal)];
+}
+
+async function checkKeys(effect: KeysEffect, context: CheckContext): Promise<Checks> {
+  const { wayBack } = effect;
+  const isPlan = context.moment === 'plan';
+  const checks = await Promise.all([
+    // The limits change only with a restart, and their probe is large.
+    isPlan ? checkLimits(context, effect) : [],
+    checkLeases(context, effect),
+    wayBack === 'none' ? [] : checkHistory(context, wayBack.revision),
+    // An earlier step of the plan saves the snapshot.
+    wayBack === 'none' || wayBack.snapshot === undefined || isPlan ? [] : checkSnapshotFile(wayBack.snapshot),
+  ]);
+  const { evidence, readHost } = context;
+  const disks =
+    effect.volume.storedBytes < notableBytes
+      ? listProbedDisks(evidence)
+      : await (await locateMemberDisks(evidence, readHost))();
+  return [...checkRoom(evidence, disks, effect), ...checks.flat()];
+}
+
+export const needsCluster = (effects: readonly StepEffect[]): boolean =>
+  effects.some(({ kind }) => kind !== 'replaces-member-files');
+
+/** Before 3.6, only its metrics show the quota of a member. */
+export async function addQuotas(
+  evidence: ClusterEvidence,
+  effects: readonly StepEffect[],
+  metrics: MetricsReader,
+): Promise<ClusterEvidence> {
+  const isMissing = findRespondingMembers(evidence).some(({ status }) =>
+    ['not-reported', 'configured'].includes(status.quota.kind),
+  );
+  return isMissing && effects.some(({ kind }) => kind === 'writes-keys')
+    ? metrics.addMetrics(evidence)
+    : evidence;
+}
+
+/**
+ * Checks the state that the next step needs, and then the harm that it and the later steps could do.
+ * @param all the effects of all those steps
+ */
+export async function deriveChecks(
+  context: CheckContext,
+  next: readonly StepEffect[],
+  all: readonly StepEffect[] = next,
+): Promise<Checks> {
+  const state = next.flatMap((effect) => findChecks(effect.kind).state(effect, context.evidence));
+  if (failedChecks(state).length > 0) {
+    return state;
+  }
+  try {
+    const harm = await Promise.all(
+      all.map((effect) => findChecks(effect.kind).harm?.(effect, context) ?? []),
+    );
+    return [
+      ...state,
+      ...harm.flat().map((check) => (context.moment === 'step' ? { ...check, isFinal: true } : check)),
+    ];
+  } catch (error) {
+    if (!(error instanceof EtcdError)) {
+      throw error;
+    }
+    return [...state, failCheck(safeText(error.message))];
+  }
+}

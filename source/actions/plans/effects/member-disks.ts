@@ -1,0 +1,55 @@
+import { dirname } from 'node:path';
+import { machineHostFiles } from '../../../etcd/connect/discovery/host-files.js';
+import { findRunningMembers } from '../../../etcd/files/running-members.js';
+import type { ReadHost } from '../../../triage/collect/host-report.js';
+import type { ClusterEvidence, DiskEvidence } from '../../../triage/etcd/evidence.js';
+import { findMemberOnHost } from '../../../triage/etcd/host.js';
+import { readDisks } from '../../../triage/host/data-disk.js';
+import { readIds } from '../../../triage/host/stored/ids.js';
+import { waitAtMost } from '../../../triage/host/wait-at-most.js';
+
+/** The disks that this host can read, by the id of their member. */
+export type MemberDisks = ReadonlyMap<bigint | undefined, readonly DiskEvidence[]>;
+
+export const listProbedDisks = (evidence: ClusterEvidence): MemberDisks => {
+  const [own, disks] = [findMemberOnHost(evidence), evidence.host?.disks];
+  return new Map(
+    own !== undefined && disks?.known === true && disks.value.length > 0 ? [[own.id, disks.value]] : [],
+  );
+};
+
+/**
+ * Finds the cluster's members on this host: by the host's configuration, or else by the ids in the WAL of each running
+ * etcd. Returns a function that reads their disks. Neither rejects.
+ */
+export async function locateMemberDisks(
+  evidence: ClusterEvidence,
+  readHost: ReadHost | undefined,
+): Promise<() => Promise<MemberDisks>> {
+  const { host } = evidence;
+  if (host?.etcd !== undefined && listProbedDisks(evidence).size > 0) {
+    const [etcd, report] = [host.etcd, await readHost?.().catch(() => undefined)];
+    return async () =>
+      listProbedDisks({
+        ...evidence,
+        host: { ...host, disks: (await report?.readDisks?.(etcd)) ?? host.disks },
+      });
+  }
+  const files = machineHostFiles('/');
+  const running = await Promise.all(
+    (await waitAtMost(findRunningMembers('/proc'), [])).map(async ({ database, wal }) => {
+      const directories = { dataDirectory: database ?? dirname(wal), walDirectory: wal };
+      return { directories, ids: await readIds(files, directories) };
+    }),
+  );
+  return async () => {
+    const found = new Map<bigint, readonly DiskEvidence[]>();
+    for (const { directories, ids } of running) {
+      const disks = ids?.clusterId === evidence.clusterId ? await readDisks(files, directories) : undefined;
+      if (ids !== undefined && disks?.known === true && disks.value.length > 0) {
+        found.set(ids.memberId, disks.value);
+      }
+    }
+    return found;
+  };
+}

@@ -1,0 +1,118 @@
+/** Checks that writes fit. etcd refuses all writes once its quota is full, and exits once its disk is. */
+
+import { walSegmentBytes } from '../../../../node-core/formats/wal/segment-size.js';
+import { byteSize, percent } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { databaseStepBytes } from '../../../etcd/files/reserve.js';
+import type { ClusterEvidence, DiskEvidence } from '../../../triage/etcd/evidence.js';
+import {
+  findRespondingMembers,
+  formatList,
+  memberLabel,
+  type RespondingMember,
+} from '../../../triage/etcd/responding-members.js';
+import { hasAlarm } from '../../../triage/etcd/rules/alarms.js';
+import { usableBytes } from '../../../triage/etcd/rules/disk-space.js';
+import { measureQuotaUse } from '../../../triage/etcd/rules/storage.js';
+import type { PlanCheck } from '../plan.js';
+import { cautionCheck, failCheck, passCheck } from '../plan-checks.js';
+import type { KeysEffect } from './effect.js';
+import type { MemberDisks } from './member-disks.js';
+import type { WriteVolume } from './write-volume.js';
+
+/** The share of the quota above which a plan warns, and which a test must not exceed. */
+const muchShare = 0.8;
+const quotaReserveShare = 0.05;
+/** A smaller change is worth neither a line for a passed check, nor a search of this host's processes. */
+export const notableBytes = 10_000;
+
+/** A small change needs only part of a reserve, because it may be the one that stops the client that fills the cluster. */
+const scaleReserve = (reserveBytes: number, { storedBytes }: WriteVolume): number =>
+  Math.min(reserveBytes, 100 * storedBytes);
+
+/** @param next the part of the effect's volume that the evidence does not include yet */
+export function checkRoom(
+  evidence: ClusterEvidence,
+  disks: MemberDisks,
+  effect: KeysEffect,
+  next = effect.volume,
+): readonly PlanCheck[] {
+  const needsQuota = effect.kind === 'writes-keys' && !hasAlarm(evidence, 'NOSPACE');
+  const quotas = needsQuota
+    ? findRespondingMembers(evidence).map((each) => checkQuota(each, effect, next))
+    : [];
+  const [worst] = (['failed', 'caution', 'passed'] as const).flatMap((result) =>
+    quotas.filter((check) => check.result === result),
+  );
+  return [...(worst === undefined ? [] : [worst]), ...checkDisks(evidence, disks, effect, next)].filter(
+    ({ result }) => result === 'failed' || effect.volume.storedBytes >= notableBytes,
+  );
+}
+
+/**
+ * Returns the size of the database file after the writes. Each commit copies the last leaf, which has up to four records
+ * and needs adjacent pages. Free pages may be too scattered for it.
+ */
+function predictFileBytes({ status }: RespondingMember, { storedBytes, largestBytes }: WriteVolume): number {
+  const { dbSize, dbSizeInUse = dbSize } = status;
+  return Math.max(dbSize, dbSizeInUse + storedBytes) + Math.min(storedBytes, 8 * largestBytes);
+}
+
+function checkQuota(responding: RespondingMember, effect: KeysEffect, next: WriteVolume): PlanCheck {
+  const name = memberLabel(responding.member);
+  const use = measureQuotaUse(responding);
+  if (use === undefined) {
+    return responding.status.quota.kind === 'none'
+      ? passCheck(`${name} has no quota`)
+      : cautionCheck(`the quota of ${name} is not known, so this may fill it`);
+  }
+  const share = predictFileBytes(responding, next) / use.bytes;
+  const text = `${name} will use about ${percent(share)} of its quota${use.assumed ? `, if that is ${byteSize(use.bytes)}` : ''}`;
+  if (effect.isTestLoad === true && share > muchShare) {
+    return failCheck(`${text}: choose a smaller load or a shorter duration, or free space first`);
+  }
+  if (share > 1 - scaleReserve(quotaReserveShare * use.bytes, effect.volume) / use.bytes) {
+    return failCheck(`${text}: raise --quota-backend-bytes, or free space with etcdscope reclaim`);
+  }
+  return use.assumed || share > muchShare ? cautionCheck(text) : passCheck(text);
+}
+
+function checkDisks(
+  evidence: ClusterEvidence,
+  disks: MemberDisks,
+  effect: KeysEffect,
+  next: WriteVolume,
+): readonly PlanCheck[] {
+  const checks = findRespondingMembers(evidence).flatMap((each) =>
+    (disks.get(each.member.id) ?? []).map((disk) => checkDisk(each, disk, effect, next)),
+  );
+  const unread = evidence.members.filter(({ id }) => !disks.has(id));
+  const bytes = next.storedBytes + next.requestBytes;
+  return unread.length === 0 || bytes < databaseStepBytes
+    ? checks
+    : [
+        ...checks,
+        cautionCheck(
+          `this writes about ${byteSize(bytes)} to each member's disk, and the free space of ${formatList(unread.map(memberLabel))} cannot be read from here`,
+        ),
+      ];
+}
+
+function checkDisk(
+  own: RespondingMember,
+  disk: DiskEvidence,
+  effect: KeysEffect,
+  next: WriteVolume,
+): PlanCheck {
+  const onThisDisk = (databaseBytes: number, walBytes: number): number =>
+    (disk.holds === 'log' ? 0 : databaseBytes) + (disk.holds === 'database' ? 0 : walBytes);
+  const neededBytes =
+    onThisDisk(predictFileBytes(own, next) - own.status.dbSize, next.requestBytes) +
+    scaleReserve(onThisDisk(databaseStepBytes, walSegmentBytes), effect.volume);
+  const name = memberLabel(own.member);
+  return usableBytes(disk) >= neededBytes
+    ? passCheck(`space on the ${disk.holds === 'log' ? 'WAL disk' : 'disk'} of ${name}`)
+    : failCheck(
+        `${name} needs ${byteSize(neededBytes)} for this change and its next writes, and ${safeText(disk.directory)} has ${byteSize(usableBytes(disk))} free: free some space there`,
+      );
+}

@@ -1,0 +1,87 @@
+/** Finds out, with reads only, whether etcd would refuse a write. No RPC reports its limits. */
+
+import { RangeRequest, RequestOp } from '../../../../proto/generated/etcdserverpb.js';
+import { toBytes } from '../../../base/bytes/byte-string.js';
+import { byteSize, formatNumber, hexLease } from '../../../base/text/quantities.js';
+import { keyText } from '../../../base/text/safe-text.js';
+import type { EtcdClient } from '../../../etcd/client/api.js';
+import { EtcdError } from '../../../etcd/client/errors.js';
+import type { PlanCheck } from '../plan.js';
+import { failCheck } from '../plan-checks.js';
+import type { KeysEffect } from './effect.js';
+
+interface Ports {
+  readonly client: Pick<EtcdClient, 'kv' | 'lease'>;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Each lease costs a request. If a later one has ended, etcd refuses that batch as a whole. */
+const leasesMax = 100;
+
+export async function checkLeases(
+  { client, signal }: Ports,
+  { leases }: KeysEffect,
+): Promise<readonly PlanCheck[]> {
+  const ids = [...new Set(leases)].filter((id) => id !== 0n).slice(0, leasesMax);
+  const responses = await Promise.all(ids.map((id) => client.lease.timeToLive({ id }, { signal })));
+  const ended = ids.find((_, index) => (responses[index]?.ttl ?? -1) < 0);
+  return ended === undefined ? [] : [failCheck(`lease ${hexLease(ended)} does not exist, or has expired`)];
+}
+
+/** A probe sends 0.5 MB more than the request, and no cluster works with limits below these. */
+const probedBytesMin = 8_000;
+const probedOperationsMin = 3;
+
+export async function checkLimits(
+  ports: Ports,
+  { volume, operations = 0 }: KeysEffect,
+): Promise<readonly PlanCheck[]> {
+  const { largestBytes, largestKey: key } = volume;
+  if (largestBytes >= probedBytesMin && !(await acceptsRequest(ports, largestBytes))) {
+    const subject = key === undefined ? '' : ` for ${keyText(typeof key === 'string' ? toBytes(key) : key)}`;
+    return [
+      failCheck(
+        `the request${subject} has ${byteSize(largestBytes)}, and would exceed the member's --max-request-bytes (1.5 MiB unless changed): write less at once, or raise that limit`,
+      ),
+    ];
+  }
+  return operations < probedOperationsMin || (await acceptsOperations(ports, operations))
+    ? []
+    : [
+        failCheck(
+          `a transaction of ${formatNumber(operations)} operations would exceed the member's --max-txn-ops (128 unless changed): send fewer at once`,
+        ),
+      ];
+}
+
+/** etcd's gRPC server accepts messages that are this much larger than `--max-request-bytes`. */
+const grpcOverheadBytes = 512 * 1024;
+/** The header that etcd adds to a request before it checks the size. */
+const proposalHeaderBytes = 18;
+
+/** etcd checks `--max-request-bytes` only for writes, but gRPC refuses a read that is larger by its overhead. */
+export async function acceptsRequest({ client, signal }: Ports, bytes: number): Promise<boolean> {
+  // The tag and the length of the key, and two flags, take 8 bytes.
+  const key = Buffer.alloc(Math.ceil(bytes) + proposalHeaderBytes + grpcOverheadBytes - 8);
+  const refusal = await findRefusal(
+    client.kv.range({ key, serializable: true, countOnly: true }, { signal, unexplained: true }),
+  );
+  // Only the server's text begins with "grpc: ". This client's own limit may be too small for the probe alone.
+  return !(refusal?.kind === 'too-large' && refusal.detail.startsWith('grpc: '));
+}
+
+/** etcd counts the operations first. It then refuses their empty keys, so the probe never runs. */
+async function acceptsOperations({ client, signal }: Ports, count: number): Promise<boolean> {
+  const read = RequestOp.create({ requestRange: RangeRequest.create({ serializable: true }) });
+  const refusal = await findRefusal(
+    client.kv.txn({ failure: Array.from({ length: count }, () => read) }, { signal }),
+  );
+  return refusal?.detail.includes('too many operations') !== true;
+}
+
+const findRefusal = (probe: Promise<unknown>): Promise<EtcdError | undefined> =>
+  probe.then(
+    () => undefined,
+    (error: unknown) =>
+      error instanceof EtcdError && error.kind !== 'cancelled' ? error : Promise.reject(error),
+  );

@@ -1,0 +1,111 @@
+import { InvariantError } from '../../base/errors/invariant-error.js';
+import { MetricsReader } from '../../triage/collect/metrics-reader.js';
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
+import { BatchChecks } from './effects/batch-checks.js';
+import { addQuotas, type CheckPorts, deriveChecks, needsCluster } from './effects/derive-checks.js';
+import type { CheckBatch } from './effects/effect.js';
+import { isBack } from './membership-checks.js';
+import { failedChecks, type MaintenancePlan, type PlanStep } from './plan.js';
+import { findReplacedCluster } from './same-cluster.js';
+import { listEffects, type StepEffect } from './step-kinds.js';
+
+export interface GatePorts extends CheckPorts {
+  /** Probes the cluster again. */
+  collect(): Promise<ClusterEvidence>;
+  pause(ms: number): Promise<void>;
+}
+
+export interface StepObstacle {
+  /** The run waits only for a `transient` one. After `obsolete`, the plan has no purpose any more. */
+  readonly kind: 'transient' | 'final' | 'obsolete';
+  readonly text: string;
+}
+
+/** The time in which the cluster has to recover before the next step. */
+const settleMaxMs = 60_000;
+const settlePauseMs = 1_000;
+/** A member that restarts is silent, too. The kubelet waits 10 s before it starts a failed container again. */
+const absenceMinMs = 15_000;
+
+const transient = (text: string): StepObstacle => ({ kind: 'transient', text });
+
+/** Makes the checks of a confirmed plan: before each step, and between its batches. */
+export class StepGate {
+  readonly #plan: MaintenancePlan;
+  readonly #ports: GatePorts;
+  readonly #stop: AbortSignal;
+  readonly #metrics: MetricsReader;
+  #evidence: ClusterEvidence | undefined;
+
+  constructor(plan: MaintenancePlan, ports: GatePorts, stop: AbortSignal) {
+    this.#plan = plan;
+    this.#ports = ports;
+    this.#stop = stop;
+    this.#metrics = new MetricsReader(ports);
+  }
+
+  /**
+   * Waits until the step may start. Returns undefined then, or the obstacle that is left after `settleMaxMs`. A member
+   * that is removed because it is lost must still be away: for `absenceMinMs`, unless it was stopped for a rejoin.
+   */
+  async waitUntilClear(
+    step: PlanStep,
+    reportObstacle: (obstacle?: string) => void,
+  ): Promise<StepObstacle | undefined> {
+    const [{ action }, ports] = [this.#plan, this.#ports];
+    const effects = listEffects(step, this.#plan);
+    if (!needsCluster(effects)) {
+      return undefined;
+    }
+    const startMs = ports.nowMs();
+    const lost = action !== 'remove-member' && step.kind === 'remove-member' ? step.member : undefined;
+    reportObstacle();
+    for (;;) {
+      const evidence = await addQuotas(await ports.collect(), effects, this.#metrics);
+      this.#evidence = evidence;
+      if (lost !== undefined && isBack(evidence, lost)) {
+        return { kind: 'obsolete', text: `${lost.name} runs again, so it is not lost and stays a member` };
+      }
+      const waitedMs = ports.nowMs() - startMs;
+      const mayReturn = lost !== undefined && action === 'replace-member' && waitedMs < absenceMinMs;
+      const obstacle =
+        (await this.#findObstacle(effects, evidence)) ??
+        (mayReturn
+          ? transient(`${lost.name} may only be restarting, and has ${absenceMinMs / 1_000} s to come back`)
+          : undefined);
+      if (obstacle?.kind !== 'transient' || this.#stop.aborted || waitedMs >= settleMaxMs) {
+        return obstacle;
+      }
+      reportObstacle(obstacle.text);
+      await ports.pause(settlePauseMs);
+    }
+  }
+
+  /** Call this after `waitUntilClear` of the same step. */
+  createBatchCheck(step: PlanStep): CheckBatch {
+    const effect = listEffects(step, this.#plan).find((each) => 'volume' in each);
+    const checks = effect && this.#evidence && new BatchChecks(effect, this.#evidence, this.#ports);
+    return (batch) =>
+      checks?.check(batch) ?? Promise.reject(new InvariantError(`the step ${step.kind} declares no writes`));
+  }
+
+  async #findObstacle(
+    effects: readonly StepEffect[],
+    evidence: ClusterEvidence,
+  ): Promise<StepObstacle | undefined> {
+    if (evidence.clusterId === undefined) {
+      return transient(describeMissingMembers(evidence));
+    }
+    if (evidence.clusterId !== this.#plan.clusterId) {
+      return transient('another cluster responds, not the one that was planned for');
+    }
+    const context = { ...this.#ports, signal: this.#stop, evidence, moment: 'step' } as const;
+    const [failed] = failedChecks(await deriveChecks(context, effects));
+    if (failed !== undefined) {
+      return { kind: failed.isFinal === true ? 'final' : 'transient', text: failed.text };
+    }
+    const replaced = await findReplacedCluster(this.#plan, evidence, context);
+    return replaced === undefined ? undefined : { kind: 'obsolete', text: replaced };
+  }
+}
