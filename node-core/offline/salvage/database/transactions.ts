@@ -33,7 +33,11 @@ export function findTransactions(census: PageCensus): Transactions {
     .map(({ rootPage }) => rootPage);
   const named = readTransactions(census, [...new Set(roots)]);
   const [newest, previous] = named;
-  const isOutdated = newest !== undefined && previous !== undefined && compareIndexes(newest, previous) < 0;
+  const isOutdated =
+    newest !== undefined &&
+    previous !== undefined &&
+    newest.state.index < previous.state.index &&
+    !mayBeRestoreOf(newest.state, previous.state);
   if (roots.length > 0 && (newest?.rootPage !== roots[0] || isOutdated)) {
     damage.push(`page ${roots[0]}, the root of all buckets, is damaged`);
   }
@@ -63,11 +67,16 @@ const readTransactions = (census: PageCensus, roots: readonly number[]): Transac
     .filter((rootPage) => readIndexAt(census, rootPage) !== undefined)
     .map((rootPage) => ({ rootPage, state: readStoredState(census, rootPage) }));
 
-/** @returns a positive number if `one` is later. A restore lowers the index, and keeps the keys. */
+/** A restore lowers the index, and keeps the keys. The transactions of a young cluster can look the same. */
+const mayBeRestoreOf = (restored: StoredState, source: StoredState): boolean =>
+  restored.index <= foundersMax && revisionOf(restored) >= revisionOf(source);
+
+/** Guesses the order where damage hides it. @returns a positive number if `one` is later */
 function compareIndexes({ state: one }: Transaction, { state: other }: Transaction): number {
   const [earlier, later] = one.index < other.index ? [one, other] : [other, one];
-  const isRestore = earlier.index <= foundersMax && revisionOf(earlier) >= revisionOf(later);
-  return isRestore && earlier.changes.length > 0 ? other.index - one.index : one.index - other.index;
+  return mayBeRestoreOf(earlier, later) && earlier.changes.length > 0
+    ? other.index - one.index
+    : one.index - other.index;
 }
 
 /** A transaction with a higher index than the newest is from before a restore, or has lost its last changes. */
