@@ -14,11 +14,9 @@ import { FileLockedError, lockFile } from './ports/file-lock.js';
 import { makeDirectory } from './ports/make-directory.js';
 import { realClock } from './ports/real-clock.js';
 import { realDisk } from './ports/real-disk.js';
-import { realEntropy } from './ports/real-entropy.js';
 import { lockFileName, realLocker } from './ports/real-lock.js';
 import { shellWord } from './ports/shell-word.js';
 import type { Logger } from './server/logger.js';
-import { Passwords } from './storage/auth/passwords.js';
 import {
   type EtcdDatabase,
   type EtcdPlaces,
@@ -274,7 +272,7 @@ async function takeOverData(
     clock: realClock,
     signal,
     peerUrls: config.advertisePeerUrls,
-    passwords: new Passwords(config.auth.bcryptCost, realEntropy),
+    bcryptCost: config.auth.bcryptCost,
     onProgress: (entries) => {
       if (realClock.monotonicMs() - lastReportMs >= progressEveryMs) {
         lastReportMs = realClock.monotonicMs();

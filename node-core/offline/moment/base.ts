@@ -6,6 +6,7 @@ import { decodeRevisionKey } from '../../formats/schema/revision-key.js';
 import { Cluster } from '../../storage/membership/cluster.js';
 import type { CommittedLog } from '../history/committed-log.js';
 import type { DatabaseFile } from '../open/database-file.js';
+import { storesTerm } from '../replay/store-position.js';
 import { decodeRequest } from '../salvage/log/requests.js';
 import { canWrite, findLastPut, listPuts } from './logged-put.js';
 import { MomentBackend } from './moment-backend.js';
@@ -89,9 +90,6 @@ export async function findKinship(
 
 export const listsMember = ({ backend }: Base, memberId: bigint): boolean =>
   new Cluster(backend).members().some(({ id }) => id === memberId);
-
-/** etcd 3.4 stores no term, and never updates one that a restore has stored. */
-export const storesTerm = (cluster: Cluster): boolean => cluster.version?.startsWith('3.4.') !== true;
 
 function hasOtherTerm(backend: MomentBackend, log: CommittedLog): boolean {
   const { index, term } = backend.consistent;

@@ -1,21 +1,13 @@
-import { type Entry, EntryType } from '../../../proto/generated/raftpb.js';
 import { realClock } from '../../ports/real-clock.js';
-import { realEntropy } from '../../ports/real-entropy.js';
 import { Turns } from '../../ports/turns.js';
 import type { MemberState } from '../../server/state.js';
-import { Passwords } from '../../storage/auth/passwords.js';
 import type { MvccStore } from '../../storage/mvcc/types.js';
 import type { CommittedLog } from '../history/committed-log.js';
-import { hashLoggedPassword } from '../open/logged-password.js';
 import { closeStores, openStores } from '../open/open-state.js';
 import { readIndex } from '../open/read-index.js';
-import { isOfFirstApi, Replay } from '../open/replay.js';
-import { applyClusterEntry } from '../salvage/result/membership.js';
+import { Replay } from '../replay/replay.js';
 import type { Base } from './base.js';
 import type { Pace } from './pace.js';
-
-/** etcd's default. */
-const bcryptCost = 10;
 
 /** Applies a log to a base with the server's own applier. Compactions only hide revisions. */
 export class LogReplay {
@@ -24,7 +16,6 @@ export class LogReplay {
   readonly #state: MemberState;
   readonly #replay: Replay;
   readonly #pace: Pace;
-  readonly #passwords = new Passwords(bcryptCost, realEntropy);
   readonly #firstIndex: number;
 
   private constructor(base: Base, log: CommittedLog, state: MemberState, pace: Pace) {
@@ -71,7 +62,7 @@ export class LogReplay {
     log.follow();
     const isBehind = store.revision < revision && store.applied.index < log.lastIndex;
     for (const entry of isBehind ? log.read(store.applied.index + 1, log.lastIndex) : []) {
-      await this.#apply(entry);
+      this.#replay.apply(entry);
       onApplied?.();
       if (store.revision >= revision) {
         return;
@@ -85,15 +76,5 @@ export class LogReplay {
 
   close(): Promise<void> {
     return closeStores(this.#state);
-  }
-
-  async #apply(logged: Entry): Promise<void> {
-    // The stores keep parts of a request, and the log reuses its buffer.
-    const entry = { ...logged, data: Buffer.from(logged.data) };
-    if (entry.type === EntryType.EntryConfChange || isOfFirstApi(entry.data)) {
-      applyClusterEntry(this.#state.cluster, entry);
-    }
-    // etcd 3.4 refuses the same passwords as too long, or cuts them.
-    this.#replay.apply(await hashLoggedPassword(entry, this.#passwords).catch(() => entry));
   }
 }

@@ -7,7 +7,7 @@ import { AuthStore } from '../../storage/auth/auth-store.js';
 import { noTokens } from '../../storage/auth/no-tokens.js';
 import { readChanges } from '../../storage/mvcc/revision-log.js';
 import type { CommittedLog } from '../history/committed-log.js';
-import { minLeaseTtlSeconds } from '../open/replay.js';
+import { minLeaseTtlSeconds } from '../replay/replay.js';
 import { decodeRequest, type Request } from '../salvage/log/requests.js';
 import { type Base, reachBack } from './base.js';
 import { canWrite, findLastPut, listPuts } from './logged-put.js';

@@ -2,13 +2,11 @@ import type { FileHandle } from 'node:fs/promises';
 import { writeDatabase } from '../../formats/bbolt/writer.js';
 import { hashInSteps } from '../../formats/checksum/snapshot-hash.js';
 import { bucketNames } from '../../formats/schema/buckets.js';
-import { encodeCompactRevision, encodeCounter, metaKeys } from '../../formats/schema/meta.js';
+import { encodeCompactRevision, metaKeys } from '../../formats/schema/meta.js';
 import { momentMark } from '../../formats/schema/moment-mark.js';
 import { toDiskFile } from '../../ports/real-disk.js';
-import { Cluster } from '../../storage/membership/cluster.js';
 import { createReader } from '../open/database-file.js';
-import { updateConfState } from '../salvage/result/membership.js';
-import { storesTerm } from './base.js';
+import { storePosition } from '../replay/store-position.js';
 import type { MomentBackend } from './moment-backend.js';
 import type { MomentKeys } from './moment-keys.js';
 import type { Pace } from './pace.js';
@@ -41,13 +39,7 @@ export async function writeMoment(
 }
 
 function updateMeta(backend: MomentBackend, compactRevision: number): void {
-  const { index, term } = backend.consistent;
-  const cluster = new Cluster(backend);
-  backend.put('meta', metaKeys.consistentIndex, encodeCounter(index));
-  if (storesTerm(cluster)) {
-    backend.put('meta', metaKeys.term, encodeCounter(term));
-    updateConfState(cluster);
-  }
+  storePosition(backend);
   if (compactRevision > 0) {
     backend.put('meta', metaKeys.finishedCompaction, encodeCompactRevision(compactRevision));
   }

@@ -17,7 +17,7 @@ import { OfflineError } from './errors.js';
 import { FileBackend } from './file-backend.js';
 import type { LogOptions } from './file-contents.js';
 import { readIndex } from './read-index.js';
-import { type ReplayedLog, replayLog } from './replay.js';
+import { type ReplayedLog, replayLog } from './replay-log.js';
 import type { Salvage } from './salvage.js';
 
 export interface OfflineStateOptions {

@@ -81,7 +81,7 @@ export function readDatabase(file: SourceFile, kind: Base['kind'], names: Names,
   return { census, bases, hasNewest, damage: [...damage, ...(bases[0]?.state.damage ?? [])] };
 }
 
-export async function examine(options: ExaminationOptions): Promise<Examination> {
+export function examine(options: ExaminationOptions): Examination {
   const { places, databaseName, files, progress, openStores } = options;
   const names = createNames();
   const file = places.hasDatabase ? files.open(places.database, databaseName) : undefined;
@@ -92,7 +92,7 @@ export async function examine(options: ExaminationOptions): Promise<Examination>
   const stored = bases[0]?.state;
   const firstIndex = findFirstChecked(options, stored, damage);
   const { log, snapshots } = readLog(options, stored, firstIndex);
-  const outline = await LogOutline.read(log, names, progress.begin());
+  const outline = LogOutline.read(log, names, progress.begin());
   database?.census.rows.addChecksums(database.census.read, outline.putKeys);
   let evidence: Evidence = {
     log,
@@ -112,7 +112,7 @@ export async function examine(options: ExaminationOptions): Promise<Examination>
     doubts.push(
       'The log was not used, so the writes after the last transaction of the database are unknown.',
     );
-    const empty = await LogOutline.read(undefined, names, () => undefined);
+    const empty = LogOutline.read(undefined, names, () => undefined);
     evidence = { ...evidence, log: undefined, outline: empty, hasBeginning: false };
     audit = new Reconstruction(stored, evidence).audit();
   }

@@ -1,7 +1,6 @@
 /** Serves what damaged files of etcd still have, and says how far each key can be trusted. */
 
 import { checkHash, type HashVerdict, wrongHash } from '../../formats/checksum/snapshot-hash.js';
-import { encodeCounter, metaKeys } from '../../formats/schema/meta.js';
 import { errorCode } from '../../ports/disk-error.js';
 import { errorMessage } from '../../ports/error-message.js';
 import { ExpectedError } from '../../ports/expected-error.js';
@@ -16,6 +15,7 @@ import {
   unknownIdentity,
 } from '../open/open-state.js';
 import type { SalvageSource } from '../open/salvage.js';
+import { storePosition } from '../replay/store-position.js';
 import { copyBuckets, SalvagedBackend } from './backend.js';
 import { type BaseSources, type Choice, chooseBase } from './bases.js';
 import type { SmallBuckets } from './database/small-buckets.js';
@@ -103,7 +103,7 @@ async function salvage(
   const files = new SourceFiles();
   let salvaged: OfflineState | undefined;
   try {
-    const examination = await examine({
+    const examination = examine({
       places,
       databaseName: places.member === undefined ? options.name : places.database,
       files,
@@ -198,8 +198,8 @@ async function build(
     includesGuesses: options.log?.salvage?.includesGuesses === true,
     openStores: (index) => openStores(backend, options, index),
   });
-  updateMembership(state.cluster, choice.base.state, examination);
-  backend.put('meta', metaKeys.consistentIndex, encodeCounter(backend.consistent.index));
+  updateMembership(state, choice, examination);
+  storePosition(backend);
   const identity = log?.identity ?? unknownIdentity;
   const replayed =
     log === undefined ? 0 : log.entries.length - log.entries.countUpTo(choice.base.state.index);

@@ -2,17 +2,14 @@
 
 import type { Clock } from '../../ports/clock.js';
 import { Turns } from '../../ports/turns.js';
-import type { Passwords } from '../../storage/auth/passwords.js';
 import type { Backend } from '../../storage/backend/types.js';
-import { hashLoggedPassword } from '../open/logged-password.js';
 import { openStores } from '../open/open-state.js';
-import { Replay } from '../open/replay.js';
-import { findSetVersion } from './cluster-version.js';
+import { Replay } from '../replay/replay.js';
 import type { StoppedEtcd } from './stopped-etcd.js';
 
 export interface ReplayOptions {
   readonly clock: Clock;
-  readonly passwords: Passwords;
+  readonly bcryptCost: number;
   readonly signal: AbortSignal;
 }
 
@@ -27,7 +24,7 @@ const bytesPerCommit = 8 << 20;
 export async function replayInto(
   backend: Backend,
   { log, stored }: StoppedEtcd,
-  { clock, passwords, signal }: ReplayOptions,
+  { clock, bcryptCost, signal }: ReplayOptions,
 ): Promise<number> {
   const missing = log.entries.filter(({ index }) => index > stored);
   if (missing.length === 0) {
@@ -38,15 +35,11 @@ export async function replayInto(
   const turns = new Turns(clock, setImmediate);
   const state = openStores(backend, { turns, maxFragmentBytes });
   try {
-    const replay = new Replay(state);
+    const replay = new Replay(state, bcryptCost);
     let gatheredBytes = 0;
     for (const entry of missing) {
       signal.throwIfAborted();
-      replay.apply(await hashLoggedPassword(entry, passwords));
-      const version = findSetVersion(entry);
-      if (version !== undefined) {
-        state.cluster.setVersion(version);
-      }
+      replay.apply(entry);
       gatheredBytes += entry.data.length;
       if (gatheredBytes >= bytesPerCommit) {
         gatheredBytes = 0;

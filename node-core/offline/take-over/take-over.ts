@@ -1,24 +1,16 @@
 import { statfs } from 'node:fs/promises';
-import {
-  ConfChange,
-  ConfChangeType,
-  ConfState,
-  type Entry,
-  EntryType,
-} from '../../../proto/generated/raftpb.js';
+import { ConfState, type Entry } from '../../../proto/generated/raftpb.js';
 import type { Database } from '../../formats/bbolt/reader.js';
 import { openWal } from '../../formats/wal/open.js';
 import { leaveOthers, listOthers } from '../../server/proposals/forced-cluster.js';
 import type { Backend } from '../../storage/backend/types.js';
 import type { ImportOptions } from '../../storage/import/import-database.js';
 import { buildBackend } from '../../storage/import/new-backend.js';
-import { Cluster } from '../../storage/membership/cluster.js';
-import { formatId } from '../../storage/membership/member-id.js';
-import { type ClusterMember, decodeMemberJson } from '../../storage/membership/member-json.js';
+import { Cluster, readMembers } from '../../storage/membership/cluster.js';
 import type { EtcdLog } from '../open/etcd-log.js';
 import { TakeOverError } from './errors.js';
 import { type ReplayOptions, replayInto } from './replay.js';
-import { type StoppedEtcd, withStoppedEtcd } from './stopped-etcd.js';
+import { withStoppedEtcd } from './stopped-etcd.js';
 
 export interface TakeOverOptions extends ImportOptions, ReplayOptions {
   /** Peer URLs of this member, if the data does not have them. */
@@ -50,9 +42,9 @@ export function takeOver(options: TakeOverOptions): Promise<TakenOver> {
     const changes = leaveOthers(log, identity.memberId, hardState);
     const last = changes.at(-1) ?? log.last;
     let replayed = 0;
-    await buildBackend(options, database, async (backend) => {
+    await buildBackend({ ...options, withMembers: true }, database, async (backend) => {
       replayed = await replayInto(backend, etcd, options);
-      await setMembers(backend, etcd, options.peerUrls);
+      setMembers(backend, log, options.peerUrls);
       backend.setConsistent({ index: last.index, term: last.term });
       await backend.commit();
       options.signal.throwIfAborted();
@@ -92,64 +84,23 @@ async function appendToLog(
 }
 
 /** Leaves this member alone in the cluster. The removed ones are remembered, as in etcd. */
-async function setMembers(
-  backend: Backend,
-  { database, log }: StoppedEtcd,
-  peerUrls: readonly string[],
-): Promise<void> {
+function setMembers(backend: Backend, log: EtcdLog, peerUrls: readonly string[]): void {
   const { memberId } = log.identity;
+  const found = readMembers(backend).find(({ id }) => id === memberId);
+  // After a restore by etcd 3.4, the bucket also has the members of the old cluster.
+  for (const { key } of [...backend.range('members', {})]) {
+    backend.delete('members', key);
+  }
   const cluster = new Cluster(backend);
-  const found = (await readStoredMember(database, memberId)) ?? findAddedMember(log);
-  const latest = findLatestPeerUrls(log) ?? found?.peerUrls ?? peerUrls;
   cluster.add({
     id: memberId,
     name: found?.name ?? '',
-    peerUrls: latest.length === 0 ? peerUrls : latest,
+    peerUrls: found === undefined || found.peerUrls.length === 0 ? peerUrls : found.peerUrls,
     clientUrls: found?.clientUrls ?? [],
     isLearner: false,
   });
-  await copyRemovedMembers(database, backend);
-  for (const id of [...listRemovedIds(log), ...log.voters, ...log.learners]) {
-    if (id !== memberId) {
-      cluster.remove(id);
-    }
+  for (const id of listOthers(log, memberId)) {
+    cluster.remove(id);
   }
   cluster.setConfState(ConfState.create({ voters: [memberId] }));
 }
-
-/** Their ids are never used again. */
-async function copyRemovedMembers(database: Database, backend: Backend): Promise<void> {
-  const removed = await database.findBucket('members_removed');
-  for await (const batch of removed?.entries() ?? []) {
-    for (const { key, value } of batch) {
-      backend.put('members_removed', Uint8Array.from(key), Uint8Array.from(value));
-    }
-  }
-}
-
-async function readStoredMember(database: Database, id: bigint): Promise<ClusterMember | undefined> {
-  const members = await database.findBucket('members');
-  const text = await members?.get(Buffer.from(formatId(id)));
-  return text === undefined ? undefined : decodeMemberJson(Buffer.from(text).toString());
-}
-
-const listChanges = ({ entries }: EtcdLog, type: ConfChangeType): readonly ConfChange[] =>
-  entries
-    .filter((entry) => entry.type === EntryType.EntryConfChange)
-    .map(({ data }) => ConfChange.decode(data))
-    .filter((change) => change.type === type);
-
-const listRemovedIds = (log: EtcdLog): readonly bigint[] =>
-  listChanges(log, ConfChangeType.ConfChangeRemoveNode).map(({ nodeId }) => nodeId);
-
-/** Finds what the log says about this member. */
-const listMemberChanges = (log: EtcdLog, type: ConfChangeType): readonly ClusterMember[] =>
-  listChanges(log, type)
-    .filter(({ nodeId }) => nodeId === log.identity.memberId)
-    .map(({ context }) => decodeMemberJson(Buffer.from(context).toString()));
-
-const findAddedMember = (log: EtcdLog): ClusterMember | undefined =>
-  listMemberChanges(log, ConfChangeType.ConfChangeAddNode)[0];
-
-const findLatestPeerUrls = (log: EtcdLog): readonly string[] | undefined =>
-  listMemberChanges(log, ConfChangeType.ConfChangeUpdateNode).at(-1)?.peerUrls;

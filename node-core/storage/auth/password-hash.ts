@@ -9,7 +9,7 @@ export const largestBcryptCost = 31;
 
 const runOnThread: RunBcrypt = (job) => bcryptThread.run(job);
 
-const saltBytes = 16;
+export const saltBytes = 16;
 /** bcrypt ignores the bytes of a password after this length. */
 const longestPasswordBytes = 72;
 

@@ -13,6 +13,7 @@ import { eventually } from '../../support/eventually.js';
 import { createHostTree } from '../../support/hosts/host-tree.js';
 import { freePorts } from '../../support/network/free-ports.js';
 import { runProgram } from '../../support/program/run-program.js';
+import { longTimeoutVariables } from '../../support/timeouts.js';
 
 /** A host whose files name a single etcd, which is not started yet. Each restore there gives the same ids. */
 export async function createMemberHost(t: TestContext, version: EtcdVersion) {
@@ -33,11 +34,23 @@ export async function createMemberHost(t: TestContext, version: EtcdVersion) {
   const { etcd = '', etcdctl = '', etcdutl = etcdctl } = findEtcd(version) ?? {};
   const env = { ETCDSCOPE_ROOT: host.root, HOME: host.root, TMPDIR: temporary };
   let running: EtcdProcess | undefined;
-  const stop = async () => running?.end('SIGKILL');
+  const stop = async (signal: 'SIGTERM' | 'SIGKILL' = 'SIGKILL') => running?.end(signal);
   t.after(() => stop().then(host.remove));
   const start = async (...more: readonly string[]): Promise<EtcdClient> => {
     running = await spawnEtcd(etcd, [...flags, `--data-dir=${data}`, ...more]);
     return connect(t, { endpoints: [endpoint] });
+  };
+  const restoreFiles = async (snapshot: string, ...more: readonly string[]) => {
+    await stop();
+    await rm(data, { recursive: true, force: true });
+    await promisify(execFile)(etcdutl, [
+      'snapshot',
+      'restore',
+      snapshot,
+      `--data-dir=${data}`,
+      ...names,
+      ...more,
+    ]);
   };
   return {
     root: host.root,
@@ -47,12 +60,18 @@ export async function createMemberHost(t: TestContext, version: EtcdVersion) {
     env,
     start,
     stop,
+    restoreFiles,
+    names,
+    etcdctl: async (...words: readonly string[]) =>
+      (
+        await promisify(execFile)(etcdctl, [`--endpoints=${endpoint}`, ...words], {
+          env: longTimeoutVariables,
+        })
+      ).stdout,
     run: (...words: readonly string[]) => runProgram(words, { env }),
     /** Replaces the data with etcd's own restore of a snapshot, which checks its SHA-256, and starts on it. */
     restore: async (snapshot: string): Promise<EtcdClient> => {
-      await stop();
-      await rm(data, { recursive: true, force: true });
-      await promisify(execFile)(etcdutl, ['snapshot', 'restore', snapshot, `--data-dir=${data}`, ...names]);
+      await restoreFiles(snapshot);
       return start();
     },
   };

@@ -2,15 +2,9 @@
 
 import type { PutRequest } from '../../../../proto/generated/etcdserverpb.js';
 import type { Entry } from '../../../../proto/generated/raftpb.js';
-import { realEntropy } from '../../../ports/real-entropy.js';
-import { Passwords } from '../../../storage/auth/passwords.js';
-import { hashLoggedPassword } from '../../open/logged-password.js';
 import { checksumOf, fingerprint, type Names } from '../names.js';
 import type { MemberLog } from './member-log.js';
 import { decodeRequest, listWrites, type Request } from './requests.js';
-
-/** etcd's default. */
-const bcryptCost = 10;
 
 export class LogOutline {
   /** For each position, the number of entries before it that may raise the revision. */
@@ -27,7 +21,7 @@ export class LogOutline {
   readonly lastLeaseChanges = new Map<bigint, number>();
   /** The revisions of all compactions that were asked for. */
   readonly compactions = new Set<number>();
-  /** By position, ascending. Passwords are hashed. */
+  /** By position, ascending. */
   readonly authEntries = new Map<number, Entry>();
   readonly alarmEntries = new Map<number, Entry>();
   readonly clusterEntries: Entry[] = [];
@@ -40,11 +34,7 @@ export class LogOutline {
     this.#names = names;
   }
 
-  static async read(
-    log: MemberLog | undefined,
-    names: Names,
-    onProgress: (share: number) => void,
-  ): Promise<LogOutline> {
+  static read(log: MemberLog | undefined, names: Names, onProgress: (share: number) => void): LogOutline {
     const length = log?.entries.length ?? 0;
     const outline = new LogOutline(length, names);
     let lastIndex = -1;
@@ -56,11 +46,6 @@ export class LogOutline {
       lastIndex = entry.index;
       const canWrite = outline.#add(position, entry, decodeRequest(entry));
       outline.writersBefore[position + 1] = (outline.writersBefore[position] ?? 0) + Number(canWrite);
-    }
-    const passwords = new Passwords(bcryptCost, realEntropy);
-    for (const [position, entry] of outline.authEntries) {
-      // etcd 3.4 refuses the same passwords as too long, or cuts them.
-      outline.authEntries.set(position, await hashLoggedPassword(entry, passwords).catch(() => entry));
     }
     return outline;
   }

@@ -13,9 +13,9 @@ import {
 } from '../../../../proto/generated/etcdserverpb.js';
 import { type Entry, EntryType } from '../../../../proto/generated/raftpb.js';
 import { unlessMalformed } from '../../../formats/unless-malformed.js';
-import { decodeProposal, type LoggedRequest } from '../../../server/proposals/proposal-codec.js';
+import type { LoggedRequest } from '../../../server/proposals/proposal-codec.js';
 import type { Caller } from '../../../storage/auth/types.js';
-import { isOfFirstApi } from '../../open/replay.js';
+import { decodeLoggedRequest } from '../../replay/logged-request.js';
 
 export type Request =
   /** A put or deletion is a transaction without comparisons. */
@@ -29,11 +29,14 @@ export type Request =
 const authChange = /^auth(?:Enable|Disable|(?:User|Role)(?:Add|Delete|Change|Grant|Revoke))/;
 
 /** A request that cannot be decoded has changed nothing, for etcd could not apply it either. */
-export function decodeRequest({ type, data }: Entry): Request {
-  if (type !== EntryType.EntryNormal || data.length === 0) {
-    return { kind: type === EntryType.EntryConfChange ? 'cluster' : 'other' };
+export function decodeRequest(entry: Entry): Request {
+  if (entry.type === EntryType.EntryConfChange) {
+    return { kind: 'cluster' };
   }
-  const decode = (): Request => (isOfFirstApi(data) ? { kind: 'cluster' } : classify(decodeProposal(data)));
+  const decode = () => {
+    const request = decodeLoggedRequest(entry);
+    return request && classify(request);
+  };
   return unlessMalformed(decode) ?? { kind: 'other' };
 }
 
@@ -61,6 +64,7 @@ function classify({ kind, body, caller }: LoggedRequest): Request {
     case 'alarm':
       return { kind: AlarmRequest.decode(body).action === AlarmAction.GET ? 'other' : 'alarm' };
     case 'clusterVersionSet':
+    case 'downgradeInfoSet':
     case 'clusterMemberAttrSet':
       return { kind: 'cluster' };
     default:

@@ -3,6 +3,7 @@
 import type { Entry } from '../../../../proto/generated/raftpb.js';
 import { decodeProposal } from '../../../server/proposals/proposal-codec.js';
 import type { MemberState } from '../../../server/state.js';
+import { smallestBcryptCost } from '../../../storage/auth/password-hash.js';
 import { column } from '../database/change-rows.js';
 import type { SmallBuckets } from '../database/small-buckets.js';
 import { cellAt, revisionOf, type StoredState } from '../database/stored-state.js';
@@ -149,7 +150,8 @@ export class Reconstruction {
   #followRun(run: Run, anchors: readonly Anchor[]): number[] {
     const { log, outline, hasBeginning, openStores } = this.#evidence;
     const isBeginning = hasBeginning && run.from === 0;
-    const rules = isBeginning ? new Rules(openStores(new Map())) : this.rules;
+    // The users of the beginning only decide permissions. Their passwords are not kept.
+    const rules = isBeginning ? new Rules(openStores(new Map()), smallestBcryptCost) : this.rules;
     if (!isBeginning) {
       this.#skipTo((log?.entries.indexAt(run.from) ?? 1) - 1);
     }

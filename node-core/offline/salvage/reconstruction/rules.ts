@@ -8,7 +8,7 @@ import { txnCostBytes } from '../../../server/apply/quota.js';
 import { isRequestFailure } from '../../../server/apply/request-failure.js';
 import type { MemberState } from '../../../server/state.js';
 import type { Caller } from '../../../storage/auth/types.js';
-import { Replay } from '../../open/replay.js';
+import { Replay } from '../../replay/replay.js';
 
 /** An answer that may be a guess. */
 export interface Verdict {
@@ -36,9 +36,9 @@ export class Rules {
   areKnown = false;
   readonly #replay: Replay;
 
-  constructor(state: MemberState) {
+  constructor(state: MemberState, bcryptCost?: number) {
     this.state = state;
-    this.#replay = new Replay(state);
+    this.#replay = new Replay(state, bcryptCost);
   }
 
   /** Applies a change of users, roles or alarms. */

@@ -3,7 +3,7 @@
 import { Event_EventType } from '../../../../proto/generated/mvccpb.js';
 import type { PackedIndex } from '../../../storage/mvcc/change-table.js';
 import { KeyRecord } from '../../../storage/mvcc/key-record.js';
-import { Replay } from '../../open/replay.js';
+import { Replay } from '../../replay/replay.js';
 import { copyBuckets } from '../backend.js';
 import { column } from '../database/change-rows.js';
 import { cellAt, type StoredState } from '../database/stored-state.js';
@@ -20,7 +20,7 @@ export async function buildReplayed({
   isEndLost,
   openStores,
 }: Building): Promise<Result> {
-  const { log, outline, names, progress } = examination.evidence;
+  const { log, names, progress } = examination.evidence;
   const { file, rows, changes, buckets, index, term } = choice.base.state;
   const isAlive = new Uint8Array(names.keys.count);
   const isCovered = new Uint8Array(names.keys.count);
@@ -57,7 +57,7 @@ export async function buildReplayed({
   const onProgress = progress.begin();
   for (const { position, entry } of log?.read(log.entries.countUpTo(index)) ?? []) {
     onProgress(position / (log?.entries.length ?? 1));
-    replay.apply(outline.authEntries.get(position) ?? entry);
+    replay.apply(entry);
     // The watches keep the events until they get a turn.
     await undefined;
   }

@@ -13,7 +13,7 @@ import type { CommittedLog } from '../../../../../node-core/offline/history/comm
 import type { LivePorts } from '../../../../../node-core/offline/history/log-history.js';
 import { FileBackend } from '../../../../../node-core/offline/open/file-backend.js';
 import { closeStores, openStores } from '../../../../../node-core/offline/open/open-state.js';
-import { Replay } from '../../../../../node-core/offline/open/replay.js';
+import { Replay } from '../../../../../node-core/offline/replay/replay.js';
 import { ExpectedError } from '../../../../../node-core/ports/expected-error.js';
 import { realClock } from '../../../../../node-core/ports/real-clock.js';
 import { Turns } from '../../../../../node-core/ports/turns.js';
