@@ -7,7 +7,7 @@ import { rejectStalledWrites } from './commands/shared/output/write.js';
 
 /** EX_IOERR of sysexits. It differs from the verdicts of `triage` and `diff`. */
 const writeErrorExitCode = 74;
-/** The time that a reader of the output gets after SIGTERM. Control-C may be meant for a pager, so it waits. */
+/** The time that a reader of the output gets after SIGTERM or SIGHUP. Control-C may be meant for a pager, so it waits. */
 const stalledMs = 2_000;
 
 /** The `reason` of `CommandIo.signal` when a command is stopped from outside. */
@@ -47,11 +47,16 @@ export function findLostOutput({ signal: { reason } }: CommandIo): Stopped | und
 /** The process's own streams, environment, clock and signals. */
 export function processIo(): CommandIo {
   const stop = new AbortController();
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
+  for (const signal of ['SIGINT', 'SIGTERM'] as const) {
     // A second signal ends the process at once, in case a command hangs while it stops.
     process.once(signal, () => stop.abort(Stopped.bySignal(signal)));
   }
-  process.once('SIGTERM', () => rejectStalledWrites(stalledMs, Stopped.bySignal('SIGTERM')));
+  // A dropped connection sends several: from the kernel, the shell and sudo. None of them may kill a step.
+  const hangUp = (): void => stop.abort(Stopped.bySignal('SIGHUP'));
+  process.on('SIGHUP', hangUp);
+  for (const signal of ['SIGTERM', 'SIGHUP'] as const) {
+    process.once(signal, () => rejectStalledWrites(stalledMs, Stopped.bySignal(signal)));
+  }
   // Without a listener, a closed pipe would end the process with a stack trace.
   for (const name of ['stdout', 'stderr'] as const) {
     process[name].on('error', (error: NodeJS.ErrnoException) => {
@@ -63,10 +68,12 @@ export function processIo(): CommandIo {
       process[name].rows ||= 24;
     }
   }
+  let stdin: CommandIo['stdin'] | undefined;
   return {
     // Node opens it at the first use, which most commands never make.
     get stdin() {
-      return process.stdin;
+      stdin ??= process.stdin.isTTY ? process.stdin.on('error', hangUp) : process.stdin;
+      return stdin;
     },
     stdout: process.stdout,
     stderr: process.stderr,

@@ -51,7 +51,8 @@ function runFlock(file: FileHandle): Promise<number | undefined> {
     // The file is descriptor 3 of the child.
     const child = spawn('flock', ['-n', '-x', '3'], { stdio: ['ignore', 'ignore', 'ignore', file.fd] });
     child.once('error', () => resolve(undefined));
-    child.once('exit', (code) => resolve(code ?? undefined));
+    // A hangup reaches the whole process group, and must not leave the file unlocked.
+    child.once('exit', (code, signal) => resolve(signal === 'SIGHUP' ? runFlock(file) : (code ?? undefined)));
   });
 }
 

@@ -17,6 +17,7 @@ import type { FollowedFile } from '../effects/followed-file.js';
 import type { Services } from '../effects/services.js';
 import type { SessionFacts } from '../state/session.js';
 import { App } from './app.js';
+import { finishStep, isHangup } from './finish-step.js';
 import { openMouseInput } from './input/mouse/input.js';
 import { handleMouse } from './input/mouse/mouse.js';
 import { mouseOffSequence, mouseOnSequence } from './input/mouse/reports.js';
@@ -457,6 +458,9 @@ export async function runInspector(options: InspectorOptions): Promise<number> {
     interruption = await ended;
     // This also logs a defect, so it comes before the steps that the defect may break.
     reason = interruption && describeInterruption(interruption);
+    if (isHangup(interruption)) {
+      await finishStep(inspector.runtime, options.host ?? process);
+    }
     unfinished = describeUnfinishedStep(inspector.runtime.getState());
     await inspector.close();
   } catch (error) {
