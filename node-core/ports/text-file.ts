@@ -1,3 +1,5 @@
+import { ExpectedError } from './expected-error.js';
+
 const byteOrderMark = '\uFEFF';
 
 /**
@@ -8,6 +10,28 @@ const byteOrderMark = '\uFEFF';
 export function textOfFile(bytes: Uint8Array): string {
   const text = new TextDecoder(encodingOf(bytes), { ignoreBOM: true }).decode(bytes);
   return (text.startsWith(byteOrderMark) ? text.slice(1) : text).replaceAll(/\r\n?/gu, '\n');
+}
+
+/**
+ * Decodes a text that will be stored, so that no byte may be replaced.
+ * @throws ExpectedError that names the first invalid line
+ */
+export function exactTextOfFile(bytes: Uint8Array): string {
+  const text = textOfFile(bytes);
+  if (!text.includes('\uFFFD')) {
+    return text;
+  }
+  const encoding = encodingOf(bytes);
+  const decoded = new TextDecoder(encoding, { ignoreBOM: true }).decode(bytes);
+  const encoded = Buffer.from(decoded, encoding === 'utf-8' ? 'utf8' : 'utf16le');
+  const at = (encoding === 'utf-16be' ? encoded.swap16() : encoded).findIndex(
+    (byte, index) => byte !== bytes[index],
+  );
+  if (at >= 0) {
+    const line = textOfFile(bytes.subarray(0, at)).split('\n').length;
+    throw new ExpectedError(`line ${line} is not valid ${encoding.toUpperCase()}; save the file as UTF-8`);
+  }
+  return text;
 }
 
 export function hasByteOrderMark([first, second, third]: Uint8Array): boolean {

@@ -1,9 +1,10 @@
 /** The file of `export` and `import`. It is the JSON of `etcdctl get -w json`, here with one key a line. */
 
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
-import { textOfFile } from '../../../node-core/ports/text-file.js';
+import { exactTextOfFile } from '../../../node-core/ports/text-file.js';
 import { bufferOf } from '../../base/bytes/buffer-of.js';
 import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
+import { JsonReader, type JsonScalar, nameField } from '../../base/text/json-reader.js';
 import type { ScannedKey } from '../../keyspace/search/key-scan.js';
 import type { KeyPut } from './key-change.js';
 import { nameKey } from './selection.js';
@@ -30,68 +31,135 @@ export interface KeyFile {
   readonly isPartial: boolean;
 }
 
-type Fields = Readonly<Record<string, unknown>>;
+/** An entry of `kvs`. It is judged after the whole file is read, because the header, which decides the format, may be last. */
+interface Entry {
+  readonly offset: number;
+  readonly fields: { readonly name: string; readonly value: JsonScalar; readonly offset: number }[];
+}
 
-const isObject = (value: unknown): value is Fields => typeof value === 'object' && value !== null;
+const rootFields = ['header', 'kvs', 'count', 'more', 'revision', 'history'];
+const etcdctlFields = ['key', 'value', 'lease', 'create_revision', 'mod_revision', 'version'];
+const getFields = [
+  'key',
+  'value',
+  'keyBase64',
+  'valueBase64',
+  'lease',
+  'createRevision',
+  'modRevision',
+  'version',
+];
 
 const expected = 'import reads the output of etcdscope export, and of get -w json by etcdctl or etcdscope';
+
+const findField = ({ fields }: Entry, name: string) => fields.find((field) => field.name === name);
+const hasValue = ({ fields }: Entry): boolean => fields.some(({ name }) => name.startsWith('value'));
 
 /**
  * Reads the JSON of etcdctl, which has a `header` and base64, or that of our `get`, which has text.
  * @throws ExpectedError with a clause about the file. It never quotes a value.
  */
 export function parseKeyFile(bytes: Uint8Array, allowsEmpty = false): KeyFile {
-  const root = parseJson(textOfFile(bytes));
-  const { header, revision, kvs = [], count, more } = isObject(root) ? root : ({} as Fields);
-  if ((!isObject(header) && typeof revision !== 'number') || !Array.isArray(kvs) || !kvs.every(isObject)) {
-    throw new ExpectedError(`it is other JSON; ${expected}`);
+  const reader = new JsonReader(exactTextOfFile(bytes));
+  const { root, entries } = readRoot(reader);
+  const isBase64 = root.has('header');
+  if (!isBase64 && !root.has('revision')) {
+    throw new ExpectedError(`it has neither "header" nor "revision"; ${expected}`);
   }
-  const puts = kvs.map((kv, index) => parseEntry(kv, index, isObject(header)));
+  const seen = new Set<ByteString>();
+  const puts = entries.map((entry) => {
+    const put = parseEntry(entry, isBase64, reader);
+    return seen.size === seen.add(put.key).size
+      ? reader.refuse(`the key ${nameKey(put.key)} occurs twice; remove one of them`, entry.offset)
+      : put;
+  });
+  const bare = allowsEmpty ? undefined : entries.find((entry) => !hasValue(entry));
   // etcdctl leaves out empty values, so only their absence everywhere shows --keys-only.
-  if (!allowsEmpty && kvs.length > 0 && !kvs.some((kv) => 'value' in kv || 'valueBase64' in kv)) {
+  if (bare !== undefined && !entries.some(hasValue)) {
     throw new ExpectedError(
       'it has keys without any value, as --keys-only prints them; save it again with values, or if all are empty, use etcdscope import --empty-values',
     );
   }
-  const seen = new Set<ByteString>();
-  const twice = puts.find(({ key }) => seen.size === seen.add(key).size);
-  if (twice !== undefined) {
-    throw new ExpectedError(`it has the key ${nameKey(twice.key)} twice; remove one of them`);
+  if (bare !== undefined && !isBase64) {
+    reader.refuse('the entry has no value; for an empty one, write "value":""', bare.offset);
   }
-  return { puts, isPartial: more === true || Number(count) > puts.length };
+  return { puts, isPartial: root.get('more') === true || Number(root.get('count')) > puts.length };
 }
 
-function parseJson(text: string): unknown {
-  try {
-    // A number cannot hold the 64 bits of a lease.
-    return JSON.parse(text.replaceAll(/"lease"\s*:\s*(-?\d+)(?=\s*[,}])/gu, '"lease":"$1"'));
-  } catch {
-    throw new ExpectedError(`it is ${text.trim() === '' ? 'empty' : 'no complete JSON'}; ${expected}`);
+function readRoot(reader: JsonReader) {
+  if (reader.peek() !== '{') {
+    throw new ExpectedError(`it is ${reader.peek() === '' ? 'empty' : 'not a JSON object'}; ${expected}`);
   }
-}
-
-function parseEntry(kv: Fields, index: number, isBase64: boolean): KeyPut {
-  const refuse = (problem: string): never => {
-    throw new ExpectedError(`entry ${index + 1} of "kvs" ${problem}`);
+  const root = new Map<string, JsonScalar>();
+  const entries: Entry[] = [];
+  const readEntry = (): void => {
+    const entry: Entry = { offset: reader.offset, fields: [] };
+    reader.readObject((name, offset) => entry.fields.push({ name, offset, value: reader.readValue() }));
+    entries.push(entry);
   };
-  const read = (name: string): Uint8Array => {
-    const encoded = isBase64 ? kv[name] : kv[`${name}Base64`];
-    const text = encoded ?? kv[name] ?? '';
-    if (typeof text !== 'string') {
-      return refuse(`has a ${name} that is no string`);
+  reader.readObject((name, offset) => {
+    if (!rootFields.includes(name)) {
+      reader.refuse(`unknown ${nameField(name)}; ${expected}`, offset);
+    } else if (name === 'header' && reader.peek() !== '{') {
+      reader.refuse(`the header is not an object; ${expected}`);
+    } else if (name === 'kvs') {
+      reader.readArray(readEntry);
+    } else {
+      root.set(name, reader.readValue());
     }
-    const bytes = Buffer.from(text, encoded === undefined ? 'utf8' : 'base64');
-    return encoded === undefined || toBase64(bytes) === text
-      ? bytes
-      : refuse(`has a ${name} that is not base64`);
+  });
+  if (reader.peek() !== '') {
+    reader.refuse('more text follows the JSON; remove it, or import it as a file of its own');
+  }
+  return { root, entries };
+}
+
+function parseEntry(entry: Entry, isBase64: boolean, reader: JsonReader): KeyPut {
+  if (findField(entry, 'masked')?.value === true) {
+    reader.refuse('the entry is a masked secret; save the file again with etcdscope export', entry.offset);
+  }
+  const known = isBase64 ? etcdctlFields : getFields;
+  const unknown = entry.fields.find(({ name }) => !known.includes(name));
+  if (unknown !== undefined) {
+    reader.refuse(`unknown ${nameField(unknown.name)}; use one of ${known.join(', ')}`, unknown.offset);
+  }
+  return {
+    key:
+      fromBytes(parseBytes(entry, 'key', isBase64, reader)) ||
+      reader.refuse('the entry has no key; add one', entry.offset),
+    value: parseBytes(entry, 'value', isBase64, reader),
+    lease: parseLease(entry, isBase64, reader),
   };
-  if (kv['masked'] === true) {
-    refuse('is a masked secret; save the file again with etcdscope export');
+}
+
+function parseBytes(entry: Entry, name: 'key' | 'value', isBase64: boolean, reader: JsonReader): Uint8Array {
+  const [plain, encoded] = [findField(entry, name), findField(entry, `${name}Base64`)];
+  const { value = '', offset } = encoded ?? plain ?? {};
+  if (plain !== undefined && encoded !== undefined) {
+    reader.refuse(`the entry has both "${name}" and "${name}Base64"; remove one of them`, offset);
   }
-  const key = fromBytes(read('key')) || refuse('has no key');
-  const lease = String(kv['lease'] ?? '0');
-  if (!(isBase64 ? /^-?\d{1,19}$/u : /^[0-9a-f]{1,16}$/iu).test(lease)) {
-    refuse('has a lease that is no id');
+  if (typeof value !== 'string') {
+    reader.refuse(`the ${name} is not a string; put it in double quotes`, offset);
   }
-  return { key, value: read('value'), lease: BigInt.asIntN(64, BigInt(isBase64 ? lease : `0x${lease}`)) };
+  if (!isBase64 && encoded === undefined) {
+    return value.isWellFormed()
+      ? Buffer.from(value)
+      : reader.refuse(`the ${name} has half of a surrogate pair; give bytes as "${name}Base64"`, offset);
+  }
+  const bytes = Buffer.from(value, 'base64');
+  return toBase64(bytes) === value
+    ? bytes
+    : reader.refuse(`the ${name} is not base64; encode it with base64 -w0`, offset);
+}
+
+function parseLease(entry: Entry, isDecimal: boolean, reader: JsonReader): bigint {
+  const { value = null, offset } = findField(entry, 'lease') ?? {};
+  const text = String(value ?? 0);
+  if (typeof value === 'number' || !(isDecimal ? /^-?\d{1,19}$/u : /^[0-9a-f]{1,16}$/iu).test(text)) {
+    reader.refuse(
+      `the lease is not a ${isDecimal ? 'decimal' : 'hexadecimal'} id; correct or remove it`,
+      offset,
+    );
+  }
+  return BigInt.asIntN(64, BigInt(isDecimal ? text : `0x${text}`));
 }

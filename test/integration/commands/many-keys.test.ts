@@ -345,7 +345,7 @@ const cases: Readonly<Record<string, (stage: Stage) => Promise<void>>> = {
     await writeFile(file('masked.json'), '{"revision":1,"kvs":[{"key":"a","masked":true}]}');
     await assert.rejects(stage.run('import ~/masked.json --empty-values --yes'), /masked secret/u);
     await writeFile(file('cut.json'), theirs.slice(0, -20));
-    await assert.rejects(stage.run('import ~/cut.json --yes'), /no complete JSON/u);
+    await assert.rejects(stage.run('import ~/cut.json --yes'), /JSON is incomplete/u);
   },
   'the inspector creates, copies, renames, exports, deletes and imports': async (stage) => {
     await stage.reset({ '/a/x': '1' });

@@ -6,7 +6,7 @@ import { mkdtemp, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readBoundedFile } from '../../../../node-core/ports/bounded-read.js';
-import { hasByteOrderMark, textOfFile } from '../../../../node-core/ports/text-file.js';
+import { exactTextOfFile, hasByteOrderMark } from '../../../../node-core/ports/text-file.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { byteSize } from '../../../base/text/quantities.js';
 import type { Services } from '../../effects/services.js';
@@ -27,7 +27,7 @@ function withLineEnd(text: Uint8Array): Uint8Array {
 function restoreLineEnd(saved: Uint8Array, before: Uint8Array): Uint8Array {
   // Some editors on Windows add a byte order mark, and save in UTF-16.
   const isMarked = hasByteOrderMark(saved) && !hasByteOrderMark(before);
-  const edited = isMarked ? Buffer.from(textOfFile(saved)) : saved;
+  const edited = isMarked ? Buffer.from(exactTextOfFile(saved)) : saved;
   const isAdded = !endsLine(before) && edited.at(-1) === lineFeed;
   return isAdded ? edited.subarray(0, -1) : edited;
 }

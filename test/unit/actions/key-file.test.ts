@@ -1,0 +1,82 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { parseKeyFile } from '../../../source/actions/keys/key-file.js';
+import { JsonReader } from '../../../source/base/text/json-reader.js';
+import { seededRandom, testSeed } from '../../support/seeded-random.js';
+
+const ofGet = (entry: string) => `{"kvs":[\n{"key":"a","value":"x"},\n${entry}\n],"revision":6}`;
+const ofEtcdctl = (entry: string) => `{"kvs":[\n{"key":"YQ==","value":"eA=="},\n${entry}\n],"header":{}}`;
+
+for (const [text, problem] of [
+  [ofGet('{"key":"b","value":"HUSH München"}'), /not valid UTF-8/u],
+  [ofGet('{"key":"b","Value":"HUSH"}'), /unknown field "Value"/u],
+  [ofGet('{"key":"b","value":"HUSH","\\u0076alue":""}'), /duplicate field "value"/u],
+  [ofGet('{"key":"b","value":"HUSH","valueBase64":""}'), /both/u],
+  [ofGet('{"key":"b","value":null}'), /not a string/u],
+  [ofGet('{"key":"b","value":{"a":"HUSH"}}'), /not a string/u],
+  [ofGet('{"key":"b","value":"HUSH\\ud800"}'), /surrogate/u],
+  [ofGet('{"key":"b","value":HUSH}'), /expected a value/u],
+  [ofGet('{"key":"b"}'), /no value/u],
+  [ofGet('{"key":"a","value":""}'), /twice/u],
+  [ofGet('{"key":"Yg==","mod_revision":2,"value":"eA=="}'), /unknown field "mod_revision"/u],
+  [ofEtcdctl('{"key":"Yg==","valueBase64":"eA=="}'), /unknown field "valueBase64"/u],
+  [ofEtcdctl('{"key":"Yg==","value":"HUSH!"}'), /not base64/u],
+  [ofEtcdctl('{"key":"Yg==","lease":7.5e18}'), /lease/u],
+  ['{"header":{},\n\n"Kvs":[]}', /unknown field "Kvs"/u],
+  ['{"header":{},\n"kvs":[],\n"kvs":[]}', /duplicate field "kvs"/u],
+  ['{"header":{}}\r\n\r\n{"header":{}}', /more text/u],
+] as const) {
+  test(`line 3 is refused: ${text.split('\n')[2]}`, () => {
+    assert.throws(
+      () => parseKeyFile(Buffer.from(text, 'latin1')),
+      ({ message }: Error) =>
+        /^line 3\b/u.test(message) && problem.test(message) && !message.includes('HUSH'),
+    );
+  });
+}
+
+test("etcdctl's omitted value is empty, and its lease keeps 64 bits", () => {
+  const { puts } = parseKeyFile(Buffer.from(ofEtcdctl('{"key":"Yg==","lease":7587869753541234567}')));
+  assert.deepEqual(puts[1], { key: 'b', value: Buffer.alloc(0), lease: 7587869753541234567n });
+});
+
+test('a replacement character that the file really has is kept, and broken UTF-16 is refused', () => {
+  const text = `\ufeff${ofGet('{"key":"b","value":"ü\ufffd"}')}`;
+  for (const bytes of [
+    Buffer.from(text),
+    Buffer.from(text, 'utf16le'),
+    Buffer.from(text, 'utf16le').swap16(),
+  ]) {
+    assert.deepEqual(parseKeyFile(bytes).puts[1]?.value, Buffer.from('ü\ufffd'));
+  }
+  assert.throws(
+    () => parseKeyFile(Buffer.from(text.replace('ü', '\ud800'), 'utf16le')),
+    /line 3 is not valid UTF-16/u,
+  );
+});
+
+test('the reader accepts a mutated text exactly if JSON.parse does', () => {
+  const seed = testSeed();
+  const random = seededRandom(seed);
+  const sample = [...'{"first":[1,-2.5e3,true,null,{}],\n"other":"a\\"\\\\\\u00e9"}'];
+  const succeeds = (read: () => boolean): boolean => {
+    try {
+      return read();
+    } catch (error) {
+      assert.ok(error instanceof ExpectedError || error instanceof SyntaxError);
+      return false;
+    }
+  };
+  for (let round = 0; round < 3_000; round += 1) {
+    const text = sample
+      .toSpliced(random.below(sample.length), random.below(3), random.pick(['', ...sample]))
+      .join('');
+    const reader = new JsonReader(text);
+    assert.equal(
+      succeeds(() => reader.readValue() !== undefined && reader.peek() === ''),
+      succeeds(() => JSON.parse(text) !== undefined),
+      `TEST_SEED=${seed}: ${text}`,
+    );
+  }
+});
