@@ -2,6 +2,7 @@
 
 import { debugLog } from './base/debug/debug-log.js';
 import { explainError } from './base/errors/explain-error.js';
+import { maskArgument } from './base/text/mask-password.js';
 import { programVersion } from './base/version.js';
 import { describeCommandLine, startDebugLog } from './commands/debug-flag.js';
 import { inspectFlags } from './commands/inspect-flags.js';
@@ -39,7 +40,7 @@ export async function runCommandLine(argv: readonly string[], io: CommandIo): Pr
   // This comes first, because the parser overwrites the kernel's copy of the arguments with the title of the process.
   const undecoded = restoreBytes(argv).findIndex((argument) => !argument.isWellFormed());
   const { name, rest } = await chooseCommand(argv);
-  const command = await loadCommand(name);
+  const command = await loadCommand(name, argv);
   if (command.raw === true) {
     debugLog?.event('command', { name: command.name, arguments: rest.length });
     return command.run({ operands: [], flags: new Map(), rest, io });
@@ -61,7 +62,7 @@ export async function runCommandLine(argv: readonly string[], io: CommandIo): Pr
   if (flags.has('help')) {
     return printInformation(await helpText(command, operands[0], io), io);
   }
-  checkOperands(command, operands);
+  checkOperands(command, operands, argv);
   const invocation = { operands, flags, repeated, rest, io, canReadFile: specs.includes(fileFlag) };
   if ('isTTY' in io.stderr && io.stderr.isTTY === true && etcdctlNames.has(command.name)) {
     await (await import('./commands/spelling/difference-note.js')).noteDifferences(command.name, invocation);
@@ -157,7 +158,7 @@ async function loadFlagsBeforeCommand(argv: readonly string[]): Promise<readonly
   return [formatFlag, ...commands.flatMap(({ flags }) => flags), ...own];
 }
 
-async function loadCommand(name: string | undefined): Promise<Command> {
+async function loadCommand(name: string | undefined, argv: readonly string[]): Promise<Command> {
   if (name === undefined) {
     return loadInspector();
   }
@@ -171,12 +172,12 @@ async function loadCommand(name: string | undefined): Promise<Command> {
     const guess = near === undefined ? 'see etcdscope --help for all commands' : `did you mean ${near}?`;
     const successor = v2Successors.get(name);
     const hint = successor === undefined ? guess : `it is from etcd's v2 API, use etcdscope ${successor}`;
-    throw new UsageError(`unknown command ${JSON.stringify(name)}; ${hint}`);
+    throw new UsageError(`unknown command ${JSON.stringify(maskArgument(name, argv))}; ${hint}`);
   }
   return command;
 }
 
-function checkOperands(command: Command, operands: readonly string[]): void {
+function checkOperands(command: Command, operands: readonly string[], argv: readonly string[]): void {
   const usage = ['etcdscope', command.name, command.operands].filter((word) => word !== '').join(' ');
   if (operands.length < command.minOperands) {
     throw new UsageError(`an operand is missing; usage: ${usage}`);
@@ -184,8 +185,7 @@ function checkOperands(command: Command, operands: readonly string[]): void {
   if (operands.length > command.maxOperands) {
     const extra = operands
       .slice(command.maxOperands)
-      // A shell makes operands of `$(cat key.txt)`.
-      .map((word) => JSON.stringify(word.replace(/(?<=AGE-SECRET-KEY-).*/su, '...')))
+      .map((word) => JSON.stringify(maskArgument(word, argv)))
       .join(' ');
     throw new UsageError(`unexpected ${extra}; usage: ${usage}`);
   }

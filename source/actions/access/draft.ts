@@ -1,4 +1,5 @@
 import { shellWord } from '../../../node-core/ports/shell-word.js';
+import { maskPassword } from '../../base/text/mask-password.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import type { CommandFlags } from '../../triage/etcd/typed-command.js';
@@ -34,7 +35,7 @@ export interface AccountContext extends DraftContext, AuthState {
 export const skipPlan = (reason: string): Drafted => ({ kind: 'needless', reason });
 
 export const refuseMissing = (what: 'user' | 'role', name: string): RefusedPlan =>
-  refusePlan(`there is no ${what} ${safeText(name)}; etcdscope ${what} list shows all`);
+  refusePlan(`there is no ${what} ${safeText(maskPassword(name))}; etcdscope ${what} list shows all`);
 
 /** The arguments of a command of this program, as safe text. */
 export const formatArguments = (...words: readonly string[]): string =>

@@ -1,3 +1,4 @@
+import { maskPassword } from '../../base/text/mask-password.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { createAccessStep } from '../plans/access-step.js';
 import { type PlanCheck, refusePlan } from '../plans/plan.js';
@@ -148,7 +149,9 @@ async function draftRevocation(user: User, role: string, context: AccountContext
   const details = { etcd_user: safeText(user.name), role: safeText(role) };
   if (!user.roles.includes(role)) {
     const roles = safeText(user.roles.join(', ')) || 'none';
-    return refusePlan(`${details.etcd_user} does not have the role ${details.role}; its roles: ${roles}`);
+    return refusePlan(
+      `${details.etcd_user} does not have the role ${maskPassword(details.role)}; its roles: ${roles}`,
+    );
   }
   const left = user.roles.filter((each) => each !== role);
   const send = () => context.client.auth.userRevokeRole(user.name, role);

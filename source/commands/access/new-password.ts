@@ -1,5 +1,6 @@
 import { addAbortSignal } from 'node:stream';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { maskPassword } from '../../base/text/mask-password.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { askPassword } from '../shared/ask-password.js';
 import { type CommandIo, type Invocation, UsageError } from '../shared/command.js';
@@ -12,9 +13,13 @@ export async function readNewPassword(user: string, { flags, io }: Invocation): 
   if (io.stdin.isTTY !== true) {
     return readFirstLine(io);
   }
-  const password = await askPassword(user, io, `New password of ${safeText(user)}: `);
-  if (password !== (await askPassword(user, io, 'The same again: '))) {
+  const name = maskPassword(user);
+  const password = await askPassword(name, io, `New password of ${safeText(name)}: `);
+  if (password !== (await askPassword(name, io, 'The same again: '))) {
     throw new ExpectedError('the two passwords differ, so nothing was done');
+  }
+  if (password.includes('\ufffd')) {
+    throw new UsageError('the typed password is not UTF-8 text; set the terminal to UTF-8');
   }
   return password;
 }

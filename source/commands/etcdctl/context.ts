@@ -37,7 +37,7 @@ export async function runHandler(handler: Handler, call: Call): Promise<number |
   try {
     const exitCode = await handler({
       ...call,
-      printer: await loadPrinter(format, { isHex: flags.bool('hex'), isValueOnly }),
+      printer: addMask(await loadPrinter(format, { isHex: flags.bool('hex'), isValueOnly }), call),
       isSimple: format === 'simple',
       print: (output) => writeOutput(io.stdout, output),
       say: (text) => writeText(io.stdout, `${text}\n`),
@@ -58,6 +58,25 @@ export async function runHandler(handler: Handler, call: Call): Promise<number |
   } finally {
     cluster?.close();
   }
+}
+
+/** `watch`, `lock` and `elect` print values with these two methods. */
+function addMask(printer: Printer, { mask }: Call): Printer {
+  return mask === undefined
+    ? printer
+    : {
+        ...printer,
+        get: (response) => printer.get({ ...response, kvs: response.kvs.map(mask) }),
+        watch: ({ events, ...response }) =>
+          printer.watch({
+            ...response,
+            events: events.map(({ type, kv, prevKv }) => ({
+              type,
+              kv: kv && mask(kv),
+              prevKv: prevKv && mask(prevKv),
+            })),
+          }),
+      };
 }
 
 /** Returns the first two operands. @throws ExitError with this message unless there are exactly `count` */

@@ -164,7 +164,9 @@ function maskOnTerminal(kv: KeyValue, options: PrintOptions, remarks: Set<string
 
 /** Replaces a secret value, for etcdctl's printers. */
 export const maskedValue = (kv: KeyValue): KeyValue =>
-  isSecretValue(fromBytes(kv.key), kv.value) ? { ...kv, value: Buffer.from('(masked)') } : kv;
+  kv.value.length > 0 && isSecretValue(fromBytes(kv.key), kv.value)
+    ? { ...kv, value: Buffer.from('(masked)') }
+    : kv;
 
 function keyValueJson(kv: KeyValue, keysOnly: boolean): { readonly [name: string]: Json | undefined } {
   return {

@@ -1,3 +1,4 @@
+import { maskArgument } from '../../base/text/mask-password.js';
 import { type Command, type Invocation, UsageError } from './command.js';
 
 /**
@@ -7,12 +8,12 @@ import { type Command, type Invocation, UsageError } from './command.js';
 export function findAction<Action>(
   command: Command,
   actions: ReadonlyMap<string, Action>,
-  { operands: [name = ''], flags }: Invocation,
+  { operands: [name = ''], flags, rest }: Invocation,
 ): Action {
   const action = actions.get(name);
   if (action === undefined) {
     throw new UsageError(
-      `unknown action ${JSON.stringify(name)}; usage: etcdscope ${command.name} ${command.operands}`,
+      `unknown action ${JSON.stringify(maskArgument(name, rest))}; usage: etcdscope ${command.name} ${command.operands}`,
     );
   }
   const wrong = command.flags.find((flag) => flags.has(flag.name) && flag.actions?.includes(name) === false);

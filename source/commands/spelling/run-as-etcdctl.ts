@@ -1,6 +1,7 @@
 /** Runs a command of the drop-in on our connection, with our errors. */
 
 import { InvariantError } from '../../base/errors/invariant-error.js';
+import { maskPassword } from '../../base/text/mask-password.js';
 import type { CommandTable } from '../etcdctl/command-line/command-table.js';
 import { Flags } from '../etcdctl/command-line/flags.js';
 import { listFlags } from '../etcdctl/command-line/parse.js';
@@ -21,7 +22,7 @@ function findEntry({ commands = [], name: parent }: CommandTable, name = ''): Co
   const entry = commands.find((each) => each.name === name);
   if (entry === undefined) {
     const names = commands.map((each) => each.name).join(', ');
-    throw new UsageError(`unknown action ${JSON.stringify(name)}; ${parent} has ${names}`);
+    throw new UsageError(`unknown action ${JSON.stringify(maskPassword(name))}; ${parent} has ${names}`);
   }
   return entry;
 }
@@ -92,6 +93,7 @@ export async function runAsEtcdctl(
   try {
     const flags = convertFlags(invocation.flags, [program, ...tables]);
     const cluster = target ?? (program === etcdctlTable ? await findCluster(invocation) : undefined);
+    const isMasked = io.stdout.isTTY === true && !invocation.flags.has('show-secrets');
     const exitCode = await run({
       path: tables.map((each) => each.name),
       operands: operands.slice(tables.length - 1),
@@ -99,6 +101,7 @@ export async function runAsEtcdctl(
       flags,
       io,
       ...(cluster && { connection: cluster.options }),
+      ...(isMasked && { mask: (await import('../read/get-printer.js')).maskedValue }),
     });
     return exitCode ?? 0;
   } catch (error) {

@@ -144,7 +144,12 @@ export const watchCommand: Command = {
 /** The forms that only etcdctl has keep its output, and its meaning: KEY is one key without `--prefix`. */
 async function watchAsEtcdctl(invocation: Invocation): Promise<number> {
   const { describeEntry, runAsEtcdctl } = await import('../spelling/run-as-etcdctl.js');
-  const shared = [formatFlag.name, 'exact', ...describeEntry('watch').flags.map(({ name }) => name)];
+  const shared = [
+    formatFlag.name,
+    'exact',
+    'show-secrets',
+    ...describeEntry('watch').flags.map(({ name }) => name),
+  ];
   const other = watchCommand.flags.find(({ name }) => invocation.flags.has(name) && !shared.includes(name));
   if (other !== undefined) {
     throw new UsageError(

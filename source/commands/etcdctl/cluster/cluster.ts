@@ -85,6 +85,7 @@ export class Cluster {
     details: AuditEntry['details'],
     send: Send<Response>,
     timeout: Timeout = 'command',
+    failureDetails = details,
   ): Promise<Response> {
     const atMs = this.#call.io.now();
     try {
@@ -96,7 +97,7 @@ export class Cluster {
       const isUnknown = error instanceof UnknownOutcomeError || this.#call.io.signal.aborted;
       await this.record(
         isUnknown ? 'unknown' : 'failed',
-        { ...details, error: describeError(error) },
+        { ...failureDetails, error: describeError(error) },
         0n,
         atMs,
       );

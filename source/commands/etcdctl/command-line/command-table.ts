@@ -1,3 +1,4 @@
+import type { KeyValue } from '../../../../proto/generated/mvccpb.js';
 import type { ConnectOptions } from '../../../etcd/connect/options.js';
 import type { CommandIo } from '../../shared/command.js';
 import type { Flag, Flags } from './flags.js';
@@ -13,6 +14,8 @@ export interface Call {
   readonly io: CommandIo;
   /** Replaces the flags of the connection, when one of our own commands runs this one. */
   readonly connection?: ConnectOptions;
+  /** Hides a secret value before it is printed, when one of our own commands runs this one. */
+  readonly mask?: (kv: KeyValue) => KeyValue;
 }
 
 /** A program, a group such as `lease`, or a command. Commands inherit the flags of their program and group. */

@@ -32,7 +32,11 @@ export class Flags {
   set(flag: Flag, value: string): void {
     const names = `${flag.short === undefined ? '' : `-${flag.short}, `}--${flag.name}`;
     checkValue(flag, value, (reason) =>
-      flagError(`invalid argument ${quote(value)} for "${names}" flag: ${reason}`),
+      flagError(
+        flag.name === 'no-password'
+          ? `${names} takes no password`
+          : `invalid argument ${quote(value)} for "${names}" flag: ${reason}`,
+      ),
     );
     const before = flag.type === 'list' ? this.#given.get(flag.name) : undefined;
     this.#given.set(flag.name, before ? `${before},${value}` : value);

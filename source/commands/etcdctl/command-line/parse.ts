@@ -78,8 +78,8 @@ export function parseArguments(argv: readonly string[], specs: readonly Flag[]):
 }
 
 function describeBadFlag({ flag, name, text }: FlagToken<Flag>): string {
-  // Unlike pflag, this leaves out the value of `-password=…` and `-uroot:…`.
-  const shown = text.replace(/(?<=^-+(?:u|p|new-user|dest-)[^=:]*[=:]).+/su, '***');
+  // Unlike pflag, this leaves out the value of `-pPASSWORD` and `-uroot:…`.
+  const shown = text.replace(/(?<=^-+(?:u|p|new-user|dest-)[^=:]*[=:]).+|(?<=^-p)(?!refix$).+/su, '***');
   if (!text.startsWith(`--${name}`)) {
     return `${flag === undefined ? 'unknown shorthand flag' : 'flag needs an argument'}: '${name}' in ${shown}`;
   }

@@ -1,4 +1,5 @@
 import { explainError } from '../../../base/errors/explain-error.js';
+import { maskArgument } from '../../../base/text/mask-password.js';
 import { findLostOutput, Stopped } from '../../../process-io.js';
 import { restoreBytes } from '../../shared/argument-bytes.js';
 import type { CommandIo } from '../../shared/command.js';
@@ -53,7 +54,10 @@ async function runCommand(
     return undefined;
   }
   const names = [...parents, command].map(({ name }) => name);
-  const refusal = unknown === undefined ? undefined : describeUnknown(unknown, command, names.join(' '));
+  const refusal =
+    unknown === undefined
+      ? undefined
+      : describeUnknown(maskArgument(unknown, argv), command, names.join(' '));
   if (refusal !== undefined && command === program) {
     throw flagError(refusal);
   }

@@ -1,5 +1,6 @@
 import type { AuditEntry } from '../../../actions/plans/audit.js';
 import type { ByteString } from '../../../base/bytes/byte-string.js';
+import { maskPassword } from '../../../base/text/mask-password.js';
 import type { Send } from '../cluster/cluster.js';
 import type { Context } from '../context.js';
 import type { Acknowledgement } from '../printers/printer.js';
@@ -11,6 +12,16 @@ export async function changeAccess(
   sentence: ByteString,
   send: Send<Acknowledgement>,
 ): Promise<void> {
-  const response = await (await context.connect()).change(details, send, 'patient');
+  // A name that etcd does not know may be NAME:PASSWORD, typed as for `user add`.
+  const masked = Object.entries(details).map(([field, value]) => [
+    field,
+    field === 'name' || field === 'role' ? maskPassword(String(value)) : value,
+  ]);
+  const response = await (await context.connect()).change(
+    details,
+    send,
+    'patient',
+    Object.fromEntries(masked),
+  );
   await context.print(context.printer.acknowledge(response, [sentence]));
 }

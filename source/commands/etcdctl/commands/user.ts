@@ -1,3 +1,4 @@
+import { maskPassword } from '../../../base/text/mask-password.js';
 import { type Context, requireOperands } from '../context.js';
 import { badArguments } from '../exit-error.js';
 import { askPassword, readInput } from '../input.js';
@@ -12,11 +13,13 @@ async function readNewPassword(name: string, { flags, io }: Context): Promise<st
     // etcdctl takes the first word of the line.
     return /[^\s]+/u.exec((await readInput(io, 'line')).toString())?.[0] ?? '';
   }
-  const password = await askPassword(`Password of ${name}: `, io);
+  const password = await askPassword(`Password of ${maskPassword(name)}: `, io);
   if (password === '') {
     throw badArguments('empty password');
   }
-  if (password !== (await askPassword(`Type password of ${name} again for confirmation: `, io))) {
+  if (
+    password !== (await askPassword(`Type password of ${maskPassword(name)} again for confirmation: `, io))
+  ) {
     throw badArguments('given passwords are different');
   }
   return password;
@@ -42,11 +45,8 @@ export async function add(context: Context): Promise<void> {
   const { name, password } = await readNewUser(context);
   const request = { name, password, options: { noPassword: context.flags.bool('no-password') } };
   // After a colon there may be a password, also where etcdctl takes it for a part of the name.
-  await changeAccess(
-    context,
-    { name: name.replace(/:.*/su, ':***') },
-    line(`User ${name} created`),
-    (client, options) => client.auth.userAdd(request, options),
+  await changeAccess(context, { name: maskPassword(name) }, line(`User ${name} created`), (client, options) =>
+    client.auth.userAdd(request, options),
   );
 }
 
