@@ -62,11 +62,15 @@ export function findObstacle(): string | undefined {
 }
 
 /** All processes of the seed end with this one, however it ends. */
-async function playSeed(seed: number, { game, program, fault }: Campaign): Promise<SeedResult> {
+export async function playSeed(
+  entry: URL,
+  seed: number,
+  { program, fault }: Pick<Campaign, 'program' | 'fault'>,
+): Promise<SeedResult> {
   const node = [
     process.execPath,
     ...sourceFlags,
-    fileURLToPath(game.entry),
+    fileURLToPath(entry),
     String(seed),
     program,
     readlinkSync('/proc/self/ns/net'),
@@ -106,7 +110,7 @@ export async function runSeeds(
   const queue = seeds.values();
   const work = async (): Promise<void> => {
     for (const seed of queue) {
-      onResult(seed, await playSeed(seed, campaign));
+      onResult(seed, await playSeed(campaign.game.entry, seed, campaign));
     }
   };
   await Promise.all(Array.from({ length: Math.max(1, campaign.jobs) }, work));

@@ -23,7 +23,7 @@ async function failLate(): Promise<never> {
 /** Prints the `SeedResult` as JSON, and exits. `playing` resolves to its `leftDown`. */
 export async function reportSeed(
   playing: Promise<readonly string[]>,
-  transcript: Transcript,
+  transcript: Transcript<string>,
   quoteLogs: () => void,
 ): Promise<void> {
   const outcome = await Promise.race([playing, failLate()]).then(

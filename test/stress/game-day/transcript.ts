@@ -11,13 +11,13 @@ export type Invariant =
   | 'no-leak';
 
 export interface Violation {
-  readonly invariant: Invariant;
+  readonly invariant: string;
   readonly text: string;
 }
 
 const logLines = 12;
 
-export class Transcript {
+export class Transcript<Name extends string = Invariant> {
   readonly lines: string[] = [];
   /** The first violation of each invariant. */
   readonly violations: Violation[] = [];
@@ -37,7 +37,7 @@ export class Transcript {
     this.quote(lines.map((line) => line.slice(0, 300)).join('\n'));
   }
 
-  violate(invariant: Invariant, text: string): void {
+  violate(invariant: Name, text: string): void {
     if (!this.violations.some((each) => each.invariant === invariant)) {
       this.violations.push({ invariant, text });
       this.note(`VIOLATION of ${invariant}: ${text}`);

@@ -1,8 +1,8 @@
-/** One typed command in a pseudo-terminal on a host. Every prompt is confirmed. */
+/** One typed command in a pseudo-terminal on a host. */
 
 import { stripVTControlCharacters } from 'node:util';
 import { type IPty, spawn } from '@lydell/node-pty';
-import type { Host } from '../hosts/host.js';
+import { findChild, type Host } from '../hosts/host.js';
 
 const alternateScreen = '\u001B[?1049h';
 
@@ -21,8 +21,8 @@ export class Terminal {
   #raw = '';
   #confirmedLength = 0;
 
-  /** @param onConfirm gets the text above the prompt */
-  constructor(host: Host, line: string, onConfirm: (plan: string) => void) {
+  /** @param onPrompt gets the text above a prompt, and the answer that confirms it */
+  constructor(host: Host, line: string, onPrompt: (plan: string, confirmation: string) => void) {
     // nsenter leads the session. If ctrl+c ended it, the command would get SIGHUP in the middle of its clean-up.
     const nsenter = [
       '--ignore-signal=INT',
@@ -40,8 +40,7 @@ export class Terminal {
       if (confirmation !== undefined) {
         this.#confirmedLength = this.#raw.length;
         this.confirmedMs = performance.now();
-        onConfirm(unconfirmed);
-        this.#pty.write(`${confirmation}\r`);
+        onPrompt(unconfirmed, confirmation);
       }
     });
   }
@@ -55,6 +54,22 @@ export class Terminal {
   /** True if the command has opened the inspector. */
   get isFullScreen(): boolean {
     return this.#raw.includes(alternateScreen);
+  }
+
+  typeLine(text: string): void {
+    this.#pty.write(`${text}\r`);
+  }
+
+  /** Signals only the command's own process. Does nothing after its end. */
+  signal(name: NodeJS.Signals): void {
+    const pid = findChild(this.#pty.pid);
+    try {
+      if (pid !== undefined) {
+        process.kill(pid, name);
+      }
+    } catch {
+      // The command has just ended.
+    }
   }
 
   pressCtrlC(): void {

@@ -46,9 +46,10 @@ export class Typist {
   async type(machine: Machine, line: string, { interruption, meanwhile }: Typing = {}): Promise<Outcome> {
     const { name } = machine.host;
     this.#transcript.note(`${name}# ${line}`);
-    const terminal = new Terminal(machine.host, line, (plan) =>
-      this.#referee.noteConfirmation(machine, plan),
-    );
+    const terminal = new Terminal(machine.host, line, (plan, confirmation) => {
+      this.#referee.noteConfirmation(machine, plan);
+      terminal.typeLine(confirmation);
+    });
     if (/^etcd\s/u.test(line)) {
       return this.#leaveRunning(terminal);
     }
