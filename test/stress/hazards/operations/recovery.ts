@@ -1,0 +1,81 @@
+import { existsSync } from 'node:fs';
+import type { Cell } from '../cell.js';
+import { dataDirectory, type Member } from '../site/member.js';
+import { backupPath } from '../site/site.js';
+import { hasNewDatabase } from './cluster.js';
+import type { Operation } from './operation.js';
+
+const restoredDirectory = '/var/lib/etcd/restored';
+
+const listRescued = ({ site, before }: Cell): Member[] =>
+  site.members.filter((member) => member.identifyDatabase() !== before[`database ${member.host.name}`]);
+
+/** Starts each rescued member, or the old cluster if there is none. */
+async function startRescued(cell: Cell): Promise<void> {
+  const rescued = listRescued(cell);
+  const old = cell.site.members.filter((member) => member.identifyDatabase() !== undefined);
+  await Promise.all((rescued.length > 0 ? rescued : old).map((member) => member.start()));
+}
+
+const rescue = {
+  stops: 'all',
+  mayChange: /^(?:database|member) /u,
+  resume: startRescued,
+  isDone: async (cell) => listRescued(cell).length > 0 && (await cell.site.client.listMembers()).length === 1,
+} satisfies Partial<Operation>;
+
+export const recoveryOperations: readonly Operation[] = [
+  { ...rescue, name: 'rescue', line: 'rescue', size: 3, traits: ['host', 'creates-cluster'] },
+  {
+    ...rescue,
+    name: 'rescue SNAPSHOT',
+    line: `rescue ${backupPath}`,
+    traits: ['host', 'creates-cluster', 'reads-backup', 'keys'],
+    async prepare({ site }) {
+      await site.saveBackup();
+      await site.client.put({ '/other/job': 'after the backup' });
+    },
+    expect: (_, { seededKeys }) => seededKeys,
+  },
+  {
+    name: 'rejoin',
+    line: 'rejoin',
+    size: 3,
+    traits: ['host'],
+    stops: 'm1',
+    mayChange: /^database m1$/u,
+    damage: ({ site }) => site.home.eraseData(),
+    async resume({ site: { home } }) {
+      if (existsSync(home.host.locate(`${dataDirectory}/member/wal`))) {
+        await home.start();
+      }
+    },
+    expect: (_, { site }) => ({ [`member ${site.home.peerUrl}`]: 'learner' }),
+    isDone: ({ site }) => site.home.isRunning,
+  },
+  {
+    name: 'defrag --data-dir',
+    line: `defrag --data-dir ${dataDirectory}`,
+    traits: ['host'],
+    stops: 'all',
+    mayChange: /^database m1$/u,
+    resume: ({ site }) => site.startAll(),
+    isDone: hasNewDatabase,
+  },
+  {
+    name: 'snapshot restore',
+    line: `snapshot restore ${backupPath} --data-dir ${restoredDirectory}`,
+    traits: ['no-prompt', 'host', 'reads-backup', 'keys'],
+    stops: 'all',
+    mayChange: /^database m1$/u,
+    prepare: ({ site }) => site.saveBackup(),
+
+    async resume({ site }) {
+      await site.home.host.run(
+        `if test -e ${restoredDirectory}/member; then rm -r ${dataDirectory}; mv ${restoredDirectory} ${dataDirectory}; fi`,
+      );
+      await site.startAll();
+    },
+    isDone: hasNewDatabase,
+  },
+];
