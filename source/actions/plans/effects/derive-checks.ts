@@ -144,9 +144,7 @@ export async function addQuotas(
   const isMissing = findRespondingMembers(evidence).some(({ status }) =>
     ['not-reported', 'configured'].includes(status.quota.kind),
   );
-  return isMissing && effects.some(({ kind }) => kind === 'writes-keys')
-    ? metrics.addMetrics(evidence)
-    : evidence;
+  return isMissing && effects.some((effect) => 'volume' in effect) ? metrics.addMetrics(evidence) : evidence;
 }
 
 /**

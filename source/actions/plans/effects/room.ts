@@ -37,9 +37,11 @@ export function checkRoom(
   effect: KeysEffect,
   next = effect.volume,
 ): readonly PlanCheck[] {
-  const needsQuota = effect.kind === 'writes-keys' && !hasAlarm(evidence, 'NOSPACE');
+  const needsQuota = !hasAlarm(evidence, 'NOSPACE');
   const quotas = needsQuota
-    ? findRespondingMembers(evidence).map((each) => checkQuota(each, effect, next))
+    ? findRespondingMembers(evidence).flatMap((each) =>
+        effect.kind === 'writes-keys' ? [checkQuota(each, effect, next)] : checkDeletion(each, next),
+      )
     : [];
   const [worst] = (['failed', 'caution', 'passed'] as const).flatMap((result) =>
     quotas.filter((check) => check.result === result),
@@ -56,6 +58,17 @@ export function checkRoom(
 function predictFileBytes({ status }: RespondingMember, { storedBytes, largestBytes }: WriteVolume): number {
   const { dbSize, dbSizeInUse = dbSize } = status;
   return Math.max(dbSize, dbSizeInUse + storedBytes) + Math.min(storedBytes, 8 * largestBytes);
+}
+
+/** The quota never prevents a deletion, because that is the first step to free it. */
+function checkDeletion(responding: RespondingMember, next: WriteVolume): readonly PlanCheck[] {
+  return predictFileBytes(responding, next) < (measureQuotaUse(responding)?.bytes ?? Infinity)
+    ? []
+    : [
+        cautionCheck(
+          `deletions take space, too, and these may fill the quota of ${memberLabel(responding.member)}: run etcdscope reclaim right afterwards`,
+        ),
+      ];
 }
 
 function checkQuota(responding: RespondingMember, effect: KeysEffect, next: WriteVolume): PlanCheck {
