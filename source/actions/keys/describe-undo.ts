@@ -1,5 +1,6 @@
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { type EtcdscopeCommand, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
+import { checkHistory } from '../plans/effects/way-back.js';
 import type { MaintenancePlan } from '../plans/plan.js';
 import type { ChangeWork } from './apply-changes.js';
 import { findLoggedRuns, listResumedRuns } from './earlier-runs.js';
@@ -15,14 +16,23 @@ export async function describeUndo(
   { revision, identity }: Pick<ChangeWork, 'revision' | 'identity'>,
   { words }: EtcdscopeCommand,
 ): Promise<Required<Pick<MaintenancePlan, 'undo' | 'undoCommands'>>> {
-  const earlier = listResumedRuns(findLoggedRuns(await ports.readAuditLog(), clusterId, identity), revision);
+  const unfinished = listResumedRuns(
+    findLoggedRuns(await ports.readAuditLog(), clusterId, identity),
+    revision,
+  );
+  const refusals = await Promise.all(unfinished.map((run) => checkHistory(ports, run.revision)));
+  const earlier = unfinished.filter((_, index) => refusals[index]?.length === 0);
+  const compacted =
+    earlier.length < unfinished.length
+      ? ' It does not cover an earlier run, whose revision is compacted.'
+      : '';
   const revisions = [revision, ...earlier.map((run) => run.revision)];
   const resumed =
     earlier.length === 0
       ? ''
       : ` This resumes ${formatCount(earlier.length, 'unfinished run')}: type each undo, in this order.`;
   return {
-    undo: `Until rev ${formatNumber(Math.min(...revisions))} is compacted. It names and leaves keys that change meanwhile.${resumed}`,
+    undo: `Until rev ${formatNumber(Math.min(...revisions))} is compacted. It names and leaves keys that change meanwhile.${resumed}${compacted}`,
     undoCommands: revisions.map((each) => etcdscopeCommand('undo', String(each), ...words)),
   };
 }

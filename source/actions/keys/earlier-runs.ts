@@ -30,6 +30,7 @@ export function findLoggedRuns(
   identity: ChangeIdentity,
 ): readonly LoggedRun[] {
   const runs = new Map<number, LoggedRun>();
+  const lines = new Map<number, readonly Entry[]>();
   const entries = log
     .split('\n')
     .filter(
@@ -55,15 +56,25 @@ export function findLoggedRuns(
     if (undone !== undefined && isDone) {
       runs.set(undone.revision, { ...undone, isOpen: false });
     } else if (identityFields.every((name) => entry[name] === identity[name])) {
-      runs.set(revision, {
-        revision,
-        lastRevision: read('last_revision'),
-        applied: read('applied'),
-        isOpen: !isDone,
-      });
+      lines.set(revision, [...(lines.get(revision) ?? []), entry]);
+      runs.set(revision, joinRuns(revision, lines.get(revision) ?? []));
     }
   }
   return [...runs.values()];
+}
+
+/** Two operators may plan the same change at one revision. Their runs then have one undo. */
+function joinRuns(revision: number, lines: readonly Entry[]): LoggedRun {
+  const ends = lines.filter((entry) => entry['action'] !== 'confirm');
+  const list = (name: string) =>
+    ends.map((entry) => entry[name]).filter((value) => typeof value === 'number');
+  const isKnown = list('applied').length >= Math.max(ends.length, lines.length - ends.length);
+  return {
+    revision,
+    lastRevision: isKnown ? Math.max(revision, ...list('last_revision')) : undefined,
+    applied: isKnown ? list('applied').reduce((sum, count) => sum + count, 0) : undefined,
+    isOpen: !ends.some((entry) => entry['outcome'] === 'done'),
+  };
 }
 
 /** Returns the id of a cluster on which this change was planned at the revision, as safe text. */

@@ -71,7 +71,10 @@ export async function runPlan(
   const endRun = (outcome: RunResult['outcome'], message: string, obstacle?: StepObstacle): RunResult => ({
     outcome,
     message:
-      outcome === 'done' || obstacle?.kind === 'obsolete' || steps.at(-1)?.keys?.isComplete === true
+      outcome === 'done' ||
+      obstacle?.kind === 'obsolete' ||
+      (obstacle?.kind === 'final' && steps.length === 0) ||
+      steps.at(-1)?.keys?.isComplete === true
         ? message
         : addRestartAdvice(message, plan),
     steps,
@@ -93,7 +96,9 @@ export async function runPlan(
         return endRun('stopped', stoppedText(index, plan));
       }
       if (obstacle !== undefined) {
-        return endRun('failed', `stopped before step ${index + 1}: ${obstacle.text}`, obstacle);
+        const message = `stopped before step ${index + 1}: ${obstacle.text}`;
+        await ports.audit.append(auditLine(ports.actor, refusalEntry(plan, step, message, ports.nowMs())));
+        return endRun('failed', message, obstacle);
       }
       report({ type: 'step-started', step: index, atMs: ports.nowMs() });
       const onProgress = limitRate(ports, (progress) =>
@@ -234,4 +239,12 @@ function stepEntry(plan: MaintenancePlan, step: PlanStep, result: StepOutcome, a
       message,
     },
   };
+}
+
+/** Without this line, a refused run would look like one that was killed after some changes. */
+function refusalEntry(plan: MaintenancePlan, step: PlanStep, message: string, atMs: number): AuditEntry {
+  const entry = stepEntry(plan, step, { outcome: 'failed', message, sizes: [], durationMs: 0 }, atMs);
+  return step.kind === 'change-keys'
+    ? { ...entry, details: { ...entry.details, count: 0, applied: 0 } }
+    : entry;
 }

@@ -172,7 +172,7 @@ for (const version of chooseVersions(etcdVersions, '3.4')) {
     for (let index = 0; index < 300; index += 1) {
       await source.put(`/a/${index}`, 'x'.repeat(60_000));
     }
-    assert.match(await copy, /^refused: .*of its quota/u);
+    assert.match(await copy, /^exit 3: .*of its quota: raise/su);
     await target.put('other', 'still works');
   });
 
@@ -203,7 +203,7 @@ for (const version of chooseVersions(etcdVersions, '3.4')) {
       await source.succeed('import ~/keys.json --yes');
       assert.match(
         await source.run(`copy /a/ --to ${stage.etcd.endpoints[0]} --once --yes`),
-        /^refused: .*\/a\/1 .*--max-request-bytes/u,
+        /^exit 3: .*\/a\/1 .*--max-request-bytes/su,
       );
       assert.equal(await stage.count('/'), 0);
       await stage.succeed('txn --yes', { input: puts(16) });
@@ -257,6 +257,7 @@ for (const version of chooseVersions(etcdVersions, '3.4')) {
     await stage.compact();
     assert.match(await deletion, /^refused: .* of 10,000 keys deleted; stopped, because .* compacted/u);
     assert.ok((await stage.count('/a/')) > 0);
+    assert.equal((await stage.succeed('del /a/ --prefix --dry-run')).match(/etcdscope undo/gu)?.length, 1);
   });
 
   testOn(
@@ -278,6 +279,13 @@ for (const version of chooseVersions(etcdVersions, '3.4')) {
       await stage.succeed('put /b 1', { atPrompt: () => restart(false) });
     },
   );
+
+  testOn({ version }, 'the undo works after two operators have run the same change', async (stage) => {
+    await stage.put('/a/1', 'x');
+    const line = 'cp /a/ /b/ --prefix';
+    await stage.undo(await stage.succeed(line, { atPrompt: () => stage.succeed(`${line} --yes`) }));
+    assert.deepEqual(await stage.read(), ['/a/1=x 0']);
+  });
 
   testOn({ version }, 'an undo is refused on another cluster than that of its change', async (stage, t) => {
     const other = await openStage(t, { version });
