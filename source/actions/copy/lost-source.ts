@@ -43,9 +43,15 @@ export function describeWayBack(facts: LostSource, targetClusterId: bigint): rea
   return formatSteps([
     save,
     {
-      text: 'Here: unless the source was set back on purpose, give it the keys that it lacks, and copy again',
+      text: 'Here: unless the source was set back on purpose or is the wrong cluster, give it the keys that it lacks, and copy again',
       lines: chain(
-        onSource('undelete', '--prefix', ...formatKey(sourcePrefix), `--file=${file}`),
+        onSource(
+          'undelete',
+          '--prefix',
+          ...formatKey(sourcePrefix),
+          `--file=${file}`,
+          '--allow-other-cluster',
+        ),
         onSource('del', ...mark),
         formatOnTarget(commands, 'del', ...mark),
         onSource(...commands.again),

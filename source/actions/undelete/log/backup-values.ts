@@ -1,16 +1,16 @@
 /** Takes values that the log lacks from the newest backup that has them. */
 
 import { basename } from 'node:path';
-import type { FileContents } from '../../../../node-core/offline/open/file-contents.js';
 import type { ByteString } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
-import type { EtcdClient } from '../../../etcd/client/api.js';
+import { compareClusters } from '../../../etcd/identity/compare-clusters.js';
+import { explainOtherCluster } from '../../../etcd/identity/other-cluster.js';
 import { inspectFile } from '../../../etcd/snapshots/listed-file.js';
-import { storedBytesOf } from '../../../kubernetes/codec/decryption-record.js';
-import { checkedBackup, everyKey, withServedData } from '../../../local/served-data.js';
-import { type KeyAt, readRanges, readStoredMap, type StoredKey } from '../past-keys.js';
+import { checkedBackup, withServedData } from '../../../local/served-data.js';
+import { readFileAndCluster } from '../file-identity.js';
+import { type KeyAt, readStoredMap, type StoredKey } from '../past-keys.js';
 import { createUndeletePorts, type UndeletePorts } from '../ports.js';
 import type { KnownBackups, OlderSources } from './logged-past.js';
 import { findSharedRevision } from './shared-revision.js';
@@ -93,7 +93,8 @@ function isAfterDeletions(revision: number | undefined, wanted: readonly WantedV
   );
 }
 
-const notOfCluster = 'it is of another cluster, or from before a restore';
+const useAnyway = 'to use it anyway, name it with --file and add --allow-other-cluster';
+const notOfCluster = `it is of another cluster, or from before a restore; ${useAnyway}`;
 
 /** @returns the values, or a clause that says why the backup does not fit */
 function readBackup(
@@ -113,12 +114,13 @@ function readBackup(
         return 'it is damaged; --file shows what it still has';
       }
       const { reads } = createUndeletePorts({ client, reads: ports.reads, signal }, sources.openKeyring);
-      const isSame = await sharesKeys(sources.client, { reads, signal }, revision);
-      if (isSame === false) {
+      const [backup, cluster] = await readFileAndCluster({ client, members }, sources.client, signal);
+      const { relation, conflictRevision } = compareClusters(backup, cluster, []);
+      if (relation === 'unrelated' || conflictRevision !== undefined) {
         return notOfCluster;
       }
-      if (isSame === undefined && !(await sharesMember(sources.client, members, signal))) {
-        return 'no key and no member shows that it is of this cluster; if it is, name it with --file';
+      if (explainOtherCluster(backup, cluster, []) !== undefined) {
+        return `no key and no member shows that it is of this cluster; ${useAnyway}`;
       }
       const found = await readStoredMap(
         wanted.map(({ key }) => ({ key, revision: 0 })),
@@ -160,43 +162,4 @@ function judgeFreshness(
     return 'unknown';
   }
   return sharedRevision >= wanted.revision ? 'current' : 'unproven';
-}
-
-const sampledKeys = 100;
-
-/**
- * A key that was created before the backup's revision must be in the backup, with the same bytes unless it was written
- * since. Undefined if no sampled key is that old and unchanged.
- */
-async function sharesKeys(
-  cluster: EtcdClient,
-  { reads, signal }: Pick<UndeletePorts, 'reads' | 'signal'>,
-  revision: number,
-): Promise<boolean | undefined> {
-  const request = { ...everyKey, limit: sampledKeys, serializable: true };
-  const old = (await cluster.kv.range(request, { signal })).kvs.filter((kv) => kv.createRevision <= revision);
-  const responses = await readRanges(
-    old.map(({ key }) => ({ key })),
-    reads,
-    signal,
-  );
-  const agrees = old.every(({ createRevision, modRevision, value }, at) => {
-    const saved = responses[at]?.kvs[0];
-    return (
-      saved?.createRevision === createRevision &&
-      (modRevision > revision ||
-        (saved.modRevision === modRevision && Buffer.compare(storedBytesOf(saved.value), value) === 0))
-    );
-  });
-  return agrees && old.every(({ modRevision }) => modRevision > revision) ? undefined : agrees;
-}
-
-async function sharesMember(
-  { cluster }: EtcdClient,
-  saved: FileContents['members'],
-  signal: AbortSignal,
-): Promise<boolean> {
-  const urls = new Set(saved.flatMap(({ peerUrls }) => peerUrls));
-  const { members } = await cluster.memberList({}, { signal });
-  return members.some(({ peerURLs }) => peerURLs.some((url) => urls.has(url)));
 }

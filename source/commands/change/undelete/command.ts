@@ -2,6 +2,7 @@ import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
 import { findClusterBackups } from '../../../actions/rescue/find-backups.js';
 import { describeGap, describeLeftOut } from '../../../actions/undelete/describe-restoration.js';
 import { describeLacks, describeSources, isWhole } from '../../../actions/undelete/describe-sources.js';
+import { readFileAndCluster } from '../../../actions/undelete/file-identity.js';
 import { createUndeletePorts, type UndeletePorts } from '../../../actions/undelete/ports.js';
 import { prepareUndelete } from '../../../actions/undelete/prepare-undelete.js';
 import { type FoundDeletion, searchDeleted } from '../../../actions/undelete/search.js';
@@ -10,6 +11,8 @@ import { fromBytes } from '../../../base/bytes/byte-string.js';
 import { formatNumber } from '../../../base/text/quantities.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { isCompacted } from '../../../etcd/client/read-failure.js';
+import { explainOtherCluster } from '../../../etcd/identity/other-cluster.js';
+import { readRescues } from '../../../etcd/identity/rescue-record.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import { registryFlag, searchRoot } from '../../kube/open-objects.js';
 import { fetcherOf } from '../../shared/backup-fetcher.js';
@@ -20,6 +23,7 @@ import { parseKeyOperand } from '../../shared/key-range.js';
 import { keyringFlags, tokenFlag } from '../../shared/keyring-flags.js';
 import { findRevision, momentFlags, parseMomentFlags } from '../../shared/moment-flags.js';
 import { parseCountFlag } from '../../shared/numbers.js';
+import { otherClusterFlag } from '../../shared/other-cluster-flag.js';
 import { formatFlag } from '../../shared/output/format.js';
 import { linesText, write } from '../../shared/output/write.js';
 import { createPacedReads } from '../../shared/paced-reads.js';
@@ -54,6 +58,7 @@ const undeleteFlags: readonly FlagSpec[] = [
     ...fileFlag,
     description: 'what this snapshot, or data directory of a stopped member, has and the cluster lacks',
   },
+  { ...otherClusterFlag, description: 'accept a --file of another cluster' },
   pastBackupsFlag,
   identityFlag,
   ...keyringFlags,
@@ -214,9 +219,32 @@ function findDeletion(cluster: Source, invocation: Invocation): Promise<FoundDel
     return searchSource(cluster, undefined, invocation);
   }
   const flags = new Map([...invocation.flags].filter(([name]) => name !== 'endpoints' && name !== 'context'));
-  return withClient({ ...invocation, flags, checksWholeLog: true }, (client, target) =>
-    searchSource(openSource(client, target, invocation), cluster.ports, invocation),
+  return withClient({ ...invocation, flags, checksWholeLog: true }, async (client, target) => {
+    const file = openSource(client, target, invocation);
+    if (!flags.has(otherClusterFlag.name)) {
+      await requireSameCluster(file, cluster, invocation);
+    }
+    return searchSource(file, cluster.ports, invocation);
+  });
+}
+
+/** Every key of another cluster would count as deleted here. */
+async function requireSameCluster(
+  { client, target }: Source,
+  cluster: Source,
+  { io }: Invocation,
+): Promise<void> {
+  const identities = await readFileAndCluster(
+    { members: [], ...target.file, client },
+    cluster.client,
+    io.signal,
   );
+  const other = explainOtherCluster(...identities, await readRescues(io.env));
+  if (other !== undefined) {
+    throw new ExpectedError(
+      `nothing was done: ${target.contextName} ${other}; name a backup of ${cluster.target.contextName}, or add --allow-other-cluster`,
+    );
+  }
 }
 
 async function searchSource(
