@@ -1,5 +1,6 @@
 import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { hexId } from '../../base/text/quantities.js';
+import type { SampledPut } from '../../etcd/identity/history-sample.js';
 
 /**
  * The mark of a copy: a key below the target's prefix that says how far the copy is. Each transaction of the copy also
@@ -13,6 +14,8 @@ export const markName = 'etcdscope-copy';
 export interface CopyMark {
   /** The id of the source cluster. */
   readonly clusterId: bigint;
+  /** The source's first keys, which tell it from a twin. Marks of earlier releases have none. */
+  readonly sample?: readonly SampledPut[] | undefined;
   /** The prefix on the source. */
   readonly prefix: ByteString;
   /** The source's revision that the target has. */
@@ -28,7 +31,7 @@ export interface CopyMark {
 
 /** @param write names the transaction, so that a retry can tell whether it was applied */
 export function formatMark(
-  { clusterId, prefix, revision, next, begun }: CopyMark,
+  { clusterId, prefix, revision, next, begun, sample }: CopyMark,
   write: string,
 ): Uint8Array {
   return Buffer.from(
@@ -39,6 +42,7 @@ export function formatMark(
       revision,
       begun,
       ...(next === undefined ? {} : { nextHex: toHex(next) }),
+      sample: sample?.map(formatPut),
       write,
     }),
   );
@@ -52,7 +56,7 @@ export function parseMark(value: Uint8Array): CopyMark | undefined {
   } catch {
     return undefined;
   }
-  const { cluster, prefixHex, revision, nextHex, begun } = fields;
+  const { cluster, prefixHex, revision, nextHex, begun, sample } = fields;
   if (
     typeof cluster !== 'string' ||
     !/^[0-9a-f]{1,16}$/u.test(cluster) ||
@@ -63,7 +67,27 @@ export function parseMark(value: Uint8Array): CopyMark | undefined {
     return undefined;
   }
   const next = typeof nextHex === 'string' ? fromHex(nextHex) : undefined;
-  return { clusterId: BigInt(`0x${cluster}`), prefix: fromHex(prefixHex), revision, next, begun };
+  return {
+    clusterId: BigInt(`0x${cluster}`),
+    prefix: fromHex(prefixHex),
+    revision,
+    next,
+    begun,
+    ...(Array.isArray(sample) && { sample: sample.flatMap(parsePut) }),
+  };
+}
+
+const formatPut = ({ key, createRevision, modRevision, version, checksum, validUntil }: SampledPut): string =>
+  [toHex(key), createRevision, modRevision, version, checksum, validUntil].join(' ');
+
+function parsePut(text: unknown): readonly SampledPut[] {
+  if (typeof text !== 'string' || !/^[0-9a-f]+( \d{1,15}){5}$/u.test(text)) {
+    return [];
+  }
+  const [hex = '', ...numbers] = text.split(' ');
+  const [createRevision = 0, modRevision = 0, version = 0, checksum = 0, validUntil = 0] =
+    numbers.map(Number);
+  return [{ key: fromHex(hex), createRevision, modRevision, version, checksum, validUntil }];
 }
 
 const toHex = (key: ByteString): string => Buffer.from(toBytes(key)).toString('hex');

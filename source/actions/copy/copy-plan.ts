@@ -185,7 +185,7 @@ function findAccident({ target, keys, revision, sourcePrefix, targetPrefix }: Co
   const { earlier, lost } = target;
   const advice = `the target may have the only copy, so save a snapshot of it. To overwrite it anyway, delete its key ${keyText(toBytes(targetPrefix + markName))} and add --replace`;
   if (earlier?.isOfSource === true && revision < earlier.revision) {
-    return `the source went back from revision ${formatNumber(earlier.revision)} to ${formatNumber(revision)}, so it has lost data or was restored: ${advice}`;
+    return `the source went back from revision ${formatNumber(earlier.revision)} to ${formatNumber(revision)}, so it has lost data or was restored, or is another cluster with the same id: ${advice}`;
   }
   if (keys === 0 && lost > 0) {
     return `the source has no keys${sourcePrefix === '' ? '' : ` below ${nameOf(sourcePrefix)}`}, and the copy would only delete ${formatCount(lost, 'key')} of the target: check the source and the prefix`;

@@ -17,6 +17,7 @@ export interface KeyCopyOptions {
   readonly source: CopySide;
   readonly target: CopySide;
   readonly sourceClusterId: bigint;
+  readonly sample?: CopyMark['sample'];
   /** The source as the plan saw it. */
   readonly position: SourcePosition;
   /** Operations in a transaction, with that of the mark. The target's `--max-txn-ops` limits them. */
@@ -174,12 +175,13 @@ export class KeyCopy {
   }
 
   async #write(writes: readonly KeyWrite[], revision: number, next?: ByteString): Promise<void> {
-    const { source, sourceClusterId: clusterId } = this.#options;
+    const { source, sourceClusterId: clusterId, sample } = this.#options;
     await this.#ports.checkBatch(
       sumVolumes(writes.map(({ key, value }) => measureWrite(key, value?.length))),
     );
     await this.#writer.write(writes, {
       clusterId,
+      sample,
       prefix: source.prefix,
       revision,
       next,

@@ -17,14 +17,9 @@ import { collectPlanEvidence } from '../prepare/prepare-plan.js';
 import { describeTitle, kubernetesCautions } from './copy-plan.js';
 import { type CopySide, rangeOf } from './copy-side.js';
 import { mirrorChanges } from './mirror.js';
-import {
-  type CopyPlanningPorts,
-  type CopyRequest,
-  findWriteLimit,
-  hasObjects,
-  haveSameRevisions,
-} from './prepare-copy.js';
+import { type CopyPlanningPorts, type CopyRequest, findWriteLimit, hasObjects } from './prepare-copy.js';
 import { Retrier } from './retrier.js';
+import { isOneCluster } from './source-identity.js';
 
 type MirrorRequest = CopyRequest & { readonly startRevision: number };
 
@@ -39,7 +34,7 @@ export async function prepareMirror(request: MirrorRequest, ports: CopyPlanningP
   const { header } = await source.client.kv.range({ key: rangeOf(source).key, countOnly: true }, { signal });
   const { clusterId = 0n, revision = 0 } = header ?? {};
   const overlaps = source.prefix.startsWith(target.prefix) || target.prefix.startsWith(source.prefix);
-  if (overlaps && clusterId === evidence.clusterId && (await haveSameRevisions(source, target))) {
+  if (overlaps && clusterId === evidence.clusterId && (await isOneCluster(source, target, signal))) {
     return refusePlan(
       'source and target are the same keys of one cluster; name another cluster or --dest-prefix',
     );

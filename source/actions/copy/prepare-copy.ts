@@ -14,6 +14,7 @@ import { type CopySide, rangeOf, readRevision } from './copy-side.js';
 import { describeCopyResult } from './describe-result.js';
 import { type CopyPorts, type CopyResult, KeyCopy } from './key-copy.js';
 import type { CopyCommands } from './lost-source.js';
+import { isOneCluster, sampleSource } from './source-identity.js';
 import { readPosition } from './source-position.js';
 import { measureSource } from './source-volume.js';
 import { readTargetState } from './target-state.js';
@@ -54,7 +55,8 @@ export async function prepareCopy(request: CopyRequest, ports: CopyPlanningPorts
     options,
   );
   const sourceClusterId = header?.clusterId ?? 0n;
-  const isSameCluster = sourceClusterId === evidence.clusterId && (await haveSameRevisions(source, target));
+  const isSameCluster =
+    sourceClusterId === evidence.clusterId && (await isOneCluster(source, target, signal));
   if (isSameCluster) {
     return refusePlan(
       'source and target are the same cluster; name another one with --to, and see etcdscope status for the ids. etcdscope cp copies inside a cluster',
@@ -85,7 +87,17 @@ export async function prepareCopy(request: CopyRequest, ports: CopyPlanningPorts
     replaces,
     operationsMax,
   };
-  const copyOptions = { source, target, sourceClusterId, position, operationsMax, isOnce, replaceUpTo };
+  const sample = await sampleSource(source, signal);
+  const copyOptions = {
+    source,
+    target,
+    sourceClusterId,
+    sample,
+    position,
+    operationsMax,
+    isOnce,
+    replaceUpTo,
+  };
   return planCopy(facts, async (stop, onProgress, checkBatch) => {
     try {
       const result = await new KeyCopy(copyOptions, { ...ports, onProgress, checkBatch }, stop).run();
@@ -106,16 +118,6 @@ export async function prepareCopy(request: CopyRequest, ports: CopyPlanningPorts
       throw error;
     }
   });
-}
-
-/**
- * Clusters that were set up with the same flags have the same id. If they are two, the revision of one is hardly
- * between two revisions of the other.
- */
-export async function haveSameRevisions(source: CopySide, target: CopySide): Promise<boolean> {
-  const before = await readRevision(source);
-  const between = await readRevision(target);
-  return before <= between && between <= (await readRevision(source));
 }
 
 /** Returns true when an API server of Kubernetes keeps objects among these keys. Reads a key for each root. */

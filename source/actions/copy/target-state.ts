@@ -5,6 +5,7 @@ import { isRevisionGone } from '../../etcd/client/read-failure.js';
 import { hasSameValue, KeysDiff, type KeyVersion } from '../../keyspace/history/keys-diff.js';
 import { type CopyMark, markName, parseMark } from './copy-mark.js';
 import { type CopySide, NamesAt, readRevision } from './copy-side.js';
+import { isMarkOfTwin } from './source-identity.js';
 
 /** The keys that the target has below its prefix, compared with the source as it is now. */
 export interface TargetState {
@@ -20,7 +21,7 @@ export interface TargetState {
 }
 
 export interface EarlierCopy {
-  /** True if it has the cluster id and the prefix of this source. */
+  /** True if it has the cluster id and the prefix of this source, and is not known to be of a twin. */
   readonly isOfSource: boolean;
   /** The revision of its source that the target has. */
   readonly revision: number;
@@ -38,7 +39,11 @@ export async function readTargetState(
 ): Promise<TargetState> {
   const [kv] = (await target.client.kv.range({ key: toBytes(target.prefix + markName) }, { signal })).kvs;
   const mark = kv && parseMark(kv.value);
-  const isOfSource = mark?.clusterId === source.clusterId && mark.prefix === source.prefix;
+  // A source below the mark's revision may be the re-initialized one. The plan refuses that even with --replace.
+  const isOfSource =
+    mark?.clusterId === source.clusterId &&
+    mark.prefix === source.prefix &&
+    ((await readRevision(source)) < mark.revision || !(await isMarkOfTwin(mark, source, signal)));
   const history = isOfSource ? new SourceAtMark(source, mark, signal) : undefined;
   const revision = await readRevision(target);
   const counts = await compareSides(source, target, revision, history, signal);
