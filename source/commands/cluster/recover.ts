@@ -1,6 +1,9 @@
 import { describeRecovery, type RecoveryGuide, recoveryLines } from '../../actions/plans/recovery-guide.js';
 import { describeUploadedBackup } from '../../actions/rescue/uploaded-backup.js';
 import type { Json } from '../../base/text/json-output.js';
+import { ConnectionError } from '../../etcd/connect/connection-error.js';
+import { ofCluster } from '../../etcd/connect/resolve-connection.js';
+import { compareMembers } from '../../etcd/identity/compare-members.js';
 import { collectEvidence } from '../../triage/collect/evidence.js';
 import { addHostReport } from '../../triage/collect/host-report.js';
 import { MetricsReader } from '../../triage/collect/metrics-reader.js';
@@ -8,8 +11,10 @@ import { addStartEvidence } from '../../triage/collect/start-evidence.js';
 import { buildProbeFailure, responseTimeoutMs } from '../../triage/collect/status.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { findHostEtcd } from '../../triage/etcd/host.js';
+import { findRespondingMembers } from '../../triage/etcd/responding-members.js';
+import { sharesUrl } from '../../triage/host/merge-members.js';
 import { probePort } from '../../triage/host/peer-port.js';
-import type { Command } from '../shared/command.js';
+import type { Command, Invocation } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { formatFlag } from '../shared/output/format.js';
 import { createPrinter } from '../shared/output/printer.js';
@@ -30,33 +35,102 @@ export const recoverCommand: Command = {
       does: 'show which member has the newest data, and how to bring the cluster back with it; changes nothing',
     },
   ],
-  run: (invocation) =>
-    withClient(invocation, async (client, { readHost, commandFlags }) => {
-      const { io } = invocation;
-      const probed = await collectEvidence(client, undefined, io.now, io.signal);
-      const metrics = new MetricsReader({ client, signal: io.signal, nowMs: io.now });
-      const withHost = await addHostReport(probed, undefined, readHost);
-      const examined = await withProgress(io, (task) =>
-        addStartEvidence(withHost, undefined, readHost, { ...task, isThorough: true }),
-      );
-      const evidence = await metrics.addMetrics(examined);
-      const ways = describeRecovery(await addPeerPorts(evidence, responseTimeoutMs(client)), commandFlags);
-      const etcd = findHostEtcd(evidence);
-      const uploaded =
-        etcd === undefined || ways.quorum === 'held'
-          ? []
-          : await describeUploadedBackup(
-              { etcd, peerUrls: etcd.peerUrls },
-              { environment: io.env, nowMs: io.now },
-            );
-      const guide = { ...ways, first: [...ways.first, ...uploaded] };
-      await createPrinter(invocation).print({
-        json: () => guideJson(guide),
-        text: () => linesText(recoveryLines(guide)),
-      });
-      return 0;
-    }),
+  run: async (invocation) => {
+    const guide = await chooseGuide(invocation);
+    await createPrinter(invocation).print({
+      json: () => guideJson(guide),
+      text: () => linesText(recoveryLines(guide)),
+    });
+    return 0;
+  },
 };
+
+/** Endpoints or a context may name only dead members, or another cluster. This host's files are then asked, too. */
+async function chooseGuide(invocation: Invocation): Promise<RecoveryGuide> {
+  const { guide, evidence } = await examineCluster(invocation);
+  const { host, members } = evidence;
+  const isListed = findHostEtcd(evidence) !== undefined;
+  if (host?.etcd === undefined || host.isSource || (isListed && evidence.membership.known)) {
+    return guide;
+  }
+  const own = await examineCluster(ignoreGivenCluster(invocation)).catch((error: unknown) =>
+    error instanceof ConnectionError ? undefined : Promise.reject(error),
+  );
+  if (own === undefined) {
+    return addNote(
+      guide,
+      "The cluster of this host's own member was not probed, because its files give no connection.",
+    );
+  }
+  const ownUrls = own.evidence.members.flatMap(({ clientUrls }) => clientUrls);
+  const overlap = compareMembers(evidence, own.evidence);
+  const isOwn =
+    isListed ||
+    (overlap.sharesPeerUrl && !overlap.hasDefaultUrl) ||
+    members.some(({ clientUrls }) => sharesUrl(clientUrls, ownUrls));
+  if (isOwn) {
+    return findRespondingMembers(evidence).length > findRespondingMembers(own.evidence).length
+      ? guide
+      : own.guide;
+  }
+  const isTyped = invocation.flags.has('endpoints') || invocation.flags.has('context');
+  return isTyped
+    ? addNote(guide, `This host's own member is not in that cluster. In its cluster, ${own.guide.title}.`)
+    : addNote(
+        own.guide,
+        `This is the cluster of this host's member. ETCDCTL_ENDPOINTS or the current context names other endpoints, where ${guide.title}. Unset that before you continue.`,
+      );
+}
+
+const addNote = (guide: RecoveryGuide, note: string): RecoveryGuide => ({
+  ...guide,
+  first: [note, ...guide.first],
+});
+
+/** Leaves out the credentials, too, because they may belong to another cluster. */
+function ignoreGivenCluster(invocation: Invocation): Invocation {
+  const { flags, io } = invocation;
+  const names = new Set([
+    ...ofCluster,
+    'password',
+    'password-file',
+    'tls-server-name',
+    'discovery-srv',
+    'context',
+  ]);
+  return {
+    ...invocation,
+    ignoresCurrentContext: true,
+    flags: new Map([...flags].filter(([name]) => !names.has(name))),
+    io: {
+      ...io,
+      env: Object.fromEntries(Object.entries(io.env).filter(([name]) => !name.startsWith('ETCDCTL_'))),
+    },
+  };
+}
+
+function examineCluster(invocation: Invocation) {
+  return withClient(invocation, async (client, { readHost, commandFlags }) => {
+    const { io } = invocation;
+    const probed = await collectEvidence(client, undefined, io.now, io.signal);
+    const metrics = new MetricsReader({ client, signal: io.signal, nowMs: io.now });
+    const withHost = await addHostReport(probed, undefined, readHost);
+    const examined = await withProgress(io, (task) =>
+      addStartEvidence(withHost, undefined, readHost, { ...task, isThorough: true }),
+    );
+    const evidence = await metrics.addMetrics(examined);
+    const ways = describeRecovery(await addPeerPorts(evidence, responseTimeoutMs(client)), commandFlags);
+    const etcd = findHostEtcd(evidence);
+    const uploaded =
+      etcd === undefined || ways.quorum === 'held'
+        ? []
+        : await describeUploadedBackup(
+            { etcd, peerUrls: etcd.peerUrls },
+            { environment: io.env, nowMs: io.now },
+          );
+    return { evidence, guide: { ...ways, first: [...ways.first, ...uploaded] } };
+  });
+}
 
 /**
  * A member whose client URL does not lead to its host cannot be probed, as on k0s. It is down if its peer port accepts no

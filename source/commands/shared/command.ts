@@ -62,6 +62,8 @@ export interface Invocation {
   readonly io: CommandIo;
   /** True if the command says why etcd does not start, and so also runs where that fault prevents a connection. */
   readonly isDiagnosis?: boolean;
+  /** True to connect as if no saved context were in use. */
+  readonly ignoresCurrentContext?: boolean;
   /** True if the command saves or restores what `--file` has, and so checks a data directory against all of its log. */
   readonly checksWholeLog?: boolean;
   /** True if the command rebuilds a moment from one backup of `--backups`, so that its history downloads no others. */

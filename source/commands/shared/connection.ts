@@ -210,7 +210,7 @@ async function resolveTarget(given: Invocation): Promise<ConnectionTarget> {
   };
 }
 
-function resolveInvocation({ flags, io, isDiagnosis }: Invocation): Promise<Resolved> {
+function resolveInvocation({ flags, io, isDiagnosis, ignoresCurrentContext }: Invocation): Promise<Resolved> {
   const context = flags.get('context');
   return resolveConnection({
     flags,
@@ -219,6 +219,7 @@ function resolveInvocation({ flags, io, isDiagnosis }: Invocation): Promise<Reso
     nowMs: io.now(),
     openHost: () => openHost(io),
     readContexts: () => readContexts(contextsPath(io.env, userHome())),
+    ignoresCurrentContext,
     probeLoopback,
     acceptsConnections,
     hasStartFault:

@@ -26,6 +26,7 @@ export interface ResolveInputs {
   readonly env: Environment;
   /** `--context` */
   readonly contextName: string | undefined;
+  readonly ignoresCurrentContext?: boolean | undefined;
   /** Wall time, to recognize expired certificates. */
   readonly nowMs: number;
   /** Opens this host's files. Each result shows them as they are at that time. */
@@ -100,7 +101,7 @@ export async function resolveConnection(inputs: ResolveInputs): Promise<Resolved
     };
   }
   const saved = await inputs.readContexts();
-  if (saved.current !== undefined) {
+  if (saved.current !== undefined && inputs.ignoresCurrentContext !== true) {
     const { current } = saved;
     return {
       ground: toConnectionDefaults(current, findContext(saved, current)),
