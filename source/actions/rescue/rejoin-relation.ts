@@ -33,6 +33,7 @@ export function relateToCluster(
   rescues: readonly Rescue[],
 ): RejoinRelation {
   const { relation, reason, conflictRevision } = compareClusters(own, cluster, rescues);
+  const { sharesPeerUrl, hasDefaultUrl } = compareMembers(own, cluster);
   const knowsNoCluster =
     own.history === undefined &&
     (own.members ?? []).every(({ peerUrls }) => sharesUrl(peerUrls, member.peerUrls));
@@ -48,6 +49,6 @@ export function relateToCluster(
     divergence: relation === 'diverged' && isCertain ? reason : undefined,
     isUnproven:
       relation === 'unknown' && (own.history?.puts.length ?? 0) > 0 && cluster.history !== undefined,
-    hasKnownMember: compareMembers(own, cluster).sharesPeerUrl,
+    hasKnownMember: sharesPeerUrl && !hasDefaultUrl,
   };
 }
