@@ -48,7 +48,12 @@ export const otherClientHazards: readonly Hazard[] = [
     fits: (operation) => hasTrait(operation, 'keys', 'temporary-keys', 'creates-cluster'),
     async afterKeys({ site: { client } }) {
       const keys = await readKeys(client);
-      const leases = { 1: ['/app/lock/1'], 2: [secretKey, '/app/1', '/app/2'], 3: ['/new/1', '/new/db'] };
+      // A key that is named after its lease is a lock.
+      const leases = {
+        1: ['/app/lock/1'],
+        2000: [secretKey, '/app/1', '/app/2'],
+        3000: ['/new/1', '/new/db'],
+      };
       for (const [id, names] of Object.entries(leases)) {
         await client.call('lease/grant', { ID: id, TTL: 3_600 });
         await client.put(Object.fromEntries(names.map((name) => [name, keys[`key ${name}`] ?? ''])), id);

@@ -5,6 +5,7 @@ import { backupPath } from '../site/site.js';
 import { hasNewDatabase } from './cluster.js';
 import type { Operation } from './operation.js';
 
+const peerUrl = 'http://10.77.0.1:2380';
 const restoredDirectory = '/var/lib/etcd/restored';
 
 const listRescued = ({ site, before }: Cell): Member[] =>
@@ -64,7 +65,7 @@ export const recoveryOperations: readonly Operation[] = [
   },
   {
     name: 'snapshot restore',
-    line: `snapshot restore ${backupPath} --data-dir ${restoredDirectory}`,
+    line: `snapshot restore ${backupPath} --data-dir ${restoredDirectory} --name m1 --initial-advertise-peer-urls ${peerUrl} --initial-cluster m1=${peerUrl}`,
     traits: ['no-prompt', 'host', 'reads-backup', 'keys'],
     stops: 'all',
     mayChange: /^database m1$/u,
@@ -72,7 +73,9 @@ export const recoveryOperations: readonly Operation[] = [
 
     async resume({ site }) {
       await site.home.host.run(
-        `if test -e ${restoredDirectory}/member; then rm -r ${dataDirectory}; mv ${restoredDirectory} ${dataDirectory}; fi`,
+        `if test -e ${restoredDirectory}/member; then
+          chown -R etcd: ${restoredDirectory}; rm -r ${dataDirectory}; mv ${restoredDirectory} ${dataDirectory}
+        fi`,
       );
       await site.startAll();
     },
