@@ -56,7 +56,7 @@ module.exports = {
       {
         path: '^node-core/',
         pathNot:
-          '^node-core/(formats/|ports/(bounded-read|duration|error-message|expected-error|file-lock|lock|real-disk|real-lock|make-directory|shell-word|text-file|thread-priority)\\.ts$|storage/membership/(member|downgrade)-json\\.ts$|config/self-signed\\.ts$|offline/open/(file-contents|salvage)\\.ts$|offline/history/(log-history|thread/(messages|outcome|packing))\\.ts$)',
+          '^node-core/(formats/|ports/(after-kill|bounded-read|disk|duration|error-message|expected-error|file-lock|lock|real-disk|real-lock|make-directory|shell-word|text-file|thread-priority)\\.ts$|storage/membership/(member|downgrade)-json\\.ts$|config/self-signed\\.ts$|offline/open/(file-contents|salvage)\\.ts$|offline/history/(log-history|thread/(messages|outcome|packing))\\.ts$)',
       },
     ),
     forbid(

@@ -37,3 +37,6 @@ export interface DiskFile {
   truncate(length: number): Promise<void>;
   close(): Promise<void>;
 }
+
+/** Throws to refuse a write of `bytes`, after which the file would have `fileBytes`. */
+export type GrowthCheck = (bytes: number, fileBytes: number) => void;

@@ -82,8 +82,11 @@ function takeFlag(argv: readonly string[]): { readonly file?: string; readonly r
 /** @returns why the log cannot be written, if it cannot */
 async function openLog(path: string): Promise<string | undefined> {
   const { FileLog } = await import('../base/debug/file-log.js');
+  const { guardPath, WriteError } = await import('../etcd/files/write-guard.js');
   try {
-    const log = new FileLog(path);
+    const { requireGrowth } = await guardPath(path, { followsLink: true });
+    requireGrowth(0, 0);
+    const log = new FileLog(path, { requireGrowth });
     setDebugLog(log);
     Error.stackTraceLimit = 50;
     process.once('exit', (code) => log.event('exit', { code }));
@@ -93,6 +96,9 @@ async function openLog(path: string): Promise<string | undefined> {
   } catch (error) {
     if (!(error instanceof Error) || isDefect(error)) {
       throw error;
+    }
+    if (error instanceof WriteError) {
+      return error.reason;
     }
     const code = errorCode(error);
     return code === undefined ? error.message : (reasons[code] ?? code);

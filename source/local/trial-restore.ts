@@ -5,10 +5,12 @@ import { access, constants } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { walSegmentBytes } from '../../node-core/formats/wal/segment-size.js';
 import { readFreeSpace } from '../base/files/free-space.js';
 import { byteSize, duration } from '../base/text/quantities.js';
 import { safeText } from '../base/text/safe-text.js';
 import type { EtcdClient } from '../etcd/client/api.js';
+import { checkFileWrite, describeTemporary } from '../etcd/files/write-guard.js';
 import { ArchiveError } from '../etcd/snapshots/errors.js';
 import { restoreSnapshot, type Task } from '../etcd/snapshots/restore-snapshot.js';
 import type { SnapshotFile } from '../etcd/snapshots/snapshot-file.js';
@@ -56,12 +58,13 @@ const memoryBytesMax = 256 * 1024 ** 2;
  * @returns a sentence if the temporary directory has no space for it
  */
 export async function findLackOfSpace(databaseBytes: number): Promise<string | undefined> {
-  const needed = databaseBytes * spaceFactor;
-  const { freeBytes, isInMemory } = await readFreeSpace(tmpdir());
-  if (freeBytes < needed) {
-    return `${tmpdir()} has ${byteSize(freeBytes)} free, and the drill needs ${byteSize(needed)}: set TMPDIR to a directory on a larger disk`;
+  const needed = databaseBytes * spaceFactor + 2 * walSegmentBytes;
+  const refusal = await checkFileWrite(tmpdir(), needed, describeTemporary('the data of the drill'));
+  if (refusal !== undefined) {
+    return refusal;
   }
-  return isInMemory && needed > memoryBytesMax
+  const { isInMemory } = await readFreeSpace(tmpdir());
+  return isInMemory && databaseBytes * spaceFactor > memoryBytesMax
     ? `${tmpdir()} is in memory, and the drill needs ${byteSize(needed)}: set TMPDIR to a directory on a disk, such as /var/tmp`
     : undefined;
 }

@@ -1,6 +1,5 @@
 /** Rebuilds the data that a member had at a past revision, as a snapshot. */
 
-import type { FileHandle } from 'node:fs/promises';
 import { errorCode } from '../../ports/disk-error.js';
 import { errorMessage } from '../../ports/error-message.js';
 import { ExpectedError } from '../../ports/expected-error.js';
@@ -22,7 +21,7 @@ import { LogReplay } from './log-replay.js';
 import { type MomentKeys, selectKeys } from './moment-keys.js';
 import { Pace } from './pace.js';
 import { rewind } from './rewind.js';
-import { writeMoment } from './write-moment.js';
+import { type MomentFile, writeMoment } from './write-moment.js';
 
 export interface MomentSources {
   readonly revision: number;
@@ -80,7 +79,7 @@ export interface LackingMoment {
  * Replays the log on the first base that it continues, or else rewinds the present data.
  * @param target an empty file, open for reading and writing. The caller removes it unless the moment is saved.
  */
-export function saveMoment(sources: MomentSources, target: FileHandle): Promise<SavedMoment | LackingMoment> {
+export function saveMoment(sources: MomentSources, target: MomentFile): Promise<SavedMoment | LackingMoment> {
   return new MomentSearch(sources, target).run();
 }
 
@@ -94,14 +93,14 @@ const mayBeOther = 'may be of another cluster, or from before a restore';
 
 class MomentSearch {
   readonly #sources: MomentSources;
-  readonly #target: FileHandle;
+  readonly #target: MomentFile;
   readonly #pace: Pace;
   readonly #unfit: string[] = [];
   readonly #later: KnownBackup[] = [];
   readonly #related: KnownBackup[] = [];
   #present: LackingMoment['present'];
 
-  constructor(sources: MomentSources, target: FileHandle) {
+  constructor(sources: MomentSources, target: MomentFile) {
     this.#sources = sources;
     this.#target = target;
     this.#pace = new Pace(sources.signal, sources.onProgress);

@@ -1,7 +1,7 @@
 /** The member behind `open` and `--file`. */
 
+import type { Disk } from '../../ports/disk.js';
 import { realClock } from '../../ports/real-clock.js';
-import { realDisk } from '../../ports/real-disk.js';
 import { realEntropy } from '../../ports/real-entropy.js';
 import type { Turns } from '../../ports/turns.js';
 import { Quota } from '../../server/apply/quota.js';
@@ -25,6 +25,7 @@ export interface OfflineMemberOptions {
   readonly turns: Turns;
   /** A directory for the files of snapshot streams. */
   readonly temporaryDirectory: string;
+  readonly disk: Disk;
 }
 
 const noLimitBytes = -1;
@@ -77,7 +78,7 @@ export function createOfflineMember(options: OfflineMemberOptions): Member {
     expiry: { revokeExpired: refuse },
     quota: new Quota(noLimitBytes, () => 0),
     space: { requireSpace: () => Promise.resolve() },
-    snapshots: new SnapshotMaker(realDisk, options.temporaryDirectory, state.backend),
+    snapshots: new SnapshotMaker(options.disk, options.temporaryDirectory, state.backend),
     ids: { next: () => 0n },
     clock: realClock,
     turns,

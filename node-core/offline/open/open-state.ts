@@ -2,6 +2,7 @@
 
 import { dirname } from 'node:path';
 import { WalCorruptError, WalSnapshotMissingError } from '../../formats/wal/errors.js';
+import type { GrowthCheck } from '../../ports/disk.js';
 import { realClock } from '../../ports/real-clock.js';
 import { shellWord } from '../../ports/shell-word.js';
 import type { Turns } from '../../ports/turns.js';
@@ -25,6 +26,8 @@ export interface OfflineStateOptions {
   readonly path: string;
   /** Only this user may enter it. The caller removes it. */
   readonly temporaryDirectory: string;
+  /** Loads the check that a salvage calls before each write there. */
+  readonly loadGrowthCheck?: (() => Promise<GrowthCheck>) | undefined;
   readonly turns: Turns;
   readonly maxFragmentBytes: number;
   /** Gets the share of the database that was read, from 0 to 1. */

@@ -4,12 +4,13 @@ import { dirname } from 'node:path';
 import { replyNotFound } from '../../api/http/routes.js';
 import { rpcError, toStatus } from '../../api/rpc/errors.js';
 import { openListener } from '../../api/rpc/transport/listener.js';
+import type { Disk } from '../../ports/disk.js';
 import { realClock } from '../../ports/real-clock.js';
 import { realDisk } from '../../ports/real-disk.js';
 import { Turns } from '../../ports/turns.js';
 import type { ChecksumRequest, FileContents, LogOptions } from './file-contents.js';
 import { createOfflineMember } from './member.js';
-import { openOfflineState } from './open-state.js';
+import { type OfflineStateOptions, openOfflineState } from './open-state.js';
 import { readChecksum, saveDatabase } from './save-database.js';
 import { offlineServices } from './services.js';
 
@@ -25,6 +26,9 @@ export interface ServeOptions {
   readonly log?: LogOptions | undefined;
   /** Unpacks a backup for a salvage into a directory. It returns the path itself if the file is not compressed. */
   readonly unpack?: (directory: string, path: string) => Promise<string>;
+  /** Takes the temporary copies for snapshot streams. */
+  readonly disk?: Disk;
+  readonly loadGrowthCheck?: OfflineStateOptions['loadGrowthCheck'];
   /** Stops the server when it is aborted. */
   readonly signal: AbortSignal;
 }
@@ -46,7 +50,17 @@ const drainMs = 1_000;
  * @throws OfflineError, CorruptDatabaseError and others for data that cannot be read
  */
 export async function serveOffline(
-  { path, name, socket, onProgress, log: logOptions, unpack, signal }: ServeOptions,
+  {
+    path,
+    name,
+    socket,
+    onProgress,
+    log: logOptions,
+    unpack,
+    disk = realDisk,
+    loadGrowthCheck,
+    signal,
+  }: ServeOptions,
   onReady: (contents: FileContents, checksum: ChecksumServed) => void,
 ): Promise<void> {
   const turns = new Turns(realClock, setImmediate);
@@ -60,6 +74,7 @@ export async function serveOffline(
     path,
     name,
     unpack,
+    loadGrowthCheck,
     temporaryDirectory,
     turns,
     maxFragmentBytes,
@@ -67,7 +82,7 @@ export async function serveOffline(
     log: logOptions,
   });
   try {
-    const member = createOfflineMember({ identity, state, turns, temporaryDirectory });
+    const member = createOfflineMember({ identity, state, turns, temporaryDirectory, disk });
     const isAuthOff = salvage === undefined && !state.auth.isEnabled;
     const listener = await openListener({
       host: '',

@@ -16,7 +16,7 @@ import { encodeConfStateJson } from '../../storage/membership/conf-state-json.js
 import type { FoundingCluster } from '../../storage/membership/founding-cluster.js';
 import { formatId } from '../../storage/membership/member-id.js';
 import { type ClusterMember, encodeMemberJson } from '../../storage/membership/member-json.js';
-import { type Claim, claimDirectory } from './claim-directory.js';
+import { type Claim, claimDirectory, undoAfterKill } from './claim-directory.js';
 import { copyDatabase } from './copy-database.js';
 import { RestoreError } from './errors.js';
 import { encodeRaftSnapshot, raftSnapshotName, type SnapshotPlace } from './raft-snapshot.js';
@@ -90,9 +90,11 @@ export async function restoreDataDirectory(options: RestoreOptions): Promise<Res
     claims.push(claimed);
     return claimed;
   };
+  let dismiss: (() => void) | undefined;
   try {
     const data = await claim('--data-dir', dataDirectory);
     const ownWal = walDirectory === undefined ? undefined : await claim('--wal-dir', walDirectory);
+    dismiss = undoAfterKill(data, ownWal);
     const member = join(data.temporary, 'member');
     const restored = await fillMember(member, ownWal?.temporary ?? join(member, 'wal'), options);
     options.signal.throwIfAborted();
@@ -108,6 +110,8 @@ export async function restoreDataDirectory(options: RestoreOptions): Promise<Res
       await claimed.undo();
     }
     throw error;
+  } finally {
+    dismiss?.();
   }
 }
 

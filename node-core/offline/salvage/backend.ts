@@ -6,6 +6,7 @@ import type { SyncDatabase } from '../../formats/bbolt/sync-reader.js';
 import { findFirst, NumberTable } from '../../formats/number-table.js';
 import type { BucketName } from '../../formats/schema/buckets.js';
 import { decodeRevisionKey, encodeRevisionKey, type RevisionKey } from '../../formats/schema/revision-key.js';
+import type { GrowthCheck } from '../../ports/disk.js';
 import type { BackendEntry, BucketRange } from '../../storage/backend/types.js';
 import { readBytes } from '../open/database-file.js';
 import { FileBackend } from '../open/file-backend.js';
@@ -38,9 +39,9 @@ export class SalvagedBackend extends FileBackend {
    * @param directory for the temporary file, which keeps no name there
    * @param database has the changes before all that are appended
    */
-  constructor(directory: string, database?: SyncDatabase) {
+  constructor(directory: string, database?: SyncDatabase, checkGrowth?: GrowthCheck) {
     super({ database });
-    this.#spill = new SpillFile(join(directory, 'salvaged-changes'));
+    this.#spill = new SpillFile(join(directory, 'salvaged-changes'), checkGrowth);
   }
 
   override get sizeBytes(): number {
@@ -141,12 +142,14 @@ export class SalvagedBackend extends FileBackend {
 /** A file that is created when more has been appended than one batch. */
 class SpillFile {
   readonly #path: string;
+  readonly #checkGrowth: GrowthCheck | undefined;
   readonly #batch = Buffer.allocUnsafeSlow(batchBytes);
   #descriptor: number | undefined;
   #writtenBytes = 0;
   #batchedBytes = 0;
 
-  constructor(path: string) {
+  constructor(path: string, checkGrowth: GrowthCheck | undefined) {
+    this.#checkGrowth = checkGrowth;
     this.#path = path;
   }
 
@@ -198,6 +201,7 @@ class SpillFile {
   }
 
   #write(bytes: Uint8Array): void {
+    this.#checkGrowth?.(bytes.length, this.#writtenBytes + bytes.length);
     for (let at = 0; at < bytes.length; ) {
       at += writeSync(this.#open(), bytes, at, bytes.length - at, this.#writtenBytes + at);
     }

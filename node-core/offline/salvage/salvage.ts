@@ -189,7 +189,11 @@ async function build(
 ): Promise<Omit<OfflineState, 'writtenMs'>> {
   const { log } = examination.evidence;
   const endDoubts = [...examination.doubts, ...describeEnd(log)];
-  const backend = new SalvagedBackend(options.temporaryDirectory);
+  const backend = new SalvagedBackend(
+    options.temporaryDirectory,
+    undefined,
+    await options.loadGrowthCheck?.(),
+  );
   const { state, tally, sources, doubts } = await (choice.isComplete ? buildReplayed : buildReconstructed)({
     examination,
     choice,

@@ -1,11 +1,10 @@
 import { lstat } from 'node:fs/promises';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
-import { errorCode } from '../../base/files/error-code.js';
-import { writeFileAtomically } from '../../base/files/write-atomically.js';
 import { byteSize, formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { isCompacted } from '../../etcd/client/read-failure.js';
-import { reasonOf } from '../../etcd/snapshots/snapshot-file.js';
+import { writeUserFile } from '../../etcd/files/user-file.js';
+import { guardPath } from '../../etcd/files/write-guard.js';
 import { formatFileEnd, formatFileKey, formatFileStart, keyFileBytesMax } from './key-file.js';
 import { countSelected, type KeysPorts, scanSelected } from './read-keys.js';
 import { describeMissing, type KeySelection } from './selection.js';
@@ -34,6 +33,8 @@ export interface ExportResult {
 export async function exportKeys(ports: KeysPorts, request: ExportRequest): Promise<ExportResult> {
   const { selection, path, overwrites } = request;
   const name = safeText(path);
+  // This comes first, so that --overwrite is never suggested for a file of a member.
+  await guardPath(path);
   const existing = await lstat(path).catch(() => undefined);
   if (existing !== undefined && !(overwrites && existing.isFile())) {
     throw new ExpectedError(
@@ -45,21 +46,21 @@ export async function exportKeys(ports: KeysPorts, request: ExportRequest): Prom
     throw new ExpectedError(`${describeMissing(selection)}; no file was written`);
   }
   try {
-    const bytes = await writeFileAtomically(path, overwrites ? 'replace' : 'new', async (file) => {
+    const bytes = await writeUserFile(path, overwrites ? 'replace' : 'new', async (file) => {
       let written = 0;
-      await file.writeFile(formatFileStart(revision));
+      await file.append(formatFileStart(revision));
       for await (const page of scanSelected(ports, selection, {
         revision,
         total: count,
         withValues: true,
         isPast: true,
       })) {
-        await file.writeFile(page.map((kv, index) => formatFileKey(kv, written + index)).join(''));
+        await file.append(page.map((kv, index) => formatFileKey(kv, written + index)).join(''));
         written += page.length;
         ports.onProgress?.(`exported ${formatNumber(written)} of ${formatCount(count, 'key')}`);
       }
-      await file.writeFile(formatFileEnd(written));
-      return (await file.stat()).size;
+      await file.append(formatFileEnd(written));
+      return file.size();
     });
     const limit =
       bytes > keyFileBytesMax
@@ -73,8 +74,6 @@ export async function exportKeys(ports: KeysPorts, request: ExportRequest): Prom
         `rev ${formatNumber(revision)} was compacted meanwhile, so no file was written; try again, or export from a snapshot`,
       );
     }
-    throw errorCode(error)?.startsWith('E') === true
-      ? new ExpectedError(`${name} cannot be written: ${reasonOf(error)}`)
-      : error;
+    throw error;
   }
 }

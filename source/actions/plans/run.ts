@@ -7,6 +7,7 @@ import { byteSize, formatCount } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import { EtcdError, UnknownOutcomeError } from '../../etcd/client/errors.js';
+import { WriteError } from '../../etcd/files/write-guard.js';
 import { ArchiveError } from '../../etcd/snapshots/errors.js';
 import { type Actor, type AuditEntry, AuditError, type AuditLog, auditLine } from './audit.js';
 import { canResume, restartAdvice } from './interruption.js';
@@ -210,7 +211,7 @@ async function attemptStep(step: PlanStep, run: StepRun): Promise<PerformedStep>
   try {
     return await kindOf(step).perform(step, run);
   } catch (error) {
-    if (!(error instanceof EtcdError || error instanceof ArchiveError)) {
+    if (!(error instanceof EtcdError || error instanceof ArchiveError || error instanceof WriteError)) {
       throw error;
     }
     const mayBeApplied = error instanceof UnknownOutcomeError;

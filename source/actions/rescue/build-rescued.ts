@@ -77,6 +77,7 @@ export async function buildRescuedData(
       bumpRevision,
       dataDirectory: staged.data,
       walDirectory: staged.wal,
+      isStaged: true,
       skipsHashCheck: skipsHashCheck || saved !== undefined,
       saved,
     };

@@ -13,13 +13,7 @@ import { RescueError } from './errors.js';
 import type { FoundBackups } from './find-backups.js';
 import type { LocalMember } from './local-member.js';
 import type { OwnDataReader } from './own-data.js';
-import {
-  describeOrigin,
-  describeProof,
-  type MomentRequest,
-  type SavedMoment,
-  saveMoment,
-} from './save-moment.js';
+import { describeOrigin, describeProof, type SavedMoment, saveMoment } from './save-moment.js';
 import { type DataFacts, describeData } from './source-data.js';
 
 /** The member's data as a moment is looked up in it. */
@@ -31,7 +25,7 @@ export interface MomentData {
   readonly salvage: DataFacts['salvage'];
 }
 
-export interface MomentChoice extends Pick<MomentRequest, 'requireRoom'> {
+export interface MomentChoice {
   /** Rejects with a sentence if the revision of the operator's moment is not known. */
   find(data: MomentData): Promise<Moment>;
 }
@@ -90,7 +84,6 @@ async function findAndRebuild(
       // A salvage may rest on the same backup, so it proves nothing.
       client: isSound ? client : undefined,
       salvage: own?.salvage,
-      requireRoom: choice.requireRoom,
     };
     return { moment, saved: await saveMoment(request, path, task), path, close };
   } catch (error) {

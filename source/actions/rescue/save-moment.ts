@@ -1,25 +1,25 @@
 /** Saves the data that a cluster had at a past revision. */
 
-import { type FileHandle, mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
 import type { CommittedLog } from '../../../node-core/offline/history/committed-log.js';
 import type { Witness } from '../../../node-core/offline/moment/compare-keys.js';
 import type { MomentSources, SavedMoment } from '../../../node-core/offline/moment/save-moment.js';
 import type { Salvage } from '../../../node-core/offline/open/salvage.js';
+import { removeAfterKill } from '../../../node-core/ports/after-kill.js';
 import { explainError } from '../../base/errors/explain-error.js';
-import { fillPrivateFile } from '../../base/files/private-file.js';
-import { writeFileAtomically } from '../../base/files/write-atomically.js';
 import { formatNumber, formatProgress } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { type Fetching, withBackup } from '../../etcd/backup-store/backup-fetcher.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { isRevisionGone } from '../../etcd/client/read-failure.js';
+import type { GuardedFile } from '../../etcd/files/guarded-file.js';
+import { fillPrivateFile } from '../../etcd/files/private-file.js';
+import { writeUserFile } from '../../etcd/files/user-file.js';
+import { describeTemporary, guardTemporary, type WriteGuard } from '../../etcd/files/write-guard.js';
 import { ArchiveError } from '../../etcd/snapshots/errors.js';
 import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
 import { receiveChunks } from '../../etcd/snapshots/save-snapshot.js';
-import { isFileSystemError, reasonOf } from '../../etcd/snapshots/snapshot-file.js';
 import { unpackPrivately } from '../../etcd/snapshots/unpack.js';
+import { makeTemporaryData, removeTemporaryData } from '../../local/temporary-data.js';
 import { explainLack } from './lacking-moment.js';
 
 export interface MomentRequest extends Fetching {
@@ -32,47 +32,43 @@ export interface MomentRequest extends Fetching {
   readonly client: EtcdClient | undefined;
   /** Names that damage. */
   readonly salvage: Salvage | undefined;
-  /** Rejects unless so many bytes can be written there. */
-  requireRoom(directory: string, bytes: number): Promise<void>;
 }
 
 export type { SavedMoment };
 
 /**
- * Writes a snapshot that only its owner can read. After a failure nothing is left.
+ * Writes a snapshot into a temporary directory, where only its owner can read it. After a failure nothing is left.
  * @throws ArchiveError, EtcdError, and the reason of the signal
  */
-export async function saveMoment(request: MomentRequest, path: string, task: Task): Promise<SavedMoment> {
-  const requireRoom = (bytes: number) => request.requireRoom(dirname(path), bytes);
-  try {
-    return await writeFileAtomically(path, 'replace', (file) =>
-      writeMoment(request, { file, requireRoom }, task),
-    );
-  } catch (error) {
-    throw isFileSystemError(error)
-      ? new ArchiveError(`${safeText(path)} cannot be written: ${reasonOf(error)}.`)
-      : error;
-  }
-}
-
-interface Target {
-  /** Empty, and open for reading and writing. */
-  readonly file: FileHandle;
-  /** Rejects unless so many bytes can be written to it. */
-  requireRoom(bytes: number): Promise<void>;
+export function saveMoment(request: MomentRequest, path: string, task: Task): Promise<SavedMoment> {
+  return writeUserFile(
+    path,
+    'replace',
+    (file) => writeMoment(request, file, task),
+    describeTemporary('the snapshot'),
+  );
 }
 
 /** Does the same with an open file. @throws also the errors of the file system */
-export async function writeMoment(request: MomentRequest, target: Target, task: Task): Promise<SavedMoment> {
-  const directory = await mkdtemp(join(tmpdir(), 'etcdscope-moment-'));
+export async function writeMoment(
+  request: MomentRequest,
+  file: GuardedFile,
+  task: Task,
+): Promise<SavedMoment> {
+  const temporary = await guardTemporary('the replayed data');
+  const directory = await makeTemporaryData();
+  const dismiss = removeAfterKill(directory);
   try {
-    return await fillSnapshot(request, { ...target, directory }, task);
+    return await fillSnapshot(request, { file, directory, temporary }, task);
   } finally {
-    await rm(directory, { recursive: true, force: true });
+    await removeTemporaryData(directory);
+    dismiss();
   }
 }
 
-interface Places extends Target {
+interface Places {
+  readonly file: GuardedFile;
+  readonly temporary: WriteGuard;
   /** For temporary files. */
   readonly directory: string;
 }
@@ -131,10 +127,10 @@ const createWitness = ({ kv }: EtcdClient, signal: AbortSignal): Witness => ({
 function createSources(
   request: MomentRequest,
   log: CommittedLog | undefined,
-  { requireRoom: requireTargetRoom, directory }: Places,
+  { file, temporary, directory }: Places,
   task: Task,
 ): MomentSources {
-  const { revision, backups, client, requireRoom, fetcher } = request;
+  const { revision, backups, client, fetcher } = request;
   const { signal } = task;
   const onProgress = (step: string, share: number) => task.onProgress(`${step}: ${formatProgress(share)}`);
   const witness = client && createWitness(client, signal);
@@ -146,8 +142,7 @@ function createSources(
     temporaryDirectory: directory,
     signal,
     onProgress,
-    requireRoom: (place, bytes) =>
-      place === 'snapshot' ? requireTargetRoom(bytes) : requireRoom(tmpdir(), bytes),
+    requireRoom: async (place, bytes) => (place === 'snapshot' ? file : temporary).requireRoom(bytes),
     withBackup: (name, use) =>
       withBackup(name, { fetcher, signal }, async (backup) => {
         const copy = await unpackPrivately(backup, signal, (share) => onProgress('unpacking', share));
@@ -158,8 +153,7 @@ function createSources(
       if (client === undefined || (await witness?.range(probe)) === undefined) {
         return undefined;
       }
-      await requireRoom(tmpdir(), (await client.maintenance.status({ signal })).dbSize);
-      const copy = await fillPrivateFile((handle) =>
+      const copy = await fillPrivateFile('a copy of the present data', (handle) =>
         receiveChunks(client.maintenance.snapshot({ signal }), handle, ({ receivedBytes, remainingBytes }) =>
           onProgress('copying the present data', receivedBytes / (receivedBytes + remainingBytes)),
         ),

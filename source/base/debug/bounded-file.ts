@@ -23,6 +23,8 @@ export interface BoundedFileOptions {
   readonly bytesMax: number;
   /** Matches the first 64 bytes of a file that may be appended to. */
   readonly signature: RegExp;
+  /** Throws to refuse a write to a regular file. `fileBytes` is the size after it. */
+  readonly requireGrowth?: ((bytes: number, fileBytes: number) => void) | undefined;
 }
 
 /** Appends synchronously and without a buffer, so that a crash or a SIGKILL loses no line. */
@@ -31,12 +33,14 @@ export class BoundedFile {
   readonly isRegular: boolean;
   readonly #descriptor: number;
   readonly #bytesMax: number;
+  readonly #requireGrowth: BoundedFileOptions['requireGrowth'];
   #endsInsideLine = false;
 
   /** @throws a system error, or ExpectedError if the path holds something else, which a typo must not damage */
-  constructor(path: string, { bytesMax, signature }: BoundedFileOptions) {
+  constructor(path: string, { bytesMax, signature, requireGrowth }: BoundedFileOptions) {
     this.#descriptor = openSync(path, openFlags, ownerOnly);
     this.#bytesMax = bytesMax;
+    this.#requireGrowth = requireGrowth;
     try {
       const stats = fstatSync(this.#descriptor);
       this.isRegular = stats.isFile();
@@ -60,6 +64,9 @@ export class BoundedFile {
   /** Appends whole lines in one write. @throws a system error, as for a full disk */
   append(lines: string): void {
     const bytes = Buffer.from(this.#endsInsideLine ? `\n${lines}` : lines);
+    if (this.isRegular) {
+      this.#requireGrowth?.(bytes.length, fstatSync(this.#descriptor).size + bytes.length);
+    }
     for (let written = 0; written < bytes.length; ) {
       written += writeSync(this.#descriptor, bytes, written);
       this.#endsInsideLine = written < bytes.length;

@@ -3,7 +3,7 @@
 import { maskUrls } from '../text/mask-secrets.js';
 import { safeText } from '../text/safe-text.js';
 import { programVersion } from '../version.js';
-import { BoundedFile } from './bounded-file.js';
+import { BoundedFile, type BoundedFileOptions } from './bounded-file.js';
 import type { DebugFields, DebugLog } from './debug-log.js';
 import { traceError } from './error-trace.js';
 
@@ -18,9 +18,9 @@ export class FileLog implements DebugLog {
   #lostCount = 0;
 
   /** Opens the file and writes the first line. @throws if either fails */
-  constructor(path: string, bytesMax = defaultBytesMax) {
+  constructor(path: string, { bytesMax = defaultBytesMax, requireGrowth }: Partial<BoundedFileOptions> = {}) {
     this.path = path;
-    this.#file = new BoundedFile(path, { bytesMax, signature });
+    this.#file = new BoundedFile(path, { bytesMax, signature, requireGrowth });
     this.#file.append(formatLine('start', describeProgram()));
   }
 

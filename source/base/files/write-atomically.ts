@@ -6,7 +6,8 @@ import { loadCrypto } from '../lazy-builtins.js';
 const namesNeedSync = process.platform !== 'win32';
 
 /**
- * Writes a file that only its owner can read. The file is fsynced before the rename, and its directory
+ * Writes a small file of this program, such as its settings; `writeUserFile` is for files that the user names.
+ * Only its owner can read it. The file is fsynced before the rename, and its directory
  * before this resolves. After a failure nothing is left, and an older file is unchanged.
  * @param place `replace` replaces an older file, `new` fails with EEXIST when there is one
  * @returns the result of `fill`
@@ -17,7 +18,7 @@ export async function writeFileAtomically<T>(
   place: 'new' | 'replace',
   fill: (file: FileHandle) => Promise<T>,
 ): Promise<T> {
-  const draft = `${path}.${loadCrypto().randomUUID()}.part`;
+  const draft = nameDraft(path);
   const file = await open(draft, 'wx+', 0o600);
   try {
     await removeAbandonedDrafts(path, (await file.stat()).mtimeMs);
@@ -34,11 +35,13 @@ export async function writeFileAtomically<T>(
   }
 }
 
+export const nameDraft = (path: string): string => `${path}.${loadCrypto().randomUUID()}.part`;
+
 /** A temporary file that was not modified for this long belongs to a killed process. */
 const abandonedMs = 600_000;
 
 /** Removes what killed programs have left of the same file, because a full disk would stop this one, too. */
-async function removeAbandonedDrafts(path: string, nowMs: number): Promise<void> {
+export async function removeAbandonedDrafts(path: string, nowMs: number): Promise<void> {
   const [directory, name] = [dirname(path), basename(path)];
   for (const other of await readdir(directory).catch(() => [])) {
     if (other.startsWith(`${name}.`) && /^\.[0-9a-f-]{36}\.part$/u.test(other.slice(name.length))) {
@@ -48,12 +51,6 @@ async function removeAbandonedDrafts(path: string, nowMs: number): Promise<void>
       }
     }
   }
-}
-
-/** Renames an fsynced file within its directory, and fsyncs the directory. Replaces an older file. */
-export async function renameDurably(path: string, newPath: string): Promise<void> {
-  await rename(path, newPath);
-  await syncDirectory(dirname(newPath));
 }
 
 export async function syncDirectory(path: string): Promise<void> {

@@ -6,7 +6,6 @@ import { createHistoryOpener } from '../shared/history/opener.js';
 import { createKeyringOpener } from '../shared/keyring.js';
 import { findPastMoment, type PastMoment } from '../shared/moment-flags.js';
 import { CommandPast } from '../shared/past.js';
-import { requireSpace } from '../snapshot/require-space.js';
 import type { MemberConnection } from './stopped-member.js';
 
 /** Lets a rescue look up the moment of `--at` or `--rev` in the stopped member's data. */
@@ -34,5 +33,5 @@ export function chooseMoment(
       await openHistory.close?.();
     }
   };
-  return { find, requireRoom: (directory, bytes) => requireSpace('snapshot', directory, bytes, io) };
+  return { find };
 }

@@ -1,3 +1,4 @@
+import { guardPath } from '../../etcd/files/write-guard.js';
 import { formatList } from '../../triage/etcd/responding-members.js';
 import { findExisting, listReportPaths, type ReportFiles } from '../../triage/report/save-report.js';
 import { requireYes } from '../shared/ask-line.js';
@@ -16,6 +17,7 @@ export async function chooseReportFiles(
     throw new UsageError('--report needs the name of a file');
   }
   const paths = listReportPaths(name);
+  await Promise.all(paths.map((path) => guardPath(path)));
   const existing = await findExisting(paths);
   if (existing.length === 0 || isAgreed) {
     return { paths, isReplacing: isAgreed };

@@ -2,7 +2,11 @@ import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { hexId } from '../../base/text/quantities.js';
-import { type RestoreTarget, restoreSnapshot } from '../../etcd/snapshots/restore-snapshot.js';
+import {
+  type RestoreTarget,
+  removeKilledRestore,
+  restoreSnapshot,
+} from '../../etcd/snapshots/restore-snapshot.js';
 import { type SnapshotFile, sha256 } from '../../etcd/snapshots/snapshot-file.js';
 import type { Call } from '../etcdctl/command-line/command-table.js';
 import type { Flags } from '../etcdctl/command-line/flags.js';
@@ -26,10 +30,11 @@ export async function runRestore(call: Call): Promise<void> {
   }
   const target = parseTarget(flags);
   const { dataDirectory, walDirectory } = target;
+  const isRerun = await removeKilledRestore(target);
   if ((await readdir(dataDirectory).catch(() => [])).some((name) => name !== 'lost+found')) {
     throw fail(`data-dir ${quote(dataDirectory)} not empty or could not be read`);
   }
-  if (walDirectory !== undefined && existsSync(walDirectory)) {
+  if (walDirectory !== undefined && existsSync(walDirectory) && !isRerun) {
     throw fail(`wal-dir ${quote(walDirectory)} exists`);
   }
   const places = {

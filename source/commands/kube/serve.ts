@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { readBoundedFileSync, smallFileBytesMax } from '../../../node-core/ports/bounded-read.js';
 import { errorCode } from '../../base/files/error-code.js';
-import { writeFileAtomically } from '../../base/files/write-atomically.js';
 import { safeText } from '../../base/text/safe-text.js';
+import { writeUserText } from '../../etcd/files/user-file.js';
 import type { GapTally } from '../../keyspace/history/log/gap-tally.js';
 import { readGaps } from '../../keyspace/history/log/read-gaps.js';
 import { describeValue } from '../../kubernetes/codec/describe.js';
@@ -51,8 +51,10 @@ export async function runServe(invocation: Invocation, operands: readonly string
       port,
     );
     const file = typeof wanted === 'string' ? path.resolve(wanted) : temporaryFile(api.url);
+    let isWritten = false;
     try {
-      await writeFileAtomically(file, 'replace', (handle) => handle.writeFile(api.kubeconfig));
+      await writeUserText(file, 'replace', [api.kubeconfig]);
+      isWritten = true;
       await write(io.stdout, `export KUBECONFIG=${file}\n`);
       await write(
         io.stderr,
@@ -72,7 +74,9 @@ export async function runServe(invocation: Invocation, operands: readonly string
       });
     } finally {
       await api.close();
-      await rm(file, { force: true });
+      if (isWritten) {
+        await rm(file, { force: true });
+      }
     }
     return 0;
   });

@@ -71,7 +71,10 @@ async function runOpen(invocation: Invocation): Promise<number> {
 async function serveForParent(path: string, socket: string, io: CommandIo): Promise<number> {
   const { unpackInto } = await import('../../etcd/snapshots/unpack.js');
   const { serveOffline } = await import('../../../node-core/offline/open/serve.js');
+  const { guardDisk } = await import('../../etcd/files/guarded-file.js');
+  const { guardTemporary } = await import('../../etcd/files/write-guard.js');
   const name = io.env[nameVariable] ?? path;
+  const loadGuard = () => guardTemporary(`a copy of ${name}`);
   // The readers of damaged files know only the path of a copy.
   const rename = (_: string, value: unknown) =>
     typeof value === 'string' && name !== path ? value.replaceAll(path, () => name) : value;
@@ -112,6 +115,8 @@ async function serveForParent(path: string, socket: string, io: CommandIo): Prom
         onProgress: createProgress('reading'),
         log,
         unpack: fetchBase,
+        disk: guardDisk(loadGuard),
+        loadGrowthCheck: async () => (await loadGuard()).requireGrowth,
         signal: stop.signal,
       },
       (contents, readChecksum) => {

@@ -24,8 +24,6 @@ export function fetcherOf({
         flags === undefined
           ? 'decrypt it first with age --decrypt, or use etcdscope snapshot with --identity FILE'
           : undefined,
-      findShortage: async (directory, bytes) =>
-        (await import('./disk-shortage.js')).findDiskShortage(directory, bytes, io),
       announce: (line) => new ProgressLine(io).announce(line),
       withProgress: (work) => withProgress(io, work),
     });

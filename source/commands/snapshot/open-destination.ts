@@ -1,16 +1,11 @@
-import { tmpdir } from 'node:os';
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
-import { readFreeSpace } from '../../base/files/free-space.js';
 import { boundTransferHeap } from '../../base/heap-bounds.js';
-import { byteSize } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { Destination } from '../../etcd/destination/destination.js';
 import { DirectoryDestination } from '../../etcd/destination/directory.js';
 import { isS3Url, toDirectoryPrefix } from '../../etcd/s3/location.js';
 import { readRecipients } from '../../etcd/snapshots/age.js';
 import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
-import { type CommandIo, type Invocation, UsageError } from '../shared/command.js';
-import { requireSpace } from './require-space.js';
+import { type Invocation, UsageError } from '../shared/command.js';
 
 /** Opens a directory or an S3 prefix, with the keys of `--encrypt-to`. It fails if a key or the bucket is wrong. */
 export async function openDestination(
@@ -39,29 +34,7 @@ export async function openDestination(
   if (/(?:^|\/)\.{0,2}\//u.test(toDirectoryPrefix(key))) {
     throw new UsageError(`${safeText(directory)} has //, ./ or ../ in its path: write it without`);
   }
-  const requireRoom = (bytes: number): Promise<void> =>
-    requireSpace('backup', tmpdir(), bytes, io).catch((cause: unknown) => {
-      throw new ExpectedError(
-        `${safeText(tmpdir())} has no room to read one of ${byteSize(bytes)}; set TMPDIR to a larger disk.`,
-        { cause },
-      );
-    });
-  const destination = new PrefixDestination(bucket, toDirectoryPrefix(key), { ...options, requireRoom });
+  const destination = new PrefixDestination(bucket, toDirectoryPrefix(key), options);
   await destination.probe();
   return destination;
-}
-
-/** Refuses a snapshot that does not fit on its way. Two copies on one disk need room for both. @throws ArchiveError */
-export async function requireDestinationSpace(
-  noun: 'backup' | 'snapshot',
-  { localDirectories }: Destination,
-  bytes: number,
-  io: CommandIo,
-): Promise<void> {
-  const devices: unknown[] = [];
-  for (const directory of localDirectories) {
-    const device = (await readFreeSpace(directory).catch(() => undefined))?.device;
-    devices.push(device);
-    await requireSpace(noun, directory, bytes * devices.filter((each) => each === device).length, io);
-  }
 }

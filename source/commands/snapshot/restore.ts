@@ -6,6 +6,7 @@ import { isS3Url } from '../../etcd/s3/location.js';
 import {
   type Restored,
   type RestoreTarget,
+  removeKilledRestore,
   requireFreeTarget,
   restoreSnapshot,
 } from '../../etcd/snapshots/restore-snapshot.js';
@@ -34,6 +35,7 @@ export async function runRestore(invocation: Invocation, path: string): Promise<
     walDirectory: parseTextFlag(flags, 'wal-dir'),
     skipsHashCheck: flags.has('skip-hash-check'),
   };
+  await removeKilledRestore(given);
   if (isS3Url(path)) {
     // No download is spent on a restore that cannot begin.
     await requireFreeTarget(given).catch((error: unknown) => Promise.reject(toReadableError(error, path)));

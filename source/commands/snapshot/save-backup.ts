@@ -22,7 +22,7 @@ import { StoreMemory } from '../../triage/host/stores/store-memory.js';
 import { type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { withProgress } from '../shared/progress.js';
-import { openDestination, requireDestinationSpace } from './open-destination.js';
+import { openDestination } from './open-destination.js';
 import { printSaved } from './print-saved.js';
 import { receiveDraft } from './receive-draft.js';
 
@@ -84,7 +84,7 @@ async function saveAndPrune(saving: Saving, keep: Keep | undefined): Promise<Out
   const { member, status } = source.responding;
   const isOwn = (name: string): boolean => parseBackupName(name)?.clusterId === status.clusterId;
   const leftovers = await destination.removeAbandoned(io.now(), isOwn);
-  await requireDestinationSpace('backup', destination, status.dbSize, io);
+  await destination.requireRoom(status.dbSize);
   const saved = await saveChecked(saving, source);
   const doubts = [source.doubt, saved.doubt].filter((doubt) => doubt !== undefined);
   const pruning = await pruneBackups(destination, saved, doubts.length === 0 ? keep : undefined, task);

@@ -25,9 +25,7 @@ import { linesText, write } from '../shared/output/write.js';
 import { ProgressLine } from '../shared/progress.js';
 import { backupsFlag } from '../shared/salvage-flags.js';
 import { parseTextFlag } from '../shared/text-flag.js';
-import { requireDestinationSpace } from './open-destination.js';
 import { printSaved } from './print-saved.js';
-import { requireSpace } from './require-space.js';
 import { openSaveTarget, type SaveTarget } from './save-target.js';
 
 /** `snapshot save FILE --at TIME`: saves the data that the cluster had then. */
@@ -66,16 +64,14 @@ export async function runSavePast(invocation: Invocation, path: string, wanted: 
       fetcher: ports.fetcher,
       client: target.file?.salvage === undefined ? client : undefined,
       salvage: target.file?.salvage,
-      requireRoom: (directory: string, bytes: number) => requireSpace('snapshot', directory, bytes, io),
     };
-    const requireRoom = (bytes: number) => requireDestinationSpace('snapshot', output.destination, bytes, io);
     const {
       draft: saved,
       bytes,
       doubt,
       problems,
     } = await output
-      .save(async (file) => ({ ...(await writeMoment(request, { file, requireRoom }, task)), revision }))
+      .save(async (file) => ({ ...(await writeMoment(request, file, task)), revision }))
       .finally(() => progress.end());
     const { keys, origin, isCompared } = saved;
     return printSaved(invocation, problems, {

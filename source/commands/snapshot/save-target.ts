@@ -1,9 +1,9 @@
 /** The FILE of `snapshot save FILE`, which may be an S3 URL. */
 
-import type { FileHandle } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { safeText } from '../../base/text/safe-text.js';
 import type { Destination, Draft, Stored } from '../../etcd/destination/destination.js';
+import type { GuardedFile } from '../../etcd/files/guarded-file.js';
 import { formatS3Url, isS3Url, parseS3Url } from '../../etcd/s3/location.js';
 import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
 import { type Invocation, UsageError } from '../shared/command.js';
@@ -14,7 +14,7 @@ export interface SaveTarget {
   readonly name: string;
   /** Stores the draft, after it has removed the parts of killed uploads to the same key. */
   save<T extends Draft>(
-    fill: (file: FileHandle) => Promise<T>,
+    fill: (file: GuardedFile) => Promise<T>,
   ): Promise<Stored<T> & { readonly problems: readonly string[] }>;
 }
 

@@ -1,10 +1,11 @@
 import { link } from 'node:fs/promises';
-import { basename, dirname, resolve } from 'node:path';
+import { basename } from 'node:path';
 import { errorCode } from '../../base/files/error-code.js';
 import { byteSize, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { readLabel } from '../../etcd/destination/directory.js';
+import { guardPath } from '../../etcd/files/write-guard.js';
 import { isS3Url } from '../../etcd/s3/location.js';
 import { ArchiveError } from '../../etcd/snapshots/errors.js';
 import { inspectFile } from '../../etcd/snapshots/listed-file.js';
@@ -16,10 +17,8 @@ import { parseMomentFlags } from '../shared/moment-flags.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
 import { ProgressLine, withProgress } from '../shared/progress.js';
-import { requireDestinationSpace } from './open-destination.js';
 import { printSaved } from './print-saved.js';
 import { receiveDraft } from './receive-draft.js';
-import { requireSpace } from './require-space.js';
 import { openSaveTarget, type SaveTarget } from './save-target.js';
 
 /** `snapshot save FILE`: saves a snapshot of the first endpoint that responds. */
@@ -44,7 +43,7 @@ async function saveVerified(invocation: Invocation, path: string): Promise<numbe
     const target = await openSaveTarget(path, invocation, task);
     return withClient({ ...invocation, checksWholeLog: true, canReadFile: true }, async (client) => {
       const { header, dbSize } = await client.maintenance.status({ signal: io.signal });
-      await requireDestinationSpace('snapshot', target.destination, dbSize, io);
+      await target.destination.requireRoom(dbSize);
       if (isS3Url(path)) {
         await protectOlderObject(path, target, header?.revision ?? 0);
       } else {
@@ -83,7 +82,7 @@ async function protectOlderObject(
 
 async function saveToFile(client: EtcdClient, path: string, { io, flags }: Invocation): Promise<number> {
   const { header, dbSize } = await client.maintenance.status({ signal: io.signal });
-  await requireSpace('snapshot', dirname(resolve(path)), dbSize, io);
+  (await guardPath(path)).requireRoom(dbSize);
   await write(io.stderr, await protectOlderFile(path, header?.revision ?? 0));
   const progress = new ProgressLine(io);
   const source = new Source();
@@ -106,17 +105,12 @@ async function saveToFile(client: EtcdClient, path: string, { io, flags }: Invoc
 }
 
 /**
- * The file is replaced, as etcdctl does it. But a member's database is not, and a snapshot with a later revision than the
+ * The file is replaced, as etcdctl does it. But a snapshot with a later revision than the
  * cluster keeps a second name, because it has data that the cluster lacks.
  * @returns a line for the operator, or nothing
  */
 async function protectOlderFile(path: string, revision: number): Promise<string> {
   const older = await inspectFile(path, basename(path));
-  if (older !== undefined && basename(path) === 'db' && basename(dirname(resolve(path))) === 'snap') {
-    throw new ArchiveError(
-      `${safeText(path)} is the database of a member, so nothing was saved: name another file.`,
-    );
-  }
   const olderRevision =
     (older?.kind === 'snapshot' ? older : older && (await readLabel(path)))?.revision ?? 0;
   if (olderRevision <= revision) {

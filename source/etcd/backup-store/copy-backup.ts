@@ -1,19 +1,19 @@
 /** Downloads, decrypts and unpacks a backup into a private file. */
 
 import { createReadStream } from 'node:fs';
-import { type FileHandle, stat } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { stat } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
-import { fillPrivateFile, type PrivateFile } from '../../base/files/private-file.js';
-import { writeChunks } from '../../base/files/write-chunks.js';
 import { boundTransferHeap } from '../../base/heap-bounds.js';
 import { byteSize, formatProgress } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
+import type { GuardedFile } from '../files/guarded-file.js';
+import { fillPrivateFile, type PrivateFile } from '../files/private-file.js';
+import { writeChunks } from '../files/write-chunks.js';
+import { guardTemporary } from '../files/write-guard.js';
 import { isS3Url } from '../s3/location.js';
 import { ageBeginningBytes, decryptChunks, isAgeFile } from '../snapshots/age.js';
 import { beginningBytes, findPacker } from '../snapshots/compression.js';
 import { ArchiveError, EncryptedError } from '../snapshots/errors.js';
-import { isFileSystemError, reasonOf } from '../snapshots/snapshot-file.js';
 import { unpackPrivately } from '../snapshots/unpack.js';
 import { readPadded } from '../snapshots/unpacker.js';
 import { downloadObject } from './download.js';
@@ -26,7 +26,7 @@ interface Source {
   readonly isEncrypted: boolean;
   read(): AsyncIterable<Uint8Array>;
   /** A faster way than `read`. `onBytes` gets the number of bytes so far. */
-  copyTo?(target: FileHandle, onBytes: (bytes: number) => void): Promise<void>;
+  copyTo?(target: GuardedFile, onBytes: (bytes: number) => void): Promise<void>;
 }
 
 /**
@@ -53,13 +53,7 @@ export async function copyBackup(
     throw new EncryptedError(safeText(name), ports.identityAdvice);
   }
   boundTransferHeap();
-  const verb = isS3Url(name) ? 'downloaded' : 'decrypted';
-  const refuse = (reason: string): ArchiveError =>
-    new ArchiveError(safeText(`${name} cannot be ${verb}: ${reason}; set TMPDIR to another directory.`));
-  const shortage = await ports.findShortage(tmpdir(), source.bytes);
-  if (shortage !== undefined) {
-    throw refuse(`${tmpdir()} ${shortage}`);
-  }
+  (await guardTemporary(`a copy of ${name}`)).requireRoom(source.bytes);
   if (isS3Url(name)) {
     ports.announce(safeText(`downloading ${name}, ${byteSize(source.bytes)}, to a temporary file`));
   }
@@ -74,7 +68,7 @@ export async function copyBackup(
     return { name, path, close, wasEncrypted: source.isEncrypted };
   } catch (error) {
     ports.signal.throwIfAborted();
-    throw isFileSystemError(error) ? refuse(`${tmpdir()} cannot be written, as ${reasonOf(error)}`) : error;
+    throw error;
   }
 }
 
@@ -115,7 +109,7 @@ async function writeCopy(
 ): Promise<PrivateFile> {
   const onBytes = (bytes: number) =>
     onProgress(isS3Url(name) ? 'downloading' : 'decrypting', bytes / source.bytes);
-  const copy = await fillPrivateFile((target) =>
+  const copy = await fillPrivateFile(`a copy of ${name}`, (target) =>
     source.isEncrypted || source.copyTo === undefined
       ? writeChunks(decryptChunks(countBytes(source.read(), onBytes), identities, name), target)
       : source.copyTo(target, onBytes),

@@ -1,5 +1,5 @@
-import type { FileHandle } from 'node:fs/promises';
-import { writeChunks } from '../../base/files/write-chunks.js';
+import type { GuardedFile } from '../files/guarded-file.js';
+import { writeChunks } from '../files/write-chunks.js';
 import type { Bucket, ListedObject } from '../s3/bucket.js';
 
 /** One connection to S3 carries less than 100 MB/s, so ranges are read side by side. */
@@ -14,7 +14,7 @@ const rangeBytes = 64 << 20;
 export async function downloadObject(
   bucket: Bucket,
   object: ListedObject,
-  target: FileHandle,
+  target: GuardedFile,
   onProgress: (bytes: number) => void = () => undefined,
 ): Promise<void> {
   const errors: unknown[] = [];

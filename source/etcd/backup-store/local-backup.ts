@@ -33,8 +33,6 @@ export interface FetchPorts {
   readonly identity: string | undefined;
   /** Says what to do about an encrypted backup, in a command that takes no identity. */
   readonly identityAdvice?: string | undefined;
-  /** Says why so many bytes must not be written into a directory, to follow its name. */
-  findShortage(directory: string, bytes: number): Promise<string | undefined>;
   /** Shows a line of safe text to the operator. */
   announce(line: string): void;
   withProgress<T>(work: (task: Pick<Task, 'onProgress'>) => Promise<T>): Promise<T>;

@@ -1,9 +1,7 @@
 /** Turns Gardener's full snapshot and its deltas into a private file, and says what it has. */
 
-import { tmpdir } from 'node:os';
 import { CorruptDatabaseError } from '../../../node-core/formats/bbolt/errors.js';
 import { shellWord } from '../../../node-core/ports/shell-word.js';
-import { createPrivateFile, type PrivateFile } from '../../base/files/private-file.js';
 import { boundHeap } from '../../base/heap-bounds.js';
 import {
   calendarDay,
@@ -14,12 +12,13 @@ import {
   formatProgress,
 } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
+import { createPrivateFile, explainTemporaryFailure, type PrivateFile } from '../files/private-file.js';
 import { isS3Url } from '../s3/location.js';
-import { ArchiveError, DamagedFileError, DamagedPackingError } from '../snapshots/errors.js';
+import { DamagedFileError, DamagedPackingError } from '../snapshots/errors.js';
 import { type FoundChain, findChain } from '../snapshots/gardener/find-chain.js';
 import { type Merged, mergeChain, newLeaseSeconds } from '../snapshots/gardener/merge-chain.js';
 import { createBucketStore, localStore, type PartStore } from '../snapshots/gardener/stores.js';
-import { isFileSystemError, reasonOf, type SnapshotFile, sha256 } from '../snapshots/snapshot-file.js';
+import { type SnapshotFile, sha256 } from '../snapshots/snapshot-file.js';
 import { openUnpacked } from '../snapshots/unpack.js';
 import { copyBackup } from './copy-backup.js';
 import { type CopyPorts, describeWait, type LocalBackup } from './local-backup.js';
@@ -39,9 +38,7 @@ export async function mergeBackup(name: string, ports: CopyPorts): Promise<Local
   }
   const { file, merged, hasHash } = await writeMerged(chain, ports).catch((error: unknown) => {
     ports.signal.throwIfAborted();
-    throw isFileSystemError(error)
-      ? refuseDirectory(name, `cannot be written, as ${reasonOf(error)}`)
-      : error;
+    throw explainTemporaryFailure(error, `the merged snapshot of ${name}`);
   });
   const flaw = findFlaw(chain, merged);
   if (flaw !== undefined && ports.needsWhole) {
@@ -70,11 +67,6 @@ async function openPartStore(name: string, { environment, signal }: CopyPorts): 
   return createBucketStore((await openStore(name, { environment, signal })).bucket);
 }
 
-const refuseDirectory = (name: string, reason: string): ArchiveError =>
-  new ArchiveError(
-    safeText(`${name} cannot be merged: ${tmpdir()} ${reason}; set TMPDIR to a directory with more room.`),
-  );
-
 async function writeMerged(
   chain: FoundChain,
   ports: CopyPorts,
@@ -83,19 +75,13 @@ async function writeMerged(
   const full = await openFull(chain, ports);
   let file: PrivateFile | undefined;
   try {
-    const shortage = await ports.findShortage(
-      tmpdir(),
-      chain.deltas.reduce((sum, { bytes }) => sum + bytes, full.fileBytes),
-    );
-    if (shortage !== undefined) {
-      throw refuseDirectory(chain.full.path, shortage);
-    }
-    file = await createPrivateFile();
-    const { handle } = file;
+    const target = await createPrivateFile(`the merged snapshot of ${chain.full.path}`);
+    file = target;
+    target.requireRoom(chain.deltas.reduce((sum, { bytes }) => sum + bytes, full.fileBytes));
     const merged = await ports.withProgress(({ onProgress }) =>
-      mergeChain(full, chain, handle, { signal: ports.signal, onProgress }),
+      mergeChain(full, chain, target, { signal: ports.signal, onProgress }),
     );
-    await handle.utimes(merged.last.savedAtMs / 1000, merged.last.savedAtMs / 1000);
+    await target.handle.utimes(merged.last.savedAtMs / 1000, merged.last.savedAtMs / 1000);
     return { file, merged, hasHash: full.hasHash };
   } catch (error) {
     await file?.close();

@@ -1,4 +1,4 @@
-import type { FileHandle } from 'node:fs/promises';
+import type { GuardedFile } from '../files/guarded-file.js';
 import type { SnapshotLabel } from '../snapshots/age.js';
 import type { Backup } from '../snapshots/keep-backups.js';
 import type { Task } from '../snapshots/restore-snapshot.js';
@@ -29,13 +29,13 @@ export interface DestinationOptions extends Task {
 export interface Destination {
   /** An absolute path or a URL. */
   readonly location: string;
-  /** The directories of this host that need room for a snapshot each. */
-  readonly localDirectories: readonly string[];
+  /** Refuses a snapshot of this size that does not fit on its way, before the cluster is asked for it. */
+  requireRoom(bytes: number): Promise<void>;
   /**
    * Stores what `fill` writes into an empty, private file. Nothing is left after a failure.
    * @param name its name, unless the draft has one
    */
-  save<T extends Draft>(name: string, fill: (file: FileHandle) => Promise<T>): Promise<Stored<T>>;
+  save<T extends Draft>(name: string, fill: (file: GuardedFile) => Promise<T>): Promise<Stored<T>>;
   /** Returns undefined if the name is free, and no label unless this program has stored one. */
   find(name: string): Promise<{ readonly label: SnapshotLabel | undefined } | undefined>;
   /**

@@ -1,10 +1,12 @@
-import { type FileHandle, lstat, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { lstat, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { errorCode } from '../../base/files/error-code.js';
-import { renameDurably, writeFileAtomically } from '../../base/files/write-atomically.js';
-import { writeChunks } from '../../base/files/write-chunks.js';
 import { safeText } from '../../base/text/safe-text.js';
+import type { GuardedFile } from '../files/guarded-file.js';
+import { withPrivateFile } from '../files/private-file.js';
+import { writeUserFile } from '../files/user-file.js';
+import { writeChunks } from '../files/write-chunks.js';
+import { type GuardOptions, guardPath, guardTemporary } from '../files/write-guard.js';
 import { findLabel, type SnapshotLabel } from '../snapshots/age.js';
 import { ArchiveError } from '../snapshots/errors.js';
 import { type Backup, listBackups, removeAbandonedDrafts } from '../snapshots/keep-backups.js';
@@ -19,47 +21,51 @@ import {
   readChunks,
   reportBytes,
   surveyKeys,
-  withPrivateFile,
 } from './draft.js';
 
 /** A directory of this host. With recipients, no plaintext is ever in it. */
 export class DirectoryDestination implements Destination {
   readonly location: string;
-  readonly localDirectories: readonly string[];
   readonly #directory: string;
   readonly #options: DestinationOptions;
 
   constructor(directory: string, options: DestinationOptions) {
     this.location = resolve(directory);
-    this.localDirectories = options.recipients.length === 0 ? [directory] : [directory, tmpdir()];
     this.#directory = directory;
     this.#options = options;
   }
 
-  async save<T extends Draft>(name: string, fill: (file: FileHandle) => Promise<T>): Promise<Stored<T>> {
-    const first = join(this.#directory, name);
-    try {
-      const { draft, bytes } = await writeFileAtomically(first, 'replace', (file) => this.#write(file, fill));
-      const path = join(this.#directory, draft.name ?? name);
-      if (path !== first) {
-        await renameDurably(first, path).finally(() => rm(first, { force: true }));
-      }
-      return { draft, path, bytes };
-    } catch (error) {
-      throw isFileSystemError(error)
-        ? new ArchiveError(`${safeText(first)} cannot be written: ${reasonOf(error)}.`)
-        : error;
+  async requireRoom(bytes: number): Promise<void> {
+    (await guardPath(this.#directory, this.#wording)).requireRoom(bytes);
+    if (this.#options.recipients.length > 0) {
+      (await guardTemporary('the snapshot')).requireRoom(bytes);
     }
   }
 
-  async #write<T extends Draft>(target: FileHandle, fill: (file: FileHandle) => Promise<T>) {
+  get #wording(): GuardOptions {
+    return { subject: `a snapshot in ${this.location}`, advice: 'name another directory' };
+  }
+
+  async save<T extends Draft>(name: string, fill: (file: GuardedFile) => Promise<T>): Promise<Stored<T>> {
+    const choosePath = ({ draft }: { readonly draft: T }) => join(this.#directory, draft.name ?? name);
+    const written = await writeUserFile(
+      join(this.#directory, name),
+      'replace',
+      (file) => this.#write(file, fill),
+      { ...this.#wording, choosePath },
+    );
+    return { ...written, path: choosePath(written) };
+  }
+
+  async #write<T extends Draft>(target: GuardedFile, fill: (file: GuardedFile) => Promise<T>) {
     const options = this.#options;
     if (options.recipients.length === 0) {
       const draft = await fill(target);
       return { draft, bytes: draft.bytes };
     }
-    return withPrivateFile(async (file) => {
+    return withPrivateFile('the snapshot', async (file) => {
       const draft = await fill(file);
+      target.requireRoom(draft.bytes);
       const written = await digestChunks(
         encodeDraft(file, draft, options),
         reportBytes(options, 'encrypting', draft.bytes),

@@ -1,40 +1,30 @@
 /** The way of a snapshot from a private file to a destination. */
 
 import { createHash } from 'node:crypto';
-import type { FileHandle } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { hasMomentMark, momentMarkEnd } from '../../../node-core/formats/schema/moment-mark.js';
-import { createPrivateFile } from '../../base/files/private-file.js';
 import { sweepBuffers } from '../../base/heap-bounds.js';
 import { byteSize } from '../../base/text/quantities.js';
-import { safeText } from '../../base/text/safe-text.js';
+import type { GuardedFile } from '../files/guarded-file.js';
 import { encryptChunks, findLabel, isAgeFile } from '../snapshots/age.js';
-import { ArchiveError } from '../snapshots/errors.js';
 import type { KeyCount } from '../snapshots/retention.js';
-import { isFileSystemError, reasonOf, type SnapshotFile } from '../snapshots/snapshot-file.js';
+import type { SnapshotFile } from '../snapshots/snapshot-file.js';
 import { surveySnapshot } from '../snapshots/survey-snapshot.js';
 import type { DestinationOptions, Draft } from './destination.js';
 
 const chunkBytes = 1 << 20;
 
-/** Gives `use` a file in `$TMPDIR` that goes however the process ends. @throws ArchiveError, and the errors of `use` */
-export async function withPrivateFile<T>(use: (file: FileHandle) => Promise<T>): Promise<T> {
-  try {
-    const file = await createPrivateFile();
-    return await use(file.handle).finally(() => file.close());
-  } catch (error) {
-    throw isFileSystemError(error)
-      ? new ArchiveError(
-          `${safeText(tmpdir())} cannot take the snapshot: ${reasonOf(error)}; set TMPDIR to another directory.`,
-        )
-      : error;
-  }
-}
-
-export async function* readChunks(file: FileHandle, signal: AbortSignal): AsyncGenerator<Uint8Array, void> {
+export async function* readChunks(
+  file: Pick<GuardedFile, 'handle'>,
+  signal: AbortSignal,
+): AsyncGenerator<Uint8Array, void> {
   for (let offset = 0; ; ) {
     signal.throwIfAborted();
-    const { buffer, bytesRead } = await file.read(Buffer.allocUnsafeSlow(chunkBytes), 0, chunkBytes, offset);
+    const { buffer, bytesRead } = await file.handle.read(
+      Buffer.allocUnsafeSlow(chunkBytes),
+      0,
+      chunkBytes,
+      offset,
+    );
     if (bytesRead === 0) {
       return;
     }
@@ -44,9 +34,9 @@ export async function* readChunks(file: FileHandle, signal: AbortSignal): AsyncG
 }
 
 /** Returns the bytes to store: those of the draft, encrypted if there are recipients. */
-export async function* encodeDraft(file: FileHandle, draft: Draft, options: DestinationOptions): Chunks {
+export async function* encodeDraft(file: GuardedFile, draft: Draft, options: DestinationOptions): Chunks {
   const chunks = readChunks(file, options.signal);
-  const { buffer } = await file.read(Buffer.alloc(momentMarkEnd), 0, momentMarkEnd, 0);
+  const { buffer } = await file.handle.read(Buffer.alloc(momentMarkEnd), 0, momentMarkEnd, 0);
   const label = hasMomentMark(buffer) ? { ...draft, isPastMoment: true as const } : draft;
   yield* options.recipients.length === 0 ? chunks : encryptChunks(chunks, options.recipients, label);
 }

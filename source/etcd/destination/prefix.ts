@@ -1,9 +1,10 @@
-import type { FileHandle } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { buffer } from 'node:stream/consumers';
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import { downloadObject } from '../backup-store/download.js';
+import type { GuardedFile } from '../files/guarded-file.js';
+import { withPrivateFile } from '../files/private-file.js';
+import { guardTemporary } from '../files/write-guard.js';
 import type { Bucket, StoredObject } from '../s3/bucket.js';
 import { formatS3Url } from '../s3/location.js';
 import { S3Error } from '../s3/s3-error.js';
@@ -14,16 +15,11 @@ import { abandonedMs, type Backup } from '../snapshots/keep-backups.js';
 import type { KeyCount } from '../snapshots/retention.js';
 import { createSnapshotFile } from '../snapshots/snapshot-file.js';
 import type { Destination, DestinationOptions, Draft, Stored } from './destination.js';
-import { encodeDraft, findEncryptedCount, reportBytes, surveyKeys, withPrivateFile } from './draft.js';
+import { encodeDraft, findEncryptedCount, reportBytes, surveyKeys } from './draft.js';
 import { checkObject, uploadObject } from './upload.js';
 
 const keysField = 'etcdscope-keys';
 const revisionField = 'etcdscope-revision';
-
-export interface PrefixOptions extends DestinationOptions {
-  /** Rejects unless an older backup of this size can be downloaded into `$TMPDIR`. */
-  requireRoom(bytes: number): Promise<void>;
-}
 
 /** The credentials are valid, but lack a right. They may still be good for an upload. */
 const isDenied = (error: unknown): boolean => error instanceof S3Error && error.code === 'AccessDenied';
@@ -38,13 +34,12 @@ const unlessDenied = (error: unknown): undefined => {
 /** The objects directly under a prefix of a bucket. */
 export class PrefixDestination implements Destination {
   readonly location: string;
-  readonly localDirectories = [tmpdir()];
   readonly #bucket: Bucket;
   readonly #prefix: string;
-  readonly #options: PrefixOptions;
+  readonly #options: DestinationOptions;
 
   /** @param prefix empty, or ending with a slash */
-  constructor(bucket: Bucket, prefix: string, options: PrefixOptions) {
+  constructor(bucket: Bucket, prefix: string, options: DestinationOptions) {
     this.location = formatS3Url({ bucket: bucket.name, key: prefix });
     this.#bucket = bucket;
     this.#prefix = prefix;
@@ -64,9 +59,13 @@ export class PrefixDestination implements Destination {
     }
   }
 
-  save<T extends Draft>(name: string, fill: (file: FileHandle) => Promise<T>): Promise<Stored<T>> {
+  async requireRoom(bytes: number): Promise<void> {
+    (await guardTemporary('the snapshot')).requireRoom(bytes);
+  }
+
+  save<T extends Draft>(name: string, fill: (file: GuardedFile) => Promise<T>): Promise<Stored<T>> {
     const [bucket, options] = [this.#bucket, this.#options];
-    return withPrivateFile(async (file) => {
+    return withPrivateFile('the snapshot', async (file) => {
       const draft = await fill(file);
       const key = this.#prefix + (draft.name ?? name);
       const metadata = { [keysField]: `${draft.keys}`, [revisionField]: `${draft.revision}` };
@@ -151,15 +150,15 @@ export class PrefixDestination implements Destination {
     if (count !== undefined) {
       return count;
     }
-    await options.requireRoom(object.bytes);
-    return withPrivateFile(async (file) => {
+    return withPrivateFile(`a copy of ${path}`, async (file) => {
+      file.requireRoom(object.bytes);
       await downloadObject(
         bucket,
         object,
         file,
         reportBytes(options, 'reading an older backup,', object.bytes),
       );
-      return surveyKeys(createSnapshotFile(path, file, object.bytes), options.signal);
+      return surveyKeys(createSnapshotFile(path, file.handle, object.bytes), options.signal);
     });
   }
 

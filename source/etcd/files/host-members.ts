@@ -1,7 +1,5 @@
 import { existsSync } from 'node:fs';
-import { realpath } from 'node:fs/promises';
-import { basename, dirname, join } from 'node:path';
-import { findMember } from '../connect/discovery/discover.js';
+import { listAncestors } from '../../base/files/real-path.js';
 import { type HostFiles, machineHostFiles } from '../connect/discovery/host-files.js';
 import { findRunningMembers, locateMemberFiles, type MemberDirectories } from './running-members.js';
 
@@ -31,6 +29,8 @@ export async function findHostMembers(...realPaths: readonly string[]): Promise<
 }
 
 async function findConfigured(host: HostFiles): Promise<readonly MemberDirectories[]> {
+  // Most readers of a snapshot write no file, and should not load the discovery.
+  const { findMember } = await import('../connect/discovery/discover.js');
   const { dataDirectory, walDirectory } = (await findMember(host)) ?? {};
   if (dataDirectory === undefined || !(await host.exists(dataDirectory))) {
     return [];
@@ -38,13 +38,3 @@ async function findConfigured(host: HostFiles): Promise<readonly MemberDirectori
   const { database, wal } = locateMemberFiles(dataDirectory, walDirectory);
   return [{ database: await host.actualPath(database), wal: await host.actualPath(wal) }];
 }
-
-/** Lists an absolute path and the directories above it. */
-export const listAncestors = (path: string): readonly string[] =>
-  dirname(path) === path ? [path] : [path, ...listAncestors(dirname(path))];
-
-/** Follows the symbolic links of a path whose end may not exist yet. */
-export const resolveLinks = (path: string): Promise<string> =>
-  realpath(path).catch(async () =>
-    dirname(path) === path ? path : join(await resolveLinks(dirname(path)), basename(path)),
-  );

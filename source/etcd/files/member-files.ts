@@ -1,7 +1,7 @@
-import { readdir, stat } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { findSegments } from '../../../node-core/formats/wal/segment-name.js';
-import { listAncestors } from './host-members.js';
+import { identify, listAncestors } from '../../base/files/real-path.js';
 import type { MemberDirectories } from './running-members.js';
 
 /** Returns true for a path in a member's `member/` or WAL directory. Other files in a data directory do no harm. */
@@ -10,7 +10,6 @@ export async function isMemberFile(
   members: readonly MemberDirectories[],
 ): Promise<boolean> {
   const directories = (await Promise.all(members.map(listOwnDirectories))).flat();
-  // Inodes also match through bind mounts and the root of a container.
   const owned = new Set(await Promise.all(directories.map(identify)));
   const above = await Promise.all(listAncestors(realPath).map(identify));
   return above.some((id) => id !== undefined && owned.has(id)) || looksLikeMemberFile(realPath);
@@ -22,12 +21,6 @@ async function listOwnDirectories({ database, wal }: MemberDirectories): Promise
   const own = [database, hasWal ? wal : undefined].filter((path) => path !== undefined);
   return [...own, ...own.map((path) => dirname(path)).filter((path) => basename(path) === 'member')];
 }
-
-const identify = (path: string): Promise<string | undefined> =>
-  stat(path, { bigint: true }).then(
-    ({ dev, ino }) => `${dev}/${ino}`,
-    () => undefined,
-  );
 
 /** Recognizes the files of a member that is neither configured nor seen running. */
 async function looksLikeMemberFile(path: string): Promise<boolean> {

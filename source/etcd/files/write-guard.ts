@@ -6,8 +6,9 @@ import { freemem, tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { measureFreeSpace } from '../../base/files/free-space.js';
+import { listAncestors, resolveLinks } from '../../base/files/real-path.js';
 import { safeText } from '../../base/text/safe-text.js';
-import { findHostMembers, type HostMember, listAncestors, resolveLinks } from './host-members.js';
+import { findHostMembers, type HostMember } from './host-members.js';
 import { isMemberFile } from './member-files.js';
 import { type DiskUse, findShortage } from './reserve.js';
 
@@ -35,6 +36,8 @@ export interface GuardOptions {
   readonly subject?: string;
   /** What the operator can do besides freeing space. */
   readonly advice?: string;
+  /** True if the writer opens the path, and so writes to the target of a symbolic link. */
+  readonly followsLink?: boolean;
   /**
    * Set for the data of a member. A stopped member needs no reserve against its own repair. `in-place` also allows a
    * path among the member's files, for a caller that has made sure that the member is stopped.
@@ -59,7 +62,7 @@ export async function guardPath(path: string, options: GuardOptions = {}): Promi
     }
   }
   const isDirectory = (await stat(target).catch(() => undefined))?.isDirectory() === true;
-  const disk = await findExisting(isDirectory ? target : dirname(entry));
+  const disk = await findExisting(isDirectory || options.followsLink ? target : dirname(entry));
   const others = memberData === undefined ? members : await dropRepaired(members, target);
   const etcd = await findDiskUse(disk.stats.dev, others);
   const check = (bytes: number, fileBytes: number): void => {
@@ -76,13 +79,22 @@ export async function guardPath(path: string, options: GuardOptions = {}): Promi
 }
 
 /** @param subject names the file in messages, such as `a copy of x.db` */
+export const describeTemporary = (subject: string) => ({
+  subject: `${subject} in ${tmpdir()}`,
+  advice: 'set TMPDIR to a directory with more room',
+});
+
 export const guardTemporary = (subject: string): Promise<WriteGuard> =>
-  guardPath(tmpdir(), { subject: `${subject} in ${tmpdir()}`, advice: 'set TMPDIR to another disk' });
+  guardPath(tmpdir(), describeTemporary(subject));
 
 /** Runs the checks for a plan. @returns the refusal as a sentence of safe text, or undefined */
-export async function checkFileWrite(path: string, bytes: number): Promise<string | undefined> {
+export async function checkFileWrite(
+  path: string,
+  bytes: number,
+  options?: GuardOptions,
+): Promise<string | undefined> {
   try {
-    (await guardPath(path)).requireRoom(bytes);
+    (await guardPath(path, options)).requireRoom(bytes);
     return undefined;
   } catch (error) {
     if (error instanceof WriteError) {
@@ -98,7 +110,7 @@ async function dropRepaired(members: readonly HostMember[], path: string): Promi
   for (const member of members) {
     const { database, wal, isRunning } = member;
     const own = database === undefined ? [wal] : [wal, database, dirname(dirname(database))];
-    const resolved = await Promise.all(own.map(resolveLinks));
+    const resolved = await Promise.all(own.map((each) => resolveLinks(each)));
     if (isRunning || !listAncestors(path).some((directory) => resolved.includes(directory))) {
       others.push(member);
     }

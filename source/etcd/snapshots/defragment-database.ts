@@ -1,13 +1,18 @@
 /** Rewrites the database of a stopped member without its free pages. */
 
+import { randomUUID } from 'node:crypto';
 import { type BigIntStats, readdirSync, statSync } from 'node:fs';
-import { chmod, chown, open, readdir, realpath, rename, rm, stat } from 'node:fs/promises';
+import { chmod, chown, open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type Database, openDatabase } from '../../../node-core/formats/bbolt/reader.js';
 import { type BucketContent, writeDatabase } from '../../../node-core/formats/bbolt/writer.js';
+import { removeAfterKill } from '../../../node-core/ports/after-kill.js';
 import { FileLockedError, lockFile } from '../../../node-core/ports/file-lock.js';
 import { realDisk } from '../../../node-core/ports/real-disk.js';
+import { resolveLinks } from '../../base/files/real-path.js';
 import { formatNumber } from '../../base/text/quantities.js';
+import { guardDisk } from '../files/guarded-file.js';
+import { guardPath } from '../files/write-guard.js';
 import { ArchiveError } from './errors.js';
 import type { Task } from './restore-snapshot.js';
 import { isFileSystemError, openSnapshotFile, reasonOf } from './snapshot-file.js';
@@ -31,7 +36,7 @@ export async function defragmentDatabase(
         `${dataDirectory} has the data of etcdscope node: start it, and defragment it online`,
       );
     }
-    const path = await realpath(databasePathOf(dataDirectory));
+    const path = await resolveLinks(databasePathOf(dataDirectory));
     const lock = await lockFile(path);
     try {
       return await replaceDatabase(path, task);
@@ -50,12 +55,18 @@ export async function defragmentDatabase(
   }
 }
 
+const copyPrefix = 'db.tmp.defragment';
+
 async function replaceDatabase(path: string, task: Task) {
-  const temporary = join(dirname(path), 'db.tmp.defragment');
+  const directory = dirname(path);
+  const temporary = join(directory, `${copyPrefix}.${randomUUID()}`);
   const old = await open(path, 'r+');
+  const dismiss = removeAfterKill(temporary);
   try {
     const before = await old.stat({ bigint: true });
-    await rm(temporary, { force: true });
+    for (const name of (await readdir(directory)).filter((each) => each.startsWith(copyPrefix))) {
+      await rm(join(directory, name), { force: true });
+    }
     await (await open(temporary, 'wx', 0o600)).close();
     await chown(temporary, Number(before.uid), Number(before.gid));
     await chmod(temporary, Number(before.mode) & 0o777);
@@ -66,7 +77,7 @@ async function replaceDatabase(path: string, task: Task) {
       );
     }
     await rename(temporary, path);
-    await realDisk.syncDirectory(dirname(path));
+    await realDisk.syncDirectory(directory);
     // An etcd that waits for the lock unseen would get the unlinked file, and lose its writes. Now it fails to start.
     if ((await old.stat()).nlink === 0) {
       await old.write(Buffer.alloc(2 * pageBytes), 0, 2 * pageBytes, 0);
@@ -74,6 +85,7 @@ async function replaceDatabase(path: string, task: Task) {
     return { before: Number(before.size), after: bytes };
   } finally {
     await rm(temporary, { force: true });
+    dismiss();
     await old.close();
   }
 }
@@ -81,8 +93,13 @@ async function replaceDatabase(path: string, task: Task) {
 async function copyDatabase(from: string, to: string, task: Task) {
   task.onProgress('checking the database');
   const hash = await readHash(from, task.signal);
+  const guard = await guardPath(to, {
+    subject: `a copy of ${from}`,
+    advice: 'enlarge the disk',
+    memberData: 'in-place',
+  });
   const source = await openSnapshotFile(from);
-  const target = await realDisk.open(to, 'read-write');
+  const target = await guardDisk(() => guard).open(to, 'read-write');
   try {
     const database = await openDatabase(source.database);
     const { pageBytes } = database;

@@ -1,8 +1,12 @@
 /** Creates a data directory from a snapshot. */
 
-import { resolve } from 'node:path';
+import { resolve, sep } from 'node:path';
+import { walSegmentBytes } from '../../../node-core/formats/wal/segment-size.js';
 import type { SavedDatabase } from '../../../node-core/offline/restore/restore.js';
+import type { Disk } from '../../../node-core/ports/disk.js';
 import { byteSize, formatNumber } from '../../base/text/quantities.js';
+import { guardDisk } from '../files/guarded-file.js';
+import { guardPath } from '../files/write-guard.js';
 import type { SnapshotFile } from './snapshot-file.js';
 
 /** The member that a snapshot is restored for, and its cluster. */
@@ -23,6 +27,8 @@ export interface RestoreTarget {
   readonly skipsHashCheck: boolean;
   /** Set if the file was saved for this restore, which then moves it. */
   readonly saved?: SavedDatabase | undefined;
+  /** True if the directories are staged inside those of a stopped member. */
+  readonly isStaged?: boolean;
   /** True to turn authentication off. */
   readonly withoutAuth?: boolean;
 }
@@ -42,6 +48,24 @@ export async function requireFreeTarget({ dataDirectory }: RestoreTarget): Promi
   await requireFree('--data-dir', resolve(dataDirectory));
 }
 
+/** Removes what a killed restore has left in the directories. @returns true if there was something */
+export async function removeKilledRestore({ dataDirectory, walDirectory }: RestoreTarget): Promise<boolean> {
+  const { removeAbandoned } = await import('../../../node-core/offline/restore/claim-directory.js');
+  return removeAbandoned(dataDirectory, walDirectory);
+}
+
+async function guardTarget(
+  { dataDirectory, walDirectory, isStaged }: RestoreTarget,
+  bytes: number,
+): Promise<Disk> {
+  const options = { advice: 'restore to another disk', memberData: isStaged ? 'in-place' : 'new' } as const;
+  const data = await guardPath(resolve(dataDirectory), options);
+  const wal = walDirectory === undefined ? data : await guardPath(resolve(walDirectory), options);
+  data.requireRoom(wal === data ? bytes + walSegmentBytes : bytes);
+  wal.requireRoom(walSegmentBytes);
+  return guardDisk((path) => (path.startsWith(resolve(dataDirectory) + sep) ? data : wal));
+}
+
 /** If the restore fails, nothing is left. @throws RestoreError, ArchiveError, and the errors of a damaged database */
 export async function restoreSnapshot(
   file: SnapshotFile,
@@ -49,11 +73,12 @@ export async function restoreSnapshot(
   { signal, onProgress }: Task,
 ) {
   // The server's code is loaded only here, because no other command on snapshots needs it.
-  const [{ restoreDataDirectory }, { foundingCluster }, { realDisk }] = await Promise.all([
+  const [{ restoreDataDirectory }, { foundingCluster }] = await Promise.all([
     import('../../../node-core/offline/restore/restore.js'),
     import('../../../node-core/storage/membership/founding-cluster.js'),
-    import('../../../node-core/ports/real-disk.js'),
   ]);
+  await removeKilledRestore(target);
+  const disk = await guardTarget(target, target.saved === undefined ? file.database.size : 0);
   const { name, peerUrls, clusterToken } = target.member;
   const founded = foundingCluster(peerUrls, clusterToken);
   const cluster = { ...founded, id: target.clusterId ?? founded.id };
@@ -64,7 +89,7 @@ export async function restoreSnapshot(
     memberId,
     database: file.database,
     checkHash: target.skipsHashCheck ? undefined : await file.createHashCheck(),
-    disk: realDisk,
+    disk,
     signal,
     onProgress: (now) =>
       onProgress(

@@ -1,12 +1,11 @@
 import { createHash } from 'node:crypto';
-import type { FileHandle } from 'node:fs/promises';
 import { hasHash, hashBytes } from '../../../node-core/formats/checksum/snapshot-hash.js';
-import { writeFileAtomically } from '../../base/files/write-atomically.js';
-import { writeChunks } from '../../base/files/write-chunks.js';
 import { safeText } from '../../base/text/safe-text.js';
+import type { GuardedFile } from '../files/guarded-file.js';
+import { writeUserFile } from '../files/user-file.js';
+import { writeChunks } from '../files/write-chunks.js';
 import { isS3Url } from '../s3/location.js';
 import { ArchiveError } from './errors.js';
-import { isFileSystemError, reasonOf } from './snapshot-file.js';
 
 /** A part of the stream, and the number of bytes that the server has left to send. */
 export interface SnapshotChunk {
@@ -23,7 +22,7 @@ export interface SaveProgress {
  * Writes a snapshot stream to a file that only its owner can read, and checks its SHA-256. The file gets its
  * name, and replaces an older one, only when it is complete and synced to disk. Otherwise nothing is left.
  * @returns the size of the file
- * @throws ArchiveError, and what the stream throws
+ * @throws ArchiveError, WriteError, and what the stream throws
  */
 export async function saveSnapshot(
   chunks: AsyncIterable<SnapshotChunk>,
@@ -33,25 +32,22 @@ export async function saveSnapshot(
   if (isS3Url(path)) {
     throw new ArchiveError(`${safeText(path)} is not a file: save to S3 with etcdscope snapshot save.`);
   }
-  try {
-    return await writeFileAtomically(path, 'replace', (file) => receiveChunks(chunks, file, onProgress));
-  } catch (error) {
-    throw isFileSystemError(error)
-      ? new ArchiveError(`${path} cannot be written: ${reasonOf(error)}.`)
-      : error;
-  }
+  return writeUserFile(path, 'replace', (file) => receiveChunks(chunks, file, onProgress));
 }
 
 /** Writes the stream into an empty file, and checks its SHA-256. @returns the size of the file */
 export async function receiveChunks(
   chunks: AsyncIterable<SnapshotChunk>,
-  file: FileHandle,
+  file: GuardedFile,
   onProgress: (progress: SaveProgress) => void,
 ): Promise<number> {
   const hash = new TrailingHash();
   let receivedBytes = 0;
   const readBlobs = async function* (): AsyncGenerator<Uint8Array, void> {
     for await (const { blob, remainingBytes } of chunks) {
+      if (receivedBytes === 0) {
+        file.requireRoom(blob.length + remainingBytes);
+      }
       hash.add(blob);
       yield blob;
       receivedBytes += blob.length;

@@ -79,7 +79,11 @@ export function measureDatabase(fileBytes: number): {
 }
 
 /** @param path names the file in messages */
-export function createSnapshotFile(path: string, file: FileHandle, fileBytes: number): SnapshotFile {
+export function createSnapshotFile(
+  path: string,
+  file: Pick<FileHandle, 'read' | 'close'>,
+  fileBytes: number,
+): SnapshotFile {
   const { hasHash, databaseBytes } = measureDatabase(fileBytes);
   const database: ReadAt = {
     size: databaseBytes,
@@ -133,7 +137,7 @@ export async function sha256(
 
 /** Reads `length` bytes. @returns fewer only at the end of the file */
 async function readAt(
-  file: FileHandle,
+  file: Pick<FileHandle, 'read'>,
   offset: number,
   length: number,
   into: Uint8Array = Buffer.allocUnsafeSlow(Math.max(0, length)),

@@ -8,7 +8,9 @@ import { pipeline } from 'node:stream/promises';
 import { crc32 } from 'node:zlib';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { readFreeSpace } from '../../base/files/free-space.js';
-import { fillPrivateFile, type PrivateFile } from '../../base/files/private-file.js';
+import { type GuardedFile, guardHandle } from '../files/guarded-file.js';
+import { fillPrivateFile, type PrivateFile } from '../files/private-file.js';
+import { guardTemporary, WriteError } from '../files/write-guard.js';
 import { ArchiveError, DamagedPackingError } from './errors.js';
 import {
   createSnapshotFile,
@@ -43,7 +45,7 @@ export async function unpackInto(
   let copy: FileHandle | undefined;
   try {
     copy = await open(target, 'wx+', 0o600);
-    await writeUnpacked(unpacking, copy);
+    await writeUnpacked(unpacking, guardHandle(copy, await guardTemporary(`the unpacked copy of ${path}`)));
     const { atime, mtime } = await stat(path);
     await copy.utimes(atime, mtime);
     return target;
@@ -68,7 +70,9 @@ export async function unpackPrivately(
   const unpacking = unpacker && { path, name, unpacker, directory: tmpdir(), signal, onProgress };
   return (
     unpacking &&
-    fillPrivateFile((copy) => writeUnpacked(unpacking, copy)).catch((error) => rethrow(error, unpacking))
+    fillPrivateFile(`the unpacked copy of ${name}`, (copy) => writeUnpacked(unpacking, copy)).catch((error) =>
+      rethrow(error, unpacking),
+    )
   );
 }
 
@@ -85,7 +89,7 @@ export async function openUnpacked(
   const copy = await unpackPrivately({ path, name }, signal, onProgress);
   return copy === undefined
     ? openSnapshotFile(path, name)
-    : { ...createSnapshotFile(name, copy.handle, (await copy.handle.stat()).size), close: copy.close };
+    : { ...createSnapshotFile(name, copy.handle, await copy.size()), close: copy.close };
 }
 
 interface Unpacking extends NamedFile {
@@ -98,16 +102,17 @@ interface Unpacking extends NamedFile {
 
 function rethrow(error: unknown, { name, directory, signal }: Unpacking): never {
   signal.throwIfAborted();
-  throw error instanceof ArchiveError || isFileSystemError(error)
+  const reason = error instanceof WriteError ? error.reason : reasonOf(error);
+  throw error instanceof ArchiveError || error instanceof WriteError || isFileSystemError(error)
     ? new ArchiveError(
-        `${name} cannot be unpacked into ${directory}: ${reasonOf(error)}; set TMPDIR to a directory with more room.`,
+        `${name} cannot be unpacked into ${directory}: ${reason}; set TMPDIR to a directory with more room.`,
       )
-    : new DamagedPackingError(name, reasonOf(error));
+    : new DamagedPackingError(name, reason);
 }
 
 async function writeUnpacked(
   { path, unpacker, directory, signal, onProgress }: Unpacking,
-  copy: FileHandle,
+  copy: GuardedFile,
 ): Promise<void> {
   const [{ size }, { freeBytes }] = await Promise.all([stat(path), readFreeSpace(directory)]);
   const countBytes = async function* (pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void> {
@@ -128,7 +133,7 @@ async function writeUnpacked(
         throw new ArchiveError('it would take more than half of the free space');
       }
       checksum = unpacker.readChecksum === undefined ? 0 : crc32(piece, checksum);
-      await copy.appendFile(piece);
+      await copy.append(piece);
     }
   };
   const packed = createReadStream(path, { start: unpacker.start });

@@ -1,9 +1,8 @@
 import { access } from 'node:fs/promises';
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { errorCode } from '../../base/files/error-code.js';
-import { writeFileAtomically } from '../../base/files/write-atomically.js';
 import { formatCount } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
+import { writeUserText } from '../../etcd/files/user-file.js';
 import { formatList } from '../etcd/responding-members.js';
 import type { Report } from './report.js';
 import { reportJson } from './report-json.js';
@@ -34,32 +33,11 @@ async function exists(path: string): Promise<boolean> {
   }
 }
 
-/** Writes the files whole, readable by this user only. @throws Error that names the file */
+/** Writes the files whole, readable by this user only. @throws WriteError */
 export async function saveReport(report: Report, { paths, isReplacing }: ReportFiles): Promise<void> {
   for (const path of paths) {
     const text = path.toLowerCase().endsWith('.json') ? reportJson(report) : reportPage(report);
-    try {
-      await writeFileAtomically(path, isReplacing ? 'replace' : 'new', (file) => file.writeFile(text));
-    } catch (error) {
-      throw new ExpectedError(`the report ${safeText(path)} was not written: ${describeReason(error)}`);
-    }
-  }
-}
-
-function describeReason(error: unknown): string {
-  switch (errorCode(error)) {
-    case 'EEXIST':
-      return 'somebody else created this file meanwhile; name another one';
-    case 'ENOENT':
-      return 'its directory does not exist';
-    case 'EACCES':
-    case 'EPERM':
-    case 'EROFS':
-      return 'this user may not write there; name a file in another directory';
-    case 'ENOSPC':
-      return 'the disk is full; name a file on another one';
-    default:
-      return error instanceof Error ? safeText(error.message) : 'for an unknown reason';
+    await writeUserText(path, isReplacing ? 'replace' : 'new', [text]);
   }
 }
 

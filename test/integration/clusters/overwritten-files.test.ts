@@ -1,6 +1,6 @@
 /** Commands that write a file under a name that the operator gives, where something valuable has that name. */
 import assert from 'node:assert/strict';
-import { readdir, readFile, stat, writeFile } from 'node:fs/promises';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
@@ -8,7 +8,7 @@ import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { temporaryDirectory } from '../../support/node-core/temporary-backend.js';
 import { runProgram } from '../../support/program/run-program.js';
 
-test('snapshot save keeps a snapshot that is ahead of the cluster, and the database of a member', async (t) => {
+test('snapshot save keeps a snapshot that is ahead of the cluster', async (t) => {
   if (!haveEtcd(t, '3.6')) {
     return;
   }
@@ -28,11 +28,6 @@ test('snapshot save keeps a snapshot that is ahead of the cluster, and the datab
   assert.deepEqual([again.code, again.stderr], [0, '']);
   assert.deepEqual((await readdir(directory)).toSorted(), ['etcd.db', 'etcd.db.rev2']);
   assert.deepEqual(await readFile(`${file}.rev2`), good);
-
-  const database = join(etcd.directory, 'm1/member/snap/db');
-  const { ino } = await stat(database);
-  assert.match((await save(database)).stderr, /is the database of a member/u);
-  assert.equal((await stat(database)).ino, ino);
 });
 
 test("kube serve leaves the operator's kubeconfig alone", async (t) => {

@@ -11,10 +11,10 @@ import { KVService } from '../../../proto/generated/etcdserverpb.js';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import { askMember, findLeader, waitForSameData } from '../../support/etcd/ask-members.js';
 import { clientOf } from '../../support/etcd/connect.js';
-import { skip } from '../../support/etcd/etcd-binaries.js';
 import { nodeCoreCommand, startNodeCluster } from '../../support/etcd/node-cluster.js';
 import { fileOf } from '../../support/etcd/snapshots.js';
 import { eventually } from '../../support/eventually.js';
+import { canMount } from '../../support/hosts/can-mount.js';
 import { freePorts } from '../../support/network/free-ports.js';
 import { temporaryDirectory } from '../../support/node-core/temporary-backend.js';
 import { bundle } from '../../support/program/bundle.js';
@@ -91,7 +91,7 @@ async function fill({ kv }: EtcdClient, ballast: string): Promise<number> {
 }
 
 test('a member with a full disk keeps running, continues when there is space, loses nothing, and can be stopped', async (t) => {
-  if (!(await canMount(t))) {
+  if (!canMount(t)) {
     return;
   }
   const { child, client, ballast } = await startOnSmallDisk(t);
@@ -122,7 +122,7 @@ test('a member with a full disk keeps running, continues when there is space, lo
 });
 
 test('the others continue while the disk of the leader is full, and it catches up when there is space', async (t) => {
-  if (!(await canMount(t))) {
+  if (!canMount(t)) {
     return;
   }
   const mountPoint = await mkdtemp(path.join(tmpdir(), 'etcdscope-full-'));
@@ -147,7 +147,7 @@ test('the others continue while the disk of the leader is full, and it catches u
 });
 
 test('a compressed backup is not unpacked into more than half of the free space, and leaves nothing', async (t) => {
-  if (!(await canMount(t))) {
+  if (!canMount(t)) {
     return;
   }
   const TMPDIR = temporaryDirectory(t);
@@ -163,14 +163,3 @@ test('a compressed backup is not unpacked into more than half of the free space,
     );
   }
 });
-
-/** Skips the test if the response is no. */
-function canMount(t: TestContext): Promise<boolean> {
-  return run('unshare', ['-rm', 'mount', '-t', 'tmpfs', 'none', '/mnt']).then(
-    () => true,
-    () => {
-      skip(t, 'this system does not let users mount a file system');
-      return false;
-    },
-  );
-}

@@ -13,12 +13,12 @@ import {
 } from '../../../actions/undelete/describe-sources.js';
 import type { ValueSource } from '../../../actions/undelete/log/value-sources.js';
 import type { Restoration, RestoredObject } from '../../../actions/undelete/restore-objects.js';
-import { saveApplyFile } from '../../../actions/undelete/save-apply-file.js';
 import type { FoundDeletion } from '../../../actions/undelete/search.js';
 import { toBytes } from '../../../base/bytes/byte-string.js';
 import { bytesField } from '../../../base/text/json-output.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
+import { writeUserText } from '../../../etcd/files/user-file.js';
 import { isSecretKind, maskSecrets } from '../../../kubernetes/codec/mask.js';
 import { kubectlJson } from '../../../kubernetes/codec/print-json.js';
 import type { KubeTree } from '../../../kubernetes/codec/tree.js';
@@ -45,7 +45,7 @@ export async function printRestoration(deletion: FoundDeletion, { flags, io }: I
   if (restoration.objects.length === 0) {
     await write(io.stderr, `${describeSearch(deletion)}\n`);
   } else if (typeof file === 'string') {
-    await saveApplyFile(resolve(file), documents);
+    await writeUserText(resolve(file), 'new', documents);
   } else if (objects.length > 0) {
     for (const document of documents) {
       await write(io.stdout, document);

@@ -1,6 +1,5 @@
 /** Writes a full snapshot and its deltas as one ordinary snapshot. An event of a delta is a record of the `key` bucket. */
 
-import type { FileHandle } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { buffer } from 'node:stream/consumers';
 import type { DatabaseEntry } from '../../../../node-core/formats/bbolt/entry.js';
@@ -11,9 +10,9 @@ import { type BucketContent, writeDatabase } from '../../../../node-core/formats
 import { decodeLease, encodeLease, leaseKey } from '../../../../node-core/formats/schema/lease-record.js';
 import { encodeCounter, metaKeys } from '../../../../node-core/formats/schema/meta.js';
 import { momentMark } from '../../../../node-core/formats/schema/moment-mark.js';
-import { toDiskFile } from '../../../../node-core/ports/real-disk.js';
 import { readFreeSpace } from '../../../base/files/free-space.js';
 import { formatNumber, formatProgress } from '../../../base/text/quantities.js';
+import type { GuardedFile } from '../../files/guarded-file.js';
 import { ArchiveError } from '../errors.js';
 import type { Task } from '../restore-snapshot.js';
 import { readSnapshotFacts } from '../snapshot-facts.js';
@@ -59,7 +58,7 @@ const prefetchedDeltas = 16;
 export async function mergeChain(
   full: SnapshotFile,
   chain: Chain<Part>,
-  target: FileHandle,
+  target: GuardedFile,
   task: Task,
 ): Promise<Merged> {
   const { revision: fullRevision } = await readSnapshotFacts(full);
@@ -129,7 +128,7 @@ class Merge {
   }
 
   /** @returns the number of new leases */
-  async write(handle: FileHandle): Promise<number> {
+  async write(target: GuardedFile): Promise<number> {
     const { database, hasHash, roomBytes, signal, onProgress } = this.#options;
     const leases: DatabaseEntry[] = [];
     for await (const lease of this.#readBucket('lease')) {
@@ -146,14 +145,14 @@ class Merge {
       name: Buffer.from(name, 'latin1'),
       entries: readers.get(name)?.() ?? this.#readBucket(name),
     }));
-    const file = limitSize(handle, roomBytes);
+    const file = limitSize(target, roomBytes);
     const bytes = await writeDatabase(file, buckets, { pageBytes: database.pageBytes });
     await file.write(momentMark.offset, momentMark.bytes);
     const showProgress = (done: number): void => onProgress(`hashing, ${formatProgress(done / bytes)}`);
     if (hasHash) {
       await file.write(
         bytes,
-        await sha256(createSnapshotFile('', handle, bytes).database, signal, showProgress),
+        await sha256(createSnapshotFile('', target.handle, bytes).database, signal, showProgress),
       );
     }
     return changes.newLeases.size;
@@ -227,8 +226,7 @@ function* addLeases(stored: readonly DatabaseEntry[], changes: Changes): Generat
   yield* [...stored, ...added].sort((a, b) => Buffer.compare(a.key, b.key));
 }
 
-function limitSize(handle: FileHandle, roomBytes: number): OutputFile {
-  const file = toDiskFile(handle);
+function limitSize(file: GuardedFile, roomBytes: number): OutputFile {
   return {
     // The file does not outlive the process.
     sync: async () => undefined,

@@ -10,8 +10,8 @@ import {
   listReportPaths,
   saveReport,
 } from '../../../triage/report/save-report.js';
-import { resolveUserPath } from '../../effects/private-file.js';
 import type { Services } from '../../effects/services.js';
+import { resolveUserPath } from '../../effects/user-path.js';
 import { getListingPorts } from '../../keys/effects/run.js';
 import type { ActionsEffect, ActionsEvent } from '../state.js';
 

@@ -5,13 +5,13 @@ import { applyCommand, printObjects } from '../../../actions/undelete/apply-file
 import { labelSources } from '../../../actions/undelete/describe-sources.js';
 import { createUndeletePorts } from '../../../actions/undelete/ports.js';
 import { prepareUndelete } from '../../../actions/undelete/prepare-undelete.js';
-import { saveApplyFile } from '../../../actions/undelete/save-apply-file.js';
 import { type FoundDeletion, searchDeleted } from '../../../actions/undelete/search.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { writeUserText } from '../../../etcd/files/user-file.js';
 import { checkPlanned } from '../../effects/check-planned.js';
-import { resolveUserPath } from '../../effects/private-file.js';
 import type { Services } from '../../effects/services.js';
+import { resolveUserPath } from '../../effects/user-path.js';
 import { getListingPorts } from '../../keys/effects/run.js';
 import type { RunEffect } from '../../state/step.js';
 import { clipboardBytesMax } from '../../ui/clipboard.js';
@@ -95,7 +95,7 @@ async function saveObjects(
   const path = resolveUserPath(file, environment);
   try {
     const documents = printAll(deletion);
-    await saveApplyFile(path, documents);
+    await writeUserText(path, 'new', documents);
     dispatch({ type: 'file-saved', file: path, command: applyCommand(path, documents) });
   } catch (error) {
     dispatch({ type: 'file-failed', reason: safeText(explainError(error)) });

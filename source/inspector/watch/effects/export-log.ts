@@ -4,12 +4,13 @@ import { explainError } from '../../../base/errors/explain-error.js';
 import { jsonText } from '../../../base/text/json-output.js';
 import { clockTime, formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { writeUserText } from '../../../etcd/files/user-file.js';
 import { changeJson, markJson } from '../../../keyspace/watch/change-json.js';
 import type { LogEntry, LoggedChange } from '../../../keyspace/watch/log-entry.js';
 import { holdsSecrets } from '../../../keyspace/watch/secrets.js';
 import { findStoredForm } from '../../../kubernetes/codec/decryption-record.js';
-import { resolveUserPath, writePrivateFile } from '../../effects/private-file.js';
 import type { Services } from '../../effects/services.js';
+import { resolveUserPath } from '../../effects/user-path.js';
 import type { WatchEffect, WatchEvent } from '../state.js';
 
 type ExportEffect = Extract<WatchEffect, { type: 'export-log' }>;
@@ -39,7 +40,7 @@ export async function exportLog(effect: ExportEffect, services: Services): Promi
   // Collect the entries first: while the file is written, the log takes new ones and drops its oldest.
   const entries = effect.numbers.flatMap((number) => effect.log.at(number) ?? []);
   try {
-    await writePrivateFile(file, formatChunks(entries));
+    await writeUserText(file, 'new', formatChunks(entries));
     return { type: 'export-ended', isDone: true, message: describeExport(file, entries, effect.hidden) };
   } catch (error) {
     const sentence = explainError(error);

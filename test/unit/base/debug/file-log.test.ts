@@ -71,7 +71,7 @@ test('an error is logged with its frames and causes, and without what its messag
 test('the file stays within its bound, and keeps the newest lines of every writer', (t) => {
   const path = newPath(t);
   const bytesMax = 8_000;
-  const logs = [new FileLog(path, bytesMax), new FileLog(path, bytesMax)];
+  const logs = [new FileLog(path, { bytesMax }), new FileLog(path, { bytesMax })];
   for (let id = 0; id < 1_000; id += 1) {
     logs[id % 2]?.event('request', { id });
     assert.ok(statSync(path).size < bytesMax + 100);

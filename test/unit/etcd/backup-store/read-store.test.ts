@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
 import { chooseBases, chooseForHistory } from '../../../../source/actions/rescue/choose-backups.js';
-import { createPrivateFile } from '../../../../source/base/files/private-file.js';
 import { BackupFetcher } from '../../../../source/etcd/backup-store/backup-fetcher.js';
 import { downloadObject } from '../../../../source/etcd/backup-store/download.js';
 import { inspectStored } from '../../../../source/etcd/backup-store/inspect-stored.js';
 import { listStoredBackups, listStoredDirectory } from '../../../../source/etcd/backup-store/list-backups.js';
+import { createPrivateFile } from '../../../../source/etcd/files/private-file.js';
 import type { Bucket } from '../../../../source/etcd/s3/bucket.js';
 import { S3Error } from '../../../../source/etcd/s3/s3-error.js';
-import { fileOf, sampleDatabase, withHash } from '../../../support/etcd/snapshots.js';
+import { sampleDatabase, withHash } from '../../../support/etcd/snapshots.js';
 import { temporaryDirectory } from '../../../support/node-core/temporary-backend.js';
 
 const storedAtMs = Date.UTC(2026, 0, 1);
@@ -97,25 +97,12 @@ test('an empty object is no backup, and a list says so', async () => {
 
 test('the ranges of a large object land at their offsets, and one that fails fails the download', async (t) => {
   const data = Buffer.alloc(135_000_001, Buffer.from(Array.from({ length: 251 }, (_, index) => index)));
-  const file = await createPrivateFile();
+  const file = await createPrivateFile('a copy');
   t.after(file.close);
-  await downloadObject(createBucket([], data), describeObject('a', data.length), file.handle);
+  await downloadObject(createBucket([], data), describeObject('a', data.length), file);
   assert.ok(data.equals(await readFile(file.path)));
   const failing = createBucket([], data, (_, start) => assert.equal(start, 0, 'lost'));
-  await assert.rejects(downloadObject(failing, describeObject('a', data.length), file.handle), /lost/u);
-});
-
-test('no copy is begun without room for it', async (t) => {
-  const { generateIdentity } = await import('age-encryption');
-  const fetcher = new BackupFetcher({
-    environment: {},
-    identity: await fileOf(t, Buffer.from(await generateIdentity())),
-    findShortage: async (_, bytes) => `lacks ${bytes} bytes`,
-    announce: assert.fail,
-    withProgress: () => assert.fail('the copy has begun'),
-  });
-  const path = await fileOf(t, Buffer.from('age-encryption.org/v1\n'));
-  await assert.rejects(fetcher.fetch(path, t.signal), /lacks 22 bytes; set TMPDIR/u);
+  await assert.rejects(downloadObject(failing, describeObject('a', data.length), file), /lost/u);
 });
 
 test('the wait for a store is shown before its first response', async (t) => {
@@ -131,7 +118,6 @@ test('the wait for a store is shown before its first response', async (t) => {
         ETCDSCOPE_ROOT: root,
       },
       identity: undefined,
-      findShortage: assert.fail,
       announce: assert.fail,
       withProgress: (work) => work({ onProgress: (text) => shown.abort(text) }),
     });

@@ -90,6 +90,6 @@ test('a place that cannot be written is named', async (t) => {
   const path = join(temporaryDirectory(t), 'none', 'backup.db');
   await assert.rejects(
     saveSnapshot(streamed(snapshot), path, () => undefined),
-    /backup\.db cannot be written: there is no such file or directory/,
+    /backup\.db cannot be written: its directory does not exist/,
   );
 });

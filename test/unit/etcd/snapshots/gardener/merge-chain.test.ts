@@ -3,7 +3,7 @@ import { Readable } from 'node:stream';
 import { type TestContext, test } from 'node:test';
 import { openDatabase } from '../../../../../node-core/formats/bbolt/reader.js';
 import { Event, KeyValue } from '../../../../../proto/generated/mvccpb.js';
-import { createPrivateFile } from '../../../../../source/base/files/private-file.js';
+import { createPrivateFile } from '../../../../../source/etcd/files/private-file.js';
 import { listChains } from '../../../../../source/etcd/snapshots/gardener/list-chains.js';
 import { mergeChain } from '../../../../../source/etcd/snapshots/gardener/merge-chain.js';
 import { compareParts, parsePartName } from '../../../../../source/etcd/snapshots/gardener/part-name.js';
@@ -46,17 +46,12 @@ async function createMerger(t: TestContext) {
   const snapshot = await openSnapshotFile(
     await fileOf(t, withHash(await sampleDatabase(undefined, Buffer.alloc(1)))),
   );
-  const target = await createPrivateFile();
+  const target = await createPrivateFile('a copy');
   t.after(() => Promise.all([snapshot.close(), target.close()]));
   return async (deltas: readonly Part[]) => {
-    await target.handle.truncate(0);
+    await target.truncate(0);
     const task = { signal: t.signal, onProgress: () => undefined };
-    const merged = await mergeChain(
-      snapshot,
-      { full, deltas: deltas.toSorted(compareParts) },
-      target.handle,
-      task,
-    );
+    const merged = await mergeChain(snapshot, { full, deltas: deltas.toSorted(compareParts) }, target, task);
     const file = await openSnapshotFile(target.path);
     const values: string[] = [];
     const bucket = await (await openDatabase(file.database)).findBucket(Buffer.from('key'));

@@ -1,5 +1,5 @@
-import type { FileHandle } from 'node:fs/promises';
-import { sweepBuffers } from '../heap-bounds.js';
+import { sweepBuffers } from '../../base/heap-bounds.js';
+import type { GuardedFile } from './guarded-file.js';
 
 /** Each write waits for a thread, so small ones take longer. */
 const batchBytes = 1 << 20;
@@ -7,16 +7,13 @@ const batchBytes = 1 << 20;
 /** Writes chunks into a file, from an offset on. */
 export async function writeChunks(
   chunks: AsyncIterable<Uint8Array>,
-  target: FileHandle,
+  target: GuardedFile,
   start = 0,
 ): Promise<void> {
   const batch = Buffer.allocUnsafeSlow(batchBytes);
   let [position, filled] = [start, 0];
   const flush = async (): Promise<void> => {
-    // A disk that fills up takes a part, and reports the error at the next write.
-    for (let done = 0; done < filled; ) {
-      done += (await target.write(batch, done, filled - done, position + done)).bytesWritten;
-    }
+    await target.write(position, batch.subarray(0, filled));
     [position, filled] = [position + filled, 0];
   };
   for await (const chunk of chunks) {

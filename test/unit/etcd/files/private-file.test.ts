@@ -4,7 +4,7 @@ import fs, { mkdir, readdir, stat } from 'node:fs/promises';
 import { syncBuiltinESMExports } from 'node:module';
 import { basename, dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { createPrivateFile, fillPrivateFile } from '../../../../source/base/files/private-file.js';
+import { createPrivateFile, fillPrivateFile } from '../../../../source/etcd/files/private-file.js';
 import { temporaryDirectory } from '../../../support/node-core/temporary-backend.js';
 
 /** @returns the new `$TMPDIR` */
@@ -30,14 +30,14 @@ function prepareSystem(t: TestContext, hasProc: boolean): string {
 for (const hasProc of process.platform === 'linux' ? [true, false] : [false]) {
   test(`${hasProc ? 'with' : 'without'} /proc, a child reads the private file, and nothing is left`, async (t) => {
     const directory = prepareSystem(t, hasProc);
-    const file = await fillPrivateFile((handle) => handle.writeFile('secret'));
+    const file = await fillPrivateFile('a copy', (handle) => handle.append('secret'));
     assert.equal(execFileSync('cat', [file.path], { encoding: 'utf8' }), 'secret');
     assert.equal((await stat(file.path)).mode & 0o077, 0);
     assert.deepEqual(await readdir(directory), hasProc ? [] : [basename(dirname(file.path))]);
     assert.equal((await stat(dirname(file.path))).mode & 0o077, 0);
     await file.close();
     await assert.rejects(
-      fillPrivateFile(() => Promise.reject(new Error('cut'))),
+      fillPrivateFile('a copy', () => Promise.reject(new Error('cut'))),
       /cut/u,
     );
     assert.deepEqual(await readdir(directory), []);
@@ -51,6 +51,6 @@ test('without /proc, the next file removes the copies of ended processes, and no
   for (const name of [...kept, `etcdscope-copy-${ended}-a`]) {
     await mkdir(join(directory, name, 'copy'), { recursive: true });
   }
-  await (await createPrivateFile()).close();
+  await (await createPrivateFile('a copy')).close();
   assert.deepEqual((await readdir(directory)).sort(), kept);
 });

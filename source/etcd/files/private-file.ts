@@ -1,11 +1,13 @@
 import { type FileHandle, lstat, mkdtemp, open, readdir, readlink, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { errorCode } from './error-code.js';
+import { errorCode } from '../../base/files/error-code.js';
+import { type GuardedFile, guardHandle } from './guarded-file.js';
+import { explainWriteFailure } from './user-file.js';
+import { describeTemporary, guardTemporary } from './write-guard.js';
 
 /** A temporary file that only this user can read. */
-export interface PrivateFile {
-  readonly handle: FileHandle;
+export interface PrivateFile extends GuardedFile {
   /** Opens the file until `close`, also in this user's other processes. It means nothing to a person. */
   readonly path: string;
   /** Removes the file. */
@@ -17,9 +19,11 @@ const prefix = 'etcdscope-copy-';
 /**
  * Creates an empty file in `$TMPDIR`. On Linux it has no name, so it goes however the process ends. Elsewhere the next
  * call removes what a killed process has left.
- * @throws the errors of the file system
+ * @param subject names the file in messages
+ * @throws WriteError, and the errors of the file system
  */
-export async function createPrivateFile(): Promise<PrivateFile> {
+export async function createPrivateFile(subject: string): Promise<PrivateFile> {
+  const guard = await guardTemporary(subject);
   await removeOrphans().catch(() => undefined);
   const directory = await mkdtemp(join(tmpdir(), `${prefix}${process.pid}-`));
   const remove = () => rm(directory, { recursive: true, force: true });
@@ -32,19 +36,45 @@ export async function createPrivateFile(): Promise<PrivateFile> {
   if (unnamed !== undefined) {
     await remove();
   }
-  return { handle, path: unnamed ?? named, close: () => handle.close().finally(remove) };
+  return {
+    ...guardHandle(handle, guard),
+    path: unnamed ?? named,
+    close: () => handle.close().finally(remove),
+  };
 }
 
-/** Creates such a file, and removes it if `fill` fails. */
-export async function fillPrivateFile(fill: (handle: FileHandle) => Promise<unknown>): Promise<PrivateFile> {
-  const file = await createPrivateFile();
+/** Creates such a file, and removes it if `fill` fails. @throws WriteError, and the errors of `fill` */
+export async function fillPrivateFile(
+  subject: string,
+  fill: (file: GuardedFile) => Promise<unknown>,
+): Promise<PrivateFile> {
+  let file: PrivateFile | undefined;
   try {
-    await fill(file.handle);
+    file = await createPrivateFile(subject);
+    await fill(file);
     return file;
   } catch (error) {
-    await file.close();
-    throw error;
+    await file?.close();
+    throw explainTemporaryFailure(error, subject);
   }
+}
+
+/** Gives `use` such a file, and removes it afterwards. @throws WriteError, and the errors of `use` */
+export async function withPrivateFile<T>(
+  subject: string,
+  use: (file: GuardedFile) => Promise<T>,
+): Promise<T> {
+  try {
+    const file = await createPrivateFile(subject);
+    return await use(file).finally(file.close);
+  } catch (error) {
+    throw explainTemporaryFailure(error, subject);
+  }
+}
+
+export function explainTemporaryFailure(error: unknown, name: string): unknown {
+  const { subject, advice } = describeTemporary(name);
+  return explainWriteFailure(error, subject, advice);
 }
 
 async function findDescriptorPath({ fd }: FileHandle): Promise<string | undefined> {

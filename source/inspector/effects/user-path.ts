@@ -1,0 +1,11 @@
+import path from 'node:path';
+import { userHome } from '../../base/files/user-home.js';
+
+/** Resolves the name of a file as the user typed it. `~/` is their home directory. */
+export function resolveUserPath(
+  file: string,
+  environment: Readonly<Record<string, string | undefined>>,
+): string {
+  const home = environment['HOME'] ?? userHome();
+  return path.resolve(file.startsWith('~/') ? path.join(home, file.slice(2)) : file);
+}
