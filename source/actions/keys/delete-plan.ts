@@ -123,7 +123,7 @@ export async function planDeletion(
   if (evidence.clusterId === undefined) {
     return refusePlan(describeMissingMembers(evidence));
   }
-  const snapshot = await chooseSnapshot(ports, evidence, snapshotPath);
+  const snapshot = await chooseSnapshot(ports, snapshotPath);
   if (snapshot.kind === 'refused') {
     return snapshot;
   }
@@ -143,7 +143,7 @@ export async function planDeletion(
   const undo = await describeUndo(ports, evidence.clusterId, work, createCommand(counted));
   const save = planSnapshot(evidence, snapshot);
   const needsSpace = count >= manyKeys || hasAlarm(evidence, 'NOSPACE');
-  const checks = [...checkKeys(counted), ...checkWayBack(counted, evidence, snapshot)];
+  const checks = [...checkKeys(counted), ...checkWayBack(counted, snapshot)];
   const reclaim = etcdscopeCommand('reclaim', '--keep', '1', '--snapshot', `after-${revision}.db`);
   return {
     kind: 'plan',
@@ -226,17 +226,13 @@ function checkKeys({
   return cautions.flatMap((text) => (text === false ? [] : [cautionCheck(text)]));
 }
 
-function checkWayBack(
-  { count }: CountedDeletion,
-  evidence: ClusterEvidence,
-  snapshot: SnapshotChoice,
-): readonly PlanCheck[] {
+function checkWayBack({ count }: CountedDeletion, snapshot: SnapshotChoice): readonly PlanCheck[] {
   if (snapshot.kind === 'none') {
     return count < manyKeys
       ? []
       : [cautionCheck('no snapshot is saved first: after a compaction there is no way back')];
   }
-  return checkSnapshot(evidence, snapshot);
+  return checkSnapshot(snapshot);
 }
 
 function createCommand({ selection: { kind, from, to }, isKubernetes }: CountedDeletion): EtcdscopeCommand {

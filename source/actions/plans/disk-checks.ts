@@ -7,17 +7,12 @@ import { databaseStepBytes, inodesMin } from '../../etcd/files/reserve.js';
 import type { ClusterEvidence, DiskEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
 import { findMemberOnHost } from '../../triage/etcd/host.js';
 import { memberLabel } from '../../triage/etcd/responding-members.js';
-import {
-  lacksInodes,
-  measureDefragment,
-  measureMargin,
-  usableBytes,
-} from '../../triage/etcd/rules/disk-space.js';
+import { lacksInodes, measureDefragment, usableBytes } from '../../triage/etcd/rules/disk-space.js';
 import type { PlanCheck, PlanStep } from './plan.js';
 import { cautionCheck, failCheck, passCheck } from './plan-checks.js';
 
 /** A file that a plan saves before its other steps. */
-export interface SavedFile {
+interface SavedFile {
   readonly bytes: number;
   readonly space: FreeSpace;
 }
@@ -78,29 +73,4 @@ function checkCompaction(member: MemberEvidence, disk: DiskEvidence): readonly P
           `${memberLabel(member)} may need ${byteSize(neededBytes)} to compact, and ${safeText(disk.directory)} has ${byteSize(usableBytes(disk))} free: free some space there`,
         ),
       ];
-}
-
-/**
- * Returns the reason why a snapshot must not be saved there, to follow the directory's name.
- * @param disks those of this host's etcd, which must keep the space for its next write
- * @param isRoot whether the process that saves it is root
- */
-export function findSnapshotShortage(
-  { bytes, space }: SavedFile,
-  disks: readonly DiskEvidence[],
-  isRoot: boolean,
-): string | undefined {
-  const freeBytes = space.freeBytes + (isRoot ? space.reservedBytes : 0);
-  const shared = disks.find(({ device }) => device === space.device);
-  if (freeBytes <= bytes) {
-    return `has ${byteSize(freeBytes)} free, and the database has ${byteSize(bytes)}`;
-  }
-  const keptBytes = shared === undefined ? 0 : measureMargin(shared, bytes);
-  if (shared !== undefined && usableBytes(shared) < bytes + keptBytes) {
-    return `is on etcd's own disk, which has ${byteSize(usableBytes(shared))} free: the database has ${byteSize(bytes)}, and etcd needs ${byteSize(keptBytes)} to continue`;
-  }
-  const freeInodes = space.inodes?.free ?? Infinity;
-  return freeInodes <= (shared === undefined ? 0 : inodesMin)
-    ? `has ${formatCount(freeInodes, 'free inode')}${shared === undefined ? '' : `, and etcd needs ${inodesMin} on that disk`}`
-    : undefined;
 }

@@ -6,12 +6,16 @@ import { openDatabase } from '../../../node-core/formats/bbolt/reader.js';
 import { hasMomentMark, momentMarkEnd } from '../../../node-core/formats/schema/moment-mark.js';
 import { decodeRevisionKey } from '../../../node-core/formats/schema/revision-key.js';
 import { type FreeSpace, readFreeSpace } from '../../base/files/free-space.js';
-import { duration, hexId } from '../../base/text/quantities.js';
+import { duration } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { EtcdError } from '../../etcd/client/errors.js';
+import { readLiveIdentity } from '../../etcd/client/live-identity.js';
+import { compareClusters } from '../../etcd/identity/compare-clusters.js';
+import { readSnapshotIdentity } from '../../etcd/identity/snapshot-identity.js';
 import { isS3Url } from '../../etcd/s3/location.js';
 import { ArchiveError } from '../../etcd/snapshots/errors.js';
 import { openSnapshotFile, reasonOf, type SnapshotFile } from '../../etcd/snapshots/snapshot-file.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { type RefusedPlan, refuseFile, refusePlan } from './plan.js';
 import type { SnapshotChoice } from './snapshot-first.js';
 
@@ -25,7 +29,7 @@ const ageMaxMs = 3_600_000;
  */
 export async function findSnapshot(
   path: string,
-  evidence: ClusterEvidence,
+  client: EtcdClient,
   nowMs: number,
   signal: AbortSignal,
 ): Promise<SnapshotChoice | RefusedPlan> {
@@ -34,7 +38,7 @@ export async function findSnapshot(
     return { ...refusePlan(reason), needsOtherFile: true };
   }
   try {
-    return await inspectFile(path, evidence, nowMs, signal);
+    return await inspectFile(path, client, nowMs, signal);
   } catch (error) {
     if (error instanceof ArchiveError) {
       return { ...refusePlan(safeText(error.message)), needsOtherFile: true };
@@ -45,13 +49,13 @@ export async function findSnapshot(
 
 async function inspectFile(
   path: string,
-  evidence: ClusterEvidence,
+  client: EtcdClient,
   nowMs: number,
   signal: AbortSignal,
 ): Promise<SnapshotChoice | RefusedPlan> {
   const savedAtMs = await readTime(path);
   if (savedAtMs === undefined) {
-    return { kind: 'save', path, space: await readSpace(dirname(path)), isRoot: process.geteuid?.() === 0 };
+    return { kind: 'save', path, space: await readSpace(dirname(path)) };
   }
   const ageMs = Math.max(0, nowMs - savedAtMs);
   if (ageMs > ageMaxMs) {
@@ -64,14 +68,22 @@ async function inspectFile(
       if (hasMomentMark(await file.database.read(0, momentMarkEnd))) {
         return refuseFile(`${safeText(path)} exists already and is a snapshot of a past moment`);
       }
-      return (await isFromCluster(file, evidence))
+      const saved = await readSnapshotIdentity(file);
+      const { relation, reason } = compareClusters(
+        saved,
+        await readLiveIdentity(client, { against: saved, signal }),
+        [],
+      );
+      return relation === 'same'
         ? { kind: 'saved', path, ageMs, revision: await readRevision(file) }
-        : refuseFile(`${safeText(path)} is a snapshot of another cluster`);
+        : refuseFile(
+            `${safeText(path)} ${relation === 'unrelated' ? 'is' : 'may be'} a snapshot of another cluster (${reason})`,
+          );
     } finally {
       await file.close();
     }
   } catch (error) {
-    if (signal.aborted) {
+    if (signal.aborted || error instanceof EtcdError) {
       throw error;
     }
     return refuseFile(`${safeText(path)} exists already and is not a complete snapshot`);
@@ -111,15 +123,4 @@ async function readRevision({ database }: SnapshotFile): Promise<number> {
   const bucket = await (await openDatabase(database)).findBucket('key');
   const last = await bucket?.lastEntry();
   return last === undefined ? 0 : decodeRevisionKey(last.key).main;
-}
-
-/** The ids of members are unique, so a common member shows a common cluster. */
-async function isFromCluster(file: SnapshotFile, { members }: ClusterEvidence): Promise<boolean> {
-  const bucket = await (await openDatabase(file.database)).findBucket('members');
-  for (const { id } of members) {
-    if (id !== undefined && (await bucket?.get(Buffer.from(hexId(id)))) !== undefined) {
-      return true;
-    }
-  }
-  return false;
 }

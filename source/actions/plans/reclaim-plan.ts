@@ -106,7 +106,7 @@ export function planReclaim(facts: ReclaimFacts, target: DatedTarget): PlanResul
           steps,
           snapshot.kind === 'save' ? { bytes: measureSnapshot(evidence), space: snapshot.space } : undefined,
         ),
-        ...(changes.length === 0 ? [] : checkSnapshot(evidence, snapshot)),
+        ...(changes.length === 0 ? [] : checkSnapshot(snapshot)),
         ...(isFull ? checkLiveValues(facts) : []),
       ],
       undo:

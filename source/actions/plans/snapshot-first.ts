@@ -1,12 +1,11 @@
 import type { FreeSpace } from '../../base/files/free-space.js';
-import { byteSize, duration } from '../../base/text/quantities.js';
+import { duration } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { findRespondingMembers } from '../../triage/etcd/responding-members.js';
 import { listPlanMembers } from './compact-plan.js';
-import { findSnapshotShortage } from './disk-checks.js';
 import type { PlanCheck, PlanStep } from './plan.js';
-import { cautionCheck, failCheck, passCheck } from './plan-checks.js';
+import { cautionCheck, passCheck } from './plan-checks.js';
 import { chooseSnapshotSource } from './snapshot-source.js';
 
 /** The snapshot that is saved before anything is dropped. */
@@ -16,8 +15,6 @@ export type SnapshotChoice =
       readonly path: string;
       /** The free space on the disk of the file. */
       readonly space: FreeSpace;
-      /** True if this process may use the blocks that are reserved for root. */
-      readonly isRoot: boolean;
     }
   /** An earlier run has saved it. */
   | {
@@ -46,21 +43,11 @@ export function planSnapshot(evidence: ClusterEvidence, snapshot: SnapshotChoice
 export const measureSnapshot = (evidence: ClusterEvidence): number =>
   Math.max(0, ...findRespondingMembers(evidence).map(({ status }) => status.dbSize));
 
-export function checkSnapshot(evidence: ClusterEvidence, snapshot: SnapshotChoice): readonly PlanCheck[] {
+export function checkSnapshot(snapshot: SnapshotChoice): readonly PlanCheck[] {
   switch (snapshot.kind) {
-    case 'save': {
-      const [bytes, disks] = [measureSnapshot(evidence), evidence.host?.disks];
-      const shortage = findSnapshotShortage(
-        { bytes, space: snapshot.space },
-        disks?.known ? disks.value : [],
-        snapshot.isRoot,
-      );
-      return [
-        shortage === undefined
-          ? passCheck(`space for a snapshot of ${byteSize(bytes)}`)
-          : failCheck(`the snapshot's directory ${shortage}: name another disk`),
-      ];
-    }
+    case 'save':
+      // The step declares its file, and gets the checks of that effect.
+      return [];
     case 'saved':
       return [passCheck('the snapshot is complete')];
     case 'none':

@@ -108,7 +108,7 @@ export async function prepareReclaim(
   if ('reason' in dated && dated.kind === 'refused') {
     return dated;
   }
-  const snapshot = await chooseSnapshot(ports, evidence, snapshotPath);
+  const snapshot = await chooseSnapshot(ports, snapshotPath);
   if (snapshot.kind === 'refused') {
     return snapshot;
   }
@@ -118,8 +118,7 @@ export async function prepareReclaim(
 }
 
 export async function chooseSnapshot(
-  { nowMs, signal = new AbortController().signal }: PlanningPorts,
-  evidence: ClusterEvidence,
+  { client, nowMs, signal = new AbortController().signal }: PlanningPorts,
   path: string | undefined,
 ): Promise<SnapshotChoice | RefusedPlan> {
   if (path === undefined) {
@@ -127,7 +126,7 @@ export async function chooseSnapshot(
   }
   // Reading a database takes code that the inspector does not need at its start.
   const { findSnapshot } = await import('../plans/find-snapshot.js');
-  return findSnapshot(path, evidence, nowMs(), signal);
+  return findSnapshot(path, client, nowMs(), signal);
 }
 
 export async function prepareDefragment(ports: PlanningPorts, contextName: string): Promise<PlanResult> {

@@ -6,6 +6,7 @@ import { walSegmentBytes } from '../../../node-core/formats/wal/segment-size.js'
 import { readFreeSpace } from '../../base/files/free-space.js';
 import { byteSize } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
+import { checkFileWrite } from '../../etcd/files/write-guard.js';
 import type { PlanCheck } from '../plans/plan.js';
 import { cautionCheck, failCheck, passCheck } from '../plans/plan-checks.js';
 import { isStartedByKubelet } from '../plans/recovery-steps.js';
@@ -52,6 +53,14 @@ async function checkRoom(directory: string, bytes: number): Promise<PlanCheck> {
   }
   const { freeBytes } = await readFreeSpace(existing);
   const text = `${safeText(directory)} has ${byteSize(freeBytes)} free`;
+  // Another member may run on the same disk.
+  const refusal = await checkFileWrite(directory, bytes, {
+    memberData: 'in-place',
+    advice: 'enlarge the disk',
+  });
+  if (refusal !== undefined && freeBytes >= bytes) {
+    return failCheck(refusal);
+  }
   return freeBytes >= bytes
     ? passCheck(text)
     : failCheck(`${text}, and ${byteSize(bytes)} are needed: free some space there`);

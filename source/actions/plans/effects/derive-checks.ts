@@ -1,5 +1,6 @@
 /** Derives the checks of steps from their effects. */
 
+import { byteSize } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { EtcdError } from '../../../etcd/client/errors.js';
@@ -23,6 +24,7 @@ import {
   checkResponding,
   checkWrite,
   failCheck,
+  passCheck,
 } from '../plan-checks.js';
 import type { StepEffect } from '../step-kinds.js';
 import type { KeysEffect } from './effect.js';
@@ -110,7 +112,7 @@ const refuseLeader = (name: string | undefined): Checks =>
 
 async function checkFile({ path, bytes }: EffectOf<'writes-file'>): Promise<Checks> {
   const refusal = await checkFileWrite(path, bytes);
-  return refusal === undefined ? [] : [failCheck(refusal)];
+  return [refusal === undefined ? passCheck(`space for a file of ${byteSize(bytes)}`) : failCheck(refusal)];
 }
 
 async function checkKeys(effect: KeysEffect, context: CheckContext): Promise<Checks> {

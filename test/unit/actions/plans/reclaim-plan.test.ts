@@ -20,7 +20,7 @@ const three = (...changes: readonly Partial<MemberStatus>[]): ClusterEvidence =>
   clusterOf([1, 2, 3].map((ordinal) => withStatus(ordinal, changes[ordinal - 1] ?? changes[0] ?? {})));
 
 const space = { freeBytes: 1e12, reservedBytes: 0, inodes: undefined, device: 1, isInMemory: false };
-const save: SnapshotChoice = { kind: 'save', path: 'before.db', space, isRoot: false };
+const save: SnapshotChoice = { kind: 'save', path: 'before.db', space };
 
 interface Case {
   readonly oldest?: number;
@@ -119,10 +119,6 @@ test('learners are left out; a silent voter, CORRUPT and a full disk keep the pl
   assert.match(obstacles(clusterOf([one, two, silentMember(3)])), /m3 does not respond/);
   const corrupt = { ...full, alarms: [...alarms, { memberId: 0n, alarm: 'CORRUPT' }] };
   assert.match(obstacles(three(corrupt)), /CORRUPT/);
-  assert.match(
-    obstacles(three(full), { ...save, space: { ...space, freeBytes: 1e9 } }),
-    /has 1\.0 GB free, and the database has 2\.0 GB/,
-  );
 });
 
 test('only root may do it, and that is said before anything is confirmed', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { planDefragment } from '../../../../source/actions/plans/defragment-plan.js';
-import { checkDiskSpace, findSnapshotShortage } from '../../../../source/actions/plans/disk-checks.js';
+import { checkDiskSpace } from '../../../../source/actions/plans/disk-checks.js';
 import { failedChecks } from '../../../../source/actions/plans/plan.js';
 import { measureFreeSpace } from '../../../../source/base/files/free-space.js';
 import type { ClusterEvidence, DiskEvidence } from '../../../../source/triage/etcd/evidence.js';
@@ -90,13 +90,9 @@ test("root's reserve delays the failure of an etcd that runs as root", () => {
   assert.deepEqual(btrfs, { freeBytes: 0, reservedBytes: 0, inodes: undefined, isInMemory: false });
 });
 
-test("a snapshot on etcd's disk leaves room for etcd, and for the copy that follows", () => {
+test("a snapshot on etcd's disk leaves room for the copy that follows", () => {
   const shared = { ...disk, freeBytes: 2.01e9 };
   const saved = { bytes: 2e9, space: { ...shared, isInMemory: false } };
-  assert.equal(findSnapshotShortage(saved, [{ ...shared, device: 2 }], false), undefined);
-  assert.match(findSnapshotShortage(saved, [shared], false) ?? '', /etcd's own disk/u);
-  const noInodes = { ...saved.space, inodes: { free: 0, total: 9 } };
-  assert.match(findSnapshotShortage({ bytes: 1, space: noInodes }, [], false) ?? '', /0 free inodes/u);
   const steps = [
     { kind: 'defragment', pauseMs: 0, member: { id: memberId(1), name: 'm1', endpoint: '' } },
   ] as const;
