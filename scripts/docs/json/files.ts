@@ -69,6 +69,13 @@ export const fileShapes: readonly Shape[] = [
       ['files[].ageSeconds', 'number', 'its age'],
       ['files[].futureDated', 'boolean', 'true', '`savedAt` is in the future'],
       ['files[].pastMoment', 'boolean', 'true', 'it was saved with `--at` or `--rev`'],
+      ['files[].rescuedAs', 'id', 'the id of its cluster since a rescue', 'its cluster was rescued'],
+      [
+        'files[].rescuedRevision',
+        'number',
+        'the last revision that the rescue kept',
+        'its cluster was rescued',
+      ],
       ['files[].revision', 'number', 'its revision', `${ifSnapshot}, or the name has it`],
       [
         'files[].cluster',

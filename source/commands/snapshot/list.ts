@@ -12,6 +12,7 @@ import {
   unknownText,
 } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
+import { readRescues } from '../../etcd/identity/rescue-record.js';
 import { isS3Url } from '../../etcd/s3/location.js';
 import { compareListed, listSnapshots } from '../../etcd/snapshots/list-snapshots.js';
 import {
@@ -19,6 +20,7 @@ import {
   type ListedSnapshot,
   readCompressed,
 } from '../../etcd/snapshots/listed-file.js';
+import { findSuccessors, type Successor } from '../../etcd/snapshots/rescued-backups.js';
 import { isFutureDated } from '../../etcd/snapshots/retention.js';
 import type { CommandIo, Invocation } from '../shared/command.js';
 import { createPrinter } from '../shared/output/printer.js';
@@ -29,12 +31,15 @@ import { withProgress } from '../shared/progress.js';
 /** `snapshot list DIR`: the backups in a directory, the newest first. */
 export async function runList({ io, flags }: Invocation, directory: string): Promise<number> {
   const { files, directories } = await (isS3Url(directory) ? listStore : listDirectory)(directory, io);
+  const successors = await findSuccessors(files, await readRescues(io.env));
+  const findSuccessor: FindSuccessor = (file) =>
+    'clusterId' in file ? successors.get(file.clusterId ?? 0n) : undefined;
   const printer = createPrinter({ flags, io }, 'table');
   await printer.print({
-    json: () => ({ files: files.map((file) => describeFile(file, io.now())) }),
+    json: () => ({ files: files.map((file) => describeFile(file, io.now(), findSuccessor(file))) }),
     ...(files.length === 0
       ? { notes: () => `there are no files in ${safeText(directory)}\n` }
-      : { table: () => listTable(files, directory, io.now()) }),
+      : { table: () => listTable(files, directory, io.now(), findSuccessor) }),
   });
   const refusals = new Set(files.flatMap((file) => (file.kind === 'unread' ? (file.reason ?? []) : [])));
   await write(io.stderr, linesText([...refusals].map((reason) => `etcdscope: ${safeText(reason)}`)));
@@ -48,6 +53,8 @@ export async function runList({ io, flags }: Invocation, directory: string): Pro
   await printer.hint(linesText(describeDirectories(directories)));
   return 0;
 }
+
+type FindSuccessor = (file: ListedSnapshot) => Successor | undefined;
 
 interface Listed {
   readonly files: readonly ListedSnapshot[];
@@ -119,7 +126,7 @@ async function readCompressedFiles(
   return files.map((file) => read.get(file) ?? file);
 }
 
-function describeFile(file: ListedSnapshot, nowMs: number): Json {
+function describeFile(file: ListedSnapshot, nowMs: number, successor: Successor | undefined): Json {
   const { path, bytes, savedAtMs, kind } = file;
   const facts = {
     path,
@@ -129,6 +136,8 @@ function describeFile(file: ListedSnapshot, nowMs: number): Json {
     ageSeconds: Math.max(0, Math.floor((nowMs - savedAtMs) / 1000)),
     ...(isFutureDated(savedAtMs, nowMs) ? { futureDated: true } : {}),
     pastMoment: file.isPastMoment,
+    rescuedAs: successor && hexId(successor.clusterId),
+    rescuedRevision: successor?.revision,
   };
   switch (file.kind) {
     case 'snapshot': {
@@ -161,7 +170,12 @@ function describeFile(file: ListedSnapshot, nowMs: number): Json {
   }
 }
 
-function listTable(files: readonly ListedSnapshot[], directory: string, nowMs: number): Table {
+function listTable(
+  files: readonly ListedSnapshot[],
+  directory: string,
+  nowMs: number,
+  findSuccessor: FindSuccessor,
+): Table {
   return {
     columns: [...['AGE', 'REVISION', 'SIZE'].map(rightAligned), 'MEMBERS', 'FILE', 'STATE'],
     rows: files.map((file) => [
@@ -172,7 +186,10 @@ function listTable(files: readonly ListedSnapshot[], directory: string, nowMs: n
         ? file.members.map((name) => safeText(name)).join(',') || unknownText
         : unknownText,
       safeText(nameBelow(directory, file.path)),
-      safeText(describeState(file)) + describeMoment(file) + describeDate(file, nowMs),
+      safeText(describeState(file)) +
+        describeMoment(file) +
+        describeDate(file, nowMs) +
+        describeRescue(file, findSuccessor(file)),
     ]),
   };
 }
@@ -186,6 +203,15 @@ const describeMoment = ({ isPastMoment }: ListedSnapshot): string =>
 
 const describeDate = ({ savedAtMs }: ListedSnapshot, nowMs: number): string =>
   isFutureDated(savedAtMs, nowMs) ? `; dated ${duration(savedAtMs - nowMs)} in the future` : '';
+
+function describeRescue(file: ListedSnapshot, successor: Successor | undefined): string {
+  if (successor === undefined || !('revision' in file)) {
+    return '';
+  }
+  return (file.revision ?? 0) > successor.revision
+    ? '; has writes that a rescue dropped'
+    : '; from before a rescue';
+}
 
 function describeState(file: ListedSnapshot): string {
   switch (file.kind) {

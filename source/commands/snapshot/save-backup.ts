@@ -1,12 +1,19 @@
 import { randomUUID } from 'node:crypto';
 import { access, constants, stat } from 'node:fs/promises';
+import { basename } from 'node:path';
 import { chooseSnapshotSource, type SnapshotSource } from '../../actions/plans/snapshot-source.js';
 import { explainAmbiguousAge, parseAge } from '../../base/text/parse-age.js';
 import { byteSize, formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import type { Destination } from '../../etcd/destination/destination.js';
-import { pruneBackups } from '../../etcd/destination/prune.js';
+import type { NewBackup } from '../../etcd/destination/backup-owners.js';
+import type { Destination, Draft, OpenSnapshot, Stored } from '../../etcd/destination/destination.js';
+import { openDraft } from '../../etcd/destination/draft.js';
+import { type Pruning, pruneBackups } from '../../etcd/destination/prune.js';
+import { recordSave } from '../../etcd/destination/save-record.js';
+import type { GuardedFile } from '../../etcd/files/guarded-file.js';
+import { readRescues } from '../../etcd/identity/rescue-record.js';
+import { readSnapshotIdentity } from '../../etcd/identity/snapshot-identity.js';
 import { isS3Url } from '../../etcd/s3/location.js';
 import { formatBackupName, formatDraftName, parseBackupName } from '../../etcd/snapshots/backup-name.js';
 import { ArchiveError } from '../../etcd/snapshots/errors.js';
@@ -72,7 +79,7 @@ interface Saving {
 }
 
 async function saveAndPrune(saving: Saving, keep: Keep | undefined): Promise<Outcome> {
-  const { client, destination, task } = saving;
+  const { client, destination } = saving;
   const { io } = saving.invocation;
   const probed = await collectEvidence(client, undefined, io.now, io.signal);
   const local = new LocalEvidence({ environment: io.env, endpoints: client.endpoints });
@@ -85,9 +92,8 @@ async function saveAndPrune(saving: Saving, keep: Keep | undefined): Promise<Out
   const isOwn = (name: string): boolean => parseBackupName(name)?.clusterId === status.clusterId;
   const leftovers = await destination.removeAbandoned(io.now(), isOwn);
   await destination.requireRoom(status.dbSize);
-  const saved = await saveChecked(saving, source);
+  const { saved, pruning } = await saveChecked(saving, source, source.doubt === undefined ? keep : undefined);
   const doubts = [source.doubt, saved.doubt].filter((doubt) => doubt !== undefined);
-  const pruning = await pruneBackups(destination, saved, doubts.length === 0 ? keep : undefined, task);
   // Triage then knows where to look. Without a home directory it has to be told.
   await local.rememberBackups(evidence, destination.location).catch(() => undefined);
   if (isS3Url(destination.location) && doubts.length === 0) {
@@ -108,21 +114,58 @@ async function saveAndPrune(saving: Saving, keep: Keep | undefined): Promise<Out
 
 /** The backup gets its name only when all of it was read again. Otherwise nothing is left. */
 async function saveChecked(
-  { client, destination, invocation, task }: Saving,
+  saving: Saving,
   { responding, endpoint }: Extract<SnapshotSource, { kind: 'member' }>,
-): Promise<Saved> {
+  keep: Keep | undefined,
+): Promise<{ readonly saved: Saved; readonly pruning: Pruning }> {
+  const { client, destination, invocation, task } = saving;
   const { io, flags } = invocation;
   const facts = { clusterId: responding.status.clusterId, savedAtMs: Math.floor(io.now() / 1000) * 1000 };
-  const { draft, path, bytes, doubt } = await destination.save(
-    formatDraftName(facts, randomUUID()),
-    async (file) => {
-      const chunks = client.maintenance.snapshot({ endpoint, signal: io.signal });
-      const received = await receiveDraft(chunks, file, invocation, task);
-      const name = formatBackupName({ ...facts, revision: received.revision });
-      return { ...received, name: flags.has('encrypt-to') ? `${name}.age` : name };
-    },
-  );
-  return { ...facts, path, bytes, doubt, keys: draft.keys, revision: draft.revision };
+  const [id, suffix] = [randomUUID(), flags.has('encrypt-to') ? '.age' : ''];
+  const fill = async (file: GuardedFile): Promise<Draft> => {
+    const chunks = client.maintenance.snapshot({ endpoint, signal: io.signal });
+    const received = await receiveDraft(chunks, file, invocation, task);
+    const named = { ...facts, revision: received.revision };
+    const backup = {
+      shortName: formatBackupName(named) + suffix,
+      uniqueName: formatBackupName({ ...named, tag: id.slice(0, 8) }) + suffix,
+      identity: await readSnapshotIdentity(openDraft(file, received)),
+    };
+    return { ...received, backup };
+  };
+  const toSaved = ({ draft: { keys, revision }, path, bytes, doubt }: Stored<Draft>): Saved => ({
+    ...facts,
+    path,
+    bytes,
+    doubt,
+    keys,
+    revision,
+  });
+  let pruning: Pruning = { removed: [], problems: [] };
+  const result = await destination.save(formatDraftName(facts, id), fill, async (stored, snapshot) => {
+    const backup = await describeNewBackup(saving, toSaved(stored), snapshot);
+    pruning = await pruneBackups(destination, backup, stored.doubt === undefined ? keep : undefined, task);
+  });
+  return { saved: toSaved(result), pruning };
+}
+
+async function describeNewBackup(
+  { client, destination, invocation: { io } }: Saving,
+  saved: Saved,
+  snapshot: OpenSnapshot,
+): Promise<NewBackup> {
+  const job = { location: destination.location, endpoints: client.endpoints, environment: io.env };
+  return {
+    ...saved,
+    snapshot,
+    rescues: await readRescues(io.env),
+    recorded: await recordSave(basename(saved.path), job),
+    readRevision: () =>
+      client.maintenance.status({ signal: io.signal }).then(
+        ({ header }) => header?.revision ?? 0,
+        () => 0,
+      ),
+  };
 }
 
 function parseKeep(flags: FlagValues): Keep | undefined {

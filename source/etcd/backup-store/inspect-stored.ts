@@ -204,7 +204,13 @@ function readRange(bucket: Bucket, object: ListedObject, start: number, end: num
   return last <= start ? Promise.resolve(new Uint8Array(0)) : buffer(bucket.read(object, start, last));
 }
 
-function openRanges(bucket: Bucket, object: ListedObject, size: number, beginning: Uint8Array): ReadAt {
+export function openRanges(
+  bucket: Bucket,
+  object: ListedObject,
+  size: number,
+  beginning: Uint8Array,
+  limits = { requests: requestsMax, bytes: bytesMax },
+): ReadAt {
   const ranges = new Map<string, Promise<Uint8Array>>();
   let bytes = 0;
   const read = async (offset: number, length: number): Promise<Uint8Array> => {
@@ -214,7 +220,7 @@ function openRanges(bucket: Bucket, object: ListedObject, size: number, beginnin
     }
     const known = ranges.get(`${offset}-${end}`);
     bytes += known === undefined ? end - offset : 0;
-    if (ranges.size > requestsMax || bytes > bytesMax) {
+    if (ranges.size > limits.requests || bytes > limits.bytes) {
       throw new S3Error('its revision is not in a few pages');
     }
     const range = known ?? readRange(bucket, object, offset, end);

@@ -1,14 +1,37 @@
 import type { GuardedFile } from '../files/guarded-file.js';
+import type { ClusterIdentity } from '../identity/compare-clusters.js';
 import type { SnapshotLabel } from '../snapshots/age.js';
 import type { Backup } from '../snapshots/keep-backups.js';
 import type { Task } from '../snapshots/restore-snapshot.js';
 import type { KeyCount } from '../snapshots/retention.js';
+import type { SnapshotFile } from '../snapshots/snapshot-file.js';
 
 /** A snapshot that is complete, but not stored yet. */
 export interface Draft extends SnapshotLabel {
   readonly bytes: number;
-  /** The name that it gets, if that depends on its contents. */
-  readonly name?: string;
+  /** Set for a backup of `--dir`. It replaces nothing, and its name depends on its contents. */
+  readonly backup?: {
+    /** Used only where a name can be claimed atomically. Many S3 servers ignore a conditional write. */
+    readonly shortName: string;
+    readonly uniqueName: string;
+    readonly identity: ClusterIdentity;
+  };
+}
+
+export type OpenSnapshot = Pick<SnapshotFile, 'database'>;
+
+/** Gets the plaintext of a stored snapshot, which is open only during the call. */
+export type OnStored<T> = (stored: Stored<T>, snapshot: OpenSnapshot) => Promise<void>;
+
+/** `quick` may use a fingerprint in place of the backup's pages. */
+export type Reading = 'quick' | 'full';
+
+/** It is empty for a backup that is gone, is damaged, or is encrypted and has no usable fingerprint. */
+export interface StoredIdentity extends ClusterIdentity {
+  /** Set if the history is that of a fingerprint, which was made with this secret. */
+  readonly secret?: string;
+  /** A clause that says why the file cannot be read. */
+  readonly failure?: string;
 }
 
 export interface Stored<T> {
@@ -35,7 +58,11 @@ export interface Destination {
    * Stores what `fill` writes into an empty, private file. Nothing is left after a failure.
    * @param name its name, unless the draft has one
    */
-  save<T extends Draft>(name: string, fill: (file: GuardedFile) => Promise<T>): Promise<Stored<T>>;
+  save<T extends Draft>(
+    name: string,
+    fill: (file: GuardedFile) => Promise<T>,
+    onStored?: OnStored<T>,
+  ): Promise<Stored<T>>;
   /** Returns undefined if the name is free, and no label unless this program has stored one. */
   find(name: string): Promise<{ readonly label: SnapshotLabel | undefined } | undefined>;
   /**
@@ -46,6 +73,7 @@ export interface Destination {
   removeAbandoned(nowMs: number, isOwn: (name: string) => boolean): Promise<readonly string[]>;
   /** Lists the backups of all clusters. */
   listBackups(): Promise<readonly Backup[]>;
+  readIdentity(backup: Backup, reading: Reading): Promise<StoredIdentity>;
   countKeys(backup: Backup): Promise<KeyCount>;
   /** Returns false for something that has only the name of a backup. It stays. */
   remove(backup: Backup): Promise<boolean>;

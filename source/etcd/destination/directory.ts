@@ -2,26 +2,42 @@ import { lstat, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { errorCode } from '../../base/files/error-code.js';
 import { safeText } from '../../base/text/safe-text.js';
+import { dropPeriod } from '../../base/text/sentence.js';
 import type { GuardedFile } from '../files/guarded-file.js';
 import { withPrivateFile } from '../files/private-file.js';
 import { writeUserFile } from '../files/user-file.js';
 import { writeChunks } from '../files/write-chunks.js';
 import { type GuardOptions, guardPath, guardTemporary } from '../files/write-guard.js';
+import { readSnapshotIdentity } from '../identity/snapshot-identity.js';
 import { findLabel, type SnapshotLabel } from '../snapshots/age.js';
 import { ArchiveError } from '../snapshots/errors.js';
 import { type Backup, listBackups, removeAbandonedDrafts } from '../snapshots/keep-backups.js';
 import { readBeginning } from '../snapshots/listed-file.js';
 import type { KeyCount } from '../snapshots/retention.js';
 import { isFileSystemError, openSnapshotFile, reasonOf } from '../snapshots/snapshot-file.js';
-import type { Destination, DestinationOptions, Draft, Stored } from './destination.js';
+import type {
+  Destination,
+  DestinationOptions,
+  Draft,
+  OnStored,
+  Stored,
+  StoredIdentity,
+} from './destination.js';
 import {
   digestChunks,
   encodeDraft,
   findEncryptedCount,
+  findEncryptedIdentity,
+  openDraft,
   readChunks,
   reportBytes,
   surveyKeys,
 } from './draft.js';
+
+interface Filled<T> {
+  readonly draft: T;
+  readonly plain: GuardedFile;
+}
 
 /** A directory of this host. With recipients, no plaintext is ever in it. */
 export class DirectoryDestination implements Destination {
@@ -46,46 +62,60 @@ export class DirectoryDestination implements Destination {
     return { subject: `a snapshot in ${this.location}`, advice: 'name another directory' };
   }
 
-  async save<T extends Draft>(name: string, fill: (file: GuardedFile) => Promise<T>): Promise<Stored<T>> {
-    const choosePath = ({ draft }: { readonly draft: T }) => join(this.#directory, draft.name ?? name);
-    const written = await writeUserFile(
-      join(this.#directory, name),
-      'replace',
-      (file) => this.#write(file, fill),
-      { ...this.#wording, choosePath },
-    );
-    return { ...written, path: choosePath(written) };
+  save<T extends Draft>(
+    name: string,
+    fill: (file: GuardedFile) => Promise<T>,
+    onStored?: OnStored<T>,
+  ): Promise<Stored<T>> {
+    if (this.#options.recipients.length === 0) {
+      return this.#store(name, async (target) => ({ draft: await fill(target), plain: target }), onStored);
+    }
+    return withPrivateFile('the snapshot', async (plain) => {
+      const draft = await fill(plain);
+      return this.#store(name, (target) => this.#encrypt({ draft, plain }, target), onStored);
+    });
   }
 
-  async #write<T extends Draft>(target: GuardedFile, fill: (file: GuardedFile) => Promise<T>) {
-    const options = this.#options;
-    if (options.recipients.length === 0) {
-      const draft = await fill(target);
-      return { draft, bytes: draft.bytes };
-    }
-    return withPrivateFile('the snapshot', async (file) => {
-      const draft = await fill(file);
-      target.requireRoom(draft.bytes);
-      const written = await digestChunks(
-        encodeDraft(file, draft, options),
-        reportBytes(options, 'encrypting', draft.bytes),
-        (chunks) => writeChunks(chunks, target),
-      ).catch((error: unknown) => {
-        throw isFileSystemError(error)
-          ? new ArchiveError(`${safeText(this.#directory)} cannot take the snapshot: ${reasonOf(error)}.`)
-          : error;
-      });
-      const read = await digestChunks(
-        readChunks(target, options.signal),
-        reportBytes(options, 'reading back', written.bytes),
-      );
-      if (read.sha256 !== written.sha256) {
-        throw new ArchiveError(
-          `${safeText(this.#directory)} returned other bytes than were written, so nothing was saved: check its disk.`,
-        );
-      }
-      return { draft, bytes: written.bytes };
+  async #store<T extends Draft>(
+    name: string,
+    write: (target: GuardedFile) => Promise<Filled<T>>,
+    onStored: OnStored<T> | undefined,
+  ): Promise<Stored<T>> {
+    const locate = (each: string) => join(this.#directory, each);
+    let path = locate(name);
+    const fill = async (target: GuardedFile) => ({ ...(await write(target)), bytes: await target.size() });
+    const { draft, bytes } = await writeUserFile(path, 'replace', fill, {
+      ...this.#wording,
+      choosePath: ({ draft: { backup } }) => ({
+        preferred: backup && locate(backup.shortName),
+        path: locate(backup?.uniqueName ?? name),
+      }),
+      onWritten: async (chosen, { plain, ...written }) => {
+        path = chosen;
+        await onStored?.({ ...written, path }, openDraft(plain, written.draft));
+      },
     });
+    return { draft, bytes, path };
+  }
+
+  async #encrypt<T extends Draft>({ draft, plain }: Filled<T>, target: GuardedFile): Promise<Filled<T>> {
+    const options = this.#options;
+    target.requireRoom(draft.bytes);
+    const written = await digestChunks(
+      encodeDraft(plain, draft, options),
+      reportBytes(options, 'encrypting', draft.bytes),
+      (chunks) => writeChunks(chunks, target),
+    );
+    const read = await digestChunks(
+      readChunks(target, options.signal),
+      reportBytes(options, 'reading back', written.bytes),
+    );
+    if (read.sha256 !== written.sha256) {
+      throw new ArchiveError(
+        `${safeText(this.#directory)} returned other bytes than were written, so nothing was saved: check its disk.`,
+      );
+    }
+    return { draft, plain };
   }
 
   async find(name: string) {
@@ -101,6 +131,22 @@ export class DirectoryDestination implements Destination {
 
   listBackups(): Promise<readonly Backup[]> {
     return listBackups(this.#directory);
+  }
+
+  async readIdentity({ path }: Backup): Promise<StoredIdentity> {
+    try {
+      const encrypted = findEncryptedIdentity(await readBeginning(path), this.#options);
+      if (encrypted !== undefined) {
+        return encrypted;
+      }
+      const file = await openSnapshotFile(path);
+      return await readSnapshotIdentity(file)
+        .catch((error: unknown) => (isFileSystemError(error) ? Promise.reject(error) : {}))
+        .finally(() => file.close());
+    } catch (error) {
+      const isFile = (await lstat(path).catch(() => undefined))?.isFile() === true;
+      return isFile ? { failure: dropPeriod(reasonOf(error).replace(path, 'it')) } : {};
+    }
   }
 
   async countKeys({ path }: Backup): Promise<KeyCount> {

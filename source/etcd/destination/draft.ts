@@ -5,11 +5,13 @@ import { hasMomentMark, momentMarkEnd } from '../../../node-core/formats/schema/
 import { sweepBuffers } from '../../base/heap-bounds.js';
 import { byteSize } from '../../base/text/quantities.js';
 import type { GuardedFile } from '../files/guarded-file.js';
-import { encryptChunks, findLabel, isAgeFile } from '../snapshots/age.js';
+import { encryptChunks, findFingerprint, findLabel, isAgeFile } from '../snapshots/age.js';
 import type { KeyCount } from '../snapshots/retention.js';
 import type { SnapshotFile } from '../snapshots/snapshot-file.js';
+import { createSnapshotFile } from '../snapshots/snapshot-file.js';
 import { surveySnapshot } from '../snapshots/survey-snapshot.js';
-import type { DestinationOptions, Draft } from './destination.js';
+import type { DestinationOptions, Draft, OpenSnapshot, StoredIdentity } from './destination.js';
+import { formatFingerprint, parseFingerprint, putsMax } from './fingerprint.js';
 
 const chunkBytes = 1 << 20;
 
@@ -37,8 +39,13 @@ export async function* readChunks(
 export async function* encodeDraft(file: GuardedFile, draft: Draft, options: DestinationOptions): Chunks {
   const chunks = readChunks(file, options.signal);
   const { buffer } = await file.handle.read(Buffer.alloc(momentMarkEnd), 0, momentMarkEnd, 0);
-  const label = hasMomentMark(buffer) ? { ...draft, isPastMoment: true as const } : draft;
-  yield* options.recipients.length === 0 ? chunks : encryptChunks(chunks, options.recipients, label);
+  const [recipient] = options.recipients;
+  if (recipient === undefined) {
+    return yield* chunks;
+  }
+  const fingerprint = draft.backup && formatFingerprint(draft.backup.identity, recipient, putsMax.ageHeader);
+  const label = { ...draft, fingerprint, ...(hasMomentMark(buffer) && { isPastMoment: true as const }) };
+  yield* encryptChunks(chunks, options.recipients, label);
 }
 
 export interface Digest {
@@ -83,6 +90,16 @@ export const reportBytes =
 /** Returns the keys that the header of an encrypted backup names. Undefined for other files. */
 export const findEncryptedCount = (beginning: Uint8Array): KeyCount =>
   isAgeFile(beginning) ? (findLabel(beginning)?.keys ?? 'unknown') : undefined;
+
+/** Returns what the header of an encrypted backup shows of its cluster. Undefined for other files. */
+export const findEncryptedIdentity = (
+  beginning: Uint8Array,
+  { recipients }: DestinationOptions,
+): StoredIdentity | undefined =>
+  isAgeFile(beginning) ? (parseFingerprint(findFingerprint(beginning), recipients) ?? {}) : undefined;
+
+export const openDraft = (file: GuardedFile, { bytes }: Draft): OpenSnapshot =>
+  createSnapshotFile('the new snapshot', file.handle, bytes);
 
 /** Returns undefined for a backup that cannot be read to its end. */
 export function surveyKeys(file: SnapshotFile, signal: AbortSignal): Promise<KeyCount> {

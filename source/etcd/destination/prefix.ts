@@ -1,25 +1,49 @@
 import { buffer } from 'node:stream/consumers';
+import { dayMs } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import { downloadObject } from '../backup-store/download.js';
+import { openRanges } from '../backup-store/inspect-stored.js';
 import type { GuardedFile } from '../files/guarded-file.js';
 import { withPrivateFile } from '../files/private-file.js';
 import { guardTemporary } from '../files/write-guard.js';
+import { readSnapshotIdentity } from '../identity/snapshot-identity.js';
 import type { Bucket, StoredObject } from '../s3/bucket.js';
 import { formatS3Url } from '../s3/location.js';
 import { S3Error } from '../s3/s3-error.js';
-import { ageBeginningBytes, type SnapshotLabel } from '../snapshots/age.js';
+import { ageBeginningBytes, fingerprintEndBytes, type SnapshotLabel } from '../snapshots/age.js';
 import { parseBackupName } from '../snapshots/backup-name.js';
 import { ArchiveError } from '../snapshots/errors.js';
-import { abandonedMs, type Backup } from '../snapshots/keep-backups.js';
+import type { Backup } from '../snapshots/keep-backups.js';
 import type { KeyCount } from '../snapshots/retention.js';
-import { createSnapshotFile } from '../snapshots/snapshot-file.js';
-import type { Destination, DestinationOptions, Draft, Stored } from './destination.js';
-import { encodeDraft, findEncryptedCount, reportBytes, surveyKeys } from './draft.js';
+import { createSnapshotFile, measureDatabase } from '../snapshots/snapshot-file.js';
+import type {
+  Destination,
+  DestinationOptions,
+  Draft,
+  OnStored,
+  Reading,
+  Stored,
+  StoredIdentity,
+} from './destination.js';
+import {
+  encodeDraft,
+  findEncryptedCount,
+  findEncryptedIdentity,
+  openDraft,
+  reportBytes,
+  surveyKeys,
+} from './draft.js';
+import { formatFingerprint, noSecret, parseFingerprint, putsMax } from './fingerprint.js';
 import { checkObject, uploadObject } from './upload.js';
 
 const keysField = 'etcdscope-keys';
 const revisionField = 'etcdscope-revision';
+const historyField = 'etcdscope-history';
+/** The samples of a history are in a few hundred pages. */
+const identityRequestsMax = 2_000;
+/** An upload shows only when it began, and that of another master may be slow. */
+const abandonedMs = dayMs;
 
 /** The credentials are valid, but lack a right. They may still be good for an upload. */
 const isDenied = (error: unknown): boolean => error instanceof S3Error && error.code === 'AccessDenied';
@@ -63,12 +87,24 @@ export class PrefixDestination implements Destination {
     (await guardTemporary('the snapshot')).requireRoom(bytes);
   }
 
-  save<T extends Draft>(name: string, fill: (file: GuardedFile) => Promise<T>): Promise<Stored<T>> {
+  save<T extends Draft>(
+    name: string,
+    fill: (file: GuardedFile) => Promise<T>,
+    onStored?: OnStored<T>,
+  ): Promise<Stored<T>> {
     const [bucket, options] = [this.#bucket, this.#options];
     return withPrivateFile('the snapshot', async (file) => {
       const draft = await fill(file);
-      const key = this.#prefix + (draft.name ?? name);
-      const metadata = { [keysField]: `${draft.keys}`, [revisionField]: `${draft.revision}` };
+      const key = this.#prefix + (draft.backup?.uniqueName ?? name);
+      const isPlain = options.recipients.length === 0;
+      const metadata = {
+        [keysField]: `${draft.keys}`,
+        [revisionField]: `${draft.revision}`,
+        ...(isPlain &&
+          draft.backup && {
+            [historyField]: formatFingerprint(draft.backup.identity, noSecret, putsMax.metadata),
+          }),
+      };
       const upload = { chunks: encodeDraft(file, draft, options), bytes: draft.bytes, metadata };
       const uploaded = await uploadObject(
         bucket,
@@ -77,7 +113,9 @@ export class PrefixDestination implements Destination {
         reportBytes(options, 'uploading', draft.bytes),
       );
       const doubt = await checkObject(bucket, uploaded, reportBytes(options, 'reading back', uploaded.bytes));
-      return { draft, path: formatS3Url({ bucket: bucket.name, key }), bytes: uploaded.bytes, doubt };
+      const stored = { draft, path: formatS3Url({ bucket: bucket.name, key }), bytes: uploaded.bytes, doubt };
+      await onStored?.(stored, openDraft(file, draft));
+      return stored;
     });
   }
 
@@ -131,6 +169,35 @@ export class PrefixDestination implements Destination {
       const facts = parseBackupName(name);
       return facts === undefined ? [] : [{ ...facts, path: this.location + name }];
     });
+  }
+
+  async readIdentity(backup: Backup, reading: Reading): Promise<StoredIdentity> {
+    const object = await this.#bucket.stat(this.#findKey(backup));
+    if (object === undefined || object.bytes === 0) {
+      return {};
+    }
+    const fingerprint = parseFingerprint(object.metadata[historyField], [noSecret]);
+    if (fingerprint !== undefined && reading === 'quick') {
+      return fingerprint;
+    }
+    try {
+      const beginning = await buffer(
+        this.#bucket.read(object, 0, Math.min(fingerprintEndBytes, object.bytes)),
+      );
+      const { databaseBytes } = measureDatabase(object.bytes);
+      const database = openRanges(this.#bucket, object, databaseBytes, beginning, {
+        requests: identityRequestsMax,
+        bytes: Infinity,
+      });
+      return findEncryptedIdentity(beginning, this.#options) ?? (await readSnapshotIdentity({ database }));
+    } catch (error) {
+      this.#options.signal.throwIfAborted();
+      // An archived object has only its metadata, and another master may just have removed this one.
+      if (error instanceof S3Error && error.status !== 404 && error.code !== 'InvalidObjectState') {
+        throw error;
+      }
+      return fingerprint ?? {};
+    }
   }
 
   /** A failed request is an error, and not a damaged backup: that one would be removed. */

@@ -1,3 +1,4 @@
+import { basename } from 'node:path';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { dropPeriod } from '../../base/text/sentence.js';
@@ -5,6 +6,7 @@ import { S3Error } from '../s3/s3-error.js';
 import { type Backup, findBackupsAhead } from '../snapshots/keep-backups.js';
 import type { Task } from '../snapshots/restore-snapshot.js';
 import { type Keep, planRetention } from '../snapshots/retention.js';
+import { BackupOwners, type NewBackup } from './backup-owners.js';
 import type { Destination } from './destination.js';
 
 export interface Pruning {
@@ -21,24 +23,23 @@ export interface Pruning {
  */
 export async function pruneBackups(
   destination: Destination,
-  saved: Backup & { readonly keys: number },
+  saved: NewBackup,
   keep: Keep | undefined,
   task: Task,
 ): Promise<Pruning> {
   try {
     const backups = await destination.listBackups();
-    if (!backups.some(({ savedAtMs }) => savedAtMs === saved.savedAtMs)) {
+    if (!backups.some(({ path }) => path === saved.path)) {
       const problem = `the new backup is missing in the listing of ${destination.location}, so no older one was removed: on MinIO, remove an object that has the name of that directory`;
-      return { removed: [], problems: [problem] };
+      // With `--keep 1`, the newer backup of another master may already have taken its place.
+      const isReplaced = backups.some(
+        (each) => each.clusterId === saved.clusterId && each.savedAtMs > saved.savedAtMs,
+      );
+      return { removed: [], problems: isReplaced ? [] : [problem] };
     }
-    const retention =
-      keep &&
-      (await planRetention(backups, saved, keep, (backup) => {
-        task.onProgress('comparing with older backups');
-        return destination.countKeys(backup);
-      }));
+    const retention = keep && (await chooseExpired(destination, backups, saved, keep, task));
     const { removed, problems } = await removeBackups(destination, retention?.expired ?? [], task);
-    const ahead = describeAhead(findBackupsAhead(backups, saved));
+    const ahead = describeAhead(await findAhead(backups, saved));
     return { removed, problems: [...(retention?.problems ?? []), ...problems, ...ahead] };
   } catch (error) {
     task.signal.throwIfAborted();
@@ -48,6 +49,53 @@ export async function pruneBackups(
     const problem = `no older backup was removed: ${dropPeriod(error.message)}`;
     return { removed: [], problems: keep === undefined ? [] : [problem] };
   }
+}
+
+/** A save of another host that began within this time of ours may still be running. */
+const concurrentMs = 15 * 60_000;
+
+const isConcurrent = ({ path, savedAtMs }: Backup, saved: NewBackup): boolean =>
+  !saved.recorded.has(basename(path)) && Math.abs(saved.savedAtMs - savedAtMs) < concurrentMs;
+
+/** Another master may have saved after us. Its revision is then one that the cluster has reached by now. */
+async function findAhead(backups: readonly Backup[], saved: NewBackup): Promise<readonly Backup[]> {
+  const ahead = findBackupsAhead(backups, saved);
+  return ahead.length === 0
+    ? []
+    : findBackupsAhead(ahead, { ...saved, revision: await saved.readRevision() });
+}
+
+async function chooseExpired(
+  destination: Destination,
+  backups: readonly Backup[],
+  saved: NewBackup,
+  keep: Keep,
+  task: Task,
+) {
+  task.onProgress('comparing with older backups');
+  const owners = new BackupOwners(destination, saved);
+  const retention = await planRetention(owners.listCandidates(backups), saved, keep, {
+    isOwn: (backup) => {
+      task.signal.throwIfAborted();
+      return owners.isOwn(backup);
+    },
+    countKeys: (backup) => destination.countKeys(backup),
+  });
+  const expired: Backup[] = [];
+  const spared = [...retention.spared];
+  // An upload is listed while its writer still reads it back. A file is checked before it gets its name.
+  for (const backup of retention.expired.filter(
+    (each) => each.tag === undefined || !isConcurrent(each, saved),
+  )) {
+    task.signal.throwIfAborted();
+    ((await owners.isProven(backup)) ? expired : spared).push(backup);
+  }
+  // One that another master has removed meanwhile could not be read.
+  const left = new Set((spared.length === 0 ? [] : await destination.listBackups()).map(({ path }) => path));
+  return {
+    expired,
+    problems: [...retention.problems, ...owners.describeSpared(spared.filter(({ path }) => left.has(path)))],
+  };
 }
 
 /** A lock or a policy may protect one object and not the next. MinIO reports a lock as `InvalidRequest`. */
@@ -91,6 +139,6 @@ function describeAhead(ahead: readonly Backup[]): readonly string[] {
     ? []
     : [
         `${formatCount(ahead.length, 'older backup has', 'older backups have')} later revisions, up to ${formatNumber(newest)}: ` +
-          'this cluster was restored or re-initialized since. They are never removed; move them elsewhere if that was intended',
+          'this cluster was restored or re-initialized since, or another one has its id. They are never removed; move them elsewhere if that was intended',
       ];
 }

@@ -3,13 +3,13 @@
 import { randomUUID } from 'node:crypto';
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
-import type { Bucket, Upload } from '../s3/bucket.js';
+import type { Bucket, StoredObject, Upload } from '../s3/bucket.js';
 import { formatS3Url } from '../s3/location.js';
 import { S3Error } from '../s3/s3-error.js';
 import { ArchiveError } from '../snapshots/errors.js';
 import { type Digest, digestChunks } from './draft.js';
 
-/** Two masters may save under one name in the same second. This entry of the metadata tells their objects apart. */
+/** Two hosts may save under one name that the user gave. This entry of the metadata tells their objects apart. */
 const idField = 'etcdscope-upload';
 
 export interface Uploaded extends Digest {
@@ -51,11 +51,13 @@ export async function checkObject(
     if (object === undefined) {
       throw new ArchiveError(`${url} is missing after its upload, so nothing was saved: check the store.`);
     }
-    if ((object.metadata[idField] ?? id) !== id) {
-      return `${url} was not checked, because another save has replaced it: let the hosts save at different times`;
-    }
-    if ((await digestChunks(bucket.read(object), onProgress)).sha256 === sha256) {
+    const isOurs = (stored: StoredObject | undefined) => (stored?.metadata[idField] ?? id) === id;
+    if (isOurs(object) && (await digestChunks(bucket.read(object), onProgress)).sha256 === sha256) {
       return undefined;
+    }
+    // The other save may also have come between the two requests.
+    if (!isOurs(object) || !isOurs(await bucket.stat(key))) {
+      return `${url} was not checked, because another save has replaced it: give each host its own name, or use --dir`;
     }
   } catch (error) {
     if (error instanceof S3Error) {

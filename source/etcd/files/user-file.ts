@@ -8,14 +8,19 @@ import { errorCode } from '../../base/files/error-code.js';
 import { linkUnnamed, openUnnamed } from '../../base/files/unnamed-file.js';
 import { nameDraft, removeAbandonedDrafts, syncDirectory } from '../../base/files/write-atomically.js';
 import { type GuardedFile, guardHandle } from './guarded-file.js';
-import { type GuardOptions, guardPath, WriteError } from './write-guard.js';
+import { type GuardOptions, guardPath, WriteError, type WriteGuard } from './write-guard.js';
 
 /** `replace` replaces an older file, and `new` refuses to. */
 type Place = 'new' | 'replace';
 
 export interface UserFileOptions<T> extends GuardOptions {
-  /** Chooses the path in the same directory once the contents are known. */
-  readonly choosePath?: (filled: T) => string;
+  /**
+   * Chooses the name in the same directory once the contents are known: `preferred` if it can be claimed atomically,
+   * and otherwise `path`.
+   */
+  readonly choosePath?: (filled: T) => { readonly preferred: string | undefined; readonly path: string };
+  /** Called when the file is durable under its name, and still open. */
+  readonly onWritten?: (path: string, filled: T) => Promise<void>;
 }
 
 /**
@@ -41,16 +46,25 @@ export async function writeUserFile<T>(
     await removeAbandonedDrafts(path, (await handle.stat()).mtimeMs);
     const filled = await fill(guardHandle(handle, guard));
     await handle.sync();
-    const target = options.choosePath?.(filled) ?? path;
-    if (unnamed === undefined || !(await linkUnnamed(unnamed, target))) {
-      if (unnamed !== undefined && !(await linkUnnamed(unnamed, draft))) {
-        // A security policy may forbid links.
-        guard.requireRoom((await unnamed.stat()).size);
-        await copyDurably(unnamed, draft);
+    const claim = (name: string): Promise<boolean> =>
+      unnamed === undefined
+        ? link(draft, name).then(
+            () => true,
+            () => false,
+          )
+        : linkUnnamed(unnamed, name);
+    const { preferred, path: other = path } = options.choosePath?.(filled) ?? {};
+    const target = preferred !== undefined && (await claim(preferred)) ? preferred : other;
+    if (target !== preferred && !(await claim(target))) {
+      // File systems such as exFAT and s3fs have no hard links, so a failed claim does not show that the name is in use.
+      if (place === 'new' && (await lstat(target).catch(() => undefined)) !== undefined) {
+        throw new WriteError(target, 'it exists already', 'name a new file');
       }
-      await (place === 'new' ? linkDraft(draft, target) : rename(draft, target));
+      await (unnamed && nameUnnamed(unnamed, draft, guard));
+      await rename(draft, target);
     }
     await syncDirectory(dirname(path));
+    await options.onWritten?.(target, filled);
     return filled;
   } catch (error) {
     throw explainWriteFailure(error, options.subject ?? path, options.advice ?? 'name another file');
@@ -76,24 +90,18 @@ async function requireReplaceable(path: string): Promise<void> {
   }
 }
 
-async function copyDurably({ fd }: FileHandle, path: string): Promise<void> {
-  await copyFile(`/proc/self/fd/${fd}`, path, constants.COPYFILE_EXCL);
+/** Copies the file where a security policy forbids the link. */
+async function nameUnnamed(unnamed: FileHandle, path: string, guard: WriteGuard): Promise<void> {
+  if (await linkUnnamed(unnamed, path)) {
+    return;
+  }
+  guard.requireRoom((await unnamed.stat()).size);
+  await copyFile(`/proc/self/fd/${unnamed.fd}`, path, constants.COPYFILE_EXCL);
   const copy = await open(path, 'r+');
   await copy.sync().finally(() => copy.close());
 }
 
-/** Unlike a rename, a hard link replaces nothing. File systems such as exFAT and s3fs have no hard links. */
-async function linkDraft(draft: string, path: string): Promise<void> {
-  await link(draft, path).catch(async (error: unknown) => {
-    if ((await lstat(path).catch(() => undefined)) !== undefined) {
-      throw error;
-    }
-    await rename(draft, path);
-  });
-}
-
 const reasons: Readonly<Record<string, string>> = {
-  EEXIST: 'it exists already',
   ENOENT: 'its directory does not exist',
   ENOTDIR: 'its parent is not a directory',
   EACCES: 'this user may not write there',

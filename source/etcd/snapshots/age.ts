@@ -45,6 +45,19 @@ export function findLabel(beginning: Uint8Array): SnapshotLabel | undefined {
     : undefined;
 }
 
+/** A stanza of its own, because released versions require the label's to have no body. */
+const fingerprintStanza = 'etcdscope-history';
+/** Number of first bytes that `findFingerprint` needs. */
+export const fingerprintEndBytes = 16_384;
+
+export function findFingerprint(beginning: Uint8Array): string | undefined {
+  const [, , stanza = '', next] = Buffer.from(beginning).toString('latin1').split('\n-> ');
+  const [type, ...body] = stanza.split('\n');
+  return type === fingerprintStanza && next !== undefined
+    ? Buffer.from(body.join(''), 'base64').toString('latin1')
+    : undefined;
+}
+
 /**
  * @param recipients public keys, as `readRecipients` returns them
  * @param label is written into the header, where everybody can read it
@@ -53,14 +66,18 @@ export function findLabel(beginning: Uint8Array): SnapshotLabel | undefined {
 export async function* encryptChunks(
   chunks: AsyncIterable<Uint8Array>,
   recipients: readonly string[],
-  label?: SnapshotLabel,
+  label?: SnapshotLabel & { readonly fingerprint?: string | undefined },
 ): AsyncGenerator<Uint8Array, void> {
   const age = await loadAge();
   const encrypter = new age.Encrypter();
   if (label !== undefined) {
     const facts = [`${label.keys}`, `${label.revision}`, ...(label.isPastMoment ? ['past'] : [])];
     const stanza = new age.Stanza([labelStanza, ...facts], new Uint8Array(0));
-    encrypter.addRecipient({ wrapFileKey: () => [stanza] });
+    const more =
+      label.fingerprint === undefined
+        ? []
+        : [new age.Stanza([fingerprintStanza], Buffer.from(label.fingerprint))];
+    encrypter.addRecipient({ wrapFileKey: () => [stanza, ...more] });
   }
   for (const recipient of recipients) {
     encrypter.addRecipient(recipient);

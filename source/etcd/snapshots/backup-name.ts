@@ -6,14 +6,16 @@ export interface BackupFacts {
   /** Wall time in milliseconds, in whole seconds. */
   readonly savedAtMs: number;
   readonly revision: number;
+  /** Eight random hex digits, which keep apart the backups that two hosts save in the same second. */
+  readonly tag?: string;
 }
 
 const pattern =
-  /^etcdscope-([0-9a-f]{1,16})-(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z-rev(\d{1,15})\.db(?:\.age)?$/u;
+  /^etcdscope-([0-9a-f]{1,16})-(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z(?:-([0-9a-f]{8}))?-rev(\d{1,15})\.db(?:\.age)?$/u;
 
-/** `etcdscope-cdf818194e3a8c32-20261223T010200Z-rev812345.db`; the time is UTC. */
-export function formatBackupName({ clusterId, savedAtMs, revision }: BackupFacts): string {
-  return `${backupStem(clusterId, savedAtMs)}-rev${revision}.db`;
+/** `etcdscope-cdf818194e3a8c32-20261223T010200Z-rev812345.db`; the time is UTC, and a tag follows it. */
+export function formatBackupName({ clusterId, savedAtMs, revision, tag }: BackupFacts): string {
+  return `${backupStem(clusterId, savedAtMs)}${tag === undefined ? '' : `-${tag}`}-rev${revision}.db`;
 }
 
 /**
@@ -21,11 +23,11 @@ export function formatBackupName({ clusterId, savedAtMs, revision }: BackupFacts
  * @returns undefined for a file that `snapshot save --dir` has not made
  */
 export function parseBackupName(name: string): BackupFacts | undefined {
-  const [, cluster, year, month, day, hour, minute, second, revision] = pattern.exec(name) ?? [];
+  const [, cluster, year, month, day, hour, minute, second, tag, revision] = pattern.exec(name) ?? [];
   const savedAtMs = Date.parse(`${year}-${month}-${day}T${hour}:${minute}:${second}Z`);
   return cluster === undefined || Number.isNaN(savedAtMs)
     ? undefined
-    : { clusterId: BigInt(`0x${cluster}`), savedAtMs, revision: Number(revision) };
+    : { clusterId: BigInt(`0x${cluster}`), savedAtMs, revision: Number(revision), ...(tag && { tag }) };
 }
 
 /** The name of the file while it is written and checked. `id` tells apart two that are written at once. */

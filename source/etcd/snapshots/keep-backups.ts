@@ -37,7 +37,7 @@ export const findBackupsAhead = (backups: readonly Backup[], saved: BackupFacts)
   backups.filter((each) => each.clusterId === saved.clusterId && each.revision > saved.revision);
 
 /** A save writes all the time. One that was killed does not. */
-export const abandonedMs = 3_600_000;
+const abandonedMs = 3_600_000;
 
 /** Removes unfinished files of saves that were killed, because a full disk would stop the next one. */
 export async function removeAbandonedDrafts(directory: string, nowMs: number): Promise<void> {

@@ -3,7 +3,7 @@
 import { type FileHandle, lstat, open } from 'node:fs/promises';
 import { hasMomentMark, momentMarkEnd } from '../../../node-core/formats/schema/moment-mark.js';
 import { readFlags } from '../../../node-core/ports/bounded-read.js';
-import { ageBeginningBytes, findLabel, isAgeFile } from './age.js';
+import { findLabel, fingerprintEndBytes, isAgeFile } from './age.js';
 import { parseBackupName } from './backup-name.js';
 import { beginningBytes, findPacker, type Packer } from './compression.js';
 import { ArchiveError, DamagedPackingError } from './errors.js';
@@ -191,7 +191,7 @@ export async function readBeginning(path: string): Promise<Uint8Array> {
   try {
     file = await open(path, readFlags);
     const { buffer, bytesRead } = await file.read(
-      Buffer.alloc(Math.max(beginningBytes, ageBeginningBytes, momentMarkEnd)),
+      Buffer.alloc(Math.max(beginningBytes, fingerprintEndBytes, momentMarkEnd)),
     );
     return buffer.subarray(0, bytesRead);
   } catch (error) {

@@ -15,6 +15,8 @@ export type KeyCount = number | 'unknown' | undefined;
 
 export interface Retention {
   readonly expired: readonly Backup[];
+  /** Backups that would have expired if they were this cluster's. */
+  readonly spared: readonly Backup[];
   /** Why backups stay although they may be too old. A sentence each. */
   readonly problems: readonly string[];
 }
@@ -31,40 +33,66 @@ const newestKept = 3;
 /** Hosts that save into one directory may have clocks that differ by minutes. */
 export const isFutureDated = (savedAtMs: number, nowMs: number): boolean => savedAtMs - nowMs > 300_000;
 
+/** Each method may read a backup, so it is called only where its result matters. */
+export interface BackupReader {
+  isOwn(backup: Backup): Promise<boolean>;
+  countKeys(backup: Backup): Promise<KeyCount>;
+}
+
 /**
- * Chooses the backups to remove after `saved` was proved good. Those of other clusters are never chosen, nor those with
- * later revisions.
- * @param countKeys may read a whole backup
+ * Chooses the backups to remove after `saved` was proved good. Backups of other clusters are neither chosen nor counted.
+ * Only those with an earlier time and no later revision are chosen, so two runs never remove each other's backups.
  */
 export async function planRetention(
   backups: readonly Backup[],
   saved: Backup & { readonly keys: number },
   keep: Keep,
-  countKeys: (backup: Backup) => Promise<KeyCount>,
+  reader: BackupReader,
 ): Promise<Retention> {
-  const own = backups
-    .filter(({ clusterId }) => clusterId === saved.clusterId)
-    .toSorted((a, b) => b.savedAtMs - a.savedAtMs);
-  const older = own.filter(
+  const sorted = backups.toSorted((a, b) => b.savedAtMs - a.savedAtMs);
+  const candidates = sorted.filter(
     ({ revision, savedAtMs }) => revision <= saved.revision && savedAtMs < saved.savedAtMs,
   );
-  // A backup and its encrypted copy count as one.
-  const times = [...new Set(older.map(({ savedAtMs }) => savedAtMs))];
-  const surplusMs = times[(keep.kind === 'count' ? keep.count : newestKept) - 1] ?? Number.NEGATIVE_INFINITY;
-  const expired = older.filter(
-    ({ savedAtMs }) =>
-      savedAtMs <= surplusMs && (keep.kind === 'count' || saved.savedAtMs - savedAtMs > keep.ageMs),
-  );
+  const { older, expired } = await findExpired(candidates, saved, keep, reader.isOwn);
+  const byName = await findExpired(candidates, saved, keep, async () => true);
+  const countKeys = async (backup: Backup) => ((await reader.isOwn(backup)) ? reader.countKeys(backup) : 0);
   const holds = [
-    findFutureBackups(own, saved),
+    findFutureBackups(sorted, saved),
     keep.kind === 'age' ? findTimeJump(older, expired, saved, keep.ageMs) : undefined,
     ...(await findLostKeys(older, expired, saved.keys, countKeys)),
   ].filter((hold) => hold !== undefined);
   const held = new Set(holds.flatMap((hold) => hold.backups));
   return {
     expired: expired.filter((each) => !held.has(each)),
+    spared: byName.expired.filter((each) => !older.includes(each)),
     problems: holds.map(({ problem }) => problem),
   };
+}
+
+/** @param candidates the newest first @returns in `older` all but those that were found to be of other clusters */
+async function findExpired(
+  candidates: readonly Backup[],
+  saved: Backup,
+  keep: Keep,
+  isOwn: BackupReader['isOwn'],
+) {
+  const [older, expired]: [Backup[], Backup[]] = [[], []];
+  // Backups of one second count as one, such as a backup and its encrypted copy, or those of two masters.
+  const keptTimes = new Set([saved.savedAtMs]);
+  for (const backup of candidates) {
+    const isSurplus =
+      keptTimes.size >= (keep.kind === 'count' ? keep.count : newestKept) && !keptTimes.has(backup.savedAtMs);
+    const isYoung = keep.kind === 'age' && saved.savedAtMs - backup.savedAtMs <= keep.ageMs;
+    if ((isSurplus && isYoung) || (await isOwn(backup))) {
+      older.push(backup);
+      if (!isSurplus) {
+        keptTimes.add(backup.savedAtMs);
+      } else if (!isYoung) {
+        expired.push(backup);
+      }
+    }
+  }
+  return { older, expired };
 }
 
 /** The clock is behind, or was ahead. Only revisions show which backups were saved after those from the future. */

@@ -215,10 +215,10 @@ test('snapshot save into S3, and with age', { skip: s3Skip }, async (t) => {
   );
 
   await t.test(
-    'retention among more than 1,000 objects removes only our own, and downloads none',
+    'retention among more than 1,000 objects removes only our own, and reads none with another id',
     async (t) => {
       const { url, save, put, take, listNames, requests } = await open(t);
-      const { path } = await take();
+      const { path, content } = await take();
       const foreign = Array.from({ length: 1_000 }, (_, index) => backdate(path, index + 1, 0n));
       const others = [...foreign, `below/${backdate(path, 90)}`, `${backdate(path, 91)}.gz`, 'theirs.db'];
       const [kept, expired] = [
@@ -230,14 +230,14 @@ test('snapshot save into S3, and with age', { skip: s3Skip }, async (t) => {
       await Promise.all(
         Array.from({ length: 8 }, async () => {
           for (let name = names.pop(); name !== undefined; name = names.pop()) {
-            await put(name, Buffer.of(1), 2);
+            await put(name, others.includes(name) ? Buffer.of(1) : content, 2);
           }
         }),
       );
       const saved = await save('--dir', url, '--keep', '2d');
       assert.deepEqual([saved.code, saved.removed], [0, expired.map((name) => `${url}/${name}`)]);
       assert.deepEqual((await listNames()).toSorted(), [...others, ...kept, basename(saved.path)].toSorted());
-      assert.equal(requests.filter((each) => /^GET [^?]*\.db$/u.test(each)).length, 1);
+      assert.ok(!requests.some((each) => each.includes('/etcdscope-0-')));
     },
   );
 
@@ -314,11 +314,11 @@ test('snapshot save into S3, and with age', { skip: s3Skip }, async (t) => {
       [plain, 3, loss],
       [plain, undefined, loss],
       [encrypted, undefined, loss],
-      [byHand, undefined, /another program has encrypted it/u],
+      [byHand, undefined, /nothing proves that it is of this cluster/u],
     ] as const;
     for (const [{ path, content }, keys, reason] of cases) {
       const { url, directory, put, save } = await open(t);
-      await put(backdate(path, 1), keys === undefined ? content : Buffer.of(1), keys);
+      await put(backdate(path, 1), content, keys);
       await writeFile(join(directory, backdate(path, 1)), content);
       for (const place of [url, directory]) {
         const { code, removed, problems } = await save(
@@ -338,7 +338,7 @@ test('snapshot save into S3, and with age', { skip: s3Skip }, async (t) => {
     await put(backdate(encrypted.path, 1), encrypted.content);
     await writeFile(join(directory, backdate(encrypted.path, 1)), encrypted.content);
     for (const place of [url, directory]) {
-      const { code, removed } = await save('--dir', place, '--keep', '1');
+      const { code, removed } = await save('--dir', place, '--keep', '1', '--encrypt-to', key.recipient);
       assert.deepEqual([code, removed], [0, [`${place}/${backdate(encrypted.path, 1)}`]]);
     }
   });
@@ -409,12 +409,12 @@ test('snapshot save into S3, and with age', { skip: s3Skip }, async (t) => {
         );
       }
 
-      // The next run aborts only our own uploads, and only those that began over an hour ago.
+      // The next run aborts only our own uploads, and only those that began over a day ago.
       const [killed = ''] = await listUploads();
-      const own = `${prefix}/${backdate(killed, 2)}`;
+      const own = `${prefix}/${backdate(killed, 25)}`;
       const others = [
-        `${prefix}/${backdate(killed, 2, 1n)}`,
-        `${prefix}/below/${backdate(killed, 2)}`,
+        `${prefix}/${backdate(killed, 25, 1n)}`,
+        `${prefix}/below/${backdate(killed, 25)}`,
         `${prefix}/theirs`,
       ];
       const stuck = await startFaultyProxy(s3, ({ method }) => (method === 'POST' ? undefined : denied));

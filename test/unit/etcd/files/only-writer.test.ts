@@ -12,6 +12,7 @@ const ownFiles = [
   'commands/spelling/difference-note.ts',
   'compiled-code.ts',
   'etcd/connect/contexts/contexts-file.ts',
+  'etcd/destination/save-record.ts',
   'etcd/identity/rescue-record.ts',
   'inspector/config/settings-file.ts',
   'inspector/value/effects/editor.ts',

@@ -26,7 +26,10 @@ class Directory {
       this.files.push(saved);
       if (keep !== undefined) {
         const countKeys = async (backup: Backup) => this.files.find((each) => each === backup)?.keys;
-        const { expired, problems } = await planRetention(this.files, saved, keep, countKeys);
+        const { expired, problems } = await planRetention(this.files, saved, keep, {
+          countKeys,
+          isOwn: async (backup) => backup.clusterId === clusterId,
+        });
         this.files = this.files.filter((each) => !expired.includes(each));
         reports.push(problems.join());
       }
@@ -123,7 +126,7 @@ test('copies that another program has encrypted stay, and take the place of no b
     backups,
     { ...create(5, '5.db'), keys: 600 },
     { kind: 'count', count: 3 },
-    async ({ path }) => (path.endsWith('.age') ? 'unknown' : 600),
+    { isOwn: async () => true, countKeys: async ({ path }) => (path.endsWith('.age') ? 'unknown' : 600) },
   );
   assert.deepEqual(
     expired.map(({ path }) => path),
