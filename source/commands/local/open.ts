@@ -74,7 +74,7 @@ async function serveForParent(path: string, socket: string, io: CommandIo): Prom
   const { guardDisk } = await import('../../etcd/files/guarded-file.js');
   const { guardTemporary } = await import('../../etcd/files/write-guard.js');
   const name = io.env[nameVariable] ?? path;
-  const loadGuard = () => guardTemporary(`a copy of ${name}`);
+  const loadGuard = () => guardTemporary('a copy');
   // The readers of damaged files know only the path of a copy.
   const rename = (_: string, value: unknown) =>
     typeof value === 'string' && name !== path ? value.replaceAll(path, () => name) : value;

@@ -129,7 +129,8 @@ async function saveChecked(
     const backup = {
       shortName: formatBackupName(named) + suffix,
       uniqueName: formatBackupName({ ...named, tag: id.slice(0, 8) }) + suffix,
-      identity: await readSnapshotIdentity(openDraft(file, received)),
+      // A backup without a fingerprint is better than none.
+      identity: await readSnapshotIdentity(openDraft(file, received)).catch(() => ({})),
     };
     return { ...received, backup };
   };

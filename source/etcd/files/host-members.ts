@@ -1,4 +1,6 @@
 import { existsSync } from 'node:fs';
+import { readdir } from 'node:fs/promises';
+import { setTimeout } from 'node:timers/promises';
 import { listAncestors } from '../../base/files/real-path.js';
 import { type HostFiles, machineHostFiles } from '../connect/discovery/host-files.js';
 import { findRunningMembers, locateMemberFiles, type MemberDirectories } from './running-members.js';
@@ -16,8 +18,8 @@ export async function findHostMembers(...realPaths: readonly string[]): Promise<
   const host = machineHostFiles(process.env['ETCDSCOPE_ROOT'] || '/');
   const procs = new Set(['/proc', await host.actualPath('/proc')]);
   const [configured, ...running] = await Promise.all([
-    findConfigured(host),
-    ...[...procs].map(findRunningMembers),
+    unlessHanging(findConfigured(host)),
+    ...[...procs].map((proc) => unlessHanging(findRunningMembers(proc))),
   ]);
   const enclosing = [...new Set(realPaths.flatMap(listAncestors))]
     .map((directory) => locateMemberFiles(directory))
@@ -26,6 +28,17 @@ export async function findHostMembers(...realPaths: readonly string[]): Promise<
     ...running.flat().map((member) => ({ ...member, isRunning: true })),
     ...[...configured, ...enclosing].map((member) => ({ ...member, isRunning: false })),
   ];
+}
+
+const hangingMs = 20_000;
+
+/** A member whose disk hangs must not stop a report or a snapshot on another disk. A write to that disk hangs by itself. */
+function unlessHanging(search: Promise<readonly MemberDirectories[]>): Promise<readonly MemberDirectories[]> {
+  const responding = search.then(async (members) => {
+    await Promise.allSettled(members.map(({ wal }) => readdir(wal)));
+    return members;
+  });
+  return Promise.race([responding, setTimeout(hangingMs, [], { ref: false })]);
 }
 
 async function findConfigured(host: HostFiles): Promise<readonly MemberDirectories[]> {

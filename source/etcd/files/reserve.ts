@@ -42,7 +42,7 @@ export function findShortage(
     `${fileBytes === 0 ? '' : need}${disk} has ${byteSize(measureFree(asRoot) + writtenBytes)} free`;
   const reserveBytes = etcd?.holdsWal && fileBytes > smallFileBytes ? walSegmentBytes : databaseStepBytes;
   if (etcd !== undefined && measureFree(etcd.isRoot) < bytes + reserveBytes) {
-    return `${describe("etcd's own disk", etcd.isRoot)}, where ${byteSize(reserveBytes)} must stay free for etcd`;
+    return `${describe("etcd's own disk", etcd.isRoot)}, where ${byteSize(reserveBytes)} must stay free`;
   }
   if (measureFree(isRoot) <= bytes) {
     return describe('the disk', isRoot);
