@@ -71,7 +71,6 @@ export class Member {
 
   async stop(): Promise<void> {
     this.shouldRun = false;
-    await this.client.flush();
     await this.supervisor.stop();
   }
 
