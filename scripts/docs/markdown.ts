@@ -1,3 +1,4 @@
+import { capitalize, dropPeriod } from '../../source/base/text/sentence.js';
 import { describeFlag } from '../../source/commands/program/help.js';
 import type { Example, FlagSpec } from '../../source/commands/shared/command.js';
 
@@ -39,7 +40,8 @@ export function exampleLines(examples: readonly Example[]): string {
   return shellLines(examples.flatMap(({ line, does }) => [`# ${does}`, line]));
 }
 
-/** Turns a line of the help into a sentence. */
+/** Turns a line of the help into a sentence. Names of members and programs keep their case. */
 export function sentence(text: string): string {
-  return `${text.charAt(0).toUpperCase()}${text.slice(1).replace(/\.$/u, '')}.`;
+  const beginsWithName = /^(?:etcd|kube(?!rnetes)|[a-z-]+\d)/u.test(text);
+  return `${dropPeriod(beginsWithName ? text : capitalize(text))}.`;
 }

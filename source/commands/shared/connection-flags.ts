@@ -10,4 +10,23 @@ export const connectionFlags: readonly FlagSpec[] = [
     placeholder: 'CONTEXT',
     description: 'connect to this saved context, even if ETCDCTL_* variables are set; see etcdscope context',
   },
+  {
+    name: 'discovery-srv',
+    short: 'd',
+    type: 'string',
+    placeholder: 'DOMAIN',
+    description: "take the endpoints from this domain's DNS SRV records",
+  },
+  {
+    name: 'discovery-srv-name',
+    type: 'string',
+    placeholder: 'NAME',
+    description: 'suffix of the service name in the SRV records',
+  },
+  {
+    name: 'insecure-discovery',
+    type: 'boolean',
+    isOnByDefault: true,
+    description: 'accept SRV records of endpoints without TLS (default true)',
+  },
 ];

@@ -13,19 +13,6 @@ export const etcdctlNames: ReadonlySet<string> = new Set([
 const globalFlags: readonly FlagSpec[] = [
   formatFlag,
   { name: 'hex', type: 'boolean', description: 'print bytes and ids in hexadecimal' },
-  {
-    name: 'discovery-srv',
-    short: 'd',
-    type: 'string',
-    description: 'domain whose SRV records name the endpoints',
-  },
-  { name: 'discovery-srv-name', type: 'string', description: 'suffix of the service in these records' },
-  {
-    name: 'insecure-discovery',
-    type: 'boolean',
-    isOnByDefault: true,
-    description: 'accept records without TLS',
-  },
   { name: 'max-request-bytes', type: 'string', placeholder: 'N', description: 'largest request' },
   { name: 'max-recv-bytes', type: 'string', placeholder: 'N', description: 'largest response' },
 ];
@@ -33,8 +20,7 @@ const globalFlags: readonly FlagSpec[] = [
 /** Returns the flags that a command accepts: its own, and with a name of etcdctl's also all global ones of that. */
 export function listAcceptedFlags({ name, flags, connects }: Command): readonly FlagSpec[] {
   if (!etcdctlNames.has(name)) {
-    const discovery = globalFlags.filter((flag) => flag.name.includes('discovery'));
-    return [...flags, ...(connects ? [...connectionFlags, ...discovery] : [])];
+    return [...flags, ...(connects ? connectionFlags : [])];
   }
   const others = globalFlags.filter((global) => !flags.some((own) => own.name === global.name));
   return [...flags, ...others, ...connectionFlags].map((flag) =>
