@@ -11,7 +11,6 @@ import { commandEntries, findCommand, loadCommands, loadInspector } from './comm
 import { restoreBytes } from './commands/shared/argument-bytes.js';
 import { type Command, type CommandIo, type FlagSpec, UsageError } from './commands/shared/command.js';
 import { connectionFlags } from './commands/shared/connection-flags.js';
-import { fileFlag } from './commands/shared/file-flag.js';
 import { informationFlags } from './commands/shared/information-flags.js';
 import { findNearestWord } from './commands/shared/nearest-word.js';
 import { formatFlag } from './commands/shared/output/format.js';
@@ -63,7 +62,7 @@ export async function runCommandLine(argv: readonly string[], io: CommandIo): Pr
     return printInformation(await helpText(command, operands[0], io), io);
   }
   checkOperands(command, operands, argv);
-  const invocation = { operands, flags, repeated, rest, io, canReadFile: specs.includes(fileFlag) };
+  const invocation = { operands, flags, repeated, rest, io };
   if ('isTTY' in io.stderr && io.stderr.isTTY === true && etcdctlNames.has(command.name)) {
     await (await import('./commands/spelling/difference-note.js')).noteDifferences(command.name, invocation);
   }

@@ -54,7 +54,7 @@ export const exportCommand: Command = {
       revision: parseCountFlag(flags, 'rev', 0),
       overwrites: flags.has('overwrite'),
     };
-    return withClient(invocation, async (client, target) => {
+    return withClient({ ...invocation, canReadFile: true }, async (client, target) => {
       const { message, ...figures } = await withKeysPorts(client, target, io, (ports) =>
         exportKeys(ports, request),
       );

@@ -15,7 +15,7 @@ import { findRespondingMembers } from '../../triage/etcd/responding-members.js';
 import { sharesUrl } from '../../triage/host/merge-members.js';
 import { probePort } from '../../triage/host/peer-port.js';
 import type { Command, Invocation } from '../shared/command.js';
-import { withClient } from '../shared/connection.js';
+import { type ConnectionRequest, withClient } from '../shared/connection.js';
 import { formatFlag } from '../shared/output/format.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { linesText } from '../shared/output/write.js';
@@ -88,7 +88,7 @@ const addNote = (guide: RecoveryGuide, note: string): RecoveryGuide => ({
 });
 
 /** Leaves out the credentials, too, because they may belong to another cluster. */
-function ignoreGivenCluster(invocation: Invocation): Invocation {
+function ignoreGivenCluster(invocation: Invocation): ConnectionRequest {
   const { flags, io } = invocation;
   const names = new Set([
     ...ofCluster,
@@ -109,7 +109,7 @@ function ignoreGivenCluster(invocation: Invocation): Invocation {
   };
 }
 
-function examineCluster(invocation: Invocation) {
+function examineCluster(invocation: ConnectionRequest) {
   return withClient(invocation, async (client, { readHost, commandFlags }) => {
     const { io } = invocation;
     const probed = await collectEvidence(client, undefined, io.now, io.signal);

@@ -262,6 +262,5 @@ const actions: ReadonlyMap<string, () => Promise<RunAction>> = new Map([
 
 async function runKube(invocation: Invocation): Promise<number> {
   const run = await findAction(kubeCommand, actions, invocation)();
-  const [action, ...operands] = invocation.operands;
-  return run({ ...invocation, canReadFile: action !== 'watch' }, operands);
+  return run(invocation, invocation.operands.slice(1));
 }

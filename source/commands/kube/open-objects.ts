@@ -4,7 +4,7 @@ import type { EtcdClient } from '../../etcd/client/api.js';
 import { searchRegistry } from '../../keyspace/search/find-registry.js';
 import { EtcdObjects } from '../../kubernetes/objects/etcd-objects.js';
 import type { FlagSpec, Invocation } from '../shared/command.js';
-import { type ConnectionTarget, withClient } from '../shared/connection.js';
+import { type ConnectionRequest, type ConnectionTarget, withClient } from '../shared/connection.js';
 import { findRevision, parseMomentFlags } from '../shared/moment-flags.js';
 import { createPacedReads } from '../shared/paced-reads.js';
 import { CommandPast } from '../shared/past.js';
@@ -30,13 +30,13 @@ export interface OpenObjects {
  * @param knownRoot where the objects are, for those that are not in the registry
  */
 export function withObjects(
-  invocation: Invocation,
+  invocation: ConnectionRequest,
   use: (objects: OpenObjects) => Promise<number>,
   knownRoot?: ByteString,
 ): Promise<number> {
   // A wrong moment is reported before a connection is made.
   parseMomentFlags(invocation.flags, invocation.io.now());
-  return withClient(invocation, async (client, target) => {
+  return withClient({ canReadFile: true, ...invocation }, async (client, target) => {
     const objects = await openObjects(client, target, invocation, knownRoot);
     return objects.past.run(() => use(objects));
   });
@@ -60,7 +60,7 @@ export async function openObjects(
 
 /** The same for a command that shows objects: its `source` decrypts them. */
 export function withDecryptedObjects(
-  invocation: Invocation,
+  invocation: ConnectionRequest,
   use: (objects: OpenObjects) => Promise<number>,
   knownRoot?: ByteString,
 ): Promise<number> {

@@ -46,7 +46,7 @@ export async function runKubeTriage(invocation: Invocation, operands: readonly s
     throw new UsageError('use only one of --since and --at');
   }
   try {
-    return await withClient({ ...invocation, isDiagnosis: true }, (client, target) =>
+    return await withClient({ ...invocation, isDiagnosis: true, canReadFile: true }, (client, target) =>
       openObjects(client, target, invocation)
         .then((objects) =>
           objects.past.run(

@@ -77,9 +77,9 @@ export const damagedCommand: Command = {
     { line: 'etcdscope damaged --yes -w json', does: 'check every value, for a script' },
   ],
   run: (invocation) =>
-    withDecryptingClient(invocation, (client, target) => findDamaged(client, target, invocation)).catch(
-      (error: unknown) => reportSearchFailure(error, invocation.io),
-    ),
+    withDecryptingClient({ ...invocation, canReadFile: true }, (client, target) =>
+      findDamaged(client, target, invocation),
+    ).catch((error: unknown) => reportSearchFailure(error, invocation.io)),
 };
 
 type DamagedValue = KeyMatch & {

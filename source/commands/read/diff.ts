@@ -19,7 +19,7 @@ import { storedBytesOf } from '../../kubernetes/codec/decryption-record.js';
 import { describeStorage } from '../../kubernetes/codec/describe-storage.js';
 import { findLostOutput } from '../../process-io.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
-import { withClient } from '../shared/connection.js';
+import { type ConnectionRequest, withClient } from '../shared/connection.js';
 import { fileFlag, identityFlag } from '../shared/file-flag.js';
 import { parseKeyOperand } from '../shared/key-range.js';
 import { keyringFlags } from '../shared/keyring-flags.js';
@@ -168,7 +168,7 @@ type OpenSide = (wanted: PastMoment | undefined, label: string) => Promise<DiffS
 
 function withSources(
   [first, ...others]: readonly Source[],
-  invocation: Invocation,
+  invocation: ConnectionRequest,
   use: (before: OpenSide, after: OpenSide) => Promise<number>,
 ): Promise<number> {
   return withSource(connectTo(first, invocation), (before) =>
@@ -178,7 +178,10 @@ function withSources(
   );
 }
 
-function withSource(invocation: Invocation, use: (open: OpenSide) => Promise<number>): Promise<number> {
+function withSource(
+  invocation: ConnectionRequest,
+  use: (open: OpenSide) => Promise<number>,
+): Promise<number> {
   const { io } = invocation;
   return withClient(invocation, (client, target) => {
     const past = new CommandPast(client, target, io);
@@ -193,7 +196,7 @@ function withSource(invocation: Invocation, use: (open: OpenSide) => Promise<num
 }
 
 /** With a file, the flags of a connection are those of the other side. */
-function connectTo(source: Source, invocation: Invocation): Invocation {
+function connectTo(source: Source, invocation: ConnectionRequest): ConnectionRequest {
   const flags = new Map(invocation.flags);
   flags.delete(fileFlag.name);
   if (source !== undefined) {

@@ -80,7 +80,7 @@ export const historyCommand: Command = {
     },
   ],
   run: (invocation) =>
-    withClient(invocation, async (client, target) => {
+    withClient({ ...invocation, canReadFile: true }, async (client, target) => {
       const past = new CommandPast(client, target, invocation.io);
       // The end of the list says what is not known, as it does for a compaction.
       const code = await showHistory(past, invocation);

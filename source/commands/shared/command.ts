@@ -60,16 +60,6 @@ export interface Invocation {
   /** The arguments after the command's name, unparsed, for commands that take another program's flags. */
   readonly rest: readonly string[];
   readonly io: CommandIo;
-  /** True if the command says why etcd does not start, and so also runs where that fault prevents a connection. */
-  readonly isDiagnosis?: boolean;
-  /** True to connect as if no saved context were in use. */
-  readonly ignoresCurrentContext?: boolean;
-  /** True if the command saves or restores what `--file` has, and so checks a data directory against all of its log. */
-  readonly checksWholeLog?: boolean;
-  /** True if the command rebuilds a moment from one backup of `--backups`, so that its history downloads no others. */
-  readonly choosesBase?: boolean;
-  /** True if the same command line also works with `--file`, and then needs no cluster. */
-  readonly canReadFile?: boolean;
 }
 
 export interface Example {

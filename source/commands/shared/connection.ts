@@ -22,6 +22,7 @@ import { type Invocation, UsageError } from './command.js';
 import { commandFlagsOf } from './command-flags.js';
 import { discoverEndpoints } from './discover-endpoints.js';
 import { fileFlag, identityFlag } from './file-flag.js';
+import type { HistoryRequest } from './history/open.js';
 import { createHistoryOpener } from './history/opener.js';
 import { addHostKnowledge, hasStartFault, openHost } from './host-knowledge.js';
 import { checkToken, createKeyringOpener, readKeyringFlags } from './keyring.js';
@@ -31,7 +32,7 @@ import { createPrinter } from './output/printer.js';
 import { linesText, write } from './output/write.js';
 import { acceptsConnections, probeLoopback } from './reachability.js';
 import { backupsFlag } from './salvage-flags.js';
-import type { ServedFile } from './served-file.js';
+import type { FileRequest, ServedFile } from './served-file.js';
 
 /** The cluster that a command connects to, and how it was found. */
 export interface ConnectionTarget {
@@ -64,9 +65,19 @@ export interface ConnectionTarget {
   readonly close?: () => Promise<void>;
 }
 
+/** A command line, and the options that its command chooses for the connection. */
+export interface ConnectionRequest extends Invocation, FileRequest, HistoryRequest {
+  /** True if the command says why etcd does not start, and so also runs where that fault prevents a connection. */
+  readonly isDiagnosis?: boolean;
+  /** True to connect as if no saved context were in use. */
+  readonly ignoresCurrentContext?: boolean;
+  /** True if the same command line also works with `--file`. The error of an unreachable cluster then says so. */
+  readonly canReadFile?: boolean;
+}
+
 /** Finds the cluster, connects, runs `use`, and closes the connection whatever happens. */
 export async function withClient<T>(
-  invocation: Invocation,
+  invocation: ConnectionRequest,
   use: (client: EtcdClient, target: ConnectionTarget) => Promise<T>,
 ): Promise<T> {
   const target = await findCluster(invocation);
@@ -77,7 +88,10 @@ export async function withClient<T>(
   try {
     const client = await openClient(target.options);
     try {
-      await checkToken(client, target.openKeyring, invocation);
+      // A diagnosis must also work while etcd is down.
+      if (invocation.isDiagnosis !== true) {
+        await checkToken(client, target.openKeyring, invocation);
+      }
       return await use(client, target);
     } finally {
       await target.openHistory?.close?.();
@@ -85,7 +99,9 @@ export async function withClient<T>(
     }
   } catch (error) {
     const { suggestOwnData } = await import('./suggest-own-data.js');
-    throw await suggestOwnData(error, target.dataDirectory, invocation);
+    throw invocation.canReadFile === true
+      ? await suggestOwnData(error, target.dataDirectory, invocation)
+      : error;
   } finally {
     await target.close?.();
   }
@@ -95,7 +111,7 @@ export async function withClient<T>(
  * Finds the cluster, or opens the file of `--file`.
  * @throws ConnectionError or EtcdError with a sentence that says why no connection is possible
  */
-export async function findCluster(invocation: Invocation): Promise<ConnectionTarget> {
+export async function findCluster(invocation: ConnectionRequest): Promise<ConnectionTarget> {
   const file = findGivenFile(invocation);
   if (file !== undefined) {
     return openFile(file, invocation);
@@ -126,7 +142,7 @@ const fileTimeoutMs = 60_000;
  * Opens a snapshot or a data directory as a cluster that cannot be changed.
  * @throws Error with a sentence that says why the file cannot be read
  */
-export async function openFile(file: string, invocation: Invocation): Promise<ConnectionTarget> {
+export async function openFile(file: string, invocation: ConnectionRequest): Promise<ConnectionTarget> {
   await readKeyringFlags(invocation);
   const { describeContents, serveWholeFile } = await import('./served-file.js');
   const served = await serveWholeFile(file, invocation);
@@ -144,7 +160,7 @@ export async function openFile(file: string, invocation: Invocation): Promise<Co
 
 export const fileTarget = (
   { path, name, socketPath, file, contents }: ServedFile,
-  invocation: Invocation,
+  invocation: ConnectionRequest,
 ): ConnectionTarget => ({
   contextName: name,
   source: 'file',
@@ -171,7 +187,7 @@ export async function openClient(options: ConnectOptions): Promise<EtcdClient> {
   return createEtcdClient(options, systemEnvironment);
 }
 
-async function resolveTarget(given: Invocation): Promise<ConnectionTarget> {
+async function resolveTarget(given: ConnectionRequest): Promise<ConnectionTarget> {
   const invocation = { ...given, flags: await discoverEndpoints(given) };
   const { flags, io } = invocation;
   checkConnectionFlags(flags, io.env);
@@ -210,7 +226,12 @@ async function resolveTarget(given: Invocation): Promise<ConnectionTarget> {
   };
 }
 
-function resolveInvocation({ flags, io, isDiagnosis, ignoresCurrentContext }: Invocation): Promise<Resolved> {
+function resolveInvocation({
+  flags,
+  io,
+  isDiagnosis,
+  ignoresCurrentContext,
+}: ConnectionRequest): Promise<Resolved> {
   const context = flags.get('context');
   return resolveConnection({
     flags,

@@ -60,8 +60,7 @@ export async function checkToken(
   open: OpenKeyring,
   invocation: Invocation,
 ): Promise<void> {
-  // A diagnosis must also work while etcd is down.
-  if (invocation.flags.has(tokenFlag.name) && invocation.isDiagnosis !== true) {
+  if (invocation.flags.has(tokenFlag.name)) {
     const { origin } = await open(client);
     if (origin.kind === 'unreadable') {
       throw new ExpectedError(`${origin.problem}.`);

@@ -152,7 +152,7 @@ export function withMoment(
 ): Promise<number> {
   const { flags, io } = invocation;
   const wanted = parseMomentFlags(flags, io.now());
-  return withClient(invocation, async (client, target) => {
+  return withClient({ ...invocation, canReadFile: true }, async (client, target) => {
     const revision = await findRevision(wanted, client, io, target);
     const past = new CommandPast(client, target, io, revision > 0, withUnplaced);
     return past.run(() => use({ revision, past, target }));

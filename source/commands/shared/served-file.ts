@@ -34,13 +34,18 @@ const checkedEntries = 10_000;
 
 const nameOf = (file: string): string => safeText(basename(resolveBackup(file)));
 
+export interface FileRequest extends Pick<Invocation, 'flags' | 'io'> {
+  /** True if the command saves or restores what the file has, and so checks a data directory against all of its log. */
+  readonly checksWholeLog?: boolean;
+}
+
 /**
  * Starts a server on a snapshot or a data directory. Damaged files are salvaged.
  * @throws Error with a sentence that says why the file cannot be read
  */
 export async function serveFile(
   file: string,
-  { flags, io, checksWholeLog }: Invocation,
+  { flags, io, checksWholeLog }: FileRequest,
   onProgress: FileServerOptions['onProgress'],
 ): Promise<ServedFile> {
   const path = resolveBackup(file);
@@ -64,7 +69,7 @@ export async function serveFile(
 }
 
 /** Does the same, and shows the progress until the server has read all of the file. */
-export async function serveWholeFile(file: string, invocation: Invocation): Promise<ServedFile> {
+export async function serveWholeFile(file: string, invocation: FileRequest): Promise<ServedFile> {
   const name = nameOf(file);
   const progress = new ProgressLine(invocation.io);
   try {

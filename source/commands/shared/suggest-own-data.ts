@@ -9,10 +9,10 @@ import { openHost } from './host-knowledge.js';
 export async function suggestOwnData(
   error: unknown,
   dataDirectory: string | undefined,
-  { canReadFile, io }: Invocation,
+  { io }: Invocation,
 ): Promise<unknown> {
   const isDown = error instanceof EtcdError && error.kind === 'unreachable';
-  if (!isDown || canReadFile !== true || dataDirectory === undefined) {
+  if (!isDown || dataDirectory === undefined) {
     return error;
   }
   const path = safeText(shellWord(await openHost(io).actualPath(dataDirectory)));

@@ -23,7 +23,7 @@ export async function runKubeWatch(typed: Invocation, words: readonly string[]):
   // In the log, `--rev` is where changes begin, and no state to read.
   const present = { ...invocation, flags: new Map([...typed.flags].filter(([name]) => name !== 'rev')) };
   return withDecryptedObjects(
-    present,
+    { ...present, canReadFile: false },
     async (objects) => {
       const { source } = objects;
       // A name without a namespace stands for the objects of that name in all namespaces.

@@ -59,7 +59,7 @@ export const timelineCommand: Command = {
     const since = parseTimeFlag(flags, 'since', io.now());
     const marksMax = parseCountFlag(flags, 'limit', marksMaxDefault) || Number.POSITIVE_INFINITY;
     const printer = createPrinter(invocation);
-    return withClient(invocation, async (client, target) => {
+    return withClient({ ...invocation, canReadFile: true }, async (client, target) => {
       const timeline = await readCommandTimeline(since, client, target, io);
       const findings = judgeBypass(timeline).map((verdict) => ({ rule: 'bypass', ...verdict }));
       // All suggested commands read the same past.

@@ -10,7 +10,10 @@ import type { Invocation } from '../command.js';
 import { LogBackups } from './log-backups.js';
 import { findSources, type LogPlace } from './sources.js';
 
-export type HistoryInvocation = Pick<Invocation, 'flags' | 'io' | 'choosesBase'>;
+export interface HistoryRequest extends Pick<Invocation, 'flags' | 'io'> {
+  /** True if the command rebuilds a moment from one backup of `--backups`, so that its history downloads no others. */
+  readonly choosesBase?: boolean;
+}
 
 export interface HistoryAttempt {
   /** Rejects only with errors of the client, and with defects. */
@@ -21,7 +24,7 @@ export interface HistoryAttempt {
 export function openHistory(
   place: LogPlace,
   storedClient: EtcdClient,
-  { flags, io, choosesBase }: HistoryInvocation,
+  { flags, io, choosesBase }: HistoryRequest,
   onWarning: (sentence: string) => void,
 ): HistoryAttempt {
   const fetcher = fetcherOf({ flags, io });
