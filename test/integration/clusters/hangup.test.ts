@@ -32,9 +32,17 @@ for (const [command, members, step] of [
     if (!haveEtcd(t, '3.6')) {
       return;
     }
-    const { etcd, host, client, data, env, run, powerOff, start } = await startHost(t, '3.6', members);
+    const { etcd, host, client, data, env, run, configure, powerOff, start } = await startHost(
+      t,
+      '3.6',
+      members,
+    );
     await writeLate(client);
     const { kvs } = await client.kv.range(everyKey);
+    const peers = (await client.cluster.memberList()).members.map(
+      ({ name, peerURLs }) => `${name}=${peerURLs}`,
+    );
+    await configure('', `--initial-cluster=${peers}`);
     await powerOff();
     const argv = [command, `--endpoints=${etcd.endpoints.at(-1)}`];
     if (command === 'rejoin') {
