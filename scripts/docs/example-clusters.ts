@@ -23,6 +23,7 @@ import {
   withMetrics,
   withStatus,
 } from '../../test/support/triage/cluster-evidence.js';
+import { splitOf } from '../../test/support/triage/split-evidence.js';
 import {
   aloneAndDown,
   downWithQuorum,
@@ -37,6 +38,9 @@ const storeUrl = 's3://state/prod/backups/etcd/main/';
 
 /** Example clusters with faults: one for each finding that docs/triage.md explains. */
 export const exampleClusters: Readonly<Record<RuleId, readonly ClusterEvidence[]>> = {
+  'split-brain': [splitOf(), splitOf({ hasQuorum: false })].map((split) =>
+    clusterOf([memberOf(1)], { split }),
+  ),
   'same-cluster': [
     clusterOf(
       [1, 2, 3].map((ordinal) => withStatus(ordinal, { revision: 1_204 })),
@@ -58,9 +62,6 @@ export const exampleClusters: Readonly<Record<RuleId, readonly ClusterEvidence[]
     ),
   ],
   'host-configuration': [
-    clusterOf([memberOf(1)], {
-      host: { ...hostOf(), formerMembers: [{ name: 'm2', clusterId: clusterId - 1n, voters: 1 }] },
-    }),
     clusterOf(membersOf(3), { host: hostOf({ forceNewClusterIn: ['/etc/default/etcd'] }) }),
     clusterOf([memberOf(1, { peerUrls: ['http://localhost:2380'] })], { host: hostOf() }),
   ],

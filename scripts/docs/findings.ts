@@ -12,6 +12,11 @@ export interface Topic {
 }
 
 const topics: Readonly<Record<RuleId, Topic>> = {
+  'split-brain': {
+    title: 'Split brain',
+    about:
+      'After a rescue, a restore or `--force-new-cluster` on one host, the other members can continue as the old cluster. [Split brain](split-brain.md) explains how triage finds the sides, and how you choose one.',
+  },
   'same-cluster': {
     title: 'A cluster that was re-initialized',
     about:
@@ -20,7 +25,7 @@ const topics: Readonly<Record<RuleId, Topic>> = {
   'host-configuration': {
     title: 'Settings of this host',
     about:
-      'From the files that start etcd on this host: manifest, unit, drop-ins, environment files, `--config-file`, `etcd-arg` of k3s and RKE2. A variable that was set with `systemctl set-environment` is in no file: see `systemctl show-environment`. While `force-new-cluster` is set, no finding prints a command that starts etcd. Members of `--initial-cluster` that the member list lacks are probed on their peer port, for at most a second.',
+      'From the files that start etcd on this host: manifest, unit, drop-ins, environment files, `--config-file`, `etcd-arg` of k3s and RKE2. A variable that was set with `systemctl set-environment` is in no file: see `systemctl show-environment`. While `force-new-cluster` is set, no finding prints a command that starts etcd.',
   },
   'start-failure': {
     title: 'When this host’s member does not start',

@@ -13,6 +13,7 @@ const subjects: Readonly<Record<RuleId | KubernetesRule, string>> = {
   learner: 'members',
   endpoints: 'members',
   'left-over-members': 'members',
+  'split-brain': 'members',
   'same-cluster': 'members',
   'host-configuration': 'members',
   leader: 'Raft',

@@ -165,7 +165,11 @@ export const clusterShapes: readonly Shape[] = [
       ['members', 'prose[]', 'each member with its data, or why it is unreachable'],
       ['best', 'string or null', 'the responding member with the newest data'],
       ['first', 'prose[]', 'what to try before any data is given up'],
-      ['ways', 'object[]', 'the recovery procedure, if one is needed'],
+      [
+        'ways',
+        'object[]',
+        'the recovery procedure, if one is needed; in a split brain, one for each side that you can keep',
+      ],
       ['ways[].title', 'prose', 'its name'],
       ['ways[].steps', 'object[]', 'in order'],
       ['ways[].steps[].text', 'prose', 'what the step does'],

@@ -25,9 +25,11 @@ import {
   type RespondingMember,
 } from '../../triage/etcd/responding-members.js';
 import { isQuorumLost, measureMargin } from '../../triage/etcd/rules/quorum.js';
+import { findSplitBrain } from '../../triage/etcd/split-brain.js';
 import { type CommandFlags, commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
 import { formatSteps } from './recovery-steps.js';
 import { describeWays, describeWaysBack, describeWayToRejoin, type RecoveryWay } from './recovery-ways.js';
+import { describeSplitBrain } from './split-guide.js';
 
 export interface RecoveryGuide {
   /** `unknown` when members respond but do not agree, or when none responds. */
@@ -40,11 +42,15 @@ export interface RecoveryGuide {
   readonly best: string | undefined;
   /** Things to try before anything is given up, one sentence each. Empty when nothing is lost. */
   readonly first: readonly string[];
-  /** At most one. */
+  /** At most one, except in a split brain, where the operator chooses one. */
   readonly ways: readonly RecoveryWay[];
 }
 
 export function describeRecovery(evidence: ClusterEvidence, flags: CommandFlags): RecoveryGuide {
+  const split = findSplitBrain(evidence);
+  if (split !== undefined) {
+    return describeSplitBrain(split, evidence, flags);
+  }
   const margin = measureMargin(evidence);
   const counts = `${margin.responding} of ${formatCount(margin.voters, 'voting member')} ${margin.responding === 1 ? 'responds' : 'respond'}, ${margin.needed} ${margin.needed === 1 ? 'is' : 'are'} needed`;
   const best = findNewestMember(evidence);
@@ -54,8 +60,7 @@ export function describeRecovery(evidence: ClusterEvidence, flags: CommandFlags)
   if (evidence.quorumRead.known) {
     const title = `nothing has to be recovered: a quorum works together (${counts})`;
     const needsTriage =
-      rejoin.length === 0 &&
-      (margin.responding < margin.voters || (evidence.host?.formerMembers ?? []).length > 0);
+      rejoin.length === 0 && (margin.responding < margin.voters || (evidence.split?.rivals ?? []).length > 0);
     const triage = `Not every member is part of it: ${commandText(etcdscopeCommand('triage'), flags)}`;
     const first = [...(mayBeAccident(evidence) ? [accidentAdvice] : []), ...(needsTriage ? [triage] : [])];
     return {
@@ -255,7 +260,15 @@ export interface PlacedStep extends ProcedureStep {
 }
 
 export const listRecoverySteps = ({ ways }: RecoveryGuide): readonly PlacedStep[] =>
-  ways.flatMap(({ steps }) => steps).map((step, at) => ({ ...step, name: `step ${at + 1}` }));
+  ways.flatMap(({ steps }, way) =>
+    steps.map((step, at) => ({
+      ...step,
+      name: `${ways.length > 1 ? `way ${way + 1}, ` : ''}step ${at + 1}`,
+    })),
+  );
+
+export const nameWay = (way: RecoveryWay, ways: readonly RecoveryWay[]): string =>
+  `${ways.length > 1 ? `Way ${ways.indexOf(way) + 1} of ${ways.length}` : 'Then'}: ${way.title}`;
 
 /** The whole guide as lines. Commands stand at the margin, so that they can be copied as they are. */
 export function recoveryLines({ title, members, first, ways }: RecoveryGuide): readonly string[] {
@@ -265,6 +278,6 @@ export function recoveryLines({ title, members, first, ways }: RecoveryGuide): r
     `# ${title}`,
     ...members.map((line) => `#   ${line}`),
     ...section('First', first),
-    ...ways.flatMap((way) => ['', `# Then: ${way.title}`, '', ...formatSteps(way.steps)]),
+    ...ways.flatMap((way) => ['', `# ${nameWay(way, ways)}`, '', ...formatSteps(way.steps)]),
   ];
 }

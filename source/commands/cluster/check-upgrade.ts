@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import { explainError } from '../../base/errors/explain-error.js';
 import { collectEvidence } from '../../triage/collect/evidence.js';
 import { addHostReport } from '../../triage/collect/host-report.js';
+import { addSplitEvidence } from '../../triage/collect/split-brain.js';
 import type { ClusterEvidence, ProbeResult } from '../../triage/etcd/evidence.js';
 import { formatList } from '../../triage/etcd/responding-members.js';
 import { type CommandFlags, noCommandFlags } from '../../triage/etcd/typed-command.js';
@@ -58,11 +59,12 @@ async function probeCluster(
   const { now, signal } = invocation.io;
   try {
     return await withClient(invocation, async (client, { readHost, commandFlags }) => {
-      const value = await addHostReport(
+      const reported = await addHostReport(
         await collectEvidence(client, undefined, now, signal),
         undefined,
         readHost,
       );
+      const value = await addSplitEvidence(reported, undefined, readHost, signal);
       return { cluster: { known: true, value }, commandFlags };
     });
   } catch (error) {

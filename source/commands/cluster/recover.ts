@@ -7,6 +7,7 @@ import { compareMembers } from '../../etcd/identity/compare-members.js';
 import { collectEvidence } from '../../triage/collect/evidence.js';
 import { addHostReport } from '../../triage/collect/host-report.js';
 import { MetricsReader } from '../../triage/collect/metrics-reader.js';
+import { addSplitEvidence } from '../../triage/collect/split-brain.js';
 import { addStartEvidence } from '../../triage/collect/start-evidence.js';
 import { buildProbeFailure, responseTimeoutMs } from '../../triage/collect/status.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
@@ -118,7 +119,9 @@ function examineCluster(invocation: ConnectionRequest) {
     const examined = await withProgress(io, (task) =>
       addStartEvidence(withHost, undefined, readHost, { ...task, isThorough: true }),
     );
-    const evidence = await metrics.addMetrics(examined);
+    const evidence = await metrics.addMetrics(
+      await addSplitEvidence(examined, undefined, readHost, io.signal),
+    );
     const ways = describeRecovery(await addPeerPorts(evidence, responseTimeoutMs(client)), commandFlags);
     const etcd = findHostEtcd(evidence);
     const uploaded =

@@ -3,10 +3,13 @@ import type { EtcdClient } from '../../etcd/client/api.js';
 import { collectEvidence } from '../../triage/collect/evidence.js';
 import { addHostReport, type ReadHost } from '../../triage/collect/host-report.js';
 import { MetricsReader } from '../../triage/collect/metrics-reader.js';
+import { addSplitEvidence } from '../../triage/collect/split-brain.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { findRespondingMembers } from '../../triage/etcd/responding-members.js';
 import { judgeEndpoints } from '../../triage/etcd/rules/members.js';
 import { judgeSameCluster } from '../../triage/etcd/rules/same-cluster.js';
+import { judgeSplitBrain } from '../../triage/etcd/rules/split-brain.js';
+import { omitOtherSides } from '../../triage/etcd/split-brain.js';
 import { LocalEvidence } from '../../triage/host/local-evidence.js';
 import { memberJson, statusColumns, statusRow } from '../../triage/report/member-status.js';
 import type { Command, Invocation } from '../shared/command.js';
@@ -49,7 +52,8 @@ export async function showStatus(
   readHost: ReadHost | undefined,
 ): Promise<number> {
   const probed = await collectEvidence(client, undefined, io.now, io.signal);
-  const withHost = await addHostReport(probed, undefined, readHost);
+  const reported = await addHostReport(probed, undefined, readHost);
+  const withHost = await addSplitEvidence(reported, undefined, readHost, io.signal);
   const metrics = new MetricsReader({ client, signal: io.signal, nowMs: io.now });
   const recalled =
     readHost === undefined
@@ -57,9 +61,9 @@ export async function showStatus(
       : await new LocalEvidence({ environment: io.env, endpoints: client.endpoints }).add(withHost);
   const evidence = await metrics.addMetrics(recalled);
   await createPrinter({ flags, io }, 'table').print(describeStatus(evidence));
-  const stray = [...judgeSameCluster(evidence), ...judgeEndpoints(evidence)].filter(
-    ({ severity }) => severity !== 'ok' && severity !== 'unknown',
-  );
+  const stray = [judgeSplitBrain, judgeSameCluster, judgeEndpoints]
+    .flatMap((judge) => judge(omitOtherSides(evidence)))
+    .filter(({ severity }) => severity !== 'ok' && severity !== 'unknown');
   await write(io.stderr, stray.map(({ title, evidence: seen }) => `${title}: ${seen}\n`).join(''));
   return findRespondingMembers(evidence).length === evidence.members.length && stray.length === 0 ? 0 : 1;
 }

@@ -36,8 +36,14 @@ export function addHostKnowledge(
         (await import('../../triage/host/stored/applied-index.js')).readAppliedIndex(openHost(io), directory),
       readLog: async (etcd) =>
         (await import('../../triage/host/logs/recent-past.js')).readRecentPast(openHost(io), etcd, io.now()),
-      findFormerMembers: async (etcd, listedUrls) =>
-        (await loadFormerMembers()).findFormerMembers(openHost(io), etcd, listedUrls),
+      findSplit: async (evidence, signal) =>
+        (await import('../../triage/host/split/find-split.js')).findSplit(evidence, {
+          host: openHost(io),
+          options,
+          environment: io.env,
+          nowMs: io.now,
+          signal,
+        }),
       readMembersBeforeRescue: async (etcd) =>
         (await loadFormerMembers()).readMembersBeforeRescue(openHost(io), etcd),
       examineStart: (etcd, task) => examineHost(etcd, task, io),
@@ -84,7 +90,7 @@ export const openHost = ({ env }: HostIo) => machineHostFiles(env['ETCDSCOPE_ROO
 
 /** The readers of etcd's files are loaded only when this host's member does not serve. */
 const loadHostKnowledge = () => import('../../triage/host/known-members.js');
-const loadFormerMembers = () => import('../../triage/host/former-members.js');
+const loadFormerMembers = () => import('../../triage/host/split/former-members.js');
 
 /** The files are then a mix of the old data and the new, and must not be taken for either. */
 async function findInterruptedSwap(io: HostIo, etcd: HostEtcd): Promise<ProbeResult<never> | undefined> {

@@ -8,6 +8,7 @@ import { readHostLog } from './host-log.js';
 import { addHostReport, type ReadHost } from './host-report.js';
 import { MetricsReader } from './metrics-reader.js';
 import { type LatencyPorts, probeLatency } from './probe-latency.js';
+import { addSplitEvidence } from './split-brain.js';
 import { addStartEvidence } from './start-evidence.js';
 import { responseTimeoutMs } from './status.js';
 
@@ -47,6 +48,9 @@ export async function collectEvidenceRepeatedly(ports: ProbePorts): Promise<Clus
     return evidence;
   }
   const readingLog = readHostLog(evidence, undefined, ports.readHost);
+  const searching = addSplitEvidence(evidence, undefined, ports.readHost, ports.signal);
+  // The search runs next to the other probes, and its failure is reported after them.
+  searching.catch(() => undefined);
   const metrics = new MetricsReader(ports);
   // Not during a probe: a member that collects its metrics responds more slowly.
   await metrics.addMetrics(evidence);
@@ -65,6 +69,7 @@ export async function collectEvidenceRepeatedly(ports: ProbePorts): Promise<Clus
     latencyRounds = [...latencyRounds, ...(await probeLatency(ports, evidence, stallWatchMs))];
     evidence = await collectOnce(evidence);
   }
+  evidence = await addSplitEvidence(evidence, await searching, ports.readHost, ports.signal);
   evidence = { ...evidence, latencyRounds, hostLog: await readingLog };
   const complete = await metrics.addMetrics(evidence, { isNow: true });
   if (ports.signal.aborted || !mayDiskBeSlow(complete)) {

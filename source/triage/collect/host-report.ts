@@ -11,6 +11,7 @@ import type {
 import { addHostQuota, findMemberOnHost, plainUrl } from '../etcd/host.js';
 import type { LogEvidence } from '../etcd/log-evidence.js';
 import { isRunning, isUnstarted } from '../etcd/responding-members.js';
+import type { SplitEvidence } from '../etcd/split-evidence.js';
 import type { StartEvidence } from '../etcd/start/cause.js';
 import { parseVersion } from '../etcd/version.js';
 import { addOwnFailure } from './peer-contact.js';
@@ -24,11 +25,8 @@ export interface HostReport {
   readonly examine?: (etcd: HostEtcd) => Promise<Pick<HostEvidence, 'stored' | 'isListening'>>;
   /** Finds out why the member does not start. Never rejects. */
   readonly examineStart?: (etcd: HostEtcd | undefined, task: ExaminationTask) => Promise<ExaminedStart>;
-  /** Asks the configured members that are not at these peer URLs. Never rejects. */
-  readonly findFormerMembers?: (
-    etcd: HostEtcd,
-    listedUrls: readonly string[],
-  ) => Promise<HostEvidence['formerMembers']>;
+  /** Looks for other clusters that present or former members run. Never rejects for what they do. */
+  readonly findSplit?: (evidence: ClusterEvidence, signal: AbortSignal) => Promise<SplitEvidence>;
   /** Never rejects. */
   readonly readMembersBeforeRescue?: (etcd: HostEtcd) => Promise<HostEvidence['membersBeforeRescue']>;
   /** Never rejects. */
@@ -79,8 +77,7 @@ export async function addHostReport(
     isDiskLow ||
     before?.leftOver !== undefined ||
     before?.indexAheadOfLog !== undefined ||
-    before?.stored !== undefined ||
-    (before?.formerMembers ?? []).length > 0
+    before?.stored !== undefined
       ? troubledAgeMaxMs
       : ageMaxMs;
   const isCurrent =
@@ -99,7 +96,6 @@ export async function addHostReport(
       readIds,
       readAppliedIndex,
       findLeftOver,
-      findFormerMembers,
       readMembersBeforeRescue,
     } = await read();
     const readAtMs = evidence.probedAtMs;
@@ -114,17 +110,12 @@ export async function addHostReport(
     const silentIds = listDoubtfulIds({ ...evidence, host });
     const leftOver =
       etcd !== undefined && silentIds.length > 0 ? await findLeftOver?.(etcd, silentIds) : undefined;
-    const listedUrls = evidence.members.flatMap(({ peerUrls }) => peerUrls);
     const indexAheadOfLog = await findIndexAheadOfLog({ ...evidence, host }, readAppliedIndex);
-    const isListed = findMemberOnHost({ ...evidence, host }) !== undefined;
-    const mayHaveFormer =
-      etcd !== undefined && examined === undefined && isListed && namesOtherMembers(etcd, listedUrls);
-    const formerMembers = mayHaveFormer ? await findFormerMembers?.(etcd, listedUrls) : undefined;
     const isRescued = etcd !== undefined && findRescuedRevision(evidence.clusterId) !== undefined;
     const membersBeforeRescue = isRescued ? await readMembersBeforeRescue?.(etcd) : undefined;
     return complete({
       ...evidence,
-      host: { ...host, ...examined, disks, leftOver, indexAheadOfLog, formerMembers, membersBeforeRescue },
+      host: { ...host, ...examined, disks, leftOver, indexAheadOfLog, membersBeforeRescue },
       certificateFiles: certificateFiles && { ...certificateFiles, readAtMs },
     });
   } catch {
@@ -176,13 +167,6 @@ async function findIndexAheadOfLog(
   }
   const index = (await read?.(directory)) ?? 0;
   return index > status.value.raftIndex ? index : undefined;
-}
-
-/** True when `--initial-cluster` has a peer URL that is not listed. */
-function namesOtherMembers({ settings }: HostEtcd, listedUrls: readonly string[]): boolean {
-  const isListed = (url: string): boolean => listedUrls.map(plainUrl).includes(plainUrl(url));
-  const configured = settings?.get('initial-cluster')?.match(/https?:[^,\s]+/gu) ?? [];
-  return !configured.every(isListed);
 }
 
 const complete = (evidence: ClusterEvidence): ClusterEvidence => addOwnFailure(addHostQuota(evidence));

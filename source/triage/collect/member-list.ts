@@ -82,7 +82,7 @@ async function recognize(
   return known.recognize({ ...status.value, endpoint, peerUrls, hasLeader });
 }
 
-function toListedMember(member: etcd.Member): Listed {
+export function toListedMember(member: etcd.Member): Listed {
   const { id, name, clientURLs, peerURLs, isLearner } = member;
   return { id, name, clientUrls: clientURLs, peerUrls: peerURLs, isLearner };
 }

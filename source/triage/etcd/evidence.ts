@@ -3,6 +3,7 @@ import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import type { KnownMember, MemberSource, StoredCluster } from '../../etcd/distributions/known-members.js';
 import type { MemberMetrics } from '../../etcd/metrics/member-metrics.js';
 import type { LogEvidence } from './log-evidence.js';
+import type { SplitEvidence } from './split-evidence.js';
 import type { StartEvidence } from './start/cause.js';
 import type { StoreEvidence } from './store-evidence.js';
 
@@ -58,6 +59,8 @@ export interface ClusterEvidence {
   readonly start?: StartEvidence | undefined;
   /** The log of this host's member. The value is undefined when it could not be read. */
   readonly hostLog?: { readonly value: LogEvidence | undefined; readonly readAtMs: number } | undefined;
+  /** Undefined when no search for a second cluster was made. */
+  readonly split?: (SplitEvidence & { readonly readAtMs: number }) | undefined;
   /** The cluster that the same members had earlier. Undefined when there was none. */
   readonly seenBefore?: SeenCluster | undefined;
   /** The directories on this host that are known to get backups of the cluster. */
@@ -114,13 +117,6 @@ export interface OlderData {
   readonly writtenAtMs: number;
 }
 
-export interface FormerMember {
-  readonly name: string;
-  readonly clusterId: bigint;
-  /** The number of voters in its own member list. */
-  readonly voters: number;
-}
-
 export interface HostEvidence {
   /** The member that runs on this host. It may belong to another cluster: `findMemberOnHost` checks that. */
   readonly etcd: HostEtcd | undefined;
@@ -138,8 +134,6 @@ export interface HostEvidence {
    * whether the log has grown meanwhile.
    */
   readonly indexAheadOfLog?: number | undefined;
-  /** Members of this host's `--initial-cluster` that the member list lacks, and that run. */
-  readonly formerMembers?: readonly FormerMember[] | undefined;
   /** The members before the rescue on this host, as long as their data is kept here. */
   readonly membersBeforeRescue?: readonly KnownMember[] | undefined;
   /** Undefined when there are none. Only read while this host's member responds, and others do not. */

@@ -3,6 +3,7 @@ import { formatList } from './responding-members.js';
 import { type CommandFlags, commandText, type TypedCommand } from './typed-command.js';
 
 export type RuleId =
+  | 'split-brain'
   | 'same-cluster'
   | 'host-configuration'
   | 'start-failure'

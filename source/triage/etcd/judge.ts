@@ -32,10 +32,12 @@ import { judgeMemberCount, judgeQuorum } from './rules/quorum.js';
 import { judgeSameCluster } from './rules/same-cluster.js';
 import { judgeSlowMembers } from './rules/slow-members.js';
 import { judgeSlowRequests } from './rules/slow-requests.js';
+import { judgeSplitBrain } from './rules/split-brain.js';
 import { judgeStartFailure } from './rules/start-failure.js';
 import { judgeFragmentation, judgeQuota } from './rules/storage.js';
 import { judgeStores } from './rules/stores/judge-stores.js';
 import { judgeVersions } from './rules/versions.js';
+import { omitOtherSides } from './split-brain.js';
 
 /**
  * A rule judges all of the evidence. It returns `unknown` when it cannot judge, and nothing only when it does
@@ -45,6 +47,7 @@ type Rule = (evidence: ClusterEvidence) => readonly Verdict[];
 
 /** All rules. Within one severity, findings appear in this order, the most urgent first. */
 const rules: Readonly<Record<RuleId, Rule>> = {
+  'split-brain': judgeSplitBrain,
   'same-cluster': judgeSameCluster,
   'host-configuration': judgeHostConfiguration,
   'start-failure': judgeStartFailure,
@@ -86,7 +89,7 @@ const ruleIds = Object.keys(rules) as readonly RuleId[];
 /** Runs all rules on the evidence and returns their findings, worst first. */
 export function judgeCluster(evidence: ClusterEvidence): readonly Finding[] {
   const hasResponse = findRespondingMembers(evidence).length > 0;
-  const ofRaft = omitLeftOverMembers(evidence);
+  const ofRaft = omitOtherSides(omitLeftOverMembers(evidence));
   const findings = ruleIds.flatMap((rule) =>
     rules[rule](rule === 'left-over-members' ? evidence : ofRaft).map((verdict) => ({
       rule,

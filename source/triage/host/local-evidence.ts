@@ -32,8 +32,8 @@ const ageOfFindingMaxMs = 6_000;
 const ageOfDataMaxMs = 7 * 86_400_000;
 
 /** It is not known which side of a split brain continues, so neither is remembered unless the operator accepts it. */
-const isSplit = ({ host, clusterId }: ClusterEvidence): boolean =>
-  host?.formerMembers?.some((member) => member.clusterId !== clusterId) === true;
+const isSplit = ({ split }: ClusterEvidence): boolean =>
+  split?.rivals.some(({ wiped }) => wiped !== 'rival') === true;
 
 /** Adds to the evidence what this user and this host know about the cluster from earlier. */
 export class LocalEvidence {

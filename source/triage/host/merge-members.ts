@@ -49,7 +49,7 @@ export function mergeMembers(sources: MemberSources): KnownMembers {
 export const sharesUrl = (urls: readonly string[], others: readonly string[]): boolean =>
   urls.some((url) => others.map(plainUrl).includes(plainUrl(url)));
 
-const createMember = (fields: Partial<KnownMember>): KnownMember => ({
+export const createMember = (fields: Partial<KnownMember>): KnownMember => ({
   id: undefined,
   name: '',
   peerUrls: [],
@@ -97,7 +97,7 @@ function listApiServerMembers({ etcd, etcdServers }: MemberSources): readonly Kn
     : [];
 }
 
-function addMember(members: readonly KnownMember[], added: KnownMember): readonly KnownMember[] {
+export function addMember(members: readonly KnownMember[], added: KnownMember): readonly KnownMember[] {
   const same = members.find((member) => isSameMember(member, added));
   if (same === undefined) {
     return [...members, added];
@@ -122,15 +122,15 @@ function isSameMember(one: KnownMember, other: KnownMember): boolean {
 }
 
 /** The loopback URL of a member on another host would lead to this host instead. */
-function listReachableUrls({ peerUrls, clientUrls }: KnownMember): readonly string[] {
+export function listReachableUrls({ peerUrls, clientUrls }: KnownMember): readonly string[] {
   return peerUrls.every(isLoopbackUrl) ? clientUrls : clientUrls.filter((url) => !isLoopbackUrl(url));
 }
 
 /** Gives a member without client URLs those of another source, or else its peer host with our client port. */
-function addClientUrls(
+export function addClientUrls(
   member: KnownMember,
   hinted: readonly KnownMember[],
-  { etcd, canGuess }: MemberSources,
+  { etcd, canGuess }: Pick<MemberSources, 'etcd' | 'canGuess'>,
 ): KnownMember {
   if (member.clientUrls.length > 0) {
     return member;

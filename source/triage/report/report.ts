@@ -10,7 +10,9 @@ import { findObjectsRoot } from '../../kubernetes/objects/find-root.js';
 import type { ClusterEvidence } from '../etcd/evidence.js';
 import type { Finding } from '../etcd/finding.js';
 import { findMemberOnHost } from '../etcd/host.js';
+import { judgeCluster } from '../etcd/judge.js';
 import { findRespondingMembers } from '../etcd/responding-members.js';
+import { omitKeyNames } from '../etcd/split-brain.js';
 import type { CommandFlags } from '../etcd/typed-command.js';
 import { listSeenChanges, type Notice, readAuditNotices, readEventNotices } from './notices.js';
 
@@ -92,6 +94,10 @@ export async function collectReport(subject: ReportSubject, ports: ReportPorts):
   ports.signal.throwIfAborted();
   return {
     ...subject,
+    findings: [
+      ...judgeCluster(omitKeyNames(evidence)).filter(isOfSplit),
+      ...subject.findings.filter((finding) => !isOfSplit(finding)),
+    ],
     atMs: ports.nowMs(),
     host: describeHost(evidence),
     sizes,
@@ -100,6 +106,9 @@ export async function collectReport(subject: ReportSubject, ports: ReportPorts):
     ),
   };
 }
+
+/** This is the only finding that names keys. */
+const isOfSplit = ({ rule, severity }: Finding): boolean => rule === 'split-brain' && severity === 'critical';
 
 function describeHost(evidence: ClusterEvidence): HostFacts {
   const settings = evidence.host?.etcd?.settings;

@@ -1,4 +1,4 @@
-import { listRecoverySteps } from '../../../actions/plans/recovery-guide.js';
+import { listRecoverySteps, nameWay } from '../../../actions/plans/recovery-guide.js';
 import { span } from '../../../base/text/rows.js';
 import type { DialogModel } from '../../components/pane-model.js';
 import { paragraph } from '../../components/plan-rows.js';
@@ -13,23 +13,24 @@ export function recoveryView(
   width: number,
 ): DialogModel<ActionsState, ActionsEvent> {
   const { title, members, first, ways, quorum } = guide;
+  const isSplit = ways.length > 1;
   const all = listRecoverySteps(guide);
   const done = copied === 0 ? 0 : ((copied - 1) % all.length) + 1;
   const next = all[done % Math.max(1, all.length)];
   const doneSteps = new Set(all.slice(0, done).map(({ lines }) => lines));
   const steps = ways.flatMap((way) => [
     [],
-    ...paragraph(`Then: ${way.title}`, width, 'accent'),
+    ...paragraph(nameWay(way, ways), width, 'accent'),
     ...way.steps.flatMap(({ text, lines }, at) => [
       ...paragraph(`${doneSteps.has(lines) ? '✔ ' : ''}${at + 1}. ${text}:`, width),
       ...commandRows(lines, width),
     ]),
   ]);
   return {
-    title: [span('Lost quorum', 'plain', true)],
-    tone: quorum === 'lost' ? 'critical' : quorum === 'held' ? 'plain' : 'warning',
+    title: [span(isSplit ? 'Split brain' : 'Lost quorum', 'plain', true)],
+    tone: isSplit || quorum === 'lost' ? 'critical' : quorum === 'held' ? 'plain' : 'warning',
     lines: [
-      ...paragraph(title, width, quorum === 'held' ? 'ok' : 'critical'),
+      ...paragraph(title, width, quorum === 'held' && !isSplit ? 'ok' : 'critical'),
       ...members.flatMap((text) => paragraph(`  ${text}`, width)),
       ...(first.length === 0 ? [] : [[], ...first.flatMap((text) => paragraph(`• ${text}`, width))]),
       ...steps,

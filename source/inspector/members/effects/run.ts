@@ -5,8 +5,10 @@ import { collectEvidence } from '../../../triage/collect/evidence.js';
 import { readHostLog } from '../../../triage/collect/host-log.js';
 import { addHostReport } from '../../../triage/collect/host-report.js';
 import { MetricsReader } from '../../../triage/collect/metrics-reader.js';
+import { addSplitEvidence } from '../../../triage/collect/split-brain.js';
 import { addStartEvidence } from '../../../triage/collect/start-evidence.js';
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
+import { listSuspects } from '../../../triage/etcd/split-brain.js';
 import { LocalEvidence } from '../../../triage/host/local-evidence.js';
 import { StoreChecks } from '../../../triage/host/stores/store-checks.js';
 import { perSession } from '../../effects/per-session.js';
@@ -38,7 +40,12 @@ export const runMembersEffect: RunEffect<MembersEffect, MembersEvent, Services> 
     const reported = await addHostReport(evidence, known, services.readHost);
     // The first screen does not wait for a walk over all pages.
     const task = { isThorough: previous?.start !== undefined, signal: services.signal };
-    const withHost = await addStartEvidence(reported, known, services.readHost, task);
+    const examined = await addStartEvidence(reported, known, services.readHost, task);
+    // Nor does it wait for former members, most of which are gone.
+    const withHost =
+      previous === undefined && listSuspects(examined).length === 0
+        ? examined
+        : await addSplitEvidence(examined, known, services.readHost, services.signal);
     // A file that is shown in place of a cluster has no host to read.
     const recalled =
       services.readHost === undefined

@@ -30,7 +30,7 @@ export function factRows(state: MembersState, evidence: ClusterEvidence, width: 
     ...silenceRows(evidence, width),
     rateRow(evidence),
     ...timingRows(evidence, width),
-    ...findingRows(state.findings, ['same-cluster', 'quorum', 'alarms', 'certificates']),
+    ...findingRows(state.findings, ['split-brain', 'same-cluster', 'quorum', 'alarms', 'certificates']),
     ...changeRows(evidence),
   ];
   return rows.map((row) => cutRow(row, width));

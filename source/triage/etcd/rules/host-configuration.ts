@@ -1,49 +1,20 @@
 import { hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { ClusterEvidence } from '../evidence.js';
-import { buildSubject, reportOk, type Verdict, wholeCluster } from '../finding.js';
+import { reportOk, type Verdict, wholeCluster } from '../finding.js';
 import { findHostEtcd, findMemberOnHost, listAbsentMembers } from '../host.js';
-import { formatList, isLoopback, memberLabel, quorumSize } from '../responding-members.js';
+import { formatList, isLoopback, memberLabel } from '../responding-members.js';
+import { findSplitBrain } from '../split-brain.js';
 import { etcdscopeCommand } from '../typed-command.js';
 
 export function judgeHostConfiguration(evidence: ClusterEvidence): readonly Verdict[] {
-  return [
-    ...judgeFormerMembers(evidence),
-    ...judgeForcedCluster(evidence),
-    ...judgeLoopbackPeer(evidence),
-    ...judgeAbsentMembers(evidence),
-  ];
-}
-
-/** Each side of a split brain is healthy by all other rules. */
-function judgeFormerMembers({ host, clusterId = 0n }: ClusterEvidence): readonly Verdict[] {
-  // A removed member keeps running for a moment with its old list. One that lists only itself is a cluster, whatever its id.
-  const strays = (host?.formerMembers ?? []).filter(
-    (each) => each.clusterId !== clusterId || each.voters === 1,
-  );
-  return [...Map.groupBy(strays, (each) => each.clusterId)].map(([otherId, members]) => {
-    const names = members.map(({ name }) => safeText(name));
-    const hasQuorum = members.length >= quorumSize(members[0]?.voters ?? 1);
-    const runs = `${formatList(names)} ${names.length === 1 ? 'runs' : 'run'}`;
-    return {
-      severity: hasQuorum ? 'critical' : 'warning',
-      ...buildSubject(names),
-      title: hasQuorum
-        ? `split brain: ${runs} as a second cluster`
-        : `${runs} in another cluster, without a quorum`,
-      why: hasQuorum
-        ? 'both clusters accept writes, and clients see different data at different endpoints'
-        : 'with more of its members, it would be a second cluster that accepts writes',
-      evidence: `this host’s --initial-cluster names ${formatList(names)}, of cluster ${hexId(otherId)} now; this is cluster ${hexId(clusterId)}`,
-      next: `${hasQuorum ? 'decide which cluster has the right data, and stop the other. ' : ''}On each host that leaves its cluster: etcdscope rejoin`,
-    };
-  });
+  return [...judgeForcedCluster(evidence), ...judgeLoopbackPeer(evidence), ...judgeAbsentMembers(evidence)];
 }
 
 /** This is a remark and not a warning, because their hosts may be gone, and the cluster works. */
 function judgeAbsentMembers(evidence: ClusterEvidence): readonly Verdict[] {
   const names = listAbsentMembers(evidence).map(({ name, peerUrls }) => safeText(name || peerUrls.join()));
-  return names.length === 0
+  return names.length === 0 || findSplitBrain(evidence) !== undefined
     ? []
     : [
         {

@@ -114,7 +114,7 @@ export function judgeEndpoints(evidence: ClusterEvidence): readonly Verdict[] {
     .map(judgeDeadEndpoint);
   const cutOff = evidence.cutOff === undefined ? [] : [judgeCutOff(evidence, evidence.cutOff)];
   const bad = [...clusters, ...cutOff, ...strange, ...dead, ...judgeAdvertised(evidence)];
-  if (bad.length > 0) {
+  if (bad.length > 0 || (evidence.split?.rivals.length ?? 0) > 0) {
     return bad;
   }
   const indirect = evidence.members.filter(({ route }) => route === 'configured');

@@ -130,6 +130,10 @@ class LogScan {
 const isAddition = ({ type }: Change): boolean =>
   type === ConfChangeType.ConfChangeAddNode || type === ConfChangeType.ConfChangeAddLearnerNode;
 
+/** Lists every member that the log adds, also those that it removes later. */
+export const listAddedMembers = ({ changes }: StoredLog): readonly StoredMember[] =>
+  changes.filter(isAddition).flatMap((change) => applyChange([], change));
+
 /**
  * Applies the changes after `base`. Of those that may not be committed only additions count, so that no member
  * that may exist is left out.

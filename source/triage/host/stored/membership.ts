@@ -26,6 +26,7 @@ export interface StoredDatabase extends Membership {
   readonly clusterVersion: string;
   readonly downgradeTo: string | undefined;
   readonly isAuthEnabled: boolean;
+  readonly hasRemovedMembers: boolean;
 }
 
 export interface RaftSnapshot extends Membership {
@@ -68,6 +69,10 @@ export function readDatabase(path: string): Promise<StoredDatabase> {
         clusterVersion: await readText('cluster', 'clusterVersion'),
         downgradeTo: decodeDowngradeTarget(await readText('cluster', 'downgrade')),
         isAuthEnabled: (await readText('auth', 'authEnabled')) === '\x01',
+        hasRemovedMembers: await database
+          .findBucket('members_removed')
+          .then(async (removed) => (await removed?.lastEntry()) !== undefined)
+          .catch(() => false),
       };
     });
   // A running etcd may reuse a page while it is read.

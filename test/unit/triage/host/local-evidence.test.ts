@@ -5,12 +5,14 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { LocalEvidence } from '../../../../source/triage/host/local-evidence.js';
 import { clusterId, clusterOf, hostOf, memberOf } from '../../../support/triage/cluster-evidence.js';
+import { splitOf } from '../../../support/triage/split-evidence.js';
 
 const strayId = clusterId + 1n;
 const whole = clusterOf([memberOf(1), memberOf(2), memberOf(3)]);
 const stray = clusterOf([memberOf(1)], {
   clusterId: strayId,
-  host: { ...hostOf(), formerMembers: [{ name: 'm2', clusterId, voters: 3 }] },
+  host: hostOf(),
+  split: splitOf(),
 });
 
 /** Returns a function that gives what a new run of the program has, with one home for all runs. */

@@ -22,18 +22,33 @@ export interface HostProcess {
 
 const listenState = '0A';
 
-/** Lists the TCP sockets that listen in this network namespace. Rejects on a system without `/proc`. */
-export async function listListeningSockets(): Promise<readonly ListeningSocket[]> {
+/** Lists the TCP sockets of this network namespace, with addresses in hex. Rejects on a system without `/proc`. */
+async function listSockets() {
   const tables = [await readFile('/proc/net/tcp', 'latin1'), await readText('/proc/net/tcp6')];
   return tables
     .flatMap((table) => table.split('\n'))
-    .flatMap((line) => {
-      const [, local = '', , state, , , , , , inode] = line.trim().split(/\s+/u);
-      const [address = '', port = ''] = local.split(':');
-      return state === listenState
-        ? { host: parseAddress(address), port: Number.parseInt(port, 16), link: `socket:[${inode}]` }
-        : [];
+    .map((line) => {
+      const [, local = '', port = '', remote = '', , state, , , , , , , , inode] = line
+        .trim()
+        .split(/[\s:]+/u);
+      return { local, port: Number.parseInt(port, 16), remote, state, inode };
     });
+}
+
+export async function listListeningSockets(): Promise<readonly ListeningSocket[]> {
+  return (await listSockets())
+    .filter(({ state }) => state === listenState)
+    .map(({ local, port, inode }) => ({ host: parseAddress(local), port, link: `socket:[${inode}]` }));
+}
+
+/** Lists the addresses at both ends of the connections to a local port, also of those that have just closed. */
+export async function listHostsAtPort(wanted: number): Promise<readonly string[]> {
+  const addresses = (await listSockets())
+    .filter(({ port, state }) => port === wanted && state !== listenState)
+    .flatMap(({ local, remote }) => [local, remote])
+    // A wildcard listener shows IPv4 clients as ::ffff:ADDRESS.
+    .map((hex) => hex.replace(/^0{16}(?:FFFF0000|0000FFFF)/u, ''));
+  return [...new Set(addresses)].map(parseAddress);
 }
 
 /** The kernel prints an address as words of 32 bits, in the byte order of the CPU. */

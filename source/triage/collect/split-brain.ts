@@ -1,0 +1,37 @@
+import type { ClusterEvidence } from '../etcd/evidence.js';
+import { findHostEtcd } from '../etcd/host.js';
+import { findRespondingMembers } from '../etcd/responding-members.js';
+import { listSuspects } from '../etcd/split-brain.js';
+import type { ReadHost } from './host-report.js';
+
+const ageMaxMs = 60_000;
+
+/** Looks for a second cluster once a minute, and whenever the members have changed. */
+export async function addSplitEvidence(
+  evidence: ClusterEvidence,
+  previous: ClusterEvidence | undefined,
+  read: ReadHost | undefined,
+  signal: AbortSignal,
+): Promise<ClusterEvidence> {
+  const hasLead = findHostEtcd(evidence) !== undefined || listSuspects(evidence).length > 0;
+  if (!hasLead || !evidence.membership.known || findRespondingMembers(evidence).length === 0) {
+    return evidence;
+  }
+  const { probedAtMs } = evidence;
+  if (
+    previous?.split !== undefined &&
+    probedAtMs - previous.split.readAtMs < ageMaxMs &&
+    fingerprint(previous) === fingerprint(evidence)
+  ) {
+    return { ...evidence, split: previous.split };
+  }
+  // The search for this host's files has already reported the ones that cannot be read.
+  const report = await read?.().catch(() => undefined);
+  const split = await report
+    ?.findSplit?.(evidence, signal)
+    .catch((error: unknown) => (signal.aborted ? undefined : Promise.reject(error)));
+  return { ...evidence, split: split && { ...split, readAtMs: probedAtMs } };
+}
+
+const fingerprint = (evidence: ClusterEvidence): string =>
+  [...evidence.members, ...listSuspects(evidence)].map(({ id }) => id).join() + evidence.quorumRead.known;

@@ -1,0 +1,74 @@
+import type { ClusterEvidence } from '../evidence.js';
+import { buildSubject, type Verdict } from '../finding.js';
+import {
+  describeSide,
+  describeSides,
+  findSplitBrain,
+  listNames,
+  nameSide,
+  type SplitBrain,
+  saveSideCommand,
+} from '../split-brain.js';
+import type { ClusterSide, Rival } from '../split-evidence.js';
+import { etcdscopeCommand } from '../typed-command.js';
+
+/** Each side of a split brain is healthy by all other rules. */
+export function judgeSplitBrain(evidence: ClusterEvidence): readonly Verdict[] {
+  const { own, rivals = [] } = evidence.split ?? {};
+  const split = findSplitBrain(evidence);
+  if (split !== undefined) {
+    return [reportChoice(split)];
+  }
+  // `judgeClusters` reports the clusters that respond in place of a listed member.
+  const unreported = rivals.filter(
+    (rival) => !evidence.otherClusters.some(({ clusterId }) => clusterId === rival.clusterId),
+  );
+  return own === undefined ? [] : unreported.map((rival) => judgeRival(own, rival));
+}
+
+const describeRunning = (side: ClusterSide): string =>
+  `${nameSide(side)} ${side.running.length === 1 ? 'runs' : 'run'}`;
+
+function reportChoice(split: SplitBrain): Verdict {
+  const { own, rivals } = split;
+  const [only, ...more] = rivals;
+  return {
+    severity: 'critical',
+    ...buildSubject(rivals.flatMap(listNames)),
+    title:
+      only !== undefined && more.length === 0
+        ? `split brain: ${describeRunning(only)} as a second cluster`
+        : `split brain: the members run as ${rivals.length + 1} clusters`,
+    why: 'each side accepts writes that the other never gets. The majority is not automatically right',
+    evidence: describeSides(split).join('; '),
+    next: 'stop the clients, such as API servers, and save each side. Then choose which side continues: the last command shows the steps for either choice',
+    commands: [
+      ...[own, ...rivals].flatMap((side) => saveSideCommand(side) ?? []),
+      etcdscopeCommand('recover'),
+    ],
+  };
+}
+
+function judgeRival(own: ClusterSide, rival: Rival): Verdict {
+  const common = {
+    ...buildSubject(listNames(rival)),
+    evidence: `${describeSide(own)}; ${describeSide(rival)}`,
+  };
+  if (rival.wiped !== undefined) {
+    const wiped = nameSide(rival.wiped === 'own' ? own : rival);
+    return {
+      ...common,
+      severity: 'critical',
+      title: `split brain: ${describeRunning(rival)} as a second cluster`,
+      why: `${wiped} started without the cluster’s data, and clients see different data at different endpoints`,
+      next: `on the host of ${wiped}, check that the disk of the data directory is mounted. If the data is lost, run there: etcdscope rejoin`,
+    };
+  }
+  return {
+    ...common,
+    severity: rival.hasQuorum ? 'critical' : 'warning',
+    title: `${describeRunning(rival)} in another cluster${rival.hasQuorum ? '' : ', without a quorum'}`,
+    why: 'once both clusters have a quorum, each accepts writes that the other never gets',
+    next: 'choose which cluster continues before you start more members. On each host that leaves its cluster: etcdscope rejoin',
+  };
+}

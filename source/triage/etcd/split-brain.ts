@@ -1,0 +1,128 @@
+/** The sides of a split brain, for the finding about it and for `recover`. */
+
+import { formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { dropPeriod } from '../../base/text/sentence.js';
+import type { ClusterEvidence, MemberEvidence } from './evidence.js';
+import { findRespondingMembers, formatList } from './responding-members.js';
+import type { ClusterSide, Fork, KeySummary, Rival, SideWrites } from './split-evidence.js';
+import { etcdscopeCommand, type TypedCommand } from './typed-command.js';
+
+/** Two or more clusters that accept writes, of which only the operator can choose one. */
+export interface SplitBrain {
+  readonly own: ClusterSide;
+  readonly rivals: readonly Rival[];
+}
+
+export function findSplitBrain({ split }: ClusterEvidence): SplitBrain | undefined {
+  const rivals = split?.rivals.filter(({ hasQuorum, wiped }) => hasQuorum && wiped === undefined) ?? [];
+  return split?.own?.hasQuorum === true && rivals.length > 0 ? { own: split.own, rivals } : undefined;
+}
+
+/** Lists the members that may run in another cluster. If that has the same id, only a second leader shows it. */
+export function listSuspects(evidence: ClusterEvidence): readonly MemberEvidence[] {
+  const leaders = new Set(findRespondingMembers(evidence).flatMap(({ status }) => status.leader ?? []));
+  return evidence.members.filter(({ status }) =>
+    status.known ? leaders.size > 1 : status.why.reason === 'other-cluster',
+  );
+}
+
+/** Hides the other sides from the rules about one cluster, which would advise replacing their members. */
+export function omitOtherSides(evidence: ClusterEvidence): ClusterEvidence {
+  const rivals = findSplitBrain(evidence)?.rivals;
+  if (rivals === undefined) {
+    return evidence;
+  }
+  const urls = rivals.flatMap(({ running }) => running.map(({ peerUrl }) => peerUrl));
+  const why = { reason: 'other-cluster', message: 'it runs on another side of the split brain' } as const;
+  return {
+    ...evidence,
+    members: evidence.members.map((member) =>
+      member.peerUrls.some((url) => urls.includes(url))
+        ? { ...member, status: { known: false, why } }
+        : member,
+    ),
+    otherClusters: evidence.otherClusters.filter(
+      (other) => !rivals.some(({ clusterId }) => clusterId === other.clusterId),
+    ),
+    isUndecided: false,
+    strangers: [],
+    revisionConflict: [],
+    dataCheck: undefined,
+    seenBefore: undefined,
+  };
+}
+
+export const listNames = ({ running }: ClusterSide): readonly string[] =>
+  running.map(({ name }) => safeText(name));
+
+export const nameSide = (side: ClusterSide): string => formatList(listNames(side));
+
+/** Returns a sentence about the fork, and one about each side. Safe text. */
+export function describeSides({ own, rivals }: SplitBrain): readonly string[] {
+  const sentences = rivals.flatMap((rival) => {
+    const { fork } = rival;
+    return 'reason' in fork
+      ? [
+          `the writes since the fork are unknown: ${dropPeriod(safeText(fork.reason))}`,
+          describeSide(own),
+          describeSide(rival),
+        ]
+      : [
+          describeFork(fork),
+          `${describeSide(own)} ${describeWrites(fork.own, fork)}`,
+          `${describeSide(rival)} ${describeWrites(fork.rival, fork)}`,
+        ];
+  });
+  return [...new Set(sentences)];
+}
+
+function describeFork({ revision, isComplete }: Fork): string {
+  const fork =
+    revision === undefined
+      ? 'no common write was found'
+      : `the last known common revision is ${formatNumber(revision)}`;
+  return isComplete ? fork : `${fork}, but only the first keys were compared`;
+}
+
+export function describeSide(side: ClusterSide): string {
+  const revision = side.revision === undefined ? '' : `, revision ${formatNumber(side.revision)}`;
+  return `${nameSide(side)} (cluster ${hexId(side.clusterId)}${revision})`;
+}
+
+function describeWrites({ written, deleted }: SideWrites, { isComplete, revision }: Fork): string {
+  const describe = (verb: string, { count, examples }: KeySummary): readonly string[] => {
+    const names =
+      examples.length === 0 ? '' : ` (${examples.join(', ')}${count > examples.length ? ', …' : ''})`;
+    return count === 0
+      ? []
+      : [`${verb} ${isComplete ? '' : 'at least '}${formatCount(count, 'key')}${names}`];
+  };
+  const changes = [...describe('wrote', written), ...describe('deleted', deleted)].join(' and ');
+  const nothing = isComplete ? 'changed no key' : 'changed none of these keys';
+  return `${revision === undefined ? '' : 'then '}${changes || nothing}`;
+}
+
+/** The name has the revision, so that a later run does not meet the file of an earlier one. */
+export const nameSnapshot = ({ running, revision }: ClusterSide): string =>
+  `split-${(running[0]?.name ?? '').replaceAll(/[^\w.-]/gu, '_')}${revision === undefined ? '' : `-rev${revision}`}.db`;
+
+/** Undefined when this host knows no client URL of the side. */
+export const saveSideCommand = (side: ClusterSide): TypedCommand | undefined =>
+  side.endpoint === undefined
+    ? undefined
+    : { ...etcdscopeCommand('snapshot', 'save', nameSnapshot(side)), endpoints: [side.endpoint] };
+
+/** Returns the evidence without names of keys, which a support report must not have. */
+export function omitKeyNames(evidence: ClusterEvidence): ClusterEvidence {
+  const { split } = evidence;
+  const omit = ({ written, deleted }: SideWrites): SideWrites => ({
+    written: { ...written, examples: [] },
+    deleted: { ...deleted, examples: [] },
+  });
+  const rivals = (split?.rivals ?? []).map(({ fork, ...rival }) => ({
+    ...rival,
+    fork: 'reason' in fork ? fork : { ...fork, own: omit(fork.own), rival: omit(fork.rival) },
+  }));
+  return { ...evidence, split: split && { ...split, rivals } };
+}

@@ -1,0 +1,55 @@
+/** Other clusters that present or former members of this cluster run. Names, URLs and keys are hostile text. */
+export interface SplitEvidence {
+  /** Undefined when no other cluster was found. */
+  readonly own?: ClusterSide;
+  readonly rivals: readonly Rival[];
+}
+
+export interface ClusterSide {
+  readonly clusterId: bigint;
+  /** The members that responded for this side. */
+  readonly running: readonly SideMember[];
+  /** Its other members, which responded for no side. */
+  readonly silentNames: readonly string[];
+  readonly hasQuorum: boolean;
+  /** A client URL of a running member. */
+  readonly endpoint: string | undefined;
+  /** Undefined when only its peer port responded. */
+  readonly revision: number | undefined;
+}
+
+export interface SideMember {
+  readonly name: string;
+  /** The URL at which other hosts reach it. */
+  readonly peerUrl: string;
+  /** Its id, if its cluster lists it under a loopback URL instead, as after a restore without a peer URL. */
+  readonly misaddressedId?: bigint | undefined;
+}
+
+export interface Rival extends ClusterSide {
+  /** The side that is only a member which lost its data and started empty. Undefined if both sides have data to lose. */
+  readonly wiped: 'own' | 'rival' | undefined;
+  /** `reason` says why the keys were not compared. */
+  readonly fork: Fork | { readonly reason: string };
+}
+
+export interface Fork {
+  /** The last revision that both sides are known to have in common. Undefined when none was found. */
+  readonly revision: number | undefined;
+  readonly own: SideWrites;
+  readonly rival: SideWrites;
+  /** False when only the first keys were compared. */
+  readonly isComplete: boolean;
+}
+
+/** The keys that one side has changed since the fork. Keys that were created and deleted since are not seen. */
+export interface SideWrites {
+  readonly written: KeySummary;
+  readonly deleted: KeySummary;
+}
+
+export interface KeySummary {
+  readonly count: number;
+  /** A few keys as safe text, from different directories if possible. */
+  readonly examples: readonly string[];
+}

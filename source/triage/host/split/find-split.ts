@@ -1,0 +1,107 @@
+/** Looks for other clusters that present or former members run. */
+
+import type { EtcdClient } from '../../../etcd/client/api.js';
+import { createEtcdClient } from '../../../etcd/client/client.js';
+import { systemEnvironment } from '../../../etcd/client/environment.js';
+import type { HostFiles } from '../../../etcd/connect/discovery/host-files.js';
+import type { ConnectOptions } from '../../../etcd/connect/options.js';
+import type { KnownMember } from '../../../etcd/distributions/known-members.js';
+import { readRescues } from '../../../etcd/identity/rescue-record.js';
+import { buildProbeFailure } from '../../collect/status.js';
+import type { ClusterEvidence, MemberEvidence, ProbeResult } from '../../etcd/evidence.js';
+import { findHostEtcd, findMemberOnHost } from '../../etcd/host.js';
+import { isLoopback } from '../../etcd/responding-members.js';
+import { listSuspects } from '../../etcd/split-brain.js';
+import type { SplitEvidence } from '../../etcd/split-evidence.js';
+import { listReachableUrls, sharesUrl } from '../merge-members.js';
+import { readPeerTls } from '../peer-port.js';
+import { listFormerMembers } from './former-members.js';
+import { type MemberResponse, type ProbePorts, probeMember } from './probe-member.js';
+
+interface SplitSearch extends Pick<ProbePorts, 'signal' | 'nowMs'> {
+  readonly host: HostFiles;
+  readonly options: ConnectOptions;
+  readonly environment: Readonly<Record<string, string | undefined>>;
+}
+
+/** Sends no request unless there are former members, or members that may run in another cluster. */
+export async function findSplit(evidence: ClusterEvidence, search: SplitSearch): Promise<SplitEvidence> {
+  const { host, options, environment } = search;
+  const etcd = findHostEtcd(evidence);
+  const rescues = await readRescues(environment);
+  const former =
+    etcd === undefined ? [] : await listFormerMembers(evidence, { host, etcd, environment, rescues });
+  const suspects = [...listSuspects(evidence), ...evidence.members.filter(isUnreadable)];
+  const clients: EtcdClient[] = [];
+  const ports: ProbePorts = {
+    ...search,
+    peerTls: etcd && (await readPeerTls(host, etcd)),
+    connect(endpoint) {
+      const opened = openClient(endpoint, options, evidence);
+      clients.push(...(opened.known ? [opened.value] : []));
+      return opened;
+    },
+  };
+  const probe = async (members: readonly KnownMember[]): Promise<readonly MemberResponse[]> =>
+    (await Promise.all(members.map((member) => probeMember(member, ports)))).flatMap((each) => each ?? []);
+  const toKnown = (member: MemberEvidence) => addReachableUrls(member, evidence);
+  try {
+    const reachable = former.map((member) => ({ ...member, clientUrls: listReachableUrls(member) }));
+    const found = await probe([...suspects.map(toKnown), ...reachable]);
+    if (found.length === 0) {
+      return { rivals: [] };
+    }
+    const responding = evidence.members.filter(({ status }) => status.known);
+    const all = [
+      ...found,
+      ...(await probe(responding.filter((each) => !suspects.includes(each)).map(toKnown))),
+    ];
+    const { id } = responding.find((each) => each === findMemberOnHost(evidence)) ?? responding[0] ?? {};
+    const own = all.find(({ asked, clusterId }) => asked.id === id && clusterId === evidence.clusterId);
+    const { compareSides } = await import('./compare-sides.js');
+    return own === undefined ? { rivals: [] } : await compareSides(own, all, { ...search, rescues });
+  } finally {
+    for (const client of clients) {
+      client.close();
+    }
+  }
+}
+
+/** The peer port of such a member still names its cluster. */
+const isUnreadable = ({ status }: MemberEvidence): boolean =>
+  !status.known && (status.why.reason === 'not-asked' || status.why.reason === 'not-permitted');
+
+/** Gives a listed member the URLs that lead to it, which may not be the listed ones. */
+function addReachableUrls(member: MemberEvidence, evidence: ClusterEvidence): KnownMember {
+  const configured = member === findMemberOnHost(evidence) ? (evidence.host?.etcd?.peerUrls ?? []) : [];
+  const { endpoint, status, peerUrls } = member;
+  const wasAsked = endpoint !== undefined && (status.known || status.why.reason !== 'not-asked');
+  return {
+    ...member,
+    peerUrls: peerUrls.every(isLoopback) && configured.length > 0 ? configured : peerUrls,
+    clientUrls: wasAsked ? [endpoint] : [],
+  };
+}
+
+/** Each side needs a client of its own, because a client stays with one cluster and has one login. */
+function openClient(
+  endpoint: string,
+  options: ConnectOptions,
+  { members }: ClusterEvidence,
+): ProbeResult<EtcdClient> {
+  const isSecure = (url: string): boolean => /^https:/iu.test(url);
+  if (!isSecure(endpoint) && options.endpoints.some(isSecure)) {
+    return buildProbeFailure('not-asked', `${endpoint} is not asked, because this connection uses TLS`);
+  }
+  // Anybody may have the address of a former member by now.
+  const trusted = [...options.endpoints, ...members.flatMap(({ clientUrls }) => clientUrls)];
+  const isVerified = isSecure(endpoint) && options.tls?.skipVerify !== true;
+  if (options.user !== undefined && !isVerified && !sharesUrl([endpoint], trusted)) {
+    return buildProbeFailure(
+      'not-asked',
+      `the password is not sent to ${endpoint} without verified TLS, so run triage on that host`,
+    );
+  }
+  const alone = { ...options, endpoints: [endpoint], otherMembers: undefined, readKnownMembers: undefined };
+  return { known: true, value: createEtcdClient(alone, systemEnvironment) };
+}

@@ -1,0 +1,125 @@
+/** Lists the members that this host's cluster had, and has no more. Any one source may lack them. */
+
+import { readdir } from 'node:fs/promises';
+import { isIP } from 'node:net';
+import { join } from 'node:path';
+import { findSegments } from '../../../../node-core/formats/wal/segment-name.js';
+import { stateDirectory } from '../../../base/files/state-directory.js';
+import { userHome } from '../../../base/files/user-home.js';
+import { type HostFiles, listNames } from '../../../etcd/connect/discovery/host-files.js';
+import { formatEndpointUrl, isLoopbackUrl, parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
+import type { HostEtcd } from '../../../etcd/distributions/installation.js';
+import type { KnownMember } from '../../../etcd/distributions/known-members.js';
+import type { Rescue } from '../../../etcd/identity/compare-clusters.js';
+import type { ClusterEvidence } from '../../etcd/evidence.js';
+import { plainUrl } from '../../etcd/host.js';
+import { KnownClusters } from '../known-clusters.js';
+import { readHostData } from '../known-members.js';
+import { addClientUrls, addMember, createMember, listConfigured, sharesUrl } from '../merge-members.js';
+import { listHostsAtPort } from '../start/configuration/network/processes.js';
+import { listAddedMembers, readLog } from '../stored/log.js';
+import { findDataPaths } from '../stored/member-data.js';
+import { readDatabase, readRaftSnapshot } from '../stored/membership.js';
+import { waitAtMost } from '../wait-at-most.js';
+
+interface Sources {
+  readonly host: HostFiles;
+  readonly etcd: HostEtcd;
+  readonly environment: Readonly<Record<string, string | undefined>>;
+  readonly rescues: readonly Rescue[];
+}
+
+const membersMax = 16;
+/** The number of Raft snapshots that etcd keeps by default. */
+const snapshotsMax = 5;
+
+/** Never rejects: a source that cannot be read is left out. */
+export async function listFormerMembers(
+  evidence: ClusterEvidence,
+  { host, etcd, environment, rescues }: Sources,
+): Promise<readonly KnownMember[]> {
+  const listed = [...evidence.members.flatMap(({ peerUrls }) => peerUrls), ...etcd.peerUrls];
+  const memory = new KnownClusters(stateDirectory(environment, userHome()));
+  const read = [
+    memory.findByPeer(etcd.peerUrls.map(plainUrl)).then((cluster) => cluster?.members ?? []),
+    readRemovedMembers(host, etcd),
+    listCallers(etcd, listed),
+  ].map((members) => waitAtMost(members, []));
+  const rescue = rescues.find(({ clusterId }) => clusterId === evidence.clusterId);
+  return [
+    ...(evidence.host?.membersBeforeRescue ?? []),
+    ...(rescue?.previous.members.map(createMember) ?? []),
+    ...listConfigured(etcd).slice(1),
+    ...(await Promise.all(read)).flat(),
+  ]
+    .filter(({ peerUrls }) => peerUrls.length > 0 && !sharesUrl(peerUrls, listed))
+    .reduce(addMember, [])
+    .slice(0, membersMax)
+    .map((member) => addClientUrls(member, [], { etcd, canGuess: true }));
+}
+
+/** `--force-new-cluster` removes the other members. The database keeps their ids, and older files their URLs. */
+async function readRemovedMembers(host: HostFiles, etcd: HostEtcd): Promise<readonly KnownMember[]> {
+  if (etcd.dataDirectory === undefined) {
+    return [];
+  }
+  const { snap, wal } = await findDataPaths(host, etcd.dataDirectory, etcd.walDirectory);
+  const { hasRemovedMembers, members } = await readDatabase(join(snap, 'db'));
+  if (!hasRemovedMembers) {
+    return [];
+  }
+  const names = (await readdir(snap))
+    .filter((name) => name.endsWith('.snap'))
+    .sort()
+    .slice(-snapshotsMax);
+  const snapshots = await Promise.all(names.map((name) => readRaftSnapshot(snap, [name])));
+  // The members of a young cluster may be in no snapshot yet.
+  const added =
+    members.length === 1 && names.length < snapshotsMax
+      ? listAddedMembers(await readLog(wal, findSegments(await readdir(wal)), 0, { segmentsMax: 1 }))
+      : [];
+  return [...snapshots.flatMap((snapshot) => snapshot.members), ...added];
+}
+
+/**
+ * After a restore on kubeadm's first master, no file there names the old members. But they keep connecting to its
+ * peer port.
+ */
+async function listCallers(
+  { peerUrls }: HostEtcd,
+  listed: readonly string[],
+): Promise<readonly KnownMember[]> {
+  const own = parseEndpointUrl(peerUrls.find((url) => !isLoopbackUrl(url)) ?? '');
+  if (own === undefined) {
+    return [];
+  }
+  const known = new Set(
+    listed.flatMap((url) => (isLoopbackUrl(url) ? [] : (parseEndpointUrl(url)?.host ?? []))),
+  );
+  const urls = (await listHostsAtPort(own.port))
+    .filter((host) => !known.has(host))
+    .map((host) => formatEndpointUrl({ ...own, host }))
+    .filter((url) => !isLoopbackUrl(url));
+  // Each member that is listed by a DNS name explains one address.
+  const isExplained = urls.length <= [...known].filter((host) => isIP(host) === 0).length;
+  return isExplained ? [] : urls.map((url) => createMember({ peerUrls: [url] }));
+}
+
+/** Reads the members in the old data that the last rescue has kept. Empty once the operator has removed that data. */
+export async function readMembersBeforeRescue(
+  host: HostFiles,
+  etcd: HostEtcd,
+): Promise<readonly KnownMember[]> {
+  const { dataDirectory, walDirectory } = etcd;
+  const names = dataDirectory === undefined ? [] : await listNames(host, dataDirectory);
+  const kept = names.findLast((name) => name.startsWith('before-rescue-'));
+  if (kept === undefined) {
+    return [];
+  }
+  const stored = await readHostData(host, {
+    ...etcd,
+    dataDirectory: `${dataDirectory}/${kept}`,
+    walDirectory: walDirectory && `${walDirectory}/${kept}`,
+  });
+  return (stored.known ? stored.value?.members : undefined) ?? [];
+}

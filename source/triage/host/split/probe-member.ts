@@ -1,0 +1,94 @@
+/** Asks one member which cluster it runs in. */
+
+import type { EtcdClient } from '../../../etcd/client/api.js';
+import { isLoopbackUrl } from '../../../etcd/connect/endpoint.js';
+import type { KnownMember } from '../../../etcd/distributions/known-members.js';
+import { toListedMember } from '../../collect/member-list.js';
+import { buildProbeFailure, captureResult, requestStatus, responseTimeoutMs } from '../../collect/status.js';
+import type { MemberStatus, ProbeResult } from '../../etcd/evidence.js';
+import { listReachableUrls, sharesUrl } from '../merge-members.js';
+import { type PeerCluster, type PeerTls, probePort, readPeerCluster } from '../peer-port.js';
+
+export interface ProbePorts {
+  /** Undefined if this host has no member, and so no business at peer ports. */
+  readonly peerTls: PeerTls | undefined;
+  readonly signal: AbortSignal;
+  /** Opens a client of this endpoint alone, or says why the credentials must not go there. */
+  connect(endpoint: string): ProbeResult<EtcdClient>;
+  nowMs(): number;
+}
+
+export interface MemberResponse extends PeerCluster {
+  /** The member as this host knows it. */
+  readonly asked: KnownMember;
+  /** The member as its own cluster lists it. */
+  readonly itself: KnownMember;
+  readonly endpoint: string | undefined;
+  /** Not known when only its peer port responds. */
+  readonly served: ProbeResult<Served>;
+}
+
+interface Served extends PeerCluster {
+  readonly client: EtcdClient;
+  readonly status: MemberStatus;
+}
+
+/** Most former members are gone. */
+const timeoutMs = 1_000;
+
+/** Returns undefined if no member responds. Either port is enough, because a firewall may close the other. */
+export async function probeMember(
+  asked: KnownMember,
+  ports: ProbePorts,
+): Promise<MemberResponse | undefined> {
+  const { peerTls: tls, signal } = ports;
+  const [peerUrl = ''] = asked.peerUrls;
+  const [known] = asked.clientUrls;
+  const [peer, port] = await Promise.all([
+    tls && readPeerCluster(peerUrl, { tls, timeoutMs, signal }),
+    probePort(known ?? '', timeoutMs),
+  ]);
+  // A restore without a peer URL leaves a single member that is listed under localhost.
+  const atPeerUrl = peer?.members.find(
+    ({ peerUrls }) =>
+      sharesUrl(peerUrls, asked.peerUrls) || (peer.members.length === 1 && peerUrls.every(isLoopbackUrl)),
+  );
+  const endpoint =
+    port === 'open' ? known : atPeerUrl && listReachableUrls({ ...atPeerUrl, peerUrls: [peerUrl] })[0];
+  const served = await requestCluster(endpoint, ports);
+  const cluster = served.known ? served.value : peer;
+  const itself = served.known
+    ? served.value.members.find(({ id }) => id === served.value.status.memberId)
+    : atPeerUrl;
+  return (
+    cluster &&
+    itself && { clusterId: cluster.clusterId, members: cluster.members, asked, itself, endpoint, served }
+  );
+}
+
+async function requestCluster(
+  endpoint: string | undefined,
+  { connect, nowMs, signal }: ProbePorts,
+): Promise<ProbeResult<Served>> {
+  if (endpoint === undefined) {
+    return buildProbeFailure('not-asked', 'no client URL of the other side can be reached from this host');
+  }
+  const connected = connect(endpoint);
+  if (!connected.known) {
+    return connected;
+  }
+  const client = connected.value;
+  const options = { endpoint, anyCluster: true, timeoutMs: responseTimeoutMs(client), signal };
+  const [status, list] = await Promise.all([
+    requestStatus(client, endpoint, nowMs, signal),
+    captureResult(client.cluster.memberList({ linearizable: false }, options)),
+  ]);
+  if (!status.known) {
+    return status;
+  }
+  if (!list.known) {
+    return list;
+  }
+  const members = list.value.members.map(toListedMember);
+  return { known: true, value: { client, status: status.value, clusterId: status.value.clusterId, members } };
+}
