@@ -7,13 +7,7 @@ import {
 } from '../../etcd/distributions/procedures/procedure.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { commandsOf, findHostEtcd, findMemberOnHost } from '../../triage/etcd/host.js';
-import {
-  accidentAdvice,
-  findDownMember,
-  isDamaged,
-  isListComplete,
-  mayBeAccident,
-} from '../../triage/etcd/host-member.js';
+import { describeDoubt, findDownMember, isDamaged, isListComplete } from '../../triage/etcd/host-member.js';
 import {
   describeMissingResponse,
   findRespondingMembers,
@@ -62,7 +56,7 @@ export function describeRecovery(evidence: ClusterEvidence, flags: CommandFlags)
     const needsTriage =
       rejoin.length === 0 && (margin.responding < margin.voters || (evidence.split?.rivals ?? []).length > 0);
     const triage = `Not every member is part of it: ${commandText(etcdscopeCommand('triage'), flags)}`;
-    const first = [...(mayBeAccident(evidence) ? [accidentAdvice] : []), ...(needsTriage ? [triage] : [])];
+    const first = [describeDoubt(evidence) ?? [], needsTriage ? triage : []].flat();
     return {
       ...common,
       quorum: 'held',

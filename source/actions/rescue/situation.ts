@@ -14,7 +14,7 @@ import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
 import { collectEvidence } from '../../triage/collect/evidence.js';
 import { addHostReport, type ReadHost } from '../../triage/collect/host-report.js';
 import type { CommandFlags } from '../../triage/etcd/typed-command.js';
-import { readMembersBeforeRescue } from '../../triage/host/former-members.js';
+import { readMembersBeforeRescue } from '../../triage/host/kept-data.js';
 import { readKnownMembers } from '../../triage/host/known-members.js';
 import { listConfigured, sharesUrl } from '../../triage/host/merge-members.js';
 import { readPeerTls } from '../../triage/host/peer-port.js';

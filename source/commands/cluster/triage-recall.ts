@@ -33,7 +33,7 @@ export function prepareRecall(
   const named = typeof given === 'string' && isS3Url(given) ? parseS3Url(given) : undefined;
   const backups = typeof given === 'string' && named === undefined ? resolve(given) : undefined;
   const choice = flags.get('check-store');
-  const local = new LocalEvidence({ environment: io.env, endpoints: client.endpoints, backups });
+  const local = new LocalEvidence({ environment: io.env, endpoints: client.endpoints, backups, client });
   const stores = new StoreChecks({
     ...target,
     client,

@@ -45,7 +45,7 @@ export function addHostKnowledge(
           signal,
         }),
       readMembersBeforeRescue: async (etcd) =>
-        (await loadFormerMembers()).readMembersBeforeRescue(openHost(io), etcd),
+        (await import('../../triage/host/kept-data.js')).readMembersBeforeRescue(openHost(io), etcd),
       examineStart: (etcd, task) => examineHost(etcd, task, io),
       examine: async (etcd) => ({
         stored:
@@ -90,7 +90,6 @@ export const openHost = ({ env }: HostIo) => machineHostFiles(env['ETCDSCOPE_ROO
 
 /** The readers of etcd's files are loaded only when this host's member does not serve. */
 const loadHostKnowledge = () => import('../../triage/host/known-members.js');
-const loadFormerMembers = () => import('../../triage/host/split/former-members.js');
 
 /** The files are then a mix of the old data and the new, and must not be taken for either. */
 async function findInterruptedSwap(io: HostIo, etcd: HostEtcd): Promise<ProbeResult<never> | undefined> {

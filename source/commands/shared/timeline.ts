@@ -5,6 +5,7 @@ import { readApiServerName } from '../../etcd/connect/discovery/api-server-name.
 import { describeProgress } from '../../keyspace/history/log/past.js';
 import { readTimeline, type Since } from '../../keyspace/history/timeline/read-timeline.js';
 import type { Timeline, WritersCheck } from '../../keyspace/history/timeline/timeline.js';
+import { listKeptData } from '../../triage/host/kept-data.js';
 import type { CommandIo } from './command.js';
 import type { ConnectionTarget } from './connection.js';
 import { openHost } from './host-knowledge.js';
@@ -15,7 +16,7 @@ import { ProgressLine } from './progress.js';
 export async function readCommandTimeline(
   since: Since | undefined,
   client: EtcdClient,
-  { file, openHistory, openKeyring, registryRoot }: ConnectionTarget,
+  { file, openHistory, openKeyring, registryRoot, dataDirectory }: ConnectionTarget,
   io: CommandIo,
 ): Promise<Timeline> {
   const line = new ProgressLine(io);
@@ -28,9 +29,18 @@ export async function readCommandTimeline(
     registryRoot,
     apiServerName: isFile ? undefined : await readApiServerName(openHost(io)),
     isFile,
+    earlierData: isFile ? [] : await listEarlierData(dataDirectory, io).catch(() => []),
     signal: io.signal,
     onProgress: (progress) => line.show(describeProgress(progress)),
   }).finally(() => line.end());
+}
+
+async function listEarlierData(dataDirectory: string | undefined, io: CommandIo) {
+  const host = openHost(io);
+  const kept = await listKeptData(host, dataDirectory);
+  return Promise.all(
+    kept.map(async (each) => ({ ...each, path: await host.actualPath(`${dataDirectory}/${each.name}`) })),
+  );
 }
 
 /** Finds out who has written to the registry. A log that cannot be read leaves that unknown. */

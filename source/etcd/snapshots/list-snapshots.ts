@@ -58,6 +58,10 @@ export function findUsualGap(timesMs: readonly number[]): number | undefined {
   return timesMs.length < backupsForGap ? undefined : gaps[Math.floor(gaps.length / 2)];
 }
 
+export type OwnerCheck = (
+  file: Extract<ListedSnapshot, { kind: 'snapshot' | 'encrypted' }>,
+) => Promise<boolean>;
+
 /**
  * Finds the newest snapshot that is complete and not known to be of another cluster. Only as many files are read as it
  * takes. Compressed and encrypted files count without being read. Snapshots of past moments do not count.
@@ -65,7 +69,7 @@ export function findUsualGap(timesMs: readonly number[]): number | undefined {
  */
 export async function findNewestSnapshot(
   directory: string,
-  clusterId: bigint,
+  isOwn: OwnerCheck,
   nowMs: number,
 ): Promise<NewestSnapshot> {
   const files = (await readNames(directory))
@@ -86,8 +90,8 @@ export async function findNewestSnapshot(
     const file = await inspectFile(path, name);
     const isGood =
       file?.kind === 'compressed' ||
-      (file?.kind === 'encrypted' && (file.clusterId ?? clusterId) === clusterId) ||
-      (file?.kind === 'snapshot' && file.hasHash && (file.clusterId ?? clusterId) === clusterId);
+      (file?.kind === 'encrypted' && (await isOwn(file))) ||
+      (file?.kind === 'snapshot' && file.hasHash && (await isOwn(file)));
     if (isGood && file.isPastMoment !== true) {
       return { file, usualGapMs, futureDated };
     }

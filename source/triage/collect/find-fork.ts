@@ -10,6 +10,7 @@ import type { ListingPorts } from '../../keyspace/tree/listing.js';
 import type { Fork, KeySummary, SideWrites } from '../etcd/split-evidence.js';
 
 /** The limits of the listing of one side. */
+const keysMin = 1_000;
 const keysMax = 50_000;
 const listingMaxMs = 3_000;
 const examplesMax = 3;
@@ -52,7 +53,7 @@ async function listKeys(ports: ListingPorts, signal: AbortSignal) {
   const scan = new KeyScan({ prefix: '', withValues: false }, ports);
   const untilMs = ports.nowMs() + listingMaxMs;
   const pages: (readonly FoundKey[])[] = [];
-  while (!scan.done && scan.scanned < keysMax && ports.nowMs() < untilMs) {
+  while (!scan.done && scan.scanned < keysMax && (scan.scanned < keysMin || ports.nowMs() < untilMs)) {
     pages.push(await scan.next(signal));
   }
   return { keys: pages.flat(), end: scan.done ? undefined : scan.position };

@@ -130,11 +130,20 @@ export function listStopCommands(etcd: HostEtcd): readonly TypedCommand[] {
   return control === undefined ? [] : [shellCommand(control.stop)];
 }
 
-/** True when this host has the data of another cluster than the one that responds, and no rescue explains that. */
-export function mayBeAccident({ host, clusterId }: ClusterEvidence): boolean {
-  const storedId = host?.stored?.known === true ? host.stored.value?.clusterId : undefined;
-  return storedId !== undefined && storedId !== clusterId && findRescuedRevision(clusterId) === undefined;
+/**
+ * Says why the cluster that responds may be the wrong one, in sentences. Undefined if this host has its data, or data
+ * that a rescue has replaced.
+ */
+export function describeDoubt({ host, clusterId }: ClusterEvidence): string | undefined {
+  const stored = host?.stored?.known === true ? host.stored.value : undefined;
+  if (stored?.clusterId === undefined || stored.clusterId === clusterId) {
+    return undefined;
+  }
+  const [own, theirs] = [findRescuedRevision(stored.clusterId), findRescuedRevision(clusterId)];
+  if (own !== undefined && own > (theirs ?? 0)) {
+    return `This host’s member was rescued at revision ${formatNumber(own)}, and that cluster lacks its writes since. To keep them, save a snapshot of that cluster, stop it, start the member of this host, and rejoin the others.`;
+  }
+  return theirs === undefined
+    ? 'If nobody has restored that cluster on purpose, it was bootstrapped by accident: stop it, and start the member of this host.'
+    : undefined;
 }
-
-export const accidentAdvice =
-  'If nobody has restored that cluster on purpose, it was bootstrapped by accident: stop it, and start the member of this host.';

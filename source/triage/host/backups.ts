@@ -1,11 +1,22 @@
 import { errorMessage } from '../../../node-core/ports/error-message.js';
 import { errorCode } from '../../base/files/error-code.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { readLiveIdentity } from '../../etcd/client/live-identity.js';
 import type { HostFiles } from '../../etcd/connect/discovery/host-files.js';
 import { readRancherFlags } from '../../etcd/connect/discovery/rancher-flags.js';
 import { findStaticPod } from '../../etcd/connect/discovery/static-pod.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
-import { findNewestSnapshot } from '../../etcd/snapshots/list-snapshots.js';
+import { type ClusterIdentity, compareClusters } from '../../etcd/identity/compare-clusters.js';
+import { readSnapshotIdentity } from '../../etcd/identity/snapshot-identity.js';
+import { findNewestSnapshot, type OwnerCheck } from '../../etcd/snapshots/list-snapshots.js';
+import { openSnapshotFile } from '../../etcd/snapshots/snapshot-file.js';
 import type { BackupDirectory } from '../etcd/evidence.js';
+import { type BackupOwner, isOwnBackup } from './backup-owner.js';
+
+type Owner = BackupOwner & { readonly client: EtcdClient | undefined };
+
+/** A cluster that is slower leaves the decision to ids and members. */
+const samplingMaxMs = 1_000;
 
 /**
  * Looks for the newest backup in each directory.
@@ -16,7 +27,7 @@ export async function readBackups(
   host: HostFiles,
   directories: readonly string[],
   etcd: HostEtcd | undefined,
-  clusterId: bigint,
+  owner: Owner,
   nowMs: number,
 ): Promise<readonly BackupDirectory[]> {
   const own = await findOwnDirectory(host, etcd).catch(() => undefined);
@@ -28,22 +39,51 @@ export async function readBackups(
   const distinct = places.filter(
     ({ path }, index) => places.findIndex((each) => each.path === path) === index,
   );
+  const isOwn = createOwnerCheck(owner);
   const found: BackupDirectory[] = [];
   // One after the other: each file system that hangs takes one of Node's few threads.
   for (const { path, actualPath } of distinct) {
-    found.push(await readDirectory(path, actualPath, clusterId, nowMs));
+    found.push(await readDirectory(path, actualPath, isOwn, nowMs));
   }
   return found;
+}
+
+/** Samples the cluster's history at most once, and only if ids and members do not decide. */
+function createOwnerCheck(owner: Owner): OwnerCheck {
+  const { cluster, rescues, client } = owner;
+  let sampling: Promise<ClusterIdentity> | undefined;
+  return async ({ kind, path, clusterId, revision }) => {
+    const isUndecided = (backup: ClusterIdentity): boolean =>
+      compareClusters(backup, cluster, rescues).relation === 'unknown';
+    const named = { clusterId, revision };
+    const backup: ClusterIdentity =
+      kind === 'snapshot' && isUndecided(named)
+        ? { ...named, ...(await readIdentity(path).catch(() => undefined)) }
+        : named;
+    if (client === undefined || backup.history === undefined || !isUndecided(backup)) {
+      return isOwnBackup(backup, owner);
+    }
+    sampling ??= readLiveIdentity(client, {
+      against: backup,
+      signal: AbortSignal.timeout(samplingMaxMs),
+    }).catch(() => cluster);
+    return isOwnBackup(backup, { cluster: await sampling, rescues });
+  };
+}
+
+async function readIdentity(path: string): Promise<ClusterIdentity> {
+  const file = await openSnapshotFile(path);
+  return readSnapshotIdentity(file).finally(() => file.close());
 }
 
 async function readDirectory(
   path: string,
   actualPath: string,
-  clusterId: bigint,
+  isOwn: OwnerCheck,
   nowMs: number,
 ): Promise<BackupDirectory> {
   try {
-    const { file, usualGapMs, futureDated } = await findNewestSnapshot(actualPath, clusterId, nowMs);
+    const { file, usualGapMs, futureDated } = await findNewestSnapshot(actualPath, isOwn, nowMs);
     const newest = file && {
       path: path + file.path.slice(actualPath.length),
       savedAtMs: file.savedAtMs,

@@ -16,6 +16,8 @@ export interface KnownCluster {
   /** The endpoints at which it was asked, without the scheme. */
   readonly endpoints: readonly string[];
   readonly clusterId: bigint;
+  /** The cluster that had these members before. */
+  readonly previousId?: bigint | undefined;
   /** The newest revision that was seen. */
   readonly revision: number;
   /** Wall time in milliseconds. */
@@ -48,7 +50,8 @@ export class KnownClusters {
   /** Finds the cluster, or the one that was there before. */
   async find(cluster: KnownCluster): Promise<KnownCluster | undefined> {
     const all = (await this.#readAll()).filter((each) => isSamePlace(each, cluster));
-    return all.find(({ clusterId }) => clusterId === cluster.clusterId) ?? all[0];
+    const found = all.find(({ clusterId }) => clusterId === cluster.clusterId) ?? all[0];
+    return found && inherit(found, all);
   }
 
   /** Finds the cluster that was last seen with a member at one of these peer URLs, which have no scheme. */
@@ -60,14 +63,10 @@ export class KnownClusters {
   async remember(cluster: KnownCluster): Promise<void> {
     const before = (await this.#readAll()).filter((each) => isSamePlace(each, cluster));
     const endpoints = [...cluster.endpoints, ...before.flatMap((each) => each.endpoints)];
-    const backups = cluster.backups ?? before.find((each) => each.backups !== undefined)?.backups;
-    const store = cluster.store ?? before.find((each) => each.store !== undefined)?.store;
     const path = join(this.#directory, nameOf(cluster));
     const text = format({
-      ...cluster,
+      ...inherit(cluster, before),
       endpoints: [...new Set(endpoints)].slice(0, endpointsMax),
-      backups,
-      store,
     });
     await makeDirectory(this.#directory);
     await writeFileAtomically(path, 'replace', (file) => file.writeFile(text));
@@ -91,6 +90,19 @@ export class KnownClusters {
       });
     return (await Promise.all(texts)).flat().toSorted((a, b) => b.seenAtMs - a.seenAtMs);
   }
+}
+
+/** Completes a cluster from the other records of its place, so that its backups follow it across a rescue. */
+function inherit(cluster: KnownCluster, others: readonly KnownCluster[]): KnownCluster {
+  const all = [cluster, ...others];
+  return {
+    ...cluster,
+    previousId: all
+      .flatMap((each) => [each.clusterId, each.previousId])
+      .find((id) => id !== undefined && id !== cluster.clusterId),
+    backups: all.find(({ backups }) => backups !== undefined)?.backups,
+    store: all.find(({ store }) => store !== undefined)?.store,
+  };
 }
 
 /**
@@ -121,8 +133,11 @@ function format(cluster: KnownCluster): string {
     isLearner,
   }));
   const seenAt = new Date(seenAtMs).toISOString();
-  return `${JSON.stringify({ cluster: hexId(clusterId), revision, seenAt, peers, endpoints, backups, store, members })}\n`;
+  const previous = cluster.previousId === undefined ? undefined : hexId(cluster.previousId);
+  return `${JSON.stringify({ cluster: hexId(clusterId), previous, revision, seenAt, peers, endpoints, backups, store, members })}\n`;
 }
+
+const isId = (value: unknown): boolean => typeof value === 'string' && /^[0-9a-f]{1,16}$/u.test(value);
 
 /** undefined for a text that `format` has not made. */
 function parse(text: string): KnownCluster | undefined {
@@ -132,15 +147,14 @@ function parse(text: string): KnownCluster | undefined {
   } catch {
     return undefined;
   }
-  const { peers, endpoints, cluster, revision, seenAt, backups, store, members } = {
+  const { peers, endpoints, cluster, previous, revision, seenAt, backups, store, members } = {
     ...(value as Readonly<Record<string, unknown>> | null),
   };
   const seenAtMs = Date.parse(String(seenAt));
   const isValid =
     Array.isArray(peers) &&
     Array.isArray(endpoints) &&
-    typeof cluster === 'string' &&
-    /^[0-9a-f]{1,16}$/u.test(cluster) &&
+    isId(cluster) &&
     typeof revision === 'number' &&
     !Number.isNaN(seenAtMs);
   return isValid
@@ -149,6 +163,7 @@ function parse(text: string): KnownCluster | undefined {
         members: Array.isArray(members) ? members.map(parseMember) : undefined,
         endpoints: endpoints.map(String),
         clusterId: BigInt(`0x${cluster}`),
+        previousId: isId(previous) ? BigInt(`0x${previous}`) : undefined,
         revision,
         seenAtMs,
         backups: typeof backups === 'string' ? backups : undefined,

@@ -2,12 +2,17 @@
 
 import { stateDirectory } from '../../base/files/state-directory.js';
 import { userHome } from '../../base/files/user-home.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
 import { machineHostFiles } from '../../etcd/connect/discovery/host-files.js';
+import { readRescues } from '../../etcd/identity/rescue-record.js';
+import { findRescuedRevision } from '../../etcd/identity/rescued-cluster.js';
 import { isS3Url } from '../../etcd/s3/location.js';
 import type { BackupDirectory, ClusterEvidence, OlderData, SeenCluster } from '../etcd/evidence.js';
 import { findHostEtcd, findMemberOnHost, plainUrl } from '../etcd/host.js';
 import { isLoopback } from '../etcd/responding-members.js';
-import { findReplacement, isFarBelow, newestRevision } from '../etcd/rules/same-cluster.js';
+import { assumeRescue, findReplacement, isFarBelow, newestRevision } from '../etcd/rules/same-cluster.js';
+import type { BackupOwner } from './backup-owner.js';
+import { isKeptData, readLeftCluster } from './kept-data.js';
 import { type KnownCluster, KnownClusters } from './known-clusters.js';
 import { waitAtMost } from './wait-at-most.js';
 
@@ -17,6 +22,8 @@ export interface LocalEvidenceOptions {
   readonly endpoints: readonly string[];
   /** A directory of backups that the operator named. */
   readonly backups?: string | undefined;
+  /** Reads samples of the cluster's history where ids do not show whose a backup is. */
+  readonly client?: EtcdClient;
 }
 
 interface Recalled {
@@ -60,7 +67,7 @@ export class LocalEvidence {
     if (latest?.clusterId === clusterId && probedAtMs - latest.atMs < maxMs) {
       return { ...evidence, ...latest.recalled };
     }
-    const recalled = await this.#recall(evidence, clusterId);
+    const recalled = await this.#recall(evidence);
     this.#latest = { atMs: probedAtMs, clusterId, recalled };
     return { ...evidence, ...recalled };
   }
@@ -92,6 +99,45 @@ export class LocalEvidence {
       : this.#clusters.find(now);
   }
 
+  /** After an accident, the backups of the cluster before are the ones that count. */
+  async findBackupOwner(
+    evidence: ClusterEvidence,
+    known: KnownCluster | undefined,
+  ): Promise<BackupOwner & { readonly isReplaced: boolean }> {
+    const replacement = known && (await this.#findReplacement(evidence, known));
+    const isReplaced = replacement !== undefined && replacement !== 'rolled-back';
+    const { clusterId, members } =
+      (isReplaced || evidence.clusterId === undefined ? known : undefined) ?? evidence;
+    const previousId =
+      (known?.clusterId === clusterId ? known?.previousId : known?.clusterId) ??
+      (findRescuedRevision(clusterId) === undefined
+        ? undefined
+        : (await this.#readLeftCluster(evidence))?.clusterId);
+    const rescues = [
+      ...(await readRescues(this.#options.environment)),
+      ...assumeRescue(clusterId, previousId),
+    ];
+    return { cluster: { clusterId, members }, rescues, isReplaced };
+  }
+
+  /** Leaving a cluster with `rejoin` is no accident, whichever user has run it. */
+  async #findReplacement(evidence: ClusterEvidence, known: KnownCluster) {
+    const replacement = findReplacement(evidence, known);
+    const left = replacement && (await this.#readLeftCluster(evidence));
+    const hasLeft =
+      left?.action === 'rejoin' &&
+      left.clusterId === known.clusterId &&
+      left.clusterId !== evidence.clusterId &&
+      left.atMs > known.seenAtMs;
+    // A member that has started empty since then is alone.
+    return hasLeft && evidence.members.length > 1 ? undefined : replacement;
+  }
+
+  async #readLeftCluster(evidence: ClusterEvidence) {
+    const etcd = findHostEtcd(evidence);
+    return etcd && waitAtMost(readLeftCluster(this.#openHost(), etcd), undefined);
+  }
+
   async #amend(evidence: ClusterEvidence, change: Partial<KnownCluster>): Promise<void> {
     const now = this.#describe(evidence);
     if (now !== undefined) {
@@ -102,20 +148,18 @@ export class LocalEvidence {
     }
   }
 
-  async #recall(evidence: ClusterEvidence, clusterId: bigint): Promise<Recalled> {
+  async #recall(evidence: ClusterEvidence): Promise<Recalled> {
     const now = this.#describe(evidence);
     const before = now && (await this.#clusters.find(now));
     const seenBefore = now && (await this.#compare(evidence, now, before).catch(() => undefined));
     const directories = [this.#options.backups, before?.backups].filter((path) => path !== undefined);
-    // After an accident, the backups of the cluster before are the ones that count.
-    const id = seenBefore?.clusterId ?? clusterId;
-    const backups = await this.#readBackups(evidence, id, directories).catch(() => []);
+    const backups = await this.#readBackups(evidence, before, directories).catch(() => []);
     return { seenBefore, backups };
   }
 
   async #readBackups(
     evidence: ClusterEvidence,
-    clusterId: bigint,
+    known: KnownCluster | undefined,
     directories: readonly string[],
   ): Promise<readonly BackupDirectory[]> {
     const silent = (this.#reading ?? directories).map((path) => ({
@@ -128,12 +172,13 @@ export class LocalEvidence {
       return silent;
     }
     const { readBackups } = await import('./backups.js');
+    const owner = await this.findBackupOwner(evidence, known);
     this.#reading = directories;
     const reading = readBackups(
       this.#openHost(),
       directories,
       findHostEtcd(evidence),
-      clusterId,
+      { ...owner, client: owner.isReplaced ? undefined : this.#options.client },
       evidence.probedAtMs,
     ).finally(() => {
       this.#reading = undefined;
@@ -151,7 +196,7 @@ export class LocalEvidence {
       ? this.#findInData(evidence, now)
       : this.#findInMemory(evidence, now, before));
     if (earlier === undefined && !isSplit(evidence)) {
-      const isOlder = before !== undefined && before.revision > now.revision;
+      const isOlder = before?.clusterId === now.clusterId && before.revision > now.revision;
       await this.#clusters.remember(
         isOlder ? { ...now, revision: before.revision, seenAtMs: before.seenAtMs } : now,
       );
@@ -166,7 +211,7 @@ export class LocalEvidence {
     before: KnownCluster,
   ): Promise<SeenCluster | undefined> {
     const { clusterId, revision, seenAtMs } = before;
-    return findReplacement(evidence, before) === undefined
+    return (await this.#findReplacement(evidence, before)) === undefined
       ? undefined
       : { clusterId, revision, seenAtMs, olderData: await this.#findOlderData(now) };
   }
@@ -178,8 +223,10 @@ export class LocalEvidence {
   async #findInData(evidence: ClusterEvidence, now: KnownCluster): Promise<SeenCluster | undefined> {
     const all = evidence.host?.etcd === undefined ? [] : await this.#findOlderData(now);
     const olderData = all.filter(
-      ({ revision, writtenAtMs }) =>
-        isFarBelow(now.revision, revision) && evidence.probedAtMs - writtenAtMs < ageOfDataMaxMs,
+      ({ path, revision, writtenAtMs }) =>
+        !isKeptData(path) &&
+        isFarBelow(now.revision, revision) &&
+        evidence.probedAtMs - writtenAtMs < ageOfDataMaxMs,
     );
     const [newest] = olderData;
     return (

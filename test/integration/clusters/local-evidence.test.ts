@@ -168,7 +168,14 @@ test('the snapshots of k3s are found where its configuration puts them', async (
     metricsUrls: [],
     quotaBytes: undefined,
   };
-  const read = () => readBackups(machineHostFiles(root), [], etcd, 1n, Date.now());
+  const read = () =>
+    readBackups(
+      machineHostFiles(root),
+      [],
+      etcd,
+      { cluster: { clusterId: 1n }, rescues: [], client: undefined },
+      Date.now(),
+    );
   const none = { path: '/data/snapshots', newest: undefined, usualGapMs: undefined, problem: undefined };
   assert.deepEqual(await read(), [none]);
 
@@ -187,7 +194,13 @@ test('the snapshots of k3s are found where its configuration puts them', async (
   assert.deepEqual(await read(), [{ ...none, newest, usualGapMs: 12 * hourMs }]);
 
   // At hour 13, the later files are dated in the future, and their age is unknown.
-  const backups = await readBackups(machineHostFiles(root), [], etcd, 1n, 13 * hourMs);
+  const backups = await readBackups(
+    machineHostFiles(root),
+    [],
+    etcd,
+    { cluster: { clusterId: 1n }, rescues: [], client: undefined },
+    13 * hourMs,
+  );
   assert.deepEqual(
     judgeBackups({ ...clusterOf([]), backups, probedAtMs: 13 * hourMs }).map(({ title }) => title),
     ['a backup is dated in the future', 'the last good backup is 1 h old'],

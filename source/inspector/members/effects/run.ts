@@ -100,7 +100,11 @@ async function reportFirstProbe(
 
 const localEvidence = perSession(
   (services) =>
-    new LocalEvidence({ environment: services.environment, endpoints: services.client.endpoints }),
+    new LocalEvidence({
+      environment: services.environment,
+      endpoints: services.client.endpoints,
+      client: services.client,
+    }),
 );
 
 const storeChecks = perSession(

@@ -12,6 +12,7 @@ const signs: Readonly<Record<MarkKind, readonly [sign: string, tone: Tone]>> = {
   bypass: ['!', 'critical'],
   deletion: ['D', 'removed'],
   alarm: ['A', 'critical'],
+  rescue: ['N', 'warning'],
   membership: ['M', 'warning'],
   silence: ['Q', 'warning'],
   start: ['S', 'warning'],

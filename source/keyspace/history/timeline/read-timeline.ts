@@ -14,10 +14,10 @@ import { NoLogError, Past } from '../log/past.js';
 import type { RequestedMoment } from '../parse-moment.js';
 import type { ClockReadings, PlacedLogMark } from './build-clock.js';
 import { ChangeReader, type ChangeSource } from './change-reader.js';
-import type { MemberNames } from './cluster-marks.js';
 import { TimelineCollector } from './collector.js';
 import { findRegistryPlace, isSystemLease } from './registry-places.js';
 import { replayHistory } from './replayed-history.js';
+import { addRescueMarks, type EarlierData } from './rescue-marks.js';
 import { workloadResources } from './rollouts.js';
 import type { Timeline, TimelineClock } from './timeline.js';
 
@@ -33,6 +33,7 @@ export interface TimelinePorts {
   readonly registryRoot: string | undefined;
   readonly apiServerName: string | undefined;
   readonly isFile: boolean;
+  readonly earlierData?: readonly EarlierData[];
   readonly signal: AbortSignal;
   readonly onProgress?: ReadOptions['onProgress'];
   /** Gets the newest part, as it grows. */
@@ -55,7 +56,7 @@ const versionsMax = 100;
 export async function readTimeline(since: Since | undefined, ports: TimelinePorts): Promise<Timeline> {
   const { signal, onProgress, onPart, reads } = ports;
   const options = { signal, onProgress };
-  const { source, createCollector, reach, origin } = await prepare(ports);
+  const { source, createCollector, reach, origin, clusterId } = await prepare(ports);
   if (onPart !== undefined && origin.kind === 'log') {
     const changes: ChangeSource['changes'] = (request) =>
       source.changes({ ...request, isPreview: true }, options);
@@ -80,7 +81,9 @@ export async function readTimeline(since: Since | undefined, ports: TimelinePort
       const fromRevision = Math.max(collector.fromRevision, findFirstRevision(start, clock));
       const view = { fromRevision, isAtBeginning: isAtBeginning && fromRevision === collector.fromRevision };
       const timeline = collector.buildTimeline(clock, marks, { ...view, isFinal: true });
-      return view.isAtBeginning ? { ...timeline, unplacedWrites } : timeline;
+      return view.isAtBeginning
+        ? { ...addRescueMarks(timeline, clusterId, ports.earlierData ?? []), unplacedWrites }
+        : timeline;
     }
     if (onPart !== undefined && reads.nowMs() - shownMs >= partEveryMs) {
       const view = { fromRevision: collector.fromRevision, isAtBeginning, isFinal: false };
@@ -146,11 +149,11 @@ function findFirstRevision(start: Start, { samples, ceilings }: TimelineClock): 
 
 async function prepare(ports: TimelinePorts) {
   const { client, reads, registryRoot, signal, onProgress, openKeyring } = ports;
-  const [log, root, memberNames] = await Promise.all([
+  const [log, root, list] = await Promise.all([
     openLog(ports),
     searchRegistry(client, reads, { likelyRoot: registryRoot, signal }).catch(ignoreDenied),
     // The server of a file is called after the file.
-    ports.isFile ? new Map() : readMemberNames(client, signal),
+    ports.isFile ? undefined : client.cluster.memberList({}, { signal }).catch(() => undefined),
   ]);
   const roots = [
     ...new Set([...(root === undefined ? [] : [root]), ...likelyRoots(registryRoot), ...knownRoots]),
@@ -173,9 +176,10 @@ async function prepare(ports: TimelinePorts) {
       endMs,
       hasRegistry: root !== undefined,
       apiServerName: ports.apiServerName,
-      memberNames,
+      // Without names, members are called by their ids.
+      memberNames: new Map(list?.members.map(({ id, name }) => [id, name])),
     });
-  return { source, createCollector, reach, origin };
+  return { source, createCollector, reach, origin, clusterId: list?.header?.clusterId };
 }
 
 interface OpenSource {
@@ -218,10 +222,4 @@ function ignoreDenied(error: unknown): undefined {
   if (!isDenied(error)) {
     throw error;
   }
-}
-
-/** Without names, members are called by their ids. */
-async function readMemberNames(client: EtcdClient, signal: AbortSignal): Promise<MemberNames> {
-  const list = await client.cluster.memberList({}, { signal }).catch(() => undefined);
-  return new Map(list?.members.map(({ id, name }) => [id, name]));
 }

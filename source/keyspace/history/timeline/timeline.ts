@@ -35,6 +35,7 @@ export type MarkKind =
   | 'deletion'
   | 'alarm'
   | 'hole'
+  | 'rescue'
   | 'membership'
   | 'silence'
   | 'clock'

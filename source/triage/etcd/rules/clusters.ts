@@ -49,9 +49,19 @@ function judgeStrays(
         : `${names} ${isOne ? 'runs' : 'run'} as another cluster`,
     why: `clients that reach ${isOne ? 'it' : 'them'} read and write another database; ${lossText(evidence, isOne)}`,
     evidence: `${describeThisCluster(evidence)}; ${describeOtherCluster(other)}`,
-    ...suggestReplacement(evidence, strays[0]),
+    ...(mayHaveWrites(evidence, other) ? suggestComparison : suggestReplacement(evidence, strays[0])),
   };
 }
+
+/** True if the search for a split brain could not show that the other cluster is only a wiped member. */
+const mayHaveWrites = ({ split, quorumRead }: ClusterEvidence, { clusterId, responses }: OtherCluster): boolean =>
+  quorumRead.known &&
+  responses.some(({ revision }) => revision > 1) &&
+  split?.rivals.some((rival) => rival.clusterId === clusterId && rival.wiped === 'rival') === false;
+
+const suggestComparison = {
+  next: 'each cluster may have writes that the other lacks. Save a snapshot of both, and run triage on a host of the other cluster before you choose one',
+};
 
 function lossText(evidence: ClusterEvidence, isOne: boolean): string {
   const isLast = evidence.quorumRead.known && measureMargin(evidence).spare === 0;

@@ -1,17 +1,17 @@
 import { formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { capitalize } from '../../../base/text/sentence.js';
+import { findRescuedRevision } from '../../../etcd/identity/rescued-cluster.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { type Verdict, wholeCluster } from '../finding.js';
 import { commandsOf, findHostEtcd } from '../host.js';
 import {
-  accidentAdvice,
   type DownMember,
   describeData,
+  describeDoubt,
   findDownMember,
   isListComplete,
   listStartCommands,
-  mayBeAccident,
 } from '../host-member.js';
 import {
   describeMissingResponse,
@@ -94,11 +94,17 @@ function describeState({ data }: DownMember): string {
 export function suggestRejoin(evidence: ClusterEvidence, down: DownMember): Advice {
   const stored = evidence.host?.stored;
   const [own, theirs] = [(stored?.known === true && stored.value?.revision) || 0, newestRevision(evidence)];
-  const doubt = mayBeAccident(evidence) ? `check whose data you want. ${accidentAdvice} Otherwise ` : '';
+  const doubt = describeDoubt(evidence);
+  const choice = doubt === undefined ? '' : `check whose data you want. ${doubt} Otherwise `;
+  // A rescue may have raised the revision without a write.
+  const isRescued =
+    doubt !== undefined &&
+    stored?.known === true &&
+    findRescuedRevision(stored.value?.clusterId) !== undefined;
   const caution =
-    isFarBelow(theirs, own) || down.data === 'ahead'
+    !isRescued && (isFarBelow(theirs, own) || down.data === 'ahead')
       ? `this host has revision ${formatNumber(own)} and the cluster only ${formatNumber(theirs)}, so first make sure that it has the data that you want. Then `
-      : doubt;
+      : choice;
   return {
     next:
       down.data === 'empty'

@@ -1,5 +1,6 @@
 import { duration, formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { compareClusters, type Rescue } from '../../../etcd/identity/compare-clusters.js';
 import { findRescuedRevision } from '../../../etcd/identity/rescued-cluster.js';
 import type { ClusterEvidence, OlderData, SeenCluster } from '../evidence.js';
 import { type Verdict, wholeCluster } from '../finding.js';
@@ -14,19 +15,19 @@ export const isFarBelow = (revision: number, seen: number): boolean => revision 
 
 /**
  * Says whether the cluster is not the one that was seen before at the same members: `re-initialized` when it has another id,
- * `older` when its data went back.
+ * `rolled-back` when a rescue has left out revisions that were seen, and `older` when its data went back.
  */
 export function findReplacement(
   evidence: ClusterEvidence,
   seen: Pick<SeenCluster, 'clusterId' | 'revision'> & Partial<Pick<SeenCluster, 'seenAtMs'>>,
-): 're-initialized' | 'older' | undefined {
+): 're-initialized' | 'rolled-back' | 'older' | undefined {
   const { clusterId, isUndecided, quorumRead } = evidence;
   if (clusterId === undefined || isUndecided) {
     return undefined;
   }
   if (seen.clusterId !== undefined && clusterId !== seen.clusterId) {
-    // A rescue is no accident. It is reported only if it has left out revisions that were seen.
-    return (findRescuedRevision(clusterId) ?? -1) >= seen.revision ? undefined : 're-initialized';
+    const { relation } = compareClusters(seen, { clusterId }, assumeRescue(clusterId, seen.clusterId));
+    return relation === 'ancestor' ? undefined : relation === 'diverged' ? 'rolled-back' : 're-initialized';
   }
   // Without a quorum, the members with the newest data may be silent.
   if (!quorumRead.known) {
@@ -40,6 +41,17 @@ export function findReplacement(
       ? Math.max(revision, newestRevision(evidence)) < seen.revision
       : isFarBelow(newestRevision(evidence), seen.revision);
   return isBehind ? 'older' : undefined;
+}
+
+/** Other hosts and users have no record of a rescue. A rescued cluster continues the one that had its members before. */
+export function assumeRescue(
+  clusterId: bigint | undefined,
+  previousId: bigint | undefined,
+): readonly Rescue[] {
+  const revision = findRescuedRevision(clusterId);
+  return clusterId === undefined || revision === undefined || (previousId ?? clusterId) === clusterId
+    ? []
+    : [{ clusterId, revision, previous: { clusterId: previousId, members: [] }, atMs: 0 }];
 }
 
 /** The newest revision that a member reports; 0 when none responds. */
@@ -63,6 +75,9 @@ export function judgeSameCluster(evidence: ClusterEvidence): readonly Verdict[] 
     seen.clusterId === undefined
       ? `this host has data of the same members at revision ${before}, written ${age} ago`
       : `cluster ${hexId(seen.clusterId)} at revision ${before}, seen ${age} ago`;
+  if (replacement === 'rolled-back') {
+    return [reportRollback(evidence, seen, earlier)];
+  }
   const [older] = seen.olderData;
   return [
     {
@@ -82,6 +97,21 @@ export function judgeSameCluster(evidence: ClusterEvidence): readonly Verdict[] 
     },
   ];
 }
+
+/** A rescue is no accident, so this is only a warning. */
+const reportRollback = (
+  { clusterId = 0n }: ClusterEvidence,
+  seen: SeenCluster,
+  earlier: string,
+): Verdict => ({
+  severity: 'warning',
+  subject: wholeCluster,
+  title: `the cluster was rescued from revision ${formatNumber(findRescuedRevision(clusterId) ?? 0)}, without the later writes up to ${formatNumber(seen.revision)}`,
+  why: 'these writes are only in the old data, which rescue and rejoin keep in the data directory of each host',
+  evidence: `${earlier}; now cluster ${hexId(clusterId)}`,
+  next: 'if that was intended, accept it',
+  commands: [etcdscopeCommand('triage', '--accept-cluster')],
+});
 
 const adviceWithoutData =
   'stop the API servers, so that no more is lost. Then look for the old data: run etcdscope triage as root on each host of a member, which names older data directories there';

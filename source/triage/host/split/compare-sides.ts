@@ -7,6 +7,7 @@ import { readLiveIdentities } from '../../../etcd/client/live-identity.js';
 import { isLoopbackUrl } from '../../../etcd/connect/endpoint.js';
 import type { KnownMember } from '../../../etcd/distributions/known-members.js';
 import { type Comparison, compareClusters, type Rescue } from '../../../etcd/identity/compare-clusters.js';
+import { bootstrap } from '../../../etcd/identity/history-sample.js';
 import { findRescuedRevision } from '../../../etcd/identity/rescued-cluster.js';
 import { Budget, defaultRates } from '../../../keyspace/tree/budget.js';
 import type { ListingPorts } from '../../../keyspace/tree/listing.js';
@@ -27,9 +28,6 @@ interface Group {
   /** The member that is read: one with a leader, if there is any. */
   readonly best: MemberResponse;
 }
-
-/** Two empty clusters of one application may begin with this many identical writes. */
-const bootstrapRevisionsMax = 16;
 
 export async function compareSides(
   own: MemberResponse,
@@ -125,7 +123,7 @@ async function compareRival(own: Group, rival: Group, ports: Ports): Promise<Riv
   const common = read.known ? read.value.revision : undefined;
   const isRelated = isLinked || isEmpty || hasSameId || common !== undefined || isRescued(rival);
   // The samples can miss a common past that the list of all keys shows.
-  const isDisjoint = relation === 'unrelated' && read.known && (common ?? 0) <= bootstrapRevisionsMax;
+  const isDisjoint = relation === 'unrelated' && read.known && (common ?? 0) <= bootstrap.revisionsMax;
   const isWiped = (one: Group, other: Group): boolean =>
     !claimsMember(one, other) &&
     !isRescued(one) &&

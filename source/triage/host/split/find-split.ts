@@ -16,7 +16,7 @@ import type { SplitEvidence } from '../../etcd/split-evidence.js';
 import { listReachableUrls, sharesUrl } from '../merge-members.js';
 import { readPeerTls } from '../peer-port.js';
 import { listFormerMembers } from './former-members.js';
-import { type MemberResponse, type ProbePorts, probeMember } from './probe-member.js';
+import { type MemberResponse, type ProbePorts, probeMember, probeFormerMember } from './probe-member.js';
 
 interface SplitSearch extends Pick<ProbePorts, 'signal' | 'nowMs'> {
   readonly host: HostFiles;
@@ -42,19 +42,16 @@ export async function findSplit(evidence: ClusterEvidence, search: SplitSearch):
       return opened;
     },
   };
-  const probe = async (members: readonly KnownMember[]): Promise<readonly MemberResponse[]> =>
-    (await Promise.all(members.map((member) => probeMember(member, ports)))).flatMap((each) => each ?? []);
-  const toKnown = (member: MemberEvidence) => addReachableUrls(member, evidence);
+  const probe = (member: MemberEvidence) => probeMember(addReachableUrls(member, evidence), ports);
   try {
-    const reachable = former.map((member) => ({ ...member, clientUrls: listReachableUrls(member) }));
-    const found = await probe([...suspects.map(toKnown), ...reachable]);
-    if (found.length === 0) {
+    const found = await collectResponses([...suspects.map(probe), ...former.map((each) => probeFormerMember(each, ports))]);
+    if (found.every((each) => isListedMember(each, evidence)) && listSuspects(evidence).length === 0) {
       return { rivals: [] };
     }
     const responding = evidence.members.filter(({ status }) => status.known);
     const all = [
       ...found,
-      ...(await probe(responding.filter((each) => !suspects.includes(each)).map(toKnown))),
+      ...(await collectResponses(responding.filter((each) => !suspects.includes(each)).map(probe))),
     ];
     const { id } = responding.find((each) => each === findMemberOnHost(evidence)) ?? responding[0] ?? {};
     const own = all.find(({ asked, clusterId }) => asked.id === id && clusterId === evidence.clusterId);
@@ -66,6 +63,11 @@ export async function findSplit(evidence: ClusterEvidence, search: SplitSearch):
     }
   }
 }
+
+const collectResponses = async (probes: readonly Promise<MemberResponse | undefined>[]) => (await Promise.all(probes)).filter((response) => response !== undefined);
+
+const isListedMember = ({ clusterId, itself, members }: MemberResponse, evidence: ClusterEvidence): boolean =>
+ clusterId === evidence.clusterId && members.length > 1 && evidence.members.some(({ id }) => id === itself.id);
 
 /** The peer port of such a member still names its cluster. */
 const isUnreadable = ({ status }: MemberEvidence): boolean =>

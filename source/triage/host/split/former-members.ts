@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { findSegments } from '../../../../node-core/formats/wal/segment-name.js';
 import { stateDirectory } from '../../../base/files/state-directory.js';
 import { userHome } from '../../../base/files/user-home.js';
-import { type HostFiles, listNames } from '../../../etcd/connect/discovery/host-files.js';
+import type { HostFiles } from '../../../etcd/connect/discovery/host-files.js';
 import { formatEndpointUrl, isLoopbackUrl, parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import type { KnownMember } from '../../../etcd/distributions/known-members.js';
@@ -14,7 +14,6 @@ import type { Rescue } from '../../../etcd/identity/compare-clusters.js';
 import type { ClusterEvidence } from '../../etcd/evidence.js';
 import { plainUrl } from '../../etcd/host.js';
 import { KnownClusters } from '../known-clusters.js';
-import { readHostData } from '../known-members.js';
 import { addClientUrls, addMember, createMember, listConfigured, sharesUrl } from '../merge-members.js';
 import { listHostsAtPort } from '../start/configuration/network/processes.js';
 import { listAddedMembers, readLog } from '../stored/log.js';
@@ -103,23 +102,4 @@ async function listCallers(
   // Each member that is listed by a DNS name explains one address.
   const isExplained = urls.length <= [...known].filter((host) => isIP(host) === 0).length;
   return isExplained ? [] : urls.map((url) => createMember({ peerUrls: [url] }));
-}
-
-/** Reads the members in the old data that the last rescue has kept. Empty once the operator has removed that data. */
-export async function readMembersBeforeRescue(
-  host: HostFiles,
-  etcd: HostEtcd,
-): Promise<readonly KnownMember[]> {
-  const { dataDirectory, walDirectory } = etcd;
-  const names = dataDirectory === undefined ? [] : await listNames(host, dataDirectory);
-  const kept = names.findLast((name) => name.startsWith('before-rescue-'));
-  if (kept === undefined) {
-    return [];
-  }
-  const stored = await readHostData(host, {
-    ...etcd,
-    dataDirectory: `${dataDirectory}/${kept}`,
-    walDirectory: walDirectory && `${walDirectory}/${kept}`,
-  });
-  return (stored.known ? stored.value?.members : undefined) ?? [];
 }

@@ -10,7 +10,7 @@ import { listReachableUrls, sharesUrl } from '../merge-members.js';
 import { type PeerCluster, type PeerTls, probePort, readPeerCluster } from '../peer-port.js';
 
 export interface ProbePorts {
-  /** Undefined if this host has no member, and so no business at peer ports. */
+  /** Undefined to leave the peer port alone, as on a host without a member. */
   readonly peerTls: PeerTls | undefined;
   readonly signal: AbortSignal;
   /** Opens a client of this endpoint alone, or says why the credentials must not go there. */
@@ -33,8 +33,17 @@ interface Served extends PeerCluster {
   readonly status: MemberStatus;
 }
 
-/** Most former members are gone. */
-const timeoutMs = 1_000;
+/** Most former members are gone, so they get less time to accept a connection than to respond. */
+const connectTimeoutMs = 1_000;
+const timeoutMs = 3_000;
+
+export async function probeFormerMember(member: KnownMember, ports: ProbePorts): Promise<MemberResponse | undefined> {
+  const clientUrls = listReachableUrls(member);
+  const [isPeerOpen, isClientOpen] = await Promise.all(
+    [member.peerUrls, clientUrls].map(async ([url = '']) => (await probePort(url, connectTimeoutMs)) === 'open'),
+  );
+  return probeMember({ ...member, clientUrls: isClientOpen ? clientUrls : [] }, { ...ports, peerTls: isPeerOpen ? ports.peerTls : undefined });
+}
 
 /** Returns undefined if no member responds. Either port is enough, because a firewall may close the other. */
 export async function probeMember(
@@ -42,28 +51,18 @@ export async function probeMember(
   ports: ProbePorts,
 ): Promise<MemberResponse | undefined> {
   const { peerTls: tls, signal } = ports;
-  const [peerUrl = ''] = asked.peerUrls;
-  const [known] = asked.clientUrls;
-  const [peer, port] = await Promise.all([
-    tls && readPeerCluster(peerUrl, { tls, timeoutMs, signal }),
-    probePort(known ?? '', timeoutMs),
-  ]);
+  const [[peerUrl = ''], [known]] = [asked.peerUrls, asked.clientUrls];
+  const first = await requestCluster(known, ports);
+  const peer = first.known ? undefined : tls && (await readPeerCluster(peerUrl, { tls, timeoutMs, signal }));
   // A restore without a peer URL leaves a single member that is listed under localhost.
   const atPeerUrl = peer?.members.find(
-    ({ peerUrls }) =>
-      sharesUrl(peerUrls, asked.peerUrls) || (peer.members.length === 1 && peerUrls.every(isLoopbackUrl)),
+    ({ peerUrls }) => sharesUrl(peerUrls, asked.peerUrls) || (peer.members.length === 1 && peerUrls.every(isLoopbackUrl)),
   );
-  const endpoint =
-    port === 'open' ? known : atPeerUrl && listReachableUrls({ ...atPeerUrl, peerUrls: [peerUrl] })[0];
-  const served = await requestCluster(endpoint, ports);
+  const endpoint = known ?? (atPeerUrl && listReachableUrls({ ...atPeerUrl, peerUrls: [peerUrl] })[0]);
+  const served = endpoint === known ? first : await requestCluster(endpoint, ports);
   const cluster = served.known ? served.value : peer;
-  const itself = served.known
-    ? served.value.members.find(({ id }) => id === served.value.status.memberId)
-    : atPeerUrl;
-  return (
-    cluster &&
-    itself && { clusterId: cluster.clusterId, members: cluster.members, asked, itself, endpoint, served }
-  );
+  const itself = served.known ? served.value.members.find(({ id }) => id === served.value.status.memberId) : atPeerUrl;
+  return cluster && itself && { clusterId: cluster.clusterId, members: cluster.members, asked, itself, endpoint, served };
 }
 
 async function requestCluster(
@@ -78,7 +77,7 @@ async function requestCluster(
     return connected;
   }
   const client = connected.value;
-  const options = { endpoint, anyCluster: true, timeoutMs: responseTimeoutMs(client), signal };
+  const options = { endpoint, anyCluster: true, signal };
   const [status, list] = await Promise.all([
     requestStatus(client, endpoint, nowMs, signal),
     captureResult(client.cluster.memberList({ linearizable: false }, options)),

@@ -1,4 +1,3 @@
-import { hexId } from '../../../base/text/quantities.js';
 import { NoUploadError } from '../../../etcd/backup-store/host-stores.js';
 import {
   isBackupName,
@@ -22,6 +21,7 @@ import {
   type UploadedBackup,
   uploadMs,
 } from '../../etcd/store-evidence.js';
+import { type BackupOwner, isOwnBackup } from '../backup-owner.js';
 import { findOwnDirectory } from '../backups.js';
 import { findGoodBackup } from './find-good-backup.js';
 import type { KnownStore } from './known-stores.js';
@@ -38,6 +38,7 @@ export interface StorePorts extends ObjectPorts {
 export interface StoreRequest {
   /** The cluster whose backups count, as hex digits. */
   readonly clusterId: string | undefined;
+  readonly owner: BackupOwner;
   /** True if another cluster has taken its place. */
   readonly isReplaced: boolean;
   /** True if a member responds. */
@@ -98,8 +99,7 @@ export async function readStore(
     ({ url, chain, savedAtMs }) =>
       (chain !== undefined || isBackupName(url)) && !isFutureDated(savedAtMs, checkedAtMs),
   );
-  const isOwn = ({ clusterId }: StoredBackup): boolean =>
-    clusterId === undefined || (request.clusterId ?? hexId(clusterId)) === hexId(clusterId);
+  const isOwn = (backup: StoredBackup): boolean => isOwnBackup(backup, request.owner);
   const backups = listed.filter(isOwn);
   const series = await Promise.all(
     [...Map.groupBy(backups, ({ url }) => findSeries(url)).values()]

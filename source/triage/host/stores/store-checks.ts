@@ -4,7 +4,6 @@ import { formatS3Url, type S3Location } from '../../../etcd/s3/location.js';
 import type { ClusterEvidence } from '../../etcd/evidence.js';
 import { findHostEtcd } from '../../etcd/host.js';
 import { findRespondingMembers } from '../../etcd/responding-members.js';
-import { findReplacement } from '../../etcd/rules/same-cluster.js';
 import type { StoreEvidence } from '../../etcd/store-evidence.js';
 import type { LocalEvidence } from '../local-evidence.js';
 import { waitAtMost } from '../wait-at-most.js';
@@ -85,9 +84,8 @@ export class StoreChecks {
   async #startDue(evidence: ClusterEvidence, isNow: boolean): Promise<void> {
     const { environment, local, named, nowMs } = this.#options;
     const [known, choice] = await Promise.all([local.findKnown(evidence), this.#memory.readChoice()]);
-    // After an accident, the backups of the cluster before are the ones that count.
-    const isReplaced = known !== undefined && findReplacement(evidence, known) !== undefined;
-    const id = (isReplaced ? undefined : evidence.clusterId) ?? known?.clusterId;
+    const { isReplaced, ...owner } = await local.findBackupOwner(evidence, known);
+    const id = owner.cluster.clusterId;
     const clusterId = id === undefined ? undefined : hexId(id);
     const namedUrl = named && nameStore(formatS3Url(named));
     const urls = [namedUrl, known?.store];
@@ -97,7 +95,13 @@ export class StoreChecks {
       etcd === undefined && choice === 'on'
         ? await listKnownStores({ environment, etcd: evidence.host?.etcd, urls: [], clusterId })
         : [];
-    const cluster = { clusterId, isReplaced, etcd, hasEtcd: findRespondingMembers(evidence).length > 0 };
+    const cluster = {
+      clusterId,
+      owner,
+      isReplaced,
+      etcd,
+      hasEtcd: findRespondingMembers(evidence).length > 0,
+    };
     const before = this.#checks;
     this.#checks = new Map(
       unmatched.map(({ name, uploader, isMain }) => [

@@ -67,7 +67,7 @@ test('a compressed file that is no database does not count as a backup', async (
   const directory = await directoryWith(t, {
     'logs.gz': gzipSync('a line of a log, which is no database\n'),
   });
-  assert.equal((await findNewestSnapshot(directory, 1n, Date.now())).file, undefined);
+  assert.equal((await findNewestSnapshot(directory, async () => true, Date.now())).file, undefined);
 });
 
 test('a backup of k3s is restored without unzip, and a drill calls a cut one bad', async (t) => {

@@ -3,6 +3,9 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { createRescuedClusterId } from '../../../../source/etcd/identity/rescued-cluster.js';
+import { judgeSameCluster } from '../../../../source/triage/etcd/rules/same-cluster.js';
+import { isOwnBackup } from '../../../../source/triage/host/backup-owner.js';
 import { LocalEvidence } from '../../../../source/triage/host/local-evidence.js';
 import { clusterId, clusterOf, hostOf, memberOf } from '../../../support/triage/cluster-evidence.js';
 import { splitOf } from '../../../support/triage/split-evidence.js';
@@ -41,4 +44,19 @@ test('in a split brain, the earlier cluster and its backups are still known', as
     backups.map(({ path }) => path),
     [home],
   );
+});
+
+test('backups follow a cluster across a rescue on another host, up to the rescued revision', async (t) => {
+  const { run } = await prepareRuns(t);
+  await run().add(whole);
+  const rescued = { ...whole, clusterId: createRescuedClusterId(10, 1) };
+  const [finding] = judgeSameCluster(await run().add(rescued));
+  assert.equal(finding?.severity, 'warning');
+  assert.match(finding.title, /rescued from revision 10,/u);
+  await run().accept(rescued);
+  await run().add(rescued);
+  const owner = await run().findBackupOwner(rescued, await run().findKnown(rescued));
+  assert.ok(isOwnBackup({ clusterId, revision: 10 }, owner));
+  assert.ok(!isOwnBackup({ clusterId, revision: 11 }, owner), 'it has writes that were given up');
+  assert.ok(!isOwnBackup({ clusterId: strayId, revision: 10 }, owner));
 });
