@@ -16,6 +16,7 @@ import { countKeys } from '../../local/served-data.js';
 import { collectEvidence } from '../../triage/collect/evidence.js';
 import { isUnstarted } from '../../triage/etcd/responding-members.js';
 import { newestRevision } from '../../triage/etcd/rules/same-cluster.js';
+import { omitSecededMembers } from '../../triage/etcd/split-brain.js';
 import { sharesUrl } from '../../triage/host/merge-members.js';
 import type { DataStep, PlanResult } from '../plans/plan.js';
 import { RescueError } from './errors.js';
@@ -145,7 +146,7 @@ export async function prepareRejoin(
   }
   const data = await readOwnData(situation, ports);
   const { revision } = situation.own;
-  const evidence = await collectEvidence(client, undefined, nowMs, signal);
+  const evidence = omitSecededMembers(await collectEvidence(client, undefined, nowMs, signal));
   // A user without the right to read all keys may still change members.
   const counted = await countKeys(client, 0, signal).catch(() => undefined);
   signal.throwIfAborted();

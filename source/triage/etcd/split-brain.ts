@@ -4,7 +4,7 @@ import { formatCount, formatNumber, hexId } from '../../base/text/quantities.js'
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import type { ClusterEvidence, MemberEvidence } from './evidence.js';
-import { findRespondingMembers, formatList } from './responding-members.js';
+import { findRespondingMembers, findVoters, formatList, quorumSize } from './responding-members.js';
 import type { ClusterSide, Fork, KeySummary, Rival, SideWrites } from './split-evidence.js';
 import { etcdscopeCommand, type TypedCommand } from './typed-command.js';
 
@@ -27,6 +27,25 @@ export function listSuspects(evidence: ClusterEvidence): readonly MemberEvidence
   );
 }
 
+const markAsOtherSide = (member: MemberEvidence): MemberEvidence => ({
+  ...member,
+  status: { known: false, why: { reason: 'other-cluster', message: 'it runs as another cluster' } },
+});
+
+/** Drops the status of members that have another leader than the majority, as after `--force-new-cluster`. */
+export function omitSecededMembers(evidence: ClusterEvidence): ClusterEvidence {
+  const leaderOf = ({ status }: MemberEvidence) => (status.known ? status.value.leader : undefined);
+  const voters = findVoters(evidence);
+  const [leader] =
+    [...Map.groupBy(voters, leaderOf)].find(([, { length }]) => length >= quorumSize(voters.length)) ?? [];
+  const hasSeceded = (member: MemberEvidence): boolean =>
+    leader !== undefined && !member.isLearner && (leaderOf(member) ?? leader) !== leader;
+  return {
+    ...evidence,
+    members: evidence.members.map((member) => (hasSeceded(member) ? markAsOtherSide(member) : member)),
+  };
+}
+
 /** Hides the other sides from the rules about one cluster, which would advise replacing their members. */
 export function omitOtherSides(evidence: ClusterEvidence): ClusterEvidence {
   const rivals = findSplitBrain(evidence)?.rivals;
@@ -34,13 +53,10 @@ export function omitOtherSides(evidence: ClusterEvidence): ClusterEvidence {
     return evidence;
   }
   const urls = rivals.flatMap(({ running }) => running.map(({ peerUrl }) => peerUrl));
-  const why = { reason: 'other-cluster', message: 'it runs on another side of the split brain' } as const;
   return {
     ...evidence,
     members: evidence.members.map((member) =>
-      member.peerUrls.some((url) => urls.includes(url))
-        ? { ...member, status: { known: false, why } }
-        : member,
+      member.peerUrls.some((url) => urls.includes(url)) ? markAsOtherSide(member) : member,
     ),
     otherClusters: evidence.otherClusters.filter(
       (other) => !rivals.some(({ clusterId }) => clusterId === other.clusterId),

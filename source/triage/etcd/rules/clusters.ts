@@ -54,7 +54,10 @@ function judgeStrays(
 }
 
 /** True if the search for a split brain could not show that the other cluster is only a wiped member. */
-const mayHaveWrites = ({ split, quorumRead }: ClusterEvidence, { clusterId, responses }: OtherCluster): boolean =>
+const mayHaveWrites = (
+  { split, quorumRead }: ClusterEvidence,
+  { clusterId, responses }: OtherCluster,
+): boolean =>
   quorumRead.known &&
   responses.some(({ revision }) => revision > 1) &&
   split?.rivals.some((rival) => rival.clusterId === clusterId && rival.wiped === 'rival') === false;

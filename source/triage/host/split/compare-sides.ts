@@ -11,6 +11,7 @@ import { bootstrap } from '../../../etcd/identity/history-sample.js';
 import { findRescuedRevision } from '../../../etcd/identity/rescued-cluster.js';
 import { Budget, defaultRates } from '../../../keyspace/tree/budget.js';
 import type { ListingPorts } from '../../../keyspace/tree/listing.js';
+import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
 import { findFork } from '../../collect/find-fork.js';
 import { captureResult } from '../../collect/status.js';
 import type { ProbeResult } from '../../etcd/evidence.js';
@@ -159,6 +160,7 @@ async function compareHistories(
 
 const createReads = ({ kv }: EtcdClient, { nowMs }: Ports): ListingPorts => ({
   range: (request, options) => kv.range(request, options),
+  batch: new RangeBatch(kv),
   budget: new Budget(defaultRates, { nowMs, sleep: (ms, signal) => sleep(ms, undefined, { signal }) }),
   pause: () => setImmediate(),
   nowMs,

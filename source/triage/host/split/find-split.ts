@@ -13,10 +13,10 @@ import { findHostEtcd, findMemberOnHost } from '../../etcd/host.js';
 import { isLoopback } from '../../etcd/responding-members.js';
 import { listSuspects } from '../../etcd/split-brain.js';
 import type { SplitEvidence } from '../../etcd/split-evidence.js';
-import { listReachableUrls, sharesUrl } from '../merge-members.js';
+import { sharesUrl } from '../merge-members.js';
 import { readPeerTls } from '../peer-port.js';
 import { listFormerMembers } from './former-members.js';
-import { type MemberResponse, type ProbePorts, probeMember, probeFormerMember } from './probe-member.js';
+import { type MemberResponse, type ProbePorts, probeFormerMember, probeMember } from './probe-member.js';
 
 interface SplitSearch extends Pick<ProbePorts, 'signal' | 'nowMs'> {
   readonly host: HostFiles;
@@ -44,7 +44,10 @@ export async function findSplit(evidence: ClusterEvidence, search: SplitSearch):
   };
   const probe = (member: MemberEvidence) => probeMember(addReachableUrls(member, evidence), ports);
   try {
-    const found = await collectResponses([...suspects.map(probe), ...former.map((each) => probeFormerMember(each, ports))]);
+    const found = await collectResponses([
+      ...suspects.map(probe),
+      ...former.map((each) => probeFormerMember(each, ports)),
+    ]);
     if (found.every((each) => isListedMember(each, evidence)) && listSuspects(evidence).length === 0) {
       return { rivals: [] };
     }
@@ -64,10 +67,13 @@ export async function findSplit(evidence: ClusterEvidence, search: SplitSearch):
   }
 }
 
-const collectResponses = async (probes: readonly Promise<MemberResponse | undefined>[]) => (await Promise.all(probes)).filter((response) => response !== undefined);
+const collectResponses = async (probes: readonly Promise<MemberResponse | undefined>[]) =>
+  (await Promise.all(probes)).filter((response) => response !== undefined);
 
 const isListedMember = ({ clusterId, itself, members }: MemberResponse, evidence: ClusterEvidence): boolean =>
- clusterId === evidence.clusterId && members.length > 1 && evidence.members.some(({ id }) => id === itself.id);
+  clusterId === evidence.clusterId &&
+  members.length > 1 &&
+  evidence.members.some(({ id }) => id === itself.id);
 
 /** The peer port of such a member still names its cluster. */
 const isUnreadable = ({ status }: MemberEvidence): boolean =>

@@ -4,7 +4,7 @@ import type { EtcdClient } from '../../../etcd/client/api.js';
 import { isLoopbackUrl } from '../../../etcd/connect/endpoint.js';
 import type { KnownMember } from '../../../etcd/distributions/known-members.js';
 import { toListedMember } from '../../collect/member-list.js';
-import { buildProbeFailure, captureResult, requestStatus, responseTimeoutMs } from '../../collect/status.js';
+import { buildProbeFailure, captureResult, requestStatus } from '../../collect/status.js';
 import type { MemberStatus, ProbeResult } from '../../etcd/evidence.js';
 import { listReachableUrls, sharesUrl } from '../merge-members.js';
 import { type PeerCluster, type PeerTls, probePort, readPeerCluster } from '../peer-port.js';
@@ -37,12 +37,20 @@ interface Served extends PeerCluster {
 const connectTimeoutMs = 1_000;
 const timeoutMs = 3_000;
 
-export async function probeFormerMember(member: KnownMember, ports: ProbePorts): Promise<MemberResponse | undefined> {
+export async function probeFormerMember(
+  member: KnownMember,
+  ports: ProbePorts,
+): Promise<MemberResponse | undefined> {
   const clientUrls = listReachableUrls(member);
   const [isPeerOpen, isClientOpen] = await Promise.all(
-    [member.peerUrls, clientUrls].map(async ([url = '']) => (await probePort(url, connectTimeoutMs)) === 'open'),
+    [member.peerUrls, clientUrls].map(
+      async ([url = '']) => (await probePort(url, connectTimeoutMs)) === 'open',
+    ),
   );
-  return probeMember({ ...member, clientUrls: isClientOpen ? clientUrls : [] }, { ...ports, peerTls: isPeerOpen ? ports.peerTls : undefined });
+  return probeMember(
+    { ...member, clientUrls: isClientOpen ? clientUrls : [] },
+    { ...ports, peerTls: isPeerOpen ? ports.peerTls : undefined },
+  );
 }
 
 /** Returns undefined if no member responds. Either port is enough, because a firewall may close the other. */
@@ -56,13 +64,19 @@ export async function probeMember(
   const peer = first.known ? undefined : tls && (await readPeerCluster(peerUrl, { tls, timeoutMs, signal }));
   // A restore without a peer URL leaves a single member that is listed under localhost.
   const atPeerUrl = peer?.members.find(
-    ({ peerUrls }) => sharesUrl(peerUrls, asked.peerUrls) || (peer.members.length === 1 && peerUrls.every(isLoopbackUrl)),
+    ({ peerUrls }) =>
+      sharesUrl(peerUrls, asked.peerUrls) || (peer.members.length === 1 && peerUrls.every(isLoopbackUrl)),
   );
   const endpoint = known ?? (atPeerUrl && listReachableUrls({ ...atPeerUrl, peerUrls: [peerUrl] })[0]);
   const served = endpoint === known ? first : await requestCluster(endpoint, ports);
   const cluster = served.known ? served.value : peer;
-  const itself = served.known ? served.value.members.find(({ id }) => id === served.value.status.memberId) : atPeerUrl;
-  return cluster && itself && { clusterId: cluster.clusterId, members: cluster.members, asked, itself, endpoint, served };
+  const itself = served.known
+    ? served.value.members.find(({ id }) => id === served.value.status.memberId)
+    : atPeerUrl;
+  return (
+    cluster &&
+    itself && { clusterId: cluster.clusterId, members: cluster.members, asked, itself, endpoint, served }
+  );
 }
 
 async function requestCluster(
