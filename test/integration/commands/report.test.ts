@@ -113,5 +113,5 @@ test('a report never replaces a file without being asked, and is written while n
 
   const nowhere = await runProgram([...line.slice(0, -1), path.join(directory, 'none', 'x.json')]);
   assert.equal(nowhere.code, 3);
-  assert.match(nowhere.stderr, /x\.json was not written: its directory does not exist/u);
+  assert.match(nowhere.stderr, /x\.json cannot be written: its directory does not exist/u);
 });

@@ -287,7 +287,7 @@ describe('the watch pane on the screen', () => {
         await screen.press('return');
         await eventually('the refusal', async () => {
           await screen.settle();
-          return /the file exists already/.test(screen.frame.replaceAll(/\s+/g, ' '));
+          return /it exists already/.test(screen.frame.replaceAll(/\s+/g, ' '));
         });
         assert.deepEqual(await readdir(directory), ['log.jsonl']);
       });
