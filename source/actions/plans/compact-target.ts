@@ -50,6 +50,9 @@ export interface RevisionRange {
   readonly newest: number;
 }
 
+/** The number of revisions to keep if the usual number would free too little. */
+export const tenthOf = ({ oldest, newest }: RevisionRange): number => Math.ceil((newest - oldest) / 10);
+
 export type ResolvedTarget =
   | { readonly kind: 'revision'; readonly revision: number }
   /** The history is short enough already. */
@@ -71,11 +74,13 @@ export function resolveTarget(target: DatedTarget, { oldest, newest }: RevisionR
 
 function nothingToCompactReason(target: DatedTarget, oldest: number, newest: number): string {
   const range = `history reaches from revision ${formatNumber(oldest)} to ${formatNumber(newest)}`;
+  const advice =
+    newest - oldest > 2 ? `; to drop most of it, keep ${formatNumber(tenthOf({ oldest, newest }))}` : '';
   switch (target.kind) {
     case 'revision':
       return `revision ${formatNumber(target.revision)} is compacted already: ${range}`;
     case 'keep':
-      return `there is nothing to drop: ${range}, which is no more than ${formatCount(target.revisions, 'revision')}`;
+      return `there is nothing to drop: ${range}, which is no more than ${formatCount(target.revisions, 'revision')}${advice}`;
     case 'keep-since':
       return `there is nothing to drop: ${range}, which is no more than the last ${duration(target.ageMs)}`;
   }

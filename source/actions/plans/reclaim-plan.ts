@@ -17,7 +17,7 @@ import {
 import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
 import { measureQuotaUse, reclaimableBytes } from '../../triage/etcd/rules/storage.js';
 import { listPlanMembers } from './compact-plan.js';
-import { type DatedTarget, resolveTarget } from './compact-target.js';
+import type { DatedTarget } from './compact-target.js';
 import { confirmationFor } from './confirmation.js';
 import { type DefragmentFacts, describeOrder, planDefragment } from './defragment-plan.js';
 import { checkDisarm } from './disarm-plan.js';
@@ -31,6 +31,7 @@ import {
   refusePlan,
 } from './plan.js';
 import { cautionCheck, checkDefragment } from './plan-checks.js';
+import { chooseCompaction, mostlyLivePart, nearlyFullPart } from './reclaim-target.js';
 import {
   checkSnapshot,
   describeSnapshot,
@@ -49,7 +50,8 @@ export interface ReclaimFacts extends DefragmentFacts {
   readonly snapshot: SnapshotChoice;
 }
 
-export function planReclaim(facts: ReclaimFacts, target: DatedTarget): PlanResult {
+/** @param target undefined to keep as much history as fits */
+export function planReclaim(facts: ReclaimFacts, target: DatedTarget | undefined): PlanResult {
   const { evidence, contextName, limits, oldestRevision, snapshot } = facts;
   if (limits !== undefined) {
     return refusePlan(`only root may free space: ${limits.inWords}`);
@@ -60,7 +62,7 @@ export function planReclaim(facts: ReclaimFacts, target: DatedTarget): PlanResul
   if (!oldestRevision.known) {
     return refusePlan(`the oldest readable revision is not known: ${safeText(oldestRevision.why.message)}`);
   }
-  const compaction = planCompaction(evidence, oldestRevision.value, target);
+  const compaction = planCompaction(facts, oldestRevision.value, target);
   if (compaction !== undefined && snapshot.kind === 'saved' && snapshot.revision < compaction.revision) {
     return refuseFile(
       `${safeText(snapshot.path)} exists already, and lacks history that is dropped: it ends at revision ${formatNumber(snapshot.revision)}`,
@@ -134,30 +136,19 @@ interface Compaction {
   readonly happens: readonly string[];
 }
 
-/** Fewer revisions are not worth a defragmentation of all members, unless the cluster is full. */
-const worthwhileRevisions = 100;
-const worthwhilePart = 0.1;
-
-/**
- * Undefined when there is no history to drop, or so little that a run has just dropped the rest. A full
- * cluster needs every bit.
- */
 function planCompaction(
-  evidence: ClusterEvidence,
+  facts: ReclaimFacts,
   oldest: number,
-  target: DatedTarget,
+  target: DatedTarget | undefined,
 ): Compaction | undefined {
+  const { evidence } = facts;
   const newest = findNewestRevision(evidence);
-  const resolved = resolveTarget(target, { oldest, newest });
-  if (resolved.kind !== 'revision') {
+  const revision = chooseCompaction(facts, { oldest, newest }, target);
+  if (revision === undefined) {
     return undefined;
   }
-  const { revision } = resolved;
   const dropped = revision - oldest;
   const kept = newest - revision;
-  if (!hasAlarm(evidence, 'NOSPACE') && dropped <= Math.max(worthwhileRevisions, kept * worthwhilePart)) {
-    return undefined;
-  }
   return {
     revision,
     steps: [{ kind: 'compact', revision, members: listPlanMembers(evidence) }],
@@ -186,7 +177,6 @@ function planDefragmentation(facts: ReclaimFacts, isCompacted: boolean): Defragm
 
 const fragmentedMinBytes = 1000 ** 2;
 const fragmentedMinPart = 0.1;
-const nearlyFullPart = 0.8;
 const sameSizePart = 0.9;
 
 /**
@@ -205,9 +195,6 @@ function isFragmented(responding: RespondingMember, largestBytes: number): boole
   const free = reclaimableBytes(responding) ?? status.dbSize;
   return free >= fragmentedMinBytes && free >= status.dbSize * fragmentedMinPart;
 }
-
-/** Keys and partly filled pages can take as much again as the values. */
-const mostlyLivePart = 0.5;
 
 /** Only a caution, because the size is an estimate. */
 function checkLiveValues({ evidence, liveBytes = 0 }: ReclaimFacts): readonly PlanCheck[] {

@@ -17,7 +17,6 @@ import {
   findRespondingMembers,
   findVoters,
 } from '../../triage/etcd/responding-members.js';
-import { revisionsToKeep } from '../../triage/etcd/rules/repair-commands.js';
 import { planCompact } from '../plans/compact-plan.js';
 import type { CompactTarget, DatedTarget } from '../plans/compact-target.js';
 import { planDefragment } from '../plans/defragment-plan.js';
@@ -86,7 +85,7 @@ async function dateTarget(
 
 /** The operator’s choices for freeing space. */
 export interface ReclaimOptions {
-  /** Undefined to keep as much history as triage advises. */
+  /** Undefined to keep as much history as fits. */
   readonly target: CompactTarget | undefined;
   /** The file for the snapshot. Undefined to save none. */
   readonly snapshotPath: string | undefined;
@@ -102,10 +101,10 @@ export async function prepareReclaim(
   const evidence = await addHostReport(collected, undefined, ports.readHost);
   const [oldestRevision, dated, largest] = await Promise.all([
     findOldestRevision(ports, evidence),
-    dateTarget(ports, target ?? { kind: 'keep', revisions: revisionsToKeep(evidence) }),
+    target && dateTarget(ports, target),
     describeLargestKinds(ports),
   ]);
-  if ('reason' in dated && dated.kind === 'refused') {
+  if (dated?.kind === 'refused') {
     return dated;
   }
   const snapshot = await chooseSnapshot(ports, snapshotPath);
@@ -114,7 +113,7 @@ export async function prepareReclaim(
   }
   const facts = { evidence, contextName, limits, oldestRevision, ...largest, snapshot };
   // Nothing older than that time is left, so all history is kept.
-  return planReclaim(facts, 'reason' in dated ? { kind: 'revision', revision: 0 } : dated);
+  return planReclaim(facts, dated?.kind === 'needless' ? { kind: 'revision', revision: 0 } : dated);
 }
 
 export async function chooseSnapshot(

@@ -25,7 +25,7 @@ export const reclaimCommand: Command = {
       type: 'string',
       placeholder: 'N|AGE',
       description:
-        'keep the newest N revisions, or those of the last 1h or 2d (default 10000, or a tenth of a short history)',
+        'keep the newest N revisions, or those of the last 1h or 2d (default 10000, or a tenth of a short or large history)',
     },
     ...gateFlags,
   ],

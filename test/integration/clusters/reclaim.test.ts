@@ -11,6 +11,8 @@ import {
 } from '../../support/etcd/full-cluster.js';
 import { runProgram } from '../../support/program/run-program.js';
 import { openShell } from '../../support/program/shell.js';
+import { backUp, createMemberHost } from '../backups/member-host.js';
+import { put } from '../backups/writes.js';
 
 for (const version of chooseVersions(etcdVersions, '3.6')) {
   test(`etcd ${version} over TLS: a full cluster accepts writes again after one command`, async (t) => {
@@ -66,3 +68,27 @@ test('the inspector frees the space of a full cluster', async (t) => {
   assert.match(done, /done: freed (3[7-9]|4\d)\.\d MB on 3 members/u);
   await assertWritable(cluster);
 });
+
+for (const bump of [500, 1_000_000_000]) {
+  test(`after a revision bump of ${bump}, a short history that fills the database is dropped`, async (t) => {
+    if (!haveEtcd(t, '3.6')) {
+      return;
+    }
+    const host = await createMemberHost(t, '3.6');
+    const backup = await backUp(host, await host.start(), 'backup.db');
+    await host.restoreFiles(backup, `--bump-revision=${bump}`, '--mark-compacted');
+    const client = await host.start('--quota-backend-bytes=10000000');
+    for (let count = 0; count < 70; count += 1) {
+      await put(client, 'key', 'x'.repeat(100_000));
+    }
+    // This commits the writes, so that the status counts them.
+    await client.maintenance.hashKv(0);
+    const run = (...words: readonly string[]) =>
+      host.run(...words, '--yes', '-w', 'json', '--endpoints', host.endpoint);
+    assert.match(resultIn(await run('compact', '--keep', '10000')).message, /keep 7$/u);
+    const done = await run('reclaim', '--no-snapshot');
+    assert.equal(done.code, 0, done.stderr);
+    assert.ok((await client.maintenance.status()).dbSize < 2_000_000, done.stdout);
+    assert.equal(resultIn(await run('reclaim', '--no-snapshot')).outcome, 'needless');
+  });
+}

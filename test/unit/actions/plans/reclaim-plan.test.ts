@@ -36,10 +36,7 @@ function plan(
   { oldest = 1, target, snapshot = save, liveBytes }: Case = {},
 ): PlanResult {
   const facts = { evidence, contextName: 'prod-a', usage: [], liveBytes, snapshot };
-  return planReclaim(
-    { ...facts, oldestRevision: { known: true, value: oldest } },
-    target ?? { kind: 'keep', revisions: 10_000 },
-  );
+  return planReclaim({ ...facts, oldestRevision: { known: true, value: oldest } }, target);
 }
 
 function planIn(planned: PlanResult): MaintenancePlan {
@@ -96,7 +93,7 @@ test('before 3.6 no quota is reported: the large files are those that are left',
 
 test('a cluster that is not full is left alone for little, and its alarms too', () => {
   const well = { quota, dbSize: 4e8, dbSizeInUse: 3.9e8 };
-  assert.equal(plan(three(well), { oldest: newest - 10_100 }).kind, 'needless');
+  assert.equal(plan(three(well), { oldest: newest - 10_100, liveBytes: 2e8 }).kind, 'needless');
   const partly = plan(clusterOf([withStatus(1, well), withStatus(2, well), silentMember(3)]), {
     oldest: newest,
   });
@@ -153,4 +150,20 @@ test('the plan warns when current values take most of the quota, and keeps its s
   assert.match(planIn(flood).checks.at(-1)?.text ?? '', /alone take about 72\s% of the quota.*first delete/u);
   assert.deepEqual(stepsOf(flood), stepsOf(history));
   assert.ok(canRun(planIn(flood)));
+});
+
+test('a short history is cut to a tenth if it takes much space, unless the operator says what to keep', () => {
+  const keptBy = (status: Partial<MemberStatus>, more: Case) => {
+    const planned = plan(three(status), { oldest: newest - 2_000, ...more });
+    const step =
+      planned.kind === 'plan' ? planned.plan.steps.find((each) => each.kind === 'compact') : undefined;
+    return step && newest - step.revision;
+  };
+  assert.equal(keptBy(full, { liveBytes: 1e9 }), 200);
+  assert.equal(keptBy(full, { oldest: newest - 12_000 }), 1_200);
+  assert.equal(keptBy(full, { oldest: 1 }), 10_000);
+  assert.equal(keptBy({ ...full, alarms: [] }, { oldest: newest - 10_000 }), 1_000);
+  assert.equal(keptBy({ ...defragmented, alarms: [] }, { liveBytes: 1e7 }), 200);
+  assert.equal(keptBy({ ...defragmented, alarms: [] }, { liveBytes: 2e8 }), undefined);
+  assert.equal(keptBy(full, { target: { kind: 'keep', revisions: 10_000 } }), undefined);
 });
