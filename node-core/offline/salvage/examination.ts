@@ -57,6 +57,8 @@ export interface Examination {
 }
 
 const phrasesMax = 5;
+/** Without its first anchors, an audit can find other false ones. */
+const retriesMax = 2;
 /** So many puts that the log does not know are no longer a damaged page. */
 const foreignRowsMin = 3;
 
@@ -99,13 +101,13 @@ export function examine(options: ExaminationOptions): Examination {
     outline,
     names,
     hasBeginning: log?.hasBeginning === true,
+    anchorsFrom: 0,
     openStores,
     progress,
   };
-  let audit = stored && new Reconstruction(stored, evidence).audit();
-  if (stored !== undefined && audit?.predatesLog === true) {
-    evidence = { ...evidence, hasBeginning: false };
-    audit = new Reconstruction(stored, evidence).audit();
+  let audit: Audit | undefined;
+  if (stored !== undefined) {
+    ({ audit, evidence } = auditDatabase(stored, evidence));
   }
   if (log !== undefined && stored !== undefined && audit !== undefined && isForeign(log, stored, audit)) {
     damage.push(`The log in ${log.directory} and ${databaseName} are not from the same cluster.`);
@@ -138,6 +140,23 @@ export function examine(options: ExaminationOptions): Examination {
     damage: [...damage, ...(log?.damage ?? [])],
     doubts,
   };
+}
+
+/** Audits the member's database, and corrects the assumptions that writes from before the log disprove. */
+function auditDatabase(stored: StoredState, assumed: Evidence) {
+  const run = (evidence: Evidence) => ({ evidence, audit: new Reconstruction(stored, evidence).audit() });
+  const first = run(assumed);
+  const strict = first.audit.predatesLog ? run({ ...assumed, hasBeginning: false }) : first;
+  // After a restore, a refused write can match a restored record. All later records then seem to lack their entries.
+  let lenient = strict;
+  for (
+    let retry = 0;
+    retry < retriesMax && lenient.audit.isContradicted && lenient.audit.repeatsEnd > 0;
+    retry += 1
+  ) {
+    lenient = run({ ...strict.evidence, anchorsFrom: lenient.audit.repeatsEnd });
+  }
+  return lenient.audit.isContradicted ? strict : lenient;
 }
 
 /** Returns the index of the first entry to read. A damaged database needs all of them. */

@@ -12,12 +12,14 @@ export class LogOutline {
   /** The positions of the first and of the second entry with a put, by its fingerprint. */
   readonly firstPuts = new Map<number, number>();
   readonly secondPuts = new Map<number, number>();
+  /** 1 at the position of a write that a client may well repeat in vain, such as the creation of a key that exists. */
+  readonly mayBeRepeat: Uint8Array;
   /** The keys of all puts. */
   readonly putKeys = new Set<number>();
   /** Keys with a put that keeps the value or the lease, so that no fingerprint is known. */
   readonly inheritingKeys = new Set<number>();
-  /** By id, the position of a lease's last grant, and of its last grant or revocation. */
-  readonly lastGrants = new Map<bigint, number>();
+  readonly grantedLeases = new Set<bigint>();
+  /** By id, the position of a lease's last grant or revocation. */
   readonly lastLeaseChanges = new Map<bigint, number>();
   /** The revisions of all compactions that were asked for. */
   readonly compactions = new Set<number>();
@@ -31,6 +33,7 @@ export class LogOutline {
 
   private constructor(length: number, names: Names) {
     this.writersBefore = new Uint32Array(length + 1);
+    this.mayBeRepeat = new Uint8Array(length);
     this.#names = names;
   }
 
@@ -65,10 +68,16 @@ export class LogOutline {
         for (const { requestPut } of writes) {
           this.#addPut(position, requestPut);
         }
+        const { compare } = request.txn;
+        const isConditional =
+          compare.length > 0 || writes.some(({ requestPut }) => (requestPut?.lease ?? 0n) !== 0n);
+        this.mayBeRepeat[position] = Number(
+          isConditional && !compare.some(({ modRevision = 0 }) => modRevision > 0),
+        );
         return writes.length > 0;
       }
       case 'grant':
-        this.lastGrants.set(request.lease, position);
+        this.grantedLeases.add(request.lease);
         this.lastLeaseChanges.set(request.lease, position);
         return false;
       case 'revoke':

@@ -32,10 +32,18 @@ export const fingerprintAt = (state: StoredState, change: number): number =>
 
 /**
  * @param runs the part of the log that the database has
+ * @param firstEntry the entries before this position are no anchors
  * @returns for each run its anchors, ascending in both the log and the database
  */
-export function findAnchors(state: StoredState, outline: LogOutline, runs: readonly Run[]): Anchor[][] {
-  const chain = findLongestChain(listUniquePuts(state, outline, runs.at(-1)?.to ?? 0));
+export function findAnchors(
+  state: StoredState,
+  outline: LogOutline,
+  runs: readonly Run[],
+  firstEntry: number,
+): Anchor[][] {
+  const chain = findLongestChain(
+    listUniquePuts(state, outline, runs.at(-1)?.to ?? 0).filter(({ entry }) => entry >= firstEntry),
+  );
   const countBefore = (position: number) =>
     findFirst(chain.length, (at) => (chain[at]?.entry ?? 0) < position);
   return runs.map((run) =>

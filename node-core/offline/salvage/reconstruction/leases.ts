@@ -56,7 +56,7 @@ export class Leases {
     if (logged !== undefined) {
       return { holds: logged.record !== undefined, isCertain: logged.isCertain };
     }
-    const isGrantedLater = (this.#outline.lastGrants.get(id) ?? this.#storedEnd) < this.#storedEnd;
+    const isGrantedLater = this.#outline.grantedLeases.has(id);
     if (this.#stored.has(id) && (this.#isPastStored || (this.trustsStored && !isGrantedLater))) {
       return this.trustsStored ? yes : probably;
     }

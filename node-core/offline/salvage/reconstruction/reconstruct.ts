@@ -25,6 +25,8 @@ export interface Evidence {
   readonly names: Names;
   /** True if the log's first entry found a store without keys. */
   readonly hasBeginning: boolean;
+  /** The entries before this position are no anchors. */
+  readonly anchorsFrom: number;
   /** Opens stores in memory, without keys. */
   openStores(buckets: SmallBuckets): MemberState;
   readonly progress: Progress;
@@ -41,8 +43,11 @@ export interface Audit {
   readonly isContradicted: boolean;
   /** True if the state had keys before the log's first entry. */
   readonly predatesLog: boolean;
+  /** The position after the first anchors that may be refused repeats of writes from before the log. 0 if none may. */
+  readonly repeatsEnd: number;
 }
 
+const repeatsMax = 4;
 const noWitness: Witness = { hasWritten: undefined, anchor: undefined };
 
 export class Reconstruction {
@@ -78,7 +83,7 @@ export class Reconstruction {
   audit(): Audit {
     const { state, ledger, interpreter } = this;
     const runs = this.#listRuns();
-    const anchors = findAnchors(state, this.#evidence.outline, runs);
+    const anchors = findAnchors(state, this.#evidence.outline, runs, this.#evidence.anchorsFrom);
     const wrongRows = runs.flatMap((run, at) => this.#followRun(run, anchors[at] ?? []));
     const isNew = state.index === 0 && state.changes.length === 0 && state.holes.length === 0;
     if (runs.at(-1)?.isLast !== true && !isNew) {
@@ -109,6 +114,7 @@ export class Reconstruction {
         this.#hasWrongCompaction ||
         (isEndWhole && this.#hasLostItsEnd()),
       predatesLog: this.#predatesLog,
+      repeatsEnd: this.#findRepeatsEnd(anchors[0] ?? [], wrongRows),
     };
   }
 
@@ -131,6 +137,27 @@ export class Reconstruction {
 
   get #hasRules(): boolean {
     return ruleBuckets.every((name) => this.state.buckets.get(name)?.isWhole === true);
+  }
+
+  /**
+   * Damage among the doubted anchors stays hidden, so only a few are doubted. All are if the state has more
+   * records after them than the log has writes, because damage changes records and adds none.
+   */
+  #findRepeatsEnd(anchors: readonly Anchor[], wrongRows: readonly number[]): number {
+    const { outline, hasBeginning } = this.#evidence;
+    const unlogged = wrongRows.filter((row) => !outline.putKeys.has(this.state.rows.get(row, column.key)));
+    const hasOlderWrites =
+      unlogged.length > this.ledger.contradictions.length ||
+      anchors
+        .slice(-1)
+        .some(
+          ({ entry, revision }) =>
+            revisionOf(this.state) - revision > outline.countWriters(entry + 1, this.#storedEnd),
+        );
+    const doubted = hasOlderWrites ? anchors : anchors.slice(0, repeatsMax);
+    const firstSure = doubted.findIndex(({ entry }) => outline.mayBeRepeat[entry] === 0);
+    const last = doubted[(firstSure < 0 ? doubted.length : firstSure) - 1];
+    return hasBeginning || last === undefined ? 0 : last.entry + 1;
   }
 
   #listRuns(): Run[] {

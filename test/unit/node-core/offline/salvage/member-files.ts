@@ -96,7 +96,7 @@ export function writeFiles(directory: string, files: Files): void {
 export const listSegments = (files: Files): string[] =>
   [...files.keys()].filter((name) => name.endsWith('.wal')).sort();
 
-function listBuckets({ changes, leases, compacted, isFull }: Model, index: number): Buckets {
+export function listBuckets({ changes, leases, compacted, isFull }: Model, index: number): Buckets {
   const compaction = [metaKeys.finishedCompaction, metaKeys.scheduledCompaction].map((key) => ({
     key,
     value: encodeCompactRevision(compacted),
@@ -109,10 +109,12 @@ function listBuckets({ changes, leases, compacted, isFull }: Model, index: numbe
       key: encodeRevisionKey(main, sub, kv.version === 0),
       value: KeyValue.encode(kv),
     })),
-    lease: [...leases].map((id) => ({
-      key: leaseKey(id),
-      value: encodeLease({ id, ttlSeconds: 600, remainingTtlSeconds: 0 }),
-    })),
+    lease: [...leases]
+      .sort((one, other) => Number(one - other))
+      .map((id) => ({
+        key: leaseKey(id),
+        value: encodeLease({ id, ttlSeconds: 600, remainingTtlSeconds: 0 }),
+      })),
     members: [{ key: Buffer.from(memberId.toString(16)), value: memberJson }],
     meta: [
       { key: metaKeys.consistentIndex, value: encodeCounter(index) },
@@ -122,7 +124,7 @@ function listBuckets({ changes, leases, compacted, isFull }: Model, index: numbe
   };
 }
 
-async function encodeDatabase(buckets: Buckets): Promise<Buffer> {
+export async function encodeDatabase(buckets: Buckets): Promise<Buffer> {
   const file = await new SimulatedDisk(new SimulatedEntropy(1)).open('/db', 'create');
   const sizeBytes = await writeDatabase(
     file,
@@ -131,7 +133,7 @@ async function encodeDatabase(buckets: Buckets): Promise<Buffer> {
   return Buffer.from(await file.read(0, sizeBytes));
 }
 
-class LogFiles {
+export class LogFiles {
   index = 1;
   readonly #files: Files = new Map();
   readonly #encoder = new RecordEncoder();
@@ -148,7 +150,7 @@ class LogFiles {
     this.#encoder.entry({ type: EntryType.EntryConfChange, term: 1, index: 1, data: change });
     this.#encoder.hardState({ term: 1, vote: memberId, commit: 1 });
     if (isRestored) {
-      this.#encoder.snapshot({ index: 1, term: 1, confState: undefined });
+      this.#encoder.snapshot({ index: 1, term: 1, confState: ConfState.create({ voters: [memberId] }) });
     }
   }
 
