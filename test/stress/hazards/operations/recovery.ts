@@ -5,9 +5,6 @@ import { backupPath } from '../site/site.js';
 import { hasNewDatabase } from './cluster.js';
 import type { Operation } from './operation.js';
 
-const peerUrl = 'http://10.77.0.1:2380';
-const restoredDirectory = '/var/lib/etcd/restored';
-
 const listRescued = ({ site, before }: Cell): Member[] =>
   site.members.filter((member) => member.identifyDatabase() !== before[`database ${member.host.name}`]);
 
@@ -65,17 +62,15 @@ export const recoveryOperations: readonly Operation[] = [
   },
   {
     name: 'snapshot restore',
-    line: `snapshot restore ${backupPath} --data-dir ${restoredDirectory} --name m1 --initial-advertise-peer-urls ${peerUrl} --initial-cluster m1=${peerUrl}`,
+    line: `snapshot restore ${backupPath} --data-dir ${dataDirectory}`,
     traits: ['no-prompt', 'host', 'reads-backup', 'keys'],
     stops: 'all',
     mayChange: /^database m1$/u,
     prepare: ({ site }) => site.saveBackup(),
-
+    damage: ({ site }) => site.home.host.run(`mv ${dataDirectory} ${dataDirectory}.old`),
     async resume({ site }) {
       await site.home.host.run(
-        `if test -e ${restoredDirectory}/member; then
-          chown -R etcd: ${restoredDirectory}; rm -r ${dataDirectory}; mv ${restoredDirectory} ${dataDirectory}
-        fi`,
+        `test -e ${dataDirectory}/member || { rm -rf ${dataDirectory}; mv ${dataDirectory}.old ${dataDirectory}; }`,
       );
       await site.startAll();
     },
