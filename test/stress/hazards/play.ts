@@ -59,7 +59,9 @@ async function judge(): Promise<void> {
   }
   await hazard.lift?.(cell);
   await checkOneCluster(cell);
-  await cell.expireTemporaryKeys();
+  if (cell.runs.some(({ code }) => code !== 0)) {
+    await cell.expireTemporaryKeys();
+  }
   const after = await readState(site);
   checkFiles(cell);
   checkOnlyThePlan(cell, after);

@@ -8,6 +8,7 @@ import { hasTrait } from '../operations/operation.js';
 import type { Hazard } from './hazard.js';
 
 const startLimitMs = 60_000;
+const checksLimitMs = 300;
 const delaysMs = [0, 3, 10, 30, 100];
 
 const auditPath = '/root/.local/state/etcdscope/audit.log';
@@ -26,9 +27,18 @@ function runInterrupted(cell: Cell, interrupt: (terminal: Terminal) => unknown):
   const inodes = countInodes();
   const isWorking = (): boolean => (hasPlan ? readOutcomes(cell).length > 0 : countInodes() < inodes);
   const delayMs = hasPlan ? cell.dice.pick(delaysMs) : 0;
+  // The checks run again after the confirmation. Most signals come after them.
+  const awaitsStep = hasPlan && !hasTrait(cell.operation, 'writes-staging') && !cell.dice.isOneIn(4);
   return cell.runOperation({
     async meanwhile(terminal) {
       await waitUntil(startLimitMs, () => terminal.code !== undefined || isWorking(), 2);
+      if (awaitsStep) {
+        await waitUntil(
+          checksLimitMs,
+          () => terminal.code !== undefined || /^step 1 /mu.test(terminal.output),
+          2,
+        );
+      }
       await pause(delayMs);
       if (terminal.code === undefined) {
         cell.transcript.note(`the signal comes ${delayMs} ms into the work`);
