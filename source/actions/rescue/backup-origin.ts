@@ -14,12 +14,14 @@ import { responseTimeoutMs } from '../../triage/collect/status.js';
 import { formatList } from '../../triage/etcd/responding-members.js';
 import { sharesUrl } from '../../triage/host/merge-members.js';
 import { probePort } from '../../triage/host/peer-port.js';
+import { withFile } from '../../triage/host/stored/read-file.js';
 import type { PlanCheck } from '../plans/plan.js';
 import { cautionCheck, failCheck, passCheck } from '../plans/plan-checks.js';
 import type { LocalMember } from './local-member.js';
 import type { OwnDataReader } from './own-data.js';
 import { readKeptIdentities, readOwnIdentity } from './own-identity.js';
 import type { RescuePorts } from './situation.js';
+import type { DataFacts } from './source-data.js';
 
 export const readBackupIdentity = async (file: SnapshotFile): Promise<ClusterIdentity> => ({
   ...(await readSnapshotIdentity(file)),
@@ -61,6 +63,29 @@ export async function checkBackupOrigin(
     ? cautionCheck(text)
     : failCheck(`${text}. Name a backup of this host's cluster, or add --allow-other-cluster`);
   return { check, isOtherCluster: true, members };
+}
+
+/** Checks the snapshot of a rescue, or else the backup that its salvage rests on. Without a WAL, a salvage takes any backup. */
+export async function checkRescueSource(
+  snapshot: ClusterIdentity | undefined,
+  own: DataFacts | undefined,
+  { reader, ...destination }: Required<Destination>,
+  ports: RescuePorts,
+): Promise<BackupOrigin | undefined> {
+  const base = own?.salvage?.sources.find(({ kind }) => kind === 'backup');
+  if (snapshot !== undefined) {
+    // Such a salvage would confirm the backup that it was made from.
+    return checkBackupOrigin(snapshot, base === undefined ? { ...destination, reader } : destination, ports);
+  }
+  if (base === undefined) {
+    return undefined;
+  }
+  // A stored, encrypted or compressed backup is not fetched a second time, so only its members are compared.
+  const backup = await withFile(base.path, (database) => readSnapshotIdentity({ database })).catch(() => ({
+    members: own?.members,
+  }));
+  const origin = await checkBackupOrigin(backup, destination, ports);
+  return origin.isOtherCluster ? origin : undefined;
 }
 
 function describeRelation(

@@ -71,13 +71,13 @@ export class OwnDataReader {
     return isInUse ? { kind: 'in-use' } : data;
   }
 
-  /** Undefined unless the data was read. A partial salvage has none, because its revisions may be estimates. */
+  /** Undefined unless the data was read. A salvage whose revisions may be estimates has none. */
   async readIdentity(
     against: ClusterIdentity | undefined,
     signal: AbortSignal,
   ): Promise<ClusterIdentity | undefined> {
     const served = this.#served;
-    return served === undefined || served.contents.salvage?.isComplete === false
+    return served === undefined || served.contents.salvage?.isRenumbered === true
       ? undefined
       : readLiveIdentity(served.client, { against, signal });
   }

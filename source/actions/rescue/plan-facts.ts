@@ -23,7 +23,7 @@ export interface PlanFacts {
 export interface RescueFacts extends PlanFacts {
   readonly obstacle: Obstacle | undefined;
   readonly snapshot: string | undefined;
-  /** Undefined unless the operator has named a snapshot. */
+  /** Undefined unless the operator has named a snapshot, or a salvage rests on a backup of another cluster. */
   readonly origin: BackupOrigin | undefined;
   /** True if the operator goes back to a snapshot or a moment. */
   readonly goesBack: boolean;

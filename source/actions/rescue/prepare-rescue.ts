@@ -17,7 +17,7 @@ import { serveData, withServedData } from '../../local/served-data.js';
 import { findLackOfSpace } from '../../local/trial-restore.js';
 import { type DataStep, type PlanCheck, type PlanResult, refusePlan } from '../plans/plan.js';
 import { failCheck } from '../plans/plan-checks.js';
-import { checkBackupOrigin, readBackupIdentity } from './backup-origin.js';
+import { checkRescueSource, readBackupIdentity } from './backup-origin.js';
 import { buildRescuedData } from './build-rescued.js';
 import { measureDatabase } from './data-in-use.js';
 import { RescueError } from './errors.js';
@@ -117,8 +117,12 @@ async function collectAndPlan(
   resources.push(reader);
   const own = await reader.read(ports);
   const read = given?.facts ?? factsOf(own);
-  const origin =
-    given && (await checkBackupOrigin(given.identity, { member, reader, allowsOtherCluster }, ports));
+  const origin = await checkRescueSource(
+    given?.identity,
+    factsOf(own),
+    { member, reader, allowsOtherCluster },
+    ports,
+  );
   const listed = origin?.members ?? listSalvagedMembers(member, read);
   const known = addSnapshotMembers(await listKnownMembers(member, ports), listed, member).filter(
     ({ isHint }) => !(isHint === true && allowsOtherCluster),

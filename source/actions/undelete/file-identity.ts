@@ -10,6 +10,6 @@ export async function readFileAndCluster(
   signal: AbortSignal,
 ): Promise<readonly [ClusterIdentity, ClusterIdentity]> {
   const [{ revision, history }, live] = await readLiveIdentities(file.client, cluster, { signal });
-  // The ids that the file's server reports are its own, and the revisions of a partial salvage may be estimates.
-  return [{ members: file.members, ...(file.salvage?.isComplete !== false && { revision, history }) }, live];
+  // The ids that the file's server reports are its own, and the revisions of a salvage may be estimates.
+  return [{ members: file.members, ...(file.salvage?.isRenumbered !== true && { revision, history }) }, live];
 }

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readdir, rename, rm } from 'node:fs/promises';
+import { mkdir, readdir, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
@@ -74,6 +74,13 @@ test("a twin's backup needs --allow-other-cluster, and the cluster's own backup 
   await assertRefused(run('snapshot', 'restore', other, '--data-dir', data, '--yes'), flag);
   await assertDone(run('snapshot', 'restore', other, '--data-dir', join(host.root, 'trial')));
   await assertDone(run('snapshot', 'restore', own, '--data-dir', data));
+
+  await rm(join(data, 'member'), { recursive: true });
+  await mkdir(join(data, 'member/snap'), { recursive: true });
+  await mkdir(join(data, 'member/wal'));
+  await writeFile(join(data, 'member/snap/db'), Buffer.alloc(32_768, 7));
+  await assertRefused(run('rescue', '--backups', other, '--yes'), flag);
+  await assertDone(run('rescue', '--backups', own, '--dry-run'));
 });
 
 test("the endpoints of another cluster neither hide nor replace this host's cluster", async (t) => {
