@@ -139,11 +139,11 @@ describe('triage and the store', { skip: s3Skip, concurrency: true }, () => {
     if (!haveEtcd(t, '3.6')) {
       return;
     }
-    const { tree, name, proxy, ranges, env, endpoint, settings, snapshot, id, secret, upload, triage } =
+    const { tree, name, proxy, ranges, env, endpoint, settings, id, secret, upload, triage } =
       await openStage(t);
     const local = `${k3sSnapshots}/${nameSnapshot('m1', hourMs)}`;
     await tree.write({ ...k3sFiles(endpoint, { 'etcd-s3': 'true', ...settings }), [local]: '' });
-    await writeFile(join(tree.root, local), snapshot);
+    await (await running)?.etcdctl('snapshot', 'save', join(tree.root, local));
     await utimes(join(tree.root, local), new Date(), new Date(Date.now() - hourMs));
     const [own, other] = [nameSnapshot('m1', 13 * hourMs), nameSnapshot('m2', hourMs)];
     await Promise.all([upload(`prod/${own}`), upload(`prod/${other}`)]);
