@@ -2,13 +2,13 @@
  * Runs a confirmed plan: checks the cluster before each step, performs the step, and writes the audit log.
  */
 
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { explainError } from '../../base/errors/explain-error.js';
 import { leaseField } from '../../base/text/json-output.js';
 import { byteSize, formatCount } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
-import { EtcdError, UnknownOutcomeError } from '../../etcd/client/errors.js';
-import { WriteError } from '../../etcd/files/write-guard.js';
-import { ArchiveError } from '../../etcd/snapshots/errors.js';
+import { UnknownOutcomeError } from '../../etcd/client/errors.js';
 import { type Actor, type AuditEntry, AuditError, type AuditLog, auditLine } from './audit.js';
 import { canResume, restartAdvice } from './interruption.js';
 import { joinSizes } from './join-sizes.js';
@@ -72,15 +72,21 @@ export async function runPlan(
   const endRun = (outcome: RunResult['outcome'], message: string, obstacle?: StepObstacle): RunResult => ({
     outcome,
     message:
-      outcome === 'done' ||
-      obstacle?.kind === 'obsolete' ||
-      (obstacle?.kind === 'final' && steps.length === 0) ||
-      steps.at(-1)?.keys?.isComplete === true
+      outcome === 'done' || obstacle?.kind === 'obsolete' || steps.at(-1)?.keys?.isComplete === true
         ? message
         : addRestartAdvice(message, plan),
     steps,
     auditPath: ports.audit.path,
   });
+  const endBefore = async (
+    step: PlanStep,
+    outcome: RunResult['outcome'],
+    message: string,
+    obstacle?: StepObstacle,
+  ): Promise<RunResult> => {
+    await ports.audit.append(auditLine(ports.actor, unstartedEntry(plan, step, message, ports.nowMs())));
+    return endRun(outcome, message, obstacle);
+  };
   if (!canRun(plan)) {
     return endRun('failed', 'the plan’s checks do not pass; nothing was done');
   }
@@ -88,18 +94,18 @@ export async function runPlan(
   try {
     await ports.audit.append(auditLine(ports.actor, confirmationEntry(plan, ports.nowMs())));
     for (const [index, step] of plan.steps.entries()) {
-      if (stop.aborted) {
-        return endRun('stopped', stoppedText(index, plan));
-      }
       const reportObstacle = (obstacle?: string) => report({ type: 'step-checking', step: index, obstacle });
-      const obstacle = await gate.waitUntilClear(step, reportObstacle);
+      const obstacle = stop.aborted ? undefined : await gate.waitUntilClear(step, reportObstacle);
       if (stop.aborted) {
-        return endRun('stopped', stoppedText(index, plan));
+        return await endBefore(step, 'stopped', stoppedText(index, plan));
       }
       if (obstacle !== undefined) {
-        const message = `stopped before step ${index + 1}: ${obstacle.text}`;
-        await ports.audit.append(auditLine(ports.actor, refusalEntry(plan, step, message, ports.nowMs())));
-        return endRun('failed', message, obstacle);
+        return await endBefore(
+          step,
+          'failed',
+          `stopped before step ${index + 1}: ${obstacle.text}`,
+          obstacle,
+        );
       }
       report({ type: 'step-started', step: index, atMs: ports.nowMs() });
       const onProgress = limitRate(ports, (progress) =>
@@ -211,11 +217,11 @@ async function attemptStep(step: PlanStep, run: StepRun): Promise<PerformedStep>
   try {
     return await kindOf(step).perform(step, run);
   } catch (error) {
-    if (!(error instanceof EtcdError || error instanceof ArchiveError || error instanceof WriteError)) {
-      throw error;
-    }
-    const mayBeApplied = error instanceof UnknownOutcomeError;
-    return { outcome: 'failed', mayBeApplied, message: safeText(error.message) };
+    // Every failure needs its line in the audit log, also an abort and an internal error.
+    const isAbort = run.stop.aborted && !(error instanceof ExpectedError);
+    const message = isAbort ? 'stopped as asked' : safeText(explainError(error));
+    const mayBeApplied = error instanceof UnknownOutcomeError || !(isAbort || error instanceof ExpectedError);
+    return { outcome: 'failed', mayBeApplied, message };
   }
 }
 
@@ -242,8 +248,8 @@ function stepEntry(plan: MaintenancePlan, step: PlanStep, result: StepOutcome, a
   };
 }
 
-/** Without this line, a refused run would look like one that was killed after some changes. */
-function refusalEntry(plan: MaintenancePlan, step: PlanStep, message: string, atMs: number): AuditEntry {
+/** Without this line, a run that ends before a step would look like one that was killed after some changes. */
+function unstartedEntry(plan: MaintenancePlan, step: PlanStep, message: string, atMs: number): AuditEntry {
   const entry = stepEntry(plan, step, { outcome: 'failed', message, sizes: [], durationMs: 0 }, atMs);
   return step.kind === 'change-keys'
     ? { ...entry, details: { ...entry.details, count: 0, applied: 0 } }

@@ -141,7 +141,7 @@ test('a member that stays full ends the run at once and keeps the alarm', async 
   const result = await runPlan(planned, ports, new AbortController().signal, () => {});
   assert.equal(result.outcome, 'failed');
   assert.match(result.message, /m1 uses 100 % of its quota: delete keys .*\. Run it again to resume/);
-  assert.deepEqual(ports.calls, ['audit'], 'it neither waits nor disarms');
+  assert.deepEqual(ports.calls, ['audit', 'audit'], 'it neither waits nor disarms');
 });
 
 test('the plan warns when current values take most of the quota, and keeps its steps', () => {

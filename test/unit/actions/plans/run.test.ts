@@ -174,7 +174,10 @@ test('a stopped run finishes the current step and begins no other', async () => 
   assert.equal(result.outcome, 'stopped');
   assert.equal(result.message, 'stopped as asked, after 1 of 4 steps');
   assert.equal(result.steps.length, 1);
-  assert.equal(ports.auditLines.length, 2);
+  assert.deepEqual(
+    ports.auditLines.map((line) => JSON.parse(line).outcome),
+    ['confirmed', 'done', 'failed'],
+  );
 
   const early = new AbortController();
   const untouched = fakePorts({ probes: [three(1)] });
