@@ -74,7 +74,10 @@ export function planReclaim(facts: ReclaimFacts, target: DatedTarget | undefined
   }
   const defragment = defragmentation.steps;
   const isFull = hasAlarm(evidence, 'NOSPACE');
-  const changes: readonly PlanStep[] = [...(compaction?.steps ?? []), ...defragment];
+  // After a revision bump, the newest revision in a complete snapshot can be far below that of the compaction.
+  const promised = snapshot.kind === 'none' ? undefined : { path: snapshot.path, revision: 0 };
+  const compact = compaction?.steps.map((step) => ({ ...step, snapshot: promised })) ?? [];
+  const changes: readonly PlanStep[] = [...compact, ...defragment];
   const save = changes.length === 0 ? [] : planSnapshot(evidence, snapshot);
   const steps: readonly PlanStep[] = [
     ...save,

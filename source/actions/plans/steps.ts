@@ -69,8 +69,13 @@ export async function save(
   { ports: { client }, stop: signal, onProgress }: StepRun,
 ): Promise<PerformedStep> {
   const chunks = client.maintenance.snapshot({ endpoint: member.endpoint, signal });
-  const bytes = await saveSnapshot(chunks, path, ({ receivedBytes, remainingBytes }) =>
-    onProgress({ doneBytes: receivedBytes, ofBytes: receivedBytes + remainingBytes }),
+  const bytes = await saveSnapshot(
+    chunks,
+    path,
+    ({ receivedBytes, remainingBytes }) =>
+      onProgress({ doneBytes: receivedBytes, ofBytes: receivedBytes + remainingBytes }),
+    // A file that has appeared since the plan may be the only way back of another run.
+    'new',
   );
   const message = `snapshot saved as ${safeText(path)}: ${byteSize(bytes)}, SHA-256 verified`;
   return { outcome: 'done', message };

@@ -21,6 +21,7 @@ export interface SaveProgress {
 /**
  * Writes a snapshot stream to a file that only its owner can read, and checks its SHA-256. The file gets its
  * name, and replaces an older one, only when it is complete and synced to disk. Otherwise nothing is left.
+ * @param place `new` refuses an existing file
  * @returns the size of the file
  * @throws ArchiveError, WriteError, and what the stream throws
  */
@@ -28,11 +29,12 @@ export async function saveSnapshot(
   chunks: AsyncIterable<SnapshotChunk>,
   path: string,
   onProgress: (progress: SaveProgress) => void,
+  place: 'new' | 'replace' = 'replace',
 ): Promise<number> {
   if (isS3Url(path)) {
     throw new ArchiveError(`${safeText(path)} is not a file: save to S3 with etcdscope snapshot save.`);
   }
-  return writeUserFile(path, 'replace', (file) => receiveChunks(chunks, file, onProgress));
+  return writeUserFile(path, place, (file) => receiveChunks(chunks, file, onProgress));
 }
 
 /** Writes the stream into an empty file, and checks its SHA-256. @returns the size of the file */
