@@ -1,7 +1,7 @@
 /** The step of a plan between adding a learner and promoting it. */
 
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { judgeJoining } from './new-member.js';
+import { judgeJoining } from './joining.js';
 import type { PlanStep } from './plan.js';
 
 interface WaitingPorts {

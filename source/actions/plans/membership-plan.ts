@@ -16,8 +16,9 @@ import { omitLeftOverMembers } from '../../triage/etcd/rules/left-over-members.j
 import type { TypedCommand } from '../../triage/etcd/typed-command.js';
 import { confirmationFor } from './confirmation.js';
 import { findSuccessor } from './defragment-plan.js';
+import { describeStart, planJoining } from './joining.js';
 import { checkLeaderMove, checkMembership } from './membership-checks.js';
-import { describeStart, findNewMember, guessClientUrls, planJoining, sharePeerUrl } from './new-member.js';
+import { findNewMember, guessClientUrls, sharePeerUrl } from './new-member.js';
 import type { RememberedMember } from './new-member-log.js';
 import {
   type MaintenancePlan,

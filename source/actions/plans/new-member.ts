@@ -1,22 +1,7 @@
-/** The stages of a new member: added, started on its host, caught up, promoted. */
-
-import { formatCount } from '../../base/text/quantities.js';
-import { safeText } from '../../base/text/safe-text.js';
 import { defaultQuotaBytes } from '../../etcd/distributions/installation.js';
-import { addsMembersItself, describeNewHost } from '../../etcd/distributions/new-member.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
-import { findHostEtcd, findMemberOnHost } from '../../triage/etcd/host.js';
-import {
-  describeMissingResponse,
-  findRespondingMembers,
-  findVoters,
-  isRunning,
-  isUnstarted,
-  memberLabel,
-} from '../../triage/etcd/responding-members.js';
-import { learnerProgress } from '../../triage/etcd/rules/learner.js';
-import type { NewMember, PlanStep } from './plan.js';
-import { describeTolerance } from './tolerance.js';
+import { findRespondingMembers } from '../../triage/etcd/responding-members.js';
+import type { NewMember } from './plan.js';
 
 /** Finds the member by its peer URL, because etcd does not know its name before it has started. */
 export function findNewMember({ members }: ClusterEvidence, member: Addressed): MemberEvidence | undefined {
@@ -37,84 +22,6 @@ export function parsePeerUrl(text: string): string | undefined {
 export function parsePeerUrls(text: string): readonly string[] | undefined {
   const urls = [...new Set(text.split(','))];
   return urls.every((url) => parsePeerUrl(url) !== undefined) ? urls : undefined;
-}
-
-/** The steps that are left until the new member votes, and what they do. */
-export interface Joining {
-  readonly steps: readonly PlanStep[];
-  readonly happens: readonly string[];
-  readonly start: readonly string[];
-}
-
-/**
- * Plans the steps that are left until the new member votes.
- * @param without the id of a member that is removed before
- */
-export function planJoining(
-  evidence: ClusterEvidence,
-  member: NewMember,
-  clientUrls: readonly string[],
-  without?: bigint,
-): Joining {
-  const found = findNewMember(evidence, member);
-  const isListed = found !== undefined && found.id !== without;
-  const isAdded = isListed || !addsMembersItself(findHostEtcd(evidence)?.installation);
-  const voters = findVoters(evidence).filter(({ id }) => id !== without && id !== found?.id);
-  const name = safeText(member.name);
-  return {
-    steps: [
-      ...(isAdded && !isListed ? [{ kind: 'add-member', member } as const] : []),
-      { kind: 'await-member', member, isAdded },
-      { kind: 'promote-member', member },
-    ],
-    happens: [
-      ...(isListed ? [] : [describeAddition(member, isAdded)]),
-      'Shows what to start on its host, and waits until it has all data. You can stop the wait, and continue later.',
-      `Promotes ${name}: the cluster then has ${describeTolerance(voters, 1)}.`,
-    ],
-    start: describeStart(evidence, member, clientUrls, without),
-  };
-}
-
-function describeAddition({ name, peerUrls }: NewMember, isAdded: boolean): string {
-  return isAdded
-    ? `Adds ${safeText(name)} at ${safeText(peerUrls.join())} as a learner: it receives all data, and has no vote yet.`
-    : `Waits for a new member at ${safeText(peerUrls.join())}: the tool that provisions its host adds it to etcd.`;
-}
-
-/** Returns the lines that start the new member. Its cluster has all members but the one that is removed. */
-export function describeStart(
-  evidence: ClusterEvidence,
-  member: NewMember,
-  clientUrls: readonly string[],
-  without?: bigint,
-): readonly string[] {
-  const found = findNewMember(evidence, member);
-  if (found !== undefined && found.id !== without && hasDataOnHost(evidence, found)) {
-    return [
-      `# ${safeText(member.name)} has its data directory on this host. If it does not start, see why: etcdscope triage`,
-    ];
-  }
-  const others = evidence.members.filter((each) => each.id !== without && !sharePeerUrl(each, member));
-  const [running] = findRespondingMembers({ ...evidence, members: others });
-  return describeNewHost(findHostEtcd(evidence), {
-    member: {
-      name: member.name,
-      peerUrls: member.peerUrls,
-      clientUrls,
-      quotaBytes: findQuotaFlag(evidence),
-    },
-    cluster: [...others, member].flatMap((each) => each.peerUrls.map((url) => `${each.name}=${url}`)),
-    otherHost: hostOf(running?.member.peerUrls[0] ?? ''),
-    version: running?.status.version,
-  });
-}
-
-/** True for this host's member after a rejoin, which needs no flags. */
-function hasDataOnHost(evidence: ClusterEvidence, member: MemberEvidence): boolean {
-  const stored = evidence.host?.stored;
-  const isStored = stored?.known === true && stored.value?.memberId === member.id;
-  return member === findMemberOnHost(evidence) && (isStored || member.status.known);
 }
 
 /**
@@ -147,55 +54,6 @@ export function guessClientUrls(
 }
 
 const portOf = (url: string): number => Number(/:(\d+)\/?$/u.exec(url)?.[1] ?? 2380);
-
-/** The state of a new member on its way. */
-export type JoiningState =
-  | { readonly kind: 'ready'; readonly text: string }
-  /** `ratio` is the part of the log that it has. Undefined before it responds. */
-  | { readonly kind: 'waiting'; readonly text: string; readonly ratio: number | undefined }
-  /** Somebody has removed it. */
-  | { readonly kind: 'removed'; readonly text: string };
-
-export function judgeJoining(evidence: ClusterEvidence, member: NewMember, isAdded: boolean): JoiningState {
-  const found = findNewMember(evidence, member);
-  const name = safeText(member.name);
-  const wait = (text: string, ratio?: number): JoiningState => ({ kind: 'waiting', text, ratio });
-  if (!evidence.membership.known) {
-    return wait(`the member list cannot be read: ${describeMissingResponse(evidence.membership)}`);
-  }
-  if (found === undefined) {
-    return isAdded
-      ? { kind: 'removed', text: `${name} is not in the member list any more` }
-      : wait(`no member has joined at ${safeText(member.peerUrls.join())} yet`);
-  }
-  if (isUnstarted(found)) {
-    return wait(`${name} has not started yet`);
-  }
-  if (!found.status.known && isRunning(found)) {
-    // Its progress cannot be read from this host. k0s promotes its learners itself.
-    return found.isLearner
-      ? wait(
-          `${memberLabel(found)} runs as a learner, and cannot be reached from this host: waiting for its promotion`,
-        )
-      : { kind: 'ready', text: `${memberLabel(found)} is connected and votes` };
-  }
-  if (!found.status.known) {
-    return wait(
-      `${memberLabel(found)} has started, but does not respond: ${describeMissingResponse(found.status)}`,
-    );
-  }
-  if (!found.isLearner) {
-    return { kind: 'ready', text: `${memberLabel(found)} runs` };
-  }
-  const progress = learnerProgress(evidence, found);
-  if (progress === undefined) {
-    return wait('the leader does not respond');
-  }
-  const text = `${memberLabel(found)} is ${formatCount(progress.entries, 'entry', 'entries')} behind the leader`;
-  return progress.isReady
-    ? { kind: 'ready', text: `${memberLabel(found)} has caught up` }
-    : wait(text, progress.ratio);
-}
 
 /** Reads `m4 https://10.0.0.4:2380`. Undefined for another text. */
 export function parseNewMember(text: string): NewMember | undefined {

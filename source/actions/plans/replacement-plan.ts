@@ -13,6 +13,7 @@ import {
   isUnstarted,
   memberLabel,
 } from '../../triage/etcd/responding-members.js';
+import { planJoining } from './joining.js';
 import {
   checkMembership,
   checkOtherNewMembers,
@@ -28,7 +29,7 @@ import {
   removeCommand,
   toPlanMember,
 } from './membership-plan.js';
-import { findNewMember, guessClientUrls, planJoining, sharePeerUrl } from './new-member.js';
+import { findNewMember, guessClientUrls, sharePeerUrl } from './new-member.js';
 import {
   type NewMember,
   type PlanCheck,

@@ -1,5 +1,5 @@
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
-import { describeSpeed } from '../../actions/plans/load/find-limit.js';
+import { describeSpeed } from '../../actions/plans/load/describe-speed.js';
 import type { RunResult } from '../../actions/plans/run.js';
 import { describeVerdict } from '../../actions/prepare/load-verdict.js';
 import { type JudgedLoad, LoadMeter } from '../../actions/prepare/measure-load.js';

@@ -76,25 +76,6 @@ export function findLimit(load: MeasuredLoad): LoadLimit {
 const adviseElections = (elections: number): string =>
   `the cluster lost its leader ${formatCount(elections, 'time')} under this load. A longer --election-timeout on all members tolerates such pauses, but then it also takes longer to replace a leader that is gone`;
 
-/** How fast a member was, for any result. Safe text. */
-export function describeSpeed({
-  logMs,
-  logBeforeMs,
-  databaseMs,
-  roundTripMs,
-  processors,
-}: MemberSpeed): string {
-  const parts = [
-    logMs === undefined
-      ? ''
-      : `WAL fsync ${shortDuration(logMs)}${logBeforeMs === undefined ? '' : ` (before ${shortDuration(logBeforeMs)})`}`,
-    databaseMs === undefined ? '' : `commit ${shortDuration(databaseMs)}`,
-    roundTripMs === undefined ? '' : `round trips ${shortDuration(roundTripMs)}`,
-    processors === undefined ? '' : `${processors.toFixed(1)} CPUs`,
-  ].filter((part) => part !== '');
-  return parts.length === 0 ? 'no metrics' : parts.join(', ');
-}
-
 function findSlowestPart({ figures, members, path, isPassed }: MeasuredLoad): LoadLimit {
   if (!isPassed && figures.busy > busyMax) {
     return {

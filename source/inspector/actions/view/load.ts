@@ -1,4 +1,4 @@
-import { describeSpeed } from '../../../actions/plans/load/find-limit.js';
+import { describeSpeed } from '../../../actions/plans/load/describe-speed.js';
 import { describeVerdict } from '../../../actions/prepare/load-verdict.js';
 import type { JudgedLoad } from '../../../actions/prepare/measure-load.js';
 import type { Row } from '../../../base/text/row.js';
