@@ -85,11 +85,9 @@ export class BatchChecks {
       countsFreePages ? member : replaceSizes(member, { dbSizeInUse: undefined }),
     );
     // A copy that follows its source writes more than it has planned.
-    const volume = sumVolumes([this.#effect.volume, this.#written, next]);
+    const sent = addVolumes(this.#written, next);
     const effect =
-      this.#written.storedBytes < this.#effect.volume.storedBytes
-        ? this.#effect
-        : { ...this.#effect, volume };
+      sent.storedBytes > this.#effect.volume.storedBytes ? { ...this.#effect, volume: sent } : this.#effect;
     return failedChecks(checkRoom({ ...this.#evidence, members }, this.#disks, effect, next));
   }
 

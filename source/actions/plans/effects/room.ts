@@ -40,7 +40,7 @@ export function checkRoom(
   const needsQuota = !hasAlarm(evidence, 'NOSPACE');
   const quotas = needsQuota
     ? findRespondingMembers(evidence).flatMap((each) =>
-        effect.kind === 'writes-keys' ? [checkQuota(each, effect, next)] : checkDeletion(each, next),
+        effect.kind === 'writes-keys' ? [checkQuota(each, effect, next)] : checkDeletion(each, effect, next),
       )
     : [];
   const [worst] = (['failed', 'caution', 'passed'] as const).flatMap((result) =>
@@ -55,14 +55,19 @@ export function checkRoom(
  * Returns the size of the database file after the writes. Each commit copies the last leaf, which has up to four records
  * and needs adjacent pages. Free pages may be too scattered for it.
  */
-function predictFileBytes({ status }: RespondingMember, { storedBytes, largestBytes }: WriteVolume): number {
+function predictFileBytes({ status }: RespondingMember, { volume }: KeysEffect, next: WriteVolume): number {
   const { dbSize, dbSizeInUse = dbSize } = status;
-  return Math.max(dbSize, dbSizeInUse + storedBytes) + Math.min(storedBytes, 8 * largestBytes);
+  const leafBytes = Math.min(volume.storedBytes, 8 * Math.max(volume.largestBytes, next.largestBytes));
+  return Math.max(dbSize, dbSizeInUse + next.storedBytes) + leafBytes;
 }
 
 /** The quota never prevents a deletion, because that is the first step to free it. */
-function checkDeletion(responding: RespondingMember, next: WriteVolume): readonly PlanCheck[] {
-  return predictFileBytes(responding, next) < (measureQuotaUse(responding)?.bytes ?? Infinity)
+function checkDeletion(
+  responding: RespondingMember,
+  effect: KeysEffect,
+  next: WriteVolume,
+): readonly PlanCheck[] {
+  return predictFileBytes(responding, effect, next) < (measureQuotaUse(responding)?.bytes ?? Infinity)
     ? []
     : [
         cautionCheck(
@@ -79,7 +84,7 @@ function checkQuota(responding: RespondingMember, effect: KeysEffect, next: Writ
       ? passCheck(`${name} has no quota`)
       : cautionCheck(`the quota of ${name} is not known, so this may fill it`);
   }
-  const share = predictFileBytes(responding, next) / use.bytes;
+  const share = predictFileBytes(responding, effect, next) / use.bytes;
   const text = `${name} will use about ${percent(share)} of its quota${use.assumed ? `, if that is ${byteSize(use.bytes)}` : ''}`;
   if (effect.isTestLoad === true && share > muchShare) {
     return failCheck(`${text}: choose a smaller load or a shorter duration, or free space first`);
@@ -120,7 +125,7 @@ function checkDisk(
   const onThisDisk = (databaseBytes: number, walBytes: number): number =>
     (disk.holds === 'log' ? 0 : databaseBytes) + (disk.holds === 'database' ? 0 : walBytes);
   const neededBytes =
-    onThisDisk(predictFileBytes(own, next) - own.status.dbSize, next.requestBytes) +
+    onThisDisk(predictFileBytes(own, effect, next) - own.status.dbSize, next.requestBytes) +
     scaleReserve(onThisDisk(databaseStepBytes, walSegmentBytes), effect.volume);
   const name = memberLabel(own.member);
   return usableBytes(disk) >= neededBytes
