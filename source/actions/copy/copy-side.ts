@@ -1,6 +1,6 @@
 import { type ByteString, prefixEnd, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import { KeysAt, type KeyVersion, type SortedKeys } from '../../keyspace/history/keys-diff.js';
+import { hasSameValue, KeysAt, type KeyVersion, type SortedKeys } from '../../keyspace/history/keys-diff.js';
 import type { ListingPorts } from '../../keyspace/tree/listing.js';
 import { markName } from './copy-mark.js';
 
@@ -17,6 +17,10 @@ export function rangeOf({ prefix }: Pick<CopySide, 'prefix'>): {
 } {
   return { key: rangeStart(prefix), rangeEnd: rangeEnd(prefixEnd(prefix)) };
 }
+
+/** A key that expires on the target is no copy of a permanent key. */
+export const isCopied = (onSource: KeyVersion, onTarget: KeyVersion): boolean =>
+  hasSameValue(onSource, onTarget) && (Boolean(onSource.lease) || !onTarget.lease);
 
 /** Reads the cluster's newest revision, with a quorum. */
 export async function readRevision(side: Omit<CopySide, 'reads'>): Promise<number> {

@@ -3,11 +3,12 @@ import { formatCount, formatNumber, perSecond } from '../../base/text/quantities
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { isCompacted, isRevisionGone } from '../../etcd/client/read-failure.js';
-import { hasSameValue, type KeyChange, KeysDiff, type KeyVersion } from '../../keyspace/history/keys-diff.js';
+import { type KeyChange, KeysDiff, type KeyVersion } from '../../keyspace/history/keys-diff.js';
+import { parseLockKey } from '../../keyspace/leases/locks.js';
 import type { CheckBatch } from '../plans/effects/effect.js';
 import { measureWrite, sumVolumes } from '../plans/effects/write-volume.js';
 import { type CopyMark, markName, parseMark } from './copy-mark.js';
-import { type CopySide, NamesAt, rangeOf, readRevision } from './copy-side.js';
+import { type CopySide, isCopied, NamesAt, rangeOf, readRevision } from './copy-side.js';
 import { FollowedChanges } from './followed-changes.js';
 import { Retrier } from './retrier.js';
 import { canFollow, readPosition, type SourcePosition } from './source-position.js';
@@ -45,6 +46,8 @@ export interface CopyResult {
   readonly different: number;
   /** The first of those that differ, with the source's key. */
   readonly examples: readonly CopyDifference[];
+  /** Keys of the target that are locks or candidates on the source. Without their lease, nothing releases them. */
+  readonly locks: readonly ByteString[];
   readonly sourceRevision: number;
   readonly targetRevision: number;
   /** The source's newest revision after the comparison. */
@@ -301,13 +304,17 @@ export class KeyCopy {
     );
   }
 
-  async #openDiff(revision: number, from: ByteString): Promise<KeysDiff & { targetRevision: number }> {
+  async #openDiff(
+    revision: number,
+    from: ByteString,
+    isSame = isCopied,
+  ): Promise<KeysDiff & { targetRevision: number }> {
     const { source, target } = this.#options;
     const targetRevision = await this.#retrier.call(() => readRevision(target));
     const diff = new KeysDiff(
       new NamesAt(source, revision, from),
       new NamesAt(target, targetRevision, from),
-      hasSameValue,
+      isSame,
     );
     return Object.assign(diff, { targetRevision });
   }
@@ -418,7 +425,17 @@ export class KeyCopy {
 
   async #compare(revision: number) {
     const { source, target, operationsMax } = this.#options;
-    const diff = await this.#openDiff(revision, '');
+    const locks: ByteString[] = [];
+    const diff = await this.#openDiff(revision, '', (onSource, onTarget) => {
+      if (
+        onSource.lease &&
+        !onTarget.lease &&
+        parseLockKey(source.prefix + onSource.key) === onSource.lease
+      ) {
+        locks.push(target.prefix + onTarget.key);
+      }
+      return isCopied(onSource, onTarget);
+    });
     const examples: CopyDifference[] = [];
     let [late, different] = [0, 0];
     let batch: KeyWrite[] = [];
@@ -460,6 +477,7 @@ export class KeyCopy {
       equal: diff.unchanged,
       different,
       examples,
+      locks,
       late,
       sourceRevision: revision,
       targetRevision: diff.targetRevision,

@@ -2,9 +2,9 @@
 
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { isRevisionGone } from '../../etcd/client/read-failure.js';
-import { hasSameValue, KeysDiff, type KeyVersion } from '../../keyspace/history/keys-diff.js';
+import { KeysDiff, type KeyVersion } from '../../keyspace/history/keys-diff.js';
 import { type CopyMark, markName, parseMark } from './copy-mark.js';
-import { type CopySide, NamesAt, readRevision } from './copy-side.js';
+import { type CopySide, isCopied, NamesAt, readRevision } from './copy-side.js';
 import { isMarkOfTwin } from './source-identity.js';
 
 /** The keys that the target has below its prefix, compared with the source as it is now. */
@@ -64,7 +64,7 @@ async function compareSides(
   signal: AbortSignal,
 ): Promise<Omit<TargetState, 'earlier'>> {
   const onTarget = new NamesAt(target, targetRevision, '');
-  const diff = new KeysDiff(new NamesAt(source, await readRevision(source), ''), onTarget, hasSameValue);
+  const diff = new KeysDiff(new NamesAt(source, await readRevision(source), ''), onTarget, isCopied);
   let [otherValue, onlyOnTarget, lost] = [0, 0, 0];
   let example: ByteString | undefined;
   // The source's keys after the target's last one are not read: they replace nothing.
@@ -104,7 +104,7 @@ class SourceAtMark {
     const then = await this.#find(onTarget.key);
     return this.#names === undefined
       ? (onSource?.modRevision ?? 0) > this.#revision
-      : then !== undefined && hasSameValue(then, onTarget);
+      : then !== undefined && isCopied(then, onTarget);
   }
 
   async #find(name: ByteString): Promise<KeyVersion | undefined> {

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { markName } from '../../actions/copy/copy-mark.js';
-import { describeCopyResult } from '../../actions/copy/describe-result.js';
+import { describeCopyResult, describeLocks } from '../../actions/copy/describe-result.js';
 import type { CopyDifference, CopyResult } from '../../actions/copy/key-copy.js';
 import { prepareMirror } from '../../actions/copy/mirror-plan.js';
 import { type NamedSide, prepareCopy } from '../../actions/copy/prepare-copy.js';
@@ -229,6 +229,7 @@ async function copy(
         json: () => resultJson(compared, auditPath),
         text: () => resultText(compared, markKey, auditPath),
       });
+      await write(invocation.io.stderr, describeLocks(compared));
       return compared.different === 0 ? allEqual : different;
     },
   };

@@ -11,6 +11,8 @@ export interface KeyVersion {
   readonly version: number;
   /** Only if values are read. */
   readonly value?: Uint8Array;
+  /** 0 for no lease. Reliable only if values are read from a cluster. */
+  readonly lease?: bigint;
 }
 
 /** A key that differs between two revisions. */

@@ -287,6 +287,28 @@ for (const version of chooseVersions(etcdVersions, '3.4')) {
     assert.deepEqual(await stage.read(), ['/a/1=x 0']);
   });
 
+  testOn(
+    { version },
+    'a copy lets no permanent key expire, and names the locks that it has copied',
+    async (source, t) => {
+      const target = await openStage(t, { version });
+      const [held, other] = await Promise.all([
+        source.client.lease.grant({ ttl: 900 }),
+        target.client.lease.grant({ ttl: 900 }),
+      ]);
+      const lock = `/a/lock/${held.id.toString(16)}`;
+      await Promise.all([
+        source.put(lock, '', held.id),
+        source.put('/a/flag', 'on'),
+        target.put('/a/flag', 'on', other.id),
+      ]);
+      const line = `copy /a/ --to ${target.etcd.endpoints[0]} --once --yes`;
+      assert.match(await source.run(line), /^exit 3: .*--replace/su);
+      assert.match(await source.succeed(`${line} --replace`), new RegExp(`▲ .*${lock}`, 'u'));
+      assert.deepEqual(await target.read(), ['/a/flag=on 0', `${lock}= 0`]);
+    },
+  );
+
   testOn({ version }, 'an undo is refused on another cluster than that of its change', async (stage, t) => {
     const other = await openStage(t, { version });
     await Promise.all([stage.put('/a/1', 'x'), other.put('/a/1', 'y')]);
