@@ -10,7 +10,7 @@ import type { NewBackup } from '../../etcd/destination/backup-owners.js';
 import type { Destination, Draft, OpenSnapshot, Stored } from '../../etcd/destination/destination.js';
 import { openDraft } from '../../etcd/destination/draft.js';
 import { type Pruning, pruneBackups } from '../../etcd/destination/prune.js';
-import { recordSave } from '../../etcd/destination/save-record.js';
+import { extendRecord } from '../../etcd/destination/save-record.js';
 import type { GuardedFile } from '../../etcd/files/guarded-file.js';
 import { readRescues } from '../../etcd/identity/rescue-record.js';
 import { readSnapshotIdentity } from '../../etcd/identity/snapshot-identity.js';
@@ -160,7 +160,8 @@ async function describeNewBackup(
     ...saved,
     snapshot,
     rescues: await readRescues(io.env),
-    recorded: await recordSave(basename(saved.path), job),
+    recorded: await extendRecord('saved-backups', [basename(saved.path)], job),
+    recordDiverged: (names) => extendRecord('diverged-backups', names, job),
     readRevision: () =>
       client.maintenance.status({ signal: io.signal }).then(
         ({ header }) => header?.revision ?? 0,

@@ -1,9 +1,10 @@
 import { basename } from 'node:path';
-import { formatCount } from '../../base/text/quantities.js';
+import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import type { Rescue } from '../identity/compare-clusters.js';
 import { findRescuedRevision } from '../identity/rescued-cluster.js';
 import { readSnapshotIdentity } from '../identity/snapshot-identity.js';
 import type { Backup } from '../snapshots/keep-backups.js';
+import { isFutureDated } from '../snapshots/retention.js';
 import type { Destination, OpenSnapshot, Reading } from './destination.js';
 import { maskHistory } from './fingerprint.js';
 import { judgeOwnership, type Ownership } from './ownership.js';
@@ -15,6 +16,8 @@ export interface NewBackup extends Backup {
   readonly rescues: readonly Rescue[];
   /** The names of the backups that this host has saved there, from the same endpoints. */
   readonly recorded: ReadonlySet<string>;
+  /** Adds to this host's record of the backups with writes that the cluster has lost, and returns it. Never rejects. */
+  recordDiverged(names: readonly string[]): Promise<ReadonlySet<string>>;
   /** Reads the cluster's present revision. Never rejects. */
   readRevision(): Promise<number>;
 }
@@ -27,17 +30,33 @@ const sentences = {
 
 /** Reads the older backups of a destination, as far as it takes to know whose they are. */
 export class BackupOwners {
-  readonly #destination: Pick<Destination, 'readIdentity'>;
+  readonly #destination: Destination;
   readonly #saved: NewBackup;
+  /** The oldest first. */
+  readonly #backups: readonly Backup[];
+  readonly #diverged: ReadonlySet<string>;
   readonly #verdicts = new Map<Backup, Ownership>();
+  /** The verdicts for which all keys were compared. */
+  readonly #keyVerdicts = new Map<Backup, Ownership | undefined>();
+  readonly #witnesses = new Set<Backup>();
+  readonly #witnessed = new Set<Backup>();
 
-  constructor(destination: Pick<Destination, 'readIdentity'>, saved: NewBackup) {
+  /** @param diverged the names in this host's record */
+  constructor(
+    destination: Destination,
+    saved: NewBackup,
+    backups: readonly Backup[],
+    diverged: ReadonlySet<string>,
+  ) {
     this.#destination = destination;
     this.#saved = saved;
+    this.#backups = backups.toSorted((a, b) => a.savedAtMs - b.savedAtMs);
+    this.#diverged = diverged;
   }
 
   /** Chooses by their names: the same id or, after a rescue, an id whose backups ended when ours began. */
-  listCandidates(backups: readonly Backup[]): readonly Backup[] {
+  listCandidates(): readonly Backup[] {
+    const backups = this.#backups;
     const { clusterId, savedAtMs } = this.#saved;
     const sameId = backups.filter((each) => each.clusterId === clusterId);
     if (findRescuedRevision(clusterId) === undefined) {
@@ -66,6 +85,15 @@ export class BackupOwners {
     return verdict.kind === 'own';
   }
 
+  /** True for a backup whose name proves to every host that the revision went back after an earlier one. It must stay. */
+  isWitness(backup: Backup): boolean {
+    return this.#witnesses.has(backup);
+  }
+
+  listDiverged(): readonly Backup[] {
+    return [...this.#verdicts].flatMap(([backup, { kind }]) => (kind === 'diverged' ? backup : []));
+  }
+
   /** Says why expired backups stay, in a sentence for each cause. Clusters with other ids need no mention. */
   describeSpared(backups: readonly Backup[]): readonly string[] {
     return Object.entries(sentences).flatMap(([kind, [cause, advice]]) => {
@@ -82,6 +110,65 @@ export class BackupOwners {
   }
 
   async #judge(backup: Backup, reading: Reading): Promise<Ownership> {
+    const sampled = await this.#judgeSamples(backup, reading);
+    const rollback = sampled.kind === 'unrelated' ? undefined : await this.#findRollback(backup);
+    if (sampled.kind === 'unrelated' || sampled.kind === 'diverged') {
+      return sampled;
+    }
+    if (rollback !== undefined || this.#diverged.has(basename(backup.path))) {
+      return { kind: 'diverged', reason: rollback ?? 'an earlier run found that' };
+    }
+    // The traces of a restore fade with each write, so the previous backup is compared long before it expires.
+    const { clusterId, savedAtMs } = this.#saved;
+    const previous = this.#backups.findLast(
+      (each) => each.clusterId === clusterId && each.savedAtMs < savedAtMs,
+    );
+    if ((reading === 'full' || backup === previous) && !this.#keyVerdicts.has(backup)) {
+      this.#keyVerdicts.set(backup, await this.#judgeKeys(backup));
+    }
+    return this.#keyVerdicts.get(backup) ?? sampled;
+  }
+
+  /** Looks for a later backup of this cluster with a lower revision. @returns a clause */
+  async #findRollback(backup: Backup): Promise<string | undefined> {
+    const { recorded, savedAtMs } = this.#saved;
+    const lower = this.#backups.filter(
+      (each) =>
+        each.clusterId === backup.clusterId &&
+        each.revision < backup.revision &&
+        backup.savedAtMs < each.savedAtMs &&
+        each.savedAtMs < savedAtMs,
+    );
+    // The dates of two hosts give an order only if they differ by more than their clocks may.
+    const distant = lower.filter((each) => isFutureDated(each.savedAtMs, backup.savedAtMs));
+    const local = lower.filter((each) => [backup, each].every(({ path }) => recorded.has(basename(path))));
+    for (const later of new Set([...distant, ...local])) {
+      // After a second restore, the backup that shows the first one has diverged, too.
+      if ((await this.isOwn(later)) || this.#witnessed.has(later)) {
+        this.#witnessed.add(backup);
+        if (distant.includes(later)) {
+          this.#witnesses.add(later);
+        }
+        return `the revision went back from ${formatNumber(backup.revision)} to ${formatNumber(later.revision)} in a later backup`;
+      }
+    }
+    return undefined;
+  }
+
+  async #judgeKeys(backup: Backup): Promise<Ownership | undefined> {
+    const { snapshot, keys, clusterId } = this.#saved;
+    const { conflicting = 0, shared = 0 } =
+      (await this.#destination.compareKeys?.(backup, { database: snapshot.database, keys })) ?? {};
+    if (conflicting > 0) {
+      return {
+        kind: 'diverged',
+        reason: `it contradicts ${formatCount(conflicting, 'write')} in the new backup`,
+      };
+    }
+    return shared > 0 && backup.clusterId === clusterId ? { kind: 'own' } : undefined;
+  }
+
+  async #judgeSamples(backup: Backup, reading: Reading): Promise<Ownership> {
     const { snapshot, clusterId, rescues, recorded } = this.#saved;
     const stored = await this.#destination.readIdentity(backup, reading);
     const isRecorded = recorded.has(basename(backup.path));

@@ -1,5 +1,6 @@
 import type { GuardedFile } from '../files/guarded-file.js';
 import type { ClusterIdentity } from '../identity/compare-clusters.js';
+import type { KeyComparison } from '../identity/compare-keys.js';
 import type { SnapshotLabel } from '../snapshots/age.js';
 import type { Backup } from '../snapshots/keep-backups.js';
 import type { Task } from '../snapshots/restore-snapshot.js';
@@ -74,6 +75,11 @@ export interface Destination {
   /** Lists the backups of all clusters. */
   listBackups(): Promise<readonly Backup[]>;
   readIdentity(backup: Backup, reading: Reading): Promise<StoredIdentity>;
+  /** Missing where it would take a download. Returns undefined for a backup that is encrypted, damaged or gone. */
+  compareKeys?(
+    backup: Backup,
+    later: OpenSnapshot & { readonly keys: number },
+  ): Promise<KeyComparison | undefined>;
   countKeys(backup: Backup): Promise<KeyCount>;
   /** Returns false for something that has only the name of a backup. It stays. */
   remove(backup: Backup): Promise<boolean>;

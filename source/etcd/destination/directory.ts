@@ -8,6 +8,7 @@ import { withPrivateFile } from '../files/private-file.js';
 import { writeUserFile } from '../files/user-file.js';
 import { writeChunks } from '../files/write-chunks.js';
 import { type GuardOptions, guardPath, guardTemporary } from '../files/write-guard.js';
+import { compareKeys } from '../identity/compare-keys.js';
 import { readSnapshotIdentity } from '../identity/snapshot-identity.js';
 import { findLabel, type SnapshotLabel } from '../snapshots/age.js';
 import { ArchiveError } from '../snapshots/errors.js';
@@ -20,6 +21,7 @@ import type {
   DestinationOptions,
   Draft,
   OnStored,
+  OpenSnapshot,
   Stored,
   StoredIdentity,
 } from './destination.js';
@@ -146,6 +148,19 @@ export class DirectoryDestination implements Destination {
     } catch (error) {
       const isFile = (await lstat(path).catch(() => undefined))?.isFile() === true;
       return isFile ? { failure: dropPeriod(reasonOf(error).replace(path, 'it')) } : {};
+    }
+  }
+
+  async compareKeys({ path, revision }: Backup, later: OpenSnapshot & { readonly keys: number }) {
+    const { signal } = this.#options;
+    try {
+      const file = await openSnapshotFile(path);
+      return await compareKeys({ database: file.database, revision }, later, signal).finally(() =>
+        file.close(),
+      );
+    } catch {
+      signal.throwIfAborted();
+      return undefined;
     }
   }
 

@@ -37,10 +37,13 @@ export async function pruneBackups(
       );
       return { removed: [], problems: isReplaced ? [] : [problem] };
     }
+    const ahead = await findAhead(backups, saved);
+    if (keep !== undefined) {
+      await saved.recordDiverged(listNames(ahead.filter(({ savedAtMs }) => savedAtMs <= saved.savedAtMs)));
+    }
     const retention = keep && (await chooseExpired(destination, backups, saved, keep, task));
     const { removed, problems } = await removeBackups(destination, retention?.expired ?? [], task);
-    const ahead = describeAhead(await findAhead(backups, saved));
-    return { removed, problems: [...(retention?.problems ?? []), ...problems, ...ahead] };
+    return { removed, problems: [...(retention?.problems ?? []), ...problems, ...describeAhead(ahead)] };
   } catch (error) {
     task.signal.throwIfAborted();
     if (!(error instanceof ExpectedError)) {
@@ -50,6 +53,9 @@ export async function pruneBackups(
     return { removed: [], problems: keep === undefined ? [] : [problem] };
   }
 }
+
+const listNames = (backups: readonly Backup[]): readonly string[] =>
+  backups.map(({ path }) => basename(path));
 
 /** A save of another host that began within this time of ours may still be running. */
 const concurrentMs = 15 * 60_000;
@@ -73,8 +79,8 @@ async function chooseExpired(
   task: Task,
 ) {
   task.onProgress('comparing with older backups');
-  const owners = new BackupOwners(destination, saved);
-  const retention = await planRetention(owners.listCandidates(backups), saved, keep, {
+  const owners = new BackupOwners(destination, saved, backups, await saved.recordDiverged([]));
+  const retention = await planRetention(owners.listCandidates(), saved, keep, {
     isOwn: (backup) => {
       task.signal.throwIfAborted();
       return owners.isOwn(backup);
@@ -90,10 +96,11 @@ async function chooseExpired(
     task.signal.throwIfAborted();
     ((await owners.isProven(backup)) ? expired : spared).push(backup);
   }
+  await saved.recordDiverged(listNames(owners.listDiverged()));
   // One that another master has removed meanwhile could not be read.
   const left = new Set((spared.length === 0 ? [] : await destination.listBackups()).map(({ path }) => path));
   return {
-    expired,
+    expired: expired.filter((each) => !owners.isWitness(each)),
     problems: [...retention.problems, ...owners.describeSpared(spared.filter(({ path }) => left.has(path)))],
   };
 }
@@ -139,6 +146,6 @@ function describeAhead(ahead: readonly Backup[]): readonly string[] {
     ? []
     : [
         `${formatCount(ahead.length, 'older backup has', 'older backups have')} later revisions, up to ${formatNumber(newest)}: ` +
-          'this cluster was restored or re-initialized since, or another one has its id. They are never removed; move them elsewhere if that was intended',
+          'this cluster was restored or re-initialized since, or another one has its id. They were not removed; move them to another directory, because they may have the only copy of the lost writes',
       ];
 }

@@ -16,21 +16,25 @@ export interface SaveJob {
 }
 
 /**
- * Adds a backup to this user's record of the job. A lost record only makes retention keep more, so this never rejects.
- * @returns the names of the backups that the job has saved
+ * Adds names of backups to one of this user's records of the job. It never rejects, because a job may have no home directory.
+ * @returns all names in that record
  */
-export async function recordSave(
-  name: string,
+export async function extendRecord(
+  record: 'saved-backups' | 'diverged-backups',
+  added: readonly string[],
   { location, endpoints, environment }: SaveJob,
 ): Promise<ReadonlySet<string>> {
-  const directory = join(stateDirectory(environment, userHome()), 'saved-backups');
+  const directory = join(stateDirectory(environment, userHome()), record);
   const job = createHash('sha256').update(JSON.stringify([location, endpoints.toSorted()]));
   const path = join(directory, job.digest('hex').slice(0, 32));
   const earlier = await readBoundedFile(path, smallFileBytesMax).then(
     (bytes) => String(bytes).split('\n'),
-    () => [],
+    (): string[] => [],
   );
-  const names = [...earlier, name].slice(-namesMax);
+  if (added.every((name) => earlier.includes(name))) {
+    return new Set(earlier);
+  }
+  const names = [...new Set([...earlier, ...added])].slice(-namesMax);
   await makeDirectory(directory)
     .then(() => writeFileAtomically(path, 'replace', (file) => file.writeFile(names.join('\n'))))
     .catch(() => undefined);

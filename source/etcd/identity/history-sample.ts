@@ -70,7 +70,7 @@ export function compareHistories(one: HistorySample, other: HistorySample): Hist
     (othersByKey.get(put.key) ?? []).map((each) => [put, each] as const),
   );
   const conflict = [
-    ...pairs.map(([a, b]) => (a.modRevision <= b.modRevision ? findConflict(a, b) : findConflict(b, a))),
+    ...pairs.map(([a, b]) => findConflict(a, b)),
     ...listMissing(one.puts, other),
     ...listMissing(other.puts, one),
   ].reduce((lowest, revision) => Math.min(lowest, revision), Infinity);
@@ -94,17 +94,19 @@ export function compareHistories(one: HistorySample, other: HistorySample): Hist
 }
 
 /** Returns the revision at which two puts of one key exclude each other, or Infinity if one history can have both. */
-function findConflict(older: SampledPut, newer: SampledPut): number {
+export function findConflict(one: SampledPut, other: SampledPut): number {
+  const [older, newer] = one.modRevision <= other.modRevision ? [one, other] : [other, one];
   if (older.createRevision !== newer.createRevision) {
     return newer.createRevision > older.validUntil
       ? Infinity
       : Math.max(older.createRevision, newer.createRevision);
   }
+  // etcd refuses a transaction that puts a key twice, so each update takes a revision of its own.
   const updates = newer.version - older.version;
   const isPossible =
     older.modRevision === newer.modRevision
       ? updates === 0 && older.checksum === newer.checksum
-      : updates > 0 && newer.modRevision > older.validUntil;
+      : updates > 0 && updates <= newer.modRevision - older.validUntil;
   return isPossible ? Infinity : newer.modRevision;
 }
 

@@ -64,10 +64,7 @@ const toKeyValue = (change: Change): KeyValue => ({
   lease: 0n,
 });
 
-export async function readAsSnapshot(
-  { changes, members, compacted }: ModelCluster,
-  against?: ClusterIdentity,
-) {
+export async function encodeSnapshot({ changes, members, compacted }: ModelCluster): Promise<Buffer> {
   const file = Buffer.alloc(1 << 19);
   const size = await writeDatabase(
     { write: async (at, bytes) => file.set(bytes, at), sync: async () => undefined },
@@ -92,8 +89,11 @@ export async function readAsSnapshot(
       },
     ],
   );
-  return readSnapshotIdentity({ database: readFromMemory(file.subarray(0, size)) }, against);
+  return file.subarray(0, size);
 }
+
+export const readAsSnapshot = async (cluster: ModelCluster, against?: ClusterIdentity) =>
+  readSnapshotIdentity({ database: readFromMemory(await encodeSnapshot(cluster)) }, against);
 
 export function readAsLive(cluster: ModelCluster, against: ClusterIdentity) {
   const header = { clusterId: cluster.clusterId, revision: cluster.revision };
