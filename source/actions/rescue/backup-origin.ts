@@ -41,17 +41,27 @@ interface Destination {
   readonly allowsOtherCluster: boolean;
 }
 
-export async function checkBackupOrigin(
+/** Reads only this host's files. `other` is set for a backup of another cluster, as by `explainOtherCluster`. */
+export async function compareWithHost(
   backup: ClusterIdentity,
-  { member, reader, allowsOtherCluster }: Destination,
-  ports: RescuePorts,
-): Promise<BackupOrigin> {
+  { member, reader }: Pick<Destination, 'member' | 'reader'>,
+  ports: Pick<RescuePorts, 'environment' | 'signal'>,
+) {
   const rescues = await readRescues(ports.environment);
   const current = await readOwnIdentity(member, reader, backup, ports);
   const kept = current.history === undefined ? await readKeptIdentities(member, backup) : [];
   const own =
     kept.find((each) => explainOtherCluster(backup, each, rescues) === undefined) ?? kept[0] ?? current;
-  const other = explainOtherCluster(backup, own, rescues);
+  return { rescues, current, own, other: explainOtherCluster(backup, own, rescues) };
+}
+
+export async function checkBackupOrigin(
+  backup: ClusterIdentity,
+  destination: Destination,
+  ports: RescuePorts,
+): Promise<BackupOrigin> {
+  const { member, allowsOtherCluster } = destination;
+  const { rescues, current, own, other } = await compareWithHost(backup, destination, ports);
   const isElsewhere = !compareMembers(backup, current).sharesPeerUrl;
   const members = isElsewhere && (allowsOtherCluster || other !== undefined) ? [] : (backup.members ?? []);
   if (other === undefined) {
@@ -93,12 +103,12 @@ function describeRelation(
   own: ClusterIdentity,
   rescues: readonly Rescue[],
 ): PlanCheck {
-  const { relation, reason, conflictRevision } = compareClusters(backup, own, rescues);
+  const { relation, reason, conflictRevision, mayBeTwin } = compareClusters(backup, own, rescues);
   const saved = `the backup was saved from ${describeMembers(backup)}`;
   if (own.history === undefined) {
     return cautionCheck(`${saved}; this host has no data to compare it with`);
   }
-  if (relation === 'unknown' || conflictRevision !== undefined) {
+  if (relation === 'unknown' || mayBeTwin || conflictRevision !== undefined) {
     return cautionCheck(`${saved}, and was compared with this host's data: ${reason}`);
   }
   return compareMembers(backup, own).sharesPeerUrl
@@ -108,7 +118,7 @@ function describeRelation(
       );
 }
 
-const describeMembers = ({ members = [] }: ClusterIdentity): string =>
+export const describeMembers = ({ members = [] }: ClusterIdentity): string =>
   formatList(members.map(({ name, peerUrls }) => safeText(`${name} at ${peerUrls.join()}`.trim()))) ||
   'unknown members';
 

@@ -20,7 +20,7 @@ export async function readOwnIdentity(
   member: LocalMember,
   reader: OwnDataReader | undefined,
   against: ClusterIdentity | undefined,
-  ports: RescuePorts,
+  ports: Pick<RescuePorts, 'environment' | 'signal'>,
 ): Promise<ClusterIdentity> {
   const database = await readDatabaseIdentity(member.directories.data, against);
   const data = (await reader?.readIdentity(against, ports.signal)) ?? database;

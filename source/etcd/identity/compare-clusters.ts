@@ -40,7 +40,7 @@ export interface Comparison {
   /**
    * - `same`: `later` is the cluster of `earlier`, at the same revision or a higher one.
    * - `ancestor`: `later` continues the data of `earlier` under other ids, as after a rescue.
-   * - `diverged`: they have a common past, but `earlier` has writes that `later` lacks.
+   * - `diverged`: `earlier` has writes that `later` lacks. They have a common past, unless `mayBeTwin` is set.
    * - `unrelated`: they are two clusters, and no common past was found.
    * - `unknown`: the parts that were read do not decide it.
    */
@@ -51,6 +51,8 @@ export interface Comparison {
   readonly rescuedRevision?: number;
   /** Set for `diverged` if both have written since the fork: the lowest revision at which a difference was found. */
   readonly conflictRevision?: number;
+  /** True if no equal write supports the relation. A twin can have the same ids, and create the same keys in the same order. */
+  readonly mayBeTwin?: boolean;
 }
 
 interface Evidence extends HistoryOverlap, MemberOverlap {
@@ -80,13 +82,12 @@ export function compareClusters(
     : (followRescues(earlier, later, rescues) ??
       followRescues(later, earlier, rescues) ??
       inferRescue(earlier, later, evidence));
-  const { conflictRevision, sharesCreation } = evidence;
+  const { conflictRevision, sharedRevision, sharesCreation } = evidence;
   if (conflictRevision !== undefined) {
     const differ = `their histories differ at revision ${formatNumber(conflictRevision)}`;
     return sharesCreation || conflictRevision > (rescued ?? Infinity)
       ? {
-          relation: 'diverged',
-          reason: `they have a common past, but ${differ}`,
+          ...describeDivergence(differ, sharedRevision),
           conflictRevision,
           ...(rescued !== undefined && { rescuedRevision: rescued }),
         }
@@ -96,6 +97,15 @@ export function compareClusters(
     ? compareWithoutConflict(earlier, later, evidence)
     : compareAcrossRescue(earlier, rescued);
 }
+
+const describeDivergence = (difference: string, sharedRevision: number | undefined): Comparison =>
+  sharedRevision === undefined
+    ? {
+        relation: 'diverged',
+        reason: `${difference}, and no write was found that both have`,
+        mayBeTwin: true,
+      }
+    : { relation: 'diverged', reason: `they have a common past, but ${difference}` };
 
 const haveSameId = (one: ClusterIdentity, other: ClusterIdentity): boolean =>
   one.clusterId === undefined || other.clusterId === undefined
@@ -163,9 +173,16 @@ function compareWithoutConflict(
     return hasSameId ? compareEqualIds(earlier, later, evidence) : compareOtherIds(earlier, later, evidence);
   }
   if (from > to) {
+    return describeDivergence(
+      `the revision went back from ${formatNumber(from)} to ${formatNumber(to)}`,
+      sharedRevision,
+    );
+  }
+  if (sharedRevision === undefined) {
     return {
-      relation: 'diverged',
-      reason: `they have a common past, but the revision went back from ${formatNumber(from)} to ${formatNumber(to)}`,
+      relation: 'same',
+      reason: 'their ids and the creation revision of a key agree, but no write was found that both have',
+      mayBeTwin: true,
     };
   }
   return hasSameId

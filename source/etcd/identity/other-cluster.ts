@@ -12,7 +12,11 @@ export function explainOtherCluster(
   cluster: ClusterIdentity,
   rescues: readonly Rescue[],
 ): string | undefined {
-  const { relation, reason, rescuedRevision, conflictRevision } = compareClusters(data, cluster, rescues);
+  const { relation, reason, rescuedRevision, conflictRevision, mayBeTwin } = compareClusters(
+    data,
+    cluster,
+    rescues,
+  );
   const { isKnown, sharesId, sharesName, sharesPeerUrl, hasDefaultUrl } = compareMembers(data, cluster);
   const isSamePlace =
     sharesId || sharesPeerUrl || (data.clusterId !== undefined && data.clusterId === cluster.clusterId);
@@ -25,9 +29,11 @@ export function explainOtherCluster(
       return `is of another cluster (${reason})`;
     case 'diverged': {
       // A cluster diverges from its own backups when it is restored. So does a clone on other hosts, such as staging.
-      const mayBeTwin =
+      const isEarlyFork =
         hasDefaultUrl && rescuedRevision === undefined && (conflictRevision ?? 0) <= bootstrap.revisionsMax;
-      return conflictRevision === undefined || (isSamePlace && !mayBeTwin) ? undefined : suspicion;
+      return conflictRevision === undefined || (isSamePlace && !mayBeTwin && !isEarlyFork)
+        ? undefined
+        : suspicion;
     }
     case 'unknown':
       // A host without data that replaces a lost one often has only its name.

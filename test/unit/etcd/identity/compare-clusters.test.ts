@@ -1,15 +1,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { readFromMemory } from '../../../../node-core/formats/bbolt/read-at.js';
 import {
   type Comparison,
   compareClusters,
   type Rescue,
 } from '../../../../source/etcd/identity/compare-clusters.js';
+import { compareKeys } from '../../../../source/etcd/identity/compare-keys.js';
 import { explainOtherCluster } from '../../../../source/etcd/identity/other-cluster.js';
 import { createRescuedClusterId } from '../../../../source/etcd/identity/rescued-cluster.js';
 import { type SeededRandom, seededRandom, testSeed } from '../../../support/seeded-random.js';
 import {
   compact,
+  encodeSnapshot,
   listLiving,
   type ModelCluster,
   readAsLive,
@@ -145,6 +148,22 @@ testLineages('a cluster stays related when all members are replaced or readdress
   return lineages.expect(earlier, later, ['same', 'ancestor', ...lineages.orUnknown]);
 });
 
+testLineages(
+  'no key of a cluster conflicts with its earlier backup, in any number of passes',
+  async (lineages) => {
+    const earlier = lineages.found();
+    const { conflicting } = await compareKeys(
+      { database: readFromMemory(await encodeSnapshot(earlier)), revision: earlier.revision },
+      {
+        database: readFromMemory(await encodeSnapshot(lineages.run(earlier, true))),
+        keys: lineages.random.pick([1, 1e6]),
+      },
+      new AbortController().signal,
+    );
+    assert.equal(conflicting, 0);
+  },
+);
+
 testLineages('a twin is never taken for the cluster', (lineages) =>
   lineages.expect(
     lineages.found(),
@@ -192,6 +211,26 @@ test('twins that one installer has set up are unrelated, although their first wr
     return readAsSnapshot(cluster);
   };
   assert.equal(compareClusters(await install('a'), await install('b'), []).relation, 'unrelated');
+});
+
+test('equal creation revisions do not prove a common past with a twin', async () => {
+  const empty = new Lineages(1).replaceMembers(createDefaultCluster());
+  const [staging, production] = [structuredClone(empty), structuredClone(empty)];
+  const fill = (cluster: ModelCluster, keys: number, value: string): void => {
+    for (let key = 0; key < keys; key += 1) {
+      write(cluster, [`/app/${key}`], value);
+    }
+  };
+  fill(staging, 25, 'staging');
+  fill(production, 25, 'production');
+  const [twin, own] = [await readAsSnapshot(staging), await readAsSnapshot(production)];
+  fill(production, 20, 'updated');
+  compact(production, production.revision);
+  for (const cluster of [await readAsSnapshot(production, twin), await readAsLive(production, twin)]) {
+    assert.match(explainOtherCluster(twin, cluster, []) ?? '', /another cluster/u);
+    assert.doesNotMatch(compareClusters(twin, cluster, []).reason, /have a common past/u);
+    assert.equal(explainOtherCluster(own, cluster, []), undefined);
+  }
 });
 
 test('default ids alone decide nothing', () => {
