@@ -1,5 +1,11 @@
+import { errorMessage } from '../../../node-core/ports/error-message.js';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
-import { checkBackupOrigin, readBackupIdentity } from '../../actions/rescue/backup-origin.js';
+import {
+  checkBackupOrigin,
+  compareWithHost,
+  describeMembers,
+  readBackupIdentity,
+} from '../../actions/rescue/backup-origin.js';
 import { isRunning } from '../../actions/rescue/probe-members.js';
 import { namesOf } from '../../actions/rescue/rescue-checks.js';
 import {
@@ -8,6 +14,7 @@ import {
   locateMember,
   probeSituation,
 } from '../../actions/rescue/situation.js';
+import { safeText } from '../../base/text/safe-text.js';
 import type { RestoreTarget } from '../../etcd/snapshots/restore-snapshot.js';
 import type { SnapshotFile } from '../../etcd/snapshots/snapshot-file.js';
 import { sharesUrl } from '../../triage/host/merge-members.js';
@@ -15,6 +22,29 @@ import { createRescuePorts, withMemberClient } from '../change/stopped-member.js
 import type { Invocation } from '../shared/command.js';
 import { otherClusterFlag } from '../shared/other-cluster-flag.js';
 import { withProgress } from '../shared/progress.js';
+
+/**
+ * Checks a restore into another directory on a member's host. It refuses nothing, because the restore may be a trial.
+ * But Kubernetes' guide, for example, goes on to swap that directory for the member's.
+ * @returns warnings, as safe text
+ */
+export async function checkRestoreBesideMember(
+  file: SnapshotFile,
+  { io }: Invocation,
+): Promise<readonly string[]> {
+  const ports = { environment: io.env, signal: io.signal };
+  try {
+    const backup = await readBackupIdentity(file);
+    const { other } = await compareWithHost(backup, { member: await locateMember(ports, {}) }, ports);
+    return other === undefined
+      ? []
+      : [
+          `warning: the backup ${other}. It was saved from ${describeMembers(backup)}. Do not start this host's etcd on the restored directory unless you mean to replace its cluster's data`,
+        ];
+  } catch (error) {
+    return [`warning: the backup was not compared with this host's etcd: ${safeText(errorMessage(error))}`];
+  }
+}
 
 /**
  * Checks a restore into the data directory of this host's member.

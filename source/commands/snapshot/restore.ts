@@ -21,7 +21,7 @@ import { findRestoreHost, fitToHost } from './host-settings.js';
 import { parseRestoredMember } from './initial-cluster.js';
 import { confirmOverLaterData } from './later-data.js';
 import { toReadableError, withSnapshot } from './open-snapshot.js';
-import { checkRestoreOnHost } from './restore-checks.js';
+import { checkRestoreBesideMember, checkRestoreOnHost } from './restore-checks.js';
 
 /** `snapshot restore FILE`: creates a data directory that etcd starts with. The flags are etcdutl's. */
 export async function runRestore(invocation: Invocation, path: string): Promise<number> {
@@ -44,7 +44,8 @@ export async function runRestore(invocation: Invocation, path: string): Promise<
     const { revision, peerUrls } = await readSnapshotFacts(file);
     const check = async () =>
       host.configured === undefined ? [] : checkRestoreOnHost(file, given, invocation);
-    const warnings = await check();
+    const isBesideMember = host.configured === undefined && host.hostEtcd?.dataDirectory !== undefined;
+    const warnings = await (isBesideMember ? checkRestoreBesideMember(file, invocation) : check());
     const fitted = await fitToHost(given, host, peerUrls, invocation);
     await write(io.stderr, linesText([...fitted.notes, ...warnings]));
     if (await confirmOverLaterData(revision, given.dataDirectory, invocation)) {

@@ -65,6 +65,13 @@ test("a twin's backup needs --allow-other-cluster, and the cluster's own backup 
   assert.deepEqual(await listKeys(client), ['/prod', '/staging']);
 
   await powerOff();
+  const restoreBeside = (backup: string) =>
+    run('snapshot', 'restore', backup, '--data-dir', `${backup}.etcd`);
+  const [foreign, fitting] = [await restoreBeside(other), await restoreBeside(own)];
+  assert.deepEqual([foreign.code, fitting.code], [0, 0]);
+  assert.match(foreign.stderr, /warning: the backup is of another cluster/u);
+  assert.doesNotMatch(foreign.stdout + fitting.stderr, /warning: the backup/u);
+
   await assertRefused(run('rescue', other, '--yes'), flag);
   assert.deepEqual(await readdir(data), ['member']);
   await assertDone(run('rescue', other, '--dry-run', '--allow-other-cluster'));
