@@ -45,7 +45,7 @@ const topics: Readonly<Record<RuleId, Topic>> = {
   data: {
     title: 'Data of the members',
     about:
-      'Revisions that cannot come from the same log are always reported. `etcdscope triage --data`, or `d` in the Triage pane, also compares a hash of all data. If no majority of members has the same data, stop all writers, save a snapshot of each member, and restore all members from the correct one.',
+      'Revisions that cannot come from the same log are always reported. `etcdscope triage --data`, or `d` in the Triage pane, also compares a hash of all data. You choose [which data to keep](split-brain.md#one-cluster-with-different-data).',
   },
   'member-answers': {
     title: 'Members that do not respond',

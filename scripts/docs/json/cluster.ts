@@ -168,7 +168,7 @@ export const clusterShapes: readonly Shape[] = [
       [
         'ways',
         'object[]',
-        'the recovery procedure, if one is needed; in a split brain, one for each side that you can keep',
+        'the recovery procedure, if one is needed; in a split brain or with different data, one for each side that you can keep',
       ],
       ['ways[].title', 'prose', 'its name'],
       ['ways[].steps', 'object[]', 'in order'],

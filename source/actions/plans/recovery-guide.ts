@@ -1,10 +1,7 @@
 /** The guide for a cluster that has lost its quorum. It says what is left and what to type, and changes nothing. */
 
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
-import {
-  isManagedByDistribution,
-  type ProcedureStep,
-} from '../../etcd/distributions/procedures/procedure.js';
+import { isManagedByDistribution } from '../../etcd/distributions/procedures/procedure.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { commandsOf, findHostEtcd, findMemberOnHost } from '../../triage/etcd/host.js';
 import { describeDoubt, findDownMember, isDamaged, isListComplete } from '../../triage/etcd/host-member.js';
@@ -21,30 +18,25 @@ import {
 import { isQuorumLost, measureMargin } from '../../triage/etcd/rules/quorum.js';
 import { findSplitBrain } from '../../triage/etcd/split-brain.js';
 import { type CommandFlags, commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
+import { describeDataDoubt, describeDifferentData, type KeyCounts } from './different-data-guide.js';
+import { nameWay, type RecoveryGuide } from './recovery-outline.js';
 import { formatSteps } from './recovery-steps.js';
-import { describeWays, describeWaysBack, describeWayToRejoin, type RecoveryWay } from './recovery-ways.js';
+import { describeWays, describeWaysBack, describeWayToRejoin } from './recovery-ways.js';
 import { describeSplitBrain } from './split-guide.js';
 
-export interface RecoveryGuide {
-  /** `unknown` when members respond but do not agree, or when none responds. */
-  readonly quorum: 'held' | 'lost' | 'unknown';
-  /** One sentence, such as `the quorum is lost: 1 of 3 voting members responds, 2 are needed`. */
-  readonly title: string;
-  /** Each member with its data, or the reason why it does not respond. */
-  readonly members: readonly string[];
-  /** The responding member with the newest data. Undefined when none responds. */
-  readonly best: string | undefined;
-  /** Things to try before anything is given up, one sentence each. Empty when nothing is lost. */
-  readonly first: readonly string[];
-  /** At most one, except in a split brain, where the operator chooses one. */
-  readonly ways: readonly RecoveryWay[];
-}
-
-export function describeRecovery(evidence: ClusterEvidence, flags: CommandFlags): RecoveryGuide {
+export function describeRecovery(
+  evidence: ClusterEvidence,
+  flags: CommandFlags,
+  keyCounts: KeyCounts = new Map(),
+): RecoveryGuide {
   const split = findSplitBrain(evidence);
   if (split !== undefined) {
     return describeSplitBrain(split, evidence, flags);
   }
+  return describeDifferentData(evidence, flags, keyCounts) ?? describeQuorum(evidence, flags);
+}
+
+function describeQuorum(evidence: ClusterEvidence, flags: CommandFlags): RecoveryGuide {
   const margin = measureMargin(evidence);
   const counts = `${margin.responding} of ${formatCount(margin.voters, 'voting member')} ${margin.responding === 1 ? 'responds' : 'respond'}, ${margin.needed} ${margin.needed === 1 ? 'is' : 'are'} needed`;
   const best = findNewestMember(evidence);
@@ -52,11 +44,13 @@ export function describeRecovery(evidence: ClusterEvidence, flags: CommandFlags)
   const without = findClusterWithoutHost(evidence) ?? findClusterForDamaged(evidence);
   const rejoin = without === undefined ? [] : [describeWayToRejoin(without, flags)];
   if (evidence.quorumRead.known) {
-    const title = `nothing has to be recovered: a quorum works together (${counts})`;
+    const dataDoubt = describeDataDoubt(evidence, flags);
+    const state = dataDoubt === undefined ? 'nothing has to be recovered:' : `${dataDoubt.title}, although`;
+    const title = `${state} a quorum works together (${counts})`;
     const needsTriage =
       rejoin.length === 0 && (margin.responding < margin.voters || (evidence.split?.rivals ?? []).length > 0);
     const triage = `Not every member is part of it: ${commandText(etcdscopeCommand('triage'), flags)}`;
-    const first = [describeDoubt(evidence) ?? [], needsTriage ? triage : []].flat();
+    const first = [dataDoubt?.advice ?? [], describeDoubt(evidence) ?? [], needsTriage ? triage : []].flat();
     return {
       ...common,
       quorum: 'held',
@@ -246,23 +240,6 @@ function describeFirstSteps(evidence: ClusterEvidence): readonly string[] {
         'A new cluster is for members whose hosts or disks are lost permanently. Make it on the host with the highest revision. Writes of the last moment before the failure may be missing.',
       ];
 }
-
-/** A step and its place in the guide. */
-export interface PlacedStep extends ProcedureStep {
-  /** Such as `step 2`. */
-  readonly name: string;
-}
-
-export const listRecoverySteps = ({ ways }: RecoveryGuide): readonly PlacedStep[] =>
-  ways.flatMap(({ steps }, way) =>
-    steps.map((step, at) => ({
-      ...step,
-      name: `${ways.length > 1 ? `way ${way + 1}, ` : ''}step ${at + 1}`,
-    })),
-  );
-
-export const nameWay = (way: RecoveryWay, ways: readonly RecoveryWay[]): string =>
-  `${ways.length > 1 ? `Way ${ways.indexOf(way) + 1} of ${ways.length}` : 'Then'}: ${way.title}`;
 
 /** The whole guide as lines. Commands stand at the margin, so that they can be copied as they are. */
 export function recoveryLines({ title, members, first, ways }: RecoveryGuide): readonly string[] {

@@ -8,13 +8,8 @@ import { findDownMember, isAlone, isDamaged, listStartCommands } from '../../tri
 import { findVoters, formatList, memberLabel } from '../../triage/etcd/responding-members.js';
 import { type CommandFlags, commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
 import { findQuotaFlag, guessClientUrls } from './new-member.js';
+import type { RecoveryWay } from './recovery-outline.js';
 import { commandElsewhere, describeRejoining, runWhileStopped } from './recovery-steps.js';
-
-/** One way to bring the cluster back. */
-export interface RecoveryWay {
-  readonly title: string;
-  readonly steps: readonly ProcedureStep[];
-}
 
 /** False when this host's member is known to have no data. */
 function mayHaveData({ host }: ClusterEvidence): boolean {

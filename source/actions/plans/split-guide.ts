@@ -21,26 +21,31 @@ import type { ClusterSide } from '../../triage/etcd/split-evidence.js';
 import { type CommandFlags, commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
 import { commandElsewhere } from './recovery-steps.js';
 
+export const beforeChoice = [
+  'Stop the clients, such as API servers, on all hosts until one side is left.',
+  'Follow only ONE of the ways below. The majority is not automatically right.',
+  'The writes of the side that you give up stay only in its snapshot and old data.',
+] as const;
+
 export function describeSplitBrain(split: SplitBrain, evidence: ClusterEvidence, flags: CommandFlags) {
   // Every host prints the ways in the same order.
   const sides = [split.own, ...split.rivals].sort((a, b) => nameSide(a).localeCompare(nameSide(b)));
+  // A wiped member or a cluster without a quorum is no choice, but has to join, too.
+  const all = [...new Set([...sides, ...(evidence.split?.rivals ?? [])])];
   return {
     quorum: 'held',
     title: `split brain: ${sides.length} clusters accept writes`,
     members: describeSides(split),
     best: undefined,
-    first: [
-      'Stop the clients, such as API servers, on all hosts until one side is left.',
-      'Follow only ONE of the ways below. The majority is not automatically right.',
-      'The writes of the side that you give up stay only in its snapshot and old data.',
-    ],
+    first: beforeChoice,
     ways: sides.map((kept) => {
-      const others = sides.filter((side) => side !== kept);
+      const others = all.filter((side) => side !== kept);
       return {
         title: `Keep ${nameSide(kept)}; give up the writes of ${formatList(others.flatMap(listNames))}`,
         steps: [
-          ...listSaveSteps(sides, flags),
+          ...listSaveSteps(all, flags),
           ...listAddressSteps(kept),
+          ...listRemovalSteps(kept, others[0]?.running[0]?.peerUrl),
           ...listJoinSteps(kept, others, evidence),
           {
             text: 'Here: check that one cluster is left. Then start the clients',
@@ -75,24 +80,44 @@ const listAddressSteps = ({ running }: ClusterSide): readonly ProcedureStep[] =>
         },
   );
 
-function listJoinSteps(
-  kept: ClusterSide,
-  others: readonly ClusterSide[],
+export type SideMembers = Pick<ClusterSide, 'running' | 'absent'>;
+
+/**
+ * etcd adds no member while a listed one is missing.
+ * @param firstUrl the peer URL of the first member to join, whose `rejoin` removes its own entry
+ */
+export const listRemovalSteps = (kept: SideMembers, firstUrl = ''): readonly ProcedureStep[] =>
+  kept.absent
+    .filter(({ peerUrls }) => !peerUrls.includes(firstUrl))
+    .map(({ id, name, isSilent }) => ({
+      text: `On the host of ${listNames(kept)[0]}: remove ${safeText(name)}${isSilent ? ', unless it runs or you can start it' : ''}. etcd adds no member while one is missing`,
+      lines: [commandElsewhere('member', 'remove', hexId(id))],
+    }));
+
+export function listJoinSteps(
+  kept: SideMembers,
+  others: readonly SideMembers[],
   evidence: ClusterEvidence,
 ): readonly ProcedureStep[] {
-  const installation = findHostEtcd(evidence)?.installation;
+  const manager = findManager(evidence);
+  const silent = [...others, kept].flatMap(({ absent }) => absent.filter(({ isSilent }) => isSilent));
   const hosts = [
     ...others.flatMap(listNames),
-    ...others.flatMap(({ silentNames }) =>
-      silentNames.map((name) => `${safeText(name)}, if it still exists`),
-    ),
+    ...new Set(silent.map(({ name }) => `${safeText(name)}, if it still exists and is not a member`)),
   ];
   return hosts.map((host) => ({
     text: `On the host of ${host}: join ${nameSide(kept)}`,
-    lines: [
-      installation !== undefined && isManagedByDistribution(installation)
-        ? `# Stop it, move its etcd data away, and join it as the manual of ${installation.kind} says.`
-        : commandElsewhere('rejoin', kept.running[0]?.peerUrl ?? '', '--accept-loss'),
-    ],
+    lines:
+      manager === undefined
+        ? [commandElsewhere('rejoin', kept.running[0]?.peerUrl ?? '', '--accept-loss'), followOutput]
+        : [`# Stop it, move its etcd data away, and join it as the manual of ${manager} says.`],
   }));
+}
+
+const followOutput = '# Follow the steps that it prints, until the member is promoted.';
+
+/** Returns the name of the distribution that manages etcd's members itself, if there is one. */
+export function findManager(evidence: ClusterEvidence): string | undefined {
+  const installation = findHostEtcd(evidence)?.installation;
+  return installation !== undefined && isManagedByDistribution(installation) ? installation.kind : undefined;
 }

@@ -1,6 +1,9 @@
-import { describeRecovery, type RecoveryGuide, recoveryLines } from '../../actions/plans/recovery-guide.js';
+import type { KeyCounts } from '../../actions/plans/different-data-guide.js';
+import { describeRecovery, recoveryLines } from '../../actions/plans/recovery-guide.js';
+import type { RecoveryGuide } from '../../actions/plans/recovery-outline.js';
 import { describeUploadedBackup } from '../../actions/rescue/uploaded-backup.js';
 import type { Json } from '../../base/text/json-output.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
 import { ConnectionError } from '../../etcd/connect/connection-error.js';
 import { ofCluster } from '../../etcd/connect/resolve-connection.js';
 import { compareMembers } from '../../etcd/identity/compare-members.js';
@@ -9,10 +12,11 @@ import { addHostReport } from '../../triage/collect/host-report.js';
 import { MetricsReader } from '../../triage/collect/metrics-reader.js';
 import { addSplitEvidence } from '../../triage/collect/split-brain.js';
 import { addStartEvidence } from '../../triage/collect/start-evidence.js';
-import { buildProbeFailure, responseTimeoutMs } from '../../triage/collect/status.js';
+import { buildProbeFailure, captureResult, responseTimeoutMs } from '../../triage/collect/status.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { findHostEtcd } from '../../triage/etcd/host.js';
 import { findRespondingMembers } from '../../triage/etcd/responding-members.js';
+import { findDataGroups } from '../../triage/etcd/rules/data.js';
 import { sharesUrl } from '../../triage/host/merge-members.js';
 import { probePort } from '../../triage/host/peer-port.js';
 import type { Command, Invocation } from '../shared/command.js';
@@ -21,15 +25,20 @@ import { formatFlag } from '../shared/output/format.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { linesText } from '../shared/output/write.js';
 import { withProgress } from '../shared/progress.js';
+import { checkData, dataFlag } from './check-data.js';
 
 export const recoverCommand: Command = {
   name: 'recover',
-  summary: 'when the quorum is lost: probe all members, report what is left, and print the recovery commands',
+  summary: 'when the quorum is lost or members differ: report what each has, and print the recovery commands',
   operands: '',
   minOperands: 0,
   maxOperands: 0,
   connects: true,
-  flags: [formatFlag],
+  flags: [
+    dataFlag,
+    { name: 'yes', type: 'boolean', description: 'with --data: do not ask first' },
+    formatFlag,
+  ],
   examples: [
     {
       line: 'etcdscope recover',
@@ -112,7 +121,7 @@ function ignoreGivenCluster(invocation: Invocation): ConnectionRequest {
 
 function examineCluster(invocation: ConnectionRequest) {
   return withClient(invocation, async (client, { readHost, commandFlags }) => {
-    const { io } = invocation;
+    const { io, flags } = invocation;
     const probed = await collectEvidence(client, undefined, io.now, io.signal);
     const metrics = new MetricsReader({ client, signal: io.signal, nowMs: io.now });
     const withHost = await addHostReport(probed, undefined, readHost);
@@ -122,7 +131,13 @@ function examineCluster(invocation: ConnectionRequest) {
     const evidence = await metrics.addMetrics(
       await addSplitEvidence(examined, undefined, readHost, io.signal),
     );
-    const ways = describeRecovery(await addPeerPorts(evidence, responseTimeoutMs(client)), commandFlags);
+    const dataCheck = flags.has('data') ? await checkData(client, evidence, flags.has('yes'), io) : undefined;
+    const compared = { ...(await addPeerPorts(evidence, responseTimeoutMs(client))), dataCheck };
+    const ways = describeRecovery(
+      compared,
+      commandFlags,
+      await countDifferingKeys(client, compared, io.signal),
+    );
     const etcd = findHostEtcd(evidence);
     const uploaded =
       etcd === undefined || ways.quorum === 'held'
@@ -133,6 +148,24 @@ function examineCluster(invocation: ConnectionRequest) {
           );
     return { evidence, guide: { ...ways, first: [...ways.first, ...uploaded] } };
   });
+}
+
+/** Counts only if the members differ. A member that refuses the read has no count. */
+async function countDifferingKeys(
+  { kv }: EtcdClient,
+  evidence: ClusterEvidence,
+  signal: AbortSignal,
+): Promise<KeyCounts> {
+  const request = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0), countOnly: true, serializable: true };
+  const members = findDataGroups(evidence).length === 0 ? [] : findRespondingMembers(evidence);
+  const counts = new Map<bigint, number>();
+  for (const { member, status } of members) {
+    const read = await captureResult(kv.range(request, { endpoint: member.endpoint ?? '', signal }));
+    if (read.known) {
+      counts.set(status.memberId, read.value.count);
+    }
+  }
+  return counts;
 }
 
 /**

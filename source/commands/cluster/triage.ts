@@ -5,12 +5,9 @@ import { userHome } from '../../base/files/user-home.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { findLostOutput } from '../../process-io.js';
 import { collectEvidenceRepeatedly } from '../../triage/collect/collect-repeatedly.js';
-import { compareData } from '../../triage/collect/compare-data.js';
-import type { ClusterEvidence, DataCheck, MemberEvidence } from '../../triage/etcd/evidence.js';
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import type { Finding } from '../../triage/etcd/finding.js';
 import { judgeCluster, triageExitCode, worstSeverity } from '../../triage/etcd/judge.js';
-import { findRespondingMembers, memberLabel } from '../../triage/etcd/responding-members.js';
-import { comparisonCost } from '../../triage/etcd/rules/data.js';
 import type { ReportSubject } from '../../triage/report/report.js';
 import type { ReportFiles } from '../../triage/report/save-report.js';
 import { exitCodes, sortWorstFirst, worseSeverity } from '../../triage/severity.js';
@@ -23,8 +20,8 @@ import { createPrinter } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
 import { withProgress } from '../shared/progress.js';
-import { confirmCost } from '../shared/read-cost.js';
 import { triageExitCodes, uncheckedExitCode } from '../shared/triage-exit-codes.js';
+import { checkData, dataFlag } from './check-data.js';
 import type { JudgedEtcd } from './triage-kubernetes.js';
 import { prepareRecall } from './triage-recall.js';
 
@@ -37,11 +34,7 @@ export const triageCommand: Command = {
   connects: true,
   flags: [
     { name: 'all', type: 'boolean', description: 'list each check that passed, in place of their summary' },
-    {
-      name: 'data',
-      type: 'boolean',
-      description: 'also compare the data of all members; each reads its whole database for this',
-    },
+    dataFlag,
     {
       name: 'kubernetes',
       type: 'boolean',
@@ -248,25 +241,4 @@ function probeCluster(
       onFirstProbe,
     }),
   );
-}
-
-/** Compares the data of the members that respond. undefined when fewer than two do. */
-async function checkData(
-  client: EtcdClient,
-  probed: ClusterEvidence,
-  isAgreed: boolean,
-  io: Invocation['io'],
-): Promise<DataCheck | undefined> {
-  const responding = findRespondingMembers(probed).length;
-  if (responding < 2) {
-    const what = responding === 0 ? 'no member responds' : 'only one member responds';
-    await write(io.stderr, `${what}, so there is no data to compare\n`);
-    return undefined;
-  }
-  await confirmCost(`Comparing ${comparisonCost(probed)}.`, isAgreed, io);
-  return withProgress(io, ({ signal, onProgress }) => {
-    const report = (member: MemberEvidence, index: number, count: number): void =>
-      onProgress(`reading the data of ${memberLabel(member)}, ${index + 1} of ${count}`);
-    return compareData({ client, nowMs: io.now, signal, report }, probed);
-  });
 }

@@ -4,7 +4,6 @@ import { confirmationFor } from '../../actions/plans/confirmation.js';
 import type { AlarmKind } from '../../actions/plans/disarm-plan.js';
 import { defaultLoadOptions } from '../../actions/plans/load/load-options.js';
 import type { MemberChange } from '../../actions/plans/member-change.js';
-import { describeRecovery } from '../../actions/plans/recovery-guide.js';
 import { calendarDay, clockTime, formatNumber } from '../../base/text/quantities.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { mayBeHealthy, memberLabel } from '../../triage/etcd/responding-members.js';
@@ -109,10 +108,9 @@ function selectLostMember({ evidence }: ActionsState): readonly Intent[] {
 export function showRecovery(state: ActionsState): ActionsStep {
   return state.dialog !== undefined || state.evidence === undefined
     ? step(state)
-    : step({
-        ...state,
-        dialog: { kind: 'recovery', guide: describeRecovery(state.evidence, state.commandFlags), copied: 0 },
-      });
+    : step(state, [
+        { type: 'describe-recovery', evidence: state.evidence, commandFlags: state.commandFlags },
+      ]);
 }
 
 /** Asks for the name and the URL of a new member first. Other changes can be planned at once. */

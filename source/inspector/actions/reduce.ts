@@ -1,7 +1,7 @@
 /** The reducer of the Actions pane: choose an action, confirm its plan, follow its run. */
 
 import type { MaintenancePlan, PlanResult } from '../../actions/plans/plan.js';
-import { listRecoverySteps } from '../../actions/plans/recovery-guide.js';
+import { listRecoverySteps } from '../../actions/plans/recovery-outline.js';
 import type { RunEvent, RunResult } from '../../actions/plans/run.js';
 import type { JudgedLoad } from '../../actions/prepare/measure-load.js';
 import { clampIndex } from '../../base/text/list-window.js';
@@ -51,6 +51,8 @@ export const reduceActions: Reduce<ActionsState, ActionsEvent, ActionsEffect> = 
       return beginMemberChange(state, event.change, event.id);
     case 'show-recovery':
       return showRecovery(state);
+    case 'recovery-described':
+      return step({ ...state, dialog: state.dialog ?? { kind: 'recovery', guide: event.guide, copied: 0 } });
     case 'suggest-action':
       return selectAction(state, event.commands);
     case 'commands-copied':

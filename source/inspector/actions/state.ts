@@ -5,6 +5,7 @@ import type { AlarmKind } from '../../actions/plans/disarm-plan.js';
 import type { LoadOptions } from '../../actions/plans/load/load-options.js';
 import type { MemberChange } from '../../actions/plans/member-change.js';
 import type { MaintenancePlan, PlanResult } from '../../actions/plans/plan.js';
+import type { RecoveryGuide } from '../../actions/plans/recovery-outline.js';
 import type { RunEvent, RunResult } from '../../actions/plans/run.js';
 import type { JudgedLoad } from '../../actions/prepare/measure-load.js';
 import type { RevisionClock } from '../../keyspace/history/revision-clock.js';
@@ -60,6 +61,7 @@ export type ActionsEvent =
   | { readonly type: 'secrets-toggled' }
   /** Copy the commands of the dialog. */
   | { readonly type: 'commands-copied' }
+  | { readonly type: 'recovery-described'; readonly guide: RecoveryGuide }
   | { readonly type: 'planned'; readonly action: ActionId; readonly planned: PlanResult }
   | { readonly type: 'keys-progressed'; readonly text: string }
   /** A deletion has found so many keys that it offers a snapshot in `file`. */
@@ -95,6 +97,11 @@ export type ActionsEffect =
       readonly type: 'plan-keys';
       readonly form: KeysForm;
       readonly contextName: string;
+      readonly commandFlags: CommandFlags;
+    }
+  | {
+      readonly type: 'describe-recovery';
+      readonly evidence: ClusterEvidence;
       readonly commandFlags: CommandFlags;
     }
   | { readonly type: 'stop-keys' }

@@ -69,10 +69,10 @@ export function omitOtherSides(evidence: ClusterEvidence): ClusterEvidence {
   };
 }
 
-export const listNames = ({ running }: ClusterSide): readonly string[] =>
+export const listNames = ({ running }: Pick<ClusterSide, 'running'>): readonly string[] =>
   running.map(({ name }) => safeText(name));
 
-export const nameSide = (side: ClusterSide): string => formatList(listNames(side));
+export const nameSide = (side: Pick<ClusterSide, 'running'>): string => formatList(listNames(side));
 
 /** Returns a sentence about the fork, and one about each side. Safe text. */
 export function describeSides({ own, rivals }: SplitBrain): readonly string[] {

@@ -9,13 +9,21 @@ export interface ClusterSide {
   readonly clusterId: bigint;
   /** The members that responded for this side. */
   readonly running: readonly SideMember[];
-  /** Its other members, which responded for no side. */
-  readonly silentNames: readonly string[];
+  /** The other members in its member list. */
+  readonly absent: readonly AbsentMember[];
   readonly hasQuorum: boolean;
   /** A client URL of a running member. */
   readonly endpoint: string | undefined;
   /** Undefined when only its peer port responded. */
   readonly revision: number | undefined;
+}
+
+export interface AbsentMember {
+  readonly id: bigint;
+  readonly name: string;
+  readonly peerUrls: readonly string[];
+  /** True if it responded for no side, false if it runs on another side. */
+  readonly isSilent: boolean;
 }
 
 export interface SideMember {

@@ -29,8 +29,7 @@ const find = ({ findings }: TriageResult, title: RegExp): TriageFinding => {
 };
 
 /**
- * One member holds another value, and etcd stops all writes. Only commands that triage recommends are typed,
- * until the cluster is healthy.
+ * One member holds another value, and etcd stops all writes. The operator follows triage, and replaces that member.
  * @param isFull the cluster is out of space, too: that has to wait
  */
 export async function replaceCorruptMember(
@@ -71,10 +70,12 @@ export async function replaceCorruptMember(
   const compared = JSON.parse(await type(compare, '-w json || test $? = 2')) as TriageResult;
   const { why, commands } = find(compared, /^members hold different data$/u);
   assert.match(why, /different/u);
-  const [saveMember, replace, ...more] = commands;
-  assert.deepEqual(more, []);
-  assert.match(replace ?? '', new RegExp(` ${await idOf(etcd, 'm3')} `, 'u'));
-  await type(saveMember);
+  assert.equal(commands.length, 3);
+  await type(commands[0]);
+  await type(commands[1]);
+  assert.match(await type(commands[2], '--yes'), /Keep the data of m1 and m2;.*Keep the data of m3;/su);
+  // These members have no host on which to rejoin. choose-side.test.ts follows the printed ways.
+  const replace = `etcdscope member replace ${await idOf(etcd, 'm3')} --endpoints=${endpoints[0]}`;
   await etcd.kill(2);
   await etcd.removeData(2);
   await replaceMember(etcd, () => type(replace), comparisonFlag(version));

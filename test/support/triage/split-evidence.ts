@@ -7,7 +7,7 @@ function sideOf(id: bigint, revision: number, ...ordinals: readonly number[]): C
   return {
     clusterId: id,
     running: members.map(({ name, peerUrls }) => ({ name, peerUrl: peerUrls.join() })),
-    silentNames: [],
+    absent: [],
     hasQuorum: true,
     endpoint: members[0]?.endpoint,
     revision,

@@ -4,6 +4,7 @@ import { resolve } from 'node:path';
 import { machineActor, machineFiles, openAuditLog, readAuditLog } from '../../../actions/plans/audit-file.js';
 import { type MemberChange, planMemberChange } from '../../../actions/plans/member-change.js';
 import type { MaintenancePlan, PlanResult } from '../../../actions/plans/plan.js';
+import { describeRecovery } from '../../../actions/plans/recovery-guide.js';
 import { type MaintenancePorts, type RunEvent, runPlan } from '../../../actions/plans/run.js';
 import { LoadMeter } from '../../../actions/prepare/measure-load.js';
 import { prepareLoad } from '../../../actions/prepare/prepare-load.js';
@@ -96,6 +97,9 @@ export const runActionsEffect: RunEffect<ActionsEffect, ActionsEvent, Services> 
       void import('./keys.js').then(({ planKeys }) => planKeys(effect, services, signal, dispatch));
       return;
     }
+    case 'describe-recovery':
+      dispatch({ type: 'recovery-described', guide: describeRecovery(effect.evidence, effect.commandFlags) });
+      return;
     case 'stop-keys':
       keyReads.get(services)?.abort();
       return;

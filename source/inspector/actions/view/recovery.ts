@@ -1,4 +1,4 @@
-import { listRecoverySteps, nameWay } from '../../../actions/plans/recovery-guide.js';
+import { listRecoverySteps, nameWay } from '../../../actions/plans/recovery-outline.js';
 import { span } from '../../../base/text/rows.js';
 import type { DialogModel } from '../../components/pane-model.js';
 import { paragraph } from '../../components/plan-rows.js';
@@ -27,7 +27,7 @@ export function recoveryView(
     ]),
   ]);
   return {
-    title: [span(isSplit ? 'Split brain' : 'Lost quorum', 'plain', true)],
+    title: [span(isSplit ? 'Choose the data to keep' : 'Lost quorum', 'plain', true)],
     tone: isSplit || quorum === 'lost' ? 'critical' : quorum === 'held' ? 'plain' : 'warning',
     lines: [
       ...paragraph(title, width, quorum === 'held' && !isSplit ? 'ok' : 'critical'),

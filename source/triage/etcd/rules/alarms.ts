@@ -159,7 +159,7 @@ function judgeCorrupt(evidence: ClusterEvidence, alarms: readonly AlarmEvidence[
     why: isNamed
       ? 'the same read returns different data on different members. The alarm may name the wrong member, because etcd can assume that its leader is right'
       : 'the same read returns different data on different members. No majority holds the same data, so etcd names no member',
-    next: 'do not compact or defragment. Save a snapshot, compare the data, and replace the members that differ from the majority, as the comparison says. Disarm the alarm once all members hold the same data',
+    next: 'do not compact or defragment. Save a snapshot and compare the data. The comparison says how to save each side and choose one: the majority is not automatically right. Disarm the alarm once all members hold the same data',
     commands: [
       saveSnapshotCommand(evidence),
       etcdscopeCommand('triage', '--data'),

@@ -7,6 +7,7 @@ import { findRespondingMembers, formatList, memberLabel } from '../responding-me
 import { etcdscopeCommand, type TypedCommand } from '../typed-command.js';
 import { measureMargin } from './quorum.js';
 import { suggestReplacement } from './replace-member.js';
+import { newestRevision } from './same-cluster.js';
 
 /** Reports when more than one cluster responds. Empty when all is healthy. */
 export function judgeClusters(evidence: ClusterEvidence): readonly Verdict[] {
@@ -54,13 +55,14 @@ function judgeStrays(
 }
 
 /** True if the search for a split brain could not show that the other cluster is only a wiped member. */
-const mayHaveWrites = (
-  { split, quorumRead }: ClusterEvidence,
-  { clusterId, responses }: OtherCluster,
-): boolean =>
-  quorumRead.known &&
-  responses.some(({ revision }) => revision > 1) &&
-  split?.rivals.some((rival) => rival.clusterId === clusterId && rival.wiped === 'rival') === false;
+function mayHaveWrites(evidence: ClusterEvidence, { clusterId, responses }: OtherCluster): boolean {
+  const isWiped = evidence.split?.rivals.some(
+    (rival) => rival.clusterId === clusterId && rival.wiped === 'rival',
+  );
+  // Without a search, a later revision is the only sign.
+  const harmlessMax = isWiped === false ? 1 : newestRevision(evidence);
+  return evidence.quorumRead.known && responses.some(({ revision }) => revision > harmlessMax);
+}
 
 const suggestComparison = {
   next: 'each cluster may have writes that the other lacks. Save a snapshot of both, and run triage on a host of the other cluster before you choose one',

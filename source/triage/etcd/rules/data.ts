@@ -9,11 +9,11 @@ import {
   labelOf,
   memberLabel,
 } from '../responding-members.js';
-import { etcdscopeCommand } from '../typed-command.js';
-import { suggestReplacement } from './replace-member.js';
+import { etcdscopeCommand, type TypedCommand } from '../typed-command.js';
+import { nameSnapshot } from './repair-commands.js';
 
 /** Members with the same data. `mark` is the revision or the hash that they share, as a text. */
-interface Group {
+export interface DataGroup {
   readonly mark: string;
   readonly ids: readonly bigint[];
 }
@@ -40,9 +40,22 @@ export function comparisonCost(evidence: ClusterEvidence): string {
   return `makes each member read its whole database, one member after the other (${sizes.join(', ')}); a member may respond more slowly meanwhile`;
 }
 
+/** Returns the groups of members whose data is proven to differ, the largest first. Empty without such a proof. */
+export function findDataGroups(evidence: ClusterEvidence): readonly DataGroup[] {
+  if (judgeData(evidence)[0]?.severity !== 'critical') {
+    return [];
+  }
+  return evidence.revisionConflict.length > 0
+    ? revisionGroups(evidence)
+    : hashGroups(evidence.dataCheck?.members ?? []);
+}
+
+const hashGroups = (members: readonly HashedMember[]): readonly DataGroup[] =>
+  groupsOf(members.map((member) => ({ id: member.id, mark: hashText(member) })));
+
 const byRevision = 'although they applied the same log';
 
-function revisionGroups(evidence: ClusterEvidence): readonly Group[] {
+function revisionGroups(evidence: ClusterEvidence): readonly DataGroup[] {
   const marks = findRespondingMembers(evidence).map(({ status }) => ({
     id: status.memberId,
     mark: `revision ${formatNumber(status.revision)}`,
@@ -50,7 +63,7 @@ function revisionGroups(evidence: ClusterEvidence): readonly Group[] {
   return groupsOf(marks);
 }
 
-function groupsOf(marked: readonly { readonly id: bigint; readonly mark: string }[]): readonly Group[] {
+function groupsOf(marked: readonly { readonly id: bigint; readonly mark: string }[]): readonly DataGroup[] {
   const marks = [...new Set(marked.map(({ mark }) => mark))];
   return marks
     .map((mark) => ({ mark, ids: marked.filter((each) => each.mark === mark).map(({ id }) => id) }))
@@ -63,10 +76,9 @@ function judgeCheck(evidence: ClusterEvidence, check: DataCheck): Verdict {
     return reportNotCompared(evidence, failed);
   }
   const at = `at revision ${formatNumber(check.revision)}, compared ${duration(Math.max(0, evidence.probedAtMs - check.comparedAtMs))} ago`;
-  const marked = check.members.map((member) => ({ id: member.id, mark: hashText(member) }));
-  const groups = groupsOf(marked);
+  const groups = hashGroups(check.members);
   if (groups.length < 2) {
-    return reportOk(`the same data on ${formatCount(marked.length, 'member')} ${at}`);
+    return reportOk(`the same data on ${formatCount(check.members.length, 'member')} ${at}`);
   }
   const obstacle = describeIncomparable(check.members);
   return obstacle === undefined
@@ -103,7 +115,7 @@ function describeIncomparable(members: readonly HashedMember[]): string | undefi
     : undefined;
 }
 
-function reportDifference(evidence: ClusterEvidence, groups: readonly Group[], how: string): Verdict {
+function reportDifference(evidence: ClusterEvidence, groups: readonly DataGroup[], how: string): Verdict {
   const texts = groups.map(
     ({ mark, ids }) =>
       `${formatList(ids.map((id) => labelOf(evidence, id)))} ${ids.length === 1 ? 'has' : 'have'} ${mark}`,
@@ -112,36 +124,24 @@ function reportDifference(evidence: ClusterEvidence, groups: readonly Group[], h
     severity: 'critical',
     subject: wholeCluster,
     title: 'members hold different data',
-    why: 'the same read returns different data on different members, and every write may add to the difference',
+    why: 'the same read returns different data on different members, and every write may add to the difference. The majority is not automatically right',
     evidence: `${texts.join('; ')}; ${how}`,
-    ...suggestRemedy(evidence, groups),
+    // Neither a revision nor a hash shows which data is right: members that started empty can overtake a restored one.
+    next: 'stop the clients, such as API servers, and save each side before you restart or replace a member. Then choose which data to keep: the last command shows what each side has, and the steps for each choice',
+    commands: [
+      ...groups.map((group) => saveGroupCommand(evidence, group)),
+      etcdscopeCommand('recover', ...(evidence.revisionConflict.length > 0 ? [] : ['--data'])),
+    ],
   };
 }
 
-/**
- * Keeps the data of the majority. The other members may have writes that the majority lacks, so their data is
- * saved first.
- */
-function suggestRemedy(
+export function saveGroupCommand(
   evidence: ClusterEvidence,
-  [most, ...others]: readonly Group[],
-): Pick<Verdict, 'next' | 'commands'> {
-  const odd = others.flatMap(({ ids }) => ids);
-  const all = (most?.ids.length ?? 0) + odd.length;
-  const [first] = odd;
-  const member = evidence.members.find(({ id }) => id === first);
-  if (2 * (most?.ids.length ?? 0) <= all || member === undefined || first === undefined) {
-    return {
-      next: 'stop all clients that write, save a snapshot of each member, and restore all members from the one with the right data',
-    };
-  }
-  const { next, commands = [] } = suggestReplacement(evidence, member);
-  const save = {
-    ...etcdscopeCommand('snapshot', 'save', `${hexId(first)}.db`),
-    endpoints: [member.endpoint ?? ''],
-  };
+  { ids: [id = 0n] }: Pick<DataGroup, 'ids'>,
+): TypedCommand {
+  const name = labelOf(evidence, id).replaceAll(/^-|[^\w.-]/gu, '_');
   return {
-    next: `save the data of ${labelOf(evidence, first)}, which may have writes that the others lack. Then ${next}`,
-    commands: [save, ...commands],
+    ...etcdscopeCommand('snapshot', 'save', `${name}-${nameSnapshot(evidence)}`),
+    endpoints: [evidence.members.find((member) => member.id === id)?.endpoint ?? ''],
   };
 }

@@ -59,14 +59,14 @@ export function judgeDownMember(
 
 export function describeImpact(
   evidence: ClusterEvidence,
-  { member }: DownMember,
+  { member, data }: DownMember,
   hasQuorum: boolean,
 ): string {
   const others = findRespondingMembers(evidence).map(({ member }) => memberLabel(member));
   return [
     ...(hasQuorum
       ? [
-          `${formatList(others)} ${others.length === 1 ? 'has' : 'have'} a quorum, so the cluster needs no recovery`,
+          `${formatList(others)} ${others.length === 1 ? 'has' : 'have'} a quorum, ${data === 'ahead' ? 'but may have lost data' : 'so the cluster needs no recovery'}`,
         ]
       : []),
     member?.isLearner === false
@@ -94,6 +94,13 @@ function describeState({ data }: DownMember): string {
 export function suggestRejoin(evidence: ClusterEvidence, down: DownMember): Advice {
   const stored = evidence.host?.stored;
   const [own, theirs] = [(stored?.known === true && stored.value?.revision) || 0, newestRevision(evidence)];
+  const revisions = `this host has revision ${formatNumber(own)} and the cluster only ${formatNumber(theirs)}`;
+  if (down.data === 'ahead') {
+    return {
+      next: `${revisions}. Leave ${nameOf(down)} stopped, and choose which data to keep: this shows the steps for each choice`,
+      commands: [etcdscopeCommand('recover')],
+    };
+  }
   const doubt = describeDoubt(evidence);
   const choice = doubt === undefined ? '' : `check whose data you want. ${doubt} Otherwise `;
   // A rescue may have raised the revision without a write.
@@ -102,8 +109,8 @@ export function suggestRejoin(evidence: ClusterEvidence, down: DownMember): Advi
     stored?.known === true &&
     findRescuedRevision(stored.value?.clusterId) !== undefined;
   const caution =
-    !isRescued && (isFarBelow(theirs, own) || down.data === 'ahead')
-      ? `this host has revision ${formatNumber(own)} and the cluster only ${formatNumber(theirs)}, so first make sure that it has the data that you want. Then `
+    !isRescued && isFarBelow(theirs, own)
+      ? `${revisions}, so first make sure that it has the data that you want. To keep this host’s data, stop etcd on all hosts and run etcdscope rescue here. Otherwise `
       : choice;
   return {
     next:

@@ -189,7 +189,9 @@ function suggestRemedy(evidence: ClusterEvidence, down: DownMember): Advice {
 }
 
 function suggestReplacement(evidence: ClusterEvidence, down: DownMember): Advice {
-  return isManagedByDistribution(down.etcd.installation) && down.member?.id !== undefined
+  return isManagedByDistribution(down.etcd.installation) &&
+    down.member?.id !== undefined &&
+    down.data !== 'ahead'
     ? {
         next: 'replace the member while the others have a quorum. This shows what to do on this host',
         commands: [replacementCommand(down.member)],

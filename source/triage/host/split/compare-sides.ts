@@ -86,7 +86,14 @@ function buildGroup(first: MemberResponse, all: readonly MemberResponse[]): Grou
       const [peerUrl = ''] = (isMisaddressed ? asked : itself).peerUrls;
       return { name: nameOf(itself), peerUrl, misaddressedId: isMisaddressed ? itself.id : undefined };
     }),
-    silentNames: best.members.filter(isSilent).map(nameOf),
+    absent: best.members
+      .filter(({ id }) => !responses.some(({ itself }) => itself.id === id))
+      .map((each) => ({
+        id: each.id ?? 0n,
+        name: nameOf(each),
+        peerUrls: each.peerUrls,
+        isSilent: isSilent(each),
+      })),
     // Enough members that run are about to elect a leader.
     hasQuorum:
       led !== undefined ||

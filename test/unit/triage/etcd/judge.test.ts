@@ -913,6 +913,5 @@ test('data: different hashes prove nothing across versions or compactions, but e
   assert.equal(judgedData(hashed(1), hashed(2, '3.6.16', 8), hashed(1))?.severity, 'unknown');
   const differing = judgedData(hashed(1), hashed(2, '3.6.14'), hashed(1));
   assert.equal(differing?.severity, 'critical');
-  assert.match(differing?.next ?? '', /^save the data of m2/u);
-  assert.match(judgedData(hashed(1), hashed(2), hashed(3))?.next ?? '', /^stop all clients that write/u);
+  assert.match(differing?.next ?? '', /save each side.*choose/u);
 });

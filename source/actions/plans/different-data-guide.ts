@@ -1,0 +1,184 @@
+/** The guide for members of one cluster that hold different data. It has one way for each side, and recommends none. */
+
+import { byteSize, formatCount, formatNumber } from '../../base/text/quantities.js';
+import type { ProcedureStep } from '../../etcd/distributions/procedures/procedure.js';
+import { serviceControl } from '../../etcd/distributions/service-control.js';
+import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
+import { findHostEtcd, findMemberOnHost } from '../../triage/etcd/host.js';
+import { describeData, findDownMember } from '../../triage/etcd/host-member.js';
+import {
+  findRespondingMembers,
+  findVoters,
+  formatList,
+  memberLabel,
+  quorumSize,
+} from '../../triage/etcd/responding-members.js';
+import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
+import { type DataGroup, findDataGroups, judgeData, saveGroupCommand } from '../../triage/etcd/rules/data.js';
+import { type CommandFlags, commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
+import type { RecoveryGuide } from './recovery-outline.js';
+import { commandElsewhere } from './recovery-steps.js';
+import {
+  beforeChoice,
+  findManager,
+  listJoinSteps,
+  listRemovalSteps,
+  type SideMembers,
+} from './split-guide.js';
+
+/** The number of keys by member id, for the members that were counted. */
+export type KeyCounts = ReadonlyMap<bigint, number>;
+
+type Members = readonly MemberEvidence[];
+
+const nameMembers = (members: Members): string => formatList(members.map(memberLabel));
+
+/** Returns this host's member if it is stopped, and has later revisions than the cluster. */
+function findMemberAhead(evidence: ClusterEvidence) {
+  const down = findDownMember(evidence);
+  return down?.data === 'ahead' && down.member !== undefined ? down : undefined;
+}
+
+/** Returns undefined unless the data is proven to differ. */
+export function describeDifferentData(
+  evidence: ClusterEvidence,
+  flags: CommandFlags,
+  keyCounts: KeyCounts,
+): RecoveryGuide | undefined {
+  const groups = findDataGroups(evidence);
+  const ahead = findMemberAhead(evidence);
+  if (groups.length === 0 && ahead === undefined) {
+    return undefined;
+  }
+  const running =
+    groups.length > 0
+      ? groups
+      : [{ ids: findRespondingMembers(evidence).map(({ status }) => status.memberId) }];
+  const sides = [...running, ...(ahead === undefined ? [] : [{ ids: [ahead.member?.id] }])];
+  const format = (...words: readonly string[]): string => commandText(etcdscopeCommand(...words), flags);
+  const save = {
+    text: 'Here: save each side, unless you have these files already',
+    lines: [
+      ...running.map((group) => commandText(saveGroupCommand(evidence, group), flags)),
+      ...(ahead === undefined
+        ? []
+        : ['# This host’s member is stopped: copy its data directory to a safe place.']),
+    ],
+  };
+  const disarm = hasAlarm(evidence, 'CORRUPT')
+    ? [{ text: 'Here: disarm the alarm', lines: [format('disarm', 'CORRUPT')] }]
+    : [];
+  const check = {
+    text: 'Here: check that all members hold the same data. Then start the clients',
+    lines: [format('triage', '--data')],
+  };
+  return {
+    quorum: evidence.quorumRead.known ? 'held' : 'unknown',
+    title: 'members hold different data',
+    members: evidence.members.map((member) =>
+      member === ahead?.member
+        ? `${memberLabel(member)}: ${describeData(evidence, ahead)}`
+        : describeMember(member, groups, keyCounts),
+    ),
+    best: undefined,
+    first: [
+      ...beforeChoice,
+      'If clients were writing, run this again: members are read at different times.',
+      'Restart no member before it is saved: the leader may overwrite its data.',
+      'To see the keys of a side, open its snapshot: etcdscope open FILE',
+    ],
+    ways: sides.map(({ ids }) => {
+      const kept = evidence.members.filter(({ id = 0n }) => ids.includes(id));
+      const others = evidence.members.filter((member) => !kept.includes(member));
+      return {
+        title: `Keep the data of ${nameMembers(kept)}; give up the data of ${nameMembers(others)}`,
+        steps: [save, ...listKeepSteps(kept, evidence), ...disarm, check],
+      };
+    }),
+  };
+}
+
+/** Returns the reason why a working quorum is not enough, although no difference is proven. */
+export function describeDataDoubt(evidence: ClusterEvidence, flags: CommandFlags) {
+  const format = (...words: readonly string[]): string => commandText(etcdscopeCommand(...words), flags);
+  const [compared] = judgeData(evidence);
+  if (compared !== undefined && compared.severity !== 'ok') {
+    return { title: 'the data could not be compared', advice: `See why: ${format('triage', '--data')}` };
+  }
+  const advice =
+    compared === undefined
+      ? `Compare the data of the members: ${format('recover', '--data')}`
+      : `The members that respond hold the same data: ${format('disarm', 'CORRUPT')}`;
+  return hasAlarm(evidence, 'CORRUPT') ? { title: 'the CORRUPT alarm stops all writes', advice } : undefined;
+}
+
+function describeMember(member: MemberEvidence, groups: readonly DataGroup[], keyCounts: KeyCounts): string {
+  if (!member.status.known) {
+    return `${memberLabel(member)}: its data is unknown, because it does not respond`;
+  }
+  const { memberId, revision, dbSize, dbSizeInUse } = member.status.value;
+  const keys = keyCounts.get(memberId);
+  const facts = [
+    keys === undefined ? [] : formatCount(keys, 'key'),
+    `revision ${formatNumber(revision)}`,
+    groups.find(({ ids }) => ids.includes(memberId))?.mark ?? [],
+    `${byteSize(dbSizeInUse ?? dbSize)} in use`,
+  ];
+  return `${memberLabel(member)}: ${[...new Set(facts.flat())].join(', ')}`;
+}
+
+/** A side with a quorum keeps running. Any other side continues as a new cluster, from one of its members. */
+function listKeepSteps(kept: Members, evidence: ClusterEvidence): readonly ProcedureStep[] {
+  const voters = kept.filter(({ isLearner }) => !isLearner);
+  const hasQuorum = voters.length >= quorumSize(findVoters(evidence).length);
+  const staying = hasQuorum ? voters : [...voters, ...kept].slice(0, 1);
+  const leaving = evidence.members.filter((member) => !staying.includes(member));
+  const present = leaving.filter((member) => isPresent(member, evidence));
+  const side = buildSide(staying, leaving, evidence);
+  const stop = (member: MemberEvidence): ProcedureStep => describeStop(member, evidence);
+  return [
+    ...(hasQuorum
+      ? [...present.map(stop), ...listRemovalSteps(side, present[0]?.peerUrls[0])]
+      : [...[...staying, ...leaving].map(stop), describeRescue(nameMembers(staying), evidence)]),
+    ...listJoinSteps(side, [buildSide(present, [], evidence)], evidence),
+  ];
+}
+
+const buildSide = (running: Members, absent: Members, evidence: ClusterEvidence): SideMembers => ({
+  running: running.map((member) => ({ name: memberLabel(member), peerUrl: member.peerUrls[0] ?? '' })),
+  absent: absent.map((member) => ({
+    id: member.id ?? 0n,
+    name: memberLabel(member),
+    peerUrls: member.peerUrls,
+    isSilent: !isPresent(member, evidence),
+  })),
+});
+
+const isPresent = (member: MemberEvidence, evidence: ClusterEvidence): boolean =>
+  member.status.known || member === findMemberOnHost(evidence);
+
+/** Assumes that all hosts run etcd the way that this host does. */
+function describeStop(member: MemberEvidence, evidence: ClusterEvidence): ProcedureStep {
+  const etcd = findHostEtcd(evidence);
+  return {
+    text: `On the host of ${memberLabel(member)}${isPresent(member, evidence) ? '' : ', if it still exists'}: stop etcd`,
+    lines: [
+      (etcd && serviceControl(etcd)?.stop) ??
+        '# Stop its service, or move the manifest of its static pod away.',
+    ],
+  };
+}
+
+function describeRescue(name: string, evidence: ClusterEvidence): ProcedureStep {
+  const manager = findManager(evidence);
+  return {
+    text: `On the host of ${name}: make it a new cluster of one`,
+    lines:
+      manager === undefined
+        ? [
+            commandElsewhere('rescue'),
+            `# Start only ${name}, as it says. Then continue with the steps below.`,
+          ]
+        : [`# Reset the cluster to this member as the manual of ${manager} says.`],
+  };
+}

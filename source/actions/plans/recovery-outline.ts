@@ -1,0 +1,41 @@
+/** The parts of a recovery guide and their names. The inspector loads the code that writes a guide on demand. */
+
+import type { ProcedureStep } from '../../etcd/distributions/procedures/procedure.js';
+
+/** One way to bring the cluster back. */
+export interface RecoveryWay {
+  readonly title: string;
+  readonly steps: readonly ProcedureStep[];
+}
+
+export interface RecoveryGuide {
+  /** `unknown` when members respond but do not agree, or when none responds. */
+  readonly quorum: 'held' | 'lost' | 'unknown';
+  /** One sentence, such as `the quorum is lost: 1 of 3 voting members responds, 2 are needed`. */
+  readonly title: string;
+  /** Each member with its data, or the reason why it does not respond. */
+  readonly members: readonly string[];
+  /** The responding member with the newest data. Undefined when none responds. */
+  readonly best: string | undefined;
+  /** Things to try before anything is given up, one sentence each. Empty when nothing is lost. */
+  readonly first: readonly string[];
+  /** At most one, unless members hold different data: the operator then chooses one. */
+  readonly ways: readonly RecoveryWay[];
+}
+
+/** A step and its place in the guide. */
+export interface PlacedStep extends ProcedureStep {
+  /** Such as `step 2`. */
+  readonly name: string;
+}
+
+export const listRecoverySteps = ({ ways }: RecoveryGuide): readonly PlacedStep[] =>
+  ways.flatMap(({ steps }, way) =>
+    steps.map((step, at) => ({
+      ...step,
+      name: `${ways.length > 1 ? `way ${way + 1}, ` : ''}step ${at + 1}`,
+    })),
+  );
+
+export const nameWay = (way: RecoveryWay, ways: readonly RecoveryWay[]): string =>
+  `${ways.length > 1 ? `Way ${ways.indexOf(way) + 1} of ${ways.length}` : 'Then'}: ${way.title}`;

@@ -1,0 +1,36 @@
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { compareData } from '../../triage/collect/compare-data.js';
+import type { ClusterEvidence, DataCheck, MemberEvidence } from '../../triage/etcd/evidence.js';
+import { findRespondingMembers, memberLabel } from '../../triage/etcd/responding-members.js';
+import { comparisonCost } from '../../triage/etcd/rules/data.js';
+import type { FlagSpec, Invocation } from '../shared/command.js';
+import { write } from '../shared/output/write.js';
+import { withProgress } from '../shared/progress.js';
+import { confirmCost } from '../shared/read-cost.js';
+
+export const dataFlag: FlagSpec = {
+  name: 'data',
+  type: 'boolean',
+  description: 'also compare the data of all members; each reads its whole database for this',
+};
+
+/** Compares the data of the members that respond. undefined when fewer than two do. */
+export async function checkData(
+  client: EtcdClient,
+  probed: ClusterEvidence,
+  isAgreed: boolean,
+  io: Invocation['io'],
+): Promise<DataCheck | undefined> {
+  const responding = findRespondingMembers(probed).length;
+  if (responding < 2) {
+    const what = responding === 0 ? 'no member responds' : 'only one member responds';
+    await write(io.stderr, `${what}, so there is no data to compare\n`);
+    return undefined;
+  }
+  await confirmCost(`Comparing ${comparisonCost(probed)}.`, isAgreed, io);
+  return withProgress(io, ({ signal, onProgress }) => {
+    const report = (member: MemberEvidence, index: number, count: number): void =>
+      onProgress(`reading the data of ${memberLabel(member)}, ${index + 1} of ${count}`);
+    return compareData({ client, nowMs: io.now, signal, report }, probed);
+  });
+}
