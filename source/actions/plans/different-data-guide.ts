@@ -2,9 +2,8 @@
 
 import { byteSize, formatCount, formatNumber } from '../../base/text/quantities.js';
 import type { ProcedureStep } from '../../etcd/distributions/procedures/procedure.js';
-import { serviceControl } from '../../etcd/distributions/service-control.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
-import { findHostEtcd, findMemberOnHost } from '../../triage/etcd/host.js';
+import { findMemberOnHost } from '../../triage/etcd/host.js';
 import { describeData, findDownMember } from '../../triage/etcd/host-member.js';
 import {
   findRespondingMembers,
@@ -20,6 +19,7 @@ import type { RecoveryGuide } from './recovery-outline.js';
 import { commandElsewhere } from './recovery-steps.js';
 import {
   beforeChoice,
+  describeStop,
   findManager,
   listJoinSteps,
   listRemovalSteps,
@@ -135,7 +135,11 @@ function listKeepSteps(kept: Members, evidence: ClusterEvidence): readonly Proce
   const leaving = evidence.members.filter((member) => !staying.includes(member));
   const present = leaving.filter((member) => isPresent(member, evidence));
   const side = buildSide(staying, leaving, evidence);
-  const stop = (member: MemberEvidence): ProcedureStep => describeStop(member, evidence);
+  const stop = (member: MemberEvidence): ProcedureStep =>
+    describeStop(
+      `${memberLabel(member)}${isPresent(member, evidence) ? '' : ', if it still exists'}`,
+      evidence,
+    );
   return [
     ...(hasQuorum
       ? [...present.map(stop), ...listRemovalSteps(side, present[0]?.peerUrls[0])]
@@ -156,18 +160,6 @@ const buildSide = (running: Members, absent: Members, evidence: ClusterEvidence)
 
 const isPresent = (member: MemberEvidence, evidence: ClusterEvidence): boolean =>
   member.status.known || member === findMemberOnHost(evidence);
-
-/** Assumes that all hosts run etcd the way that this host does. */
-function describeStop(member: MemberEvidence, evidence: ClusterEvidence): ProcedureStep {
-  const etcd = findHostEtcd(evidence);
-  return {
-    text: `On the host of ${memberLabel(member)}${isPresent(member, evidence) ? '' : ', if it still exists'}: stop etcd`,
-    lines: [
-      (etcd && serviceControl(etcd)?.stop) ??
-        '# Stop its service, or move the manifest of its static pod away.',
-    ],
-  };
-}
 
 function describeRescue(name: string, evidence: ClusterEvidence): ProcedureStep {
   const manager = findManager(evidence);

@@ -6,6 +6,7 @@ import {
   isManagedByDistribution,
   type ProcedureStep,
 } from '../../etcd/distributions/procedures/procedure.js';
+import { serviceControl } from '../../etcd/distributions/service-control.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { findHostEtcd } from '../../triage/etcd/host.js';
 import { formatList } from '../../triage/etcd/responding-members.js';
@@ -44,6 +45,8 @@ export function describeSplitBrain(split: SplitBrain, evidence: ClusterEvidence,
         title: `Keep ${nameSide(kept)}; give up the writes of ${formatList(others.flatMap(listNames))}`,
         steps: [
           ...listSaveSteps(all, flags),
+          // While another side responds, a host that has joined may not know which cluster is its own.
+          ...others.flatMap(listNames).map((name) => describeStop(name, evidence)),
           ...listAddressSteps(kept),
           ...listRemovalSteps(kept, others[0]?.running[0]?.peerUrl),
           ...listJoinSteps(kept, others, evidence),
@@ -79,6 +82,18 @@ const listAddressSteps = ({ running }: ClusterSide): readonly ProcedureStep[] =>
           lines: [commandElsewhere('member', 'update', hexId(id), `--peer-urls=${peerUrl}`)],
         },
   );
+
+/** Assumes that all hosts run etcd the way that this host does. */
+export function describeStop(host: string, evidence: ClusterEvidence): ProcedureStep {
+  const etcd = findHostEtcd(evidence);
+  return {
+    text: `On the host of ${host}: stop etcd`,
+    lines: [
+      (etcd && serviceControl(etcd)?.stop) ??
+        '# Stop its service, or move the manifest of its static pod away.',
+    ],
+  };
+}
 
 export type SideMembers = Pick<ClusterSide, 'running' | 'absent'>;
 

@@ -1,73 +1,10 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
+import { test } from 'node:test';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { eventually } from '../../support/eventually.js';
-import { type MemberHost, startHosts } from './member-hosts.js';
-
-const version = '3.6';
-
-interface Way {
-  readonly title: string;
-  readonly steps: readonly { readonly text: string; readonly commands: string }[];
-}
-
-/** Types the commands in a text, and then the steps that `rescue` and `rejoin` print for the same host. */
-async function typeCommands(host: MemberHost, text: string): Promise<void> {
-  for (const [line] of text.matchAll(/^ *(?:etcdscope|systemctl) [^&\n]*/gmu)) {
-    const [program, command = '', ...words] = line.trim().split(' ');
-    if (program === 'systemctl') {
-      await (command === 'stop' ? host.stop() : host.start());
-      continue;
-    }
-    const { code, stdout, stderr } = await host.run(
-      command,
-      ...words.map((word) => (word.endsWith('.db') ? join(host.root, word) : word)),
-      ...(command === 'snapshot' ? [] : ['--yes']),
-    );
-    const next = /^# 1\. Here.*?(?=^# 2\.|(?!.))/msu.exec(stdout)?.[0] ?? '';
-    const isWarning = command === 'triage' && code === 1;
-    assert.ok(code === 0 || isWarning || next.includes('systemctl stop'), `${line}\n${stdout}${stderr}`);
-    // A chain of commands has its own start and promotion.
-    await typeCommands(host, text.includes('systemctl start') ? '' : next);
-  }
-}
-
-async function followWay(
-  here: MemberHost,
-  hosts: readonly MemberHost[],
-  title: string,
-  ...flags: readonly string[]
-) {
-  const { stdout } = await here.run('recover', '-w', 'json', ...flags);
-  const { ways } = JSON.parse(stdout) as { ways: readonly Way[] };
-  const way = ways.find((each) => each.title.startsWith(title)) ?? assert.fail(stdout);
-  for (const { text, commands } of way.steps) {
-    await typeCommands(hosts.find(({ name }) => text.startsWith(`On the host of ${name}`)) ?? here, commands);
-  }
-}
-
-const put = (host: MemberHost, key: string) =>
-  eventually(`${host.name} accepts writes`, () => host.etcdctl('put', key, 'v').catch(() => false));
-
-async function assertKeys(hosts: readonly MemberHost[], keys: readonly string[]) {
-  for (const { name, etcdctl } of hosts) {
-    assert.deepEqual((await etcdctl('get', '/', '--prefix', '--keys-only')).match(/\S+/gu), keys, name);
-    assert.equal((await etcdctl('member', 'list')).match(/, started, .*false/gu)?.length, hosts.length, name);
-  }
-}
-
-/** Starts a cluster with the keys /a and /b, and saves it. */
-async function startSaved(t: TestContext, count: number) {
-  const hosts = await startHosts(t, version, count);
-  const [m1, m2, m3] = hosts;
-  assert.ok(m1 && m2 && m3);
-  await put(m1, '/a');
-  await put(m1, '/b');
-  const backup = join(m1.root, 'backup.db');
-  await m1.etcdctl('snapshot', 'save', backup);
-  return { hosts, m1, m2, m3, backup };
-}
+import { assertKeys, followWay, put, startSaved, version } from './follow-way.js';
+import { startHosts } from './member-hosts.js';
 
 for (const [state, kept, keys] of [
   ['running', 'm1', ['/a', '/b', '/new']],
@@ -126,27 +63,3 @@ test('with equal revisions and a CORRUPT alarm, the printed steps keep the data 
   await put(m1, '/new');
   await assertKeys(hosts, ['/a', '/b', '/new']);
 });
-
-for (const [split, kept, key] of [
-  ['m1 and m2 restored together', 'm3, m4 and m5', '/old'],
-  ['m1 and m2 restored together', 'm1 and m2', '/new'],
-  ['m1 restored and m2 down', 'm3, m4 and m5', '/old'],
-] as const) {
-  test(`with ${split} in a cluster of five, the printed steps keep ${kept}`, async (t) => {
-    if (!haveEtcd(t, version)) {
-      return;
-    }
-    const { hosts, m1, m2, m3, backup } = await startSaved(t, 5);
-    const restored = split.endsWith('down') ? [m1] : [m1, m2];
-    await m2.stop();
-    for (const host of restored) {
-      await host.wipe();
-      await host.restore(backup, restored);
-    }
-    await Promise.all(restored.map(({ start }) => start()));
-    await put(m1, '/new');
-    await put(m3, '/old');
-    await followWay(m3, hosts, `Keep ${kept};`);
-    await assertKeys(hosts, ['/a', '/b', key]);
-  });
-}
