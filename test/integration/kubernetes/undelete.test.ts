@@ -328,6 +328,7 @@ test('an empty cluster without beta APIs accepts the objects of every kind from 
   const argv = ['--prefix', '/registry/', '--file', file, '--save', yaml];
   const { code, stderr } = await runProgram(['undelete', ...argv, '--endpoints', etcd.endpoints[0] ?? '']);
   assert.equal(code, 0, stderr);
+  assert.match(stderr, /^warning: backup\.db is of another cluster/mu);
   t.diagnostic(stderr);
   await eventually('all objects are accepted', () =>
     empty.kubectl(['apply', '-f', yaml]).then(

@@ -9,6 +9,7 @@ import { type FoundDeletion, searchDeleted } from '../../../actions/undelete/sea
 import type { UndeleteTarget } from '../../../actions/undelete/target.js';
 import { fromBytes } from '../../../base/bytes/byte-string.js';
 import { formatNumber } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { isCompacted } from '../../../etcd/client/read-failure.js';
 import { explainOtherCluster } from '../../../etcd/identity/other-cluster.js';
@@ -228,11 +229,14 @@ function findDeletion(cluster: Source, invocation: Invocation): Promise<FoundDel
   });
 }
 
-/** Every key of another cluster would count as deleted here. */
+/**
+ * Every key of another cluster would count as deleted here. A list or a saved file only gets a warning, because the
+ * operator reads it before anything is applied. A pipe may lead straight to kubectl.
+ */
 async function requireSameCluster(
   { client, target }: Source,
   cluster: Source,
-  { io }: Invocation,
+  { flags, io }: Invocation,
 ): Promise<void> {
   const identities = await readFileAndCluster(
     { members: [], ...target.file, client },
@@ -240,11 +244,15 @@ async function requireSameCluster(
     io.signal,
   );
   const other = explainOtherCluster(...identities, await readRescues(io.env));
-  if (other !== undefined) {
+  if (other === undefined) {
+    return;
+  }
+  if (!(flags.has('save') || flags.has('dry-run'))) {
     throw new ExpectedError(
       `nothing was done: ${target.contextName} ${other}; name a backup of ${cluster.target.contextName}, or add --allow-other-cluster`,
     );
   }
+  await write(io.stderr, `warning: ${safeText(`${target.contextName} ${other}`)}\n`);
 }
 
 async function searchSource(
