@@ -7,14 +7,18 @@ import { UnknownOutcomeError } from '../../../source/etcd/client/errors.js';
 import { connect } from '../../support/etcd/connect.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
+import { freePorts } from '../../support/network/free-ports.js';
 import { temporaryDirectory } from '../../support/node-core/temporary-backend.js';
 import { runProgram } from '../../support/program/run-program.js';
 
 test('a write that ends in NOSPACE is not reported as refused', async (t) => {
-  if (!haveEtcd(t, '3.6')) {
+  if (!haveEtcd(t, '3.5')) {
     return;
   }
-  const etcd = await startEtcd({ version: '3.6', flags: ['--quota-backend-bytes=100000'] });
+  // The plan refuses this write if it knows the quota. etcd 3.5 shows it only in its metrics, which are on another port here.
+  const [httpPort] = await freePorts(1);
+  const flags = ['--quota-backend-bytes=100000', `--listen-client-http-urls=http://127.0.0.1:${httpPort}`];
+  const etcd = await startEtcd({ version: '3.5', flags });
   t.after(etcd.stop);
   const home = temporaryDirectory(t);
   const env = { HOME: home, XDG_STATE_HOME: home };

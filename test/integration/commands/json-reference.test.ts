@@ -350,6 +350,7 @@ async function loseMembers(t: TestContext, { run, start, finish, members, file }
   const status = () => maintenance.status();
   await run('members', 'members');
   await run('snapshot save', 'snapshot save ~/a.db');
+  await run('snapshot save', 'snapshot save --dir ~/');
   await run('check perf', 'check perf --duration 1s --yes');
   const { leader, header } = await status();
   await run('Result', `move-leader ${leader === header?.memberId ? 'm2' : 'm1'} --yes`);
@@ -375,6 +376,7 @@ async function loseMembers(t: TestContext, { run, start, finish, members, file }
   await run('Plan', `rescue --data-dir ${first.dataDirectory} --dry-run`);
   await run('Result', `rescue --data-dir ${second.dataDirectory} --yes`);
   await run('Result', `rescue ${moment} --data-dir ${first.dataDirectory} --yes`);
+  await run('snapshot list', 'snapshot list ~/');
 }
 
 test('the program prints the fields of docs/json.md, and no others', async (t) => {

@@ -106,7 +106,7 @@ for (const version of chooseVersions(oldestAndNewest, '3.4')) {
     );
     const deleted = await runProgram(['del', 'fill/0', '--yes', ...at(etcd)], { env });
     assert.equal(deleted.code, 0, deleted.stderr);
-    assert.match(deleted.stdout, /Cannot be undone while the NOSPACE alarm is active/u);
+    assert.match(deleted.stdout, /Undo\n.*the NOSPACE alarm must be gone/u);
   });
 
   test(`etcd ${version}: compaction, planned, refused and done`, async (t) => {
