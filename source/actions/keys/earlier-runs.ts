@@ -23,6 +23,10 @@ type Entry = Readonly<Record<string, unknown>>;
 
 const identityFields = ['change', 'selection', 'target', 'file'] as const;
 
+/** A run that left keys out of its plan is logged as failed, although it made every planned change. */
+const isFinished = ({ outcome, count, planned }: Entry): boolean =>
+  outcome === 'done' || (typeof count === 'number' && count === planned);
+
 /** Returns the runs in their order. */
 export function findLoggedRuns(
   log: string,
@@ -51,7 +55,7 @@ export function findLoggedRuns(
       continue;
     }
     const read = (name: string) => (typeof entry[name] === 'number' ? entry[name] : undefined);
-    const isDone = entry['outcome'] === 'done';
+    const isDone = isFinished(entry);
     const [revision = 0, undone] = [read('planned_revision'), runs.get(read('undone_revision') ?? 0)];
     if (undone !== undefined && isDone) {
       runs.set(undone.revision, { ...undone, isOpen: false });
@@ -73,7 +77,7 @@ function joinRuns(revision: number, lines: readonly Entry[]): LoggedRun {
     revision,
     lastRevision: isKnown ? Math.max(revision, ...list('last_revision')) : undefined,
     applied: isKnown ? list('applied').reduce((sum, count) => sum + count, 0) : undefined,
-    isOpen: !ends.some((entry) => entry['outcome'] === 'done'),
+    isOpen: !ends.some(isFinished),
   };
 }
 

@@ -2,6 +2,7 @@
 
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import type { ByteString } from '../../base/bytes/byte-string.js';
+import { isLeaseAlive } from './former-leases.js';
 import type { KeyChange } from './key-change.js';
 import { isSameContent } from './key-change.js';
 import { KeyReader } from './key-reader.js';
@@ -35,14 +36,20 @@ const hasValue = (state: State, value: Uint8Array | undefined): boolean =>
   state === undefined || value === undefined ? state === value : Buffer.compare(state.value, value) === 0;
 
 /** Revisions are not compared, because the undo of a later run writes a key again. */
-function invert({ put, source }: KeyChange, courses: readonly KeyCourse[]): Inversion {
+function invert(
+  { put, source }: KeyChange,
+  courses: readonly KeyCourse[],
+  endedLeases: ReadonlySet<bigint>,
+): Inversion {
   const wasApplied =
     courses.every(({ key, after }) => hasValue(after, key === put?.key ? put.value : undefined)) &&
     courses.some(({ before, after }) => !isSameContent(before, after));
   const differing = courses.filter(
     ({ before, after, now }) => before?.modRevision !== after?.modRevision && !isSameContent(before, now),
   );
-  const foreign = differing.find(({ after, now }) => !wasApplied || !isSameContent(after, now))?.key;
+  const isUntouched = ({ after, now }: KeyCourse): boolean =>
+    isSameContent(after, now) || (now === undefined && endedLeases.has(after?.lease ?? 0n));
+  const foreign = differing.find((course) => !(wasApplied && isUntouched(course)))?.key;
   return { source, wasApplied, reverted: foreign === undefined ? differing : [], foreign };
 }
 
@@ -56,6 +63,7 @@ export async function* invertChanges(
   revisions: Moments<number>,
 ): AsyncGenerator<readonly Inversion[]> {
   const reader = new KeyReader(ports);
+  const endedLeases = new Set<bigint>();
   const distinct = [...new Set([revisions.before, revisions.after, revisions.now])];
   for await (const page of pages) {
     const queries = page.flatMap((change) =>
@@ -68,16 +76,27 @@ export async function* invertChanges(
         states.set(`${revision} ${key}`, state);
         const keys = listKeys(change);
         if (states.size === keys.length * distinct.length) {
-          inversions.push(
-            invert(
-              change,
-              keys.map((each) => traceKey(each, states, revisions)),
-            ),
-          );
+          const courses = keys.map((each) => traceKey(each, states, revisions));
+          await addEndedLeases(ports, courses, endedLeases);
+          inversions.push(invert(change, courses, endedLeases));
           states = new Map();
         }
       }
       yield inversions;
+    }
+  }
+}
+
+/** A key that has expired with the lease that the run gave it was not deleted by another client. */
+async function addEndedLeases(
+  ports: KeysPorts,
+  courses: readonly KeyCourse[],
+  ended: Set<bigint>,
+): Promise<void> {
+  for (const { before, after, now } of courses) {
+    const lease = before !== undefined && now === undefined ? (after?.lease ?? 0n) : 0n;
+    if (lease !== 0n && !ended.has(lease) && !(await isLeaseAlive(ports, lease))) {
+      ended.add(lease);
     }
   }
 }

@@ -30,7 +30,9 @@ import { noCommandFlags } from '../../../source/triage/etcd/typed-command.js';
 import { connect } from '../../support/etcd/connect.js';
 import { chooseVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { type RunningEtcd, startEtcd } from '../../support/etcd/start-etcd.js';
+import { temporaryDirectory } from '../../support/node-core/temporary-backend.js';
 import { runCommandWith } from '../../support/program/run-command.js';
+import { runProgram } from '../../support/program/run-program.js';
 import { type SeededRandom, seededRandom, testSeed } from '../../support/seeded-random.js';
 
 /** Each key's value and lease. */
@@ -281,3 +283,38 @@ for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'], '3.6')) {
     });
   });
 }
+
+test('the printed undo covers exactly its own run, also with leases that are missing or have ended', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const etcd = await startEtcd({ version: '3.6' });
+  t.after(etcd.stop);
+  const home = temporaryDirectory(t);
+  const env = { HOME: home, XDG_STATE_HOME: home, ETCDCTL_ENDPOINTS: etcd.endpoints.join() };
+  const run = (line: string) => runProgram([...line.split(' '), '--yes'], { env });
+  const read = async (key: string) => (await etcd.etcdctl('get', key, '--print-value-only')).trim();
+  const undo = async ({ stdout }: { readonly stdout: string }) => {
+    for (const [line] of stdout.matchAll(/(?<=etcdscope )undo .*/gu)) {
+      await run(line);
+    }
+  };
+  const lease = (await etcd.etcdctl('lease', 'grant', '600')).split(' ')[1] ?? '';
+  await etcd.etcdctl('put', '/app/leader', 'a', '--lease', lease);
+  await etcd.etcdctl('put', '/app/one', '1');
+  await etcd.etcdctl('put', '/app/two', '2');
+  await etcd.etcdctl('put', '/permanent', 'kept');
+  const file = join(home, 'app.json');
+  await writeFile(file, await etcd.etcdctl('get', '/app/', '--prefix', '-w', 'json'));
+
+  const copied = await run('cp /app/leader /permanent --overwrite');
+  await etcd.etcdctl('lease', 'revoke', lease);
+  await undo(copied);
+  assert.equal(await read('/permanent'), 'kept');
+
+  await etcd.etcdctl('del', '/app/', '--prefix');
+  assert.equal((await run(`import ${file}`)).code, 1);
+  await etcd.etcdctl('put', '/app/one', 'tuned');
+  await undo(await run(`import ${file}`));
+  assert.deepEqual([await read('/app/one'), await read('/app/two')], ['tuned', '2']);
+});
