@@ -44,6 +44,9 @@ export function findLostOutput({ signal: { reason } }: CommandIo): Stopped | und
   return reason instanceof Stopped && reason.output !== undefined ? reason : undefined;
 }
 
+export const isHungUp = ({ signal: { reason } }: CommandIo): boolean =>
+  reason instanceof Stopped && reason.exitCode === 128 + constants.signals.SIGHUP;
+
 /** The process's own streams, environment, clock and signals. */
 export function processIo(): CommandIo {
   const stop = new AbortController();

@@ -14,10 +14,19 @@ export function describeCopyResult(result: CopyResult): string {
 
 const namedLocksMax = 20;
 
-/** Returns a warning of safe text, or nothing if no lock was copied. */
-export function describeLocks({ locks }: CopyResult): string {
+/** Returns warnings about the keys that have lost their lease, as safe text. */
+export function describeLostLeases({ locks, unleased }: CopyResult): readonly string[] {
   const names = locks.slice(0, namedLocksMax).map((key) => keyText(toBytes(key)));
-  return locks.length === 0
-    ? ''
-    : `▲ ${formatCount(locks.length, 'copied lock has', 'copied locks have')} no lease on the target, and would block its clients forever. Delete there before the switch: ${names.join(' ')}${locks.length > names.length ? ' …' : ''}\n`;
+  return [
+    ...(locks.length === 0
+      ? []
+      : [
+          `▲ ${formatCount(locks.length, 'copied lock has', 'copied locks have')} no lease on the target, and would block its clients forever. Delete there before the switch: ${names.join(' ')}${locks.length > names.length ? ' …' : ''}`,
+        ]),
+    ...(unleased === undefined
+      ? []
+      : [
+          `▲ ${formatCount(unleased.count, 'key expires', 'keys expire')} on the source, but never on the target, such as ${keyText(toBytes(unleased.first))}. Delete leader keys and registrations there before the switch.`,
+        ]),
+  ];
 }

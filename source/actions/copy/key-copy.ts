@@ -9,7 +9,7 @@ import type { CheckBatch } from '../plans/effects/effect.js';
 import { measureWrite, sumVolumes } from '../plans/effects/write-volume.js';
 import { type CopyMark, markName, parseMark } from './copy-mark.js';
 import { type CopySide, isCopied, NamesAt, rangeOf, readRevision } from './copy-side.js';
-import { FollowedChanges } from './followed-changes.js';
+import { type ChangeGroup, FollowedChanges } from './followed-changes.js';
 import { Retrier } from './retrier.js';
 import { canFollow, readPosition, type SourcePosition } from './source-position.js';
 import { CopyFailure, type KeyWrite, TargetWriter } from './target-writer.js';
@@ -18,6 +18,7 @@ export interface KeyCopyOptions {
   readonly source: CopySide;
   readonly target: CopySide;
   readonly sourceClusterId: bigint;
+  readonly targetClusterId: bigint | undefined;
   readonly sample?: CopyMark['sample'];
   /** The source as the plan saw it. */
   readonly position: SourcePosition;
@@ -37,6 +38,8 @@ export interface CopyPorts {
   /** Called often, with the progress in safe text. */
   onProgress(text: string): void;
   readonly checkBatch: CheckBatch;
+  /** True after SIGHUP, which stops the copy although the operator has not switched. */
+  isHungUp(): boolean;
 }
 
 /** The comparison at the end, and what was written. */
@@ -48,6 +51,8 @@ export interface CopyResult {
   readonly examples: readonly CopyDifference[];
   /** Keys of the target that are locks or candidates on the source. Without their lease, nothing releases them. */
   readonly locks: readonly ByteString[];
+  /** The other keys of the target that have a lease only on the source. */
+  readonly unleased: { readonly count: number; readonly first: ByteString } | undefined;
   readonly sourceRevision: number;
   readonly targetRevision: number;
   /** The source's newest revision after the comparison. */
@@ -127,6 +132,9 @@ export class KeyCopy {
     while (!isOnce && !this.#stop.aborted) {
       await this.#follow();
     }
+    if (!isOnce && this.#ports.isHungUp()) {
+      throw this.#createStop('the switch, because the terminal was closed');
+    }
     const again = this.#stop.aborted ? '; control-C again ends without it' : '';
     await this.#ports.onPhase(`comparing both sides${again}`);
     return this.#finish();
@@ -163,8 +171,9 @@ export class KeyCopy {
   }
 
   #createWriter(markRevision: number): TargetWriter {
-    const { target } = this.#options;
-    return new TargetWriter(target.client.kv, target.prefix + markName, markRevision, this.#retrier);
+    const { target, replaceUpTo } = this.#options;
+    const revisions = { markRevision, replaceUpTo };
+    return new TargetWriter(target.client.kv, target.prefix + markName, revisions, this.#retrier);
   }
 
   async #readMark(): Promise<CopyMark | undefined> {
@@ -238,9 +247,8 @@ export class KeyCopy {
   async #copyFrom(revision: number, position: { next: ByteString }, canDelete: boolean): Promise<void> {
     const { target, operationsMax, replaceUpTo } = this.#options;
     const startMs = this.#ports.nowMs();
-    const { markRevision } = this.#writer;
     const isOwn = ({ modRevision }: KeyVersion): boolean =>
-      modRevision <= replaceUpTo || (modRevision > this.#begun && modRevision <= markRevision);
+      modRevision <= replaceUpTo || (modRevision > this.#begun && this.#writer.mayReplace(modRevision));
     await this.#write([], revision, position.next);
     let batch: KeyWrite[] = [];
     let bytes = 0;
@@ -358,6 +366,7 @@ export class KeyCopy {
         }
         const group = followed.take(operationsMax - 1, transactionBytesMax);
         if (group !== undefined) {
+          this.#refuseLoop(group);
           const writes = [...group.changes].flatMap(([name, value]) =>
             name === markName ? [] : [{ key: target.prefix + name, value }],
           );
@@ -381,6 +390,23 @@ export class KeyCopy {
         'the source has compacted changes that were not read yet; comparing all keys',
       );
       await this.#copyAll(undefined, false);
+    }
+  }
+
+  /** A checkpoint that changes on the source, and names the target as its source, is that of a copy that runs back. */
+  #refuseLoop({ changes }: ChangeGroup): void {
+    const { target, targetClusterId } = this.#options;
+    for (const [name, value] of changes) {
+      const mark = value !== undefined && name.endsWith(markName) ? parseMark(value) : undefined;
+      if (
+        mark !== undefined &&
+        mark.clusterId === targetClusterId &&
+        (mark.prefix.startsWith(target.prefix) || target.prefix.startsWith(mark.prefix))
+      ) {
+        throw new CopyFailure(
+          'another copy runs from the target to the source, and both would repeat each change without end; let only one run',
+        );
+      }
     }
   }
 
@@ -426,13 +452,15 @@ export class KeyCopy {
   async #compare(revision: number) {
     const { source, target, operationsMax } = this.#options;
     const locks: ByteString[] = [];
+    let unleased: CopyResult['unleased'];
     const diff = await this.#openDiff(revision, '', (onSource, onTarget) => {
-      if (
-        onSource.lease &&
-        !onTarget.lease &&
-        parseLockKey(source.prefix + onSource.key) === onSource.lease
-      ) {
-        locks.push(target.prefix + onTarget.key);
+      if (onSource.lease && !onTarget.lease) {
+        const key = target.prefix + onTarget.key;
+        if (parseLockKey(source.prefix + onSource.key) === onSource.lease) {
+          locks.push(key);
+        } else {
+          unleased = { count: (unleased?.count ?? 0) + 1, first: unleased?.first ?? key };
+        }
       }
       return isCopied(onSource, onTarget);
     });
@@ -453,7 +481,7 @@ export class KeyCopy {
       revision,
       async (change) => {
         const { key, before, after } = change;
-        if (await this.#isLate(change)) {
+        if (this.#writer.mayReplace(after?.modRevision ?? 0) && (await this.#isLate(change))) {
           const size = key.length + (before?.value?.length ?? 0);
           if (batch.length === operationsMax - 1 || bytes + size > transactionBytesMax) {
             await flush();
@@ -478,6 +506,7 @@ export class KeyCopy {
       different,
       examples,
       locks,
+      unleased,
       late,
       sourceRevision: revision,
       targetRevision: diff.targetRevision,

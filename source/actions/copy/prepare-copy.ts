@@ -92,6 +92,7 @@ export async function prepareCopy(request: CopyRequest, ports: CopyPlanningPorts
     source,
     target,
     sourceClusterId,
+    targetClusterId: evidence.clusterId,
     sample,
     position,
     operationsMax,

@@ -23,7 +23,7 @@ export interface KeyWrite {
   readonly value: Uint8Array | undefined;
   /**
    * The revision at which the key was last changed on the target, 0 if it does not exist. Undefined when it was not
-   * read: then the key must not have changed since the copy's last transaction.
+   * read: then its last write must be the copy's own.
    */
   readonly found?: number | undefined;
 }
@@ -33,6 +33,9 @@ export class CopyFailure extends ExpectedError {
   override readonly name = 'CopyFailure';
 }
 
+/** Bounds the memory. Another client's write is no longer recognized after half as many transactions of the copy. */
+const ownRevisionsMax = 1_000_000;
+
 /** Writes to the target in transactions that also move the mark, and that fail if somebody else has written. */
 export class TargetWriter {
   readonly #kv: EtcdClient['kv'];
@@ -41,22 +44,36 @@ export class TargetWriter {
   readonly #run = randomUUID();
   #transactions = 0;
   #markRevision: number;
+  /** Keys that were last written up to this revision of the target were compared with the source, or are the copy's. */
+  #trustedRevision: number;
+  /** The later revisions of the copy's own transactions, in order. Empty while nobody else writes to the cluster. */
+  #ownRevisions = new Set<number>();
 
-  /** @param markRevision the revision of the mark on the target, 0 if there is none */
-  constructor(kv: EtcdClient['kv'], markKey: ByteString, markRevision: number, retrier: Retrier) {
+  /**
+   * @param markRevision the revision of the mark on the target, 0 if there is none
+   * @param replaceUpTo keys that the target had up to this revision may be replaced
+   */
+  constructor(
+    kv: EtcdClient['kv'],
+    markKey: ByteString,
+    { markRevision, replaceUpTo }: { readonly markRevision: number; readonly replaceUpTo: number },
+    retrier: Retrier,
+  ) {
     this.#kv = kv;
     this.#markKey = toBytes(markKey);
     this.#markRevision = markRevision;
+    this.#trustedRevision = markRevision && Math.max(markRevision, replaceUpTo);
     this.#retrier = retrier;
   }
 
-  /** The target's revision of the last transaction. */
-  get markRevision(): number {
-    return this.#markRevision;
+  /** False for a key that another client has written while the copy ran. */
+  mayReplace(modRevision: number): boolean {
+    return modRevision <= this.#trustedRevision || this.#ownRevisions.has(modRevision);
   }
 
   /** Writes the keys and the mark in one transaction. @throws CopyFailure, EtcdError */
-  async write(writes: readonly KeyWrite[], mark: CopyMark): Promise<void> {
+  async write(unchecked: readonly KeyWrite[], mark: CopyMark): Promise<void> {
+    const writes = await this.#addRevisions(unchecked);
     this.#transactions += 1;
     const value = formatMark(mark, `${this.#run} ${this.#transactions}`);
     const [only] = writes;
@@ -79,20 +96,49 @@ export class TargetWriter {
     this.#markRevision = 0;
   }
 
+  /** A comparison cannot tell the copy's own revisions from those of other clients between them, so the keys are read. */
+  async #addRevisions(writes: readonly KeyWrite[]): Promise<readonly KeyWrite[]> {
+    if (this.#ownRevisions.size === 0 || writes.every(({ found }) => found !== undefined)) {
+      return writes;
+    }
+    const success = writes.map(({ key }) => rangeOf(toBytes(key), true));
+    const { responses } = await this.#retrier.call(() => this.#kv.txn({ success }));
+    return writes.map((write, index) => {
+      const found = responses[index]?.responseRange?.kvs[0]?.modRevision ?? 0;
+      if (!this.mayReplace(found)) {
+        throw new CopyFailure(this.#describeConflict(this.#markRevision, [write]));
+      }
+      return { ...write, found };
+    });
+  }
+
+  #addOwnRevision(revision: number): void {
+    if (this.#trustedRevision === 0 || revision === this.#trustedRevision + 1) {
+      this.#trustedRevision = revision;
+      return;
+    }
+    this.#ownRevisions.add(revision);
+    if (this.#ownRevisions.size > ownRevisionsMax) {
+      const [trusted = 0, ...newer] = [...this.#ownRevisions].slice(ownRevisionsMax / 2);
+      [this.#trustedRevision, this.#ownRevisions] = [trusted, new Set(newer)];
+    }
+  }
+
   async #writeLarge(write: KeyWrite, value: Uint8Array): Promise<void> {
     const key = toBytes(write.key);
     const request = { compare: [this.#guard(write)], success: [putOf(key, value)], failure: [rangeOf(key)] };
-    const { succeeded, responses } = await this.#retrier.call(() => this.#kv.txn(request));
+    const { succeeded, header, responses } = await this.#retrier.call(() => this.#kv.txn(request));
     const found = responses[0]?.responseRange?.kvs[0];
     if (!succeeded && (found === undefined || Buffer.compare(found.value, value) !== 0)) {
       throw new CopyFailure(this.#describeConflict(this.#markRevision, [write]));
     }
+    this.#addOwnRevision(found?.modRevision ?? header?.revision ?? 0);
   }
 
   /** Fails the transaction if somebody else has written the key. */
   #guard({ key, found }: KeyWrite): Compare {
     return found === undefined
-      ? compareRevision(toBytes(key), CompareResult.LESS, this.#markRevision + 1)
+      ? compareRevision(toBytes(key), CompareResult.LESS, this.#trustedRevision + 1)
       : compareRevision(toBytes(key), CompareResult.EQUAL, found);
   }
 
@@ -120,6 +166,7 @@ export class TargetWriter {
     } else {
       throw new CopyFailure(this.#describeConflict(found?.modRevision ?? 0, writes));
     }
+    this.#addOwnRevision(this.#markRevision);
   }
 
   #describeConflict(markRevision: number, writes: readonly KeyWrite[]): string {
@@ -144,5 +191,5 @@ const putOf = (key: Uint8Array, value: Uint8Array): RequestOp =>
   RequestOp.create({ requestPut: PutRequest.create({ key, value }) });
 const deletionOf = (key: Uint8Array): RequestOp =>
   RequestOp.create({ requestDeleteRange: DeleteRangeRequest.create({ key }) });
-const rangeOf = (key: Uint8Array): RequestOp =>
-  RequestOp.create({ requestRange: RangeRequest.create({ key }) });
+const rangeOf = (key: Uint8Array, keysOnly = false): RequestOp =>
+  RequestOp.create({ requestRange: RangeRequest.create({ key, keysOnly }) });

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { markName } from '../../actions/copy/copy-mark.js';
-import { describeCopyResult, describeLocks } from '../../actions/copy/describe-result.js';
+import { describeCopyResult, describeLostLeases } from '../../actions/copy/describe-result.js';
 import type { CopyDifference, CopyResult } from '../../actions/copy/key-copy.js';
 import { prepareMirror } from '../../actions/copy/mirror-plan.js';
 import { type NamedSide, prepareCopy } from '../../actions/copy/prepare-copy.js';
@@ -13,6 +13,7 @@ import { keyText } from '../../base/text/safe-text.js';
 import type { ConnectionFlagName } from '../../etcd/connect/flags.js';
 import { connectionFlags } from '../../etcd/connect/flags.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
+import { isHungUp } from '../../process-io.js';
 import { type Command, type FlagSpec, type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { parseKeyOperand } from '../shared/key-range.js';
@@ -190,6 +191,7 @@ async function copy(
     signal: io.signal,
     nowMs: io.now,
     pause: (ms: number) => pause(ms),
+    isHungUp: () => isHungUp(io),
     readHost: target.readHost,
     onPhase: async (text: string) => {
       line.end();
@@ -229,7 +231,7 @@ async function copy(
         json: () => resultJson(compared, auditPath),
         text: () => resultText(compared, markKey, auditPath),
       });
-      await write(invocation.io.stderr, describeLocks(compared));
+      await write(invocation.io.stderr, linesText(describeLostLeases(compared)));
       return compared.different === 0 ? allEqual : different;
     },
   };

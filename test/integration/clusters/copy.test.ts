@@ -269,3 +269,74 @@ test('users who may use only the prefix copy it, and both clusters may restart m
   assert.equal(code, 0, stdout + stderr);
   assert.match(stdout, /✔ 3 keys equal/u);
 });
+
+/** Starts two clusters, and returns a way to start copies of `/app/` between them. */
+async function startPair(t: TestContext) {
+  const [one, other] = await Promise.all([start(t, '3.6'), start(t, '3.6')]);
+  const env = await stateDirectory(t);
+  const follow = async (from = one, to = other) => {
+    const copy = startProgram(['copy', '/app/', '--endpoints', from.url, '--to', to.url, '--yes'], { env });
+    t.after(() => copy.signal('SIGKILL'));
+    await copy.see('following /app/');
+    return copy;
+  };
+  const read = async (key: string) => (await other.etcdctl('get', key, '--print-value-only')).trim();
+  const arrive = async (key: string, value: string) => {
+    await one.etcdctl('put', key, value);
+    await eventually(`${key} on the target`, async () => (await read(key)) === value);
+  };
+  return { one, other, follow, read, arrive };
+}
+
+test("keeps another client's write that later transactions of the copy have passed", async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const { one, other, follow, read, arrive } = await startPair(t);
+  await one.etcdctl('put', '/app/a', 'source');
+  const copy = await follow();
+  await other.etcdctl('put', '/app/a', 'client');
+  await arrive('/app/b', '1');
+  await other.etcdctl('put', '/unrelated', 'client');
+  await arrive('/app/b', '2');
+  await arrive('/app/b', '3');
+  await one.etcdctl('put', '/app/a', 'later');
+  const { code, stderr } = await copy.finished;
+  assert.equal(code, 3);
+  assert.match(stderr, /another client writes to the target \/app\/a;/u);
+  assert.equal(await read('/app/a'), 'client');
+});
+
+test('two copies in opposite directions stop each other', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const { one, other, follow, arrive } = await startPair(t);
+  await one.etcdctl('put', '/app/a', '1');
+  const forward = await follow();
+  await arrive('/app/a', '2');
+  await follow(other, one);
+  const { code, stderr } = await forward.finished;
+  assert.equal(code, 3);
+  assert.match(stderr, /another copy runs from the target to the source/u);
+});
+
+test('a closed terminal is no switch: the same command continues, and names the keys that lost their lease', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const { one, follow, arrive } = await startPair(t);
+  const lease = (await one.etcdctl('lease', 'grant', '600')).split(' ')[1] ?? '';
+  await one.etcdctl('put', '/app/leader', 'pg1', '--lease', lease);
+  await one.etcdctl('put', '/app/a', '1');
+  const first = await follow();
+  first.signal('SIGHUP');
+  assert.equal((await first.finished).code, 129);
+  await one.etcdctl('put', '/app/a', '2');
+  const second = await follow();
+  await arrive('/app/a', '3');
+  second.signal('SIGTERM');
+  const { code, stderr } = await second.finished;
+  assert.equal(code, 0, stderr);
+  assert.match(stderr, /1 key expires on the source, but never on the target, such as \/app\/leader/u);
+});
