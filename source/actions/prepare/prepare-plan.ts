@@ -3,6 +3,7 @@
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import { requireRaft } from '../../etcd/client/capabilities.js';
 import { findOldestReadableRevision } from '../../etcd/client/history-edge.js';
 import { findMoment, type MomentPorts } from '../../keyspace/history/find-moment.js';
 import type { RevisionClock } from '../../keyspace/history/revision-clock.js';
@@ -185,7 +186,8 @@ async function addMetrics(ports: MembershipPorts, evidence: ClusterEvidence): Pr
 }
 
 /** Probes the cluster again, because a plan must rest on its present state and not on the last refresh. */
-export function collectPlanEvidence(ports: PlanningPorts): Promise<ClusterEvidence> {
+export async function collectPlanEvidence(ports: PlanningPorts): Promise<ClusterEvidence> {
+  await requireRaft(ports.client, 'this change', ports.signal);
   return collectEvidence(ports.client, undefined, () => ports.nowMs(), ports.signal);
 }
 

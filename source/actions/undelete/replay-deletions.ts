@@ -61,7 +61,7 @@ export async function replayDeletions(
   const narrow = [...ranges.prefixes.map(toRange), ...ranges.keys.map((key) => ({ key: toBytes(key) }))];
   const replayNarrow = () =>
     new Replay(ranges, span, ports).run(narrow.map((range) => ({ ...range, filters })));
-  const first = (await confirmsProgress(ports)) ? await replayNarrow() : undefined;
+  const first = (await sendsProgressReliably(ports.client, ports.signal)) ? await replayNarrow() : undefined;
   if (first?.isComplete === true) {
     return first;
   }
@@ -76,10 +76,6 @@ export async function replayDeletions(
 }
 
 const toRange = (prefix: ByteString) => ({ key: rangeStart(prefix), rangeEnd: rangeEnd(prefixEnd(prefix)) });
-
-/** Only recent versions of etcd deny their status to a user. */
-const confirmsProgress = ({ client, signal }: UndeletePorts): Promise<boolean> =>
-  client.maintenance.status({ signal }).then(({ version }) => sendsProgressReliably(version), isDenied);
 
 const progressEveryMs = 200;
 

@@ -1,6 +1,6 @@
 import { planDefragment } from '../../actions/plans/defragment-plan.js';
+import { collectPlanEvidence } from '../../actions/prepare/prepare-plan.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import { collectEvidence } from '../../triage/collect/evidence.js';
 import { addHostReport } from '../../triage/collect/host-report.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
@@ -50,7 +50,7 @@ async function defragMembers(
   const { operands, io } = invocation;
   const [limits, probed] = await Promise.all([
     client.auth.limits(),
-    collectEvidence(client, undefined, io.now, io.signal),
+    collectPlanEvidence({ client, nowMs: io.now, signal: io.signal }),
   ]);
   const evidence = await addHostReport(probed, undefined, target.readHost);
   const members =

@@ -1,7 +1,7 @@
 /** Quick checks of a port, before a client is created. */
 
 import { connect } from 'node:net';
-import { parseEndpoint } from '../../etcd/client/endpoint-address.js';
+import { dialOptions, parseEndpoint } from '../../etcd/client/endpoint-address.js';
 import { systemEnvironment } from '../../etcd/client/environment.js';
 import { probe } from '../../etcd/client/probe.js';
 import { createSecureConnection } from '../../etcd/client/secure-connection.js';
@@ -31,11 +31,10 @@ export async function probeLoopback(): Promise<LoopbackState> {
   }
 }
 
-/** Returns true when the endpoint accepts TCP connections. Sends nothing. */
+/** Returns true when the endpoint accepts connections. Sends nothing. */
 export function acceptsConnections(endpoint: string): Promise<boolean> {
-  const { host, port } = parseEndpoint(endpoint);
   return new Promise((resolve) => {
-    const socket = connect({ host, port, timeout: timeoutMs });
+    const socket = connect({ ...dialOptions(parseEndpoint(endpoint)), timeout: timeoutMs });
     const finish = (accepts: boolean) => () => {
       socket.destroy();
       resolve(accepts);

@@ -1,6 +1,5 @@
 import type { Event } from '../../../proto/generated/mvccpb.js';
 import type { EtcdClient, WatchMessage } from '../../etcd/client/api.js';
-import { isDenied } from '../../etcd/client/read-failure.js';
 import { sendsProgressReliably } from '../../etcd/client/watch-fixes.js';
 import { prefixRange } from '../shared/key-range.js';
 import { queueMessages } from '../shared/message-queue.js';
@@ -27,10 +26,7 @@ export async function replayChanges(
   if (after >= newest) {
     return;
   }
-  // Only recent versions of etcd deny their status to a user.
-  const confirmsProgress = await client.maintenance
-    .status({ signal })
-    .then(({ version }) => sendsProgressReliably(version), isDenied);
+  const confirmsProgress = await sendsProgressReliably(client, signal);
   const range = prefixRange(confirmsProgress ? prefix : new Uint8Array());
   const messages = queueMessages<WatchMessage>(
     (listener, pace) => {

@@ -2,6 +2,7 @@ import type * as authpb from '../../../proto/generated/authpb.js';
 import type * as etcd from '../../../proto/generated/etcdserverpb.js';
 import type * as mvccpb from '../../../proto/generated/mvccpb.js';
 import type { ConnectOptions } from '../connect/options.js';
+import type { Capabilities } from './capabilities.js';
 import type { EtcdError, Limits } from './errors.js';
 
 /** A client URL, such as `https://10.0.0.1:2379`. */
@@ -69,7 +70,7 @@ export type WatchMessage =
     }
   /** All changes up to `revision` were delivered. */
   | { readonly kind: 'progress'; readonly revision: number }
-  /** The stream broke. The client retries and resumes at `nextRevision`. */
+  /** The stream broke, or delivers nothing although its keys change. The client retries and resumes at `nextRevision`. */
   | { readonly kind: 'interrupted'; readonly error: EtcdError; readonly nextRevision: number }
   /**
    * Changes from `fromRevision` to `toRevision` are gone: they were compacted before they could be read. `reason` is a
@@ -238,6 +239,8 @@ export interface EtcdClient {
   readonly commandTimeoutMs: number;
   readonly connection: ConnectionState;
   onConnection(listener: (state: ConnectionState) => void): () => void;
+  /** Sends a request only the first time on each connection. */
+  readCapabilities(options?: CallOptions): Promise<Capabilities>;
   readonly kv: KvApi;
   readonly lease: LeaseApi;
   readonly cluster: ClusterApi;

@@ -11,7 +11,7 @@ import {
 import { debugLog } from '../../base/debug/debug-log.js';
 import { loadTls } from '../../base/lazy-builtins.js';
 import type { BulkCallOptions, BulkConnection } from './api.js';
-import type { EndpointAddress } from './endpoint-address.js';
+import { dialOptions, type EndpointAddress } from './endpoint-address.js';
 import {
   buildFrame,
   buildHeaderBlock,
@@ -33,7 +33,7 @@ export interface BulkTarget {
 export function openBulkConnection(target: BulkTarget, signal: AbortSignal): Promise<BulkConnection> {
   const { address, secure } = target;
   const { promise, resolve, reject } = Promise.withResolvers<BulkConnection>();
-  const plain = connectTcp({ host: address.host, port: address.port, noDelay: true });
+  const plain = connectTcp({ ...dialOptions(address), noDelay: true });
   const socket = address.secure
     ? loadTls().connect({ ...handshakeOptions(secure, address), socket: plain })
     : plain;

@@ -11,6 +11,8 @@ export interface CallPolicy {
   readonly needsLeader: boolean;
   /** True when every etcd v3 has this call, so that a server without it is not etcd. */
   readonly inEveryEtcd?: boolean;
+  /** True when a store without Raft serves this call, too. */
+  readonly needsNoRaft?: boolean;
   /** True when the response does not name its cluster. */
   readonly isAnonymous?: boolean;
   /** True for a transaction that deletes keys and puts none. */

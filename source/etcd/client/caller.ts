@@ -15,6 +15,7 @@ import {
   isServiceError,
 } from './call-failure.js';
 import { type CallPolicy, quorumReadPolicy } from './call-policy.js';
+import { type Capabilities, describeLackOfRaft } from './capabilities.js';
 import { ClusterCheck } from './cluster-check.js';
 import type { ClientEnvironment } from './environment.js';
 import { EtcdError, type Limits, UnknownOutcomeError } from './errors.js';
@@ -28,6 +29,8 @@ import { LoginFailed, TokenSource } from './token-source.js';
 export interface CallerParts {
   readonly pool: Pool;
   readonly identities: Identities;
+  /** Undefined if the server does not respond in time. */
+  probeCapabilities(at: ReadyEndpoint): Promise<Capabilities | undefined>;
   readonly user: UserCredentials | undefined;
   /** The client certificate as PEM. Without a login, etcd takes its common name for the user. */
   readonly certificate?: Buffer | undefined;
@@ -106,6 +109,16 @@ export class Caller {
     options: CallOptions = {},
   ): Promise<Response> {
     return this.call(policy, options, (attempt) => attemptUnaryCall(definition, request, attempt));
+  }
+
+  /** Waits until the server has said what it is, or rejects when `signal` aborts. */
+  async readCapabilities(at: ReadyEndpoint & { readonly signal: AbortSignal }): Promise<Capabilities> {
+    for (;;) {
+      const found = await unlessAborted(this.#parts.probeCapabilities(at), at.signal);
+      if (found !== undefined) {
+        return found;
+      }
+    }
   }
 
   /** Sends a call until it succeeds, fails permanently, or times out. */
@@ -263,6 +276,11 @@ export class Caller {
     let policy = loginPolicy;
     try {
       token = await unlessAborted(this.tokens.getToken(at), state.signal);
+      // A write that times out here was not sent.
+      policy = { ...state.policy, isIdempotent: true };
+      if (policy.needsNoRaft !== true) {
+        await this.#requireRaft(at, state);
+      }
       policy = state.policy;
       await this.#check.checkBeforeCall(at, state);
       const response = await send({
@@ -275,6 +293,14 @@ export class Caller {
       return { response };
     } catch (error) {
       return { failure: this.#readFailure(error, at.endpoint, policy, state), token };
+    }
+  }
+
+  async #requireRaft(at: ReadyEndpoint, { policy, signal }: CallState): Promise<void> {
+    const capabilities = await this.readCapabilities({ ...at, signal });
+    if (!capabilities.hasRaft) {
+      const message = `${policy.verb} at ${at.endpoint} ${describeLackOfRaft(capabilities)}.`;
+      throw new EtcdError('unimplemented', message, 'no Raft', at.endpoint);
     }
   }
 

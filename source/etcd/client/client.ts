@@ -6,7 +6,10 @@ import type { Endpoint, EtcdClient } from './api.js';
 import { authApi } from './auth.js';
 import { openBulkConnection } from './bulk-connection.js';
 import { logCalls } from './call-log.js';
-import { Caller } from './caller.js';
+import { localReadPolicy } from './call-policy.js';
+import { Caller, type CallerParts } from './caller.js';
+import { etcdCapabilities } from './capabilities.js';
+import { CapabilityProbe } from './capability-probe.js';
 import { channelCredentials } from './channel-credentials.js';
 import { checkOptions } from './check-options.js';
 import { clusterApi } from './cluster.js';
@@ -19,7 +22,7 @@ import { kvApi } from './kv.js';
 import { leaseApi } from './lease.js';
 import { Link } from './link.js';
 import { maintenanceApi } from './maintenance.js';
-import { MemberProbes } from './member-probes.js';
+import { MemberProbes, type MemberProbesParts } from './member-probes.js';
 import { readMetricsPage } from './metrics-page.js';
 import { Pool } from './pool.js';
 import { type ProbeOptions, probe } from './probe.js';
@@ -70,12 +73,17 @@ export function createEtcdClient(options: ConnectOptions, environment: ClientEnv
   // Every call listens to this signal, and Node prints a warning about more than ten listeners.
   setMaxListeners(0, closed);
   const { endpoints, otherMembers, user, dialTimeoutMs, commandTimeoutMs } = options;
-  const probes = new MemberProbes({
+  const probeParts: MemberProbesParts = {
     tokens: () => (user === undefined ? undefined : caller.tokens),
     environment,
     timeoutMs: dialTimeoutMs,
     closed,
-  });
+  };
+  const probes = new MemberProbes(probeParts);
+  const capabilities = new CapabilityProbe(probeParts);
+  const isPrivate = options.socketPath !== undefined;
+  const probeCapabilities: CallerParts['probeCapabilities'] = (at) =>
+    isPrivate || options.isVerbatim === true ? Promise.resolve(etcdCapabilities) : capabilities.read(at);
   const identities = new Identities((at) => probes.identify(at));
   const pool = new Pool({
     endpoints,
@@ -87,10 +95,28 @@ export function createEtcdClient(options: ConnectOptions, environment: ClientEnv
     openLink: (endpoint, onChange) => dialer.createLink(endpoint, onChange),
     listMembers: (at) => probes.listMembers(at),
   });
-  const certificate = options.tls?.certificate;
-  const caller = new Caller({ pool, identities, user, certificate, commandTimeoutMs, environment, closed });
-  const isPrivate = options.socketPath !== undefined;
-  const hubParts = { pool, caller, identities, isPrivate, environment, haveUser: user !== undefined, closed };
+  const caller = new Caller({
+    pool,
+    identities,
+    probeCapabilities,
+    user,
+    certificate: options.tls?.certificate,
+    commandTimeoutMs,
+    environment,
+    closed,
+  });
+  const kv = kvApi(caller);
+  const hubParts = {
+    pool,
+    caller,
+    kv,
+    probeCapabilities,
+    identities,
+    isPrivate,
+    environment,
+    haveUser: user !== undefined,
+    closed,
+  };
   const watches = new WatchHub(hubParts);
   // Replays have a stream of their own: etcd sends no progress while any watch waits for a future revision.
   const replays = new WatchHub({ ...hubParts, isReplay: true });
@@ -103,7 +129,13 @@ export function createEtcdClient(options: ConnectOptions, environment: ClientEnv
       return pool.connection;
     },
     onConnection: (listener) => pool.onConnection(listener),
-    kv: kvApi(caller),
+    readCapabilities: (callOptions = {}) =>
+      caller.call(
+        { ...localReadPolicy('member list'), needsNoRaft: true },
+        { anyCluster: true, ...callOptions },
+        (attempt) => caller.readCapabilities(attempt),
+      ),
+    kv,
     lease: leaseApi(caller),
     cluster: clusterApi(caller, pool.cluster),
     maintenance: maintenanceApi(caller, (snapshotOptions) => streamSnapshot(caller, snapshotOptions)),

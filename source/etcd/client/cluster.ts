@@ -10,7 +10,12 @@ export function clusterApi(caller: Caller, choice: ClusterChoice): ClusterApi {
     memberList: async (request = {}, options) => {
       const policy =
         request.linearizable === true ? quorumReadPolicy('member list') : localReadPolicy('member list');
-      const response = await caller.callUnary(ClusterService.memberList, request, policy, options);
+      const response = await caller.callUnary(
+        ClusterService.memberList,
+        request,
+        { ...policy, needsNoRaft: true },
+        options,
+      );
       if (response.header !== undefined) {
         choice.learn(response.header.clusterId, response.members);
       }

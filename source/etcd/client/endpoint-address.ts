@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { type HostAndPort, parseEndpointUrl } from '../connect/endpoint.js';
+import { type HostAndPort, parseEndpointUrl, parseSocketUrl } from '../connect/endpoint.js';
 import type { Endpoint } from './api.js';
 import { EtcdError } from './errors.js';
 
@@ -13,13 +13,7 @@ export interface EndpointAddress extends HostAndPort {
 
 /** @throws EtcdError `invalid-argument` when the text is not an `http`, `https`, `unix` or `unixs` URL. */
 export function parseEndpoint(endpoint: Endpoint): EndpointAddress {
-  const [, secure, socketPath] = /^unix(s?):(?:\/\/)?(.+)$/u.exec(endpoint) ?? [];
-  if (socketPath !== undefined) {
-    // Go's client takes the socket's file name for the server's name. It is HOST:PORT by convention.
-    const [, host = '', port = 0] = /([^/]*?)(?::(\d+))?$/u.exec(socketPath) ?? [];
-    return { endpoint, host, port: Number(port), secure: secure === 's', socketPath };
-  }
-  const address = parseEndpointUrl(endpoint);
+  const address = parseSocketUrl(endpoint) ?? parseEndpointUrl(endpoint);
   if (address === undefined) {
     throw new EtcdError(
       'invalid-argument',
@@ -44,3 +38,7 @@ export function channelTarget(address: EndpointAddress): string {
   const host = isIP(address.host) === 6 ? `[${address.host}]` : address.host;
   return `dns:${host}:${address.port}`;
 }
+
+/** The options of `net.connect` that lead to the address. */
+export const dialOptions = ({ host, port, socketPath }: EndpointAddress) =>
+  socketPath === undefined ? { host, port } : { path: socketPath };

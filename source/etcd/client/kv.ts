@@ -1,5 +1,7 @@
 import { KVService, type RequestOp, type TxnRequest } from '../../../proto/generated/etcdserverpb.js';
+import { adaptRange } from './adapt-request.js';
 import type { KvApi } from './api.js';
+import { attemptUnaryCall } from './attempt.js';
 import { type CallPolicy, localReadPolicy, quorumReadPolicy, writePolicy } from './call-policy.js';
 import type { Caller } from './caller.js';
 import { RangeStreams } from './range-stream.js';
@@ -10,7 +12,14 @@ export function kvApi(caller: Caller): KvApi {
   return {
     range: (request, options) => {
       const policy = request.serializable === true ? localReadPolicy('get') : quorumReadPolicy('get');
-      return caller.callUnary(KVService.range, request, { ...policy, inEveryEtcd: true }, options);
+      return caller.call(
+        { ...policy, inEveryEtcd: true, needsNoRaft: true },
+        options ?? {},
+        async (attempt) => {
+          const adapted = adaptRange(request, await caller.readCapabilities(attempt), attempt.endpoint);
+          return attemptUnaryCall(KVService.range, adapted, attempt);
+        },
+      );
     },
     rangeStream: (request, options) => streams.read(request, options),
     put: (request, options) => caller.callUnary(KVService.put, request, writePolicy('put'), options),

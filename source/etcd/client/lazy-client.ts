@@ -101,6 +101,10 @@ class LazyClient implements EtcdClient {
     };
   }
 
+  async readCapabilities(...parameters: Parameters<EtcdClient['readCapabilities']>) {
+    return (await this.#ready()).readCapabilities(...parameters);
+  }
+
   async servedCertificate(endpoint: Endpoint, signal?: AbortSignal) {
     return (await this.#ready()).servedCertificate(endpoint, signal);
   }

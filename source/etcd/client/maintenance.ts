@@ -1,9 +1,13 @@
 import {
   AlarmRequest_AlarmAction,
+  KVService,
   MaintenanceService,
   type SnapshotResponse,
+  type StatusResponse,
 } from '../../../proto/generated/etcdserverpb.js';
+import { toBytes } from '../../base/bytes/byte-string.js';
 import type { CallOptions, MaintenanceApi } from './api.js';
+import { type Attempt, attemptUnaryCall } from './attempt.js';
 import { localReadPolicy, localWritePolicy, quorumReadPolicy, writePolicy } from './call-policy.js';
 import type { Caller } from './caller.js';
 
@@ -19,12 +23,11 @@ export function maintenanceApi(
         action === AlarmRequest_AlarmAction.GET ? quorumReadPolicy('alarm list') : writePolicy('alarm');
       return caller.callUnary(MaintenanceService.alarm, request, policy, options);
     },
-    status: (options) =>
-      caller.callUnary(
-        MaintenanceService.status,
-        {},
-        { ...localReadPolicy('status'), inEveryEtcd: true },
+    status: (options = {}) =>
+      caller.call(
+        { ...localReadPolicy('status'), inEveryEtcd: true, needsNoRaft: true },
         options,
+        (attempt) => readStatus(caller, attempt),
       ),
     defragment: (options) =>
       caller.callUnary(MaintenanceService.defragment, {}, localWritePolicy('defragment'), options),
@@ -37,4 +40,14 @@ export function maintenanceApi(
       caller.callUnary(MaintenanceService.downgrade, request, writePolicy('downgrade'), options),
     snapshot,
   };
+}
+
+/** A store without Raft sends an empty header, so its revision takes a read. */
+async function readStatus(caller: Caller, attempt: Attempt): Promise<StatusResponse> {
+  const status = await attemptUnaryCall(MaintenanceService.status, {}, attempt);
+  if (status.header?.revision !== 0 || (await caller.readCapabilities(attempt)).hasRaft) {
+    return status;
+  }
+  const { header } = await attemptUnaryCall(KVService.range, { key: toBytes('health') }, attempt);
+  return { ...status, header };
 }

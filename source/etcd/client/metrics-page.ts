@@ -6,7 +6,7 @@ import { checkServerIdentity, connect as connectTls } from 'node:tls';
 import { createGunzip } from 'node:zlib';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { debugLog, msSince } from '../../base/debug/debug-log.js';
-import type { EndpointAddress } from './endpoint-address.js';
+import { dialOptions, type EndpointAddress } from './endpoint-address.js';
 import { EtcdError, type EtcdErrorKind } from './errors.js';
 import { sanitizeText } from './sanitize-text.js';
 import { handshakeOptions, type SecureConnection } from './secure-connection.js';
@@ -60,16 +60,15 @@ export async function readMetricsPage(
 }
 
 function openSocket(address: EndpointAddress, secure: SecureConnection): Socket {
-  const { host, port } = address;
+  const { host } = address;
   return address.secure
     ? connectTls({
         ...handshakeOptions(secure, address),
-        host,
-        port,
+        ...dialOptions(address),
         ALPNProtocols: ['http/1.1'],
         checkServerIdentity: (_, certificate) => checkServerIdentity(secure.serverName ?? host, certificate),
       })
-    : connectTcp({ host, port });
+    : connectTcp(dialOptions(address));
 }
 
 /** @throws PageFailure */

@@ -4,7 +4,7 @@ import { connect as connectTcp, type Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { loadTls } from '../../base/lazy-builtins.js';
 import type { ConnectFailure } from './connect-failure.js';
-import type { EndpointAddress } from './endpoint-address.js';
+import { dialOptions, type EndpointAddress } from './endpoint-address.js';
 import type { ClientEnvironment } from './environment.js';
 import { sanitizeText } from './sanitize-text.js';
 import { handshakeOptions, type SecureConnection } from './secure-connection.js';
@@ -75,8 +75,7 @@ type Conversation = (socket: Socket, options: ProbeOptions, finish: Finish) => v
 function converse(options: ProbeOptions, conversation: Conversation): Promise<ConnectFailure | undefined> {
   return new Promise((resolve) => {
     const { address, boundMs, environment } = options;
-    const { host, port, socketPath } = address;
-    const socket = socketPath === undefined ? connectTcp({ host, port }) : connectTcp({ path: socketPath });
+    const socket = connectTcp(dialOptions(address));
     let connected = false;
     const finish: Finish = (failure) => {
       stopTimer();

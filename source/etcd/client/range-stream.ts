@@ -5,6 +5,7 @@ import {
   type RangeResponse,
   type RangeStreamResponse,
 } from '../../../proto/generated/etcdserverpb.js';
+import { adaptRange } from './adapt-request.js';
 import type { CallOptions } from './api.js';
 import type { Attempt } from './attempt.js';
 import { isServiceError } from './call-failure.js';
@@ -30,7 +31,7 @@ export class RangeStreams {
   ): AsyncGenerator<RangeResponse, void, void> {
     const read = request.serializable === true ? localReadPolicy('get') : quorumReadPolicy('get');
     // Only the last chunk names its cluster.
-    const policy = { ...read, isAnonymous: true };
+    const policy = { ...read, isAnonymous: true, needsNoRaft: true };
     const open = (attempt: Attempt) => this.#open(request, attempt, options);
     for await (const { rangeResponse } of streamChunks(this.#caller, policy, options, open)) {
       if (rangeResponse !== undefined) {
@@ -49,8 +50,9 @@ export class RangeStreams {
       const message = `get at ${endpoint} is not supported as a stream by this server: its version is too old.`;
       throw new EtcdError('unimplemented', message, 'asked before', endpoint);
     }
+    const adapted = adaptRange(request, await this.#caller.readCapabilities(attempt), endpoint);
     try {
-      return await openChunks(KVService.rangeStream, request, attempt, options);
+      return await openChunks(KVService.rangeStream, adapted, attempt, options);
     } catch (error) {
       if (isServiceError(error) && error.code === grpcStatus.UNIMPLEMENTED) {
         this.#without.add(client);

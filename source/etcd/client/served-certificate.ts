@@ -1,6 +1,7 @@
 import { connect as connectTcp } from 'node:net';
 import { connect as connectTls, type PeerCertificate } from 'node:tls';
 import type { ServedCertificate } from './api.js';
+import { dialOptions } from './endpoint-address.js';
 import type { ProbeOptions } from './probe.js';
 import { sanitizeText } from './sanitize-text.js';
 import { handshakeOptions } from './secure-connection.js';
@@ -12,7 +13,7 @@ export function readServedCertificate(
 ): Promise<ServedCertificate | undefined> {
   return new Promise((resolve) => {
     const { address, boundMs, environment } = options;
-    const socket = connectTcp({ host: address.host, port: address.port });
+    const socket = connectTcp(dialOptions(address));
     const secured = connectTls({
       ...handshakeOptions(options.secure, address),
       rejectUnauthorized: false,

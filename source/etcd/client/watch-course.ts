@@ -1,5 +1,9 @@
-import type { WatchCreateRequest, WatchResponse } from '../../../proto/generated/etcdserverpb.js';
-import type { Event } from '../../../proto/generated/mvccpb.js';
+import {
+  WatchCreateRequest_FilterType as FilterType,
+  type WatchCreateRequest,
+  type WatchResponse,
+} from '../../../proto/generated/etcdserverpb.js';
+import { type Event, Event_EventType as EventType, KeyValue } from '../../../proto/generated/mvccpb.js';
 import type { Endpoint, WatchMessage, WatchOptions } from './api.js';
 import type { EtcdError } from './errors.js';
 
@@ -17,6 +21,8 @@ export class WatchCourse {
   /** A request for this revision starts with the one before it. */
   #doubtedRevision: number | undefined;
   #fragments: Event[] = [];
+  /** Set for a watch that has missed changes. Its next creation proves nothing, so that is reported with its next message. */
+  #stall: { created?: WatchMessage } | undefined;
   #lastReport: 'nothing' | 'created' | 'interrupted' | 'refused' = 'nothing';
 
   constructor(options: WatchOptions) {
@@ -24,12 +30,28 @@ export class WatchCourse {
     this.#nextRevision = options.startRevision ?? 0;
   }
 
+  /** 0 until the server has confirmed a watch without a start. */
+  get nextRevision(): number {
+    return this.#nextRevision;
+  }
+
+  get range(): Required<Pick<WatchOptions, 'key' | 'rangeEnd'>> {
+    const { key, rangeEnd = new Uint8Array() } = this.#options;
+    return { key, rangeEnd };
+  }
+
+  /** True if each change of the range must reach this watch. A stalled one stays on its new stream, where it may be catching up. */
+  get isVerifiable(): boolean {
+    const { filters = [], onResponse } = this.#options;
+    return filters.length === 0 && onResponse === undefined && this.#stall === undefined;
+  }
+
   /**
    * Creates the request that starts or resumes the watch, on any stream.
    * @param inFragments allows batches in parts, which costs etcd time that grows with the square of their
    * events
    */
-  createRequest(watchId: bigint, inFragments = false): Partial<WatchCreateRequest> {
+  createRequest(inFragments = false): Partial<WatchCreateRequest> {
     this.#requestedFrom = this.#nextRevision;
     const { key, rangeEnd, prevKv, filters } = this.#options;
     return {
@@ -40,7 +62,6 @@ export class WatchCourse {
       startRevision: this.#nextRevision - Number(this.#nextRevision === this.#doubtedRevision),
       progressNotify: true,
       fragment: inFragments,
-      watchId,
     };
   }
 
@@ -64,8 +85,28 @@ export class WatchCourse {
     if (this.#lastReport === 'created') {
       return [];
     }
+    const created = { kind: 'created', revision: this.#nextRevision - 1, endpoint } as const;
+    if (this.#stall !== undefined) {
+      this.#stall.created = created;
+      return [];
+    }
     this.#lastReport = 'created';
-    return [{ kind: 'created', revision: this.#nextRevision - 1, endpoint }];
+    return [created];
+  }
+
+  /** Takes the news that keys have changed, and that nothing was delivered. */
+  markStalled(): void {
+    this.#stall = {};
+  }
+
+  #endStall(message: WatchMessage): readonly WatchMessage[] {
+    const created = this.#stall?.created;
+    if (created === undefined) {
+      return [message];
+    }
+    this.#stall = undefined;
+    this.#lastReport = 'created';
+    return [created, message];
   }
 
   /** Takes a response without `created` and `canceled`: events, a part of them, or progress. */
@@ -86,7 +127,7 @@ export class WatchCourse {
     }
     const revision = last.kv?.modRevision ?? revisionOf(response);
     this.#nextRevision = revision + 1;
-    return [{ kind: 'events', revision, events, receivedMs }];
+    return this.#endStall({ kind: 'events', revision, events: this.#keepRequested(events), receivedMs });
   }
 
   /**
@@ -98,10 +139,24 @@ export class WatchCourse {
     return events.some(isOlder) ? events.filter((event) => !isOlder(event)) : events;
   }
 
+  /** kine ignores `filters` and `prevKv`, and sends a deletion with the value that was deleted. */
+  #keepRequested(events: Event[]): Event[] {
+    const { filters = [], prevKv = false } = this.#options;
+    for (const event of events) {
+      if (event.type === EventType.DELETE && event.kv !== undefined && event.kv.createRevision !== 0) {
+        event.kv = KeyValue.create({ key: event.kv.key, modRevision: event.kv.modRevision });
+      }
+      event.prevKv = prevKv ? event.prevKv : undefined;
+    }
+    const isFiltered = ({ type }: Event): boolean =>
+      filters.includes(type === EventType.PUT ? FilterType.NOPUT : FilterType.NODELETE);
+    return filters.length === 0 ? events : events.filter((event) => !isFiltered(event));
+  }
+
   /** Takes the news that all changes up to `revision` were delivered. */
   receiveProgress(revision: number): readonly WatchMessage[] {
     this.#nextRevision = Math.max(this.#nextRevision, revision + 1);
-    return [{ kind: 'progress', revision }];
+    return this.#endStall({ kind: 'progress', revision });
   }
 
   /**
@@ -112,7 +167,7 @@ export class WatchCourse {
   receiveCompaction(compactRevision: number): readonly WatchMessage[] {
     const fromRevision = this.#nextRevision;
     this.#nextRevision = compactRevision + 1;
-    return [{ kind: 'hole', fromRevision, toRevision: compactRevision }];
+    return this.#endStall({ kind: 'hole', fromRevision, toRevision: compactRevision });
   }
 
   /** Takes the news that the stream broke, and drops an unfinished batch. */

@@ -1,3 +1,6 @@
+import type { EtcdClient } from './api.js';
+import { isDenied } from './read-failure.js';
+
 /**
  * Returns true when the response to a progress request can be trusted. Before 3.5.8 etcd could send it ahead of
  * events up to its revision (etcd issue 15220). In 3.4 this is fixed by 3.4.26 at the latest.
@@ -8,7 +11,17 @@ export const sendsProgressInOrder = (version: string): boolean => hasFix(version
  * Returns true when a watch that has caught up gets progress for each request. Before 3.4.31 and 3.5.13, a request that
  * came too early blocked all later ones until the next event (etcd issue 17507).
  */
-export const sendsProgressReliably = (version: string): boolean => hasFix(version, 31, 13);
+export async function sendsProgressReliably(
+  client: Pick<EtcdClient, 'readCapabilities' | 'maintenance'>,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const { takesProgressRequests } = await client.readCapabilities({ signal });
+  // Only recent versions of etcd deny their status to a user.
+  return (
+    takesProgressRequests &&
+    client.maintenance.status({ signal }).then(({ version }) => hasFix(version, 31, 13), isDenied)
+  );
+}
 
 /** Returns true when a compaction keeps the deletions of its own revision, which a watch may start at (etcd issue 18089). */
 export const keepsLastDeletions = (version: string): boolean => hasFix(version, 34, 16);

@@ -1,10 +1,11 @@
 /** Lets watches outlast a lost connection. */
 
 import { MaintenanceService } from '../../../proto/generated/etcdserverpb.js';
-import type { WatchMessage, WatchOptions, WatchSubscription } from './api.js';
+import type { KvApi, WatchMessage, WatchOptions, WatchSubscription } from './api.js';
 import { classifyCallFailure, classifyRefusal, internalError, isServiceError } from './call-failure.js';
 import { localReadPolicy } from './call-policy.js';
-import type { Caller } from './caller.js';
+import type { Caller, CallerParts } from './caller.js';
+import type { Capabilities } from './capabilities.js';
 import type { ClientEnvironment } from './environment.js';
 import { EtcdError, type EtcdErrorKind } from './errors.js';
 import type { Identities } from './identities.js';
@@ -14,10 +15,13 @@ import { LoginFailed } from './token-source.js';
 import { WatchCourse } from './watch-course.js';
 import { keepsLastDeletions, sendsProgressInOrder } from './watch-fixes.js';
 import { type Watch, WatchStream, watchPolicy } from './watch-stream.js';
+import { WatchVerifier } from './watch-verifier.js';
 
 export interface WatchHubParts {
   readonly pool: Pool;
   readonly caller: Caller;
+  readonly kv: KvApi;
+  readonly probeCapabilities: CallerParts['probeCapabilities'];
   readonly identities: Identities;
   /** True for the server of a file, which any version of etcd may have compacted. */
   readonly isPrivate: boolean;
@@ -69,7 +73,7 @@ export class WatchHub {
   #pauseMs = 0;
   #stopTimer: () => void = () => {};
   #stopRetrying: () => void = () => {};
-  #lastId = 0n;
+  #verifier: WatchVerifier | undefined;
 
   constructor(parts: WatchHubParts) {
     this.#parts = parts;
@@ -117,6 +121,7 @@ export class WatchHub {
     this.#stream?.remove(watch);
     if (this.#watches.size === 0) {
       this.#stopTimer();
+      this.#verifier?.close();
       this.#stream?.close();
       this.#stream = undefined;
     }
@@ -138,7 +143,13 @@ export class WatchHub {
       await identities.requestIdentity(await pool.pick({ signal: closed }));
       const at = await pool.pick({ signal: closed });
       const token = await caller.tokens.getToken(at);
-      this.#start(at, token);
+      const capabilities = await this.#parts.probeCapabilities(at);
+      if (capabilities === undefined) {
+        pool.demote(at.endpoint);
+        this.#handleInterruption(createSilenceError(at.endpoint));
+      } else {
+        this.#start(at, token, capabilities);
+      }
     } catch (error) {
       this.#handleOpenFailure(error);
     } finally {
@@ -169,7 +180,7 @@ export class WatchHub {
     }
   }
 
-  #start(at: ReadyEndpoint, token: string | undefined): void {
+  #start(at: ReadyEndpoint, token: string | undefined, capabilities: Capabilities): void {
     if (this.#watches.size === 0 || this.#parts.closed.aborted) {
       return;
     }
@@ -179,20 +190,52 @@ export class WatchHub {
       mayLackDeletions: this.#mayLackDeletions(at),
       environment: this.#parts.environment,
       inFragments: this.#inFragments,
-      nextId: () => {
-        this.#lastId += 1n;
-        return this.#lastId;
-      },
+      capabilities,
+      onUnsupported: (watch, error) => this.#refuse(watch, error),
       onRefused: (watch, reason) => this.#receiveRefusal(watch, reason, stream),
       onEnd: (error) => this.#handleStreamEnd(error, stream),
     });
     this.#stream = stream;
+    this.#verify(stream);
     for (const watch of this.#watches) {
       stream.add(watch);
     }
-    if ([...this.#watches].some(({ onResponse }) => onResponse === undefined)) {
+    const wantsProgress = [...this.#watches].some(({ onResponse }) => onResponse === undefined);
+    if (wantsProgress && capabilities.takesProgressRequests) {
       void this.#requestProgress(stream);
     }
+  }
+
+  /** A replay has its own limit for silence, and a file does not change. */
+  #verify(stream: WatchStream): void {
+    const { kv, environment, isReplay, isPrivate } = this.#parts;
+    const { endpoint } = stream.at;
+    this.#verifier?.close();
+    if (isReplay === true || isPrivate) {
+      return;
+    }
+    this.#verifier = new WatchVerifier({
+      environment,
+      listCourses: () =>
+        this.#stream === stream
+          ? [...this.#watches].flatMap(({ course }) => (course.isVerifiable ? [course] : []))
+          : [],
+      range: (request) => kv.range({ ...request, serializable: true }, { endpoint, unexplained: true }),
+      requestProgress: () => stream.confirmProgress(),
+      onStalled: (course) => this.#leaveStalled(stream, course),
+    });
+  }
+
+  #leaveStalled(stream: WatchStream, course: WatchCourse): void {
+    if (this.#stream !== stream) {
+      return;
+    }
+    const { endpoint } = stream.at;
+    const message = `watch at ${endpoint} delivers nothing although its keys have changed: connect to a member directly, or to another one.`;
+    course.markStalled();
+    this.#abandon(stream);
+    this.#parts.pool.demote(endpoint);
+    this.#handleInterruption(new EtcdError('timeout', message, 'stalled', endpoint));
   }
 
   async #requestProgress(stream: WatchStream): Promise<void> {
@@ -240,8 +283,7 @@ export class WatchHub {
     }
     stream.close();
     this.#stream = undefined;
-    const message = `watch left ${endpoint}: the member does not respond.`;
-    this.#reportInterruption(new EtcdError('timeout', message, 'silent', endpoint));
+    this.#reportInterruption(createSilenceError(endpoint));
     this.#openAfter(0);
   }
 
@@ -355,6 +397,9 @@ export class WatchHub {
     this.#openAfter(0);
   }
 }
+
+const createSilenceError = (endpoint: string): EtcdError =>
+  new EtcdError('timeout', `watch left ${endpoint}: the member does not respond.`, 'silent', endpoint);
 
 /** Explains why a stream ended. `cause` is undefined if the server ended it without an error. */
 function describeEnd(cause: unknown, endpoint: string): EtcdError {

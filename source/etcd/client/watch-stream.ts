@@ -8,11 +8,13 @@ import {
   type WatchResponse,
   WatchService,
 } from '../../../proto/generated/etcdserverpb.js';
+import { adaptBounds } from './adapt-request.js';
 import type { WatchMessage, WatchOptions } from './api.js';
 import { callMetadata, serializer } from './attempt.js';
 import { quorumReadPolicy } from './call-policy.js';
+import type { Capabilities } from './capabilities.js';
 import type { ClientEnvironment } from './environment.js';
-import type { EtcdError } from './errors.js';
+import { EtcdError } from './errors.js';
 import type { ReadyEndpoint } from './link.js';
 import { limitReadTurns } from './read-turns.js';
 import { revisionOf, type WatchCourse } from './watch-course.js';
@@ -45,10 +47,11 @@ export interface WatchStreamParts {
   readonly inFragments: boolean;
   /** True if the server may accept a watch at its compacted revision, and leave out the deletions of that one. */
   readonly mayLackDeletions: boolean;
-  /** Returns an id that this client has never used, so that a late response cannot reach another watch. */
-  nextId(): bigint;
+  readonly capabilities: Capabilities;
   /** Called when the server refuses a watch. `reason` is the server's text. */
   onRefused(watch: Watch, reason: string): void;
+  /** Called when the server cannot watch these keys. */
+  onUnsupported(watch: Watch, error: EtcdError): void;
   onEnd(error: unknown): void;
 }
 
@@ -63,16 +66,18 @@ const noWatchId = -1n;
 
 /**
  * One gRPC stream with many watches. They are created one by one, because a refusal does not name its watch.
+ * The server chooses their ids: the gRPC proxy ignores the id of a request, and kine refuses one.
  */
 export class WatchStream {
   readonly #parts: WatchStreamParts;
   readonly #stream: ClientDuplexStream<Partial<WatchRequest>, Buffer>;
   readonly #queue: Watch[] = [];
   readonly #live = new Map<bigint, Live>();
-  #creating: { readonly id: bigint; readonly watch: Watch } | undefined;
+  #creating: Watch | undefined;
   #progressRequests = 0;
   #progressResponses = 0;
   #stopTimer: () => void = () => {};
+  #confirmsProgress = false;
   #closed = false;
   /** True once a watch was created on this stream. */
   productive = false;
@@ -119,10 +124,19 @@ export class WatchStream {
    * Asks regularly up to which revision all changes were sent. Call this only where `sendsProgressInOrder`.
    */
   requestProgress(everyMs: number): void {
+    this.#confirmsProgress = true;
     this.#stopTimer = this.#parts.environment.after(everyMs, () => {
       this.requestProgressOnce();
       this.requestProgress(everyMs);
     });
+  }
+
+  /** Asks for the progress now, and returns true, if it is requested regularly. */
+  confirmProgress(): boolean {
+    if (this.#confirmsProgress) {
+      this.requestProgressOnce();
+    }
+    return this.#confirmsProgress;
   }
 
   requestProgressOnce(): void {
@@ -163,11 +177,19 @@ export class WatchStream {
       this.#createNext();
       return;
     }
-    const id = this.#parts.nextId();
-    this.#creating = { id, watch };
-    this.#send({
-      createRequest: WatchCreateRequest.create(watch.course.createRequest(id, this.#parts.inFragments)),
-    });
+    const { at, capabilities, inFragments } = this.#parts;
+    const request = watch.course.createRequest(inFragments);
+    try {
+      const bounds = adaptBounds(request, capabilities, at.endpoint);
+      this.#send({ createRequest: WatchCreateRequest.create({ ...request, ...bounds }) });
+      this.#creating = watch;
+    } catch (error) {
+      if (!(error instanceof EtcdError)) {
+        throw error;
+      }
+      this.#parts.onUnsupported(watch, error);
+      this.#createNext();
+    }
   }
 
   #decode(bytes: Buffer): void {
@@ -189,7 +211,7 @@ export class WatchStream {
     const refused = response.canceled && response.watchId === noWatchId;
     if (creating !== undefined && (response.created || refused)) {
       this.#creating = undefined;
-      this.#receiveCreation(response, creating.id, creating.watch);
+      this.#receiveCreation(response, creating);
       this.#createNext();
     } else if (response.watchId === noWatchId) {
       this.#receiveProgressForAll(response);
@@ -198,7 +220,8 @@ export class WatchStream {
     }
   }
 
-  #receiveCreation(response: WatchResponse, id: bigint, watch: Watch): void {
+  #receiveCreation(response: WatchResponse, watch: Watch): void {
+    const id = response.watchId;
     if (response.canceled) {
       this.#receiveCancellation(response, watch);
       return;

@@ -25,6 +25,17 @@ export function parseEndpointUrl(text: string): HostAndPort | undefined {
   return bracketsFit && port > 0 ? { host, port, secure: scheme === 'https' } : undefined;
 }
 
+/** Parses `unix://PATH` or `unix:PATH`, and `unixs` for TLS. undefined for anything else. */
+export function parseSocketUrl(text: string): (HostAndPort & { readonly socketPath: string }) | undefined {
+  const [, secure, socketPath] = /^unix(s?):(?:\/\/|(?!\/\/))(.+)$/u.exec(text) ?? [];
+  if (socketPath === undefined) {
+    return undefined;
+  }
+  // Go's client takes the socket's file name for the server's name. It is HOST:PORT by convention.
+  const [, host = '', port = 0] = /([^/]*?)(?::(\d+))?$/u.exec(socketPath) ?? [];
+  return { host, port: Number(port), secure: secure === 's', socketPath };
+}
+
 /** Formats an address in the one form that is used everywhere: `https://10.0.0.1:2379`. */
 export function formatEndpointUrl({ host, port, secure }: HostAndPort): string {
   const scheme = secure ? 'https' : 'http';

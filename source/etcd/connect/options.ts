@@ -15,6 +15,8 @@ export interface ConnectOptions {
    * only the file's name.
    */
   readonly socketPath?: string | undefined;
+  /** True to send each request as it is, whatever kind of server responds, as etcdctl does. */
+  readonly isVerbatim?: boolean;
   readonly tls: TlsOptions | undefined;
   /**
    * Reads the files of `tls` again, because they may be renewed during a session. Rejects when they cannot be

@@ -2,7 +2,7 @@
 
 import { parseGoDuration } from '../../../node-core/ports/duration.js';
 import { ConnectionError } from './connection-error.js';
-import { formatEndpointUrl, parseEndpointUrl } from './endpoint.js';
+import { formatEndpointUrl, parseEndpointUrl, parseSocketUrl } from './endpoint.js';
 import {
   type ConnectionDefaults,
   type ConnectionFlagName,
@@ -121,7 +121,7 @@ function parseEndpoints(
     );
   }
   const urls = texts.map((text) => parseEndpoint(text, source, secureByDefault));
-  const plain = urls.find((url) => url.startsWith('http://'));
+  const plain = urls.find((url) => /^(http|unix):/u.test(url));
   if (insistOnTls && plain !== undefined) {
     throw new ConnectionError(
       `${plain} has no TLS, which --insecure-transport=false forbids: write it with https://.`,
@@ -132,16 +132,15 @@ function parseEndpoints(
 
 /** @param source names the flag or variable in the message. @throws ConnectionError */
 export function parseEndpoint(text: string, source: string, secureByDefault: boolean): string {
-  if (/^unixs?:/u.test(text)) {
-    throw new ConnectionError(
-      `${source}: unix sockets ("${text}") are not supported, give the member's TCP address.`,
-    );
+  if (parseSocketUrl(text) !== undefined) {
+    return text;
   }
   const withScheme = text.includes('://') ? text : `${secureByDefault ? 'https' : 'http'}://${text}`;
-  const address = parseEndpointUrl(withScheme);
+  // Go dials this host for an address without one, such as `:2379`.
+  const address = parseEndpointUrl(withScheme.replace(/(?<=:\/\/)(?=:\d)/u, '127.0.0.1'));
   if (address === undefined) {
     throw new ConnectionError(
-      `${source}: "${withoutCredentials(text)}" is not an endpoint, write it as https://HOST:PORT or http://HOST:PORT ([…] around IPv6).`,
+      `${source}: "${withoutCredentials(text)}" is not an endpoint, write it as https://HOST:PORT or http://HOST:PORT ([…] around IPv6), or as unix://PATH.`,
     );
   }
   return formatEndpointUrl(address);

@@ -11,7 +11,6 @@ export interface EtcdProcess {
   end(signal: 'SIGTERM' | 'SIGKILL'): Promise<void>;
 }
 
-const readyText = 'ready to serve client requests';
 const logCharactersMax = 16_384;
 const logCharactersShown = 2_000;
 
@@ -35,6 +34,7 @@ export function launchEtcd(
   binary: string,
   args: readonly string[],
   env: Readonly<Record<string, string | undefined>> = { PATH: process.env['PATH'], ...goVariables },
+  readyText = 'ready to serve client requests',
 ): EtcdProcess & { readonly ready: Promise<void> } {
   const child = spawn(binary, args, { stdio: ['ignore', 'ignore', 'pipe'], env });
   running.add(child);
@@ -55,14 +55,14 @@ export function launchEtcd(
     child.kill(signal);
     await ended;
   };
-  const ready = waitUntilReady(child, () => log).catch(async (error: unknown) => {
+  const ready = waitUntilReady(child, () => log, readyText).catch(async (error: unknown) => {
     await end('SIGKILL');
     throw error;
   });
   return { pid: child.pid ?? 0, log: () => log, end, ready };
 }
 
-function waitUntilReady(child: ChildProcess, log: () => string): Promise<void> {
+function waitUntilReady(child: ChildProcess, log: () => string, readyText: string): Promise<void> {
   return new Promise((resolve, reject) => {
     const fail = (why: string) => {
       done();

@@ -13,6 +13,7 @@ import type {
   WatchOptions,
   WatchSubscription,
 } from '../../../source/etcd/client/api.js';
+import { type Capabilities, etcdCapabilities } from '../../../source/etcd/client/capabilities.js';
 import { EtcdError } from '../../../source/etcd/client/errors.js';
 import { refuseStream } from '../network/refuse-stream.js';
 import { type FakeCluster, FakeStore, type FakeValue } from './fake-cluster.js';
@@ -106,6 +107,10 @@ export class FakeClient implements EtcdClient {
       }
     });
     return { cancel: () => void this.#watchers.delete(watcher) };
+  }
+
+  readCapabilities(): Promise<Capabilities> {
+    return Promise.resolve(etcdCapabilities);
   }
 
   servedCertificate(): Promise<ServedCertificate | undefined> {

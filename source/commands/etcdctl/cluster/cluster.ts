@@ -35,7 +35,10 @@ export class Cluster {
   }
 
   get client(): EtcdClient {
-    const endpoints = [...new Set(this.settings.endpoints.map((endpoint) => toUrl(endpoint, this.settings)))];
+    // etcdctl passes over an empty endpoint, as after a trailing comma, while another one works.
+    const named = this.settings.endpoints.filter((endpoint) => endpoint !== '');
+    const usable = named.length > 0 ? named : this.settings.endpoints;
+    const endpoints = [...new Set(usable.map((endpoint) => toUrl(endpoint, this.settings)))];
     this.#client ??= createEtcdClient({ ...this.settings.options, endpoints }, systemEnvironment);
     return this.#client;
   }

@@ -41,9 +41,6 @@ export async function readQuickly(
     return undefined;
   }
   const address = parseEndpoint(toUrl(endpoint, settings));
-  if (address.socketPath !== undefined) {
-    return undefined;
-  }
   const deadline = AbortSignal.timeout(
     Math.min(Math.max(Math.ceil(flags.duration('command-timeout')), 0), timerMsMax),
   );

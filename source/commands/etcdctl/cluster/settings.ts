@@ -80,7 +80,7 @@ export const readDestination = (call: Call, endpoint: string): Promise<Settings>
 /** @throws ExitError */
 export function toUrl(endpoint: string, { isSecure }: Settings): string {
   try {
-    return /^unixs?:/u.test(endpoint) ? endpoint : parseEndpoint(endpoint, '--endpoints', isSecure);
+    return parseEndpoint(endpoint, '--endpoints', isSecure);
   } catch (error) {
     return refuseSettings(error);
   }
@@ -127,6 +127,7 @@ async function completeSettings(
     isSecure: options.tls !== undefined || !flags.bool(`${prefix}insecure-transport`),
     options: {
       ...options,
+      isVerbatim: true,
       user: await readUser(call, prefix),
       dialTimeoutMs: Math.min(readMs('dial-timeout'), patientTimeoutMs),
       commandTimeoutMs: flags.isGiven('command-timeout') ? readMs('command-timeout') : patientTimeoutMs,

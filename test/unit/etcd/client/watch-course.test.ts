@@ -22,7 +22,7 @@ function response(
 
 /** The revision at which the watch would resume after an interruption. */
 function nextRevision(course: WatchCourse): number | undefined {
-  return course.createRequest(1n).startRevision;
+  return course.createRequest().startRevision;
 }
 
 test('fragments are delivered as one batch, and an interruption between them repeats the whole batch', () => {
@@ -86,7 +86,7 @@ test('an empty last part still closes the batch', () => {
 
 test('events older than what was asked for are not told again', () => {
   const course = new WatchCourse({ key: bytes('a'), startRevision: 5 });
-  course.createRequest(1n);
+  course.createRequest();
   course.receiveCreation(response(3), 'e');
   assert.deepEqual(course.receiveResponse(response(9, [3, 4]), 0), []);
   const [message] = course.receiveResponse(response(9, [4, 5, 6]), 0);

@@ -75,9 +75,20 @@ test('an explicit scheme stands', async () => {
   assert.deepEqual(endpoints, ['http://a:1', 'https://b:2']);
 });
 
+test('unix sockets, and an address without a host', async () => {
+  const { endpoints } = await parse({
+    endpoints: 'unix:///run/etcd.sock,unixs://localhost:1,:2379,https://:1',
+  });
+  assert.deepEqual(endpoints, [
+    'unix:///run/etcd.sock',
+    'unixs://localhost:1',
+    'http://127.0.0.1:2379',
+    'https://127.0.0.1:1',
+  ]);
+});
+
 test('endpoints that cannot be used', async () => {
-  await refuses(parse({ endpoints: 'unix:///run/etcd.sock' }), 'unix sockets', '/run/etcd.sock');
-  await refuses(parse({ endpoints: 'unixs://localhost:1' }), 'unix sockets');
+  await refuses(parse({ endpoints: 'unix://' }), 'unix://PATH');
   await refuses(parse({ endpoints: 'ftp://a:1' }), '--endpoints', 'ftp://a:1');
   await refuses(parse({ endpoints: 'a:99999' }), 'a:99999');
   await refuses(parse({ endpoints: 'a:0' }), 'a:0');

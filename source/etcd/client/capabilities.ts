@@ -1,0 +1,68 @@
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import type { EtcdClient } from './api.js';
+
+/** What the server behind a connection supports. Code asks for a capability, and never tests the name. */
+export interface Capabilities {
+  /** For messages. */
+  readonly name: string;
+  /** False for a store that only has keys: no members, quota, alarms, WAL, snapshots, leases or users. It is only read. */
+  readonly hasRaft: boolean;
+  /** True if the member list has the members of the cluster. */
+  readonly listsMembers: boolean;
+  /** False if a serializable read is refused, or comes from a cache. */
+  readonly servesLocalReads: boolean;
+  /** False if a progress request gets no response, or can harm the server. */
+  readonly takesProgressRequests: boolean;
+  /** `sql`: the bounds of a range are compared in SQL. `directories`: only a prefix that ends in a slash can be read. */
+  readonly ranges: 'bytes' | 'sql' | 'directories';
+}
+
+export const etcdCapabilities: Capabilities = {
+  name: 'etcd',
+  hasRaft: true,
+  listsMembers: true,
+  servesLocalReads: true,
+  takesProgressRequests: true,
+  ranges: 'bytes',
+};
+
+/** `etcd grpc-proxy` caches serializable reads until a write goes through the same proxy. */
+export const proxyCapabilities: Capabilities = {
+  ...etcdCapabilities,
+  name: 'a gRPC proxy',
+  listsMembers: false,
+  servesLocalReads: false,
+  takesProgressRequests: false,
+};
+
+/**
+ * kine serves the part of etcd's API that Kubernetes uses, from a SQL database. It exits if a progress response overtakes
+ * the first events of a new watch (kine: pkg/server/watch.go, "events for past revision"), and k3s with it.
+ */
+export const kineCapabilities: Capabilities = {
+  name: 'kine',
+  hasRaft: false,
+  listsMembers: false,
+  servesLocalReads: false,
+  takesProgressRequests: false,
+  ranges: 'sql',
+};
+
+/** Completes a sentence about something that needs `hasRaft`. */
+export const describeLackOfRaft = ({ name }: Capabilities): string =>
+  `is not available on ${name}, a SQL store that etcdscope only reads: change objects with kubectl, and back up or repair the store with the tools of its database`;
+
+/**
+ * @param what the subject of the refusal, such as `defrag`
+ * @throws ExpectedError on a store without Raft. An unreachable server passes, because the caller reports that
+ */
+export async function requireRaft(
+  client: Pick<EtcdClient, 'readCapabilities'>,
+  what: string,
+  signal?: AbortSignal,
+): Promise<void> {
+  const capabilities = await client.readCapabilities({ signal }).catch(() => etcdCapabilities);
+  if (!capabilities.hasRaft) {
+    throw new ExpectedError(`${what} ${describeLackOfRaft(capabilities)}`);
+  }
+}

@@ -1,0 +1,57 @@
+import { type Client as GrpcClient, status as grpcStatus } from '@grpc/grpc-js';
+import { ClusterService, KVService } from '../../../proto/generated/etcdserverpb.js';
+import { toBytes } from '../../base/bytes/byte-string.js';
+import { debugLog } from '../../base/debug/debug-log.js';
+import { attemptUnaryCall, callMetadata } from './attempt.js';
+import { isServiceError } from './call-failure.js';
+import { type Capabilities, etcdCapabilities, kineCapabilities, proxyCapabilities } from './capabilities.js';
+import type { ReadyEndpoint } from './link.js';
+import type { MemberProbesParts } from './member-probes.js';
+
+/** kine creates this key at its start. Older releases take every range for a directory, and so do not find it. */
+const healthRange = { key: toBytes('/registry/health'), rangeEnd: toBytes('/registry/healti') };
+
+/**
+ * Learns once for each connection what kind of server it leads to. kine and the proxy make up their member list without
+ * a login or a quorum, so a server that refuses the request is etcd.
+ */
+export class CapabilityProbe {
+  readonly #parts: MemberProbesParts;
+  readonly #requests = new WeakMap<GrpcClient, Promise<Capabilities | undefined>>();
+
+  constructor(parts: MemberProbesParts) {
+    this.#parts = parts;
+  }
+
+  /** Returns undefined if the server does not respond in time. It is then asked again at the next call. */
+  read(at: ReadyEndpoint): Promise<Capabilities | undefined> {
+    const request =
+      this.#requests.get(at.client) ??
+      this.#probe(at).catch((error: unknown) => {
+        const isSilent = isServiceError(error) && error.code === grpcStatus.DEADLINE_EXCEEDED;
+        if (isSilent) {
+          this.#requests.delete(at.client);
+        }
+        return isSilent ? undefined : etcdCapabilities;
+      });
+    this.#requests.set(at.client, request);
+    return request;
+  }
+
+  async #probe(at: ReadyEndpoint): Promise<Capabilities> {
+    const { environment, timeoutMs, closed, tokens } = this.#parts;
+    const metadata = callMetadata({ needsLeader: false }, tokens()?.latest);
+    const attempt = { ...at, metadata, deadlineMs: environment.nowMs() + timeoutMs, signal: closed };
+    const { header, members } = await attemptUnaryCall(ClusterService.memberList, {}, attempt);
+    if (!members.some(({ id }) => id === 0n)) {
+      return etcdCapabilities;
+    }
+    // The proxy lists itself under the name of its host, and sends no header.
+    const found = header === undefined ? proxyCapabilities : kineCapabilities;
+    debugLog?.event('server', { endpoint: at.endpoint, kind: found.name });
+    const health = found.hasRaft
+      ? undefined
+      : await attemptUnaryCall(KVService.range, healthRange, attempt).catch(() => undefined);
+    return health?.kvs.length === 0 ? { ...found, ranges: 'directories' } : found;
+  }
+}
