@@ -26,6 +26,8 @@ export type UnitFlag = readonly [name: string, value: string];
 export interface RancherServer {
   /** The name of its unit, without `.service`. */
   readonly unit: string;
+  /** The absolute path of the program that the unit runs. */
+  readonly program?: string | undefined;
   readonly configFile: string;
   /** The configuration files that set `server`. */
   readonly filesWithServer: readonly string[];

@@ -65,6 +65,7 @@ export async function readRancherFlags(host: HostFiles, name: 'k3s' | 'rke2'): P
   const usualUnit = name === 'k3s' ? name : 'rke2-server';
   return new RancherFlags(merged, variables, name, {
     unit: service === undefined ? usualUnit : baseName(service.path).replace(/\.service$/u, ''),
+    ...(service?.launch.program && { program: service.launch.program }),
     configFile: path,
     filesWithServer,
     unitFlags: selectUnitFlags([

@@ -1,5 +1,6 @@
 /** The procedures of k0s. It has no reset: a lost quorum is restored from a backup, which needs no quorum. */
 
+import { posix } from 'node:path';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { MemberAddress } from '../etcd-settings.js';
 import { hiddenSetting, type Installation } from '../installation.js';
@@ -23,19 +24,52 @@ const stop = 'systemctl stop k0scontroller';
 const backups = '/root/k0s-backup-$(date +%F)';
 const tokenFile = '/etc/k0s/join-token';
 
-const findDirectory = ({ unitFlags = [] }: K0s): string =>
-  unitFlags.find(([name]) => name === 'data-dir')?.[1] ?? '/var/lib/k0s';
+const usualConfig = '/etc/k0s/k0s.yaml';
+
+const findFlag = ({ unitFlags = [] }: K0s, flag: string): string | undefined =>
+  unitFlags.find(([name]) => name === flag)?.[1];
+
+const findDirectory = (k0s: K0s): string => findFlag(k0s, 'data-dir') ?? '/var/lib/k0s';
 
 const formatDirectoryFlag = (k0s: K0s): string => toWord(`--data-dir=${findDirectory(k0s)}`);
 
-/** `k0s restore` refuses a directory with data, and a controller with data does not join. */
-function moveData(k0s: K0s): string {
-  const data = `${findDirectory(k0s)}/etcd`;
-  return `{ test ! -e ${toWord(data)} || mv ${toWord(data)} ${newDirectory(data)}; }`;
+function moveAside(k0s: K0s, name: 'etcd' | 'pki'): string {
+  const path = `${findDirectory(k0s)}/${name}`;
+  return `{ test ! -e ${toWord(path)} || mv ${toWord(path)} ${newDirectory(path)}; }`;
+}
+
+/** k0s runs with its defaults if the usual file is missing, but `k0s backup` then fails. */
+const writeMissingConfig = (k0s: K0s): readonly (readonly string[])[] =>
+  (findFlag(k0s, 'config') ?? usualConfig) === usualConfig
+    ? [
+        [
+          `{ test -e ${usualConfig} || { k0s config create > ${backups}.yaml && \\`,
+          `  install -D -m 600 ${backups}.yaml ${usualConfig}; }; }`,
+        ],
+      ]
+    : [];
+
+/** `k0s backup` archives the configuration under its own name, but `k0s restore` opens `k0s.yaml`. */
+function prepareArchive(k0s: K0s): { readonly commands: readonly string[]; readonly archive: string } {
+  const saved = `${backups}/k0s_backup_*.tar.gz`;
+  const config = findFlag(k0s, 'config') ?? usualConfig;
+  const copy = `${backups}/restore.tar`;
+  return posix.basename(config) === 'k0s.yaml'
+    ? { commands: [`tar -tzf ${saved} k0s.yaml >/dev/null`], archive: saved }
+    : {
+        commands: [
+          `gzip -dc ${saved} > ${copy}`,
+          `cp ${toWord(config)} ${backups}/k0s.yaml`,
+          `tar -rf ${copy} -C ${backups} k0s.yaml`,
+          `gzip -f ${copy}`,
+        ],
+        archive: `${copy}.gz`,
+      };
 }
 
 export function describeK0sRecovery(k0s: K0s, lost: LostQuorum): Procedure {
   const directory = formatDirectoryFlag(k0s);
+  const { commands, archive } = prepareArchive(k0s);
   return {
     title: `Restore a backup of ${safeText(lost.survivor.name)}, then have the other controllers join it`,
     manual: 'k0s, "Backup/Restore": https://docs.k0sproject.io/stable/backup/',
@@ -47,6 +81,7 @@ export function describeK0sRecovery(k0s: K0s, lost: LostQuorum): Procedure {
           ...chain(
             `mkdir -p -m 700 ${backups}`,
             `test -z "$(ls -A ${backups})"`,
+            ...writeMissingConfig(k0s),
             `k0s backup ${directory} --save-path=${backups}`,
           ),
         ],
@@ -60,9 +95,11 @@ export function describeK0sRecovery(k0s: K0s, lost: LostQuorum): Procedure {
         text: `${onSurvivor(lost)}: keep the old data aside, restore the backup, and start k0s`,
         lines: chain(
           `gzip -t ${backups}/k0s_backup_*.tar.gz`,
+          ...commands,
           stop,
-          moveData(k0s),
-          `k0s restore ${directory} ${backups}/k0s_backup_*.tar.gz`,
+          // `k0s restore` refuses a directory with data.
+          moveAside(k0s, 'etcd'),
+          `k0s restore ${directory} ${archive}`,
           // The step does nothing when it is typed again.
           `mkdir -p ${backups}/restored`,
           `mv ${backups}/*.tar.gz ${backups}/restored`,
@@ -90,6 +127,7 @@ function join(k0s: K0s): readonly string[] {
   const { unitFlags = [] } = k0s;
   return [
     '# It needs the same k0s version and k0s.yaml as this host, with its own addresses. Old data is kept aside.',
+    '# So is pki/: if k0s.yaml names files of your own in there, copy them elsewhere and correct their paths first.',
     ...mentionFlags(unitFlags.filter(([, value]) => value === hiddenSetting)),
     ...chain(
       `test -s ${tokenFile}.new`,
@@ -99,7 +137,10 @@ function join(k0s: K0s): readonly string[] {
         `--token-file=${tokenFile}`,
         ...formatFlags(unitFlags),
       ]),
-      moveData(k0s),
+      // A controller ignores its token if it has a database. Up to 1.29.11, 1.30.7 and 1.31.3 it does so if it has
+      // the CA's key, and then starts an empty cluster.
+      moveAside(k0s, 'etcd'),
+      moveAside(k0s, 'pki'),
       `rm ${tokenFile}.new`,
       'k0s start',
     ),

@@ -1,5 +1,6 @@
 /** The procedures of k3s and RKE2, which share their code for etcd. */
 
+import { posix } from 'node:path';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { MemberAddress } from '../etcd-settings.js';
 import { hiddenSetting, type Installation, type RancherServer, type UnitFlag } from '../installation.js';
@@ -74,11 +75,29 @@ export function describeRancherRecovery(installation: RancherInstallation, lost:
 const checkMember = ({ db }: Rancher, { name }: MemberAddress): readonly string[] =>
   name === '' ? [] : [`grep -qxF -e ${toWord(name)} ${toWord(`${db}/etcd/name`)}`];
 
+/** The installer of RKE2 uses /opt/rke2/bin if /usr/local is read-only or a mount, and leaves PATH as it is. */
+function extendPath({ program }: Rancher): readonly string[] {
+  const directory = program && posix.dirname(program);
+  return !directory || ['/usr/bin', '/usr/local/bin'].includes(directory)
+    ? []
+    : [`PATH="$PATH":${toWord(directory)}`];
+}
+
 /** The containers of RKE2 outlive its service, and etcd is one of them. The script finds them by the directory. */
-const stop = ({ kind, unit, dataDirectory }: Rancher): readonly string[] => [
-  `systemctl stop ${toWord(unit)}`,
-  ...(kind === 'rke2' ? [`RKE2_DATA_DIR=${toWord(dataDirectory)} rke2-killall.sh`] : []),
-];
+function stop(rancher: Rancher): readonly string[] {
+  const { kind, unit, dataDirectory } = rancher;
+  const stopUnit = `systemctl stop ${toWord(unit)}`;
+  return [
+    ...extendPath(rancher),
+    ...(kind === 'rke2'
+      ? [
+          'type rke2 rke2-killall.sh >/dev/null',
+          stopUnit,
+          `RKE2_DATA_DIR=${toWord(dataDirectory)} rke2-killall.sh`,
+        ]
+      : ['type k3s >/dev/null', stopUnit]),
+  ];
+}
 
 function describeReset(rancher: Rancher, lost: LostQuorum): ProcedureStep {
   const { kind, unit, db, configFile, filesWithServer } = rancher;
@@ -169,12 +188,14 @@ export function describeRancherJoin(installation: RancherInstallation, host: New
       : `${toWord(`${dataDirectory}/bin/kubectl`)} --kubeconfig=/etc/rancher/rke2/rke2.yaml`;
   return [
     '# On a server that works. LOST-NODE is the node of the lost member, if it is still listed:',
+    ...extendPath(rancher),
     `${kind} --version`,
     `${kubectl} get nodes`,
     `${kubectl} delete node LOST-NODE`,
     `# ${onHostOf(host.member)}, with the other keys of ${safeText(configFile)} as on this host:`,
     ...describeServerKey(rancher, host.otherHost),
     `# If it has no ${kind} yet, install the VERSION that was printed:`,
+    ...extendPath(rancher),
     ...describeInstallation(rancher, host.member),
     '# If it was this member before, keep its data and snapshots aside:',
     ...moveData(rancher, host.member),

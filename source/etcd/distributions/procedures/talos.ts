@@ -12,6 +12,16 @@ const snapshot = `${directory}/db.snapshot`;
 const talosctl = (...members: readonly MemberAddress[]): string =>
   `talosctl -n ${toWord(members.map(peerAddressOf).join())}`;
 
+/**
+ * From Talos 1.14 on, etcd can have a partition of its own, which outlives a wipe of EPHEMERAL. Older versions refuse
+ * the label ETCD, and all versions refuse a placeholder that is not filled in.
+ */
+const showVolume = (...members: readonly MemberAddress[]): readonly string[] => [
+  '# LABELS is EPHEMERAL,ETCD for a node whose ETCD volume has the type partition or disk.',
+  '# It is EPHEMERAL if the type is directory, or if this version of Talos has no such volume.',
+  `${talosctl(...members)} get volumestatus ETCD`,
+];
+
 export function describeTalosRecovery({ survivor, others }: LostQuorum): Procedure {
   const all = [...others, survivor];
   return {
@@ -37,6 +47,7 @@ export function describeTalosRecovery({ survivor, others }: LostQuorum): Procedu
           `${talosctl(...all)} get machinetype`,
         ],
       },
+      { text: `${place}: find out which volumes of each node must be wiped`, lines: showVolume(...all) },
       {
         text: `${place}: wipe etcd on every control plane node, ${safeText(survivor.name)} too`,
         lines: [
@@ -44,7 +55,7 @@ export function describeTalosRecovery({ survivor, others }: LostQuorum): Procedu
           ...all.flatMap((member) =>
             chain(`test -s ${snapshot}`, [
               `${talosctl(member)} reset --graceful=false --reboot \\`,
-              '  --system-labels-to-wipe=EPHEMERAL',
+              '  --system-labels-to-wipe=LABELS',
             ]),
           ),
         ],
@@ -72,5 +83,6 @@ export const describeTalosJoin = ({ member }: NewHost): readonly string[] => [
   `# ${place}: give the host of ${safeText(member.name)} the configuration of a control plane node:`,
   `${talosctl(member)} apply-config --insecure --file controlplane.yaml`,
   '# If it still has its configuration, wipe its old data in place of that. It joins after the reboot:',
-  `# ${talosctl(member)} reset --graceful=false --reboot --system-labels-to-wipe=EPHEMERAL`,
+  ...showVolume(member).map((line) => (line.startsWith('#') ? line : `# ${line}`)),
+  `# ${talosctl(member)} reset --graceful=false --reboot --system-labels-to-wipe=LABELS`,
 ];

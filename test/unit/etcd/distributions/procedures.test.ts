@@ -1,12 +1,13 @@
-/** The procedures of Talos and k0s run in a shell, with stand-ins that fail or are interrupted in turn. */
+/** The procedures of Talos, k0s and RKE2 run in a shell, with stand-ins that fail or are interrupted in turn. */
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { globSync, readFileSync } from 'node:fs';
+import { chmodSync, globSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import type { Installation } from '../../../../source/etcd/distributions/installation.js';
 import { findRecoveryProcedure } from '../../../../source/etcd/distributions/procedures/procedure.js';
-import { tree } from '../../../support/hosts/searching.js';
+import { describeTalosJoin } from '../../../../source/etcd/distributions/procedures/talos.js';
+import { search, tree } from '../../../support/hosts/searching.js';
 
 const member = (n: number) => ({ name: `m${n}`, peerUrls: [`https://10.0.0.${n}:2380`], clientUrls: [] });
 
@@ -34,7 +35,7 @@ function type(root: string, programs: string, lines: readonly string[]): readonl
 
 test('Talos: every node is wiped once, and only after a copy was checked', async (t) => {
   const lines = listSteps({ kind: 'talos' }).flatMap((step) => step.lines);
-  const wipe = 'reset --graceful=false --reboot --system-labels-to-wipe=EPHEMERAL';
+  const wipe = 'reset --graceful=false --reboot --system-labels-to-wipe=LABELS';
   for (const [copied, checked] of [
     [0, 0],
     [1, 0],
@@ -55,19 +56,39 @@ esac; }`;
   }
 });
 
-test('k0s: the survivor is restored once, keeps its old data, and does not start after a failure', async (t) => {
-  const lines = listSteps({ kind: 'k0s' }).flatMap((step) =>
-    step.text.startsWith('Here') ? step.lines : [],
-  );
-  const expected = { none: ['stop', 'restore', 'start'], backup: [], restore: ['stop', 'stop'] };
-  for (const [failing, calls] of Object.entries(expected)) {
-    const { root } = await tree(t, { '/var/lib/k0s/etcd/member/snap/db': 'old data' });
-    const programs = `systemctl() { echo "$1"; }
+test('Talos: no wipe assumes where the data is, and the type of its volume is shown before', () => {
+  const newHost = { member: member(2), cluster: [], otherHost: '', version: undefined };
+  for (const lines of [
+    listSteps({ kind: 'talos' }).flatMap((step) => step.lines),
+    describeTalosJoin(newHost),
+  ]) {
+    const text = lines.join('\n');
+    assert.match(
+      text,
+      /EPHEMERAL,ETCD .*partition.*talosctl -n 10\.0\.0\.2\S* get volumestatus ETCD\n.*wipe=LABELS/su,
+    );
+    assert.doesNotMatch(text, /wipe=EPHEMERAL/u);
+  }
+});
+
+/** As in k0s' pkg/backup: the configuration must exist and keeps its name, and the restore opens k0s.yaml. */
+const standInForK0s = (config: string, failing = 'none') => `systemctl() { echo "$1"; }
 k0s() { case $1 in
   ${failing}) return 1;;
-  backup) echo data | gzip > "\${3#*=}/k0s_backup_1.tar.gz";;
-  restore) test -s "$3" && mkdir /var/lib/k0s/etcd && echo restore;;
+  config) echo defaults;;
+  backup) test -e ${config} && tar -czf "\${3#*=}/k0s_backup_1.tar.gz" -C /etc/k0s "$(basename ${config})";;
+  restore) tar -xzOf "$3" k0s.yaml && mkdir /var/lib/k0s/etcd;;
 esac; }`;
+
+const listSurvivorLines = (installation: Installation) =>
+  listSteps(installation).flatMap((step) => (step.text.startsWith('Here') ? step.lines : []));
+
+test('k0s: the survivor is restored once, keeps its old data, and does not start after a failure', async (t) => {
+  const lines = listSurvivorLines({ kind: 'k0s' });
+  const expected = { none: ['stop', 'defaults', 'start'], config: [], backup: [], restore: ['stop', 'stop'] };
+  for (const [failing, calls] of Object.entries(expected)) {
+    const { root } = await tree(t, { '/var/lib/k0s/etcd/member/snap/db': 'old data' });
+    const programs = standInForK0s('/etc/k0s/k0s.yaml', failing);
     assert.deepEqual(type(root, programs, [...lines, ...lines]), calls, failing);
     assert.deepEqual(
       globSync(`${root}/**/snap/db`).map((path) => readFileSync(path, 'utf8')),
@@ -76,11 +97,27 @@ esac; }`;
   }
 });
 
+test('k0s: a configuration of any name reaches the restore, and k0s is not stopped for a backup without one', async (t) => {
+  for (const [flag, config, calls] of [
+    ['/etc/k0s/k0s.yaml', '/etc/k0s/k0s.yaml', ['stop', 'own', 'start']],
+    ['/etc/k0s/prod.yaml', '/etc/k0s/prod.yaml', ['stop', 'own', 'start']],
+    ['/etc/k0s/k0s.yaml', '/etc/k0s/prod.yaml', []],
+  ] as const) {
+    const { root } = await tree(t, { [config]: 'own\n', '/var/lib/k0s/etcd/member/snap/db': 'old data' });
+    const lines = listSurvivorLines({ kind: 'k0s', unitFlags: [['config', flag]] });
+    assert.deepEqual(type(root, standInForK0s(config), [...lines, ...lines]), calls);
+  }
+});
+
 test('k0s: another controller gives up its data only with a new token, and once', async (t) => {
   const lines = listSteps({ kind: 'k0s', unitFlags: [['enable-worker', 'true']] }).at(-1)?.lines ?? [];
-  const host = await tree(t, { '/var/lib/k0s/etcd/member/snap/db': 'old data' });
-  const programs =
-    'systemctl() { :; }\nk0s() { echo "$1" $5; test ! -e /var/lib/k0s/etcd || test "$1" != start || echo OLD; }';
+  const host = await tree(t, {
+    '/var/lib/k0s/etcd/member/snap/db': 'old data',
+    '/var/lib/k0s/pki/ca.key': 'key',
+  });
+  // k0s 1.28 ignores its token if it has the CA's key.
+  const programs = `systemctl() { :; }
+k0s() { echo "$1" $5; test "$1" != start || ls -d /var/lib/k0s/etcd /var/lib/k0s/pki/ca.key; }`;
   assert.deepEqual(type(host.root, programs, lines), []);
   await host.write({ '/etc/k0s/join-token.new': 'token' });
   assert.deepEqual(type(host.root, programs, [...lines, ...lines]), [
@@ -88,4 +125,22 @@ test('k0s: another controller gives up its data only with a new token, and once'
     'start',
   ]);
   assert.equal(globSync(`${host.root}/**/snap/db`).length, 1);
+  assert.equal(globSync(`${host.root}/**/ca.key`).length, 1);
+});
+
+test('RKE2: programs outside of PATH are found by the unit, and nothing is stopped without them', async (t) => {
+  const directory = '/var/lib/opt/rke2/bin';
+  const host = await tree(t, {
+    '/etc/systemd/system/rke2-server.service': `[Service]\nExecStart=${directory}/rke2 server`,
+    '/var/lib/rancher/rke2/server/db/etcd/config': 'listen-client-urls: http://127.0.0.1:2379\n',
+    '/var/lib/rancher/rke2/server/db/etcd/name': 'm1',
+  });
+  const { installation } = (await search(host)).etcd ?? assert.fail('no member');
+  const reset = () => type(host.root, 'systemctl() { echo "$1"; }', listSurvivorLines(installation));
+  assert.deepEqual(reset(), []);
+  for (const name of ['rke2', 'rke2-killall.sh']) {
+    await host.write({ [`${directory}/${name}`]: `#!/bin/sh\necho ${name}` });
+    chmodSync(`${host.root}${directory}/${name}`, 0o755);
+  }
+  assert.deepEqual(reset(), ['stop', 'rke2-killall.sh', 'rke2', 'start']);
 });

@@ -11,6 +11,8 @@ interface Certificates {
   readonly authority: string;
   /** From the least to the most privileged. */
   readonly clients: readonly ClientPair[];
+  /** Further flags that the installation always gives etcd. */
+  readonly flags?: readonly (readonly [name: string, value: string])[];
 }
 
 /** RKE1 runs etcd in a Docker container. The member's certificate is named like `kube-etcd-10-0-0-1.pem`. */
@@ -45,6 +47,8 @@ export const talos: Place = createPlace(
       directory,
       authority: `${directory}/ca.crt`,
       clients: (await host.exists(pair.certificate)) ? [pair] : [],
+      // From Talos 1.14 on, only this port serves metrics. The client port is asked first.
+      flags: [['listen-client-http-urls', 'https://127.0.0.1:2383']],
     };
   },
 );
@@ -56,13 +60,16 @@ function createPlace(
   find: (host: HostFiles, directory: string) => Promise<Certificates>,
 ): Place {
   const detect = async (host: HostFiles): Promise<Candidate | undefined> => {
-    const { authority, clients } = await find(host, directory);
+    const { authority, clients, flags = [] } = await find(host, directory);
     if (clients.length === 0) {
       return undefined;
     }
     const settings = new Map([
       ['listen-client-urls', 'https://127.0.0.1:2379'],
       ['trusted-ca-file', authority],
+      // Both keep the data there. RKE1 mounts that directory into its container.
+      ['data-dir', '/var/lib/etcd'],
+      ...flags,
     ]);
     return createCandidate(settings, {
       source,
