@@ -4,6 +4,7 @@ import { builtInKinds } from './built-in-kinds.js';
 import { hasConversionWebhook } from './conversion.js';
 import type { ObjectKind } from './kind.js';
 import { helmKinds } from './tables/helm.js';
+import { compareVersions, isStableVersion } from './versions/lifetime.js';
 
 /** The kinds of one cluster: built-in ones, and those that its CustomResourceDefinitions add. */
 export class KindCatalog {
@@ -12,13 +13,18 @@ export class KindCatalog {
   readonly gap: string | undefined;
   readonly #byName = new Map<string, ObjectKind>();
 
-  /** @param definitions CustomResourceDefinitions, in v1 or v1beta1 */
-  constructor(definitions: readonly KubeMap[] = [], unreadable?: UnreadableTally) {
+  /** @param definitions CustomResourceDefinitions, in v1 or v1beta1. Undefined if they were not read. */
+  constructor(definitions?: readonly KubeMap[], unreadable?: UnreadableTally) {
     this.gap = unreadable?.count ? unreadable.describe('CustomResourceDefinition') : undefined;
-    this.kinds = [...builtInKinds, ...definitions.flatMap(readDefinition)];
+    this.kinds = [...builtInKinds, ...(definitions ?? []).flatMap(readDefinition)];
     // Full names come first: a custom kind may not take the place of a built-in one.
-    for (const names of [listFullNames, listPlainNames]) {
-      for (const kind of [...this.kinds, ...helmKinds]) {
+    const all = [...this.kinds, ...helmKinds];
+    const previews = definitions === undefined ? [] : all.filter(isPreview);
+    for (const [names, kinds] of [
+      [listFullNames, all],
+      [listPlainNames, [...all.filter((kind) => !isPreview(kind)), ...previews]],
+    ] as const) {
+      for (const kind of kinds) {
         for (const name of names(kind)) {
           if (!this.#byName.has(name)) {
             this.#byName.set(name, kind);
@@ -44,30 +50,22 @@ export class KindCatalog {
   }
 }
 
+/**
+ * True for a new kind that is off by default. It gets its plain names only if no definition has them: `podgroups` and
+ * `workloads` usually mean those of Volcano and Kueue.
+ */
+const isPreview = ({ version, earlierVersions }: ObjectKind): boolean =>
+  earlierVersions !== undefined && !isStableVersion(version);
+
 function listFullNames(kind: ObjectKind): readonly string[] {
-  const { group, version, plural, singular } = kind;
-  const suffixes = group === '' ? [''] : [`.${group}`, `.${version}.${group}`];
+  const { group, version, earlierVersions = [], plural, singular } = kind;
+  const suffixes =
+    group === '' ? [''] : [`.${group}`, ...[version, ...earlierVersions].map((each) => `.${each}.${group}`)];
   return [plural, singular].flatMap((name) => suffixes.map((suffix) => `${name}${suffix}`.toLowerCase()));
 }
 
 function listPlainNames({ plural, singular, shortNames }: ObjectKind): readonly string[] {
   return [plural, singular, ...shortNames].map((name) => name.toLowerCase());
-}
-
-/** The version that `kubectl` asks for: a stable one before beta before alpha, and of those the highest. */
-function preferredVersion(versions: readonly string[]): string {
-  const pattern = /^v(?<major>\d+)(?:(?<stage>alpha|beta)(?<minor>\d+))?$/;
-  const rank = (version: string): readonly number[] => {
-    const { major, stage, minor } = pattern.exec(version)?.groups ?? {};
-    const stageRank = major === undefined ? 0 : stage === undefined ? 3 : stage === 'beta' ? 2 : 1;
-    return [stageRank, Number(major ?? 0), Number(minor ?? 0)];
-  };
-  const compare = (one: string, other: string): number => {
-    const [left, right] = [rank(one), rank(other)];
-    const at = left.findIndex((each, index) => each !== right[index]);
-    return at < 0 ? 0 : (right[at] ?? 0) - (left[at] ?? 0);
-  };
-  return versions.toSorted(compare)[0] ?? '';
 }
 
 /** The kind that a definition adds; none while its names are not complete. */
@@ -77,7 +75,8 @@ function readDefinition(definition: KubeMap): readonly ObjectKind[] {
   const [kind, plural] = [textAt(names, 'kind'), textAt(names, 'plural')];
   const served = listAt(definition, 'spec', 'versions').filter((each) => valueAt(each, 'served') === true);
   const preferred =
-    preferredVersion(served.map((each) => textAt(each, 'name'))) || textAt(definition, 'spec', 'version');
+    served.map((each) => textAt(each, 'name')).toSorted(compareVersions)[0] ||
+    textAt(definition, 'spec', 'version');
   // Only the webhook knows the fields of another version.
   const storage = listAt(definition, 'spec', 'versions').find((each) => valueAt(each, 'storage') === true);
   const version = (hasConversionWebhook(definition) && textAt(storage, 'name')) || preferred;

@@ -23,6 +23,9 @@ export function needsConversion(kind: ObjectKind, object: KubeMap): boolean {
   if (!builtInKinds.includes(kind)) {
     return hasConversionWebhook(kind.definition);
   }
+  if (kind.earlierVersions !== undefined) {
+    return true;
+  }
   const [from, to] = [kindMessage(stored, kind.kind), kindMessage(apiVersionOf(kind), kind.kind)];
   // An empty selector of a PodDisruptionBudget selects no pod in v1beta1, and every pod in v1.
   if (from === undefined || to === undefined || kind.plural === 'poddisruptionbudgets') {

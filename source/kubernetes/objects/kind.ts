@@ -6,6 +6,8 @@ export interface ObjectKind {
   readonly group: string;
   /** The version that is served; objects may be stored in an older one. */
   readonly version: string;
+  /** Set if `version` is so new that many clusters serve only one of these. Objects then keep their stored version. */
+  readonly earlierVersions?: readonly string[];
   /** The version that an API server would serve instead, through a conversion webhook. */
   readonly preferredVersion?: string;
   /** `Pod` */

@@ -20,7 +20,9 @@ const sampledObjects = 200;
 
 /** Reads the first objects of the built-in kinds that may be stored in an older form. */
 export async function readBuiltInAliases(source: ObjectSource): Promise<readonly KindAlias[]> {
-  const kinds = builtInKinds.filter(({ group }) => changedGroup.test(group));
+  const kinds = builtInKinds.filter(
+    ({ group, earlierVersions = [] }) => changedGroup.test(group) || earlierVersions.length > 0,
+  );
   return (await Promise.all(kinds.map((kind) => readAliases(source, kind)))).flat();
 }
 

@@ -13,17 +13,16 @@ export interface Lifetime extends ValueType {
   readonly last: number;
 }
 
-const byKind = Map.groupBy(
-  kindReleases
-    .trim()
-    .split('\n')
-    .flatMap((line): readonly Lifetime[] => {
-      const [apiVersion = '', first, last, ...kinds] = line.split(' ');
-      const end = Number(last) === newestMinor ? Number.POSITIVE_INFINITY : Number(last);
-      return kinds.map((kind) => ({ apiVersion, kind, first: Number(first), last: end }));
-    }),
-  ({ kind }) => kind,
-);
+export const lifetimes: readonly Lifetime[] = kindReleases
+  .trim()
+  .split('\n')
+  .flatMap((line): readonly Lifetime[] => {
+    const [apiVersion = '', first, last, ...kinds] = line.split(' ');
+    const end = Number(last) === newestMinor ? Number.POSITIVE_INFINITY : Number(last);
+    return kinds.map((kind) => ({ apiVersion, kind, first: Number(first), last: end }));
+  });
+
+const byKind = Map.groupBy(lifetimes, ({ kind }) => kind);
 
 /** Lists all versions that a built-in kind ever had. */
 export const listLifetimes = (kind: string): readonly Lifetime[] => byKind.get(kind) ?? [];
@@ -34,3 +33,17 @@ export const findLifetime = ({ apiVersion, kind }: ValueType): Lifetime | undefi
 
 /** True for a version that is neither alpha nor beta. */
 export const isStableVersion = (apiVersion: string): boolean => /(?:^|\/)v\d+$/u.test(apiVersion);
+
+function rankVersion(version: string): readonly number[] {
+  const pattern = /^v(?<major>\d+)(?:(?<stage>alpha|beta)(?<minor>\d+))?$/;
+  const { major, stage, minor } = pattern.exec(version)?.groups ?? {};
+  const stageRank = major === undefined ? 0 : stage === undefined ? 3 : stage === 'beta' ? 2 : 1;
+  return [stageRank, Number(major ?? 0), Number(minor ?? 0)];
+}
+
+/** Sorts versions as `kubectl` prefers them: a stable one before beta before alpha, and of those the highest. */
+export function compareVersions(one: string, other: string): number {
+  const [left, right] = [rankVersion(one), rankVersion(other)];
+  const at = left.findIndex((each, index) => each !== right[index]);
+  return at < 0 ? 0 : (right[at] ?? 0) - (left[at] ?? 0);
+}
