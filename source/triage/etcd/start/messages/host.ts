@@ -39,16 +39,6 @@ export const kubeletMessages = {
     concerns: 'host',
     next: 'start the container runtime, or give the kubelet the socket on which it listens',
   },
-  'kubelet-config': {
-    texts: [
-      'failed to load kubelet config file',
-      'failed to load Kubelet config file',
-      'failed to validate kubelet configuration',
-    ],
-    title: 'the kubelet is down: its configuration cannot be used',
-    concerns: 'host',
-    next: 'correct or restore its configuration file, /var/lib/kubelet/config.yaml with kubeadm. Another node has a copy',
-  },
   'kubelet-flag': {
     texts: ['unknown flag', 'unrecognized feature gate'],
     title: 'the kubelet is down: it is given an unknown flag',
@@ -60,6 +50,17 @@ export const kubeletMessages = {
     title: 'the kubelet is down: this host uses cgroup v1',
     concerns: 'host',
     next: 'boot with cgroup v2, or set failCgroupV1: false in the configuration of the kubelet',
+  },
+  // The kubelet wraps the messages about feature gates and cgroup v1 in these.
+  'kubelet-config': {
+    texts: [
+      'failed to load kubelet config file',
+      'failed to load Kubelet config file',
+      'failed to validate kubelet configuration',
+    ],
+    title: 'the kubelet is down: its configuration cannot be used',
+    concerns: 'host',
+    next: 'correct or restore its configuration file, /var/lib/kubelet/config.yaml with kubeadm. Another node has a copy',
   },
   'kubelet-cgroups': {
     texts: ['cgroup driver…is different from', 'Failed to start ContainerManager'],

@@ -3,37 +3,20 @@
 import { errorCode } from '../../../../base/files/error-code.js';
 import { calendarDay } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
-import { type HostFiles, listNames } from '../../../../etcd/connect/discovery/host-files.js';
+import type { HostFiles } from '../../../../etcd/connect/discovery/host-files.js';
 import { parseCertificates } from '../../../../etcd/connect/pem-files.js';
 import type { StartCause } from '../../../etcd/start/cause.js';
 import { kubeletMessages } from '../../../etcd/start/messages/host.js';
 import { buildCause } from '../../../etcd/start/messages/message.js';
+import { configFile, flagsFile, readKubeletSettings, readText } from '../read/kubelet-settings.js';
 
-const configFile = '/var/lib/kubelet/config.yaml';
-const flagsFile = '/var/lib/kubelet/kubeadm-flags.env';
 const kubeconfig = '/etc/kubernetes/kubelet.conf';
 const containerdFile = '/etc/containerd/config.toml';
-
-const readText = (host: HostFiles, path: string): Promise<string> => host.read(path).then(String, () => '');
-
-/** The kubelet's configuration and flags as one text, without comments. */
-async function readSettings(host: HostFiles): Promise<string> {
-  const directories = ['/etc/kubernetes/kubelet.conf.d', '/etc/systemd/system/kubelet.service.d'];
-  const dropIns = await Promise.all(
-    directories.map(async (at) => (await listNames(host, at)).slice(0, 20).map((name) => `${at}/${name}`)),
-  );
-  const paths = [
-    ...[flagsFile, '/etc/default/kubelet', '/etc/sysconfig/kubelet', ...dropIns.flat()],
-    ...['/var/lib/kubelet/instance-config.yaml', configFile],
-  ];
-  const texts = await Promise.all(paths.map((path) => readText(host, path)));
-  return texts.join('\n').replace(/^[ \t]*#.*/gmu, '');
-}
 
 /** The unit of the runtime whose socket the kubelet uses. Undefined for a socket of another runtime. */
 export async function findRuntimeUnit(host: HostFiles): Promise<string | undefined> {
   const endpoint = /container-?runtime-?endpoint["':= ]{1,5}([\w:/.-]+)/iu.exec(
-    await readSettings(host),
+    await readKubeletSettings(host),
   )?.[1];
   const units = {
     'containerd/containerd.sock': 'containerd',
@@ -64,7 +47,7 @@ export async function findKubeletFileCauses(
 
 async function findSwap(host: HostFiles): Promise<string | undefined> {
   const device = /^\S{1,200}/u.exec((await readText(host, '/proc/swaps')).split('\n')[1] ?? '')?.[0];
-  const isAllowed = /fail-?swap-?on["':= ]{1,5}false/iu.test(await readSettings(host));
+  const isAllowed = /fail-?swap-?on["':= ]{1,5}false/iu.test(await readKubeletSettings(host));
   return device === undefined || isAllowed || (await readText(host, configFile)) === ''
     ? undefined
     : `/proc/swaps lists ${device}, and ${configFile} does not set failSwapOn: false`;

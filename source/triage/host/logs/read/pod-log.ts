@@ -2,10 +2,10 @@
 
 import { readdir } from 'node:fs/promises';
 import { type HostFiles, listNames } from '../../../../etcd/connect/discovery/host-files.js';
+import { readKubeletSettings } from './kubelet-settings.js';
 import type { Log, LogPart } from './log.js';
 import { describeFailure, readLogFile, readWriteTime, usualBytes } from './log-file.js';
 
-const root = '/var/log/pods';
 const podsMax = 100;
 /** Of earlier runs only the end matters. */
 const earlierBytes = 128 * 1024;
@@ -27,8 +27,9 @@ export async function readPodLog(host: HostFiles, query: PodQuery): Promise<Log>
     const [space, pod = ''] = name.split('_');
     return space === (namespace ?? space) && pod.startsWith(`${program}-`);
   };
+  const root = await findRoot(host);
   try {
-    const named = (await listPods(host)).filter(isWanted);
+    const named = (await listPods(host, root)).filter(isWanted);
     // The uid of a static pod is a hash. Pods of the API server, such as a job `etcd-backup`, have a UUID.
     const hashed = named.filter((name) => /_[\da-f]{32}$/u.test(name));
     const names = (hashed.length > 0 ? hashed : named).slice(0, podsMax);
@@ -48,8 +49,15 @@ export async function readPodLog(host: HostFiles, query: PodQuery): Promise<Log>
   }
 }
 
+async function findRoot(host: HostFiles): Promise<string> {
+  const configured = /\bpodLogsDir["']?: *["']?(\/[\w./@+-]{1,1000})/u.exec(
+    await readKubeletSettings(host),
+  )?.[1];
+  return configured?.replace(/\/$/u, '') ?? '/var/log/pods';
+}
+
 /** `HostFiles` lists only the first 1,000 names, and a node keeps the directories of finished jobs. */
-async function listPods(host: HostFiles): Promise<readonly string[]> {
+async function listPods(host: HostFiles, root: string): Promise<readonly string[]> {
   const names = await host.list(root);
   return names.length < 1_000 ? names : readdir(await host.actualPath(root));
 }

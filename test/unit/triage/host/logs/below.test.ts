@@ -58,6 +58,11 @@ const kubeletFailures: Readonly<Record<string, readonly string[]>> = {
       'failed to load kubelet config file, path: /var/lib/kubelet/config.yaml, error: failed to load Kubelet config file',
     ),
   ],
+  'kubelet-cgroup-v1': [
+    failed(
+      'failed to validate kubelet configuration, error: kubelet is configured to not run on a host using cgroup v1. cgroup v1 support is unsupported and will be removed in a future release, path: &TypeMeta{Kind:,APIVersion:,}',
+    ),
+  ],
   'kubelet-kubeconfig': [noBootstrap],
   'kubelet-certificate': [
     klog(

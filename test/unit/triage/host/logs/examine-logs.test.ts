@@ -145,6 +145,18 @@ test('an unknown fatal line is quoted', async (t) => {
   assert.match(cause.evidence, /^"the moon is full: try tomorrow"/u);
 });
 
+test("the kubelet's podLogsDir names the directory of the logs", async (t) => {
+  const config = '/var/lib/kubelet/config.yaml';
+  const host = await tree(t, {
+    [`${podLogs}/0.log`]: criFile(crc, ago(100)),
+    [`${podLogs.replace('/var/log/pods', '/data/logs')}/0.log`]: criFile(realLines('3.6', 'flag'), ago(50)),
+    [config]: 'kind: KubeletConfiguration\n# podLogsDir: /data/logs\n',
+  });
+  assert.deepEqual(await idsOn(host), ['damaged-wal']);
+  await host.write({ [config]: 'kind: KubeletConfiguration\npodLogsDir: "/data/logs/"\n' });
+  assert.deepEqual(await idsOn(host), ['unknown-flag']);
+});
+
 test('the newest directory of the static pod counts, whatever its name', async (t) => {
   const directory = (uid: string) => `/var/log/pods/kube-system_etcd-m1_${uid.repeat(32)}/etcd`;
   const host = await tree(t, {

@@ -1,0 +1,21 @@
+import { type HostFiles, listNames } from '../../../../etcd/connect/discovery/host-files.js';
+
+export const configFile = '/var/lib/kubelet/config.yaml';
+export const flagsFile = '/var/lib/kubelet/kubeadm-flags.env';
+
+export const readText = (host: HostFiles, path: string): Promise<string> =>
+  host.read(path).then(String, () => '');
+
+/** The kubelet's configuration and flags as one text, without comments. */
+export async function readKubeletSettings(host: HostFiles): Promise<string> {
+  const directories = ['/etc/kubernetes/kubelet.conf.d', '/etc/systemd/system/kubelet.service.d'];
+  const dropIns = await Promise.all(
+    directories.map(async (at) => (await listNames(host, at)).slice(0, 20).map((name) => `${at}/${name}`)),
+  );
+  const paths = [
+    ...[flagsFile, '/etc/default/kubelet', '/etc/sysconfig/kubelet', ...dropIns.flat()],
+    ...['/var/lib/kubelet/instance-config.yaml', configFile],
+  ];
+  const texts = await Promise.all(paths.map((path) => readText(host, path)));
+  return texts.join('\n').replace(/^[ \t]*#.*/gmu, '');
+}
