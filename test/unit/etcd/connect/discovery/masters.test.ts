@@ -29,6 +29,7 @@ interface Master {
   readonly installation: string;
   readonly quotaBytes: number | 'none' | undefined;
   /** None when left out. */
+  readonly dataDirectory?: string;
   readonly metricsUrls?: readonly string[];
 }
 
@@ -312,6 +313,7 @@ ExecStart=/usr/bin/podman run --name etcd --env-file /etc/etcd/etcd.env --networ
     client: pemPair('/etc/kubernetes/ssl/kube-node'),
     server: pemPair('/etc/kubernetes/ssl/kube-etcd-10-0-0-1'),
     installation: 'rke1',
+    dataDirectory: '/var/lib/etcd',
     quotaBytes: undefined,
   },
   'Talos, seen from a pod': {
@@ -319,6 +321,8 @@ ExecStart=/usr/bin/podman run --name etcd --env-file /etc/etcd/etcd.env --networ
     ca: '/system/secrets/etcd/ca.crt',
     client: pair('/system/secrets/etcd/admin'),
     installation: 'talos',
+    dataDirectory: '/var/lib/etcd',
+    metricsUrls: ['https://127.0.0.1:2383'],
     quotaBytes: undefined,
   },
 };
@@ -343,6 +347,9 @@ for (const [what, master] of Object.entries(masters)) {
     const { etcd } = await search(host);
     assert.equal(etcd?.installation.kind, master.installation);
     assert.equal(etcd?.quotaBytes, master.quotaBytes);
+    if (master.dataDirectory !== undefined) {
+      assert.equal(etcd?.dataDirectory, master.dataDirectory);
+    }
     assert.deepEqual(etcd?.metricsUrls, master.metricsUrls ?? []);
     assert.deepEqual((await examineHost(machineHostFiles(host.root))).causes, []);
   });
