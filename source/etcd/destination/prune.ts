@@ -2,6 +2,7 @@ import { basename } from 'node:path';
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { dropPeriod } from '../../base/text/sentence.js';
+import { isTransient } from '../s3/failure.js';
 import { S3Error } from '../s3/s3-error.js';
 import { type Backup, findBackupsAhead } from '../snapshots/keep-backups.js';
 import type { Task } from '../snapshots/restore-snapshot.js';
@@ -105,10 +106,11 @@ async function chooseExpired(
   };
 }
 
-/** A lock or a policy may protect one object and not the next. MinIO reports a lock as `InvalidRequest`. */
-const refusals: ReadonlySet<string> = new Set(['AccessDenied', 'InvalidRequest']);
-
-/** All failures together make one problem. */
+/**
+ * Removes the oldest first, because a lock ends for it first. A lock or a policy may protect one object and not the
+ * next, and each provider has its own code for that. All failures together make one problem.
+ * @param backups newest first, as is the result
+ */
 export async function removeBackups(
   destination: Pick<Destination, 'remove'>,
   backups: readonly Backup[],
@@ -116,18 +118,18 @@ export async function removeBackups(
 ): Promise<Pruning> {
   const removed: Backup[] = [];
   let failure: ExpectedError | undefined;
-  for (const [index, backup] of backups.entries()) {
+  for (const [index, backup] of backups.toReversed().entries()) {
     task.signal.throwIfAborted();
     task.onProgress(`removing ${formatNumber(index + 1)} of ${formatCount(backups.length, 'older backup')}`);
     try {
-      removed.push(...((await destination.remove(backup)) ? [backup] : []));
+      removed.unshift(...((await destination.remove(backup)) ? [backup] : []));
     } catch (error) {
       if (!(error instanceof ExpectedError)) {
         throw error;
       }
       failure ??= error;
       // Each further request to a store that is down would be retried for a minute.
-      if (error instanceof S3Error && !refusals.has(error.code)) {
+      if (error instanceof S3Error && (error.status === undefined || isTransient(error))) {
         break;
       }
     }

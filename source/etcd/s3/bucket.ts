@@ -5,7 +5,12 @@ export interface ListedObject {
   /** When it was stored, by the server's clock. */
   readonly modifiedAtMs: number;
   readonly etag: string;
+  /** Set if a listing gives it one of the `archiveClasses`. It can be read while a restored copy lasts. */
+  readonly isArchived?: true;
 }
+
+/** Objects of these classes must be restored before a read, which takes minutes to days. */
+export const archiveClasses: ReadonlySet<string> = new Set(['GLACIER', 'DEEP_ARCHIVE']);
 
 export interface StoredObject extends ListedObject {
   /** By lower-case name, without `x-amz-meta-`. Hostile text. */
@@ -50,6 +55,8 @@ export interface LifecycleRule {
   readonly bytesAbove: number | undefined;
   /** It applies only to objects with fewer bytes than this. */
   readonly bytesBelow: number | undefined;
+  /** Its transitions spare objects with fewer bytes than this. */
+  readonly transitionBytesMin?: number;
   /** When it removes the current version of an object. */
   readonly expiration: { readonly days: number } | { readonly atMs: number } | undefined;
   /** The storage classes to which it moves objects, such as `GLACIER`. */

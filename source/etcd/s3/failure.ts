@@ -101,6 +101,8 @@ function describeRefusal(
         : `${server} has no such object; see what it has with etcdscope snapshot list`;
     case 'InvalidAccessKeyId':
       return `${server} does not know the access key of ${origin}; check it, and ${names.endpoint}`;
+    case 'Unauthorized':
+      return `${server} does not accept the key of ${origin}; check that it is right, and has not expired or been revoked`;
     case 'SignatureDoesNotMatch':
       return `${server} refuses the signature; check the secret key of ${origin}`;
     case 'ExpiredToken':
@@ -110,12 +112,15 @@ function describeRefusal(
     case 'RequestTimeTooSkewed':
       return `the clocks of this host and ${server} differ too much; correct the wrong one`;
     case 'AccessDenied':
-      return `${server} denies access (${said}); the key of ${origin} needs ${permission} there`;
+      return `${server} denies access (${said}); ${adviseOnDenial(message, origin, permission)}`;
     case 'InvalidObjectState':
       return 'it is in an archive storage class; restore it first with aws s3api restore-object';
     case 'PermanentRedirect':
     case 'AuthorizationHeaderMalformed':
       return `${server} wants another region or endpoint (${said}); set ${names.region}`;
+  }
+  if (code.startsWith('KMS.') && !isTransient(failure)) {
+    return `${server} cannot use its KMS key (${said}); enable that key, or cancel its deletion`;
   }
   if (isTransient(failure)) {
     return `${server} still responds with ${said}; retry later`;
@@ -123,4 +128,19 @@ function describeRefusal(
   return code === ''
     ? `${server}${proxy ? `, or the proxy ${proxy},` : ''} responds with ${said}, but not as S3 does; check the scheme and the port in ${names.endpoint}`
     : `${server} refuses it (${said}); check the bucket's settings, and ${names.endpoint}`;
+}
+
+/** AWS names the action that it denies, and the kind of policy. That part of a long message is not shown. */
+function adviseOnDenial(message: string, origin: string, permission: string): string {
+  const action = /not authorized to perform: (\w{1,20}:\w{1,60})/u.exec(message)?.[1] ?? permission;
+  if (message.includes('explicit deny')) {
+    const header =
+      action === 's3:PutObject'
+        ? ". If it demands an encryption header, rely on the bucket's default encryption: etcdscope sends none"
+        : '';
+    return `a policy explicitly denies ${action} to the key of ${origin}, so change that policy${header}`;
+  }
+  return action.startsWith('kms:')
+    ? `the key of ${origin} needs kms:GenerateDataKey and kms:Decrypt on the bucket's KMS key`
+    : `the key of ${origin} needs ${permission} there`;
 }

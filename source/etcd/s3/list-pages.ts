@@ -3,7 +3,13 @@
 import type { XmlElement } from '@rgrove/parse-xml';
 import { formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
-import type { ListedObject, Listing, ListOptions, UnfinishedUpload } from './bucket.js';
+import {
+  archiveClasses,
+  type ListedObject,
+  type Listing,
+  type ListOptions,
+  type UnfinishedUpload,
+} from './bucket.js';
 import type { Request, Requester } from './requester.js';
 import { S3Error } from './s3-error.js';
 import { findAll, textOf } from './xml.js';
@@ -37,6 +43,7 @@ export async function listObjects(
         bytes: Number(textOf(entry, 'Size')) || 0,
         modifiedAtMs: Date.parse(textOf(entry, 'LastModified')) || 0,
         etag: textOf(entry, 'ETag'),
+        ...(archiveClasses.has(textOf(entry, 'StorageClass')) && { isArchived: true }),
       });
     }
     for (const entry of findAll(page, 'CommonPrefixes')) {

@@ -61,7 +61,7 @@ export async function openBucket(name: string, options: BucketOptions): Promise<
         permission: 's3:GetLifecycleConfiguration',
       };
       return requester
-        .fetchDocument(request, 'LifecycleConfiguration')
+        .fetchWithHeaders(request, 'LifecycleConfiguration')
         .then(parseLifecycle, (error: unknown) => ignore('NoSuchLifecycleConfiguration')(error) ?? []);
     },
   };

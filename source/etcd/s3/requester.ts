@@ -34,6 +34,11 @@ export interface Request {
   readonly signal?: AbortSignal;
 }
 
+export interface DocumentResponse {
+  readonly document: XmlElement;
+  readonly headers: IncomingHttpHeaders;
+}
+
 /** A failed attempt. It is thrown only inside `Requester.retry`. */
 export class AttemptError extends Error {
   readonly failure: Failure;
@@ -98,7 +103,11 @@ export class Requester {
   }
 
   /** Returns a response's document, whose root element must have this name. */
-  fetchDocument(request: Request, root: string): Promise<XmlElement> {
+  async fetchDocument(request: Request, root: string): Promise<XmlElement> {
+    return (await this.fetchWithHeaders(request, root)).document;
+  }
+
+  fetchWithHeaders(request: Request, root: string): Promise<DocumentResponse> {
     return this.retry(request, async () => {
       const response = await this.attempt(request);
       const document = parseDocument(await readText(response));
@@ -106,7 +115,7 @@ export class Requester {
       if (document?.name.replace(/Result$/u, '') !== root.replace(/Result$/u, '')) {
         throw new AttemptError(toFailure(response, document, await this.#credentials.read()));
       }
-      return document;
+      return { document, headers: response.headers };
     });
   }
 

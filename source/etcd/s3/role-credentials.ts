@@ -1,8 +1,10 @@
 /** Gets the temporary credentials of a pod's or an instance's role. */
 
+import { setTimeout as pause } from 'node:timers/promises';
 import { errorCode } from '../../base/files/error-code.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { createRoute } from './agent.js';
+import { isTransient } from './failure.js';
 import { type HttpRequest, readText, sendHttp } from './http.js';
 import { S3Error } from './s3-error.js';
 import { readSettingsFile } from './settings-file.js';
@@ -101,7 +103,7 @@ async function fetchWebIdentity(
     RoleSessionName: environment['AWS_ROLE_SESSION_NAME'] || 'etcdscope',
     WebIdentityToken: (await readSettingsFile(file, 'AWS_WEB_IDENTITY_TOKEN_FILE', signal)).trim(),
   });
-  const text = await fetchText({
+  const text = await askSts(form.get('WebIdentityToken') ?? '', {
     server,
     method: 'POST',
     path: server.pathname,
@@ -115,7 +117,46 @@ async function fetchWebIdentity(
   return toCredentials((name) => textOf(found, name === 'Token' ? 'SessionToken' : name));
 }
 
-async function fetchText(request: HttpRequest): Promise<string> {
+const stsAttempts = 3;
+const stsPauseMs = 200;
+const reasonCharactersMax = 200;
+
+/** Retries what the SDKs retry, and reports STS's reason without the token. */
+async function askSts(token: string, request: HttpRequest): Promise<string> {
+  const explain = (text: string): Refusal => {
+    const error = findChild(parseDocument(text), 'Error');
+    const [code, message] = [textOf(error, 'Code'), textOf(error, 'Message')];
+    const said = [code, message].filter(Boolean).join(': ');
+    return {
+      code,
+      reason: safeText((token ? said.replaceAll(token, '…') : said).slice(0, reasonCharactersMax)),
+    };
+  };
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return await fetchText(request, explain);
+    } catch (error) {
+      const canRetry =
+        error instanceof S3Error &&
+        (error.code === 'IDPCommunicationError' || (error.status !== undefined && isTransient(error)));
+      if (!canRetry || attempt === stsAttempts) {
+        throw error;
+      }
+      await pause(stsPauseMs * attempt, undefined, { signal: request.signal }).catch(() =>
+        request.signal.throwIfAborted(),
+      );
+    }
+  }
+}
+
+interface Refusal {
+  readonly code: string;
+  /** Safe text. */
+  readonly reason: string;
+}
+
+/** @param explain reads the body of a refusal */
+async function fetchText(request: HttpRequest, explain?: (text: string) => Refusal): Promise<string> {
   const from = safeText(request.server.host);
   const fail = (error: unknown): never => {
     request.signal.throwIfAborted();
@@ -124,7 +165,12 @@ async function fetchText(request: HttpRequest): Promise<string> {
   const response = await Promise.resolve(request).then(sendHttp).catch(fail);
   const text = await readText(response).catch(fail);
   if (response.statusCode !== 200) {
-    throw new S3Error(`${from} responds with HTTP ${response.statusCode}`, '', response.statusCode);
+    const { code = '', reason = '' } = explain?.(text) ?? {};
+    throw new S3Error(
+      `${from} responds with HTTP ${response.statusCode}${reason && ` (${reason})`}`,
+      code,
+      response.statusCode,
+    );
   }
   return text;
 }

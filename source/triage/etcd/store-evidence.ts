@@ -35,6 +35,8 @@ export interface StoreContents {
   readonly newest: readonly UploadedBackup[];
   /** The newest upload that is no backup, unless good ones have followed. */
   readonly broken?: BrokenUpload | undefined;
+  /** A sentence about a failed read of the newest backup, unless the key may only list. */
+  readonly unread?: string | undefined;
   /** A clause about a gap in Gardener's deltas after the newest backup. */
   readonly gap?: string | undefined;
   /** True if a series has no good backup among its newest, and older ones were not examined. */
@@ -46,6 +48,8 @@ export interface StoreContents {
   readonly usualGapMs?: number | undefined;
   /** The files of etcd-manager's `control/` that are missing or empty. */
   readonly lostFiles: readonly ControlFile[];
+  /** The lost files that exist, but are empty. */
+  readonly emptyFiles?: readonly ControlFile[];
   /** Undefined when the bucket's lifecycle rules could not be read. */
   readonly threats?: readonly LifecycleThreat[] | undefined;
 }

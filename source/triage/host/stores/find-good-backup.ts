@@ -2,9 +2,12 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { hasMomentMark } from '../../../../node-core/formats/schema/moment-mark.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
+import { dropPeriod } from '../../../base/text/sentence.js';
 import type { StoredBackup } from '../../../etcd/backup-store/list-backups.js';
 import type { Bucket } from '../../../etcd/s3/bucket.js';
+import { isTransient } from '../../../etcd/s3/failure.js';
 import { parseS3Url } from '../../../etcd/s3/location.js';
+import { S3Error } from '../../../etcd/s3/s3-error.js';
 import { findLabel, isAgeFile } from '../../../etcd/snapshots/age.js';
 import { findPacker } from '../../../etcd/snapshots/compression.js';
 import { splitPath } from '../../../etcd/snapshots/gardener/part-name.js';
@@ -26,12 +29,23 @@ export interface ExaminedSeries {
   readonly backups: readonly StoredBackup[];
   /** The newest broken upload after them. */
   readonly broken: BrokenUpload | undefined;
+  /** A sentence about a failed read of the first of them, which says nothing about that backup. */
+  readonly unread: string | undefined;
   /** True if none was found, and older ones were not examined. */
   readonly isPartial: boolean;
 }
 
 /** A past moment, or another cluster's backup, is `unrelated`. `reason` is a clause. */
-type Quality = 'good' | 'unrelated' | { readonly reason: string };
+type Quality = 'good' | 'unrelated' | { readonly reason: string } | Unread;
+
+/** It counts as a backup by its name and size. `unread` is a sentence. */
+interface Unread {
+  readonly unread: string;
+}
+
+const isUnread = (quality: Quality | undefined): quality is Unread =>
+  typeof quality === 'object' && 'unread' in quality;
+const isGood = (quality: Quality | undefined): boolean => quality === 'good' || isUnread(quality);
 
 const examinedMax = 10;
 /** Enough for gzip's header and first tables, and it unpacks to 4 MB at most. */
@@ -47,15 +61,17 @@ export async function findGoodBackup(
   const examine = (start: number, end: number) =>
     Promise.all(series.slice(start, end).map((backup) => examineBackup(backup, options)));
   const first = await examine(0, 1);
-  const qualities = first[0] === 'good' ? first : [...first, ...(await examine(1, examinedMax))];
-  const good = qualities.indexOf('good');
+  const qualities = isGood(first[0]) ? first : [...first, ...(await examine(1, examinedMax))];
+  const good = qualities.findIndex(isGood);
+  const found = qualities[good];
   const [broken] = series.slice(0, good < 0 ? examinedMax : good).flatMap(({ url, savedAtMs }, index) => {
     const quality = qualities[index];
-    return typeof quality === 'object' ? { path: url, savedAtMs, ...quality } : [];
+    return typeof quality === 'object' && 'reason' in quality ? { path: url, savedAtMs, ...quality } : [];
   });
   return {
     backups: good < 0 ? [] : series.slice(good),
     broken,
+    unread: isUnread(found) ? found.unread : undefined,
     isPartial: good < 0 && series.length > examinedMax,
   };
 }
@@ -67,9 +83,9 @@ async function examineBackup(backup: StoredBackup, options: SeriesOptions): Prom
   }
   const { bucket, clusterUid } = options;
   // A key that may only list gets neither metadata nor bytes.
-  const [stored, beginning, twinBytes] = await Promise.all([
+  const [stored, read, twinBytes] = await Promise.all([
     clusterUid === undefined ? undefined : bucket.stat(object.key).catch(() => undefined),
-    object.bytes === 0 ? undefined : buffer(bucket.read(object, 0, beginningBytes)).catch(() => undefined),
+    object.bytes === 0 ? undefined : buffer(bucket.read(object, 0, beginningBytes)).catch(keepS3Error),
     measureTwin(backup, options),
   ]);
   const { metadata = {} } = stored ?? {};
@@ -81,7 +97,30 @@ async function examineBackup(backup: StoredBackup, options: SeriesOptions): Prom
       reason: `it has ${formatCount(object.bytes, 'byte')}, and the file of its name on this host has ${formatNumber(twinBytes)}`,
     };
   }
-  return judgeBytes(backup, beginning);
+  if (!(read instanceof S3Error)) {
+    return judgeBytes(backup, read);
+  }
+  const bySize = judgeBytes(backup, undefined);
+  return bySize === 'good' ? judgeFailedRead(read, object.isArchived) : bySize;
+}
+
+function keepS3Error(error: unknown): S3Error {
+  if (error instanceof S3Error) {
+    return error;
+  }
+  throw error;
+}
+
+/** Only a denial is passed over. No key can read an archived object, or one whose KMS key is unusable. */
+function judgeFailedRead({ code, status = 500, message }: S3Error, isArchived = false): Quality {
+  if (code === 'AccessDenied') {
+    return isArchived
+      ? { reason: 'it is in an archive storage class, so it cannot be read at once' }
+      : 'good';
+  }
+  return code === 'InvalidObjectState' || (code.startsWith('KMS.') && !isTransient({ status, code, message }))
+    ? { reason: dropPeriod(message).replace(/^s3:.*? cannot be read: /u, 'it cannot be read: ') }
+    : { unread: message };
 }
 
 /** The deltas are judged by their names alone. */
@@ -90,11 +129,17 @@ async function examineChain(chain: ListedSnapshot, options: SeriesOptions): Prom
     return chain.kind === 'broken' ? { reason: chain.reason } : 'unrelated';
   }
   const { path: url, savedAtMs, revision } = chain.full;
-  const object = await options.bucket.stat(parseS3Url(url).key).catch(() => undefined);
-  const quality = object && (await examineBackup({ url, object, savedAtMs, revision }, options));
-  return typeof quality === 'object'
-    ? { reason: `its full snapshot is ${splitPath(url)[1]}, and ${quality.reason}` }
-    : 'good';
+  const object = await options.bucket.stat(parseS3Url(url).key).catch(keepS3Error);
+  const quality =
+    object instanceof S3Error
+      ? judgeFailedRead(object)
+      : object && (await examineBackup({ url, object, savedAtMs, revision }, options));
+  if (typeof quality !== 'object') {
+    return 'good';
+  }
+  return isUnread(quality)
+    ? quality
+    : { reason: `its full snapshot is ${splitPath(url)[1]}, and ${quality.reason}` };
 }
 
 /** Undefined unless this host has a sound file of the same name. */

@@ -1,9 +1,6 @@
 import { dayMs } from '../../../base/text/quantities.js';
-import type { LifecycleRule, ListedObject } from '../../../etcd/s3/bucket.js';
+import { archiveClasses, type LifecycleRule, type ListedObject } from '../../../etcd/s3/bucket.js';
 import type { LifecycleThreat } from '../../etcd/store-evidence.js';
-
-/** Objects of these classes must be restored before a read, which takes minutes to days. */
-const archiveClasses: ReadonlySet<string> = new Set(['GLACIER', 'DEEP_ARCHIVE']);
 
 /** Finds the first rule that removes one of the objects, and the first that archives one before that. */
 export function findThreats(
@@ -13,9 +10,7 @@ export function findThreats(
 ): readonly LifecycleThreat[] {
   const threats = objects
     .flatMap((object) =>
-      rules
-        .filter((rule) => isMatch(rule, object))
-        .flatMap((rule) => listActions(rule, target, object.modifiedAtMs)),
+      rules.filter((rule) => isMatch(rule, object)).flatMap((rule) => listActions(rule, target, object)),
     )
     .toSorted((one, other) => (one.atMs ?? 0) - (other.atMs ?? 0));
   const removal = threats.find(({ storageClass }) => storageClass === undefined);
@@ -32,9 +27,9 @@ const isMatch = (rule: LifecycleRule, { key, bytes }: Pick<ListedObject, 'key' |
   bytes < (rule.bytesBelow ?? Number.POSITIVE_INFINITY);
 
 function listActions(
-  { id: ruleId, expiration, transitions }: LifecycleRule,
+  { id: ruleId, expiration, transitions, transitionBytesMin = 0 }: LifecycleRule,
   target: LifecycleThreat['target'],
-  storedAtMs: number,
+  { bytes, modifiedAtMs: storedAtMs }: Pick<ListedObject, 'bytes' | 'modifiedAtMs'>,
 ): readonly LifecycleThreat[] {
   // S3 rounds up to the next midnight in UTC.
   const after = (days: number | undefined) =>
@@ -42,7 +37,7 @@ function listActions(
   return [
     ...(expiration === undefined ? [] : ['days' in expiration ? after(expiration.days) : expiration]),
     ...transitions
-      .filter(({ storageClass }) => archiveClasses.has(storageClass))
+      .filter(({ storageClass }) => archiveClasses.has(storageClass) && bytes >= transitionBytesMin)
       .map(({ days, storageClass }) => ({ ...after(days), storageClass })),
   ].map((action) => ({ ruleId, target, ...action }));
 }

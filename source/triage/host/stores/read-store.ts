@@ -62,6 +62,8 @@ const keyCodes = [
   'ExpiredToken',
   'InvalidToken',
   'InvalidTokenId',
+  // Cloudflare R2
+  'Unauthorized',
 ];
 
 /** A refused connection is reported at once, with its reason, and not as a store that is late. */
@@ -124,12 +126,14 @@ export async function readStore(
     broken: sortByTime(series.flatMap(({ broken }) => broken ?? [])).find(
       ({ savedAtMs }) => savedAtMs > (last?.savedAtMs ?? 0) - uploadMs,
     ),
+    unread: series.find(({ backups }) => backups[0] === last)?.unread,
     gap: last?.chain?.kind === 'chain' ? last.chain.reason : undefined,
     isPartial: series.some(({ isPartial }) => isPartial),
     ofOtherCluster: listed.filter((each) => !isOwn(each)).map(toUploaded)[0],
     oldestAtMs: backups.at(-1)?.savedAtMs,
     usualGapMs: findUsualGap(longest.slice(0, backupsForGap).map(({ savedAtMs }) => savedAtMs)),
     lostFiles: controlObjects.flatMap(({ name, object }) => (object?.bytes ? [] : name)),
+    emptyFiles: controlObjects.flatMap(({ name, object }) => (object?.bytes === 0 ? name : [])),
     threats: rules && [
       ...findThreats(
         rules,

@@ -2,12 +2,13 @@
 
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { removeBackups } from '../../../../source/etcd/destination/prune.js';
 import { openBucket } from '../../../../source/etcd/s3/open-bucket.js';
 import { S3Error } from '../../../../source/etcd/s3/s3-error.js';
 import { Dice } from '../../../support/dice.js';
-import { startStandIn } from './stand-in.js';
+import { formatError, type Reply, startStandIn } from './stand-in.js';
 
-async function openOn(t: TestContext, respond: (query: URLSearchParams) => string | number) {
+async function openOn(t: TestContext, respond: (query: URLSearchParams) => string | number | Reply) {
   const environment = {
     HOME: '/nonexistent',
     AWS_EC2_METADATA_DISABLED: 'true',
@@ -134,4 +135,53 @@ test('unfinished uploads are found on a server that matches no prefix, as MinIO'
 test("NoSuchUpload in place of a list, as from rclone's server, means none", async (t) => {
   const bucket = await openOn(t, () => '<Error><Code>NoSuchUpload</Code></Error>');
   assert.deepEqual(await bucket.listUnfinishedUploads('a/'), []);
+});
+
+test('a denied upload is explained by what AWS names at the end of its message', async (t) => {
+  const user = `User: arn:aws:sts::111122223333:assumed-role/${'masters.'.repeat(20)}/i-0 is not authorized to perform:`;
+  for (const [message, advice] of [
+    [
+      `${user} kms:GenerateDataKey on resource: arn:aws:kms:k because no identity-based policy allows it`,
+      /needs kms:GenerateDataKey and kms:Decrypt on/u,
+    ],
+    [
+      `${user} s3:PutObject on resource: "arn:aws:s3:::b/key" with an explicit deny in a resource-based policy`,
+      /explicitly denies s3:PutObject.*encryption header/u,
+    ],
+    ['Access Denied', /needs s3:PutObject there/u],
+  ] as const) {
+    const bucket = await openOn(t, () => formatError(403, 'AccessDenied', message));
+    await assert.rejects(
+      bucket.write('key', { chunks: ReadableStream.from([Buffer.alloc(1)]), bytes: 1 }),
+      advice,
+    );
+  }
+});
+
+test('locked backups keep no others, whatever the code, and a store that is down is asked once', async (t) => {
+  const backups = [4, 3, 2, 1].map((day) => ({
+    path: String(day),
+    savedAtMs: day,
+    revision: day,
+    clusterId: 1n,
+  }));
+  for (const [status, code, asked, removed] of [
+    [403, 'RetentionPolicyNotMet', '1234', '31'],
+    [403, 'ObjectUnderActiveHold', '1234', '31'],
+    [409, 'ObjectLockedByBucketPolicy', '1234', '31'],
+    [503, 'ServiceUnavailable', '12', '1'],
+  ] as const) {
+    let paths = '';
+    const bucket = await openOn(t, () => (/[24]$/u.test(paths) ? formatError(status, code) : 204));
+    const remove = ({ path }: { readonly path: string }) => {
+      paths += path;
+      return bucket.remove(path).then(() => true);
+    };
+    const result = await removeBackups({ remove }, backups, {
+      signal: t.signal,
+      onProgress: () => undefined,
+    });
+    assert.deepEqual([paths, result.removed.map(({ path }) => path).join('')], [asked, removed]);
+    assert.match(result.problems.join(), new RegExp(`expired backups stay: .*${code}`, 'u'));
+  }
 });

@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { openBucket } from '../../../../source/etcd/s3/open-bucket.js';
-import { startStandIn } from './stand-in.js';
+import { temporaryDirectory } from '../../../support/node-core/temporary-backend.js';
+import { formatError, startStandIn } from './stand-in.js';
 
 const formatCredentials = (id: string) =>
   JSON.stringify({
@@ -111,4 +112,29 @@ test("a pod's role comes from its agent, or from STS", async (t) => {
   );
   const ofSts = { AWS_WEB_IDENTITY_TOKEN_FILE: file, AWS_ROLE_ARN: 'arn', AWS_ENDPOINT_URL_STS: sts };
   assert.equal(await (await openWith(t, { ...disabled, ...ofSts }))(), 'web session');
+});
+
+test('STS is asked again if it cannot reach the identity provider, and its reason is shown without the token', async (t) => {
+  const file = join(temporaryDirectory(t), 'token');
+  await writeFile(file, 'hush');
+  for (const [code, attempts] of [
+    ['IDPCommunicationError', 3],
+    ['InvalidIdentityToken', 1],
+  ] as const) {
+    let requests = 0;
+    const AWS_ENDPOINT_URL_STS = await startStandIn(t, () => {
+      requests += 1;
+      return {
+        status: 400,
+        body: `<ErrorResponse>${formatError(400, code, 'no key for hush').body}</ErrorResponse>`,
+      };
+    });
+    const request = await openWith(t, {
+      AWS_EC2_METADATA_DISABLED: 'true',
+      AWS_WEB_IDENTITY_TOKEN_FILE: file,
+      AWS_ENDPOINT_URL_STS,
+    });
+    await assert.rejects(request(), new RegExp(`HTTP 400 \\(${code}: no key for …\\)`, 'u'));
+    assert.equal(requests, attempts);
+  }
 });

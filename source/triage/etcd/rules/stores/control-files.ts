@@ -15,7 +15,8 @@ const spec = 'etcd-cluster-spec';
  */
 export function judgeControlFiles(stores: readonly StoreEvidence[]): Verdict {
   const damaged = stores.flatMap(({ contents }) => (contents?.lostFiles.length ? contents : []));
-  const unmarked = damaged.filter(({ lostFiles }) => lostFiles.includes(marker));
+  const toMark = damaged.filter(({ lostFiles }) => lostFiles.includes(marker));
+  const unmarked = toMark.filter(({ emptyFiles }) => !emptyFiles?.includes(marker));
   // Only etcd-manager's manifests name all of its stores, and show that a store is in use.
   const isNamedOnly = stores.some(
     ({ uploader, contents }) => uploader !== 'kops' && contents?.lostFiles.length,
@@ -24,7 +25,7 @@ export function judgeControlFiles(stores: readonly StoreEvidence[]): Verdict {
     subject: wholeCluster,
     title: `etcd-manager's control/ has lost ${formatList([...new Set(damaged.flatMap(({ lostFiles }) => lostFiles))])}`,
     evidence: damaged
-      .map(({ url, lostFiles }) => `${safeText(url)}control/ lacks ${formatList(lostFiles)}`)
+      .map(describeLoss)
       .concat(
         isNamedOnly && damaged.every(({ lostFiles }) => lostFiles.length > 1)
           ? 'that does no harm if this is only a copy of the backups'
@@ -40,7 +41,16 @@ export function judgeControlFiles(stores: readonly StoreEvidence[]): Verdict {
       severity: isImminent ? 'critical' : 'warning',
       why: `etcd-manager takes the cluster for a new one, and makes no backups. It replaces it by an empty cluster ${when}`,
       next: `do not run kops update cluster, and restart no control plane host. First write ${marker} again, with credentials for the bucket. Then run triage again`,
-      commands: unmarked.map(writeMarker),
+      commands: toMark.map(writeMarker),
+    };
+  }
+  if (toMark.length > 0) {
+    return {
+      ...facts,
+      severity: 'warning',
+      why: `etcd-manager stops at an empty ${marker}: it makes no backups and replaces no member`,
+      next: `write ${marker} again, with credentials for the bucket. Do not delete it: etcd-manager would replace the cluster by an empty one. Then run triage again`,
+      commands: toMark.map(writeMarker),
     };
   }
   const unread = [
@@ -62,6 +72,15 @@ export function judgeControlFiles(stores: readonly StoreEvidence[]): Verdict {
           commands: [hostCommand('kops', 'update', 'cluster')],
         }),
   };
+}
+
+function describeLoss({ url, lostFiles, emptyFiles = [] }: StoreContents): string {
+  const missing = lostFiles.filter((name) => !emptyFiles.includes(name));
+  const losses = [
+    ...(missing.length === 0 ? [] : [`lacks ${formatList(missing)}`]),
+    ...emptyFiles.map((name) => `has an empty ${name}`),
+  ];
+  return `${safeText(url)}control/ ${losses.join(', and ')}`;
 }
 
 /** etcd-manager asks only whether the file exists and is not empty. */

@@ -56,7 +56,7 @@ function judgeThreat(
       why:
         storageClass === undefined
           ? 'they are written once. Without etcd-cluster-created, etcd-manager replaces the cluster by an empty one'
-          : 'etcd-manager cannot read them there, and then makes no backups. Newer configurations at AWS spare such small files',
+          : 'etcd-manager cannot read them there, and then makes no backups',
       next: `remove the rule: etcd-manager removes old backups by itself. Or limit it to prefixes such as ${safeText(key)}2, which only backups have`,
     };
   }

@@ -1,7 +1,8 @@
 import { dayMs, duration } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
+import { dropPeriod } from '../../../../base/text/sentence.js';
 import type { BackupDirectory, ClusterEvidence } from '../../evidence.js';
-import { reportOk, type Verdict, wholeCluster } from '../../finding.js';
+import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
 import { findHostEtcd } from '../../host.js';
 import {
   findSeries,
@@ -66,6 +67,9 @@ export function judgeUploads(evidence: ClusterEvidence, store: Store, contents: 
   if (contents.checkedAtMs - newest.savedAtMs > limitOf({ usualGapMs })) {
     const usual = usualGapMs === undefined ? '' : `; the usual interval is ${duration(usualGapMs)}`;
     return warn(title, `${safeText(newest.path)}${usual}`);
+  }
+  if (contents.unread !== undefined) {
+    return reportUnknown(`the last backup in ${url}`, safeText(dropPeriod(contents.unread)), '');
   }
   const lifecycle = contents.threats === undefined ? "; the bucket's lifecycle rules could not be read" : '';
   const why = `${safeText(newest.path.slice(contents.url.length))}, not checked${lifecycle}`;
