@@ -13,6 +13,7 @@ import { explainError } from '../base/errors/explain-error.js';
 import { type Fetching, fetchBackup } from '../etcd/backup-store/backup-fetcher.js';
 import type { FetchStep, LocalBackup } from '../etcd/backup-store/local-backup.js';
 import { findOwnProgram } from './own-program.js';
+import { ServerFailureError } from './server-failure.js';
 import { makeTemporaryData, removeTemporaryData } from './temporary-data.js';
 
 /** The variable that makes `etcdscope open` serve the file on this Unix socket, for the program that started it. */
@@ -97,7 +98,7 @@ async function startOnLocalFile(file: LocalBackup, options: FileServerOptions): 
   const socketPath = join(directory, 'etcd.sock');
   if (Buffer.byteLength(socketPath) > socketPathMax) {
     await removeTemporaryData(directory);
-    throw new ExpectedError(
+    throw new ServerFailureError(
       `the path of the temporary directory ${tmpdir()} is too long for a socket: set TMPDIR=/tmp`,
     );
   }
@@ -197,18 +198,26 @@ class Reports {
   constructor(child: ChildProcess, { path }: FileServerOptions) {
     this.#child = child;
     const fail = (message: string) => this.#failure.reject(new ExpectedError(message));
+    const failItself = (message: string) => this.#failure.reject(new ServerFailureError(message));
     let lastLogLine = '';
+    let isOutOfMemory = false;
     child.stderr?.setEncoding('utf8').on('data', (text: string) => {
+      // Node aborts then, with the same signal as LMDB.
+      isOutOfMemory ||= (lastLogLine + text).includes('out of memory');
       lastLogLine = (lastLogLine + text).slice(-500);
     });
-    child.once('error', (error) => fail(`the file's server could not be started: ${error.message}`));
-    child.once('close', (code, killed) =>
-      fail(
-        crashSignals.has(killed)
-          ? `reading ${path} crashed with ${killed}, so its database is probably damaged: use another copy, or a backup`
-          : `the file's server exited early (${killed ?? code}): ${lastLogLine.trim()}`,
-      ),
-    );
+    child.once('error', (error) => failItself(`the file's server could not be started: ${error.message}`));
+    child.once('close', (code, killed) => {
+      if (isOutOfMemory) {
+        failItself(`etcdscope ran out of memory while it read ${path}: use a host with more memory`);
+      } else if (crashSignals.has(killed)) {
+        fail(
+          `reading ${path} crashed with ${killed}, so its database is probably damaged: use another copy, or a backup`,
+        );
+      } else {
+        failItself(`the file's server exited early (${killed ?? code}): ${lastLogLine.trim()}`);
+      }
+    });
     if (child.stdout !== null) {
       createInterface({ input: child.stdout }).on('line', (line) => {
         const report = parseReport(line);

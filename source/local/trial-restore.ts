@@ -16,6 +16,7 @@ import { restoreSnapshot, type Task } from '../etcd/snapshots/restore-snapshot.j
 import type { SnapshotFile } from '../etcd/snapshots/snapshot-file.js';
 import { findFreePorts } from './free-port.js';
 import { connectToSocket, type Digest, readDigest } from './served-data.js';
+import { ServerFailureError } from './server-failure.js';
 import { makeTemporaryData, removeTemporaryData } from './temporary-data.js';
 import { prepareThrowAwayMember, type ThrowAwayMember } from './throw-away-member.js';
 
@@ -69,8 +70,48 @@ export async function findLackOfSpace(databaseBytes: number): Promise<string | u
     : undefined;
 }
 
-/** The caller has checked the file's SHA-256. Nothing is left of the member, however this program ends. */
+class MemberEndedError extends ArchiveError {
+  readonly end: string;
+
+  constructor(end: string) {
+    super(`a member did not start on the restored data: ${end}`);
+    this.end = end;
+  }
+}
+
+/**
+ * The caller has checked the file's SHA-256. Nothing is left of the member, however this program ends.
+ * @throws ServerFailureError if the member's end is not caused by the data
+ */
 export async function tryRestore(file: SnapshotFile, options: TrialOptions): Promise<Trial> {
+  try {
+    return await runMember(file, options);
+  } catch (error) {
+    if (error instanceof MemberEndedError) {
+      await requireWorkingServer(error.end, options);
+    }
+    throw error;
+  }
+}
+
+/** The data is at fault only if the same server starts without it. */
+async function requireWorkingServer(end: string, options: TrialOptions): Promise<void> {
+  if (/SIGKILL|out of memory|no space left|ENOSPC/iu.test(end)) {
+    throw new ServerFailureError(`the member was killed, or lacks memory or disk space: ${end}`);
+  }
+  await runMember(undefined, { ...options, revision: 1, onProgress: () => undefined }).catch(
+    (error: unknown) => {
+      const advice =
+        options.etcd === undefined
+          ? 'the bundled server does not run on this host, so add --etcd to use the etcd in PATH'
+          : 'the etcd in PATH does not run on this host, so leave out --etcd to use the bundled server';
+      throw new ServerFailureError(`${advice}: ${error instanceof MemberEndedError ? error.end : end}`);
+    },
+  );
+}
+
+/** @param file undefined for an empty member */
+async function runMember(file: SnapshotFile | undefined, options: TrialOptions): Promise<Trial> {
   const directory = await makeTemporaryData();
   let member: ThrowAwayMember | undefined;
   try {
@@ -88,7 +129,9 @@ export async function tryRestore(file: SnapshotFile, options: TrialOptions): Pro
       skipsHashCheck: true,
       withoutAuth: true,
     };
-    await restoreSnapshot(file, target, options);
+    if (file !== undefined) {
+      await restoreSnapshot(file, target, options);
+    }
     member.start();
     return await readMember(member, options);
   } finally {
@@ -125,7 +168,7 @@ async function waitUntilReady(
     signal.throwIfAborted();
     const ended = member.describeEnd();
     if (ended !== undefined) {
-      throw new ArchiveError(`a member did not start on the restored data: ${ended}`);
+      throw new MemberEndedError(ended);
     }
     onProgress(`starting a member on the restored data: ${duration(performance.now() - startedMs)}`);
     const status = await client.maintenance.status({ signal }).catch(() => undefined);

@@ -61,6 +61,9 @@ export function writePageHeader(view: DataView, header: PageHeader): void {
   view.setUint32(12, header.overflow, true);
 }
 
+/** True if the page has bbolt's magic number, as each of the two first pages has. */
+export const hasMagic = (page: Uint8Array): boolean => readUint32(page, pageHeaderBytes) === magic;
+
 /** @returns undefined if the page has no meta, or one with a wrong checksum */
 export function readMeta(page: Uint8Array): Meta | undefined {
   if (page.length < pageHeaderBytes + metaBytes) {

@@ -11,6 +11,7 @@ import { Turns } from '../../ports/turns.js';
 import type { ChecksumRequest, FileContents, LogOptions } from './file-contents.js';
 import { createOfflineMember } from './member.js';
 import { type OfflineStateOptions, openOfflineState } from './open-state.js';
+import { requireDatabase } from './require-database.js';
 import { readChecksum, saveDatabase } from './save-database.js';
 import { offlineServices } from './services.js';
 
@@ -70,17 +71,22 @@ export async function serveOffline(
     logOptions?.salvage === undefined
       ? openOfflineState
       : (await import('../salvage/salvage.js')).openOrSalvage;
-  const { state, identity, log, isVerified, salvage, writtenMs, close } = await open({
+  const { state, identity, log, isVerified, salvage, writtenMs, close } = await requireDatabase(
     path,
     name,
-    unpack,
-    loadGrowthCheck,
-    temporaryDirectory,
-    turns,
-    maxFragmentBytes,
-    onProgress,
-    log: logOptions,
-  });
+    () =>
+      open({
+        path,
+        name,
+        unpack,
+        loadGrowthCheck,
+        temporaryDirectory,
+        turns,
+        maxFragmentBytes,
+        onProgress,
+        log: logOptions,
+      }),
+  );
   try {
     const member = createOfflineMember({ identity, state, turns, temporaryDirectory, disk });
     const isAuthOff = salvage === undefined && !state.auth.isEnabled;

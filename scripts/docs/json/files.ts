@@ -98,7 +98,7 @@ export const fileShapes: readonly Shape[] = [
         'files[].reason',
         'prose',
         'what is wrong',
-        '`kind` is `broken`, or a chain has a gap or an empty delta',
+        '`kind` is `broken`, a `foreign` file is a SQLite database or a tar archive, or a chain has a gap or an empty delta',
       ],
     ],
   },

@@ -1,9 +1,12 @@
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { duration, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
+import { WriteError } from '../../etcd/files/write-guard.js';
 import { ArchiveError, DamagedFileError } from '../../etcd/snapshots/errors.js';
 import type { SnapshotFile } from '../../etcd/snapshots/snapshot-file.js';
 import { type Digest, isSameDigest, readDigest, withServedData } from '../../local/served-data.js';
+import { ServerFailureError } from '../../local/server-failure.js';
 import { findEtcdProgram, findLackOfSpace, type Trial, tryRestore } from '../../local/trial-restore.js';
 import { fetcherOf } from '../shared/backup-fetcher.js';
 import type { CommandIo, Invocation } from '../shared/command.js';
@@ -48,13 +51,26 @@ export async function runDrill(invocation: Invocation, path: string): Promise<nu
       return { ...trial, tookMs: io.now() - startedMs, expected, keyCheck };
     });
   } catch (error) {
-    return hasBegun || (error instanceof Error && error.cause instanceof DamagedFileError)
+    const isOfBackup = hasBegun
+      ? !isOwnFailure(error)
+      : error instanceof Error && error.cause instanceof DamagedFileError;
+    return isOfBackup
       ? reportFailure(error, 'this backup would not bring the cluster back', failed, io)
-      : reportFailure(error, 'the drill could not start', notTried, io);
+      : reportFailure(error, `the drill could not ${hasBegun ? 'finish' : 'start'}`, notTried, io);
   }
   await createPrinter(invocation).print(describeDrill(path, outcome));
   return isSameDigest(outcome.expected, outcome.restored) ? 0 : failed;
 }
+
+/** A restore fails with these if the disk does, or if the snapshot is of a newer etcd than this program knows. */
+const restoreErrors: ReadonlySet<string> = new Set(['RestoreError', 'WalWriteError']);
+
+/** Errors of the system, such as a full disk, and of the program itself are not expected ones. */
+const isOwnFailure = (error: unknown): boolean =>
+  !(error instanceof ExpectedError) ||
+  error instanceof ServerFailureError ||
+  error instanceof WriteError ||
+  restoreErrors.has(error.cause instanceof Error ? error.cause.name : error.name);
 
 async function reportFailure(error: unknown, what: string, code: number, io: CommandIo): Promise<number> {
   io.signal.throwIfAborted();

@@ -1,5 +1,6 @@
 import { tmpdir } from 'node:os';
 import { basename, relative } from 'node:path';
+import { formatBytes } from '../../../node-core/formats/bbolt/foreign-file.js';
 import { shellWord } from '../../../node-core/ports/shell-word.js';
 import type { Json } from '../../base/text/json-output.js';
 import {
@@ -22,6 +23,8 @@ import {
 } from '../../etcd/snapshots/listed-file.js';
 import { findSuccessors, type Successor } from '../../etcd/snapshots/rescued-backups.js';
 import { isFutureDated } from '../../etcd/snapshots/retention.js';
+import { refuseForeignFormat } from '../../etcd/snapshots/snapshot-file.js';
+import { readPadded } from '../../etcd/snapshots/unpacker.js';
 import type { CommandIo, Invocation } from '../shared/command.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { rightAligned, type Table } from '../shared/output/table.js';
@@ -63,6 +66,7 @@ interface Listed {
 }
 
 async function listDirectory(directory: string, io: CommandIo): Promise<Listed> {
+  refuseForeignFormat(directory, await readPadded(directory, 0, formatBytes));
   const listed = await withProgress(io, ({ signal, onProgress }) =>
     listSnapshots(directory, signal, (done, all) => onProgress(`reading file ${done + 1} of ${all}`)),
   );
@@ -164,9 +168,8 @@ function describeFile(file: ListedSnapshot, nowMs: number, successor: Successor 
         reason: file.reason,
       };
     case 'broken':
-      return { ...facts, reason: file.reason };
     case 'foreign':
-      return facts;
+      return { ...facts, reason: file.reason };
   }
 }
 
@@ -232,6 +235,6 @@ function describeState(file: ListedSnapshot): string {
     case 'broken':
       return `broken: ${file.reason}`;
     case 'foreign':
-      return 'not a snapshot';
+      return file.reason === undefined ? 'not a snapshot' : `not a snapshot: ${file.reason}`;
   }
 }

@@ -16,9 +16,11 @@ import {
   addMark,
   isBackup,
   isDatabase,
+  isForeign,
   type ListedSnapshot,
   readSnapshot,
   toBroken,
+  toForeign,
 } from '../snapshots/listed-file.js';
 import type { Task } from '../snapshots/restore-snapshot.js';
 import { measureDatabase } from '../snapshots/snapshot-file.js';
@@ -180,14 +182,14 @@ async function inspectObject(
         return { ...file, kind: 'broken', reason: 'its gzip is damaged' };
       }
       return unpacked !== undefined && !isDatabase(unpacked)
-        ? { ...file, kind: 'foreign' }
+        ? toForeign(file, unpacked)
         : { ...addMark(file, unpacked), kind: 'compressed', packer, unpack: undefined };
     }
     if (isAgeFile(beginning)) {
       return { ...addMark(file, beginning), kind: 'encrypted', revision, clusterId };
     }
-    if (!object.key.endsWith('.db') && !isDatabase(beginning)) {
-      return { ...file, kind: 'foreign' };
+    if (isForeign(beginning, object.key.endsWith('.db'))) {
+      return toForeign(file, beginning);
     }
     const { hasHash, databaseBytes } = measureDatabase(object.bytes);
     const database = openRanges(bucket, object, databaseBytes, beginning);

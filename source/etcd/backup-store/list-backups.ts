@@ -25,6 +25,7 @@ export interface StoredBackup {
 const managerDirectory = /(?:^|\/)(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ)-\d+\/$/u;
 /** k3s and RKE2 end any name with the node and Unix seconds. */
 const rancherName = /-(1\d{9})(?:\.zip)?(?:\.age)?$/u;
+const k0sName = /^k0s_backup_[^.]+\.tar\.gz(?:\.age)?$/u;
 /** What people and other tools call a snapshot. */
 const usualName =
   /(?:\.(?:db|snap|snapshot|backup)|(?:etcd|snapshot|backup)[^.]*)(?:\.(?:gz|zip|zst|xz|bz2))?(?:\.age)?$/iu;
@@ -45,7 +46,7 @@ export function describeStored(bucket: string, object: ListedObject): StoredBack
 
 /** @param key or a URL */
 export const isBackupName = (key: string): boolean =>
-  [rancherName, usualName].some((pattern) => pattern.test(splitPath(key)[1]));
+  [rancherName, k0sName, usualName].some((pattern) => pattern.test(splitPath(key)[1]));
 
 export const hasBackupName = ({ object: { key, bytes }, chain }: StoredBackup): boolean =>
   chain === undefined ? bytes > 0 && isBackupName(key) : chain.kind === 'chain';

@@ -21,3 +21,9 @@ export class DamagedPackingError extends DamagedFileError {
     super(`${path} is damaged and cannot be unpacked: ${reason}; use another copy.`);
   }
 }
+
+/** The file has another format that is known, so it is not damaged. */
+export class ForeignFormatError extends ArchiveError {}
+
+/** The file has no known format. No attempt can restore it, whether it ever was a database or not. */
+export class NoDatabaseError extends DamagedFileError {}

@@ -1,11 +1,13 @@
 /** Finds out what one file in a directory of backups is. */
 
 import { type FileHandle, lstat, open } from 'node:fs/promises';
+import { findForeignFormat, formatBytes } from '../../../node-core/formats/bbolt/foreign-file.js';
+import { hasMagic } from '../../../node-core/formats/bbolt/format.js';
 import { hasMomentMark, momentMarkEnd } from '../../../node-core/formats/schema/moment-mark.js';
 import { readFlags } from '../../../node-core/ports/bounded-read.js';
 import { findLabel, fingerprintEndBytes, isAgeFile } from './age.js';
 import { parseBackupName } from './backup-name.js';
-import { beginningBytes, findPacker, type Packer } from './compression.js';
+import { findPacker, type Packer } from './compression.js';
 import { ArchiveError, DamagedPackingError } from './errors.js';
 import { readSnapshotFacts } from './snapshot-facts.js';
 import { openSnapshotFile, reasonOf, type SnapshotFile } from './snapshot-file.js';
@@ -66,8 +68,8 @@ export type ListedSnapshot =
     })
   /** `reason` is a clause. */
   | (ListedFile & { readonly kind: 'broken'; readonly reason: string })
-  /** Something else than a snapshot. */
-  | (ListedFile & { readonly kind: 'foreign' });
+  /** Something else than a snapshot. `reason` is a clause that names its format, if that is known. */
+  | (ListedFile & { readonly kind: 'foreign'; readonly reason?: string });
 
 /** Returns true for a file that may be recommended. Of an unread object, only an own name says that it is a backup. */
 export function isBackup(file: ListedSnapshot): boolean {
@@ -104,8 +106,8 @@ export async function inspectFile(path: string, name: string): Promise<ListedSna
         clusterId: own?.clusterId,
       };
     }
-    if (own === undefined && !name.endsWith('.db') && !isDatabase(beginning)) {
-      return { ...file, kind: 'foreign' };
+    if (isForeign(beginning, own !== undefined || name.endsWith('.db'))) {
+      return toForeign(file, beginning);
     }
     return await readSnapshot(addMark(file, beginning), await openSnapshotFile(path), own);
   } catch (error) {
@@ -117,13 +119,22 @@ async function inspectCompressed(file: ListedFile, { name, unpack }: Packer): Pr
   const unpacker = await findUnpacker(file.path);
   const beginning = unpacker && (await unpackBeginning(file.path, unpacker));
   return beginning !== undefined && !isDatabase(beginning)
-    ? { ...file, kind: 'foreign' }
+    ? toForeign(file, beginning)
     : {
         ...addMark(file, beginning),
         kind: 'compressed',
         packer: name,
         unpack: unpacker === undefined ? unpack : undefined,
       };
+}
+
+/** A file that is named as a database and has no known format is listed as broken. */
+export const isForeign = (beginning: Uint8Array, isNamedAsDatabase: boolean): boolean =>
+  isNamedAsDatabase ? findForeignFormat(beginning) !== undefined : !isDatabase(beginning);
+
+export function toForeign(file: ListedFile, beginning: Uint8Array): ListedSnapshot {
+  const format = findForeignFormat(beginning);
+  return { ...file, kind: 'foreign', ...(format && { reason: `it is ${format.name}` }) };
 }
 
 export const addMark = (file: ListedFile, beginning: Uint8Array | undefined): ListedFile =>
@@ -178,12 +189,7 @@ const describeDamage = (error: unknown, path: string): string =>
     .replace(/^the database file is damaged at page \d+: /u, '')
     .replace(/; use another copy(?: of it)?\.?$|\.$/u, '');
 
-/** bbolt's magic number, at the same place in each of the two first pages. */
-const magicOffset = 16;
-const magic = Buffer.from([0xed, 0xda, 0x0c, 0xed]);
-
-export const isDatabase = (beginning: Uint8Array): boolean =>
-  Buffer.compare(beginning.subarray(magicOffset, magicOffset + magic.length), magic) === 0;
+export const isDatabase = (beginning: Uint8Array): boolean => hasMagic(beginning);
 
 /** Reads enough to recognize any kind of backup. @throws ArchiveError */
 export async function readBeginning(path: string): Promise<Uint8Array> {
@@ -191,7 +197,7 @@ export async function readBeginning(path: string): Promise<Uint8Array> {
   try {
     file = await open(path, readFlags);
     const { buffer, bytesRead } = await file.read(
-      Buffer.alloc(Math.max(beginningBytes, fingerprintEndBytes, momentMarkEnd)),
+      Buffer.alloc(Math.max(formatBytes, fingerprintEndBytes, momentMarkEnd)),
     );
     return buffer.subarray(0, bytesRead);
   } catch (error) {

@@ -2,12 +2,13 @@
 
 import { createHash } from 'node:crypto';
 import { type FileHandle, open } from 'node:fs/promises';
+import { describeForeignFormat, formatBytes } from '../../../node-core/formats/bbolt/foreign-file.js';
 import type { ReadAt } from '../../../node-core/formats/bbolt/read-at.js';
 import { hashBytes, hasHash as isHashedSize } from '../../../node-core/formats/checksum/snapshot-hash.js';
 import { readFlags } from '../../../node-core/ports/bounded-read.js';
 import { errorCode } from '../../base/files/error-code.js';
-import { beginningBytes, describeCompression } from './compression.js';
-import { ArchiveError } from './errors.js';
+import { describeCompression } from './compression.js';
+import { ArchiveError, ForeignFormatError } from './errors.js';
 
 const readBytes = 1 << 20;
 
@@ -59,14 +60,24 @@ export async function openSnapshotFile(path: string, name = path): Promise<Snaps
         : 'name the snapshot itself';
       throw new ArchiveError(`${path} is not a file: ${advice}.`);
     }
-    const compressed = describeCompression(path, await readAt(file, 0, Math.min(beginningBytes, stats.size)));
+    const beginning = await readAt(file, 0, formatBytes);
+    const compressed = describeCompression(path, beginning);
     if (compressed !== undefined) {
       throw new ArchiveError(compressed);
     }
+    refuseForeignFormat(name, beginning);
     return createSnapshotFile(name, file, stats.size);
   } catch (error) {
     await file.close();
     throw error;
+  }
+}
+
+/** @throws ForeignFormatError */
+export function refuseForeignFormat(name: string, beginning: Uint8Array): void {
+  const sentence = describeForeignFormat(name, beginning);
+  if (sentence !== undefined) {
+    throw new ForeignFormatError(sentence);
   }
 }
 

@@ -8,6 +8,7 @@ import zlib from 'node:zlib';
 import { readFlags } from '../../../node-core/ports/bounded-read.js';
 import { findPacker } from './compression.js';
 import { decodeLzw } from './gardener/lzw.js';
+import { extractK0sSnapshot, measureK0sSnapshot, tarHeaderBytes } from './k0s-archive.js';
 
 export interface Unpacker {
   /** The offset of the compressed data in the file. */
@@ -35,7 +36,7 @@ export async function findUnpacker(path: string): Promise<Unpacker | undefined> 
   const header = await readPadded(path, 0, zipHeaderBytes);
   switch (findPacker(header)?.name) {
     case 'gzip':
-      return { start: 0, createStream: () => zlib.createGunzip(options) };
+      return findGzipUnpacker(path);
     case 'zlib':
       return { start: 0, createStream: () => zlib.createInflate(options) };
     case 'LZW':
@@ -50,6 +51,22 @@ export async function findUnpacker(path: string): Promise<Unpacker | undefined> 
     default:
       return undefined;
   }
+}
+
+/** Enough for gzip's header, its first tables and a tar header. */
+const gzipBeginningBytes = 2048;
+
+async function findGzipUnpacker(path: string): Promise<Unpacker> {
+  const bytes = measureK0sSnapshot(
+    gunzipPart(await readPart(path, 0, gzipBeginningBytes)) ?? Buffer.alloc(0),
+  );
+  return {
+    start: 0,
+    createStream: () =>
+      bytes === undefined
+        ? zlib.createGunzip(options)
+        : Duplex.from((packed: AsyncIterable<Uint8Array>) => extractK0sSnapshot(packed, bytes, options)),
+  };
 }
 
 /** k3s and RKE2 put the snapshot alone into a zip archive. So only the first file of one is read. */
@@ -73,12 +90,15 @@ function findZipUnpacker(path: string, header: Buffer): Unpacker | undefined {
 }
 
 /** Bytes that cannot be read are zero. */
-export async function readPadded(path: string, offset: number, length: number): Promise<Buffer> {
+export const readPadded = async (path: string, offset: number, length: number): Promise<Buffer> =>
+  Buffer.concat([await readPart(path, offset, length)], length);
+
+async function readPart(path: string, offset: number, length: number): Promise<Buffer> {
   const bytes = Buffer.alloc(length);
   const file = await open(path, readFlags).catch(() => undefined);
-  await file?.read(bytes, 0, length, offset).catch(() => undefined);
+  const read = await file?.read(bytes, 0, length, offset).catch(() => undefined);
   await file?.close();
-  return bytes;
+  return bytes.subarray(0, read?.bytesRead ?? 0);
 }
 
 export const canUnpack = async (path: string): Promise<boolean> => (await findUnpacker(path)) !== undefined;
@@ -98,8 +118,13 @@ export async function unpackBeginning(path: string, unpacker: Unpacker): Promise
   return undefined;
 }
 
-/** Unpacks the first bytes of a gzip file, which may grow a thousandfold. Undefined if they are damaged. */
+/** Unpacks the first bytes of a backup in gzip, which may grow a thousandfold. Undefined if they are damaged. */
 export function gunzipBeginning(beginning: Uint8Array): Buffer | undefined {
+  const content = gunzipPart(beginning);
+  return content && measureK0sSnapshot(content) !== undefined ? content.subarray(tarHeaderBytes) : content;
+}
+
+function gunzipPart(beginning: Uint8Array): Buffer | undefined {
   try {
     return zlib.gunzipSync(beginning, { finishFlush: zlib.constants.Z_SYNC_FLUSH });
   } catch {
