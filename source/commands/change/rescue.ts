@@ -1,4 +1,5 @@
 import { type PlanResource, prepareRescue } from '../../actions/rescue/prepare-rescue.js';
+import { refuseForeignFile } from '../../etcd/snapshots/snapshot-file.js';
 import { findEtcdProgram } from '../../local/trial-restore.js';
 import type { Command, FlagSpec, Invocation } from '../shared/command.js';
 import { identityFlag } from '../shared/file-flag.js';
@@ -103,6 +104,9 @@ async function runRescue(invocation: Invocation): Promise<number> {
     isDryRun: flags.has('dry-run'),
     again: repeatArguments('rescue', ownFlags, { ...invocation, flags: repeated }),
   };
+  if (request.snapshot !== undefined) {
+    await refuseForeignFile(request.snapshot);
+  }
   return withMemberClient(invocation, async (client, connection) => {
     const resources: PlanResource[] = [];
     try {

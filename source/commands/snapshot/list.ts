@@ -1,6 +1,5 @@
 import { tmpdir } from 'node:os';
 import { basename, relative } from 'node:path';
-import { formatBytes } from '../../../node-core/formats/bbolt/foreign-file.js';
 import { shellWord } from '../../../node-core/ports/shell-word.js';
 import type { Json } from '../../base/text/json-output.js';
 import {
@@ -23,8 +22,7 @@ import {
 } from '../../etcd/snapshots/listed-file.js';
 import { findSuccessors, type Successor } from '../../etcd/snapshots/rescued-backups.js';
 import { isFutureDated } from '../../etcd/snapshots/retention.js';
-import { refuseForeignFormat } from '../../etcd/snapshots/snapshot-file.js';
-import { readPadded } from '../../etcd/snapshots/unpacker.js';
+import { refuseForeignFile } from '../../etcd/snapshots/snapshot-file.js';
 import type { CommandIo, Invocation } from '../shared/command.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { rightAligned, type Table } from '../shared/output/table.js';
@@ -66,7 +64,7 @@ interface Listed {
 }
 
 async function listDirectory(directory: string, io: CommandIo): Promise<Listed> {
-  refuseForeignFormat(directory, await readPadded(directory, 0, formatBytes));
+  await refuseForeignFile(directory);
   const listed = await withProgress(io, ({ signal, onProgress }) =>
     listSnapshots(directory, signal, (done, all) => onProgress(`reading file ${done + 1} of ${all}`)),
   );

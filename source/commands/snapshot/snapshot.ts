@@ -168,7 +168,7 @@ export const snapshotCommand: Command = {
   exitCodes: [
     { code: 1, action: 'drill', meaning: 'the backup does not restore the cluster' },
     { code: 2, action: 'save', meaning: 'with --dir or S3: the snapshot is saved, but there is a warning' },
-    { code: 3, action: 'drill', meaning: 'could not start, which says nothing about the backup' },
+    { code: 3, action: 'drill', meaning: 'could not start or finish, which says nothing about the backup' },
   ],
   examples: [
     { line: 'etcdscope snapshot save backup.db', does: 'stream a snapshot of the cluster into backup.db' },

@@ -9,6 +9,7 @@ import { readFlags } from '../../../node-core/ports/bounded-read.js';
 import { errorCode } from '../../base/files/error-code.js';
 import { describeCompression } from './compression.js';
 import { ArchiveError, ForeignFormatError } from './errors.js';
+import { readPadded } from './unpacker.js';
 
 const readBytes = 1 << 20;
 
@@ -80,6 +81,10 @@ export function refuseForeignFormat(name: string, beginning: Uint8Array): void {
     throw new ForeignFormatError(sentence);
   }
 }
+
+/** Does the same for a path, before a command finds other reasons to refuse. It passes what cannot be read. */
+export const refuseForeignFile = async (path: string): Promise<void> =>
+  refuseForeignFormat(path, await readPadded(path, 0, formatBytes));
 
 export function measureDatabase(fileBytes: number): {
   readonly hasHash: boolean;

@@ -37,6 +37,7 @@ test('a SQLite database is named by each command that takes a file', async (t) =
   for (const args of [
     ['tree', '--file', path],
     ['open', path],
+    ['rescue', path, '--dry-run', '--endpoints=127.0.0.1:31499'],
     ...['status', 'verify', 'list', 'drill'].map((verb) => ['snapshot', verb, path]),
     ['snapshot', 'restore', path, target],
     ['utl', 'snapshot', 'status', path],
