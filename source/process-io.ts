@@ -60,6 +60,11 @@ export function processIo(): CommandIo {
   for (const signal of ['SIGTERM', 'SIGHUP'] as const) {
     process.once(signal, () => rejectStalledWrites(stalledMs, Stopped.bySignal(signal)));
   }
+  // A container's terminal gets its size when a client attaches, which `kubectl debug -it` does after the start.
+  // Node emits no `resize` if that size is the one assumed below.
+  if (process.stdout.isTTY && process.stdout.columns === 0) {
+    process.once('SIGWINCH', () => process.stdout.emit('attach'));
+  }
   // Without a listener, a closed pipe would end the process with a stack trace.
   for (const name of ['stdout', 'stderr'] as const) {
     process[name].on('error', (error: NodeJS.ErrnoException) => {

@@ -279,8 +279,8 @@ function renderApp(app: ReactNode, options: InspectorOptions, stdin: TerminalInp
 
 /**
  * Suspends the inspector, and takes the terminal back when it continues. That also works after another
- * program stopped and continued the process.
- * @returns `suspend`, and `unfollow`, which stops listening for SIGCONT
+ * program stopped and continued the process, and when a client attaches to the terminal of a new container.
+ * @returns `suspend`, and `unfollow`, which stops listening for these events
  */
 function followShell(
   runtime: Runtime,
@@ -298,6 +298,8 @@ function followShell(
     runtime.dispatch({ to: 'ui', event: { type: 'redraw' } });
   };
   host.on('SIGCONT', reclaimTerminal);
+  // A client that attaches has missed the first frames, and the sequences that set the terminal's modes.
+  stdout.on('attach', reclaimTerminal);
   return {
     suspend: (): void => {
       restoreTerminal(stdin, stdout);
@@ -305,7 +307,10 @@ function followShell(
       stdout.write(keepTitleSequence);
       reclaimTerminal();
     },
-    unfollow: () => host.off('SIGCONT', reclaimTerminal),
+    unfollow: (): void => {
+      host.off('SIGCONT', reclaimTerminal);
+      stdout.off('attach', reclaimTerminal);
+    },
   };
 }
 

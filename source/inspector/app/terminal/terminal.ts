@@ -5,7 +5,7 @@ import { restoreTitleSequence } from './sequences.js';
 
 /** Takes the terminal and gives it back, however the inspector ends. */
 
-/** The output of a terminal, as far as the inspector needs it. */
+/** The output of a terminal, as far as the inspector needs it. It emits `resize`, and the `attach` of `processIo`. */
 export interface TerminalOutput extends NodeJS.WritableStream {
   readonly columns?: number;
   readonly rows?: number;
