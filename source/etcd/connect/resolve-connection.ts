@@ -186,7 +186,9 @@ async function searchHost(inputs: ResolveInputs): Promise<Resolved> {
     return { ...found, ownMember: discovery.etcd, ...unusable };
   }
   if (state !== (wantsTls ? 'tls' : 'plain')) {
-    throw new ConnectionError(describeNothingFound(discovery, describeLoopbackProblem(state)));
+    throw new ConnectionError(
+      describeNothingFound(discovery, describeLoopbackProblem(state), await describeRoot(host)),
+    );
   }
   const endpoint = `${wantsTls ? 'https' : 'http'}://${loopback}`;
   const ground: ConnectionDefaults = { source: loopback, values: new Map([['endpoints', endpoint]]) };
@@ -283,7 +285,23 @@ function listObstacles({ attempts }: Discovery): readonly string[] {
   return attempts.filter(({ isThere }) => isThere).flatMap(({ problems }) => problems);
 }
 
-function describeNothingFound({ attempts }: Discovery, ofLoopback: string): string {
+/** Says where the files were searched if that is not `/`, or that a node's debug pod has them elsewhere. */
+async function describeRoot(host: HostFiles): Promise<readonly string[]> {
+  const root = await host.actualPath('/');
+  if (root !== '/') {
+    const problem = (await host.exists('/')) ? '' : ', which does not exist';
+    return [`These paths were searched below ETCDSCOPE_ROOT=${shellWord(root)}${problem}.`];
+  }
+  return (await host.exists('/host/etc'))
+    ? ["If /host is the host's disk, as in kubectl debug node/NAME, set ETCDSCOPE_ROOT=/host."]
+    : [];
+}
+
+function describeNothingFound(
+  { attempts }: Discovery,
+  ofLoopback: string,
+  ofRoot: readonly string[],
+): string {
   const given: readonly Attempt[] = [
     { source: '--endpoints', isThere: false, problems: ['not given, and no ETCDCTL_ENDPOINTS.'] },
     { source: '--context', isThere: false, problems: ['not given, and no saved context is in use.'] },
@@ -295,6 +313,7 @@ function describeNothingFound({ attempts }: Discovery, ofLoopback: string): stri
   return [
     'found no etcd. This was tried, in this order:',
     ...tried,
+    ...ofRoot,
     'Name it: etcdscope --endpoints https://HOST:PORT. To try etcdscope without a cluster: etcdscope local --demo',
   ].join('\n');
 }

@@ -222,12 +222,26 @@ test('when there is nothing, everything that was tried is told, and what to do',
       'plain service',
     ];
     assert.deepEqual(
-      lines.slice(1, -1).map((line) => line.trim().split('  ')[0]),
+      lines.slice(1, -2).map((line) => line.trim().split('  ')[0]),
       [...tried, '127.0.0.1:2379'],
     );
     assert.match(lines.at(-1) ?? '', /--endpoints https:\/\/HOST:PORT.*etcdscope local --demo/u);
     return true;
   });
+});
+
+test('a failed search names ETCDSCOPE_ROOT if it is set, or if a debug pod lacks it', async (t) => {
+  const host = await createHostTree();
+  t.after(host.remove);
+  await assert.rejects(resolve({}), /below ETCDSCOPE_ROOT=\/nonexistent, which does not exist\.$/mu);
+  await assert.rejects(resolve({ host }), ({ message }: Error) =>
+    message.includes(`below ETCDSCOPE_ROOT=${host.root}.\n`),
+  );
+  const openHost = () => ({ ...machineHostFiles(host.root), actualPath: async (path: string) => path });
+  const resolveWithoutRoot = () => resolveConnection({ ...inputs({}), openHost });
+  await assert.rejects(resolveWithoutRoot(), ({ message }: Error) => !message.includes('ETCDSCOPE_ROOT'));
+  await host.write({ '/host/etc/hostname': 'm1\n' });
+  await assert.rejects(resolveWithoutRoot(), /set ETCDSCOPE_ROOT=\/host\.$/mu);
 });
 
 test('when the member of this host is down, the others that it began with are asked', async (t) => {
