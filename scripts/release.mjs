@@ -1,6 +1,6 @@
 /**
- * Builds release/: for each processor an executable that contains Node and the whole program, the SHA-256
- * sums, and the licences. It runs on Linux and macOS. The executables are for Linux.
+ * Builds release/: for each processor an executable that contains Node and the whole program, and an archive
+ * of it; the SHA-256 sums; and the licences. It runs on Linux and macOS. The executables are for Linux.
  */
 
 import { spawnSync } from 'node:child_process';
@@ -20,6 +20,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { inject } from 'postject';
+import { writeArchive } from './build/archive.mjs';
 import { downloadPackages } from './build/download.mjs';
 import { buildEntry, buildProgram } from './build/program.mjs';
 
@@ -96,6 +97,25 @@ async function makeExecutable({ arch, folder, main, work }) {
   return file;
 }
 
+/** Writes the licences of this program and of all that it contains, and returns their files. */
+function writeLicences(nodeFolder) {
+  const [own, others] = ['LICENSE', 'THIRD-PARTY-NOTICES'].map((name) => path.join(release, name));
+  copyFileSync(path.join(root, 'LICENSE'), own);
+  const notices = [path.join(dist, 'THIRD-PARTY-NOTICES'), path.join(nodeFolder, 'LICENSE')];
+  const title = `\n${'-'.repeat(80)}\n\nNode.js ${process.versions.node}, with what it contains\n\n`;
+  writeFileSync(others, notices.map((file) => readFileSync(file, 'utf8')).join(title));
+  return [own, others];
+}
+
+async function makeArchive(executable, licences) {
+  const archive = `${executable}.tar.gz`;
+  await writeArchive(archive, [
+    { name: 'etcdscope', file: executable, mode: 0o755 },
+    ...licences.map((file) => ({ name: path.basename(file), file, mode: 0o644 })),
+  ]);
+  return archive;
+}
+
 const sumOf = (file) => createHash('sha256').update(readFileSync(file)).digest('hex');
 
 if (nodePackages.some(({ version }) => version !== process.versions.node)) {
@@ -118,19 +138,14 @@ try {
     format: 'cjs',
     define: { __ETCDSCOPE_IS_ONE_FILE__: 'true', 'import.meta.url': '"file:///etcdscope/etcdscope.mjs"' },
   });
+  const licences = writeLicences(folders.get(nodePackages[0].name));
   const files = [];
   for (const { arch, name } of nodePackages) {
-    files.push(await makeExecutable({ arch, folder: folders.get(name), main, work }));
+    const executable = await makeExecutable({ arch, folder: folders.get(name), main, work });
+    files.push(executable, await makeArchive(executable, licences));
   }
   const sums = files.map((file) => `${sumOf(file)}  ${path.basename(file)}\n`).join('');
   writeFileSync(path.join(release, 'SHA256SUMS'), sums);
-  const notices = [
-    path.join(dist, 'THIRD-PARTY-NOTICES'),
-    path.join(folders.get(nodePackages[0].name), 'LICENSE'),
-  ];
-  const texts = notices.map((file) => readFileSync(file, 'utf8'));
-  const title = `\n${'-'.repeat(80)}\n\nNode.js ${process.versions.node}, with what it contains\n\n`;
-  writeFileSync(path.join(release, 'THIRD-PARTY-NOTICES'), texts.join(title));
   for (const file of files) {
     process.stdout.write(`${file} (${Math.round(statSync(file).size / 1e6)} MB)\n`);
   }

@@ -50,7 +50,7 @@ function commandLines(text: string): readonly (readonly string[])[] {
   return code
     .map((block) => block.replace(/(?<=^|\s)#.*$/gmu, ''))
     .flatMap((block) => [
-      ...block.matchAll(/(?<=^|`|sudo |\.\/|\| |\(|=\S* )etcdscope((?: [^\s`#|;)]+)+)/gmu),
+      ...block.matchAll(/(?<=^|`|sudo |-- |\.\/|\| |\(|=\S* )etcdscope((?: [^\s`#|;)]+)+)/gmu),
     ])
     .map(([, words = '']) => words.trim().split(' '))
     .filter(([first]) => first !== 'COMMAND' && first !== 'ARGS');
