@@ -13,6 +13,7 @@ export function describeFlood(
   rows: readonly UsageRow[],
   registryRoots: readonly ByteString[],
   flags: CommandFlags,
+  canDelete = true,
 ): string {
   const { keys, bytes = 0 } = sumOfRows(rows);
   const path = rows.find(
@@ -23,7 +24,11 @@ export function describeFlood(
   if (path === undefined || path === '') {
     return '';
   }
-  const [advice, command] = registryRoots.some((root) => root.startsWith(path))
+  const isAboveKinds = registryRoots.some((root) => root.startsWith(path));
+  if (!(isAboveKinds || canDelete)) {
+    return `Most of this is below ${nameKey(path)}. If it is a flood, delete these objects with kubectl.\n`;
+  }
+  const [advice, command] = isAboveKinds
     ? ['See which kind of Kubernetes it is', etcdscopeCommand('du', '--by', 'kind')]
     : [
         'If it is a flood, see what a deletion would do',

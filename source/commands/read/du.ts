@@ -43,6 +43,7 @@ import { createSeparatorFlag, parseSeparatorFlag } from '../shared/separator-fla
 import { parseTextFlag } from '../shared/text-flag.js';
 import { DamageTally } from './damage-tally.js';
 import { describeFlood } from './du-flood.js';
+import { describeStoredHistory } from './du-history.js';
 
 export const duCommand: Command = {
   name: 'du',
@@ -195,10 +196,14 @@ async function showUsage(
     await createPrinter({ flags, io }, 'table').print(
       describeUsage(query.by, survey, sortRows(rows, flags), damage, await past.readJsonFields()),
     );
-    const used = query.isPast === true ? undefined : await readBytesInUse(client);
+    const { hasRaft } = await client.readCapabilities({ signal: io.signal });
+    const used = query.isPast === true ? undefined : await readBytesInUse(client, hasRaft);
     await write(io.stderr, notesText(survey, rows, used, io.now() - startMs) + (damage?.formatNote() ?? ''));
     if (query.isPast !== true && target.file === undefined) {
-      await write(io.stderr, describeFlood(rows, registryRoots, target.commandFlags));
+      await write(io.stderr, describeFlood(rows, registryRoots, target.commandFlags, hasRaft));
+    }
+    if (!hasRaft && used !== undefined && !flags.has('count-only')) {
+      await write(io.stderr, await describeStoredHistory(client, survey.revision, io.signal));
     }
     return 0;
   } finally {
@@ -334,9 +339,11 @@ function usageJson(
 }
 
 /** Bytes in use in the database of the member that responds. undefined when it does not report them. */
-async function readBytesInUse(client: EtcdClient): Promise<number | undefined> {
+async function readBytesInUse(client: EtcdClient, hasRaft: boolean): Promise<number | undefined> {
   try {
-    return (await client.maintenance.status()).dbSizeInUse;
+    const { dbSize, dbSizeInUse } = await client.maintenance.status();
+    // kine reports its used pages as the size.
+    return hasRaft ? dbSizeInUse : dbSize;
   } catch {
     return undefined;
   }

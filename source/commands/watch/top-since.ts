@@ -12,14 +12,10 @@ import {
   unknownText,
 } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
-import type { EtcdClient, WatchMessage } from '../../etcd/client/api.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
 import type { Moment } from '../../keyspace/history/moment.js';
 import { readNewestMoment } from '../../keyspace/history/newest-moment.js';
-import { findIdentifyingValue } from '../../keyspace/watch/changed-object.js';
-import { findWriterOfChange } from '../../keyspace/watch/incremental-filter.js';
-import { wholeBytesMax } from '../../keyspace/watch/log-entry.js';
-import { toLoggedChange } from '../../keyspace/watch/logged-change.js';
-import { ChangeRates, type RateTable } from '../../keyspace/watch/rates.js';
+import type { RateTable } from '../../keyspace/watch/rates.js';
 import type { Invocation } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';
 import { findStart, type PastMoment } from '../shared/moment-flags.js';
@@ -28,8 +24,8 @@ import { rightAligned, tableText } from '../shared/output/table.js';
 import { linesText, write } from '../shared/output/write.js';
 import { CommandPast, incompletePast } from '../shared/past.js';
 import { withProgress } from '../shared/progress.js';
+import { countChanges } from './count-changes.js';
 import { describeHole } from './hole-text.js';
-import { replayChanges } from './replay-changes.js';
 import { nameBytes, roundRate, type TopOptions } from './top-options.js';
 
 /** The changes after a moment, up to the newest revision. */
@@ -55,7 +51,7 @@ export function showTopSince(
     const span = { since, newest, endMs };
     // Only the writer is inside of a value.
     const reader = options.by === 'writer' ? past.decrypt() : past.client;
-    const { totals, missing } = await countChanges(reader, prefix, span, options, invocation);
+    const { totals, missing } = await countSpan(reader, prefix, span, options, invocation);
     const history = await past.readJsonFields();
     await createPrinter(invocation).printRecords([
       {
@@ -67,40 +63,23 @@ export function showTopSince(
   });
 }
 
-/** All changes are counted for one second, so that the table's rates are totals. */
-async function countChanges(
+/** Shows the progress, and names the revisions that are missing. */
+async function countSpan(
   client: EtcdClient,
   prefix: Uint8Array,
   { since, newest }: Span,
   { by, sortBy }: TopOptions,
   { io }: Invocation,
 ): Promise<{ readonly totals: RateTable; readonly missing: number }> {
-  const rates = new ChangeRates(0);
-  const holes: Extract<WatchMessage, { kind: 'hole' }>[] = [];
-  const request = { prefix, after: since.revision, newest, prevKv: by === 'writer' };
-  await withProgress(io, ({ onProgress }) =>
-    replayChanges(client, request, io.signal, (message) => {
-      if (message.kind === 'hole') {
-        holes.push(message);
-        return;
-      }
-      onProgress(`counting: ${formatCount(Math.max(0, newest - message.revision), 'revision')} left`);
-      for (const change of message.events.flatMap((event) => toLoggedChange(event, 0, wholeBytesMax) ?? [])) {
-        rates.count({
-          key: change.key,
-          bytes: change.key.length + (change.size ?? 0),
-          writer: by === 'writer' ? findWriterOfChange(change) : undefined,
-          value: findIdentifyingValue(change),
-          atMs: 0,
-        });
-      }
-    }),
+  const request = { prefix, after: since.revision, newest, by, sortBy };
+  const { totals, holes } = await withProgress(io, ({ onProgress }) =>
+    countChanges(client, request, io.signal, onProgress),
   );
   const more =
     holes.length > holesShown ? [`and ${formatCount(holes.length - holesShown, 'more span')}`] : [];
   await write(io.stderr, linesText([...holes.slice(0, holesShown).map(describeHole), ...more]));
   return {
-    totals: rates.buildTable(by, 1, secondMs, sortBy),
+    totals,
     missing: holes.reduce((sum, { fromRevision, toRevision }) => sum + toRevision - fromRevision + 1, 0),
   };
 }

@@ -1,7 +1,9 @@
-/** Rewrites reads for servers that would refuse them, or silently read other keys than etcd does. */
+/** Adapts reads to servers that would refuse them, or silently read other keys than etcd does. */
 
 import type { RangeRequest } from '../../../proto/generated/etcdserverpb.js';
+import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
+import { formatNumber } from '../../base/text/quantities.js';
 import type { Endpoint } from './api.js';
 import type { Capabilities } from './capabilities.js';
 import { EtcdError } from './errors.js';
@@ -57,6 +59,20 @@ export function adaptBounds(
   return {};
 }
 
+/** A store whose compaction is stuck has millions of revisions, and would run out of memory. @throws EtcdError */
+export function checkReplay(
+  startRevision: number,
+  newestRevision: number,
+  { name, replayRevisionsMax = Number.POSITIVE_INFINITY }: Capabilities,
+  endpoint: Endpoint,
+): void {
+  const first = newestRevision - replayRevisionsMax;
+  if (startRevision > 0 && startRevision < first) {
+    const message = `watch at ${endpoint} was not sent, because ${name} would load over ${formatNumber(replayRevisionsMax)} revisions into memory at once: start well after revision ${formatNumber(first)}.`;
+    throw new EtcdError('too-large', message, 'long replay', endpoint);
+  }
+}
+
 /**
  * In a state.db that an older kine has created, the key's column is an INTEGER. SQLite then converts a bound such as `0`,
  * the end of `/`, to a number, which is less than any text. The text right before it selects the same keys.
@@ -66,4 +82,27 @@ function asText(bound: ByteString): ByteString {
   return isNumber
     ? bound.slice(0, -1) + String.fromCharCode(bound.charCodeAt(bound.length - 1) - 1) + lastCharacter
     : bound;
+}
+
+const compactionKey = 'compact_rev_key';
+
+/**
+ * kine stores the API server's `compact_rev_key` under a longer name, next to its own, and sends both under the short
+ * one. A range then has that key twice, and the page after it has it again.
+ * @param from the start of the range, or undefined if kine's own key is not among the keys
+ * @returns a function that restores the long name. It must get the keys of one range in order
+ */
+export function createKeyRenamer(
+  { ranges }: Capabilities,
+  from?: Uint8Array,
+): (kvs: readonly KeyValue[]) => void {
+  let isOwnNext = from !== undefined && fromBytes(from) <= compactionKey;
+  return (kvs) => {
+    for (const kv of ranges === 'bytes' ? [] : kvs) {
+      if (kv.key.length === compactionKey.length && fromBytes(kv.key) === compactionKey) {
+        kv.key = isOwnNext ? kv.key : toBytes(`${compactionKey}_apiserver`);
+        isOwnNext = false;
+      }
+    }
+  };
 }

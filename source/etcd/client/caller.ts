@@ -166,7 +166,10 @@ export class Caller {
   isAuthOff(options?: CallOptions): Promise<boolean> {
     return this.callUnary(AuthService.authenticate, this.#parts.user ?? {}, loginPolicy, options).then(
       () => false,
-      (error: unknown) => (error instanceof EtcdError ? error.detail === authOffText : Promise.reject(error)),
+      (error: unknown) =>
+        error instanceof EtcdError && error.kind !== 'unimplemented'
+          ? error.detail === authOffText
+          : Promise.reject(error),
     );
   }
 

@@ -1,5 +1,4 @@
 import { ExpectedError } from '../../../node-core/ports/expected-error.js';
-import type { EtcdClient } from './api.js';
 
 /** What the server behind a connection supports. Code asks for a capability, and never tests the name. */
 export interface Capabilities {
@@ -13,6 +12,8 @@ export interface Capabilities {
   readonly servesLocalReads: boolean;
   /** False if a progress request gets no response, or can harm the server. */
   readonly takesProgressRequests: boolean;
+  /** The most past revisions that a watch may ask for, on a server that loads them all at once. */
+  readonly replayRevisionsMax?: number;
   /** `sql`: the bounds of a range are compared in SQL. `directories`: only a prefix that ends in a slash can be read. */
   readonly ranges: 'bytes' | 'sql' | 'directories';
 }
@@ -45,6 +46,7 @@ export const kineCapabilities: Capabilities = {
   listsMembers: false,
   servesLocalReads: false,
   takesProgressRequests: false,
+  replayRevisionsMax: 25_000,
   ranges: 'sql',
 };
 
@@ -57,7 +59,7 @@ export const describeLackOfRaft = ({ name }: Capabilities): string =>
  * @throws ExpectedError on a store without Raft. An unreachable server passes, because the caller reports that
  */
 export async function requireRaft(
-  client: Pick<EtcdClient, 'readCapabilities'>,
+  client: { readCapabilities(options: { signal: AbortSignal | undefined }): Promise<Capabilities> },
   what: string,
   signal?: AbortSignal,
 ): Promise<void> {

@@ -1,5 +1,5 @@
 import { KVService, type RequestOp, type TxnRequest } from '../../../proto/generated/etcdserverpb.js';
-import { adaptRange } from './adapt-request.js';
+import { adaptRange, createKeyRenamer } from './adapt-request.js';
 import type { KvApi } from './api.js';
 import { attemptUnaryCall } from './attempt.js';
 import { type CallPolicy, localReadPolicy, quorumReadPolicy, writePolicy } from './call-policy.js';
@@ -16,8 +16,11 @@ export function kvApi(caller: Caller): KvApi {
         { ...policy, inEveryEtcd: true, needsNoRaft: true },
         options ?? {},
         async (attempt) => {
-          const adapted = adaptRange(request, await caller.readCapabilities(attempt), attempt.endpoint);
-          return attemptUnaryCall(KVService.range, adapted, attempt);
+          const capabilities = await caller.readCapabilities(attempt);
+          const adapted = adaptRange(request, capabilities, attempt.endpoint);
+          const response = await attemptUnaryCall(KVService.range, adapted, attempt);
+          createKeyRenamer(capabilities, request.key)(response.kvs);
+          return response;
         },
       );
     },

@@ -5,7 +5,7 @@ import {
   type RangeResponse,
   type RangeStreamResponse,
 } from '../../../proto/generated/etcdserverpb.js';
-import { adaptRange } from './adapt-request.js';
+import { adaptRange, createKeyRenamer } from './adapt-request.js';
 import type { CallOptions } from './api.js';
 import type { Attempt } from './attempt.js';
 import { isServiceError } from './call-failure.js';
@@ -32,9 +32,15 @@ export class RangeStreams {
     const read = request.serializable === true ? localReadPolicy('get') : quorumReadPolicy('get');
     // Only the last chunk names its cluster.
     const policy = { ...read, isAnonymous: true, needsNoRaft: true };
-    const open = (attempt: Attempt) => this.#open(request, attempt, options);
+    let renameKeys: ReturnType<typeof createKeyRenamer> | undefined;
+    const open = async (attempt: Attempt) => {
+      const capabilities = await this.#caller.readCapabilities(attempt);
+      renameKeys = createKeyRenamer(capabilities, request.key);
+      return this.#open(adaptRange(request, capabilities, attempt.endpoint), attempt, options);
+    };
     for await (const { rangeResponse } of streamChunks(this.#caller, policy, options, open)) {
       if (rangeResponse !== undefined) {
+        renameKeys?.(rangeResponse.kvs);
         yield rangeResponse;
       }
     }
@@ -50,9 +56,8 @@ export class RangeStreams {
       const message = `get at ${endpoint} is not supported as a stream by this server: its version is too old.`;
       throw new EtcdError('unimplemented', message, 'asked before', endpoint);
     }
-    const adapted = adaptRange(request, await this.#caller.readCapabilities(attempt), endpoint);
     try {
-      return await openChunks(KVService.rangeStream, adapted, attempt, options);
+      return await openChunks(KVService.rangeStream, request, attempt, options);
     } catch (error) {
       if (isServiceError(error) && error.code === grpcStatus.UNIMPLEMENTED) {
         this.#without.add(client);

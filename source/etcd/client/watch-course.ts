@@ -7,6 +7,8 @@ import { type Event, Event_EventType as EventType, KeyValue } from '../../../pro
 import type { Endpoint, WatchMessage, WatchOptions } from './api.js';
 import type { EtcdError } from './errors.js';
 
+const noEnd = new Uint8Array();
+
 /**
  * The progress of one watch: its last message, and the revision to resume at. Pure: responses in, messages
  * out. `nextRevision` moves only after a whole batch, so that an interruption between fragments neither loses
@@ -36,7 +38,7 @@ export class WatchCourse {
   }
 
   get range(): Required<Pick<WatchOptions, 'key' | 'rangeEnd'>> {
-    const { key, rangeEnd = new Uint8Array() } = this.#options;
+    const { key, rangeEnd = noEnd } = this.#options;
     return { key, rangeEnd };
   }
 

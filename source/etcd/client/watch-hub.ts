@@ -5,16 +5,16 @@ import type { KvApi, WatchMessage, WatchOptions, WatchSubscription } from './api
 import { classifyCallFailure, classifyRefusal, internalError, isServiceError } from './call-failure.js';
 import { localReadPolicy } from './call-policy.js';
 import type { Caller, CallerParts } from './caller.js';
-import type { Capabilities } from './capabilities.js';
 import type { ClientEnvironment } from './environment.js';
 import { EtcdError, type EtcdErrorKind } from './errors.js';
 import type { Identities } from './identities.js';
 import type { ReadyEndpoint } from './link.js';
 import type { Pool } from './pool.js';
+import { findProbeKey } from './probe-key.js';
 import { LoginFailed } from './token-source.js';
 import { WatchCourse } from './watch-course.js';
 import { keepsLastDeletions, sendsProgressInOrder } from './watch-fixes.js';
-import { type Watch, WatchStream, watchPolicy } from './watch-stream.js';
+import { type Watch, WatchStream, type WatchStreamParts, watchPolicy } from './watch-stream.js';
 import { WatchVerifier } from './watch-verifier.js';
 
 export interface WatchHubParts {
@@ -32,6 +32,8 @@ export interface WatchHubParts {
   /** True for the hub of the watches with `isReplay`. */
   readonly isReplay?: boolean;
 }
+
+type ServerFacts = Pick<WatchStreamParts, 'capabilities' | 'revision'>;
 
 const progressEveryMs = 30_000;
 /** etcd serves the watches that lag behind at this interval. */
@@ -143,18 +145,28 @@ export class WatchHub {
       await identities.requestIdentity(await pool.pick({ signal: closed }));
       const at = await pool.pick({ signal: closed });
       const token = await caller.tokens.getToken(at);
-      const capabilities = await this.#parts.probeCapabilities(at);
-      if (capabilities === undefined) {
+      const server = await this.#probeServer(at);
+      if (server === undefined) {
         pool.demote(at.endpoint);
         this.#handleInterruption(createSilenceError(at.endpoint));
       } else {
-        this.#start(at, token, capabilities);
+        this.#start(at, token, server);
       }
     } catch (error) {
       this.#handleOpenFailure(error);
     } finally {
       this.#opening = false;
     }
+  }
+
+  /** Returns undefined if the server does not respond. */
+  async #probeServer(at: ReadyEndpoint): Promise<ServerFacts | undefined> {
+    const capabilities = await this.#parts.probeCapabilities(at);
+    if (capabilities?.replayRevisionsMax === undefined) {
+      return capabilities && { capabilities, revision: 0 };
+    }
+    const probe = await findProbeKey(this.#parts, undefined).catch(() => undefined);
+    return probe && { capabilities, revision: probe.revision };
   }
 
   /** Only recent versions of etcd deny their status to a user. */
@@ -180,7 +192,7 @@ export class WatchHub {
     }
   }
 
-  #start(at: ReadyEndpoint, token: string | undefined, capabilities: Capabilities): void {
+  #start(at: ReadyEndpoint, token: string | undefined, server: ServerFacts): void {
     if (this.#watches.size === 0 || this.#parts.closed.aborted) {
       return;
     }
@@ -190,7 +202,7 @@ export class WatchHub {
       mayLackDeletions: this.#mayLackDeletions(at),
       environment: this.#parts.environment,
       inFragments: this.#inFragments,
-      capabilities,
+      ...server,
       onUnsupported: (watch, error) => this.#refuse(watch, error),
       onRefused: (watch, reason) => this.#receiveRefusal(watch, reason, stream),
       onEnd: (error) => this.#handleStreamEnd(error, stream),
@@ -201,7 +213,7 @@ export class WatchHub {
       stream.add(watch);
     }
     const wantsProgress = [...this.#watches].some(({ onResponse }) => onResponse === undefined);
-    if (wantsProgress && capabilities.takesProgressRequests) {
+    if (wantsProgress && server.capabilities.takesProgressRequests) {
       void this.#requestProgress(stream);
     }
   }

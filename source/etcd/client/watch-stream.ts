@@ -8,7 +8,7 @@ import {
   type WatchResponse,
   WatchService,
 } from '../../../proto/generated/etcdserverpb.js';
-import { adaptBounds } from './adapt-request.js';
+import { adaptBounds, checkReplay, createKeyRenamer } from './adapt-request.js';
 import type { WatchMessage, WatchOptions } from './api.js';
 import { callMetadata, serializer } from './attempt.js';
 import { quorumReadPolicy } from './call-policy.js';
@@ -48,6 +48,8 @@ export interface WatchStreamParts {
   /** True if the server may accept a watch at its compacted revision, and leave out the deletions of that one. */
   readonly mayLackDeletions: boolean;
   readonly capabilities: Capabilities;
+  /** The server's revision when the stream opens. Needed only with `replayRevisionsMax`. */
+  readonly revision: number;
   /** Called when the server refuses a watch. `reason` is the server's text. */
   onRefused(watch: Watch, reason: string): void;
   /** Called when the server cannot watch these keys. */
@@ -78,12 +80,14 @@ export class WatchStream {
   #progressResponses = 0;
   #stopTimer: () => void = () => {};
   #confirmsProgress = false;
+  #newestRevision: number;
   #closed = false;
   /** True once a watch was created on this stream. */
   productive = false;
 
   constructor(parts: WatchStreamParts) {
     this.#parts = parts;
+    this.#newestRevision = parts.revision;
     this.#stream = parts.at.client.makeBidiStreamRequest(
       WatchService.watch.path,
       serializer(WatchService.watch.request),
@@ -180,6 +184,7 @@ export class WatchStream {
     const { at, capabilities, inFragments } = this.#parts;
     const request = watch.course.createRequest(inFragments);
     try {
+      checkReplay(request.startRevision ?? 0, this.#newestRevision, capabilities, at.endpoint);
       const bounds = adaptBounds(request, capabilities, at.endpoint);
       this.#send({ createRequest: WatchCreateRequest.create({ ...request, ...bounds }) });
       this.#creating = watch;
@@ -207,6 +212,7 @@ export class WatchStream {
   }
 
   #receive(response: WatchResponse): void {
+    this.#newestRevision = Math.max(this.#newestRevision, revisionOf(response));
     const creating = this.#creating;
     const refused = response.canceled && response.watchId === noWatchId;
     if (creating !== undefined && (response.created || refused)) {
@@ -249,6 +255,10 @@ export class WatchStream {
       this.#live.delete(response.watchId);
       this.#receiveCancellation(response, live.watch);
     } else {
+      const { capabilities } = this.#parts;
+      if (capabilities.ranges !== 'bytes' && live.watch.course.range.rangeEnd.length > 0) {
+        createKeyRenamer(capabilities)(response.events.flatMap(({ kv }) => (kv?.version ? [kv] : [])));
+      }
       live.watch.onResponse?.(response);
       live.watch.deliver(live.watch.course.receiveResponse(response, this.#parts.environment.nowMs()));
     }

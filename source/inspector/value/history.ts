@@ -3,6 +3,7 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { clampIndex } from '../../base/text/list-window.js';
 import { byteSize } from '../../base/text/quantities.js';
+import { isCreation } from '../../keyspace/history/is-creation.js';
 import type { HistoryEnd, HistoryStep } from '../../keyspace/history/key-history.js';
 import type { LogOrigin } from '../../keyspace/history/moment.js';
 import { diffLines, diffValues } from '../../keyspace/history/value-diff.js';
@@ -146,7 +147,7 @@ function findComparedPair(past: PastState): ValuePair | string | undefined {
     }
     return { before: step.kv.value, after: valueAt(steps[at - 1]) };
   }
-  const unknown = step.kv.version === 1 ? undefined : explainNoOlder(past);
+  const unknown = isCreation(step.kv) ? undefined : explainNoOlder(past);
   return unknown ?? { before: valueAt(steps[at + 1]), after: step.kv.value };
 }
 

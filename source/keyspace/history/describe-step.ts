@@ -1,4 +1,5 @@
 import { describeUnseen } from './describe-end.js';
+import { isCreation } from './is-creation.js';
 import type { HistoryEnd, HistoryStep } from './key-history.js';
 import { decodeObject } from './object-changes.js';
 import { summariseObject } from './summarise-object.js';
@@ -24,7 +25,7 @@ export function describeStep(
     const words = describeDeletion(step.isLeaseEnd, older);
     return step.unseen === 0 ? words : `${words}; afterwards ${describeUnseen(step.unseen)}`;
   }
-  if (step.kv.version === 1) {
+  if (isCreation(step.kv)) {
     return 'created';
   }
   if (older?.kind !== 'written') {

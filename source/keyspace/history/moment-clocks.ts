@@ -16,6 +16,7 @@ import { describeValue } from '../../kubernetes/codec/describe.js';
 import { explainEncryption } from '../../kubernetes/codec/explain-unreadable.js';
 import { selectFields } from '../../kubernetes/codec/field-selection.js';
 import { textAt } from '../../kubernetes/codec/tree.js';
+import { isCreation } from './is-creation.js';
 import { UnknownPastError } from './log/past-errors.js';
 import type { RevisionClock, RevisionSample } from './revision-clock.js';
 
@@ -80,8 +81,8 @@ export async function findLeaseClock(
     for (const directory of leaseDirectories) {
       const leases = await readFirstKeys(client, `${root}${directory}`, leasesMax, options);
       const [best] = leases
-        .filter((kv) => kv.version > 1 && parseRenewTime(kv) !== undefined)
-        .toSorted((one, other) => other.version - one.version);
+        .filter((kv) => !isCreation(kv) && parseRenewTime(kv) !== undefined)
+        .toSorted((one, other) => other.version - one.version || other.modRevision - one.modRevision);
       if (best !== undefined) {
         return fromBytes(best.key);
       }

@@ -2,6 +2,7 @@ import { type Event, Event_EventType } from '../../../proto/generated/mvccpb.js'
 import { fromBytes } from '../../base/bytes/byte-string.js';
 import { storedBytesOf } from '../../kubernetes/codec/decryption-record.js';
 import { findNoiseRule, noiseRules } from '../../kubernetes/codec/noise-rules.js';
+import { isCreation } from '../history/is-creation.js';
 import { findBypassUser } from '../history/timeline/bypass-user.js';
 import { headBytes, type LoggedChange } from './log-entry.js';
 
@@ -50,9 +51,5 @@ export function changeType({ type, kv }: Event): 'created' | 'updated' | 'delete
   if (type === Event_EventType.DELETE) {
     return 'deleted';
   }
-  // The write-ahead log may know the revision of a creation, but not the version.
-  return kv?.version === 1 ||
-    (kv?.version === 0 && kv.modRevision > 0 && kv.createRevision === kv.modRevision)
-    ? 'created'
-    : 'updated';
+  return kv !== undefined && isCreation(kv) ? 'created' : 'updated';
 }

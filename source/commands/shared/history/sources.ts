@@ -63,6 +63,11 @@ export async function findSources(
   if (place.kind === 'file') {
     return refuseRenumbered((await place.contents).salvage) ?? findServedLog(place.path, named, ports);
   }
+  const { hasRaft, name } = await client.readCapabilities({ signal: ports.signal });
+  if (!hasRaft) {
+    const absence = `this store (${name}) has no write-ahead log, so its history ends at its last compaction`;
+    return { walDirectories: [], backups: undefined, isServed: false, absence };
+  }
   const waitMs = Math.max(leastWaitMs, client.commandTimeoutMs);
   const host = openHost(ports);
   const member = findMember(host);

@@ -16,6 +16,7 @@ import {
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { findOldestReadableRevision } from '../../../etcd/client/history-edge.js';
 import { readNewestRevision } from '../find-moment.js';
+import { isCreation } from '../is-creation.js';
 import type { ChangeSource } from './change-reader.js';
 
 /** etcd reads all revisions of a replay for each thousand that it sends, which delays writes. */
@@ -108,7 +109,7 @@ class Replay {
       value: keepsValue ? new Uint8Array(sent.value) : noValue,
     };
     this.#valueBytes += kv.value.length;
-    const previous = kv.version === 1 ? 'absent' : (this.#latest.get(key) ?? 'unknown');
+    const previous = isCreation(kv) ? 'absent' : (this.#latest.get(key) ?? 'unknown');
     this.#latest.set(key, kv);
     const changes = this.#revisions.get(kv.modRevision) ?? [];
     changes.push({ isDeletion: type === Event_EventType.DELETE, kv, previous });
