@@ -58,7 +58,10 @@ test('the catalog and the objects are those of a real API server', async (t) => 
       const [apiVersion = '', isNamespaced = '', kind = ''] = words.slice(-3);
       const group = apiVersion.includes('/') ? apiVersion.slice(0, apiVersion.indexOf('/')) : '';
       const found = catalog.findServed(group, plural);
-      const listed = found && [apiVersionOf(found), String(found.isNamespaced), found.kind];
+      // This API server is older than the newest one that the catalog knows.
+      const version =
+        found?.earlierVersions?.find((each) => apiVersion.endsWith(`/${each}`)) ?? found?.version ?? '';
+      const listed = found && [apiVersionOf({ group, version }), String(found.isNamespaced), found.kind];
       assert.deepEqual(listed, [apiVersion, isNamespaced, kind], line);
       assert.equal(found?.shortNames.join(','), words.length > 4 ? shortNames : '', line);
     }

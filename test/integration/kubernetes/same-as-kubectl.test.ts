@@ -24,8 +24,9 @@ import { startShopCluster } from './shop-cluster.js';
 /** Objects of these kinds are renewed every few seconds, so two reads may differ. */
 const renewedKinds: ReadonlySet<string> = new Set(['leases', 'leasecandidates']);
 
-const fullName = ({ plural, version, group }: ObjectKind): string =>
-  group === '' ? plural : `${plural}.${version}.${group}`;
+/** The API server may be too old for a new version, so it chooses one. */
+const fullName = ({ plural, version, earlierVersions, group }: ObjectKind): string =>
+  group === '' ? plural : [plural, ...(earlierVersions === undefined ? [version] : []), group].join('.');
 
 /**
  * Rows as cells, by where the titles stand. Ages continue between two readings, and API servers sort flow schemas by their
