@@ -51,10 +51,9 @@ export function adaptBounds(
     // SQL has no "to the end of the keys".
     return { key: toBytes(asText(from)), rangeEnd: toBytes(to === '\0' ? lastCharacter : asText(to)) };
   }
-  const directory = to.replace(/0$/u, '/');
-  if (directory === to || !(from === directory || (from.startsWith(directory) && from.endsWith('\0')))) {
-    const message = `this release of ${name} at ${endpoint} reads only whole directories, such as /registry/pods/: use etcdscope kube get, or upgrade k3s or k0s.`;
-    throw new EtcdError('unimplemented', message, 'no directory', endpoint);
+  if (ranges === 'none') {
+    const message = `this release of ${name} at ${endpoint} cannot list keys reliably: upgrade k3s or k0s to one with kine 0.14 or newer.`;
+    throw new EtcdError('unimplemented', message, 'no ranges', endpoint);
   }
   return {};
 }

@@ -14,8 +14,8 @@ export interface Capabilities {
   readonly takesProgressRequests: boolean;
   /** The most past revisions that a watch may ask for, on a server that loads them all at once. */
   readonly replayRevisionsMax?: number;
-  /** `sql`: the bounds of a range are compared in SQL. `directories`: only a prefix that ends in a slash can be read. */
-  readonly ranges: 'bytes' | 'sql' | 'directories';
+  /** How a range is read: as bytes, by a comparison in SQL, only to the end of a directory, or not reliably. */
+  readonly ranges: 'bytes' | 'sql' | 'directories' | 'none';
 }
 
 export const etcdCapabilities: Capabilities = {

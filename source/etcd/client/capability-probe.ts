@@ -1,15 +1,15 @@
 import { type Client as GrpcClient, status as grpcStatus } from '@grpc/grpc-js';
 import { ClusterService, KVService } from '../../../proto/generated/etcdserverpb.js';
-import { toBytes } from '../../base/bytes/byte-string.js';
+import { fromBytes, prefixEnd, toBytes } from '../../base/bytes/byte-string.js';
 import { debugLog } from '../../base/debug/debug-log.js';
-import { attemptUnaryCall, callMetadata } from './attempt.js';
+import { type Attempt, attemptUnaryCall, callMetadata } from './attempt.js';
 import { isServiceError } from './call-failure.js';
 import { type Capabilities, etcdCapabilities, kineCapabilities, proxyCapabilities } from './capabilities.js';
 import type { ReadyEndpoint } from './link.js';
 import type { MemberProbesParts } from './member-probes.js';
 
-/** kine creates this key at its start. Older releases take every range for a directory, and so do not find it. */
-const healthRange = { key: toBytes('/registry/health'), rangeEnd: toBytes('/registry/healti') };
+/** kine creates this key at its start. */
+const healthKey = '/registry/health';
 
 /**
  * Learns once for each connection what kind of server it leads to. kine and the proxy make up their member list without
@@ -49,9 +49,24 @@ export class CapabilityProbe {
     // The proxy lists itself under the name of its host, and sends no header.
     const found = header === undefined ? proxyCapabilities : kineCapabilities;
     debugLog?.event('server', { endpoint: at.endpoint, kind: found.name });
-    const health = found.hasRaft
-      ? undefined
-      : await attemptUnaryCall(KVService.range, healthRange, attempt).catch(() => undefined);
-    return health?.kvs.length === 0 ? { ...found, ranges: 'directories' } : found;
+    if (found.hasRaft) {
+      return found;
+    }
+    // The database may be busy or down. kine is then asked again, and directories work in later releases, too.
+    const ranges = await probeRanges(attempt).catch(() => void this.#requests.delete(at.client));
+    return { ...found, ranges: ranges ?? 'directories' };
   }
+}
+
+/** Before 0.16, kine takes each range for a directory. Before 0.14, it also leaves out the first key. */
+async function probeRanges(attempt: Attempt): Promise<Capabilities['ranges']> {
+  const findsHealthKey = async (end: string): Promise<boolean> => {
+    const request = { key: toBytes(healthKey), rangeEnd: toBytes(end), limit: 1 };
+    const [first] = (await attemptUnaryCall(KVService.range, request, attempt)).kvs;
+    return first !== undefined && fromBytes(first.key) === healthKey;
+  };
+  if (await findsHealthKey(prefixEnd(healthKey))) {
+    return 'sql';
+  }
+  return (await findsHealthKey('/registry0')) ? 'directories' : 'none';
 }

@@ -1,9 +1,15 @@
-import { KVService, type RequestOp, type TxnRequest } from '../../../proto/generated/etcdserverpb.js';
+import {
+  KVService,
+  type RangeRequest,
+  type RequestOp,
+  type TxnRequest,
+} from '../../../proto/generated/etcdserverpb.js';
 import { adaptRange, createKeyRenamer } from './adapt-request.js';
 import type { KvApi } from './api.js';
 import { attemptUnaryCall } from './attempt.js';
 import { type CallPolicy, localReadPolicy, quorumReadPolicy, writePolicy } from './call-policy.js';
 import type { Caller } from './caller.js';
+import { readInDirectory } from './directory-range.js';
 import { RangeStreams } from './range-stream.js';
 
 /** The calls of etcd's KV service. */
@@ -18,7 +24,10 @@ export function kvApi(caller: Caller): KvApi {
         async (attempt) => {
           const capabilities = await caller.readCapabilities(attempt);
           const adapted = adaptRange(request, capabilities, attempt.endpoint);
-          const response = await attemptUnaryCall(KVService.range, adapted, attempt);
+          const send = (each: Partial<RangeRequest>) => attemptUnaryCall(KVService.range, each, attempt);
+          const response = await (capabilities.ranges === 'directories'
+            ? readInDirectory(adapted, send)
+            : send(adapted));
           createKeyRenamer(capabilities, request.key)(response.kvs);
           return response;
         },

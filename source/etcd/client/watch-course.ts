@@ -67,6 +67,11 @@ export class WatchCourse {
     };
   }
 
+  /** Gives a start to a watch that has none. */
+  startAfter(revision: number): void {
+    this.#nextRevision ||= revision + 1;
+  }
+
   /**
    * Makes a watch of the past start one revision earlier, so that etcd reports a compaction at its first one.
    * @returns true if the watch must be requested again for that

@@ -13,6 +13,7 @@ import type { WatchMessage, WatchOptions } from './api.js';
 import { callMetadata, serializer } from './attempt.js';
 import { quorumReadPolicy } from './call-policy.js';
 import type { Capabilities } from './capabilities.js';
+import { findDirectory, isInRange } from './directory-range.js';
 import type { ClientEnvironment } from './environment.js';
 import { EtcdError } from './errors.js';
 import type { ReadyEndpoint } from './link.js';
@@ -182,10 +183,18 @@ export class WatchStream {
       return;
     }
     const { at, capabilities, inFragments } = this.#parts;
+    const isByDirectory = capabilities.ranges === 'directories';
+    if (isByDirectory) {
+      // Without a start, this server would send all of its history.
+      watch.course.startAfter(this.#newestRevision);
+    }
     const request = watch.course.createRequest(inFragments);
     try {
       checkReplay(request.startRevision ?? 0, this.#newestRevision, capabilities, at.endpoint);
-      const bounds = adaptBounds(request, capabilities, at.endpoint);
+      const bounds =
+        isByDirectory && request.rangeEnd?.length
+          ? findDirectory(request)
+          : adaptBounds(request, capabilities, at.endpoint);
       this.#send({ createRequest: WatchCreateRequest.create({ ...request, ...bounds }) });
       this.#creating = watch;
     } catch (error) {
@@ -258,6 +267,10 @@ export class WatchStream {
       const { capabilities } = this.#parts;
       if (capabilities.ranges !== 'bytes' && live.watch.course.range.rangeEnd.length > 0) {
         createKeyRenamer(capabilities)(response.events.flatMap(({ kv }) => (kv?.version ? [kv] : [])));
+      }
+      if (capabilities.ranges === 'directories') {
+        const { range } = live.watch.course;
+        response.events = response.events.filter(({ kv }) => kv !== undefined && isInRange(kv.key, range));
       }
       live.watch.onResponse?.(response);
       live.watch.deliver(live.watch.course.receiveResponse(response, this.#parts.environment.nowMs()));
