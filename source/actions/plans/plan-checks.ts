@@ -3,7 +3,7 @@
 import { byteSize } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { findDefects, findFixedVersion } from '../../triage/etcd/defects.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
 import {
   describeMissingResponse,
   describeRefusal,
@@ -12,6 +12,7 @@ import {
   findRespondingMembers,
   findVoters,
   formatList,
+  isOutOfReach,
   memberLabel,
 } from '../../triage/etcd/responding-members.js';
 import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
@@ -59,9 +60,14 @@ export function checkDefragment(evidence: ClusterEvidence): readonly PlanCheck[]
   ];
 }
 
-/** The other voters must run. For one that cannot be reached from this host, its peer connection shows that. */
+/**
+ * The other voters must run. For one that serves only its own host, its peer connection shows that. Behind a tunnel
+ * that is not enough, because a load balancer may send the request to any member.
+ */
 function checkRunning(evidence: ClusterEvidence): readonly PlanCheck[] {
-  const connected = findVoters(evidence).filter(({ contact }) => contact?.isConnected === true);
+  const connected = findVoters(evidence).filter(
+    (each) => each.contact?.isConnected === true && !isOutOfReach(each),
+  );
   const others = checkResponding({
     ...evidence,
     members: evidence.members.filter((each) => !connected.includes(each)),
@@ -121,15 +127,21 @@ export function checkResponding(evidence: ClusterEvidence): PlanCheck {
     );
   }
   const silent = findVoters(evidence).filter(({ status }) => !status.known);
+  const down = silent.filter((member) => !isOutOfReach(member));
   return silent.length > 0
-    ? failCheck(describeRefusal(silent) ?? describeSilence(silent.map(memberLabel)))
+    ? failCheck(describeRefusal(down.length > 0 ? down : silent) ?? describeSilence(down))
     : passCheck('all voting members respond');
 }
 
-const describeSilence = (names: readonly string[]): string =>
-  names.length === 1
-    ? `${names[0]} does not respond: start it, or replace it first`
-    : `${formatList(names)} do not respond: start them first`;
+/** Only a missing peer connection shows that a member is down: a firewall looks the same from here. */
+function describeSilence(silent: readonly MemberEvidence[]): string {
+  const names = formatList(silent.map(memberLabel));
+  const urls = formatList(silent.flatMap(({ endpoint }) => endpoint ?? []).map((url) => safeText(url)));
+  const isDown = urls === '' || silent.every(({ contact }) => contact?.isConnected === false);
+  return silent.length === 1
+    ? `${names} does not respond${isDown ? ':' : ` at ${urls}: if it is down,`} start it, or replace it first`
+    : `${names} do not respond${isDown ? ':' : ` at ${urls}: if they are down,`} start them first`;
+}
 
 /**
  * With one or two voters, the others cannot keep the quorum. That is a caution, because there is no other way

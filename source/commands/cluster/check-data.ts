@@ -1,7 +1,7 @@
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { compareData } from '../../triage/collect/compare-data.js';
 import type { ClusterEvidence, DataCheck, MemberEvidence } from '../../triage/etcd/evidence.js';
-import { findRespondingMembers, memberLabel } from '../../triage/etcd/responding-members.js';
+import { describeRefusal, findRespondingMembers, memberLabel } from '../../triage/etcd/responding-members.js';
 import { comparisonCost } from '../../triage/etcd/rules/data.js';
 import type { FlagSpec, Invocation } from '../shared/command.js';
 import { write } from '../shared/output/write.js';
@@ -24,7 +24,8 @@ export async function checkData(
   const responding = findRespondingMembers(probed).length;
   if (responding < 2) {
     const what = responding === 0 ? 'no member responds' : 'only one member responds';
-    await write(io.stderr, `${what}, so there is no data to compare\n`);
+    const reason = describeRefusal(probed.members);
+    await write(io.stderr, `${what}, so there is no data to compare${reason ? `; ${reason}` : ''}\n`);
     return undefined;
   }
   await confirmCost(`Comparing ${comparisonCost(probed)}.`, isAgreed, io);

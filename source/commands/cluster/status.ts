@@ -5,7 +5,7 @@ import { addHostReport, type ReadHost } from '../../triage/collect/host-report.j
 import { MetricsReader } from '../../triage/collect/metrics-reader.js';
 import { addSplitEvidence } from '../../triage/collect/split-brain.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { findRespondingMembers } from '../../triage/etcd/responding-members.js';
+import { isRunning } from '../../triage/etcd/responding-members.js';
 import { judgeEndpoints } from '../../triage/etcd/rules/members.js';
 import { judgeSameCluster } from '../../triage/etcd/rules/same-cluster.js';
 import { judgeSplitBrain } from '../../triage/etcd/rules/split-brain.js';
@@ -27,7 +27,7 @@ export const statusCommand: Command = {
   connects: true,
   flags: [formatFlag],
   exitCodes: [
-    { code: 0, meaning: 'every member responds' },
+    { code: 0, meaning: 'every member responds, or is out of reach and connected to one that responds' },
     {
       code: 1,
       meaning:
@@ -65,7 +65,7 @@ export async function showStatus(
     .flatMap((judge) => judge(omitOtherSides(evidence)))
     .filter(({ severity }) => severity !== 'ok' && severity !== 'unknown');
   await write(io.stderr, stray.map(({ title, evidence: seen }) => `${title}: ${seen}\n`).join(''));
-  return findRespondingMembers(evidence).length === evidence.members.length && stray.length === 0 ? 0 : 1;
+  return evidence.members.every(isRunning) && stray.length === 0 ? 0 : 1;
 }
 
 function describeStatus(evidence: ClusterEvidence): Result {

@@ -9,6 +9,7 @@ import {
   findLeader,
   findRespondingMembers,
   isInconclusive,
+  isRunning,
   labelOf,
 } from '../../triage/etcd/responding-members.js';
 import type { Intent } from '../state/intent.js';
@@ -341,7 +342,8 @@ export function summarizeMembers({ evidence, findings }: MembersState): ClusterS
   return {
     health,
     ...(shutOut ? { reason: 'permission denied, see Triage' } : reasonOf(findings, health)),
-    membersResponding: shutOut ? undefined : statuses.length,
+    membersResponding:
+      shutOut || evidence.isProxied === true ? undefined : evidence.members.filter(isRunning).length,
     membersAll: evidence.members.length,
     leaderName: leader === undefined ? undefined : labelOf(evidence, leader.id),
     term: leader?.term,

@@ -56,7 +56,8 @@ export async function collectEvidenceRepeatedly(ports: ProbePorts): Promise<Clus
   await metrics.addMetrics(evidence);
   const isQuick = () =>
     evidence.members.every(({ status }) => status.known || status.why.reason !== 'timeout') &&
-    (evidence.clusterId !== undefined || evidence.durationMs < responseTimeoutMs(ports.client));
+    ((evidence.clusterId !== undefined && evidence.members.some(({ route }) => route === 'advertised')) ||
+      evidence.durationMs < responseTimeoutMs(ports.client));
   const mayContinue = () => !ports.signal.aborted && isQuick();
   const measuring = mayContinue() ? probeLatency(ports, evidence, latencyWindowMs) : [];
   while (mayContinue() && evidence.history.probes < probeCount) {

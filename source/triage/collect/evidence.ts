@@ -22,7 +22,7 @@ import {
 } from './asked-members.js';
 import { buildOtherClusterResult, findFirstCluster, findOtherClusters, keepToCluster } from './clusters.js';
 import { findRevisionConflict } from './compare-data.js';
-import { listMembers, recallMembers } from './member-list.js';
+import { listMembers, proxiedList, recallMembers } from './member-list.js';
 import { addPeerContact } from './peer-contact.js';
 import { buildProbeFailure, captureResult, requestStatus, responseTimeoutMs } from './status.js';
 
@@ -52,6 +52,7 @@ export async function collectEvidence(
   const members = await addPeerContact(
     context,
     asked.map(({ member }) => keepToCluster(member, clusterId)),
+    results,
   );
   const responding = members.filter(({ status }) => status.known);
   return {
@@ -67,6 +68,7 @@ export async function collectEvidence(
     isUndecided: list.known && list.value.isUndecided,
     membership: list.known ? { known: true, value: 'listed' } : list,
     members,
+    isProxied: list === proxiedList,
     knownFrom: sources,
     strangers: list.known ? findStrangers(results, listed, clusterId) : [],
     deadEndpoints: list.known ? findDeadEndpoints(results, members) : [],
@@ -78,7 +80,11 @@ export async function collectEvidence(
       members,
     ),
     revisionConflict: await findRevisionConflict(context, members),
-    history: extendHistory(previous, { atMs: probedAtMs, members }),
+    history: extendHistory(
+      // Endpoints that stand in for a member list neither join nor leave.
+      previous?.knownFrom.length === 0 ? { history: previous.history, members: [] } : previous,
+      { atMs: probedAtMs, members },
+    ),
   };
 }
 

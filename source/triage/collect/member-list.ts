@@ -9,8 +9,10 @@ import { requestMemberList } from './clusters.js';
 import { buildProbeFailure, captureResult, requestStatus } from './status.js';
 
 /** `etcd grpc-proxy` lists the proxies, which have no ids, instead of the members. */
-const proxyMessage =
-  'a gRPC proxy responds, which does not list the members: name their own URLs with --endpoints';
+export const proxiedList = buildProbeFailure(
+  'not-supported',
+  'a gRPC proxy responds, which does not list the members: name their own URLs with --endpoints',
+);
 
 /** Reads the member list of any member. That needs no leader, so it works when it is needed most. */
 export async function listMembers(context: ProbeContext): Promise<ProbeResult<Listing>> {
@@ -20,7 +22,7 @@ export async function listMembers(context: ProbeContext): Promise<ProbeResult<Li
   );
   if (result.known) {
     return result.value.members.some(({ id }) => id === 0n)
-      ? buildProbeFailure('not-supported', proxyMessage)
+      ? proxiedList
       : { known: true, value: listingOf(result.value, false) };
   }
   return (await listDirectly(context, result.why.reason)) ?? result;

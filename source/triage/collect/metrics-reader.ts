@@ -54,7 +54,7 @@ export class MetricsReader {
 
   #update(evidence: ClusterEvidence, member: MemberEvidence, isNow: boolean): Promise<void> {
     const { id, status, endpoint } = member;
-    if (id === undefined || endpoint === undefined || !status.known) {
+    if (id === undefined || endpoint === undefined || !status.known || evidence.isProxied === true) {
       return Promise.resolve();
     }
     const known = this.#known.get(id);

@@ -1,77 +1,153 @@
 /**
- * Finds out whether members run that cannot be reached from this host, because they advertise only a loopback URL.
- * Every controller of k0s does. The metrics of a member that responds say whether it is connected to them.
+ * Finds out whether members run that cannot be reached from this host: behind a tunnel or a load balancer, or because
+ * they advertise only a loopback URL, as every controller of k0s does. The metrics of a member that responds say
+ * whether it is connected to them.
  */
 
 import { type MetricsReading, readMetricsPage } from '../../etcd/metrics/reading.js';
-import type { ClusterEvidence, MemberEvidence } from '../etcd/evidence.js';
+import type { ClusterEvidence, MemberEvidence, ProbeResult } from '../etcd/evidence.js';
 import { findMemberOnHost } from '../etcd/host.js';
 import { advertisesLoopback } from '../etcd/responding-members.js';
-import { callOptions, type ProbeContext } from './asked-members.js';
+import { callOptions, type EndpointResult, type ProbeContext } from './asked-members.js';
 import { buildProbeFailure, captureResult } from './status.js';
 
-/** A page of metrics has some hundred kilobytes, so it is not read forevery refresh. */
-const contactAgeMaxMs = 5_000;
-/** A member connects to the others within seconds of its start. */
-const startingMs = 30_000;
+type Contact = NonNullable<MemberEvidence['contact']>;
 
-/** Adds `contact` to those members. One without a connection counts as unreachable. */
+/** A page of metrics has some hundred kilobytes, so it is not read for every refresh. */
+const contactAgeMaxMs = 5_000;
+/** A member dials the others ten times a second, and does so before it serves clients. */
+const startingMs = 10_000;
+
+/**
+ * Adds `contact` to those members. One without a connection counts as unreachable.
+ * @param configured the responses at the endpoints that no member advertises
+ */
 export async function addPeerContact(
   context: ProbeContext,
   members: readonly MemberEvidence[],
+  configured: readonly EndpointResult[],
 ): Promise<readonly MemberEvidence[]> {
-  const isUnprobed = (member: MemberEvidence): boolean =>
-    member.route === 'none' && advertisesLoopback(member, members);
   const witness = members.find(({ status }) => status.known);
-  if (witness === undefined || !members.some(isUnprobed)) {
+  if (witness === undefined) {
     return members;
   }
-  let reading: Promise<MetricsReading | undefined> | undefined;
-  const findContact = async ({ id }: MemberEvidence): Promise<MemberEvidence['contact']> => {
+  const isIndirect = isBehindTunnel(members, configured);
+  let readings: Promise<ProbeResult<readonly MetricsReading[]>> | undefined;
+  const findContact = async ({ id }: MemberEvidence): Promise<ProbeResult<Contact>> => {
     const before = context.previous?.members.find((each) => each.id === id)?.contact;
     if (before !== undefined && context.nowMs() - before.atMs < contactAgeMaxMs) {
-      return before;
+      return { known: true, value: before };
     }
-    reading ??= readMetrics(context, witness);
-    return judgeContact(await reading, id);
+    readings ??= readPeerMetrics(context, witness, members);
+    const read = await readings;
+    return read.known ? judgeContact(read.value, id, members) : read;
   };
   return Promise.all(
     members.map(async (member) => {
-      const contact = isUnprobed(member) ? await findContact(member) : undefined;
-      const message = `${witness.name} has no peer connection to it, and it cannot be reached from this host`;
-      return contact === undefined
-        ? member
-        : {
-            ...member,
-            contact,
-            status: contact.isConnected ? member.status : buildProbeFailure('unreachable', message),
-          };
+      if (member.route === 'none' && advertisesLoopback(member, members)) {
+        return applyContact(member, await findContact(member));
+      }
+      if (!isIndirect || !isUnreached(member)) {
+        return member;
+      }
+      const contact = await findContact(member);
+      return applyContact({ ...member, status: describeOutOfReach(member, contact) }, contact);
     }),
   );
 }
 
-async function readMetrics(
-  context: ProbeContext,
-  { id, endpoint = '' }: MemberEvidence,
-): Promise<MetricsReading | undefined> {
-  const page = await captureResult(context.client.metricsPage(endpoint, callOptions(context)));
-  const reading = page.known ? readMetricsPage(page.value, context.nowMs()) : undefined;
-  return reading?.memberId === id ? reading : undefined;
+/**
+ * True when even the members that respond cannot be reached at the URLs that they advertise. The silence of the others
+ * then says nothing about them, unless a configured endpoint is silent too: that may be the way to one of them.
+ */
+const isBehindTunnel = (members: readonly MemberEvidence[], configured: readonly EndpointResult[]): boolean =>
+  members.every(({ route }) => route !== 'advertised') && configured.every(({ status }) => status.known);
+
+const isUnreached = ({ id, status, clientUrls }: MemberEvidence): boolean =>
+  id !== undefined &&
+  clientUrls.length > 0 &&
+  !status.known &&
+  ['unreachable', 'timeout', 'not-asked'].includes(status.why.reason);
+
+function describeOutOfReach(
+  { clientUrls }: MemberEvidence,
+  contact: ProbeResult<Contact>,
+): ProbeResult<never> {
+  const unreached = `this host cannot reach ${clientUrls[0]}`;
+  return buildProbeFailure(
+    'out-of-reach',
+    contact.known
+      ? `connected to ${contact.value.witness}, but ${unreached}`
+      : `${unreached}, and its peer connection is not known: ${contact.why.message}`,
+  );
 }
 
-function judgeContact(
-  reading: MetricsReading | undefined,
-  id: bigint | undefined,
-): MemberEvidence['contact'] {
-  if (reading === undefined) {
-    return undefined;
+function applyContact(member: MemberEvidence, contact: ProbeResult<Contact>): MemberEvidence {
+  if (!contact.known) {
+    return member;
   }
-  const { atMs, startedAtMs = atMs, peers } = reading;
+  const message = `${contact.value.witness} has no peer connection to it, and it cannot be reached from this host`;
+  return {
+    ...member,
+    contact: contact.value,
+    status: contact.value.isConnected ? member.status : buildProbeFailure('unreachable', message),
+  };
+}
+
+/**
+ * Reads the metrics at the witness's endpoint. A load balancer may send the request to another member, whose page
+ * counts only if it is connected to the witness: a member that is cut off would report all others as lost.
+ */
+async function readPeerMetrics(
+  context: ProbeContext,
+  { id, name, endpoint = '', route }: MemberEvidence,
+  members: readonly MemberEvidence[],
+): Promise<ProbeResult<readonly MetricsReading[]>> {
+  const readings: MetricsReading[] = [];
+  let failure = buildProbeFailure('failed', `${endpoint}/metrics does not serve the metrics of ${name}`);
+  const isComplete = (): boolean =>
+    members.every((member) => readings.some((reading) => showsRunning(reading, member.id))) ||
+    readings.some(({ memberId }) => memberId === id);
+  for (let left = route === 'configured' ? members.length : 1; left > 0 && !isComplete(); left--) {
+    const page = await captureResult(context.client.metricsPage(endpoint, callOptions(context)));
+    const reading = page.known ? readMetricsPage(page.value, context.nowMs()) : undefined;
+    if (reading !== undefined && showsRunning(reading, id)) {
+      readings.push(reading);
+    }
+    if (!page.known) {
+      failure = page;
+      if (page.why.reason !== 'unreachable') {
+        break;
+      }
+    }
+  }
+  return readings.length > 0 ? { known: true, value: readings } : failure;
+}
+
+const showsRunning = ({ memberId, peers }: MetricsReading, id: bigint | undefined): boolean =>
+  memberId === id || peers.some((peer) => peer.id === id && peer.isConnected === true);
+
+function judgeContact(
+  readings: readonly MetricsReading[],
+  id: bigint | undefined,
+  members: readonly MemberEvidence[],
+): ProbeResult<Contact> {
   // etcd lists no peer that has never been connected.
-  const isConnected = peers.find((peer) => peer.id === id)?.isConnected;
-  return isConnected === undefined && atMs - startedAtMs < startingMs
-    ? undefined
-    : { isConnected: isConnected === true, atMs };
+  const showsLost = ({ atMs, startedAtMs = atMs, peers }: MetricsReading): boolean =>
+    peers.some((peer) => peer.id === id && peer.isConnected === false) || atMs - startedAtMs >= startingMs;
+  const running = readings.find((reading) => showsRunning(reading, id));
+  const reading = running ?? readings.findLast(showsLost);
+  if (reading === undefined) {
+    return buildProbeFailure('failed', 'the member that responds has only just started');
+  }
+  // A member's own page is among the readings because it is connected to the member that responds.
+  const witness = members.find((member) =>
+    reading.memberId === id ? member.status.known : member.id === reading.memberId,
+  );
+  return {
+    known: true,
+    value: { isConnected: running !== undefined, witness: witness?.name ?? 'a member', atMs: reading.atMs },
+  };
 }
 
 /** A loopback URL does lead to this host's member. So the failed request for the member list is its failure. */

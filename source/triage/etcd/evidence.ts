@@ -28,6 +28,8 @@ export interface ClusterEvidence {
    */
   readonly membership: ProbeResult<'listed'>;
   readonly members: readonly MemberEvidence[];
+  /** True behind a gRPC proxy. `members` are then its endpoints, and each status may come from another member. */
+  readonly isProxied?: boolean;
   /** The sources of `members`. Empty when they are only the endpoints. */
   readonly knownFrom: readonly MemberSource[];
   /** Endpoints of this cluster that belong to a member that is not in the member list. */
@@ -188,6 +190,8 @@ export type ProbeFailureReason =
   | 'not-supported'
   /** No request was sent, because no URL that may be used leads to the member. */
   | 'not-asked'
+  /** No advertised URL can be reached from this host, as behind a tunnel, and nothing shows that the member is down. */
+  | 'out-of-reach'
   /** The member was added and has never started. */
   | 'not-started'
   | 'failed';
@@ -208,7 +212,7 @@ export interface MemberEvidence {
   readonly route: 'advertised' | 'configured' | 'none';
   readonly status: ProbeResult<MemberStatus>;
   /** For a member that cannot be reached from this host: whether a member that responds is connected to it. */
-  readonly contact?: { readonly isConnected: boolean; readonly atMs: number } | undefined;
+  readonly contact?: PeerContact | undefined;
   /** The certificate from the TLS handshake. The value is undefined on a connection without TLS. */
   readonly certificate: ProbeResult<CertificateEvidence | undefined>;
   /** Wall time of that handshake. Undefined when there was none yet. */
@@ -218,6 +222,13 @@ export interface MemberEvidence {
    * Everything else is known without them.
    */
   readonly metrics: ProbeResult<MemberMetrics>;
+}
+
+interface PeerContact {
+  readonly isConnected: boolean;
+  /** The name of the member that has the connection, or lacks it. */
+  readonly witness: string;
+  readonly atMs: number;
 }
 
 /** The status that a member reports about itself. */

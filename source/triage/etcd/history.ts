@@ -9,7 +9,7 @@ import type {
   Sample,
   SizeSample,
 } from './evidence.js';
-import { findLeader, isInconclusive, isUnstarted, memberLabel } from './responding-members.js';
+import { findLeader, isInconclusive, isRunning, isUnstarted, memberLabel } from './responding-members.js';
 
 /** Ten minutes of samples, at one probe every two seconds. */
 const samplesMax = 300;
@@ -87,11 +87,11 @@ function findLeaderChange(
 }
 
 /**
- * True when the missing response says nothing about the member's health, because it refused this user or was
- * never asked. Such a member is neither lost nor, later, back.
+ * True when the missing response says nothing about the member's health, and no peer connection does
+ * either. Such a member is neither lost nor, later, back.
  */
-function isInconclusiveMember({ status }: MemberEvidence): boolean {
-  return !status.known && isInconclusive(status.why);
+function isInconclusiveMember({ status, contact }: MemberEvidence): boolean {
+  return !status.known && isInconclusive(status.why) && contact === undefined;
 }
 
 function findMemberChanges(
@@ -119,7 +119,7 @@ function findMemberChanges(
     if (earlierMember === undefined) {
       return [buildMemberChange(member, 'added')];
     }
-    if (earlierMember.status.known === member.status.known) {
+    if (isRunning(earlierMember) === isRunning(member)) {
       return [];
     }
     if (isInconclusiveMember(earlierMember) || isInconclusiveMember(member)) {
@@ -131,7 +131,7 @@ function findMemberChanges(
     if (!member.status.known && member.status.why.reason === 'other-cluster') {
       return [buildMemberChange(member, 'strayed')];
     }
-    return [buildMemberChange(member, member.status.known ? 'back' : 'lost')];
+    return [buildMemberChange(member, isRunning(member) ? 'back' : 'lost')];
   });
   const gone = [...was].flatMap(([id, member]) => (is.has(id) ? [] : [buildMemberChange(member, 'removed')]));
   return [...seenNow, ...gone];

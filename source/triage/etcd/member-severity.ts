@@ -1,13 +1,14 @@
 import type { Severity } from '../severity.js';
 import type { MemberEvidence } from './evidence.js';
 import { type Finding, isAbout } from './finding.js';
-import { isInconclusive, isUnstarted, memberLabel } from './responding-members.js';
+import { isInconclusive, isRunning, isUnstarted, memberLabel } from './responding-members.js';
 
 /**
- * Returns the worst severity among the findings about a member. A member that does not respond is never `ok`.
+ * Returns the worst severity among the findings about a member. A member that does not respond is `ok` only by
+ * its peer connection.
  */
 export function memberSeverity(member: MemberEvidence, findings: readonly Finding[]): Severity {
-  if (!member.status.known) {
+  if (!member.status.known && !isRunning(member)) {
     if (isUnstarted(member)) {
       return 'warning';
     }

@@ -20,6 +20,33 @@ export function findRespondingMembers(evidence: ClusterEvidence): readonly Respo
 export const isRunning = ({ status, contact }: MemberEvidence): boolean =>
   status.known || contact?.isConnected === true;
 
+export const isOutOfReach = ({ status }: MemberEvidence): boolean =>
+  !status.known && status.why.reason === 'out-of-reach';
+
+/** The role of a member that runs. Undefined behind a proxy, where each status may come from another member. */
+export function findRole(
+  evidence: ClusterEvidence,
+  member: MemberEvidence,
+): 'leader' | 'follower' | 'learner' | undefined {
+  if (!isRunning(member) || evidence.isProxied === true) {
+    return undefined;
+  }
+  if (member.status.known ? member.status.value.isLearner : member.isLearner) {
+    return 'learner';
+  }
+  const leader = findLeader(findRespondingMembers(evidence).map(({ status }) => status));
+  return leader !== undefined && leader.id === member.id ? 'leader' : 'follower';
+}
+
+/** `2 of 3 responding`, or `3 of 3 running, 1 reached from here`. `all` is the text after "of". */
+export function describeResponding({ members }: ClusterEvidence, all: string): string {
+  const responding = members.filter(({ status }) => status.known).length;
+  const running = members.filter(isRunning).length;
+  return running === responding
+    ? `${responding} of ${all} responding`
+    : `${running} of ${all} running, ${responding} reached from here`;
+}
+
 export function findVoters(evidence: ClusterEvidence): readonly MemberEvidence[] {
   return evidence.members.filter((member) => !member.isLearner);
 }
@@ -89,11 +116,11 @@ export function findRespondingLeader(evidence: ClusterEvidence): RespondingMembe
 }
 
 /**
- * True when a missing response says nothing about the member's health: it refused this user, or it was never
- * asked.
+ * True when a missing response says nothing about the member's health: it refused this user, it was never
+ * asked, or no way leads to it from here.
  */
 export function isInconclusive({ reason }: ProbeFailure): boolean {
-  return reason === 'not-permitted' || reason === 'not-asked';
+  return reason === 'not-permitted' || reason === 'not-asked' || reason === 'out-of-reach';
 }
 
 /**
@@ -134,11 +161,25 @@ export function describeMissingResponse(result: ProbeResult<unknown>): string | 
   return result.known ? undefined : safeText(result.why.message);
 }
 
+/** `m2 at https://10.0.0.2:2379 and m3 at https://10.0.0.3:2379`. Safe text. */
+export const formatAddresses = (members: readonly MemberEvidence[]): string =>
+  formatList(
+    members.map((member) =>
+      member.name === '' || member.clientUrls[0] === undefined
+        ? memberLabel(member)
+        : `${memberLabel(member)} at ${safeText(member.clientUrls[0])}`,
+    ),
+  );
+
 /**
- * The reason why one of these members refuses this client although it may run: TLS, or the user. Safe text without a
- * full stop.
+ * The reason why one of these members does not serve this client although it may run: the network, TLS, or the user.
+ * Safe text without a full stop.
  */
 export function describeRefusal(members: readonly MemberEvidence[]): string | undefined {
+  const hidden = members.filter(isOutOfReach);
+  if (hidden.length > 0) {
+    return `this host cannot reach ${formatAddresses(hidden)}: run etcdscope on a host that can, or forward a port to each member and name them all with --endpoints`;
+  }
   const refused = members.find(
     ({ status }) => !status.known && ['not-permitted', 'tls'].includes(status.why.reason),
   );

@@ -8,8 +8,7 @@ import type { ClusterEvidence, MemberEvidence, MemberStatus } from '../etcd/evid
 import { chooseFigures } from '../etcd/measured-members.js';
 import {
   describeMissingResponse,
-  findLeader,
-  findRespondingMembers,
+  findRole,
   memberLabel,
   type RespondingMember,
 } from '../etcd/responding-members.js';
@@ -33,7 +32,11 @@ export const statusColumns = [
 ] as const;
 
 export function statusRow(evidence: ClusterEvidence, member: MemberEvidence): string[] {
-  const head = [memberLabel(member), safeText(member.endpoint ?? unknownText)];
+  const head = [
+    memberLabel(member),
+    safeText(member.endpoint ?? unknownText),
+    findRole(evidence, member) ?? unknownText,
+  ];
   if (!member.status.known) {
     const missing = statusColumns.slice(head.length, -1).map(() => unknownText);
     return [...head, ...missing, describeMissingResponse(member.status) ?? ''];
@@ -41,7 +44,6 @@ export function statusRow(evidence: ClusterEvidence, member: MemberEvidence): st
   const known = member.status.value;
   return [
     ...head,
-    findRole(evidence, known),
     safeText(known.version),
     byteSize(known.dbSize),
     known.dbSizeInUse === undefined || known.dbSize === 0
@@ -54,14 +56,6 @@ export function statusRow(evidence: ClusterEvidence, member: MemberEvidence): st
     lagText(raftLag(evidence, known)),
     describeProblems(evidence, known),
   ];
-}
-
-function findRole(evidence: ClusterEvidence, status: MemberStatus): string {
-  const leader = findLeader(findRespondingMembers(evidence).map((each) => each.status));
-  if (status.isLearner) {
-    return 'learner';
-  }
-  return leader?.id === status.memberId ? 'leader' : 'follower';
 }
 
 function quotaText(asked: RespondingMember): string {
@@ -93,7 +87,7 @@ export function memberJson(
   return {
     ...head,
     reachable: true,
-    role: findRole(evidence, status),
+    role: findRole(evidence, member),
     version: status.version,
     revision: status.revision,
     dbSizeBytes: status.dbSize,

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import type { TestContext } from 'node:test';
+import { collectEvidence } from '../../../source/triage/collect/evidence.js';
 import { connect } from '../etcd/connect.js';
 import { type EtcdVersion, findEtcd } from '../etcd/etcd-binaries.js';
 import { eventuallySucceeds } from '../eventually.js';
@@ -23,16 +24,10 @@ export async function lookThroughTunnel(t: TestContext, version: EtcdVersion): P
   }
   await waitForLeadership(t, etcd.endpoints, 'leader');
   const { leaderIndex } = await readEndpointStatus(etcd);
-  const expect = async (index: number, reason: string): Promise<void> => {
-    const others = ['m1', 'm2', 'm3'].filter((_, at) => at !== index).join(' and ');
-    const title = `${others} do not respond here, but ${reason}`;
+  for (const index of [leaderIndex, (leaderIndex + 1) % 3]) {
     const result = await triage([etcd.endpoints[index] ?? '']);
-    assert.deepEqual(problemsIn(result), [title]);
-    assert.deepEqual(result.findings[0]?.commands, []);
-  };
-  await expect(leaderIndex, `m${leaderIndex + 1} hears from them`);
-  // A follower only hears from the leader.
-  await expect((leaderIndex + 1) % 3, 'the cluster has a quorum');
+    assert.deepEqual([problemsIn(result), result.code], [[], 0]);
+  }
 }
 
 /**
@@ -55,6 +50,11 @@ export async function lookThroughProxy(t: TestContext, version: EtcdVersion): Pr
   const result = await triage([`http://${address}`]);
   assert.equal(result.findings.find(({ rule }) => rule === 'leader')?.severity, 'ok');
   assert.deepEqual([problemsIn(result), result.code], [[], 3]);
+  let evidence = await collectEvidence(client, undefined, Date.now);
+  for (let probes = 0; probes < 6; probes++) {
+    evidence = await collectEvidence(client, evidence, Date.now);
+  }
+  assert.deepEqual([evidence.history.memberChanges, evidence.history.leaderChanges], [[], []]);
   const margin = result.findings.find(({ rule }) => rule === 'quorum');
   assert.match(margin?.evidence ?? '', /a gRPC proxy responds, .* name their own URLs with --endpoints/u);
 }

@@ -20,7 +20,12 @@ import { joinTrends, measureTrend } from '../../../etcd/metrics/trend.js';
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
 import type { Finding, RuleId } from '../../../triage/etcd/finding.js';
 import { chooseFigures, findMeasuredMembers } from '../../../triage/etcd/measured-members.js';
-import { describeMissingResponse, isInconclusive, labelOf } from '../../../triage/etcd/responding-members.js';
+import {
+  describeMissingResponse,
+  describeResponding,
+  isInconclusive,
+  labelOf,
+} from '../../../triage/etcd/responding-members.js';
 import { changeTexts, type MembersState, revisionRates } from '../reduce.js';
 
 const sparklineWidth = 16;
@@ -37,7 +42,10 @@ export function factRows(state: MembersState, evidence: ClusterEvidence, width: 
 }
 
 /** Says why no member can be asked, if that is so. Members with the same reason share a line. */
-function silenceRows({ members }: ClusterEvidence, width: number): readonly Row[] {
+function silenceRows({ members, membership, isProxied }: ClusterEvidence, width: number): readonly Row[] {
+  if (isProxied === true) {
+    return wrap(describeMissingResponse(membership) ?? '', width).map((text) => [span(text, 'dim')]);
+  }
   if (members.some(({ status }) => status.known || !isInconclusive(status.why))) {
     return [];
   }
@@ -148,13 +156,24 @@ function changeRows(evidence: ClusterEvidence): readonly Row[] {
   ].toSorted((a, b) => b.atMs - a.atMs);
   if (changes.length === 0) {
     const seenMs = probedAtMs - (history.leader?.sinceMs ?? probedAtMs);
-    return seenMs <= 0 ? [] : [[span(`same leader and members for ${duration(seenMs)}`, 'dim')]];
+    return seenMs <= 0
+      ? []
+      : [
+          [
+            span(
+              `same ${evidence.isProxied === true ? 'leader' : 'leader and members'} for ${duration(seenMs)}`,
+              'dim',
+            ),
+          ],
+        ];
   }
   return changes.map(({ atMs, text }) => [span(`${clockTime(atMs)}  `, 'dim'), span(text, 'changed')]);
 }
 
 /** Returns text such as `3 of 3 members responding`. */
 export function respondingText(evidence: ClusterEvidence): string {
-  const responding = evidence.members.filter(({ status }) => status.known).length;
-  return `${responding} of ${formatCount(evidence.members.length, 'member')} responding`;
+  if (evidence.isProxied === true) {
+    return 'hidden by a gRPC proxy';
+  }
+  return describeResponding(evidence, formatCount(evidence.members.length, 'member'));
 }

@@ -19,6 +19,7 @@ import { chooseFigures } from '../../../triage/etcd/measured-members.js';
 import { memberSeverity } from '../../../triage/etcd/member-severity.js';
 import {
   findRespondingLeader,
+  findRole,
   isUnstarted,
   mayBeHealthy,
   memberLabel,
@@ -184,13 +185,20 @@ function nameCell(member: MemberEvidence, findings: readonly Finding[]): Span {
   return span(`${text} ${memberLabel(member)}`, tone);
 }
 
-function roleCell(member: MemberEvidence, status: MemberStatus | undefined): Span {
+function roleCell(member: MemberEvidence, status: MemberStatus | undefined, evidence: ClusterEvidence): Span {
+  if (evidence.isProxied === true && status !== undefined) {
+    return span('proxy', 'dim');
+  }
   if (status === undefined) {
     if (isUnstarted(member)) {
       return span('added', 'warning');
     }
     if (!member.status.known && member.status.why.reason === 'other-cluster') {
       return span('foreign', 'critical');
+    }
+    const role = findRole(evidence, member);
+    if (role !== undefined) {
+      return span(role, 'dim');
     }
     const mayRun = !member.status.known && mayBeHealthy(member.status.why);
     return mayRun ? span('unknown', 'dim') : span('silent', 'critical');

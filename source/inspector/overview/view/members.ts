@@ -8,8 +8,10 @@ import type { ClusterEvidence, MemberEvidence } from '../../../triage/etcd/evide
 import { memberSeverity } from '../../../triage/etcd/member-severity.js';
 import {
   describeMissingResponse,
+  describeResponding,
   findLeader,
   findRespondingMembers,
+  isRunning,
   labelOf,
   mayBeHealthy,
   memberLabel,
@@ -54,7 +56,7 @@ export function membersSection(state: OverviewState, width: number): Section {
     downSinceMs !== undefined && evidence.probedAtMs <= downSinceMs && summary.severity === 'ok';
   return isStale
     ? createSection(markStale(summary, evidence.probedAtMs))
-    : createSection(summary, memberItems(evidence, state));
+    : createSection(summary, evidence.isProxied === true ? [] : memberItems(evidence, state));
 }
 
 function describeStored({ members }: ShownFile): string {
@@ -69,14 +71,17 @@ function summarizeMembers(evidence: ClusterEvidence, { findings }: OverviewState
   if (statuses.length === 0 && !isSilent) {
     return { severity: 'unknown', text: 'unknown: none could be asked' };
   }
+  if (evidence.isProxied === true && statuses.length > 0) {
+    return { severity: 'unknown', text: 'hidden by a gRPC proxy: name their own URLs with --endpoints' };
+  }
   const count =
     membership.known || knownFrom.length > 0 ? `${members.length}` : formatCount(members.length, 'endpoint');
-  const responding = `${statuses.length} of ${count} responding`;
+  const responding = describeResponding(evidence, count);
   const leader = findLeader(statuses);
   if (leader === undefined) {
     return { severity: 'critical', text: statuses.length === 0 ? responding : `${responding}, no leader` };
   }
-  const severity = isSilent ? 'warning' : statuses.length < members.length ? 'unknown' : 'ok';
+  const severity = isSilent ? 'warning' : members.every(isRunning) ? 'ok' : 'unknown';
   const text = `${responding}, leader ${labelOf(evidence, leader.id)}`;
   const unhealthy = members.filter((member) => isProblem(memberSeverity(member, findings))).length;
   return severity === 'ok' && unhealthy > 0

@@ -33,8 +33,13 @@ export function judgeMemberResponses(evidence: ClusterEvidence): readonly Verdic
         ...(down === undefined || isReported ? [] : [judgeDownMember(evidence, down, margin)]),
         ...judgeSilentMembers(evidence, silent),
       ]
-    : [reportOk(`${formatCount(findRespondingMembers(evidence).length, 'member')} responding`)];
+    : [reportOk(describeResponses(evidence))];
 }
+
+const describeResponses = (evidence: ClusterEvidence): string =>
+  evidence.isProxied === true
+    ? 'a member responds through the proxy'
+    : `${formatCount(findRespondingMembers(evidence).length, 'member')} responding`;
 
 /** True for a member that responds for another cluster, which `judgeClusters` reports. */
 const isOfOtherCluster = ({ reason }: ProbeFailure): boolean => reason === 'other-cluster';

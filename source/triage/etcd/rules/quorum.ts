@@ -57,7 +57,10 @@ export function judgeQuorum(evidence: ClusterEvidence): readonly Verdict[] {
   }
   if (!membership.known) {
     return [
-      reportUnknown('quorum margin', `the members are not known: ${describeMissingResponse(membership)}`),
+      reportUnknown(
+        'quorum margin',
+        `${quorumRead.known ? 'a quorum serves linearizable reads, but ' : ''}the members are not known: ${describeMissingResponse(membership)}`,
+      ),
     ];
   }
   return [
@@ -168,7 +171,7 @@ export function judgeMemberCount(evidence: ClusterEvidence): readonly Verdict[] 
   }
   // If one of an even number is missing, it was probably replaced already. The finding about it says to
   // remove it.
-  return all.every(({ status }) => status.known) ? [judgeEven(evidence, all.length)] : [];
+  return all.every(isRunning) ? [judgeEven(evidence, all.length)] : [];
 }
 
 function judgeEven(evidence: ClusterEvidence, count: number): Verdict {

@@ -3,13 +3,16 @@ import { safeText } from '../../../base/text/safe-text.js';
 import type { EtcdCommands } from '../../../etcd/distributions/installation.js';
 import type { ClusterEvidence, MemberEvidence, ProbeFailureReason } from '../evidence.js';
 import { buildSubject, reportUnknown, type Verdict } from '../finding.js';
-import { commandsOf } from '../host.js';
-import { findMembersInContact } from '../measured-members.js';
+import { commandsOf, findMemberOnHost } from '../host.js';
+import { findMeasuredMembers, findMembersInContact } from '../measured-members.js';
 import {
   describeMissingResponse,
   findVoters,
+  formatAddresses,
   formatList,
   isInconclusive,
+  isOutOfReach,
+  isRunning,
   isUnstarted,
   memberLabel,
 } from '../responding-members.js';
@@ -23,13 +26,22 @@ export function judgeSilentMembers(
   silent: readonly MemberEvidence[],
 ): readonly Verdict[] {
   const unstarted = silent.filter(isUnstarted);
-  const unprobed = silent.filter(({ status }) => !status.known && isInconclusive(status.why));
+  // A member's own host needs no tunnel, so there a member that runs out of reach is a fault.
+  const blocked =
+    findMemberOnHost(evidence) === undefined
+      ? []
+      : silent.filter((each) => isOutOfReach(each) && isRunning(each));
+  const unprobed = silent.filter(
+    (member) => !member.status.known && isInconclusive(member.status.why) && !blocked.includes(member),
+  );
   const untrusted = silent.filter(({ status }) => !status.known && status.why.reason === 'tls');
-  const down = silent.filter((member) => ![...unstarted, ...unprobed, ...untrusted].includes(member));
+  const down = silent.filter(
+    (member) => ![...unstarted, ...blocked, ...unprobed, ...untrusted].includes(member),
+  );
   // If the quorum is lost, the finding about it names these members.
   const downVoters = isQuorumLost(evidence) ? [] : down.filter(({ isLearner }) => !isLearner);
   const downLearners = down.filter(({ isLearner }) => isLearner);
-  const hidden = downVoters.filter((member) => mayRun(evidence, member));
+  const hidden = [...blocked, ...downVoters.filter((member) => mayRun(evidence, member))];
   const lost = downVoters.filter((member) => !hidden.includes(member));
   return [
     ...(lost.length === 0 ? [] : [judgeDownVoters(evidence, lost)]),
@@ -84,23 +96,23 @@ function judgeDownVoters(evidence: ClusterEvidence, down: readonly MemberEvidenc
 
 /**
  * True for a member that does not respond here, but runs: others hear from it. Also true when the cluster has a
- * quorum that those that respond cannot form, as seen through an SSH tunnel to one member: some of the silent ones
- * run then.
+ * quorum that those that respond cannot form: some of the silent ones run then, and the metrics may say which.
  */
 function mayRun(evidence: ClusterEvidence, { id }: MemberEvidence): boolean {
+  const peers = findMeasuredMembers(evidence).flatMap(({ metrics }) => metrics.readings.at(-1)?.peers ?? []);
+  const mayBeConnected = peers.length === 0 || peers.some((peer) => peer.id === id && peer.isConnected);
   return (
     findMembersInContact(evidence, id).length > 0 ||
-    (evidence.quorumRead.known && measureMargin(evidence).spare < 0)
+    (mayBeConnected && evidence.quorumRead.known && measureMargin(evidence).spare < 0)
   );
 }
 
 /** Recommends no replacement, because the members may be healthy. */
 function judgeHiddenVoters(evidence: ClusterEvidence, hidden: readonly MemberEvidence[]): Verdict {
   const { status, log } = commandsOf(evidence);
-  const [verb, object, urls, host] =
-    hidden.length === 1
-      ? ['does', 'it', 'its client URL', 'its host']
-      : ['do', 'them', 'their client URLs', 'their hosts'];
+  const [verb, object, host] =
+    hidden.length === 1 ? ['does', 'it', 'its host'] : ['do', 'them', 'their hosts'];
+  const isOnMember = findMemberOnHost(evidence) !== undefined;
   const contacts = hidden.map(({ id }) => findMembersInContact(evidence, id));
   const names = [...new Set(contacts.flat())];
   // A follower hears from the leader only.
@@ -111,9 +123,11 @@ function judgeHiddenVoters(evidence: ClusterEvidence, hidden: readonly MemberEvi
     severity: 'warning',
     ...buildSubject(hidden.map(memberLabel)),
     title: `${namesOf(hidden)} ${verb} not respond here, but ${reason}`,
-    why: `this host cannot reach ${object}, which is normal behind a tunnel. So etcdscope cannot judge ${object}`,
+    why: isOnMember
+      ? `clients on this host cannot fail over to ${object}, and etcdscope cannot judge ${object}`
+      : `this host cannot reach ${object}, so etcdscope cannot judge ${object}`,
     evidence: messagesOf(hidden),
-    next: `run etcdscope on a host that reaches ${urls}, or name more endpoints with --endpoints. If that does not help, check etcd on ${host}: ${status}; read its log: ${log}`,
+    next: `${isOnMember ? `check the firewall and the route to ${formatAddresses(hidden)}` : `run etcdscope on a host that reaches ${formatAddresses(hidden)}, or name more endpoints with --endpoints`}. If that does not help, check etcd on ${host}: ${status}; read its log: ${log}`,
   };
 }
 
@@ -183,6 +197,8 @@ function judgeDownLearners(down: readonly MemberEvidence[], { status, log }: Etc
 const adviceByReason: Readonly<Partial<Record<ProbeFailureReason, string>>> = {
   'not-permitted':
     'start etcdscope with --user NAME, for a user that has the permission. It asks for the password, or reads it from --password-file',
+  'out-of-reach':
+    'run etcdscope on a host that reaches every member, or name more endpoints with --endpoints',
   'not-asked': 'name an endpoint that leads to it with --endpoints',
 };
 
@@ -193,8 +209,8 @@ function judgeUnprobed(members: readonly MemberEvidence[]): Verdict {
   return reportUnknown(
     `${names}: status`,
     messagesOf(members),
-    members.every(({ contact }) => contact?.isConnected)
-      ? 'connected to its peers; for its status, run etcdscope triage on its own host'
+    members.every(isRunning)
+      ? 'a peer connection shows that a member runs. For its size, lag and disk, run etcdscope triage on its own host'
       : ((reason && adviceByReason[reason]) ?? ''),
     names,
   );

@@ -1,0 +1,138 @@
+/** A cluster whose advertised client URLs lead nowhere from here. etcdctl at the real ports is the judge. */
+
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { type TestContext, test } from 'node:test';
+import { collectEvidence } from '../../../source/triage/collect/evidence.js';
+import type { ClusterEvidence } from '../../../source/triage/etcd/evidence.js';
+import { connect as connectClient } from '../../support/etcd/connect.js';
+import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import type { RunningEtcd } from '../../support/etcd/start-etcd.js';
+import { eventually } from '../../support/eventually.js';
+import { freePorts } from '../../support/network/free-ports.js';
+import { runProgram } from '../../support/program/run-program.js';
+import { start } from '../../support/triage/advice.js';
+import { readEndpointStatus, waitForLeadership } from '../../support/triage/endpoint-status.js';
+import { problemsIn, triage } from '../../support/triage/run-triage.js';
+
+/** Listens on a free port, and returns its URL. */
+async function listen(t: TestContext, accept: (socket: Socket) => void): Promise<string> {
+  const sockets = new Set<Socket>();
+  const server = createServer((socket) => {
+    sockets.add(socket.on('error', () => {}));
+    accept(socket);
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => {
+    server.close();
+    for (const socket of sockets) {
+      socket.destroy();
+    }
+  });
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+/** Sends gRPC to one endpoint, and requests for metrics to another, or nowhere. */
+const startBalancer = (t: TestContext, grpc: string, metrics: string | undefined): Promise<string> =>
+  listen(t, (near) =>
+    near.once('data', (first) => {
+      const target = first.toString().startsWith('GET') ? metrics : grpc;
+      if (target === undefined) {
+        near.end('HTTP/1.1 404 Not Found\r\ncontent-length: 0\r\n\r\n');
+        return;
+      }
+      const far = connect(Number(new URL(target).port), '127.0.0.1').on('error', () => near.destroy());
+      far.write(first);
+      near.on('close', () => far.destroy());
+      near.pipe(far).pipe(near);
+    }),
+  );
+
+async function advertise(t: TestContext, etcd: RunningEtcd, urls: readonly string[]): Promise<void> {
+  for (const [index, url] of urls.entries()) {
+    await etcd.terminate(index);
+    await etcd.restart([`--advertise-client-urls=${url}`]);
+  }
+  await waitForLeadership(t, etcd.endpoints, 'leader');
+}
+
+const run = (endpoint: string, ...args: readonly string[]) => runProgram([...args, '--endpoints', endpoint]);
+
+test('behind a tunnel or a balancer, the other members are judged by their peer connections', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const etcd = await start(t, '3.6', 3);
+  // Two addresses refuse connections, and one never responds.
+  const urls = [...(await freePorts(2)).map((port) => `http://127.0.0.1:${port}`), await listen(t, () => {})];
+  await advertise(t, etcd, urls);
+  const { leaderIndex } = await readEndpointStatus(etcd);
+  const [near = 0, far = 0] = [0, 1, 2].filter((index) => index !== leaderIndex);
+  const [tunnel = '', leader = ''] = [etcd.endpoints[near], etcd.endpoints[leaderIndex]];
+  const balancer = await startBalancer(t, tunnel, leader);
+  const dead = `m${far + 1}`;
+
+  await t.test('a healthy cluster is healthy', async () => {
+    for (const endpoint of [tunnel, balancer]) {
+      const result = await triage([endpoint]);
+      assert.deepEqual([problemsIn(result), result.code], [[], 0]);
+      assert.ok(result.findings.some(({ title }) => title.startsWith('quorum 3/3')));
+    }
+    const status = await run(tunnel, 'status');
+    assert.equal(status.code, 0);
+    assert.match(status.stdout, new RegExp(`^m${leaderIndex + 1} .* leader `, 'mu'));
+  });
+
+  await t.test('a plan that needs each member names the addresses', async () => {
+    for (const command of [
+      ['defrag', '--yes'],
+      ['defrag', dead, '--yes'],
+      ['triage', '--data', '--yes'],
+    ]) {
+      const { code, stdout, stderr } = await run(tunnel, ...command);
+      assert.match(stdout + stderr, new RegExp(`cannot reach .*${dead} at ${urls[far]}`, 'u'));
+      assert.doesNotMatch(stdout + stderr, /start (?:it|them)/u);
+      assert.equal(code, command[0] === 'defrag' ? 1 : 0);
+    }
+  });
+
+  await t.test('without metrics the others are unknown', async () => {
+    const result = await triage([await startBalancer(t, tunnel, undefined)]);
+    assert.deepEqual([problemsIn(result), result.code], [[], 3]);
+    assert.match(
+      result.findings.find(({ rule }) => rule === 'member-answers')?.evidence ?? '',
+      /status 404/u,
+    );
+  });
+
+  const findsDead = (endpoint: string) =>
+    eventually(`${dead} is named`, async () => {
+      const result = await triage([endpoint]);
+      const title = `${dead} does not respond: the next failure stops the cluster`;
+      return problemsIn(result).join() === title && result.code === 1;
+    });
+
+  await t.test('a dead member is named, and is a change in the history', async () => {
+    const client = connectClient(t, { endpoints: [tunnel] });
+    let evidence: ClusterEvidence = await collectEvidence(client, undefined, Date.now);
+    await etcd.kill(far);
+    await findsDead(tunnel);
+    await findsDead(balancer);
+    assert.equal((await run(tunnel, 'status')).code, 1);
+    await eventually('the loss is seen', async () => {
+      evidence = await collectEvidence(client, evidence, Date.now);
+      return evidence.history.memberChanges.length > 0;
+    });
+    assert.deepEqual(
+      evidence.history.memberChanges.map(({ name, what }) => [name, what]),
+      [[dead, 'lost']],
+    );
+  });
+
+  await t.test('a member that was dead before the witness started is named', async () => {
+    await etcd.terminate(near);
+    await etcd.restartMember(near);
+    await findsDead(tunnel);
+  });
+});
