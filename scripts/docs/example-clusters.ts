@@ -23,6 +23,7 @@ import {
   withMetrics,
   withStatus,
 } from '../../test/support/triage/cluster-evidence.js';
+import { kineOf } from '../../test/support/triage/kine-evidence.js';
 import { splitOf } from '../../test/support/triage/split-evidence.js';
 import {
   aloneAndDown,
@@ -41,6 +42,10 @@ export const exampleClusters: Readonly<Record<RuleId, readonly ClusterEvidence[]
   'split-brain': [splitOf(), splitOf({ hasQuorum: false })].map((split) =>
     clusterOf([memberOf(1)], { split }),
   ),
+  'sql-store': [{ ...kineOf({}), members: [silentMember(1)] }],
+  'sql-disk': [kineOf({ freeBytes: 90e6 }), kineOf({ freeBytes: 300e6, usedBytes: 900e6 })],
+  'sql-compaction': [kineOf({ revisions: 4_210_000, backlogAgeMs: 19 * dayMs })],
+  'sql-size': [kineOf({ usedBytes: 6.2e9 }), kineOf({ walBytes: 3.1e9 })],
   'same-cluster': [
     clusterOf(
       [1, 2, 3].map((ordinal) => withStatus(ordinal, { revision: 1_204 })),

@@ -50,7 +50,7 @@ const topics: Readonly<Record<RuleId, Topic>> = {
   'member-answers': {
     title: 'Members that do not respond',
     about:
-      'Each member gets a Status request. When the member of this host does not serve, its data directory decides the advice: it is started only on its own data, and joins again if the others have a quorum and do not accept its data. [Connecting](connecting.md#when-this-hosts-member-does-not-serve) says how the other members are found.',
+      'Each member gets a Status request. [Behind a tunnel or a load balancer](connecting.md#tunnels-balancers-and-proxies), the peer connections of the member that responds show which of the others run. When the member of this host does not serve, its data directory decides the advice: it is started only on its own data, and joins again if the others have a quorum and do not accept its data. [Connecting](connecting.md#when-this-hosts-member-does-not-serve) says how the other members are found.',
   },
   endpoints: {
     title: 'Endpoints',
@@ -170,6 +170,26 @@ const topics: Readonly<Record<RuleId, Topic>> = {
     title: 'Metrics that cannot be read',
     about:
       'Said once, and does not change the exit code. [Connecting](connecting.md#metrics) says where metrics are read.',
+  },
+  'sql-store': {
+    title: 'kine does not respond',
+    about:
+      'kine, the default store of k3s and single-node k0s, keeps the keys in a SQL database. It has no Raft, members, quota or snapshots, so only this rule and the next three apply to it.',
+  },
+  'sql-disk': {
+    title: 'Disk space of kine',
+    about:
+      'Only for SQLite on this host. Critical below 128 MB or 16 free inodes. Warning when there is no room for a copy of the database.',
+  },
+  'sql-compaction': {
+    title: 'Compaction of kine',
+    about:
+      'kine or the API server compacts every 5 minutes, and kine keeps at least 1,000 revisions. Warning when 10,000 revisions that can still be read are older than an hour. Their age comes from the Leases of Kubernetes.',
+  },
+  'sql-size': {
+    title: 'Size of kine’s database',
+    about:
+      'Warning from 2 GB in use, and from 1 GB in the `-wal` file of SQLite on this host. Free pages inside the file do not count.',
   },
 };
 

@@ -4,6 +4,10 @@ import type { KubernetesRule } from './kubernetes/finding.js';
 
 /** The subject of each rule. Subjects are listed in this order, and so are their checks: the most telling first. */
 const subjects: Readonly<Record<RuleId | KubernetesRule, string>> = {
+  'sql-store': 'store',
+  'sql-compaction': 'store',
+  'sql-size': 'storage',
+  'sql-disk': 'storage',
   quorum: 'members',
   'start-failure': 'members',
   'member-answers': 'members',

@@ -139,7 +139,7 @@ function describeSilence(silent: readonly MemberEvidence[]): string {
   const urls = formatList(silent.flatMap(({ endpoint }) => endpoint ?? []).map((url) => safeText(url)));
   const isDown = urls === '' || silent.every(({ contact }) => contact?.isConnected === false);
   return silent.length === 1
-    ? `${names} does not respond${isDown ? ':' : ` at ${urls}: if it is down,`} start it, or replace it first`
+    ? `${names} does not respond${isDown ? ':' : ` at ${urls}: if it is down,`} start or replace it first`
     : `${names} do not respond${isDown ? ':' : ` at ${urls}: if they are down,`} start them first`;
 }
 

@@ -9,6 +9,7 @@ import { noCommandFlags } from '../../triage/etcd/typed-command.js';
 import { fetcherOf } from '../shared/backup-fetcher.js';
 import type { FlagSpec, Invocation } from '../shared/command.js';
 import { type ConnectionTarget, findCluster, openClient } from '../shared/connection.js';
+import { refuseSqlStore } from '../shared/refuse-sql-store.js';
 import { parseTextFlag } from '../shared/text-flag.js';
 import { parsePeerUrlsFlag } from '../snapshot/initial-cluster.js';
 
@@ -59,7 +60,7 @@ export async function withMemberClient<T>(
   invocation: Invocation,
   use: (client: EtcdClient, connection: MemberConnection) => Promise<T>,
 ): Promise<T> {
-  const connection = await findCluster(invocation).catch(
+  const connection = await findEtcdCluster(invocation).catch(
     async (error: unknown): Promise<MemberConnection> => {
       const isNamed = invocation.flags.has('endpoints') || invocation.flags.has('context');
       if (!(error instanceof ConnectionError) || isNamed) {
@@ -79,6 +80,16 @@ export async function withMemberClient<T>(
   } finally {
     client.close();
   }
+}
+
+/** The kine of this host says nothing about the data of an etcd that `--data-dir` names. */
+async function findEtcdCluster(invocation: Invocation): Promise<MemberConnection> {
+  const target = await findCluster(invocation);
+  if (target.sqlStore !== undefined && invocation.flags.has('data-dir')) {
+    throw new ConnectionError('this host has no etcd');
+  }
+  refuseSqlStore(target.sqlStore, 'the repair of an etcd member');
+  return target;
 }
 
 export const createRescuePorts = (

@@ -3,6 +3,7 @@ import { compareData } from '../../triage/collect/compare-data.js';
 import type { ClusterEvidence, DataCheck, MemberEvidence } from '../../triage/etcd/evidence.js';
 import { describeRefusal, findRespondingMembers, memberLabel } from '../../triage/etcd/responding-members.js';
 import { comparisonCost } from '../../triage/etcd/rules/data.js';
+import { describeNoMembers } from '../../triage/etcd/sql-store/evidence.js';
 import type { FlagSpec, Invocation } from '../shared/command.js';
 import { write } from '../shared/output/write.js';
 import { withProgress } from '../shared/progress.js';
@@ -21,6 +22,10 @@ export async function checkData(
   isAgreed: boolean,
   io: Invocation['io'],
 ): Promise<DataCheck | undefined> {
+  if (probed.sqlStore !== undefined) {
+    await write(io.stderr, `${describeNoMembers(probed.sqlStore)} whose data could be compared\n`);
+    return undefined;
+  }
   const responding = findRespondingMembers(probed).length;
   if (responding < 2) {
     const what = responding === 0 ? 'no member responds' : 'only one member responds';

@@ -16,6 +16,7 @@ import { openHost } from '../shared/host-knowledge.js';
 import { describeFindings } from '../shared/output/findings.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { withProgress } from '../shared/progress.js';
+import { refuseSqlStore } from '../shared/refuse-sql-store.js';
 
 /** `check upgrade VERSION` */
 export async function runCheckUpgrade(invocation: Invocation): Promise<number> {
@@ -35,6 +36,9 @@ export async function runCheckUpgrade(invocation: Invocation): Promise<number> {
   }
   const startMs = io.now();
   const { cluster, commandFlags } = await probeCluster(invocation);
+  if (cluster.known && dataDirectory === undefined) {
+    refuseSqlStore(cluster.value.sqlStore, 'check upgrade');
+  }
   const inputs = {
     host: openHost(io),
     target,

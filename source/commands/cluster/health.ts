@@ -68,6 +68,9 @@ async function checkEndpoint(
     await client.kv
       .range({ key: Buffer.from('health') }, { endpoint, signal: io.signal })
       .catch(ignoreRefusal);
+    if (!(await client.readCapabilities({ endpoint, signal: io.signal })).hasRaft) {
+      return createResult('');
+    }
     const listed = await client.maintenance.alarm({}, { endpoint, signal: io.signal }).catch(ignoreRefusal);
     if (listed === undefined) {
       return { ...createResult(''), areAlarmsUnchecked: true };

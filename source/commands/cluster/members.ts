@@ -1,7 +1,9 @@
+import { ExpectedError } from '../../../node-core/ports/expected-error.js';
 import type { Member } from '../../../proto/generated/etcdserverpb.js';
 import { hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import { describeNoMembers } from '../../triage/etcd/sql-store/evidence.js';
 import type { Command, Invocation } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { formatFlag } from '../shared/output/format.js';
@@ -23,6 +25,14 @@ export const membersCommand: Command = {
 
 /** Reads the list without quorum, because the list is needed most when there is none. */
 async function showMembers(client: EtcdClient, { flags, io }: Invocation): Promise<number> {
+  const capabilities = await client.readCapabilities({ signal: io.signal });
+  if (!capabilities.listsMembers) {
+    throw new ExpectedError(
+      capabilities.hasRaft
+        ? `${capabilities.name} responds, which does not list the members: name their own URLs with --endpoints`
+        : `${describeNoMembers(capabilities)}: etcdscope status shows its size and revision`,
+    );
+  }
   const { header, members } = await client.cluster.memberList({ linearizable: false }, { signal: io.signal });
   const rows = members.map(memberRow);
   await createPrinter({ flags, io }, 'table').print({

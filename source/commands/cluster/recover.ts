@@ -25,6 +25,7 @@ import { formatFlag } from '../shared/output/format.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { linesText } from '../shared/output/write.js';
 import { withProgress } from '../shared/progress.js';
+import { refuseSqlStore } from '../shared/refuse-sql-store.js';
 import { checkData, dataFlag } from './check-data.js';
 
 export const recoverCommand: Command = {
@@ -125,6 +126,7 @@ function examineCluster(invocation: ConnectionRequest) {
     const probed = await collectEvidence(client, undefined, io.now, io.signal);
     const metrics = new MetricsReader({ client, signal: io.signal, nowMs: io.now });
     const withHost = await addHostReport(probed, undefined, readHost);
+    refuseSqlStore(withHost.sqlStore, 'recover');
     const examined = await withProgress(io, (task) =>
       addStartEvidence(withHost, undefined, readHost, { ...task, isThorough: true }),
     );

@@ -8,6 +8,7 @@ import { collectEvidenceRepeatedly } from '../../triage/collect/collect-repeated
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import type { Finding } from '../../triage/etcd/finding.js';
 import { judgeCluster, triageExitCode, worstSeverity } from '../../triage/etcd/judge.js';
+import { nameStore } from '../../triage/etcd/sql-store/evidence.js';
 import type { ReportSubject } from '../../triage/report/report.js';
 import type { ReportFiles } from '../../triage/report/save-report.js';
 import { exitCodes, sortWorstFirst, worseSeverity } from '../../triage/severity.js';
@@ -157,7 +158,7 @@ async function printVerdicts(
     verdict,
     durationMs: evidence.durationMs,
     commandFlags: target.commandFlags,
-    subject: 'etcd',
+    subject: nameStore(evidence),
   };
   const code = triageExitCode(evidence, findings);
   const isText = (flags.get(formatFlag.name) ?? 'simple') === 'simple';

@@ -49,6 +49,8 @@ export interface ConnectionTarget {
   readonly readHost?: ReadHost;
   /** The data directory of this host's member, when the endpoints are its own. */
   readonly dataDirectory?: string | undefined;
+  /** The kine on this host, when its files led to it. */
+  readonly sqlStore?: Resolved['sqlStore'];
   /** The `--etcd-prefix` of this host's API server, when it is set. */
   readonly registryRoot?: Resolved['registryRoot'];
   /** Opens the keys of values that Kubernetes has encrypted. */
@@ -220,6 +222,7 @@ async function resolveTarget(given: ConnectionRequest): Promise<ConnectionTarget
     notes,
     registryRoot,
     dataDirectory: resolved.ownMember?.dataDirectory,
+    sqlStore: resolved.sqlStore,
     openKeyring: createKeyringOpener(invocation),
     openHistory: createHistoryOpener({ kind: 'host' }, invocation),
     ...addHostKnowledge(resolved, options, io),

@@ -1,12 +1,15 @@
 /** Lets a connection fall back on what this host's data directory and earlier runs know about the cluster. */
 
+import { findSqlStore } from '../../etcd/connect/discovery/discover.js';
 import { machineHostFiles } from '../../etcd/connect/discovery/host-files.js';
 import type { ConnectOptions } from '../../etcd/connect/options.js';
 import type { Resolved } from '../../etcd/connect/resolve-connection.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import type { KnownMembers } from '../../etcd/distributions/known-members.js';
+import type { HostSqlStore } from '../../etcd/distributions/sql-store.js';
 import type { ExaminationTask, ExaminedStart, ReadHost } from '../../triage/collect/host-report.js';
 import type { ProbeResult } from '../../triage/etcd/evidence.js';
+import type { HostSqlStoreEvidence } from '../../triage/etcd/sql-store/evidence.js';
 import { isOfCertificate } from '../../triage/etcd/start/cause.js';
 import { readDisks } from '../../triage/host/data-disk.js';
 import { waitAtMost } from '../../triage/host/wait-at-most.js';
@@ -16,7 +19,7 @@ import { acceptsConnections } from './reachability.js';
 type HostIo = Pick<CommandIo, 'env' | 'now'>;
 
 export function addHostKnowledge(
-  { readHost, ownMember }: Resolved,
+  { readHost, ownMember, sqlStore }: Resolved,
   options: ConnectOptions,
   io: HostIo,
 ): { readonly options: ConnectOptions; readonly readHost: ReadHost } {
@@ -24,6 +27,7 @@ export function addHostKnowledge(
     options: { ...options, readKnownMembers: ownMember && createMemberReader(ownMember, options, io) },
     readHost: async () => ({
       ...(await readHost()),
+      sqlStore: await readSqlStore(sqlStore ?? (await findSqlStore(openHost(io), options.endpoints)), io),
       readDisks: (etcd) => readDisks(openHost(io), etcd),
       findLeftOver: async (etcd, silentIds) =>
         (await import('../../triage/host/left-over-members.js')).findLeftOverMembers(
@@ -55,6 +59,17 @@ export function addHostKnowledge(
       }),
     }),
   };
+}
+
+async function readSqlStore(
+  store: HostSqlStore | undefined,
+  io: HostIo,
+): Promise<HostSqlStoreEvidence | undefined> {
+  if (store?.databaseFile === undefined) {
+    return store && { ...store, files: undefined };
+  }
+  const { readSqliteFiles } = await import('../../triage/host/sqlite-files.js');
+  return { ...store, files: await readSqliteFiles(openHost(io), store.databaseFile) };
 }
 
 async function examineHost(

@@ -2,6 +2,7 @@
 
 import { shellWord } from '../../../node-core/ports/shell-word.js';
 import { etcdCommands, type HostEtcd } from '../distributions/installation.js';
+import type { HostSqlStore } from '../distributions/sql-store.js';
 import { ConnectionError } from './connection-error.js';
 import { findContext, type SavedContexts, toConnectionDefaults } from './contexts/saved-context.js';
 import { findRegistryPlaces, type RegistryPlaces } from './discovery/api-server.js';
@@ -72,6 +73,8 @@ export interface Resolved {
   readonly otherMembers?: readonly string[] | undefined;
   /** The member on this host, when the endpoints are its own. */
   readonly ownMember?: HostEtcd | undefined;
+  /** The kine on this host, when its files led to it. */
+  readonly sqlStore?: HostSqlStore | undefined;
   readonly readHost: () => Promise<HostReport>;
   /**
    * The prefix under which this host's API server keeps its objects, `/k8s/`. undefined when it is not known.
@@ -176,7 +179,8 @@ async function searchHost(inputs: ResolveInputs): Promise<Resolved> {
     return {
       ...found,
       ownMember: discovery.etcd,
-      ...(await resolveEndpoints(discovery.found, discovery.etcd, registry, inputs)),
+      sqlStore: discovery.sqlStore,
+      ...(await resolveEndpoints(discovery.found, discovery, registry, inputs)),
     };
   }
   const wantsTls = isGiven('cacert', 'cert', 'insecure-skip-tls-verify', 'tls-server-name');
@@ -234,15 +238,17 @@ async function readUnusedHost({ openHost }: ResolveInputs): Promise<HostReport> 
  */
 async function resolveEndpoints(
   { source, settings, sentence, passedOver, endpoints, otherEndpoints }: FoundEtcd,
-  etcd: HostEtcd | undefined,
+  { etcd, sqlStore }: Discovery,
   { elsewhere }: RegistryPlaces,
   { acceptsConnections }: ResolveInputs,
 ): Promise<Pick<Resolved, 'ground' | 'source' | 'notes' | 'otherMembers'>> {
   const [own] = endpoints;
   const others = otherEndpoints.filter((endpoint) => !endpoints.includes(endpoint));
-  const isDown = own !== undefined && etcd !== undefined && !(await acceptsConnections(own));
+  const isDown = own !== undefined && (etcd ?? sqlStore) !== undefined && !(await acceptsConnections(own));
   const tried = isDown ? [...endpoints, ...others] : endpoints;
-  const { status, log } = etcdCommands(etcd?.installation);
+  const { status, log } = etcdCommands(
+    sqlStore ? { kind: 'service', unit: sqlStore.unit } : etcd?.installation,
+  );
   return {
     ground: { source, values: new Map([...settings, ['endpoints', tried.join(',')]]) },
     source,

@@ -12,6 +12,7 @@ import {
   isRunning,
   labelOf,
 } from '../../triage/etcd/responding-members.js';
+import { nameStore } from '../../triage/etcd/sql-store/evidence.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent, SessionFacts, ShownFile } from '../state/session.js';
 import { type Reduce, type Step, step } from '../state/step.js';
@@ -341,9 +342,12 @@ export function summarizeMembers({ evidence, findings }: MembersState): ClusterS
   const shutOut = isShutOut(evidence);
   return {
     health,
+    storeName: nameStore(evidence),
     ...(shutOut ? { reason: 'permission denied, see Triage' } : reasonOf(findings, health)),
     membersResponding:
-      shutOut || evidence.isProxied === true ? undefined : evidence.members.filter(isRunning).length,
+      shutOut || evidence.isProxied === true || evidence.sqlStore !== undefined
+        ? undefined
+        : evidence.members.filter(isRunning).length,
     membersAll: evidence.members.length,
     leaderName: leader === undefined ? undefined : labelOf(evidence, leader.id),
     term: leader?.term,

@@ -3,6 +3,8 @@ export type Health = 'unknown' | 'ok' | 'warning' | 'critical';
 /** The cluster in one line, for the top of the screen. Fields are undefined while they are not known. */
 export interface ClusterSummary {
   readonly health: Health;
+  /** `etcd` or `kine`. */
+  readonly storeName?: string;
   /** The full title of the worst finding, if `health` is not ok. */
   readonly reason?: string | undefined;
   /** Number of other findings that are as severe. */

@@ -44,6 +44,9 @@ export async function collectEvidenceRepeatedly(ports: ProbePorts): Promise<Clus
   };
   let evidence = await collectOnce(undefined);
   ports.onFirstProbe?.(evidence);
+  if (evidence.sqlStore !== undefined) {
+    return evidence;
+  }
   if (findRespondingMembers(evidence).length === 0 && (findDownMember(evidence)?.causes.length ?? 0) > 0) {
     return evidence;
   }

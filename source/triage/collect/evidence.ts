@@ -43,6 +43,10 @@ export async function collectEvidence(
   const probedAtMs = nowMs();
   const reading = captureResult(readWithQuorum(context));
   const list = await listMembers(context);
+  const sqlStore = list.known ? undefined : await nameSqlStore(context, list === proxiedList);
+  if (sqlStore !== undefined) {
+    return (await import('./sql-store.js')).collectSqlStore(context, sqlStore, probedAtMs, reading);
+  }
   const { members: listed, sources } = list.known
     ? { members: list.value.members, sources: ['cluster'] as const }
     : await recallMembers(context);
@@ -86,6 +90,17 @@ export async function collectEvidence(
       { atMs: probedAtMs, members },
     ),
   };
+}
+
+/** Returns the name of a store without Raft. Its member list looks like a proxy's. While it is down, it stays what it was. */
+async function nameSqlStore(context: ProbeContext, isListed: boolean): Promise<string | undefined> {
+  const read = isListed
+    ? await captureResult(context.client.readCapabilities(callOptions(context)))
+    : undefined;
+  if (read?.known !== true) {
+    return context.previous?.sqlStore?.name;
+  }
+  return read.value.hasRaft ? undefined : read.value.name;
 }
 
 /** A learner refuses the read whatever the state of its cluster is. If all voters are down, that is the reason. */

@@ -1,4 +1,5 @@
 import { totalmem } from 'node:os';
+import { kineCapabilities } from '../../etcd/client/capabilities.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import { findRescuedRevision } from '../../etcd/identity/rescued-cluster.js';
 import type {
@@ -10,7 +11,7 @@ import type {
 } from '../etcd/evidence.js';
 import { addHostQuota, findMemberOnHost, plainUrl } from '../etcd/host.js';
 import type { LogEvidence } from '../etcd/log-evidence.js';
-import { isRunning, isUnstarted } from '../etcd/responding-members.js';
+import { isRunning, isSilent, isUnstarted } from '../etcd/responding-members.js';
 import type { SplitEvidence } from '../etcd/split-evidence.js';
 import type { StartEvidence } from '../etcd/start/cause.js';
 import { parseVersion } from '../etcd/version.js';
@@ -21,6 +22,7 @@ export interface HostReport {
   /** Undefined when this host's files did not provide the connection. */
   readonly certificateFiles: CertificateFilesEvidence | undefined;
   readonly etcd: HostEtcd | undefined;
+  readonly sqlStore?: HostEvidence['sqlStore'];
   /** Reads the member's data directory, and checks its port. Never rejects. */
   readonly examine?: (etcd: HostEtcd) => Promise<Pick<HostEvidence, 'stored' | 'isListening'>>;
   /** Finds out why the member does not start. Never rejects. */
@@ -75,6 +77,7 @@ export async function addHostReport(
   const maxMs =
     isTroubled ||
     isDiskLow ||
+    before?.sqlStore !== undefined ||
     before?.leftOver !== undefined ||
     before?.indexAheadOfLog !== undefined ||
     before?.stored !== undefined
@@ -91,6 +94,7 @@ export async function addHostReport(
     const {
       certificateFiles,
       etcd,
+      sqlStore,
       examine,
       readDisks,
       readIds,
@@ -99,7 +103,13 @@ export async function addHostReport(
       readMembersBeforeRescue,
     } = await read();
     const readAtMs = evidence.probedAtMs;
-    const configured = { etcd, isSource: certificateFiles !== undefined, memoryBytes: totalmem(), readAtMs };
+    const configured = {
+      etcd,
+      sqlStore,
+      isSource: certificateFiles !== undefined,
+      memoryBytes: totalmem(),
+      readAtMs,
+    };
     const host = {
       ...configured,
       provenMemberId: await proveMember({ ...evidence, host: configured }, readIds),
@@ -169,7 +179,14 @@ async function findIndexAheadOfLog(
   return index > status.value.raftIndex ? index : undefined;
 }
 
-const complete = (evidence: ClusterEvidence): ClusterEvidence => addOwnFailure(addHostQuota(evidence));
+const complete = (evidence: ClusterEvidence): ClusterEvidence =>
+  addStoppedSqlStore(addOwnFailure(addHostQuota(evidence)));
+
+/** Only this host's files show that an endpoint which does not respond is a kine. */
+const addStoppedSqlStore = (evidence: ClusterEvidence): ClusterEvidence =>
+  evidence.host?.sqlStore !== undefined && evidence.sqlStore === undefined && isSilent(evidence)
+    ? { ...evidence, sqlStore: { name: kineCapabilities.name } }
+    : evidence;
 
 /** True when this host's member belongs to the cluster, or did, and does not follow its leader. */
 function needsData(evidence: ClusterEvidence): boolean {

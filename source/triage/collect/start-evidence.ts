@@ -20,7 +20,7 @@ export async function addStartEvidence(
     etcd === undefined
       ? host?.isSource === true && findRespondingMembers(evidence).length === 0
       : host?.stored !== undefined;
-  if (host === undefined || !isDown || read === undefined) {
+  if (host === undefined || !isDown || read === undefined || evidence.sqlStore !== undefined) {
     return evidence;
   }
   const before = previous?.start;

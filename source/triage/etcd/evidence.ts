@@ -4,6 +4,7 @@ import type { KnownMember, MemberSource, StoredCluster } from '../../etcd/distri
 import type { MemberMetrics } from '../../etcd/metrics/member-metrics.js';
 import type { LogEvidence } from './log-evidence.js';
 import type { SplitEvidence } from './split-evidence.js';
+import type { HostSqlStoreEvidence, SqlStoreEvidence } from './sql-store/evidence.js';
 import type { StartEvidence } from './start/cause.js';
 import type { StoreEvidence } from './store-evidence.js';
 
@@ -28,6 +29,8 @@ export interface ClusterEvidence {
    */
   readonly membership: ProbeResult<'listed'>;
   readonly members: readonly MemberEvidence[];
+  /** Set for a store without Raft, which has rules of its own. */
+  readonly sqlStore?: SqlStoreEvidence | undefined;
   /** True behind a gRPC proxy. `members` are then its endpoints, and each status may come from another member. */
   readonly isProxied?: boolean;
   /** The sources of `members`. Empty when they are only the endpoints. */
@@ -122,6 +125,8 @@ export interface OlderData {
 export interface HostEvidence {
   /** The member that runs on this host. It may belong to another cluster: `findMemberOnHost` checks that. */
   readonly etcd: HostEtcd | undefined;
+  /** The kine on this host, if the connection leads to it. */
+  readonly sqlStore?: HostSqlStoreEvidence | undefined;
   /** True when this host's files provided the connection, so that the member belongs to this cluster. */
   readonly isSource: boolean;
   /**

@@ -37,7 +37,10 @@ export type RuleId =
   | 'learner'
   | 'versions'
   | 'certificates'
-  | 'certificate-files';
+  | 'certificate-files'
+  | SqlStoreRuleId;
+
+export type SqlStoreRuleId = 'sql-store' | 'sql-disk' | 'sql-compaction' | 'sql-size';
 
 /**
  * One result of a triage rule: what is wrong, why it matters and what to do next. All text is safe for a

@@ -7,7 +7,7 @@ import {
   type TriageExitCode,
 } from '../severity.js';
 import type { ClusterEvidence } from './evidence.js';
-import type { Finding, RuleId, Verdict } from './finding.js';
+import type { Finding, RuleId, SqlStoreRuleId, Verdict } from './finding.js';
 import { findRespondingMembers } from './responding-members.js';
 import { judgeAlarms } from './rules/alarms.js';
 import { judgeBackups } from './rules/backups.js';
@@ -38,6 +38,7 @@ import { judgeFragmentation, judgeQuota } from './rules/storage.js';
 import { judgeStores } from './rules/stores/judge-stores.js';
 import { judgeVersions } from './rules/versions.js';
 import { omitOtherSides } from './split-brain.js';
+import { judgeSqlStore } from './sql-store/judge.js';
 
 /**
  * A rule judges all of the evidence. It returns `unknown` when it cannot judge, and nothing only when it does
@@ -45,8 +46,10 @@ import { omitOtherSides } from './split-brain.js';
  */
 type Rule = (evidence: ClusterEvidence) => readonly Verdict[];
 
-/** All rules. Within one severity, findings appear in this order, the most urgent first. */
-const rules: Readonly<Record<RuleId, Rule>> = {
+type EtcdRuleId = Exclude<RuleId, SqlStoreRuleId>;
+
+/** All rules about etcd. Within one severity, findings appear in this order, the most urgent first. */
+const rules: Readonly<Record<EtcdRuleId, Rule>> = {
   'split-brain': judgeSplitBrain,
   'same-cluster': judgeSameCluster,
   'host-configuration': judgeHostConfiguration,
@@ -84,10 +87,13 @@ const rules: Readonly<Record<RuleId, Rule>> = {
   metrics: judgeMetrics,
 };
 
-const ruleIds = Object.keys(rules) as readonly RuleId[];
+const ruleIds = Object.keys(rules) as readonly EtcdRuleId[];
 
 /** Runs all rules on the evidence and returns their findings, worst first. */
 export function judgeCluster(evidence: ClusterEvidence): readonly Finding[] {
+  if (evidence.sqlStore !== undefined) {
+    return sortWorstFirst(judgeSqlStore(evidence));
+  }
   const hasResponse = findRespondingMembers(evidence).length > 0;
   const ofRaft = omitOtherSides(omitLeftOverMembers(evidence));
   const findings = ruleIds.flatMap((rule) =>

@@ -1,5 +1,6 @@
 import type { ClusterEvidence } from '../etcd/evidence.js';
 import { reportUnknown } from '../etcd/finding.js';
+import { nameStore } from '../etcd/sql-store/evidence.js';
 import type { KubernetesCheck } from './check.js';
 import { probeSurroundings, type Surroundings, type SurroundingsPorts } from './collect.js';
 import type { Reading } from './evidence.js';
@@ -34,8 +35,6 @@ function judgeHost(probedAtMs: number, surroundings: Surroundings): readonly Kub
   return findings.filter(({ rule }) => rules.includes(rule));
 }
 
-const silence = 'etcd does not respond';
-
 /**
  * A broken network looks like an etcd that is down, so Kubernetes is unknown, unless this host shows that it is down, too.
  * @param wasFound true if its objects were seen in this etcd before
@@ -46,6 +45,7 @@ export async function checkWithoutEtcd(
   wasFound: boolean,
 ): Promise<Extract<KubernetesCheck, { kind: 'judged' | 'failed' }>> {
   const probedAtMs = ports.nowMs();
+  const silence = `${nameStore(etcd)} does not respond`;
   const surroundings = await probeSurroundings(undefined, ports);
   const found = judgeHost(probedAtMs, { ...surroundings, etcd });
   if (found[0]?.severity !== 'critical') {

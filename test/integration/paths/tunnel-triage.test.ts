@@ -132,7 +132,7 @@ test('behind a tunnel or a balancer, the other members are judged by their peer 
 
   await t.test('a member that was dead before the witness started is named', async () => {
     await etcd.terminate(near);
-    await etcd.restartMember(near);
+    await etcd.restartMember(near, [`--advertise-client-urls=${urls[near]}`]);
     await findsDead(tunnel);
   });
 });

@@ -56,8 +56,8 @@ export interface RunningEtcd {
    * @param version runs another version of etcd
    */
   restart(flags?: readonly string[], version?: EtcdVersion): Promise<void>;
-  /** Starts one member that does not run, with its old flags. */
-  restartMember(member: number): Promise<void>;
+  /** Starts one member that does not run, with its old flags and `flags`. */
+  restartMember(member: number, flags?: readonly string[]): Promise<void>;
   /** Deletes the data of a member that does not run. */
   removeData(member: number): Promise<void>;
   /** Deletes a member's data, and starts it again as a separate cluster. */
@@ -131,9 +131,12 @@ async function startOnce(options: EtcdOptions, binaries: EtcdBinaries): Promise<
     kill: (index) => end('SIGKILL', index),
     terminate: (index) => end('SIGTERM', index),
     restart: (flags, version) => start(flags ?? options.flags ?? [], version),
-    restartMember: async (index) => {
+    restartMember: async (index, flags = []) => {
       for (const member of members.slice(index, index + 1)) {
-        member.process = await spawnEtcd(binaries.etcd, memberFlags(member, members, directory, options));
+        member.process = await spawnEtcd(binaries.etcd, [
+          ...memberFlags(member, members, directory, options),
+          ...flags,
+        ]);
       }
     },
     removeData,

@@ -1,4 +1,5 @@
 import type { HostEtcd } from '../../distributions/installation.js';
+import type { HostSqlStore } from '../../distributions/sql-store.js';
 import type { HostFiles } from './host-files.js';
 import type { MemberSetup } from './launch.js';
 
@@ -23,6 +24,8 @@ export interface Candidate {
   readonly evidence: string;
   /** The member that runs on this host; undefined when etcd runs elsewhere. */
   readonly etcd: HostEtcd | undefined;
+  /** Set when the endpoint is a kine on this host. */
+  readonly sqlStore?: HostSqlStore;
   /** Missing when etcd runs elsewhere, or its settings are a guess. */
   readonly setup?: MemberSetup;
   /**

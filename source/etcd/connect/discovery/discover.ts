@@ -1,7 +1,10 @@
 /** The entry of discovery: tries each place where etcd may be installed. */
 
+import { resolve } from 'node:path';
 import type { HostEtcd } from '../../distributions/installation.js';
+import type { HostSqlStore } from '../../distributions/sql-store.js';
 import { ConnectionError } from '../connection-error.js';
+import { parseSocketUrl } from '../endpoint.js';
 import type { ConnectionFlagName } from '../flags.js';
 import { formatDay } from '../pem-files.js';
 import type { Candidate, Place } from './candidate.js';
@@ -52,6 +55,8 @@ export interface Discovery {
   readonly files: CertificateFiles;
   /** The member on this host: the one that the connection uses, else the first that was seen. */
   readonly etcd: HostEtcd | undefined;
+  /** Set when `found` is a kine on this host. */
+  readonly sqlStore?: HostSqlStore | undefined;
 }
 
 export interface DiscoveryInputs {
@@ -64,7 +69,7 @@ export interface DiscoveryInputs {
   readonly authorityIsGiven: boolean;
 }
 
-/** The places in the order of the search. The first that leads to an etcd is used. */
+/** The places in the order of the search. The first that leads to an etcd is used, else the first with a kine. */
 const places: readonly Place[] = [
   kubeadm,
   k3s,
@@ -86,6 +91,7 @@ export async function discover(inputs: DiscoveryInputs): Promise<Discovery> {
   const attempts: Attempt[] = [];
   let files: CertificateFiles = { certificates: [], problems: [] };
   let etcd: HostEtcd | undefined;
+  let kine: Pick<Discovery, 'found' | 'sqlStore'> | undefined;
   for (const place of places) {
     try {
       const candidate = await probePlace(place, inputs.host);
@@ -100,10 +106,13 @@ export async function discover(inputs: DiscoveryInputs): Promise<Discovery> {
       files = joinFiles(files, await readCertificateFiles(candidate, inputs));
       etcd ??= candidate.etcd;
       const reached = await chooseConnection(candidate, inputs);
-      if (!('problems' in reached)) {
+      if ('problems' in reached) {
+        attempts.push(reached);
+      } else if (candidate.sqlStore === undefined) {
         return { found: reached, attempts, files, etcd: candidate.etcd };
+      } else {
+        kine ??= { found: reached, sqlStore: candidate.sqlStore };
       }
-      attempts.push(reached);
     } catch (error) {
       if (!(error instanceof ConnectionError)) {
         throw error;
@@ -111,7 +120,23 @@ export async function discover(inputs: DiscoveryInputs): Promise<Discovery> {
       attempts.push({ source: place.source, isThere: true, problems: [error.message] });
     }
   }
-  return { found: undefined, attempts, files, etcd };
+  // An etcd that gives no connection needs its diagnosis.
+  return { found: undefined, attempts, files, etcd, ...(etcd === undefined && kine) };
+}
+
+/** Finds the kine on this host that listens at one of the endpoints. */
+export async function findSqlStore(
+  host: HostFiles,
+  endpoints: readonly string[],
+): Promise<HostSqlStore | undefined> {
+  const sockets = endpoints.flatMap((endpoint) => parseSocketUrl(endpoint)?.socketPath ?? []);
+  for (const place of sockets.length === 0 ? [] : [k3s, k0s]) {
+    const store = (await ignoreUnreadable(place.detect(host)))?.sqlStore;
+    if (sockets.some((socket) => `unix://${resolve(socket)}` === store?.endpoint)) {
+      return store;
+    }
+  }
+  return undefined;
 }
 
 /** Finds the member on this host without reading its certificates. undefined when this user can see none. */

@@ -19,6 +19,7 @@ import {
 } from '../../../triage/etcd/responding-members.js';
 import { alarmsOf } from '../../../triage/etcd/rules/alarms.js';
 import { reclaimableBytes } from '../../../triage/etcd/rules/storage.js';
+import type { SqlStoreEvidence } from '../../../triage/etcd/sql-store/evidence.js';
 import type { PaneContent, PaneLine, PaneModel, PaneSize } from '../../components/pane-model.js';
 import { labelledRows, paragraph, resultRows } from '../../components/plan-rows.js';
 import type { Binding, KeyPress } from '../../keymap/binding.js';
@@ -34,9 +35,15 @@ const fileReason =
 
 const pastReason = 'The screen shows the past. Press esc to return to now.';
 
-function explainDisabled({ isWritable, isPast, isFile, cursor }: ActionsState): string | undefined {
+const explainSqlStore = ({ name }: SqlStoreEvidence): string =>
+  `${name} is only read, so it has no actions. Change objects with kubectl; for a support report, run etcdscope triage --report FILE.`;
+
+function explainDisabled({ isWritable, isPast, isFile, cursor, evidence }: ActionsState): string | undefined {
   if (isFile) {
     return fileReason;
+  }
+  if (evidence?.sqlStore !== undefined) {
+    return explainSqlStore(evidence.sqlStore);
   }
   if (actionItems[cursor]?.isChange === false) {
     return undefined;
@@ -72,6 +79,10 @@ export const actionsPane: PaneModel<ActionsState, ActionsEvent> = {
 export function actionsContent(state: ActionsState, { columns, rows }: PaneSize): PaneContent {
   if (state.isFile) {
     return { title: [span('a file', 'dim')], lines: toPaneLines('file', paragraph(fileReason, columns)) };
+  }
+  if (state.evidence?.sqlStore !== undefined) {
+    const reason = explainSqlStore(state.evidence.sqlStore);
+    return { title: [span('none', 'dim')], lines: toPaneLines('store', paragraph(reason, columns)) };
   }
   const listLines = (isSpaced: boolean) => [
     ...modeLines(state, columns),

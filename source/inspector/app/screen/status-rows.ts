@@ -96,7 +96,11 @@ export function overallHealth(state: HealthState): Health {
 }
 
 const healthRow = (state: HealthState, summary: ClusterSummary, width = Number.POSITIVE_INFINITY): Row =>
-  verdictsRow(describeEtcd(state, summary), summarizeKubernetes(state), width);
+  verdictsRow(
+    { ...describeEtcd(state, summary), name: summary.storeName },
+    summarizeKubernetes(state),
+    width,
+  );
 
 /** Warns that the screen shows the past, because old data looks like current data. */
 function pastRow(

@@ -8,8 +8,8 @@ import { severityOrder } from '../../../triage/severity.js';
 import type { SubjectVerdict } from '../../../triage/subject-verdict.js';
 
 export type ShownVerdict = Pick<SubjectVerdict, 'severity' | 'text' | 'others'> & {
-  /** Replaces `Kubernetes` where there is room. */
-  readonly name?: string;
+  /** Replaces `etcd`, or `Kubernetes` where there is room. */
+  readonly name?: string | undefined;
 };
 
 const gap = span('  ');
@@ -56,17 +56,18 @@ export function verdictsRow(etcd: ShownVerdict, kubernetes: ShownVerdict | undef
   if (kubernetes === undefined) {
     return verdictRow(etcd, undefined, width);
   }
+  const { name: store = 'etcd' } = etcd;
   const isEtcdFirst = severityOrder.indexOf(etcd.severity) <= severityOrder.indexOf(kubernetes.severity);
   const shorten = (name: string, room: number): Row => {
-    const other = isEtcdFirst ? signRow(kubernetes, name) : signRow(etcd, 'etcd');
+    const other = isEtcdFirst ? signRow(kubernetes, name) : signRow(etcd, store);
     const rest = room - rowWidth([...other, gap]);
     return isEtcdFirst
-      ? [...verdictRow(etcd, 'etcd', rest), gap, ...other]
+      ? [...verdictRow(etcd, store, rest), gap, ...other]
       : [...other, gap, ...verdictRow(kubernetes, name, rest)];
   };
   const { name = 'Kubernetes' } = kubernetes;
   const whole = [
-    [...verdictRow(etcd, 'etcd'), gap, ...verdictRow(kubernetes, name)],
+    [...verdictRow(etcd, store), gap, ...verdictRow(kubernetes, name)],
     shorten(name, Number.POSITIVE_INFINITY),
   ];
   return whole.find((row) => rowWidth(row) <= width) ?? shorten('K8s', width);

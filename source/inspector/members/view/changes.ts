@@ -1,6 +1,7 @@
 import type { MemberChange } from '../../../actions/plans/member-change.js';
 import type { MemberEvidence } from '../../../triage/etcd/evidence.js';
 import { findLeader, memberLabel } from '../../../triage/etcd/responding-members.js';
+import { describeNoMembers } from '../../../triage/etcd/sql-store/evidence.js';
 import type { Binding } from '../../keymap/binding.js';
 import type { MembersEvent, MembersState } from '../reduce.js';
 
@@ -23,10 +24,13 @@ function createBinding(
     changes: 'cluster',
     description: `${description}; shows a plan first`,
     ...(hint === undefined ? {} : { hint }),
-    disabled: (state) => explainReadOnly(state) ?? explainSelected(state, explain),
+    disabled: (state) => explainNoMembers(state) ?? explainReadOnly(state) ?? explainSelected(state, explain),
     run: () => [{ type: 'change-chosen', change }],
   };
 }
+
+export const explainNoMembers = ({ evidence }: MembersState): string | undefined =>
+  evidence?.sqlStore && `${describeNoMembers(evidence.sqlStore)}.`;
 
 function explainReadOnly({ isWritable, isPast }: MembersState): string | undefined {
   if (isPast) {
@@ -37,7 +41,9 @@ function explainReadOnly({ isWritable, isPast }: MembersState): string | undefin
 
 function explainSelected(state: MembersState, explain: Explain): string | undefined {
   const member = state.evidence?.members[state.cursor];
-  return member?.id === undefined ? 'The members are not known.' : explain(member, state);
+  return member?.id === undefined || state.evidence?.isProxied === true
+    ? 'The members are not known.'
+    : explain(member, state);
 }
 
 const always: Explain = () => undefined;

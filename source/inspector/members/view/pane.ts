@@ -6,13 +6,15 @@ import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
+import { describeNoMembers } from '../../../triage/etcd/sql-store/evidence.js';
 import type { PaneContent, PaneLine, PaneModel, PaneSize, ViewContext } from '../../components/pane-model.js';
+import { paragraph } from '../../components/plan-rows.js';
 import { tableHeading, tableRow } from '../../components/table.js';
 import type { Binding } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
 import type { ShownFile } from '../../state/session.js';
 import type { MembersEvent, MembersState } from '../reduce.js';
-import { changeBindings } from './changes.js';
+import { changeBindings, explainNoMembers } from './changes.js';
 import { detailRows } from './details.js';
 import { factRows, respondingText } from './facts.js';
 import { ownBindings } from './own/bindings.js';
@@ -27,6 +29,7 @@ const bindings: readonly Binding<MembersState, MembersEvent>[] = [
     keys: ['return'],
     action: 'members.details',
     description: 'show all details of a member, or the overview',
+    disabled: explainNoMembers,
     hint: (state) => describeDrillKey(state) ?? (state.showsDetails ? 'overview' : 'details'),
     run: ({ own }) => [{ type: own?.drill === undefined ? 'details-toggled' : 'drill-advanced' }],
   },
@@ -57,6 +60,10 @@ function view(state: MembersState, size: PaneSize, context: ViewContext): PaneCo
   }
   if (evidence === undefined) {
     return { title: [span('loading', 'dim')], lines: [] };
+  }
+  if (evidence.sqlStore !== undefined) {
+    const rows = paragraph(`${describeNoMembers(evidence.sqlStore)}. Triage shows its health.`, size.columns);
+    return { title: [span('none', 'dim')], lines: rows.map((row, at) => ({ key: `store ${at}`, row })) };
   }
   return {
     title: [span(respondingText(evidence), 'dim')],

@@ -36,8 +36,9 @@ function arrangeAfresh(state: OverviewState, { columns, rows }: PaneSize): Arran
   const objects = objectSections(state, width);
   const all = [
     ...judged.map((each) => verdictSection(each, each === worst, width)),
-    gapSection('members', ranks.firstFine),
-    membersSection(state, width),
+    ...(state.evidence?.sqlStore === undefined
+      ? [gapSection('members', ranks.firstFine), membersSection(state, width)]
+      : []),
     gapSection('database', ranks.gap),
     databaseSection(state, width),
     ...(objects.length === 0 ? [] : [gapSection('objects', ranks.gap), ...objects]),

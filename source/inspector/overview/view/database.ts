@@ -4,6 +4,7 @@ import { rowWidth, span } from '../../../base/text/rows.js';
 import type { RespondingMember } from '../../../triage/etcd/responding-members.js';
 import { hasAlarm } from '../../../triage/etcd/rules/alarms.js';
 import { fullRatio, measureQuotaUse, quotaWarning } from '../../../triage/etcd/rules/storage.js';
+import { describeSqlSize } from '../../../triage/etcd/sql-store/judge.js';
 import { isProblem } from '../../../triage/severity.js';
 import { findFullest } from '../fullness.js';
 import type { OverviewState } from '../state.js';
@@ -46,16 +47,27 @@ function addBar(item: Item, ratio: number | undefined, width: number): Item {
 /** `ratio` is the used share of the quota. */
 type Size = Statement & { readonly ratio?: number };
 
-function describeSize({ evidence, file, downSinceMs }: OverviewState): Size {
+function describeSize({ evidence, file, downSinceMs, findings }: OverviewState): Size {
   const fullest = evidence && findFullest(evidence);
   if (evidence === undefined || fullest === undefined) {
-    const text = evidence === undefined ? 'checking' : 'unknown: no member returned its status';
+    const text =
+      evidence === undefined
+        ? 'checking'
+        : evidence.sqlStore === undefined
+          ? 'unknown: no member returned its status'
+          : `unknown: ${evidence.sqlStore.name} does not respond`;
     return { severity: 'unknown', text };
   }
   if (file !== undefined) {
     return { severity: 'ok', text: byteSize(fullest.status.dbSize) };
   }
-  const size = compareWithQuota(fullest, hasAlarm(evidence, 'NOSPACE'));
+  const size =
+    evidence.sqlStore === undefined
+      ? compareWithQuota(fullest, hasAlarm(evidence, 'NOSPACE'))
+      : {
+          severity: findings.find(({ rule }) => rule === 'sql-size')?.severity ?? 'ok',
+          text: describeSqlSize(evidence) ?? '',
+        };
   return downSinceMs !== undefined && evidence.probedAtMs <= downSinceMs
     ? markStale(size, evidence.probedAtMs)
     : size;

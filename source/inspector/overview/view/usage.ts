@@ -109,8 +109,14 @@ function toPart({ name, path, keys, bytes, isEstimate }: Filler): Part {
 }
 
 /** Pages are never full, so bytes in use that no current key explains are not all old versions. */
-function listUnused(fillers: readonly Filler[], { measured, file }: OverviewState): readonly Part[] {
-  const { dbSize = 0, dbSizeInUse, hasNoSpace = false } = measured?.fullness ?? {};
+function listUnused(
+  fillers: readonly Filler[],
+  { measured, file, evidence }: OverviewState,
+): readonly Part[] {
+  const { dbSize = 0, hasNoSpace = false } = measured?.fullness ?? {};
+  // kine reports only the pages that are in use.
+  const isSql = evidence?.sqlStore !== undefined;
+  const dbSizeInUse = isSql ? dbSize : measured?.fullness?.dbSizeInUse;
   if (dbSizeInUse === undefined || file !== undefined || fillers.some(({ bytes }) => bytes === undefined)) {
     return [];
   }
@@ -119,13 +125,15 @@ function listUnused(fillers: readonly Filler[], { measured, file }: OverviewStat
     bytes,
     isEstimate,
     keys: undefined,
-    link: {
-      hint: 'actions',
-      intents: [
-        { type: 'focus', pane: 'actions' },
-        { type: 'suggest-action', commands: [hasNoSpace ? 'reclaim' : command] },
-      ],
-    },
+    link: isSql
+      ? { hint: 'triage', intents: [{ type: 'focus', pane: 'triage' }] }
+      : {
+          hint: 'actions',
+          intents: [
+            { type: 'focus', pane: 'actions' },
+            { type: 'suggest-action', commands: [hasNoSpace ? 'reclaim' : command] },
+          ],
+        },
   });
   return [
     createPart(

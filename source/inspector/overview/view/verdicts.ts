@@ -5,6 +5,7 @@ import { clockTime, formatCount, formatNumber, formatProgress } from '../../../b
 import { span } from '../../../base/text/rows.js';
 import type { Finding } from '../../../triage/etcd/finding.js';
 import { formatList } from '../../../triage/etcd/responding-members.js';
+import { nameStore } from '../../../triage/etcd/sql-store/evidence.js';
 import { isProblem, severityOrder } from '../../../triage/severity.js';
 import { hasUnhealthyObjects, isAboutBackups, summarizeSubject } from '../../../triage/subject-verdict.js';
 import type { ShownFile } from '../../state/session.js';
@@ -26,6 +27,8 @@ type AnyFinding = Finding<string>;
 /** A subject with its verdict. `text` is shown unless a finding says what is wrong. */
 export interface Judged extends Statement {
   readonly name: 'etcd' | 'Kubernetes' | 'Backups' | 'File';
+  /** Is shown in place of `name`: `kine`. */
+  readonly label?: string;
   /** Worst first. */
   readonly findings: readonly AnyFinding[];
   /** Set if the findings may be out of date. */
@@ -43,13 +46,14 @@ export function listJudged(state: OverviewState): readonly Judged[] {
 const countPassed = (findings: readonly AnyFinding[]): string =>
   `${formatCount(findings.filter(({ severity }) => severity === 'ok').length, 'check')} passed`;
 
-function judgeEtcd({ findings: all, downSinceMs }: OverviewState): Judged {
+function judgeEtcd({ findings: all, downSinceMs, evidence }: OverviewState): Judged {
   const findings = all.filter((finding) => !isAboutBackups(finding));
   const { severity = 'unknown', text = '' } = summarizeSubject({ name: 'etcd', findings }) ?? {};
   // The probe that finds out more takes until its timeout.
   if (downSinceMs !== undefined && severity !== 'critical') {
     return {
       name: 'etcd',
+      label: nameStore(evidence),
       severity: 'critical',
       text: `no response since ${clockTime(downSinceMs)}`,
       findings: [],
@@ -57,6 +61,7 @@ function judgeEtcd({ findings: all, downSinceMs }: OverviewState): Judged {
   }
   return {
     name: 'etcd',
+    label: nameStore(evidence),
     severity,
     text: severity === 'ok' ? `${text}, ${countPassed(findings)}` : text,
     findings,
@@ -83,7 +88,10 @@ function judgeKubernetes(state: OverviewState): readonly Judged[] {
   return [{ name, severity, text: severity === 'ok' ? passed : text, findings, isOnlyControlPlane }];
 }
 
-function judgeBackups({ findings: all }: OverviewState): readonly Judged[] {
+function judgeBackups({ findings: all, evidence }: OverviewState): readonly Judged[] {
+  if (evidence?.sqlStore !== undefined) {
+    return [];
+  }
   const findings = all.filter(isAboutBackups);
   const { severity = 'unknown', text = '' } = summarizeSubject({ name: 'backups', findings: all }) ?? {};
   const isNoneKnown = all.length > 0 && findings.length === 0;
@@ -124,12 +132,12 @@ export function describeAll(all: readonly Judged[]): Statement {
   const alike = all.filter(
     (each) => each.severity === severity && (each.name !== 'Backups' || isProblem(severity)),
   );
-  const names = formatList(alike.map(({ name }) => subjectNames[name]));
+  const names = formatList(alike.map(({ name, label }) => label ?? subjectNames[name]));
   if (severity === 'ok' && alike.some(({ isOnlyControlPlane }) => isOnlyControlPlane)) {
     return { severity, text: 'control plane healthy' };
   }
   if (severity === 'ok') {
-    const healthy = alike.filter(({ name }) => name !== 'File').map(({ name }) => name);
+    const healthy = alike.filter(({ name }) => name !== 'File').map(({ name, label }) => label ?? name);
     const verb = healthy.length === 1 ? 'is' : 'are';
     return { severity, text: healthy.length === 0 ? 'a file' : `${formatList(healthy)} ${verb} healthy` };
   }
@@ -178,7 +186,7 @@ export function verdictSection(judged: Judged, isWorst: boolean, width: number):
     link: linkToTriage(judged, name === 'Backups' ? findings[0] : undefined),
   };
   return {
-    label: name,
+    label: judged.label ?? name,
     items: [...(items.length > 0 ? items : [summary]), ...uncheckedItems(judged)],
   };
 }

@@ -9,6 +9,7 @@ import type { Finding } from '../../../triage/etcd/finding.js';
 import { countFindings } from '../../../triage/etcd/judge.js';
 import { findRespondingMembers } from '../../../triage/etcd/responding-members.js';
 import { comparisonCost } from '../../../triage/etcd/rules/data.js';
+import { nameStore } from '../../../triage/etcd/sql-store/evidence.js';
 import { type CommandFlags, commandText } from '../../../triage/etcd/typed-command.js';
 import type { KubernetesCheck } from '../../../triage/kubernetes/check.js';
 import { isPassed, listPassedChecks } from '../../../triage/passed-checks.js';
@@ -182,9 +183,9 @@ function comparisonText(comparison: Comparison, evidence: ClusterEvidence): stri
 }
 
 /** Names etcd where Kubernetes is judged below, so that `healthy` is not taken for both. */
-function titleRow({ durationMs }: ClusterEvidence, { findings, kubernetes }: TriageState): Row {
-  const about = kubernetes.kind === 'judged' ? [span('etcd: ', 'dim')] : [];
-  const checks = `${formatCount(findings.length, 'check')} in ${duration(durationMs)}`;
+function titleRow(evidence: ClusterEvidence, { findings, kubernetes }: TriageState): Row {
+  const about = kubernetes.kind === 'judged' ? [span(`${nameStore(evidence)}: `, 'dim')] : [];
+  const checks = `${formatCount(findings.length, 'check')} in ${duration(evidence.durationMs)}`;
   return [...about, span(`${checks} ─ `, 'dim'), ...verdictRow(findings)];
 }
 

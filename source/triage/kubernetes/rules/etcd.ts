@@ -4,6 +4,7 @@ import { judgeCluster } from '../../etcd/judge.js';
 import { findRespondingMembers, isSilent } from '../../etcd/responding-members.js';
 import { alarmsOf } from '../../etcd/rules/alarms.js';
 import { isQuorumLost } from '../../etcd/rules/quorum.js';
+import { nameStore } from '../../etcd/sql-store/evidence.js';
 import { etcdscopeCommand } from '../../etcd/typed-command.js';
 import type { KubernetesEvidence } from '../evidence.js';
 
@@ -18,9 +19,9 @@ const unusable = 'kubectl fails, and no pod is scheduled, replaced or updated; r
 
 function findOutage(etcd: ClusterEvidence): Outage | undefined {
   if (findRespondingMembers(etcd).length === 0) {
-    return isSilent(etcd) ? { title: 'etcd does not respond', why: unusable } : undefined;
+    return isSilent(etcd) ? { title: `${nameStore(etcd)} does not respond`, why: unusable } : undefined;
   }
-  if (isQuorumLost(etcd)) {
+  if (etcd.sqlStore === undefined && isQuorumLost(etcd)) {
     return { title: 'etcd refuses writes: it has no quorum', why: unusable };
   }
   const alarms = ['CORRUPT', 'NOSPACE'].filter((kind) => alarmsOf(etcd).some(({ alarm }) => alarm === kind));
@@ -49,9 +50,9 @@ export function judgeEtcd({ etcd }: Pick<KubernetesEvidence, 'etcd'>): readonly 
   const found = judgeCluster(etcd).find(isRemedy);
   // Only etcd's own triage examines all members and files, which a repair of a member must rest on.
   const remedy =
-    rules !== undefined && found?.commands !== undefined
+    (rules !== undefined || etcd.sqlStore !== undefined) && found?.commands !== undefined
       ? { next: found.next, commands: found.commands }
       : { next: 'the triage of etcd has the cause and the repair', commands: [etcdscopeCommand('triage')] };
-  const evidence = [found?.title, found?.evidence].filter(Boolean).join('; ');
+  const evidence = [found?.title === title ? '' : found?.title, found?.evidence].filter(Boolean).join('; ');
   return [{ severity: 'critical', subject: wholeCluster, title, why, evidence, ...remedy }];
 }

@@ -118,7 +118,7 @@ test('one member of three can be chosen; a member that does not respond cannot',
 test('defragmentation does not run while a member is silent, lags, or holds different data', () => {
   const refusals = (evidence: ClusterEvidence) => failedIn(planIn(defragment(evidence)));
   assert.deepEqual(refusals(clusterOf([memberOf(1), memberOf(2), silentMember(3)])), [
-    'm3 does not respond: start it, or replace it first',
+    'm3 does not respond at https://10.0.0.243:2379: if it is down, start or replace it first',
     'no member can be spared now',
   ]);
   const late = withStatus(3, { raftIndex: 31_204_118 - 2_000 });

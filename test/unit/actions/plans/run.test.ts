@@ -160,9 +160,15 @@ test('the next member waits until the last one is healthy again, and no longer t
       obstacles.add(event.obstacle);
     }
   });
-  assert.deepEqual([...obstacles], [undefined, 'm2 does not respond: start it, or replace it first']);
+  assert.deepEqual(
+    [...obstacles],
+    [undefined, 'm2 does not respond at https://10.0.0.242:2379: if it is down, start or replace it first'],
+  );
   assert.equal(result.outcome, 'failed');
-  assert.equal(result.message, 'stopped before step 2: m2 does not respond: start it, or replace it first');
+  assert.equal(
+    result.message,
+    'stopped before step 2: m2 does not respond at https://10.0.0.242:2379: if it is down, start or replace it first',
+  );
   assert.equal(stays.calls.filter((call) => call.startsWith('defragment')).length, 1);
   assert.equal(stays.calls.filter((call) => call.startsWith('pause')).length, 60);
 });

@@ -1,12 +1,13 @@
-import { ConnectionError } from '../../connection-error.js';
 import { readNamedText } from '../../pem-files.js';
 import type { ApiServer } from '../api-server.js';
 import type { Candidate, Place } from '../candidate.js';
 import { createCandidate, createRemoteCandidate, listPairsNextTo, splitUrls } from '../etcd-server.js';
 import type { HostFiles } from '../host-files.js';
 import { sameOnHost } from '../host-path.js';
+import { createKineCandidate } from '../kine.js';
 import { ignoreMissing } from '../optional-files.js';
 import { flattenScalars, readYamlFile, type Settings, settingsFromArguments } from '../settings.js';
+import { baseName } from '../shell-words.js';
 import { findService } from '../system-service.js';
 import { selectUnitFlags } from '../unit-flags.js';
 import { findYamlValue, itemsOf, textOf, type YamlValue } from '../yaml/yaml-value.js';
@@ -14,18 +15,20 @@ import { findYamlValue, itemsOf, textOf, type YamlValue } from '../yaml/yaml-val
 const source = 'k0s';
 const defaultDirectory = '/var/lib/k0s';
 
-/** An etcd that the k0s controller starts as a process. */
+/** An etcd or a kine that the k0s controller starts as a process. */
 export const k0s: Place = { source, searchedPaths: `${defaultDirectory} and k0scontroller.service`, detect };
 
 async function findController(host: HostFiles) {
   const service = await findService(host, 'k0s', (args) => args[0] === 'controller');
   const directory = service?.settings.get('data-dir') ?? defaultDirectory;
-  if (service === undefined && !(await host.exists(`${directory}/pki/etcd`))) {
+  const hasEtcd = await host.exists(`${directory}/pki/etcd`);
+  const hasOnlySqlite = !hasEtcd && (await host.exists(`${directory}/db/state.db`));
+  if (service === undefined && !hasEtcd && !hasOnlySqlite) {
     return undefined;
   }
   const path = service?.settings.get('config') ?? service?.settings.get('c') ?? '/etc/k0s/k0s.yaml';
   const configuration = await ignoreMissing(readYamlFile(host, { value: path, source }));
-  return { service, directory, path, configuration };
+  return { service, directory, path, configuration, hasOnlySqlite };
 }
 
 /** Reads the flags that k0s is configured to add to its API server. @throws ConnectionError */
@@ -42,7 +45,7 @@ async function detect(host: HostFiles): Promise<Candidate | undefined> {
   if (controller === undefined) {
     return undefined;
   }
-  const { service, directory, path, configuration } = controller;
+  const { service, directory, path, configuration, hasOnlySqlite } = controller;
   const storage = findYamlValue(configuration, 'spec', 'storage');
   const external = findYamlValue(storage, 'etcd', 'externalCluster');
   if (external instanceof Map) {
@@ -50,9 +53,16 @@ async function detect(host: HostFiles): Promise<Candidate | undefined> {
   }
   const type = textOf(findYamlValue(storage, 'type'));
   const isSingle = service?.settings.get('single') === 'true';
-  if (type === 'kine' || (type === undefined && isSingle)) {
-    const database = textOf(findYamlValue(storage, 'kine', 'dataSource'))?.split(':')[0] ?? 'sqlite';
-    throw new ConnectionError(`k0s keeps its data in ${database} here (kine), not in etcd.`);
+  if (type === 'kine' || (type === undefined && isSingle) || hasOnlySqlite) {
+    // A k0s that does not run as root has its sockets below the data directory.
+    const isRootless = !(await host.exists('/run/k0s')) && (await host.exists(`${directory}/run/kine`));
+    return createKineCandidate(host, {
+      distribution: source,
+      unit: service === undefined ? 'k0scontroller' : baseName(service.path).replace(/\.service$/u, ''),
+      socket: `${isRootless ? `${directory}/run` : '/run/k0s'}/kine/kine.sock:2379`,
+      dataSource: textOf(findYamlValue(storage, 'kine', 'dataSource')),
+      directory,
+    });
   }
   return createCandidate(await readSettings(host, directory, storage), {
     source,

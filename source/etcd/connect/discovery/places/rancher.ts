@@ -1,4 +1,4 @@
-/** Finds the etcd of k3s and RKE2. */
+/** Finds the etcd or the kine of k3s and RKE2. */
 
 import type { RancherServer } from '../../../distributions/installation.js';
 import { ConnectionError } from '../../connection-error.js';
@@ -6,6 +6,7 @@ import type { Candidate, ClientPair, Place } from '../candidate.js';
 import { createCandidate, createRemoteCandidate, splitUrls } from '../etcd-server.js';
 import type { HostFiles } from '../host-files.js';
 import { sameOnHost } from '../host-path.js';
+import { createKineCandidate } from '../kine.js';
 import { ignoreMissing } from '../optional-files.js';
 import { type RancherFlags, readRancherFlags } from '../rancher-flags.js';
 import {
@@ -36,12 +37,16 @@ function createPlace(source: Distribution): Place {
 async function detect(source: Distribution, host: HostFiles): Promise<Candidate | undefined> {
   const name = nameOf(source);
   const flags = await readRancherFlags(host, name);
-  const datastore = flags.get('datastore-endpoint');
-  if (datastore !== undefined) {
-    return createExternalCandidate(source, flags, datastore);
-  }
   const dataDirectory = flags.get('data-dir') ?? `/var/lib/rancher/${name}`;
   const directory = `${dataDirectory}/server`;
+  // k3s ignores its datastore flags once it has the data of an embedded etcd.
+  const hasEtcdData = await host.exists(`${directory}/db/etcd/member/wal`);
+  const datastore = hasEtcdData ? undefined : flags.get('datastore-endpoint');
+  if (datastore !== undefined) {
+    return splitUrls(datastore).length > 0
+      ? createExternalCandidate(source, flags, datastore)
+      : findKine(source, host, flags, directory, datastore);
+  }
   const path = `${directory}/db/etcd/config`;
   const configuration = await ignoreMissing(readYamlFile(host, { value: path, source }));
   const configured = settingsFromConfiguration(configuration ?? null);
@@ -56,10 +61,8 @@ async function detect(source: Distribution, host: HostFiles): Promise<Candidate 
       false,
     );
   }
-  if (await host.exists(`${directory}/db/state.db`)) {
-    throw new ConnectionError(
-      `${source} keeps its data in SQLite here (${directory}/db/state.db), not in etcd.`,
-    );
+  if (!hasEtcdData && (await host.exists(`${directory}/db/state.db`))) {
+    return findKine(source, host, flags, directory, undefined);
   }
   const certificates = `${directory}/tls/etcd`;
   const settings = new Map([
@@ -77,6 +80,30 @@ async function detect(source: Distribution, host: HostFiles): Promise<Candidate 
         true,
       )
     : undefined;
+}
+
+/** The server works in `directory`, and kine listens at the relative path kine.sock. */
+function findKine(
+  source: Distribution,
+  host: HostFiles,
+  flags: RancherFlags,
+  directory: string,
+  dataSource: string | undefined,
+): Promise<Candidate> {
+  const socket = `${directory}/kine.sock`;
+  if (source === 'RKE2' || flags.get('kine-tls') === 'true') {
+    const tls = `${directory}/tls/etcd`;
+    throw new ConnectionError(
+      `${source} keeps its data in a SQL database here, behind kine with TLS: give --endpoints unixs://${socket} --cacert ${tls}/server-ca.crt --cert ${tls}/client.crt --key ${tls}/client.key --tls-server-name localhost.`,
+    );
+  }
+  return createKineCandidate(host, {
+    distribution: source,
+    unit: flags.server.unit,
+    socket,
+    dataSource,
+    directory,
+  });
 }
 
 function createMemberCandidate(
@@ -115,15 +142,10 @@ function defaultSettings(certificates: string): Settings {
 }
 
 function createExternalCandidate(source: Distribution, flags: RancherFlags, datastore: string): Candidate {
-  const endpoints = splitUrls(datastore);
-  if (endpoints.length === 0) {
-    const [kind = 'another database'] = datastore.split(':');
-    throw new ConnectionError(`${source} keeps its data in ${kind} (datastore-endpoint), not in etcd.`);
-  }
   return createRemoteCandidate({
     source,
     evidence: `${source} datastore-endpoint`,
-    endpoints,
+    endpoints: splitUrls(datastore),
     authority: flags.get('datastore-cafile'),
     certificate: flags.get('datastore-certfile'),
     key: flags.get('datastore-keyfile'),

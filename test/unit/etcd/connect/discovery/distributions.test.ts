@@ -53,7 +53,7 @@ for (const [source, name] of [
   });
 }
 
-test('k3s: another data directory, certificates alone, SQLite, an etcd elsewhere', async (t) => {
+test('k3s: another data directory, certificates alone, an etcd elsewhere', async (t) => {
   const moved = await tree(t, {
     '/etc/rancher/k3s/config.yaml': 'data-dir: /srv/k3s # moved\ntls-san:\n- a\n',
     '/srv/k3s/server/tls/etcd/server-ca.crt': authority.certificate,
@@ -62,9 +62,6 @@ test('k3s: another data directory, certificates alone, SQLite, an etcd elsewhere
   const etcd = await found(moved);
   assert.equal(settingsOf(etcd, moved)['cert'], '/srv/k3s/server/tls/etcd/client.crt');
   assert.equal(settingsOf(etcd, moved)['endpoints'], 'https://127.0.0.1:2379');
-
-  const sqlite = await tree(t, { '/var/lib/rancher/k3s/server/db/state.db': '' });
-  assert.match(await problems(sqlite, 'k3s'), /SQLite/u);
 
   const config = '/etc/rancher/k3s/config.yaml';
   const external = await tree(t, {
@@ -79,10 +76,57 @@ test('k3s: another data directory, certificates alone, SQLite, an etcd elsewhere
     cert: '/c/k3s.crt',
     key: '/c/k3s.key',
   });
-  const mysql = await tree(t, { [config]: 'datastore-endpoint: mysql://k3s:secret@tcp(db:3306)/k3s\n' });
-  const text = await problems(mysql, 'k3s');
-  assert.match(text, /mysql/u);
-  assert.doesNotMatch(text, /secret/u);
+});
+
+test('kine is found at the socket of k3s and k0s, and no password is shown', async (t) => {
+  const k3s = '/etc/rancher/k3s/config.yaml';
+  const k0s = '/run/k0s/kine/kine.sock:2379';
+  const unit = { '/etc/systemd/system/k0scontroller.service': '[Service]\nExecStart=/bin/k0s controller\n' };
+  const cases = [
+    [
+      { '/var/lib/rancher/k3s/server/db/state.db': '' },
+      '/var/lib/rancher/k3s/server/kine.sock',
+      '/var/lib/rancher/k3s/server/db/state.db',
+    ],
+    [
+      { [k3s]: 'data-dir: /srv/k3s\n', '/srv/k3s/server/db/state.db': '' },
+      '/srv/k3s/server/kine.sock',
+      '/srv/k3s/server/db/state.db',
+    ],
+    [
+      { [k3s]: 'datastore-endpoint: mysql://k3s:secret@tcp(db:3306)/k3s\n' },
+      '/var/lib/rancher/k3s/server/kine.sock',
+      'mysql',
+    ],
+    [{ '/var/lib/k0s/db/state.db': '' }, k0s, '/var/lib/k0s/db/state.db'],
+    [
+      {
+        ...unit,
+        '/etc/k0s/k0s.yaml':
+          'spec: {storage: {type: kine, kine: {dataSource: "sqlite://file:/d/k.db?mode=rwc"}}}\n',
+      },
+      k0s,
+      '/d/k.db',
+    ],
+  ] as const;
+  for (const [files, socket, database] of cases) {
+    const host = await tree(t, files);
+    const { endpoints, sentence } = await found(host);
+    assert.deepEqual(endpoints, [`unix://${host.root}${socket}`]);
+    assert.ok(sentence.includes(`kine on ${database},`) && !sentence.includes('secret'), sentence);
+  }
+});
+
+test('an etcd wins over what is left of a kine', async (t) => {
+  const server = '/var/lib/rancher/k3s/server';
+  const host = await tree(t, {
+    '/etc/rancher/k3s/config.yaml': 'datastore-endpoint: postgres://db/k3s\n',
+    [`${server}/db/state.db`]: '',
+    [`${server}/db/etcd/member/wal/0.wal`]: '',
+    [`${server}/tls/etcd/server-ca.crt`]: authority.certificate,
+  });
+  await host.writePair(`${server}/tls/etcd/client`, client);
+  assert.deepEqual((await found(host)).endpoints, ['https://127.0.0.1:2379']);
 });
 
 const resources = '/etc/kubernetes/static-pod-resources';

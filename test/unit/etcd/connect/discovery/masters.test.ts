@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdir, symlink } from 'node:fs/promises';
+import { mkdir, readFile, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { findRegistryPlaces } from '../../../../../source/etcd/connect/discovery/api-server.js';
@@ -384,10 +384,10 @@ test('another database is named, whatever certificates lie about', async (t) => 
       '[Service]\nExecStart=/usr/local/bin/k0s controller --single\n',
   });
   await host.writePair('/var/lib/rancher/k3s/server/tls/etcd/client', client);
-  assert.match(await problems(host, 'k3s'), /keeps its data in mysql/u);
-  assert.doesNotMatch(await problems(host, 'k3s'), /secret/u);
-  assert.match(await problems(host, 'MicroK8s'), /dqlite/u);
-  assert.match(await problems(host, 'k0s'), /sqlite/u);
+  assert.match((await found(host)).sentence, /^found k3s with kine on mysql, using unix:\S+ without TLS$/u);
+  const snap = '/var/snap/microk8s/current/args/kube-apiserver';
+  const dqlite = await tree(t, { [snap]: await readFile(join(host.root, snap), 'utf8') });
+  assert.match(await problems(dqlite, 'MicroK8s'), /dqlite/u);
 });
 
 test('an etcd that keeps events alone is named', async (t) => {

@@ -1,0 +1,93 @@
+/** Probes a store without Raft, such as kine. */
+
+import { findOldestReadableRevision } from '../../etcd/client/history-edge.js';
+import { findLeaseClock, readLeaseTick } from '../../keyspace/history/moment-clocks.js';
+import { likelyRoots } from '../../kubernetes/codec/resources.js';
+import type { ClusterEvidence, MemberEvidence, ProbeResult, QuorumRead } from '../etcd/evidence.js';
+import { extendHistory } from '../etcd/history.js';
+import {
+  backlogRevisions,
+  describeNoMembers,
+  type KeptHistory,
+  type SqlStoreEvidence,
+} from '../etcd/sql-store/evidence.js';
+import type { ProbeContext } from './asked-members.js';
+import { buildProbeFailure, captureResult, requestStatus } from './status.js';
+
+const historyAgeMaxMs = 60_000;
+
+export async function collectSqlStore(
+  context: ProbeContext,
+  name: string,
+  probedAtMs: number,
+  reading: Promise<ProbeResult<QuorumRead>>,
+): Promise<ClusterEvidence> {
+  const { client, previous, nowMs } = context;
+  const members = await Promise.all(client.endpoints.map((endpoint) => probeEndpoint(context, endpoint)));
+  const newest = members.flatMap(({ status }) => (status.known ? [status.value.revision] : []))[0];
+  const history = newest === undefined ? undefined : await recallHistory(context, newest);
+  return {
+    probedAtMs,
+    quorumRead: await reading,
+    durationMs: nowMs() - probedAtMs,
+    sqlStore: { name, history },
+    // Every kine has the id 0, so nothing may be remembered under it.
+    clusterId: undefined,
+    otherClusters: [],
+    isUndecided: false,
+    membership: buildProbeFailure('not-supported', describeNoMembers({ name })),
+    members,
+    knownFrom: [],
+    strangers: [],
+    deadEndpoints: [],
+    revisionConflict: [],
+    history: extendHistory(previous && { history: previous.history, members: [] }, {
+      atMs: probedAtMs,
+      members,
+    }),
+  };
+}
+
+async function probeEndpoint(
+  { client, nowMs, signal }: ProbeContext,
+  endpoint: string,
+): Promise<MemberEvidence> {
+  const status = await requestStatus(client, endpoint, nowMs, signal);
+  return {
+    id: undefined,
+    name: '',
+    clientUrls: [endpoint],
+    peerUrls: [],
+    isLearner: false,
+    endpoint,
+    route: status.known ? 'advertised' : 'none',
+    status,
+    certificate: buildProbeFailure('not-asked', 'its certificate was not read'),
+    certificateAtMs: undefined,
+    metrics: buildProbeFailure('not-asked', 'its metrics were not read'),
+  };
+}
+
+async function recallHistory(context: ProbeContext, newest: number): Promise<SqlStoreEvidence['history']> {
+  const before = context.previous?.sqlStore?.history;
+  const readAtMs = context.nowMs();
+  return before !== undefined && readAtMs - before.readAtMs < historyAgeMaxMs && !context.rereadsCertificates
+    ? before
+    : { ...(await captureResult(readHistory(context, newest))), readAtMs };
+}
+
+/** The number of revisions alone does not tell a busy store from one that is not compacted, but their age does. */
+async function readHistory({ client, signal }: ProbeContext, newest: number): Promise<KeptHistory> {
+  const oldest = await findOldestReadableRevision(client, newest, signal);
+  const revisions = newest - oldest + 1;
+  const lease =
+    revisions > backlogRevisions
+      ? await findLeaseClock(client, likelyRoots(undefined), { signal })
+      : undefined;
+  const [then, now] = await Promise.all(
+    [oldest + backlogRevisions, newest].map((revision) =>
+      lease === undefined ? undefined : readLeaseTick(client, lease, revision, { signal }),
+    ),
+  );
+  return { revisions, backlogAgeMs: then && now && now.atMs - then.atMs };
+}

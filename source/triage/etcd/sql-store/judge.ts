@@ -1,0 +1,194 @@
+/** The rules about a store without Raft. None of etcd's applies to it. */
+
+import { posix } from 'node:path';
+import { byteSize, duration, formatCount, formatNumber } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import type { ClusterEvidence } from '../evidence.js';
+import {
+  type Finding,
+  reportOk,
+  reportUnknown,
+  type SqlStoreRuleId,
+  type Verdict,
+  wholeCluster,
+} from '../finding.js';
+import { describeMissingResponse, findRespondingMembers } from '../responding-members.js';
+import { lacksInodes, usableBytes } from '../rules/disk-space.js';
+import { messagesOf } from '../rules/silent-members.js';
+import { etcdscopeCommand, hostCommand } from '../typed-command.js';
+import { backlogRevisions, nameStore } from './evidence.js';
+
+const rules: Readonly<Record<SqlStoreRuleId, (evidence: ClusterEvidence) => readonly Verdict[]>> = {
+  'sql-store': judgeResponse,
+  'sql-disk': judgeDisk,
+  'sql-compaction': judgeCompaction,
+  'sql-size': (evidence) => [...judgeSize(evidence), ...judgeWal(evidence)],
+};
+
+export const judgeSqlStore = (evidence: ClusterEvidence): readonly Finding[] =>
+  (Object.keys(rules) as readonly SqlStoreRuleId[]).flatMap((rule) =>
+    rules[rule](evidence).map((verdict) => ({ rule, ...verdict })),
+  );
+
+function judgeResponse(evidence: ClusterEvidence): readonly Verdict[] {
+  const { quorumRead, members, host } = evidence;
+  const name = nameStore(evidence);
+  const silent = members.filter(({ status }) => !status.known);
+  if (quorumRead.known && silent.length === 0) {
+    return [reportOk(`${name} responds`)];
+  }
+  const store = host?.sqlStore;
+  const database = store?.databaseFile === undefined ? ', and that it reaches its database' : '';
+  const isPartial = quorumRead.known && silent.length < members.length;
+  return [
+    {
+      severity: isPartial ? 'warning' : 'critical',
+      subject: wholeCluster,
+      title: isPartial ? `an endpoint of ${name} does not respond` : `${name} does not respond`,
+      why: 'an API server that uses it can neither read nor write objects; running containers continue',
+      evidence: messagesOf(silent) || (describeMissingResponse(quorumRead) ?? ''),
+      ...(store === undefined
+        ? { next: `on its host, check the service that runs ${name}, such as k3s${database}` }
+        : {
+            next: `${store.distribution} runs ${name}: check that service${database}`,
+            commands: [
+              hostCommand('systemctl', 'status', store.unit),
+              hostCommand('journalctl', '-u', store.unit, '-n', '100'),
+            ],
+          }),
+    },
+  ];
+}
+
+const freeBytesMin = 128_000_000;
+
+function judgeDisk({ host }: ClusterEvidence): readonly Verdict[] {
+  const files = host?.sqlStore?.files;
+  if (files?.known === false) {
+    return [reportUnknown('database file and disk space', safeText(files.why.message))];
+  }
+  const disk = files?.value.disk;
+  if (files === undefined || disk === undefined) {
+    return [];
+  }
+  const shortage = {
+    subject: wholeCluster,
+    why: 'when the disk is full every write fails, and so does the compaction that would free space',
+    evidence: `${byteSize(usableBytes(disk))} free for ${safeText(disk.directory)}`,
+    next: 'enlarge the file system, or remove other files from it, such as logs and unused images. Never remove the -wal file of the database: it holds the newest writes',
+    commands: [hostCommand('df', '-h', disk.directory)],
+  };
+  if (usableBytes(disk) < freeBytesMin) {
+    return [{ ...shortage, severity: 'critical', title: 'the disk of the database is almost full' }];
+  }
+  if (lacksInodes(disk)) {
+    return [
+      {
+        ...shortage,
+        severity: 'critical',
+        title: 'the disk of the database has almost no free inodes',
+        evidence: `${formatNumber(disk.inodes?.free ?? 0)} inodes free for ${safeText(disk.directory)}`,
+        commands: [hostCommand('df', '-i', disk.directory)],
+      },
+    ];
+  }
+  return usableBytes(disk) < files.value.databaseBytes
+    ? [
+        {
+          ...shortage,
+          severity: 'warning',
+          title: 'the disk has no space for a copy of the database',
+          why: 'a backup needs that space, and so does the VACUUM that shrinks the file',
+        },
+      ]
+    : [reportOk(`${byteSize(usableBytes(disk))} free on its disk`)];
+}
+
+/** Compaction runs every 5 minutes, and drops what is older than its last run. */
+const backlogAgeMaxMs = 3_600_000;
+
+function judgeCompaction({ sqlStore, host }: ClusterEvidence): readonly Verdict[] {
+  const history = sqlStore?.history;
+  if (history?.known !== true) {
+    return history === undefined ? [] : [reportUnknown('compaction', safeText(history.why.message))];
+  }
+  const { revisions, backlogAgeMs } = history.value;
+  const kept = `${formatCount(revisions, 'revision')} of history`;
+  if (revisions > backlogRevisions && backlogAgeMs === undefined) {
+    return [reportUnknown('compaction', `${kept}, whose age no Lease of Kubernetes shows`)];
+  }
+  if (backlogAgeMs === undefined || backlogAgeMs < backlogAgeMaxMs) {
+    return [reportOk(kept)];
+  }
+  const unit = host?.sqlStore?.unit;
+  return [
+    {
+      severity: 'warning',
+      subject: wholeCluster,
+      title: `compaction does not keep up: ${kept}`,
+      why: 'every old version stays a row, so the database grows and every list gets slower',
+      evidence: `at least ${formatNumber(backlogRevisions)} of them are older than ${duration(backlogAgeMs)}; compaction normally keeps about 10 minutes`,
+      next: 'the first compaction comes up to 10 minutes after a start. If the service has run for longer, look for "Compact failed" in its log: a slow disk and a flood of writes are the usual causes',
+      commands: [
+        ...(unit === undefined
+          ? []
+          : [hostCommand('journalctl', '-u', unit, '-n', '20', '--grep', 'compact')]),
+        etcdscopeCommand('top'),
+      ],
+    },
+  ];
+}
+
+/** kine has no quota. This is about etcd's default. */
+const usedBytesMax = 2_000_000_000;
+
+/** `4.1 MB in use; state.db 5.0 MB, its WAL 4.2 MB`. Undefined while the store does not respond. Safe text. */
+export function describeSqlSize(evidence: ClusterEvidence): string | undefined {
+  const [responding] = findRespondingMembers(evidence);
+  const { files, databaseFile = '' } = evidence.host?.sqlStore ?? {};
+  const onDisk =
+    files?.known === true
+      ? `; ${safeText(posix.basename(databaseFile))} ${byteSize(files.value.databaseBytes)}, its WAL ${byteSize(files.value.walBytes)}`
+      : '';
+  return responding && `${byteSize(responding.status.dbSize)} in use${onDisk}`;
+}
+
+function judgeSize(evidence: ClusterEvidence): readonly Verdict[] {
+  const usedBytes = findRespondingMembers(evidence)[0]?.status.dbSize ?? 0;
+  const size = describeSqlSize(evidence);
+  if (size === undefined || usedBytes < usedBytesMax) {
+    return size === undefined ? [] : [reportOk(size)];
+  }
+  return [
+    {
+      severity: 'warning',
+      subject: wholeCluster,
+      title: `the database is large: ${byteSize(usedBytes)}`,
+      why: `${nameStore(evidence)} has no quota, so it grows until the disk is full, and lists and compaction get slower`,
+      evidence: size,
+      next: 'see which objects fill it, and delete those that are not needed with kubectl. If they are much smaller than the database, old versions fill it',
+      commands: [etcdscopeCommand('du')],
+    },
+  ];
+}
+
+/** SQLite moves the WAL into the database at about 4 MB, unless a reader still needs it. */
+const walBytesMax = 1_000_000_000;
+
+function judgeWal({ host }: ClusterEvidence): readonly Verdict[] {
+  const { files, databaseFile = '', unit = '' } = host?.sqlStore ?? {};
+  if (files?.known !== true || files.value.walBytes < walBytesMax) {
+    return [];
+  }
+  return [
+    {
+      severity: 'warning',
+      subject: wholeCluster,
+      title: `the WAL of the database is large: ${byteSize(files.value.walBytes)}`,
+      why: 'long queries have kept SQLite from completing its checkpoints. The file does not shrink while the service runs',
+      evidence: `the size of ${safeText(databaseFile)}-wal`,
+      next: 'never remove that file: it holds the newest writes. A restart of the service empties it, and interrupts the API server for that time',
+      commands: [hostCommand('systemctl', 'restart', unit)],
+    },
+  ];
+}

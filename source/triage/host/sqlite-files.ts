@@ -1,0 +1,28 @@
+import { stat } from 'node:fs/promises';
+import { posix } from 'node:path';
+import { errorCode } from '../../base/files/error-code.js';
+import type { HostFiles } from '../../etcd/connect/discovery/host-files.js';
+import { buildProbeFailure } from '../collect/status.js';
+import type { ProbeResult } from '../etcd/evidence.js';
+import type { SqliteFiles } from '../etcd/sql-store/evidence.js';
+import { readDisks } from './data-disk.js';
+import { waitAtMost } from './wait-at-most.js';
+
+/** Reads the sizes of a SQLite database and its WAL, and the free space next to them. Opens neither. Never rejects. */
+export function readSqliteFiles(host: HostFiles, path: string): Promise<ProbeResult<SqliteFiles>> {
+  const readSize = async (file: string): Promise<number> => (await stat(await host.actualPath(file))).size;
+  const reading = Promise.all([
+    readSize(path),
+    // SQLite removes the WAL when the database is closed.
+    readSize(`${path}-wal`).catch((error: unknown) =>
+      errorCode(error) === 'ENOENT' ? 0 : Promise.reject(error),
+    ),
+    readDisks(host, { dataDirectory: posix.dirname(path) }),
+  ]).then(
+    ([databaseBytes, walBytes, disks]): ProbeResult<SqliteFiles> =>
+      disks.known ? { known: true, value: { databaseBytes, walBytes, disk: disks.value[0] } } : disks,
+    (error: unknown) =>
+      buildProbeFailure('failed', `${path} cannot be read: ${errorCode(error) ?? 'unknown error'}`),
+  );
+  return waitAtMost(reading, buildProbeFailure('timeout', `${path} does not respond`));
+}
