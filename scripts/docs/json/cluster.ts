@@ -2,31 +2,32 @@ import { arrayOf, type Field, oneOf, type Shape } from './shape.js';
 
 const severity = oneOf('critical', 'warning', 'unknown', 'ok');
 const ifReachable = 'the member responds';
+const ifEtcd = 'the member responds, and is no kine';
 const ifExported = 'etcd exports it';
 const ifMeasured = 'the metrics have samples';
 const ifAnyResponds = 'a member responds';
 
 const memberStatus: readonly Field[] = [
   ['id', 'id', 'member id', 'it is known'],
-  ['name', 'string', 'member name'],
+  ['name', 'string', 'member name, or `kine`'],
   ['endpoint', 'string', 'client URL of the request', 'it is known'],
   ['reachable', 'boolean', 'whether the member responded'],
   ['error', 'prose', 'why it did not', 'it is unreachable'],
-  ['role', oneOf('leader', 'follower', 'learner'), 'Raft role', ifReachable],
-  ['version', 'string', 'etcd version', ifReachable],
+  ['role', oneOf('leader', 'follower', 'learner'), 'Raft role', 'the member responds, and is no kine or gRPC proxy'],
+  ['version', 'string', 'etcd version', ifEtcd],
   ['revision', 'number', 'current revision', ifReachable],
-  ['dbSizeBytes', 'number', 'size of the database file', ifReachable],
+  ['dbSizeBytes', 'number', 'size of the database file', ifEtcd],
   ['dbSizeInUseBytes', 'number', 'the part of it that is in use', 'the member reports it'],
   ['quotaUsed', 'number', 'database size divided by the quota; 1 is full', 'it responds and has a quota'],
-  ['raftTerm', 'number', 'Raft term', ifReachable],
-  ['raftIndex', 'number', 'Raft commit index', ifReachable],
-  ['raftAppliedIndex', 'number', 'Raft applied index', ifReachable],
+  ['raftTerm', 'number', 'Raft term', ifEtcd],
+  ['raftIndex', 'number', 'Raft commit index', ifEtcd],
+  ['raftAppliedIndex', 'number', 'Raft applied index', ifEtcd],
   ['lag', 'number', 'entries behind the leader', 'it and the leader respond'],
-  ['latencyMs', 'number', 'latency of the status request', ifReachable],
-  ['alarms', 'object[]', 'raised alarms', ifReachable],
+  ['latencyMs', 'number', 'latency of the status request', ifEtcd],
+  ['alarms', 'object[]', 'raised alarms', ifEtcd],
   ['alarms[].memberId', 'id', 'the member that the alarm names'],
   ['alarms[].alarm', 'string', 'such as `NOSPACE` or `CORRUPT`'],
-  ['errors', 'prose[]', 'other errors in its status', ifReachable],
+  ['errors', 'prose[]', 'other errors in its status', ifEtcd],
   ['metrics', 'object', 'from `/metrics`; counters count since the member started', 'they can be read'],
   ['metrics.url', 'string', 'where they were read'],
   ['metrics.uptimeSeconds', 'number', 'age of the process', ifExported],

@@ -8,8 +8,10 @@ import {
   describeRefusal,
   findCutOffVoters,
   findRespondingLeader,
+  findRole,
   findVoters,
   formatList,
+  isOutOfReach,
   isRunning,
   isUnstarted,
   mayBeHealthy,
@@ -25,7 +27,7 @@ import {
 } from '../../triage/etcd/rules/left-over-members.js';
 import { findNewMember } from './new-member.js';
 import type { NewMember, PlanCheck, PlanMember, PlanStep } from './plan.js';
-import { cautionCheck, checkQuorum, failCheck, passCheck } from './plan-checks.js';
+import { cautionCheck, checkInReach, checkQuorum, failCheck, passCheck } from './plan-checks.js';
 
 /** A step that changes the member list. */
 export type MembershipStep = Extract<
@@ -102,7 +104,10 @@ function checkRemoval(evidence: ClusterEvidence, planned: PlanMember): readonly 
     return [failCheck(`${name} is the only voting member`)];
   }
   const arithmetic = describeRemoval(planned, evidence);
+  // Removing a lost member costs no margin.
+  const staying = findVoters(evidence).filter((each) => each !== member);
   return [
+    ...(isRunning(member) || isOutOfReach(member) || leftResponding < needed ? checkInReach(staying) : []),
     leftResponding >= needed ? passCheck(arithmetic) : failCheck(arithmetic),
     ...checkIsLost(evidence, member),
   ];
@@ -166,7 +171,10 @@ function checkPromotion(evidence: ClusterEvidence, planned: PlanMember | NewMemb
   }
   const progress = learner === undefined ? undefined : learnerProgress(evidence, learner);
   if (progress === undefined) {
-    return failCheck(`the progress of ${name} is not known`);
+    const needed = evidence.members.filter(
+      (each) => each === learner || findRole(evidence, each) === 'leader',
+    );
+    return checkInReach(needed)[0] ?? failCheck(`the progress of ${name} is not known`);
   }
   return progress.isReady
     ? passCheck(`${name} has caught up`)
@@ -229,7 +237,8 @@ function checkUpdate(evidence: ClusterEvidence, { id, name }: PlanMember): PlanC
     return passCheck(`no quorum depends on ${name}`);
   }
   const text = `${others} of ${voters.length} voters respond without ${name}, ${needed} ${needed === 1 ? 'is' : 'are'} needed while it restarts`;
-  return others >= needed ? passCheck(text) : failCheck(text);
+  const [unreached] = checkInReach(voters.filter((each) => each !== member));
+  return unreached ?? (others >= needed ? passCheck(text) : failCheck(text));
 }
 
 /** Checks for handing the leadership to a member. */

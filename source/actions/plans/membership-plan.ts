@@ -7,7 +7,9 @@ import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence
 import { findHostEtcd } from '../../triage/etcd/host.js';
 import {
   describeMissingMembers,
+  describeRefusal,
   findRespondingLeader,
+  findRole,
   findVoters,
   memberLabel,
 } from '../../triage/etcd/responding-members.js';
@@ -228,7 +230,10 @@ export function planLeaderMove(facts: MembershipFacts, member: MemberEvidence): 
   const { evidence } = facts;
   const leader = findRespondingLeader(evidence);
   if (leader === undefined) {
-    return refusePlan('no leader responds, so there is no leadership to move: see triage');
+    const hidden = evidence.members.filter((each) => findRole(evidence, each) === 'leader');
+    return refusePlan(
+      describeRefusal(hidden) ?? 'no leader responds, so there is no leadership to move: see triage',
+    );
   }
   if (leader.member === member) {
     return { kind: 'needless', reason: `${memberLabel(member)} is the leader already` };

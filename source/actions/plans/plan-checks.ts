@@ -112,6 +112,12 @@ function checkSpace(evidence: ClusterEvidence): PlanCheck {
     : passCheck('no NOSPACE alarm');
 }
 
+/** Fails for members behind a tunnel: a peer connection does not show that a member keeps up. */
+export function checkInReach(members: readonly MemberEvidence[]): readonly PlanCheck[] {
+  const refusal = describeRefusal(members.filter(isOutOfReach));
+  return refusal === undefined ? [] : [failCheck(refusal)];
+}
+
 export function checkResponding(evidence: ClusterEvidence): PlanCheck {
   if (!evidence.membership.known) {
     return failCheck(`the members are not known: ${describeMissingResponse(evidence.membership)}`);

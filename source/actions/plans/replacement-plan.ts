@@ -38,7 +38,7 @@ import {
   type Replacement,
   refusePlan,
 } from './plan.js';
-import { checkQuorum, failCheck } from './plan-checks.js';
+import { checkInReach, checkQuorum, failCheck } from './plan-checks.js';
 
 /**
  * @param lost the member to replace, or its replacement if that is a learner already
@@ -68,7 +68,10 @@ export function planReplacement(
     return planFromStart(facts, lost, describeReplacement(facts.evidence, lost, member));
   }
   return sharePeerUrl(member, lost)
-    ? { kind: 'needless', reason: `${name} responds and votes: it is not lost` }
+    ? {
+        kind: 'needless',
+        reason: `${name} ${lost.status.known ? 'responds' : 'runs'} and votes: it is not lost`,
+      }
     : refusePlan(
         `${name} still responds. To move it to another host, add the new member first, promote it, and then remove ${name}`,
       );
@@ -207,6 +210,8 @@ function checkOthers(
   const contact = describeContact(evidence, lost);
   return [
     ...(contact === undefined ? [] : [failCheck(contact)]),
+    // The promotion needs the progress of the leader and of the new member.
+    ...checkInReach(others.members),
     checkOtherNewMembers(others, member),
     ...(silent === undefined
       ? []

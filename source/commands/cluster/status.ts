@@ -1,24 +1,21 @@
-import { byteSize, formatNumber, hexId, unknownText } from '../../base/text/quantities.js';
-import { safeText } from '../../base/text/safe-text.js';
+import { hexId } from '../../base/text/quantities.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { collectEvidence } from '../../triage/collect/evidence.js';
 import { addHostReport, type ReadHost } from '../../triage/collect/host-report.js';
 import { MetricsReader } from '../../triage/collect/metrics-reader.js';
 import { addSplitEvidence } from '../../triage/collect/split-brain.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { describeMissingResponse, isRunning } from '../../triage/etcd/responding-members.js';
+import { isRunning } from '../../triage/etcd/responding-members.js';
 import { judgeEndpoints } from '../../triage/etcd/rules/members.js';
 import { judgeSameCluster } from '../../triage/etcd/rules/same-cluster.js';
 import { judgeSplitBrain } from '../../triage/etcd/rules/split-brain.js';
 import { omitOtherSides } from '../../triage/etcd/split-brain.js';
-import { nameStore } from '../../triage/etcd/sql-store/evidence.js';
 import { LocalEvidence } from '../../triage/host/local-evidence.js';
-import { memberJson, statusColumns, statusRow } from '../../triage/report/member-status.js';
+import { listStatusColumns, memberJson, statusRow } from '../../triage/report/member-status.js';
 import type { Command, Invocation } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { formatFlag } from '../shared/output/format.js';
 import { createPrinter, type Result } from '../shared/output/printer.js';
-import { rightAligned } from '../shared/output/table.js';
 import { linesText, write } from '../shared/output/write.js';
 
 export const statusCommand: Command = {
@@ -56,10 +53,6 @@ export async function showStatus(
 ): Promise<number> {
   const probed = await collectEvidence(client, undefined, io.now, io.signal);
   const reported = await addHostReport(probed, undefined, readHost);
-  if (reported.sqlStore !== undefined) {
-    await createPrinter({ flags, io }, 'table').print(describeSqlStatus(reported));
-    return reported.members.every(isRunning) ? 0 : 1;
-  }
   const withHost = await addSplitEvidence(reported, undefined, readHost, io.signal);
   const metrics = new MetricsReader({ client, signal: io.signal, nowMs: io.now });
   const recalled =
@@ -68,41 +61,11 @@ export async function showStatus(
       : await new LocalEvidence({ environment: io.env, endpoints: client.endpoints }).add(withHost);
   const evidence = await metrics.addMetrics(recalled);
   await createPrinter({ flags, io }, 'table').print(describeStatus(evidence));
-  const stray = [judgeSplitBrain, judgeSameCluster, judgeEndpoints]
+  const stray = (evidence.sqlStore === undefined ? [judgeSplitBrain, judgeSameCluster, judgeEndpoints] : [])
     .flatMap((judge) => judge(omitOtherSides(evidence)))
     .filter(({ severity }) => severity !== 'ok' && severity !== 'unknown');
   await write(io.stderr, stray.map(({ title, evidence: seen }) => `${title}: ${seen}\n`).join(''));
   return evidence.members.every(isRunning) && stray.length === 0 ? 0 : 1;
-}
-
-/** The version that kine reports is a setting, and says nothing about it. */
-function describeSqlStatus(evidence: ClusterEvidence): Result {
-  const name = nameStore(evidence);
-  const rows = evidence.members.map(({ endpoint = '', status }) => [
-    name,
-    safeText(endpoint),
-    ...(status.known
-      ? [byteSize(status.value.dbSize), formatNumber(status.value.revision)]
-      : [unknownText, unknownText]),
-    describeMissingResponse(status) ?? '',
-  ]);
-  return {
-    json: () => ({
-      members: evidence.members.map(({ endpoint, status }) => ({
-        name,
-        endpoint,
-        reachable: status.known,
-        ...(status.known
-          ? { revision: status.value.revision, dbSizeBytes: status.value.dbSize }
-          : { error: status.why.message }),
-      })),
-    }),
-    text: () => linesText(rows.map((row) => row.join(', '))),
-    table: () => ({
-      columns: ['STORE', 'ENDPOINT', rightAligned('IN USE'), rightAligned('REVISION'), 'ERRORS'],
-      rows,
-    }),
-  };
 }
 
 function describeStatus(evidence: ClusterEvidence): Result {
@@ -114,6 +77,6 @@ function describeStatus(evidence: ClusterEvidence): Result {
       members: members.map((member) => memberJson(evidence, member)),
     }),
     text: () => linesText(rows.map((row) => row.join(', '))),
-    table: () => ({ columns: statusColumns, rows }),
+    table: () => ({ columns: listStatusColumns(evidence), rows }),
   };
 }

@@ -67,7 +67,7 @@ export function memberLabel(member: MemberEvidence): string {
 /** The name of the member with this id, or the id as etcdctl prints it. Safe text. */
 export function labelOf(evidence: ClusterEvidence, id: bigint): string {
   const member = evidence.members.find((each) => each.id === id);
-  return member === undefined ? hexId(id) : memberLabel(member);
+  return member === undefined || evidence.isProxied === true ? hexId(id) : memberLabel(member);
 }
 
 function idLabel(id: bigint | undefined): string {

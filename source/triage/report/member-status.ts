@@ -16,7 +16,7 @@ import { alarmsOf, isAboutMember } from '../etcd/rules/alarms.js';
 import { raftLag } from '../etcd/rules/lag.js';
 import { measureQuotaUse } from '../etcd/rules/storage.js';
 
-export const statusColumns = [
+const statusColumns = [
   { title: 'MEMBER' },
   { title: 'ENDPOINT' },
   { title: 'ROLE' },
@@ -31,7 +31,29 @@ export const statusColumns = [
   { title: 'ERRORS' },
 ] as const;
 
+/** kine's version is a setting, and it has no Raft and no quota. */
+const sqlStoreColumns = [
+  { title: 'STORE' },
+  { title: 'ENDPOINT' },
+  { title: 'IN USE', align: 'right' },
+  { title: 'REVISION', align: 'right' },
+  { title: 'ERRORS' },
+] as const;
+
+export const listStatusColumns = ({ sqlStore }: ClusterEvidence) =>
+  sqlStore === undefined ? statusColumns : sqlStoreColumns;
+
+function sqlStoreRow(name: string, { endpoint = '', status }: MemberEvidence): string[] {
+  const figures = status.known
+    ? [byteSize(status.value.dbSize), formatNumber(status.value.revision)]
+    : [unknownText, unknownText];
+  return [name, safeText(endpoint), ...figures, describeMissingResponse(status) ?? ''];
+}
+
 export function statusRow(evidence: ClusterEvidence, member: MemberEvidence): string[] {
+  if (evidence.sqlStore !== undefined) {
+    return sqlStoreRow(evidence.sqlStore.name, member);
+  }
   const head = [
     memberLabel(member),
     safeText(member.endpoint ?? unknownText),
@@ -76,13 +98,16 @@ export function memberJson(
 ): { readonly [name: string]: Json | undefined } {
   const head = {
     ...(member.id === undefined ? {} : { id: hexId(member.id) }),
-    name: member.name,
+    name: evidence.sqlStore?.name ?? member.name,
     ...(member.endpoint === undefined ? {} : { endpoint: member.endpoint }),
   };
   if (!member.status.known) {
     return { ...head, reachable: false, error: member.status.why.message };
   }
   const status = member.status.value;
+  if (evidence.sqlStore !== undefined) {
+    return { ...head, reachable: true, revision: status.revision, dbSizeInUseBytes: status.dbSize };
+  }
   const use = measureQuotaUse({ member, status });
   return {
     ...head,

@@ -10,7 +10,7 @@ import { type Finding, isRemark } from '../etcd/finding.js';
 import { memberLabel } from '../etcd/responding-members.js';
 import type { StartEvidence } from '../etcd/start/cause.js';
 import { type CommandFlags, commandText } from '../etcd/typed-command.js';
-import { statusColumns, statusRow } from './member-status.js';
+import { listStatusColumns, statusRow } from './member-status.js';
 import type { HostFacts, Report, Sizes } from './report.js';
 
 /** The report for people, as Markdown. All text from the cluster stays text. */
@@ -25,7 +25,7 @@ export function reportPage(report: Report): string {
     `${severitySign('ok').text} ${formatCount(findings.length - shown.length, 'check')} passed.`,
     '## Members',
     markdownTable(
-      statusColumns.map(({ title }) => title),
+      listStatusColumns(evidence).map(({ title }) => title),
       evidence.members.map((member) => statusRow(evidence, member).map(formatSentence)),
     ),
     ...describeFigures(evidence),

@@ -87,13 +87,13 @@ test('behind a tunnel or a balancer, the other members are judged by their peer 
   await t.test('a plan that needs each member names the addresses', async () => {
     for (const command of [
       ['defrag', '--yes'],
-      ['defrag', dead, '--yes'],
+      ['member', 'remove', `m${leaderIndex + 1}`, '--yes'],
       ['triage', '--data', '--yes'],
     ]) {
       const { code, stdout, stderr } = await run(tunnel, ...command);
       assert.match(stdout + stderr, new RegExp(`cannot reach .*${dead} at ${urls[far]}`, 'u'));
       assert.doesNotMatch(stdout + stderr, /start (?:it|them)/u);
-      assert.equal(code, command[0] === 'defrag' ? 1 : 0);
+      assert.equal(code, command[0] === 'triage' ? 0 : 1);
     }
   });
 

@@ -5,8 +5,10 @@ import {
   entriesPerSecond,
   findRespondingLeader,
   findRespondingMembers,
+  findRole,
   findVoters,
   formatList,
+  isOutOfReach,
   memberLabel,
   type RespondingMember,
 } from '../responding-members.js';
@@ -46,7 +48,11 @@ export function raftLag(evidence: ClusterEvidence, status: MemberStatus): number
 export function judgeRaftLag(evidence: ClusterEvidence): readonly Verdict[] {
   const leader = findRespondingLeader(evidence);
   if (leader === undefined) {
-    return [reportUnknown('raft lag', 'the leader did not return its status')];
+    // The remark about members behind a tunnel says that their lag is not judged.
+    const isHidden = evidence.members.some(
+      (each) => isOutOfReach(each) && findRole(evidence, each) === 'leader',
+    );
+    return isHidden ? [] : [reportUnknown('raft lag', 'the leader did not return its status')];
   }
   const followers = findRespondingMembers(evidence).filter(
     ({ member, status }) => !member.isLearner && status !== leader.status,

@@ -3,7 +3,7 @@ import { safeText } from '../../../base/text/safe-text.js';
 import type { EtcdCommands } from '../../../etcd/distributions/installation.js';
 import type { ClusterEvidence, MemberEvidence, ProbeFailureReason } from '../evidence.js';
 import { buildSubject, reportUnknown, type Verdict } from '../finding.js';
-import { commandsOf, findMemberOnHost } from '../host.js';
+import { commandsOf, findHostEtcd } from '../host.js';
 import { findMeasuredMembers, findMembersInContact } from '../measured-members.js';
 import {
   describeMissingResponse,
@@ -27,16 +27,14 @@ export function judgeSilentMembers(
 ): readonly Verdict[] {
   const unstarted = silent.filter(isUnstarted);
   // A member's own host needs no tunnel, so there a member that runs out of reach is a fault.
-  const blocked =
-    findMemberOnHost(evidence) === undefined
-      ? []
-      : silent.filter((each) => isOutOfReach(each) && isRunning(each));
+  const connected = silent.filter((each) => isOutOfReach(each) && isRunning(each));
+  const blocked = findHostEtcd(evidence) === undefined ? [] : connected;
   const unprobed = silent.filter(
-    (member) => !member.status.known && isInconclusive(member.status.why) && !blocked.includes(member),
+    (member) => !member.status.known && isInconclusive(member.status.why) && !connected.includes(member),
   );
   const untrusted = silent.filter(({ status }) => !status.known && status.why.reason === 'tls');
   const down = silent.filter(
-    (member) => ![...unstarted, ...blocked, ...unprobed, ...untrusted].includes(member),
+    (member) => ![...unstarted, ...connected, ...unprobed, ...untrusted].includes(member),
   );
   // If the quorum is lost, the finding about it names these members.
   const downVoters = isQuorumLost(evidence) ? [] : down.filter(({ isLearner }) => !isLearner);
@@ -46,6 +44,7 @@ export function judgeSilentMembers(
   return [
     ...(lost.length === 0 ? [] : [judgeDownVoters(evidence, lost)]),
     ...(hidden.length === 0 ? [] : [judgeHiddenVoters(evidence, hidden)]),
+    ...(connected.length === blocked.length ? [] : [reportConnected(connected)]),
     ...(downLearners.length === 0 ? [] : [judgeDownLearners(downLearners, commandsOf(evidence))]),
     ...untrusted.filter((member) => !hasBadDates(member, evidence.probedAtMs)).map(judgeUntrusted),
     // Without a quorum no member can be removed, and the finding about it leads to `recover`.
@@ -112,7 +111,7 @@ function judgeHiddenVoters(evidence: ClusterEvidence, hidden: readonly MemberEvi
   const { status, log } = commandsOf(evidence);
   const [verb, object, host] =
     hidden.length === 1 ? ['does', 'it', 'its host'] : ['do', 'them', 'their hosts'];
-  const isOnMember = findMemberOnHost(evidence) !== undefined;
+  const isOnMember = findHostEtcd(evidence) !== undefined;
   const contacts = hidden.map(({ id }) => findMembersInContact(evidence, id));
   const names = [...new Set(contacts.flat())];
   // A follower hears from the leader only.
@@ -128,6 +127,19 @@ function judgeHiddenVoters(evidence: ClusterEvidence, hidden: readonly MemberEvi
       : `this host cannot reach ${object}, so etcdscope cannot judge ${object}`,
     evidence: messagesOf(hidden),
     next: `${isOnMember ? `check the firewall and the route to ${formatAddresses(hidden)}` : `run etcdscope on a host that reaches ${formatAddresses(hidden)}, or name more endpoints with --endpoints`}. If that does not help, check etcd on ${host}: ${status}; read its log: ${log}`,
+  };
+}
+
+function reportConnected(members: readonly MemberEvidence[]): Verdict {
+  const witnesses = formatList([...new Set(members.map(({ contact }) => safeText(contact?.witness ?? '')))]);
+  const [verb, their] = members.length === 1 ? ['runs', 'its'] : ['run', 'their'];
+  return {
+    severity: 'ok',
+    ...buildSubject(members.map(memberLabel)),
+    title: `${namesOf(members)} ${verb}: connected to ${witnesses}`,
+    why: `${their} size, lag and disk are not judged, which is normal behind a tunnel or a load balancer`,
+    evidence: `this host cannot reach ${formatAddresses(members)}`,
+    next: '',
   };
 }
 
@@ -210,7 +222,7 @@ function judgeUnprobed(members: readonly MemberEvidence[]): Verdict {
     `${names}: status`,
     messagesOf(members),
     members.every(isRunning)
-      ? 'a peer connection shows that a member runs. For its size, lag and disk, run etcdscope triage on its own host'
+      ? 'connected to its peers; for its status, run etcdscope triage on its own host'
       : ((reason && adviceByReason[reason]) ?? ''),
     names,
   );
