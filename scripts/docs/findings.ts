@@ -50,7 +50,7 @@ const topics: Readonly<Record<RuleId, Topic>> = {
   'member-answers': {
     title: 'Members that do not respond',
     about:
-      'Each member gets a Status request. [Behind a tunnel or a load balancer](connecting.md#tunnels-balancers-and-proxies), the peer connections of the member that responds show which of the others run. When the member of this host does not serve, its data directory decides the advice: it is started only on its own data, and joins again if the others have a quorum and do not accept its data. [Connecting](connecting.md#when-this-hosts-member-does-not-serve) says how the other members are found.',
+      'Each member gets a Status request. [Behind a tunnel or a load balancer](#behind-a-tunnel-or-a-proxy), the peer connections of the member that responds show which of the others run. When the member of this host does not serve, its data directory decides the advice: it is started only on its own data, and joins again if the others have a quorum and do not accept its data. [Connecting](connecting.md#when-this-hosts-member-does-not-serve) says how the other members are found.',
   },
   endpoints: {
     title: 'Endpoints',

@@ -13,7 +13,12 @@ const memberStatus: readonly Field[] = [
   ['endpoint', 'string', 'client URL of the request', 'it is known'],
   ['reachable', 'boolean', 'whether the member responded'],
   ['error', 'prose', 'why it did not', 'it is unreachable'],
-  ['role', oneOf('leader', 'follower', 'learner'), 'Raft role', 'the member responds, and is no kine or gRPC proxy'],
+  [
+    'role',
+    oneOf('leader', 'follower', 'learner'),
+    'Raft role',
+    'the member responds, and is no kine or gRPC proxy',
+  ],
   ['version', 'string', 'etcd version', ifEtcd],
   ['revision', 'number', 'current revision', ifReachable],
   ['dbSizeBytes', 'number', 'size of the database file', ifEtcd],

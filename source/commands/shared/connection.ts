@@ -212,7 +212,10 @@ async function resolveTarget(given: ConnectionRequest): Promise<ConnectionTarget
     ...(requestBytesMax ? { requestBytesMax } : {}),
     ...(responseBytesMax ? { responseBytesMax } : {}),
   };
-  const contextName = resolved.contextName ?? resolved.sqlStore?.distribution ?? safeText(clusterName(options.endpoints[0] ?? ''));
+  const contextName =
+    resolved.contextName ??
+    resolved.sqlStore?.distribution ??
+    safeText(clusterName(options.endpoints[0] ?? ''));
   const { source, notes, registryRoot, env, ground } = resolved;
   const commandFlags = commandFlagsOf({ flags, shell: io.env, env, ground });
   return {

@@ -29,7 +29,8 @@ function countFindings({ triage }: AppState): TabCount | undefined {
 }
 
 function countMembers({ members: { evidence, findings } }: AppState): TabCount | undefined {
-  return countProblems(evidence?.members.map((member) => memberSeverity(member, findings)) ?? []);
+  const members = evidence?.sqlStore === undefined ? (evidence?.members ?? []) : [];
+  return countProblems(members.map((member) => memberSeverity(member, findings)));
 }
 
 function countObjects({ triage: { kubernetes } }: AppState): TabCount | undefined {

@@ -8,6 +8,7 @@ import { findIdentifyingValue } from '../../../keyspace/watch/changed-object.js'
 import { describeChange } from '../../../keyspace/watch/describe-change.js';
 import type { LoggedChange } from '../../../keyspace/watch/log-entry.js';
 import { previewText } from '../../../keyspace/watch/preview.js';
+import { nameStore } from '../../../triage/etcd/sql-store/evidence.js';
 import { changeSigns } from '../../components/change-signs.js';
 import { keyName } from '../../components/key-name.js';
 import { isCutOff, type LatestChanges, type OverviewState } from '../state.js';
@@ -45,7 +46,7 @@ function describeStream(state: OverviewState, hasChanges: boolean): Statement {
   if (isCutOff(state)) {
     return {
       severity: 'unknown',
-      text: hasChanges ? 'stale: etcd does not respond' : 'unknown: etcd does not respond',
+      text: `${hasChanges ? 'stale' : 'unknown'}: ${nameStore(state.evidence)} does not respond`,
     };
   }
   if (changes?.isLive !== true) {
