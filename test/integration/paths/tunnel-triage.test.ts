@@ -2,7 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { collectEvidence } from '../../../source/triage/collect/evidence.js';
 import type { ClusterEvidence } from '../../../source/triage/etcd/evidence.js';
@@ -12,18 +14,18 @@ import type { RunningEtcd } from '../../support/etcd/start-etcd.js';
 import { eventually } from '../../support/eventually.js';
 import { freePorts } from '../../support/network/free-ports.js';
 import { runProgram } from '../../support/program/run-program.js';
-import { start } from '../../support/triage/advice.js';
+import { makeDirectory, start } from '../../support/triage/advice.js';
 import { readEndpointStatus, waitForLeadership } from '../../support/triage/endpoint-status.js';
-import { problemsIn, triage } from '../../support/triage/run-triage.js';
+import { problemsIn, triage, triageOnHost } from '../../support/triage/run-triage.js';
 
-/** Listens on a free port, and returns its URL. */
-async function listen(t: TestContext, accept: (socket: Socket) => void): Promise<string> {
+/** Listens until the test ends, and returns its URL. */
+async function listen(t: TestContext, accept: (socket: Socket) => void, port = 0): Promise<string> {
   const sockets = new Set<Socket>();
   const server = createServer((socket) => {
     sockets.add(socket.on('error', () => {}));
     accept(socket);
   });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
+  await once(server.listen(port, '127.0.0.1'), 'listening');
   t.after(() => {
     server.close();
     for (const socket of sockets) {
@@ -64,8 +66,7 @@ test('behind a tunnel or a balancer, the other members are judged by their peer 
     return;
   }
   const etcd = await start(t, '3.6', 3);
-  // Two addresses refuse connections, and one never responds.
-  const urls = [...(await freePorts(2)).map((port) => `http://127.0.0.1:${port}`), await listen(t, () => {})];
+  const urls = (await freePorts(3)).map((port) => `http://127.0.0.1:${port}`);
   await advertise(t, etcd, urls);
   const { leaderIndex } = await readEndpointStatus(etcd);
   const [near = 0, far = 0] = [0, 1, 2].filter((index) => index !== leaderIndex);
@@ -95,6 +96,24 @@ test('behind a tunnel or a balancer, the other members are judged by their peer 
       assert.doesNotMatch(stdout + stderr, /start (?:it|them)/u);
       assert.equal(code, command[0] === 'triage' ? 0 : 1);
     }
+  });
+
+  await t.test('an address that never responds is the same as one that refuses', async (t) => {
+    await listen(t, () => {}, Number(new URL(urls[far] ?? '').port));
+    const result = await triage([tunnel], ['--command-timeout=10s']);
+    assert.deepEqual([problemsIn(result), result.code], [[], 0]);
+  });
+
+  await t.test('on the host of a member, that is a fault', async (t) => {
+    const root = await makeDirectory(t);
+    await mkdir(join(root, 'etc/etcd'), { recursive: true });
+    await writeFile(
+      join(root, 'etc/etcd/etcd.conf.yml'),
+      `name: m${near + 1}\nlisten-client-urls: ${tunnel}\n`,
+    );
+    const result = await triageOnHost(root);
+    assert.match(problemsIn(result).join(), /do not respond here, but/u);
+    assert.doesNotMatch(JSON.stringify(result), /tunnel/u);
   });
 
   await t.test('without metrics the others are unknown', async () => {
