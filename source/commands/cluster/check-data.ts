@@ -3,7 +3,7 @@ import { compareData } from '../../triage/collect/compare-data.js';
 import type { ClusterEvidence, DataCheck, MemberEvidence } from '../../triage/etcd/evidence.js';
 import { describeRefusal, findRespondingMembers, memberLabel } from '../../triage/etcd/responding-members.js';
 import { comparisonCost } from '../../triage/etcd/rules/data.js';
-import { describeNoMembers } from '../../triage/etcd/sql-store/evidence.js';
+import { describeNoMembers } from '../../triage/etcd/sql-store/store.js';
 import type { FlagSpec, Invocation } from '../shared/command.js';
 import { write } from '../shared/output/write.js';
 import { withProgress } from '../shared/progress.js';

@@ -3,7 +3,7 @@ import type { Member } from '../../../proto/generated/etcdserverpb.js';
 import { hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import { describeNoMembers } from '../../triage/etcd/sql-store/evidence.js';
+import { describeNoMembers } from '../../triage/etcd/sql-store/store.js';
 import type { Command, Invocation } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { formatFlag } from '../shared/output/format.js';

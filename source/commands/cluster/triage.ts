@@ -8,7 +8,7 @@ import { collectEvidenceRepeatedly } from '../../triage/collect/collect-repeated
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import type { Finding } from '../../triage/etcd/finding.js';
 import { judgeCluster, triageExitCode, worstSeverity } from '../../triage/etcd/judge.js';
-import { nameStore } from '../../triage/etcd/sql-store/evidence.js';
+import { nameStore } from '../../triage/etcd/sql-store/store.js';
 import type { ReportSubject } from '../../triage/report/report.js';
 import type { ReportFiles } from '../../triage/report/save-report.js';
 import { exitCodes, sortWorstFirst, worseSeverity } from '../../triage/severity.js';

@@ -12,7 +12,7 @@ import {
   isRunning,
   labelOf,
 } from '../../triage/etcd/responding-members.js';
-import { nameStore } from '../../triage/etcd/sql-store/evidence.js';
+import { nameStore } from '../../triage/etcd/sql-store/store.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent, SessionFacts, ShownFile } from '../state/session.js';
 import { type Reduce, type Step, step } from '../state/step.js';

@@ -3,14 +3,16 @@
 import { findOldestReadableRevision } from '../../etcd/client/history-edge.js';
 import { findLeaseClock, readLeaseTick } from '../../keyspace/history/moment-clocks.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
-import type { ClusterEvidence, MemberEvidence, ProbeResult, QuorumRead } from '../etcd/evidence.js';
+import type {
+  ClusterEvidence,
+  KeptHistory,
+  MemberEvidence,
+  ProbeResult,
+  QuorumRead,
+  SqlStoreEvidence,
+} from '../etcd/evidence.js';
 import { extendHistory } from '../etcd/history.js';
-import {
-  backlogRevisions,
-  describeNoMembers,
-  type KeptHistory,
-  type SqlStoreEvidence,
-} from '../etcd/sql-store/evidence.js';
+import { backlogRevisions, describeNoMembers } from '../etcd/sql-store/store.js';
 import type { ProbeContext } from './asked-members.js';
 import { buildProbeFailure, captureResult, requestStatus } from './status.js';
 

@@ -1,10 +1,10 @@
 import type { FreeSpace } from '../../base/files/free-space.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import type { KnownMember, MemberSource, StoredCluster } from '../../etcd/distributions/known-members.js';
+import type { HostSqlStore } from '../../etcd/distributions/sql-store.js';
 import type { MemberMetrics } from '../../etcd/metrics/member-metrics.js';
 import type { LogEvidence } from './log-evidence.js';
 import type { SplitEvidence } from './split-evidence.js';
-import type { HostSqlStoreEvidence, SqlStoreEvidence } from './sql-store/evidence.js';
 import type { StartEvidence } from './start/cause.js';
 import type { StoreEvidence } from './store-evidence.js';
 
@@ -153,6 +153,32 @@ export interface HostEvidence {
   readonly memoryBytes?: number;
   /** Wall time, in milliseconds. */
   readonly readAtMs: number;
+}
+
+/** A store without Raft, such as kine. Its endpoints stand in for members, and only their size and revision are real. */
+export interface SqlStoreEvidence {
+  /** For messages. */
+  readonly name: string;
+  /** Undefined while the store does not respond. */
+  readonly history?: (ProbeResult<KeptHistory> & { readonly readAtMs: number }) | undefined;
+}
+
+export interface KeptHistory {
+  /** The number of revisions that can still be read. */
+  readonly revisions: number;
+  /** The age of the `backlogRevisions` oldest of them, in milliseconds. Undefined if there are fewer, or no Lease dates them. */
+  readonly backlogAgeMs: number | undefined;
+}
+
+export interface HostSqlStoreEvidence extends HostSqlStore {
+  /** Undefined when the database is no file on this host. */
+  readonly files: ProbeResult<SqliteFiles> | undefined;
+}
+
+export interface SqliteFiles {
+  readonly databaseBytes: number;
+  readonly walBytes: number;
+  readonly disk: DiskEvidence | undefined;
 }
 
 /** Members that the database of this host's member has, and Raft does not. */

@@ -3,8 +3,7 @@ import { posix } from 'node:path';
 import { errorCode } from '../../base/files/error-code.js';
 import type { HostFiles } from '../../etcd/connect/discovery/host-files.js';
 import { buildProbeFailure } from '../collect/status.js';
-import type { ProbeResult } from '../etcd/evidence.js';
-import type { SqliteFiles } from '../etcd/sql-store/evidence.js';
+import type { ProbeResult, SqliteFiles } from '../etcd/evidence.js';
 import { readDisks } from './data-disk.js';
 import { waitAtMost } from './wait-at-most.js';
 

@@ -1,6 +1,6 @@
 import type { ClusterEvidence } from '../etcd/evidence.js';
 import { reportUnknown } from '../etcd/finding.js';
-import { nameStore } from '../etcd/sql-store/evidence.js';
+import { nameStore } from '../etcd/sql-store/store.js';
 import type { KubernetesCheck } from './check.js';
 import { probeSurroundings, type Surroundings, type SurroundingsPorts } from './collect.js';
 import type { Reading } from './evidence.js';

@@ -8,7 +8,7 @@ import { byteSize, formatNumber } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import type { AlarmEvidence, ClusterEvidence } from '../../../triage/etcd/evidence.js';
+import type { AlarmEvidence, ClusterEvidence, SqlStoreEvidence } from '../../../triage/etcd/evidence.js';
 import {
   describeMissingMembers,
   findRespondingMembers,
@@ -19,7 +19,6 @@ import {
 } from '../../../triage/etcd/responding-members.js';
 import { alarmsOf } from '../../../triage/etcd/rules/alarms.js';
 import { reclaimableBytes } from '../../../triage/etcd/rules/storage.js';
-import type { SqlStoreEvidence } from '../../../triage/etcd/sql-store/evidence.js';
 import type { PaneContent, PaneLine, PaneModel, PaneSize } from '../../components/pane-model.js';
 import { labelledRows, paragraph, resultRows } from '../../components/plan-rows.js';
 import type { Binding, KeyPress } from '../../keymap/binding.js';

@@ -1,7 +1,7 @@
 import type { MemberChange } from '../../../actions/plans/member-change.js';
 import type { MemberEvidence } from '../../../triage/etcd/evidence.js';
 import { findLeader, memberLabel } from '../../../triage/etcd/responding-members.js';
-import { describeNoMembers } from '../../../triage/etcd/sql-store/evidence.js';
+import { describeNoMembers } from '../../../triage/etcd/sql-store/store.js';
 import type { Binding } from '../../keymap/binding.js';
 import type { MembersEvent, MembersState } from '../reduce.js';
 

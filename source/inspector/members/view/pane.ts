@@ -6,7 +6,7 @@ import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
-import { describeNoMembers } from '../../../triage/etcd/sql-store/evidence.js';
+import { describeNoMembers } from '../../../triage/etcd/sql-store/store.js';
 import type { PaneContent, PaneLine, PaneModel, PaneSize, ViewContext } from '../../components/pane-model.js';
 import { paragraph } from '../../components/plan-rows.js';
 import { tableHeading, tableRow } from '../../components/table.js';

@@ -8,7 +8,7 @@ import { findIdentifyingValue } from '../../../keyspace/watch/changed-object.js'
 import { describeChange } from '../../../keyspace/watch/describe-change.js';
 import type { LoggedChange } from '../../../keyspace/watch/log-entry.js';
 import { previewText } from '../../../keyspace/watch/preview.js';
-import { nameStore } from '../../../triage/etcd/sql-store/evidence.js';
+import { nameStore } from '../../../triage/etcd/sql-store/store.js';
 import { changeSigns } from '../../components/change-signs.js';
 import { keyName } from '../../components/key-name.js';
 import { isCutOff, type LatestChanges, type OverviewState } from '../state.js';

@@ -5,7 +5,7 @@ import { clockTime, formatCount, formatNumber, formatProgress } from '../../../b
 import { span } from '../../../base/text/rows.js';
 import type { Finding } from '../../../triage/etcd/finding.js';
 import { formatList } from '../../../triage/etcd/responding-members.js';
-import { nameStore } from '../../../triage/etcd/sql-store/evidence.js';
+import { nameStore } from '../../../triage/etcd/sql-store/store.js';
 import { isProblem, severityOrder } from '../../../triage/severity.js';
 import { hasUnhealthyObjects, isAboutBackups, summarizeSubject } from '../../../triage/subject-verdict.js';
 import type { ShownFile } from '../../state/session.js';

@@ -9,7 +9,7 @@ import type { Finding } from '../../../triage/etcd/finding.js';
 import { countFindings } from '../../../triage/etcd/judge.js';
 import { findRespondingMembers } from '../../../triage/etcd/responding-members.js';
 import { comparisonCost } from '../../../triage/etcd/rules/data.js';
-import { nameStore } from '../../../triage/etcd/sql-store/evidence.js';
+import { nameStore } from '../../../triage/etcd/sql-store/store.js';
 import { type CommandFlags, commandText } from '../../../triage/etcd/typed-command.js';
 import type { KubernetesCheck } from '../../../triage/kubernetes/check.js';
 import { isPassed, listPassedChecks } from '../../../triage/passed-checks.js';

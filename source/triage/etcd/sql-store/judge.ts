@@ -1,6 +1,5 @@
 /** The rules about a store without Raft. None of etcd's applies to it. */
 
-import { posix } from 'node:path';
 import { byteSize, duration, formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { ClusterEvidence } from '../evidence.js';
@@ -16,7 +15,7 @@ import { describeMissingResponse, findRespondingMembers } from '../responding-me
 import { lacksInodes, usableBytes } from '../rules/disk-space.js';
 import { messagesOf } from '../rules/silent-members.js';
 import { etcdscopeCommand, hostCommand } from '../typed-command.js';
-import { backlogRevisions, nameStore } from './evidence.js';
+import { backlogRevisions, nameStore } from './store.js';
 
 const rules: Readonly<Record<SqlStoreRuleId, (evidence: ClusterEvidence) => readonly Verdict[]>> = {
   'sql-store': judgeResponse,
@@ -148,7 +147,7 @@ export function describeSqlSize(evidence: ClusterEvidence): string | undefined {
   const { files, databaseFile = '' } = evidence.host?.sqlStore ?? {};
   const onDisk =
     files?.known === true
-      ? `; ${safeText(posix.basename(databaseFile))} ${byteSize(files.value.databaseBytes)}, its WAL ${byteSize(files.value.walBytes)}`
+      ? `; ${safeText(databaseFile.replace(/^.*\//su, ''))} ${byteSize(files.value.databaseBytes)}, its WAL ${byteSize(files.value.walBytes)}`
       : '';
   return responding && `${byteSize(responding.status.dbSize)} in use${onDisk}`;
 }

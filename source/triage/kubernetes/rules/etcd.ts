@@ -4,7 +4,7 @@ import { judgeCluster } from '../../etcd/judge.js';
 import { findRespondingMembers, isSilent } from '../../etcd/responding-members.js';
 import { alarmsOf } from '../../etcd/rules/alarms.js';
 import { isQuorumLost } from '../../etcd/rules/quorum.js';
-import { nameStore } from '../../etcd/sql-store/evidence.js';
+import { nameStore } from '../../etcd/sql-store/store.js';
 import { etcdscopeCommand } from '../../etcd/typed-command.js';
 import type { KubernetesEvidence } from '../evidence.js';
 
