@@ -141,28 +141,46 @@ export class Solution implements ValueSources {
 /** Tries the strongest premises first. Returns undefined if even the log and the live keys disagree. */
 export function* solve(evidence: Evidence): Steps<Solution | undefined> {
   const own = listDialects(evidence.live.brackets?.last.version ?? '');
+  /** A base that fits, and waits for the result of a later index of the same backup. */
+  let earlier: Solution | undefined;
   for (const base of listBases(evidence)) {
-    for (const assumed of listAssumptions(base, own)) {
-      const solution = yield* attempt(evidence, assumed);
-      if (solution === undefined) {
-        continue;
-      }
-      if (!continuesBase(solution.facts, base, evidence)) {
-        break;
-      }
-      return (solution.needsDialect ? yield* solveByDialects(evidence, assumed) : undefined) ?? solution;
+    if (earlier !== undefined && (base?.backup !== earlier.baseState?.backup || base?.isRestored === true)) {
+      return earlier;
     }
+    const solution = yield* solveFrom(base, evidence, own);
+    if (solution !== undefined && !hasBetterIndex(solution)) {
+      return solution;
+    }
+    earlier = solution ?? earlier;
   }
   return undefined;
 }
 
+function* solveFrom(
+  base: NamedBase | undefined,
+  evidence: Evidence,
+  own: readonly Dialect[],
+): Steps<Solution | undefined> {
+  for (const assumed of listAssumptions(base, own)) {
+    const solution = yield* attempt(evidence, assumed);
+    if (solution === undefined) {
+      continue;
+    }
+    if (!continuesBase(solution.facts, base, evidence)) {
+      break;
+    }
+    return (solution.needsDialect ? yield* solveByDialects(evidence, assumed) : undefined) ?? solution;
+  }
+  return undefined;
+}
+
+const hasBetterIndex = ({ facts, baseState: base }: Solution): boolean =>
+  base?.laterIndex !== undefined &&
+  facts.high.get(facts.program.positionOf(base.laterIndex)) === base.revision;
+
 function continuesBase(facts: Facts, base: NamedBase | undefined, { beginsWithRestore }: Evidence): boolean {
   if (base?.backup === undefined) {
     return true;
-  }
-  const { laterIndex, revision } = base;
-  if (laterIndex !== undefined && facts.high.get(facts.program.positionOf(laterIndex)) === revision) {
-    return false;
   }
   return base.isRestored === true
     ? !mayReplaceWrites(facts, base.backup, base)

@@ -27,8 +27,8 @@ async function forSeeds(
   count: number,
   habits: (random: SeededRandom) => Habits,
   check: (run: Run) => Promise<void>,
+  first = testSeed(),
 ) {
-  const first = testSeed();
   for (let seed = first; seed < first + count; seed += 1) {
     const random = seededRandom(seed);
     const cluster = new RecordedCluster();
@@ -101,6 +101,28 @@ async function audit(history: LogHistory, run: Run, fromRevision: number): Promi
   return lacking;
 }
 
+async function checkBackup(run: Run): Promise<void> {
+  const { random, cluster, clients } = run;
+  const backup = join(directory, 'backup.db');
+  // A cut log lacks the first entry, so it reaches only a backup that has one.
+  while (cluster.entries.length === 0) {
+    clients.send(1 + random.below(100));
+  }
+  const oldestIndex = clients.drawCut();
+  const { revision } = cluster;
+  await cluster.saveBackup(backup);
+  clients.send(random.below(150));
+  const backups = [join(directory, 'missing.db'), backup];
+  const history = open(run, new RecordedLog(cluster, oldestIndex), {
+    backups,
+    isBusy: random.chance(50),
+  });
+  await audit(history, run, 1);
+  assert.deepEqual((await history.reach(0)).base, { revision, backup });
+  assert.deepEqual(await audit(history, run, revision), []);
+  await history.close();
+}
+
 describe('the history of a random program', () => {
   test('is exact from the beginning of the cluster, and follows it', () =>
     forSeeds(seeds, drawHabits, async (run) => {
@@ -113,28 +135,10 @@ describe('the history of a random program', () => {
       assert.deepEqual(await audit(history, run, 1), []);
     }));
 
-  test('is exact after a backup, and never wrong before it', () =>
-    forSeeds(seeds, drawHabits, async (run) => {
-      const { random, cluster, clients } = run;
-      const backup = join(directory, 'backup.db');
-      // A cut log lacks the first entry, so it reaches only a backup that has one.
-      while (cluster.entries.length === 0) {
-        clients.send(1 + random.below(100));
-      }
-      const oldestIndex = clients.drawCut();
-      const { revision } = cluster;
-      await cluster.saveBackup(backup);
-      clients.send(random.below(150));
-      const backups = [join(directory, 'missing.db'), backup];
-      const history = open(run, new RecordedLog(cluster, oldestIndex), {
-        backups,
-        isBusy: random.chance(50),
-      });
-      await audit(history, run, 1);
-      assert.deepEqual((await history.reach(0)).base, { revision, backup });
-      assert.deepEqual(await audit(history, run, revision), []);
-      await history.close();
-    }));
+  test('is exact after a backup, and never wrong before it', () => forSeeds(seeds, drawHabits, checkBackup));
+
+  test('is exact after a backup whose leases also fit a later entry', () =>
+    forSeeds(1, drawHabits, checkBackup, 541_626_293));
 
   test('is never wrong without a base', () =>
     forSeeds(seeds, drawHabits, async (run) => {
