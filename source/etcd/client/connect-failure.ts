@@ -1,9 +1,11 @@
-import type { EndpointAddress } from './endpoint-address.js';
+import { type EndpointAddress, isSocketUrl } from './endpoint-address.js';
 import { EtcdError, type EtcdErrorKind } from './errors.js';
 
 /** The reason that an HTTP/2 connection to an endpoint failed. */
 export type ConnectFailure =
   | { readonly reason: 'refused' }
+  | { readonly reason: 'no-socket' }
+  | { readonly reason: 'socket-forbidden' }
   | { readonly reason: 'name-unknown' }
   | { readonly reason: 'no-route' }
   /** No response to the attempt to connect. */
@@ -40,7 +42,14 @@ export function connectError(address: EndpointAddress, failure: ConnectFailure):
 }
 
 function describeFailure(address: EndpointAddress, failure: ConnectFailure): FailureDescription {
+  if (isSocketUrl(address) && failure.reason === 'refused') {
+    return unreachableFailure('refuses connections: check that its server runs.');
+  }
   switch (failure.reason) {
+    case 'no-socket':
+      return unreachableFailure('does not exist: check the path, and that its server runs.');
+    case 'socket-forbidden':
+      return unreachableFailure('may not be opened by this user: run etcdscope with sudo.');
     case 'refused':
       return unreachableFailure(
         'refuses connections: check that etcd runs there and that the port is right.',

@@ -42,3 +42,6 @@ export function channelTarget(address: EndpointAddress): string {
 /** The options of `net.connect` that lead to the address. */
 export const dialOptions = ({ host, port, socketPath }: EndpointAddress) =>
   socketPath === undefined ? { host, port } : { path: socketPath };
+
+/** False for the server of a file, whose socket the operator does not know. */
+export const isSocketUrl = ({ endpoint }: EndpointAddress): boolean => parseSocketUrl(endpoint) !== undefined;

@@ -4,7 +4,7 @@ import { connect as connectTcp, type Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { loadTls } from '../../base/lazy-builtins.js';
 import type { ConnectFailure } from './connect-failure.js';
-import { dialOptions, type EndpointAddress } from './endpoint-address.js';
+import { dialOptions, type EndpointAddress, isSocketUrl } from './endpoint-address.js';
 import type { ClientEnvironment } from './environment.js';
 import { sanitizeText } from './sanitize-text.js';
 import { handshakeOptions, type SecureConnection } from './secure-connection.js';
@@ -143,6 +143,9 @@ function shakeHands(socket: Socket, options: ProbeOptions, finish: Finish): void
 
 function socketFailure(error: Error, options: ProbeOptions): ConnectFailure {
   const code = codeOf(error);
+  if (isSocketUrl(options.address) && (code === 'ENOENT' || code === 'EACCES')) {
+    return { reason: code === 'ENOENT' ? 'no-socket' : 'socket-forbidden' };
+  }
   switch (code) {
     case 'ECONNREFUSED':
       return { reason: 'refused' };

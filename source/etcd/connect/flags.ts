@@ -15,7 +15,7 @@ export const connectionFlags = [
     name: 'endpoints',
     type: 'string',
     placeholder: 'URL,…',
-    description: 'URLs of members, separated by commas; https:// means TLS',
+    description: 'URLs of members, separated by commas; https:// means TLS, unix:// a socket',
     environment: 'ETCDCTL_ENDPOINTS',
   },
   {

@@ -227,6 +227,15 @@ test('etcd on a unix socket', async (t) => {
   t.after(() => etcd.end('SIGKILL'));
   await comparePath(t, 'socket', url, await startKubernetes(t, url));
   assert.match(await openPath(t, url).read('put', '/a', 'b', '--yes'), /^done/mu);
+  await etcd.end('SIGKILL');
+  assert.match(
+    (await openPath(t, url).run('get', '/a')).stderr,
+    /refuses connections: check that its server runs/u,
+  );
+  assert.match(
+    (await openPath(t, `${url}2`).run('get', '/a')).stderr,
+    /sock2 does not exist: check the path/u,
+  );
 });
 
 test('kine under an API server', async (t) => {
