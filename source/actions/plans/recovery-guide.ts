@@ -1,7 +1,7 @@
 /** The guide for a cluster that has lost its quorum. It says what is left and what to type, and changes nothing. */
 
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
-import { isManagedByDistribution } from '../../etcd/distributions/procedures/procedure.js';
+import { isManagedByDistribution } from '../../etcd/distributions/installation.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { commandsOf, findHostEtcd, findMemberOnHost } from '../../triage/etcd/host.js';
 import { describeDoubt, findDownMember, isDamaged, isListComplete } from '../../triage/etcd/host-member.js';

@@ -2,10 +2,8 @@
 
 import { hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
-import {
-  isManagedByDistribution,
-  type ProcedureStep,
-} from '../../etcd/distributions/procedures/procedure.js';
+import { isManagedByDistribution } from '../../etcd/distributions/installation.js';
+import type { ProcedureStep } from '../../etcd/distributions/procedures/procedure.js';
 import { serviceControl } from '../../etcd/distributions/service-control.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { findHostEtcd } from '../../triage/etcd/host.js';

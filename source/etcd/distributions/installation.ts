@@ -242,3 +242,7 @@ function rke2Crictl(dataDirectory: string): string {
   const path = (name: string): string => shellWord(`${dataDirectory}/${name}`);
   return `${path('bin/crictl')} -c ${path('agent/etc/crictl.yaml')}`;
 }
+
+/** True when a distribution creates, starts and restores the members, so that their files must be left to it. */
+export const isManagedByDistribution = ({ kind }: Installation): boolean =>
+  kind !== 'kubeadm' && kind !== 'static-pod' && kind !== 'service';

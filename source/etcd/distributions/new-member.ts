@@ -12,10 +12,9 @@ import {
   placeholder,
   type Setting,
 } from './etcd-settings.js';
-import type { HostEtcd, Installation } from './installation.js';
+import { type HostEtcd, type Installation, isManagedByDistribution } from './installation.js';
 import { describeK0sJoin } from './procedures/k0s.js';
 import { describeExternalJoin, describeMasterJoin } from './procedures/kubeadm.js';
-import { isManagedByDistribution } from './procedures/procedure.js';
 import { describeRancherJoin } from './procedures/rancher.js';
 import { chain, type NewHost, onHostOf, toWord } from './procedures/script.js';
 import { describeTalosJoin } from './procedures/talos.js';

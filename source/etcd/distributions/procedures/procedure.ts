@@ -3,7 +3,7 @@
  * or be broken by it.
  */
 
-import type { HostEtcd, Installation } from '../installation.js';
+import type { HostEtcd } from '../installation.js';
 import { describeK0sRecovery } from './k0s.js';
 import { describeKopsRecovery } from './kops.js';
 import { describeOpenShiftRecovery } from './openshift.js';
@@ -13,10 +13,6 @@ import type { LostQuorum, Procedure } from './script.js';
 import { describeTalosRecovery } from './talos.js';
 
 export type { LostQuorum, Procedure, ProcedureStep } from './script.js';
-
-/** True when a distribution creates, starts and restores the members, so that their files must be left to it. */
-export const isManagedByDistribution = ({ kind }: Installation): boolean =>
-  kind !== 'kubeadm' && kind !== 'static-pod' && kind !== 'service';
 
 /** Undefined unless a distribution manages etcd: `etcdscope rescue` does the work there. */
 export function findRecoveryProcedure({ installation }: HostEtcd, lost: LostQuorum): Procedure | undefined {

@@ -2,7 +2,7 @@
 
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { capitalize } from '../../../base/text/sentence.js';
-import { isManagedByDistribution } from '../../../etcd/distributions/procedures/procedure.js';
+import { isManagedByDistribution } from '../../../etcd/distributions/installation.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../finding.js';
 import { commandsOf, findMemberOnHost } from '../host.js';

@@ -5,9 +5,8 @@ import { findMemberSetup } from '../../../../etcd/connect/discovery/discover.js'
 import type { HostFiles } from '../../../../etcd/connect/discovery/host-files.js';
 import { sameOnHost } from '../../../../etcd/connect/discovery/host-path.js';
 import type { MemberSetup } from '../../../../etcd/connect/discovery/launch.js';
-import type { HostEtcd } from '../../../../etcd/distributions/installation.js';
+import { type HostEtcd, isManagedByDistribution } from '../../../../etcd/distributions/installation.js';
 import type { StoredCluster, StoredMember } from '../../../../etcd/distributions/known-members.js';
-import { isManagedByDistribution } from '../../../../etcd/distributions/procedures/procedure.js';
 import { readHostData } from '../../known-members.js';
 import { readVersion } from './flags/version.js';
 import { type HostView, readHostView } from './host-view.js';
