@@ -187,7 +187,8 @@ for (const version of etcdVersions) {
     const client = connect(t, { endpoints: [proxy.endpoint] });
     await client.maintenance.status();
     const broken = proxy.breakAfter(3_500_000);
-    const watch = record(client, { startRevision: 2 });
+    // From a later revision, etcd 3.4 is asked twice, and the cut could hit the events of the cancelled watch.
+    const watch = record(client, { startRevision: 1 });
     await broken;
     await watch.has('interrupted');
     assert.deepEqual(watch.revisions(), []);

@@ -2,12 +2,13 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import type { HostEtcd, Installation } from '../../../../source/etcd/distributions/installation.js';
-import { describeNewHost } from '../../../../source/etcd/distributions/new-member.js';
 import {
-  findRecoveryProcedure,
+  type HostEtcd,
+  type Installation,
   isManagedByDistribution,
-} from '../../../../source/etcd/distributions/procedures/procedure.js';
+} from '../../../../source/etcd/distributions/installation.js';
+import { describeNewHost } from '../../../../source/etcd/distributions/new-member.js';
+import { findRecoveryProcedure } from '../../../../source/etcd/distributions/procedures/procedure.js';
 import { search, tree } from '../../../support/hosts/searching.js';
 
 const run = promisify(execFile);
