@@ -1,5 +1,7 @@
 /** Probes a store without Raft, such as kine. */
 
+import { endOfKeys, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
+import { EtcdError } from '../../etcd/client/errors.js';
 import { findOldestReadableRevision } from '../../etcd/client/history-edge.js';
 import { findLeaseClock, readLeaseTick } from '../../keyspace/history/moment-clocks.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
@@ -13,10 +15,12 @@ import type {
 } from '../etcd/evidence.js';
 import { extendHistory } from '../etcd/history.js';
 import { backlogRevisions, describeNoMembers } from '../etcd/sql-store/store.js';
-import type { ProbeContext } from './asked-members.js';
+import { callOptions, type ProbeContext } from './asked-members.js';
 import { buildProbeFailure, captureResult, requestStatus } from './status.js';
 
 const historyAgeMaxMs = 60_000;
+/** A Lease with more writes after it is that of a node that has stopped, and says nothing about the store. */
+const laterWritesMax = 200;
 
 export async function collectSqlStore(
   context: ProbeContext,
@@ -79,17 +83,28 @@ async function recallHistory(context: ProbeContext, newest: number): Promise<Sql
 }
 
 /** The number of revisions alone does not tell a busy store from one that is not compacted, but their age does. */
-async function readHistory({ client, signal }: ProbeContext, newest: number): Promise<KeptHistory> {
+async function readHistory(context: ProbeContext, newest: number): Promise<KeptHistory> {
+  const { client, signal, nowMs } = context;
+  await visitAllKeys(context);
   const oldest = await findOldestReadableRevision(client, newest, signal);
   const revisions = newest - oldest + 1;
-  const lease =
-    revisions > backlogRevisions
-      ? await findLeaseClock(client, likelyRoots(undefined), { signal })
-      : undefined;
-  const [then, now] = await Promise.all(
-    [oldest + backlogRevisions, newest].map((revision) =>
-      lease === undefined ? undefined : readLeaseTick(client, lease, revision, { signal }),
-    ),
-  );
-  return { revisions, backlogAgeMs: then && now && now.atMs - then.atMs };
+  const lease = await findLeaseClock(client, likelyRoots(undefined), { signal });
+  const readTick = (revision: number) =>
+    lease === undefined || revision > newest ? undefined : readLeaseTick(client, lease, revision, { signal });
+  const [then, now] = await Promise.all([readTick(oldest + backlogRevisions), readTick(newest)]);
+  return {
+    revisions,
+    backlogAgeMs: then && now && now.atMs - then.atMs,
+    idleMs: now !== undefined && newest - now.revision < laterWritesMax ? nowMs() - now.atMs : undefined,
+  };
+}
+
+/** Lists one key. kine then visits the row of each key to count them, and so meets damaged pages. A large store may time out. */
+async function visitAllKeys(context: ProbeContext): Promise<void> {
+  const request = { key: rangeStart(''), rangeEnd: rangeEnd(endOfKeys), keysOnly: true, limit: 1 };
+  await context.client.kv
+    .range(request, callOptions(context))
+    .catch((error: unknown) =>
+      error instanceof EtcdError && error.kind !== 'internal' ? undefined : Promise.reject(error),
+    );
 }

@@ -168,6 +168,8 @@ export interface KeptHistory {
   readonly revisions: number;
   /** The age of the `backlogRevisions` oldest of them, in milliseconds. Undefined if there are fewer, or no Lease dates them. */
   readonly backlogAgeMs: number | undefined;
+  /** The time since the last renewal of a Lease, in milliseconds. Undefined without a Lease. */
+  readonly idleMs?: number | undefined;
 }
 
 export interface HostSqlStoreEvidence extends HostSqlStore {

@@ -97,17 +97,17 @@ test('a long history is a warning only if it is old, and until it is compacted',
     assert.ok(succeeded);
     revisions.set(name, header?.revision ?? 0);
   };
-  const renew = (minute: number) =>
+  const renew = (minutesAgo: number) =>
     write(
       '/registry/leases/kube-node-lease/n1',
       JSON.stringify({
         apiVersion: 'coordination.k8s.io/v1',
         kind: 'Lease',
         metadata: { name: 'n1', namespace: 'kube-node-lease' },
-        spec: { renewTime: new Date(Date.UTC(2026, 0, 1, 0, minute)).toISOString() },
+        spec: { renewTime: new Date(Date.now() - minutesAgo * 60_000).toISOString() },
       }),
     );
-  await renew(0);
+  await renew(180);
   await Promise.all(
     Array.from({ length: 4 }, async (_, writer) => {
       for (let count = 0; count < 2_600; count++) {
@@ -115,11 +115,13 @@ test('a long history is a warning only if it is old, and until it is compacted',
       }
     }),
   );
-  await renew(9);
-  const busy = await triageOnHost(root);
-  assert.deepEqual([busy.findings.filter(({ severity }) => severity !== 'ok'), busy.code], [[], 0]);
+  // The history is nine minutes long, and then the writes have stopped.
+  await renew(171);
+  const [idle, ...others] = problemsIn(await triageOnHost(root));
+  assert.match(idle ?? '', /^kine serves reads, but Kubernetes has not written for /u);
+  assert.deepEqual(others, []);
 
-  await renew(180);
+  await renew(0);
   const stalled = await triageOnHost(root);
   assert.match(problemsIn(stalled).join(), /^compaction does not keep up: 10,4\d\d revisions of history$/u);
   assert.equal(stalled.code, 1);
@@ -127,5 +129,6 @@ test('a long history is a warning only if it is old, and until it is compacted',
   assert.ok(size.includes(`state.db ${byteSize((await stat(kine.database)).size)}`), size);
 
   await etcdctl('compact', '9000');
+  await renew(0);
   assert.deepEqual(problemsIn(await triageOnHost(root)), []);
 });

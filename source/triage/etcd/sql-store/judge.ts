@@ -34,7 +34,7 @@ function judgeResponse(evidence: ClusterEvidence): readonly Verdict[] {
   const name = nameStore(evidence);
   const silent = members.filter(({ status }) => !status.known);
   if (quorumRead.known && silent.length === 0) {
-    return [reportOk(`${name} responds`)];
+    return [judgeDatabase(evidence)];
   }
   const store = host?.sqlStore;
   const database = store?.databaseFile === undefined ? ', and that it reaches its database' : '';
@@ -57,6 +57,40 @@ function judgeResponse(evidence: ClusterEvidence): readonly Verdict[] {
           }),
     },
   ];
+}
+
+/** Kubernetes renews its Leases at least every 10 seconds. */
+const idleMaxMs = 45_000;
+
+/** The store responds to small reads also if its database is damaged or locked. */
+function judgeDatabase(evidence: ClusterEvidence): Verdict {
+  const name = nameStore(evidence);
+  const history = evidence.sqlStore?.history;
+  const unit = evidence.host?.sqlStore?.unit;
+  const commands = unit === undefined ? [] : [hostCommand('journalctl', '-u', unit, '-n', '100')];
+  if (history?.known === false && history.why.reason === 'failed') {
+    return {
+      severity: 'critical',
+      subject: wholeCluster,
+      title: `${name} cannot read its database`,
+      why: 'the API server cannot list the objects that are affected',
+      evidence: safeText(history.why.message),
+      next: 'read the log of its service. If the database is malformed, stop the service, copy the directory of the database, and restore a backup',
+      commands,
+    };
+  }
+  const idleMs = history?.known === true ? (history.value.idleMs ?? 0) : 0;
+  return idleMs < idleMaxMs
+    ? reportOk(`${name} responds`)
+    : {
+        severity: 'warning',
+        subject: wholeCluster,
+        title: `${name} serves reads, but Kubernetes has not written for ${duration(idleMs)}`,
+        why: 'either every write fails, or no API server runs. kubectl may still show objects',
+        evidence: 'the age of the newest Lease, by the clock of this host',
+        next: 'look for "database is locked" in the log of its service: a slow disk causes that, and so does another program that has the database open',
+        commands,
+      };
 }
 
 const freeBytesMin = 128_000_000;
@@ -109,7 +143,9 @@ const backlogAgeMaxMs = 3_600_000;
 function judgeCompaction({ sqlStore, host }: ClusterEvidence): readonly Verdict[] {
   const history = sqlStore?.history;
   if (history?.known !== true) {
-    return history === undefined ? [] : [reportUnknown('compaction', safeText(history.why.message))];
+    return history === undefined || history.why.reason === 'failed'
+      ? []
+      : [reportUnknown('compaction', safeText(history.why.message))];
   }
   const { revisions, backlogAgeMs } = history.value;
   const kept = `${formatCount(revisions, 'revision')} of history`;
