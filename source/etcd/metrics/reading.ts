@@ -15,6 +15,8 @@ export interface MetricsReading {
   readonly walFsync: Histogram | undefined;
   readonly backendCommit: Histogram | undefined;
   readonly peers: readonly PeerReading[];
+  /** Bytes of the link heartbeats of all peers. They have no sender. */
+  readonly linkHeartbeatBytes?: number | undefined;
   readonly slowApplies: number | undefined;
   readonly slowReadIndexes: number | undefined;
   readonly lateHeartbeats: number | undefined;
@@ -96,6 +98,9 @@ export function readMetricsPage(page: string, atMs: number): MetricsReading | un
     walFsync: readHistogram(byName.get(walFsync)),
     backendCommit: readHistogram(byName.get(backendCommit)),
     peers: readPeers(byName),
+    linkHeartbeatBytes: finite(
+      byName.get(receivedBytes)?.find(({ labels }) => labels.get('From') === '0')?.value,
+    ),
     slowApplies: single(values.slowApplies),
     slowReadIndexes: single(values.slowReadIndexes),
     lateHeartbeats: single(values.lateHeartbeats),

@@ -9,6 +9,7 @@ import type { ClusterEvidence, MemberEvidence, ProbeResult } from '../etcd/evide
 import { findMemberOnHost } from '../etcd/host.js';
 import { advertisesLoopback } from '../etcd/responding-members.js';
 import { callOptions, type EndpointResult, type ProbeContext } from './asked-members.js';
+import { findSilentPeers, type SilentPeers } from './silent-peers.js';
 import { buildProbeFailure, captureResult } from './status.js';
 
 type Contact = NonNullable<MemberEvidence['contact']>;
@@ -33,6 +34,7 @@ export async function addPeerContact(
   }
   const isIndirect = isBehindTunnel(members, configured);
   let readings: Promise<ProbeResult<readonly MetricsReading[]>> | undefined;
+  let silence: Promise<SilentPeers> | undefined;
   const findContact = async ({ id }: MemberEvidence): Promise<ProbeResult<Contact>> => {
     const before = context.previous?.members.find((each) => each.id === id)?.contact;
     if (before !== undefined && context.nowMs() - before.atMs < contactAgeMaxMs) {
@@ -40,7 +42,19 @@ export async function addPeerContact(
     }
     readings ??= readPeerMetrics(context, witness, members);
     const read = await readings;
-    return read.known ? judgeContact(read.value, id, members) : read;
+    if (!read.known) {
+      return read;
+    }
+    const contact = judgeContact(read.value, id, members);
+    if (!(isIndirect && contact.known && contact.value.isConnected && witness.status.known)) {
+      return contact;
+    }
+    silence ??= findSilentPeers(context, witness.endpoint ?? '', witness.status.value, read.value);
+    const { ids, areAllSilent } = await silence;
+    const isHeard = !ids.some((each) => each === id);
+    return isHeard || areAllSilent
+      ? { known: true, value: { ...contact.value, isConnected: isHeard, atMs: context.nowMs() } }
+      : buildProbeFailure('failed', `${witness.name} cannot show that it hears from every connected member`);
   };
   return Promise.all(
     members.map(async (member) => {
@@ -86,7 +100,7 @@ function applyContact(member: MemberEvidence, contact: ProbeResult<Contact>): Me
   if (!contact.known) {
     return member;
   }
-  const message = `${contact.value.witness} has no peer connection to it, and it cannot be reached from this host`;
+  const message = `${contact.value.witness} has no working peer connection to it, and it cannot be reached from this host`;
   return {
     ...member,
     contact: contact.value,

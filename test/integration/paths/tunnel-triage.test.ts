@@ -132,6 +132,17 @@ test('behind a tunnel or a balancer, the other members are judged by their peer 
       return problemsIn(result).join() === title && result.code === 1;
     });
 
+  await t.test('a member that hangs is named, although etcd keeps its connection', async () => {
+    const pid = etcd.pids()[far] ?? assert.fail();
+    process.kill(pid, 'SIGSTOP');
+    try {
+      await findsDead(tunnel);
+    } finally {
+      process.kill(pid, 'SIGCONT');
+    }
+    await eventually(`${dead} is back`, async () => (await triage([tunnel])).code === 0);
+  });
+
   await t.test('a dead member is named, and is a change in the history', async () => {
     const client = connectClient(t, { endpoints: [tunnel] });
     let evidence: ClusterEvidence = await collectEvidence(client, undefined, Date.now);

@@ -121,7 +121,7 @@ function reportFailedReads(evidence: ClusterEvidence, margin: Margin, message: s
       ? `quorum is lost: ${names} ${silent.length === 1 ? 'does' : 'do'} not respond`
       : 'linearizable reads are not served',
     why: 'every write and every linearizable read needs a quorum, and fails',
-    evidence: `${describeResponding(margin)}; ${message}`,
+    evidence: evidence.isProxied === true ? message : `${describeResponding(margin)}; ${message}`,
     ...(isLost
       ? suggestWithoutQuorum(evidence, [...(others.length === 0 ? [] : [start]), ...added].join('. '))
       : { next: `find out why the members do not agree on a leader. Read the log on their hosts: ${log}` }),
