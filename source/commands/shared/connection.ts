@@ -94,7 +94,11 @@ export async function withClient<T>(
       if (invocation.isDiagnosis !== true) {
         await checkToken(client, target.openKeyring, invocation);
       }
-      return await use(client, target);
+      const result = await use(client, target);
+      if (invocation.canReadFile === true && target.file === undefined) {
+        await warnOfStaleReads(client, invocation);
+      }
+      return result;
     } finally {
       await target.openHistory?.close?.();
       client.close();
@@ -106,6 +110,15 @@ export async function withClient<T>(
       : error;
   } finally {
     await target.close?.();
+  }
+}
+
+/** Reads are serializable, so they also work on a member that the others have left behind. */
+async function warnOfStaleReads(client: EtcdClient, { io }: Invocation): Promise<void> {
+  const endpoint = client.findCutOffEndpoint?.();
+  if (endpoint !== undefined) {
+    const text = `warning: the member at ${endpoint} sees no leader, so the cluster may have newer data: run etcdscope triage`;
+    await write(io.stderr, `${safeText(text)}\n`);
   }
 }
 

@@ -260,6 +260,8 @@ export interface EtcdClient {
    * is needed before, and none waits for it.
    */
   metricsPage(url: string, options?: Pick<CallOptions, 'signal' | 'timeoutMs'>): Promise<string>;
+  /** Returns the endpoint in use if its member had no leader when the client connected. Sends no request. */
+  findCutOffEndpoint?(): Endpoint | undefined;
   /** Wall time since when the connection to this endpoint has lasted. undefined without one. */
   connectedSinceMs(endpoint: Endpoint): number | undefined;
   close(): void;

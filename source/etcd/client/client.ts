@@ -149,6 +149,7 @@ export function createEtcdClient(options: ConnectOptions, environment: ClientEnv
     },
     metricsPage: (url, { timeoutMs = commandTimeoutMs, signal } = {}) =>
       dialer.metricsPage(url, timeoutMs, signal),
+    findCutOffEndpoint: () => pool.findCutOffEndpoint(),
     connectedSinceMs: (endpoint) => pool.connectedSinceMs(endpoint),
     close: () => {
       closing.abort();

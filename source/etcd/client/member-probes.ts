@@ -46,7 +46,14 @@ export class MemberProbes {
     }
     const { clusterId, memberId, revision } = response.header;
     const { version, leader, isLearner } = response;
-    return { clusterId, memberId, version, revision, isServing: leader !== 0n && !isLearner };
+    return {
+      clusterId,
+      memberId,
+      version,
+      revision,
+      isServing: leader !== 0n && !isLearner,
+      isCutOff: leader === 0n && memberId !== 0n,
+    };
   }
 
   /** Reads the member list that this member has. Empty when it refuses, or does not respond in time. */

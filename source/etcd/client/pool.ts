@@ -148,6 +148,13 @@ export class Pool {
     return link?.connectedSinceMs;
   }
 
+  findCutOffEndpoint(): Endpoint | undefined {
+    const state = this.#current?.state;
+    const identity =
+      state?.kind === 'ready' ? this.#parts.identities.findKnownIdentity(state.client) : undefined;
+    return identity?.isCutOff === true ? this.#current?.endpoint : undefined;
+  }
+
   /** True when there is no other member to try. */
   get isOne(): boolean {
     return this.#links.length === 1 && !this.#choice.isReading;

@@ -162,10 +162,13 @@ export class WatchHub {
   /** Returns undefined if the server does not respond. */
   async #probeServer(at: ReadyEndpoint): Promise<ServerFacts | undefined> {
     const capabilities = await this.#parts.probeCapabilities(at);
-    if (capabilities?.replayRevisionsMax === undefined) {
+    if (capabilities?.servesLocalReads !== false) {
       return capabilities && { capabilities, revision: 0 };
     }
-    const probe = await findProbeKey(this.#parts, undefined).catch(() => undefined);
+    // A proxy creates watches also while its members do not respond.
+    const probe = await findProbeKey(this.#parts, undefined).catch((error: unknown) =>
+      error instanceof EtcdError && permanentErrors.has(error.kind) ? { revision: 0 } : undefined,
+    );
     return probe && { capabilities, revision: probe.revision };
   }
 
@@ -208,7 +211,7 @@ export class WatchHub {
       onEnd: (error) => this.#handleStreamEnd(error, stream),
     });
     this.#stream = stream;
-    this.#verify(stream);
+    this.#verify(stream, server.capabilities);
     for (const watch of this.#watches) {
       stream.add(watch);
     }
@@ -219,7 +222,7 @@ export class WatchHub {
   }
 
   /** A replay has its own limit for silence, and a file does not change. */
-  #verify(stream: WatchStream): void {
+  #verify(stream: WatchStream, { servesLocalReads }: ServerFacts['capabilities']): void {
     const { kv, environment, isReplay, isPrivate } = this.#parts;
     const { endpoint } = stream.at;
     this.#verifier?.close();
@@ -235,6 +238,13 @@ export class WatchHub {
       range: (request) => kv.range({ ...request, serializable: true }, { endpoint, unexplained: true }),
       requestProgress: () => stream.confirmProgress(),
       onStalled: (course) => this.#leaveStalled(stream, course),
+      onReadFailed: (error) => {
+        // A member without a leader ends its streams. A proxy keeps them open.
+        if (!servesLocalReads && this.#stream === stream && !permanentErrors.has(error.kind)) {
+          this.#abandon(stream);
+          this.#handleInterruption(error);
+        }
+      },
     });
   }
 

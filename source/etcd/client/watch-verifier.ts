@@ -14,6 +14,8 @@ export interface VerifierParts {
   requestProgress(): boolean;
   /** Called for a watch whose keys have changed, and which has delivered nothing since. */
   onStalled(course: WatchCourse): void;
+  /** Called when even the read of one key fails. */
+  onReadFailed?(error: EtcdError): void;
 }
 
 /** The checks of a watch since its last message. */
@@ -55,7 +57,6 @@ export class WatchVerifier {
   #checkAfter(pauseMs: number): void {
     const { environment } = this.#parts;
     this.#stopTimer = environment.after(pauseMs, async () => {
-      // The connection reports its own failures.
       const costMs = await this.#checkAll().catch((error: unknown) =>
         error instanceof EtcdError ? 0 : Promise.reject(error),
       );
@@ -74,7 +75,12 @@ export class WatchVerifier {
       return 0;
     }
     // Messages that were waiting in the socket arrive before this response.
-    const { header } = await range({ key: first.range.key, countOnly: true });
+    const { header } = await range({ key: first.range.key, countOnly: true }).catch((error: unknown) => {
+      if (error instanceof EtcdError && !this.#isClosed) {
+        this.#parts.onReadFailed?.(error);
+      }
+      throw error;
+    });
     const startMs = environment.nowMs();
     for (const course of silent) {
       await this.#check(course, header?.revision ?? 0);

@@ -5,8 +5,10 @@ import { connect, createServer } from 'node:http2';
 import { type TestContext, test } from 'node:test';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
+import { startGrpcProxy } from '../../support/etcd/start-proxy.js';
+import { eventually } from '../../support/eventually.js';
 import { freePorts } from '../../support/network/free-ports.js';
-import { startProgram } from '../../support/program/run-program.js';
+import { runProgram, startProgram } from '../../support/program/run-program.js';
 
 /** Forwards gRPC. While `isLossy` is set, a watch stream gets only its first response. */
 async function startLossyProxy(t: TestContext, target: string) {
@@ -66,3 +68,28 @@ for (const [change, ...request] of [
     assert.match(stdout, /\/app\/a .*rev 3/u);
   });
 }
+
+test('a member without a leader is not live behind a proxy, and its reads have a warning', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const etcd = await startEtcd({ version: '3.6', members: 2 });
+  t.after(etcd.stop);
+  const [first = ''] = etcd.endpoints;
+  await etcd.etcdctl('put', '/a', 'old');
+  const proxy = await startGrpcProxy('3.6', [first]);
+  t.after(() => proxy.end('SIGKILL'));
+  const at = [`--endpoints=${proxy.endpoint}`, '--command-timeout=2s'];
+  const watch = startProgram(['watch', '/a', '--max-events=1', ...at]);
+  t.after(() => watch.signal('SIGKILL'));
+  await watch.see('following', 'stderr');
+  await etcd.kill(1);
+  await watch.see('interrupted', 'stderr');
+  await eventually('the warning', async () => {
+    const { code, stdout, stderr } = await runProgram(['get', '/a', `--endpoints=${first}`]);
+    return code === 0 && stdout === '/a\nold\n' && stderr.includes('sees no leader');
+  });
+  await etcd.restart();
+  await eventually('a write', () => etcd.etcdctl('put', '/a', 'new').then(Boolean, () => false));
+  assert.match((await watch.finished).stdout, /\/a .*new/u);
+});
