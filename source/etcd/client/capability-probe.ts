@@ -3,10 +3,13 @@ import { ClusterService, KVService } from '../../../proto/generated/etcdserverpb
 import { fromBytes, prefixEnd, toBytes } from '../../base/bytes/byte-string.js';
 import { debugLog } from '../../base/debug/debug-log.js';
 import { type Attempt, attemptUnaryCall, callMetadata } from './attempt.js';
-import { isServiceError } from './call-failure.js';
+import { classifyCallFailure, isServiceError } from './call-failure.js';
+import { localReadPolicy } from './call-policy.js';
 import { type Capabilities, etcdCapabilities, kineCapabilities, proxyCapabilities } from './capabilities.js';
 import type { ReadyEndpoint } from './link.js';
 import type { MemberProbesParts } from './member-probes.js';
+
+const policy = localReadPolicy('member list');
 
 /** kine creates this key at its start. */
 const healthKey = '/registry/health';
@@ -23,24 +26,32 @@ export class CapabilityProbe {
     this.#parts = parts;
   }
 
-  /** Returns undefined if the server does not respond in time. It is then asked again at the next call. */
+  /**
+   * Returns undefined if the server does not respond in time. It is then asked again at the next call.
+   * @throws grpc-js's ServiceError if the connection breaks
+   */
   read(at: ReadyEndpoint): Promise<Capabilities | undefined> {
     const request =
-      this.#requests.get(at.client) ??
-      this.#probe(at).catch((error: unknown) => {
-        const isSilent = isServiceError(error) && error.code === grpcStatus.DEADLINE_EXCEEDED;
-        if (isSilent) {
-          this.#requests.delete(at.client);
-        }
-        return isSilent ? undefined : etcdCapabilities;
-      });
+      this.#requests.get(at.client) ?? this.#probe(at).catch((error) => this.#judgeFailure(error, at));
     this.#requests.set(at.client, request);
     return request;
   }
 
+  #judgeFailure(error: unknown, { client, endpoint }: ReadyEndpoint): Capabilities | undefined {
+    const kind = isServiceError(error) ? classifyCallFailure(error, policy, endpoint).error.kind : undefined;
+    if (kind !== 'timeout' && kind !== 'unreachable' && kind !== 'cancelled') {
+      return etcdCapabilities;
+    }
+    this.#requests.delete(client);
+    if (isServiceError(error) && error.code === grpcStatus.DEADLINE_EXCEEDED) {
+      return undefined;
+    }
+    throw error;
+  }
+
   async #probe(at: ReadyEndpoint): Promise<Capabilities> {
     const { environment, timeoutMs, closed, tokens } = this.#parts;
-    const metadata = callMetadata({ needsLeader: false }, tokens()?.latest);
+    const metadata = callMetadata(policy, tokens()?.latest);
     const attempt = { ...at, metadata, deadlineMs: environment.nowMs() + timeoutMs, signal: closed };
     const { header, members } = await attemptUnaryCall(ClusterService.memberList, {}, attempt);
     if (!members.some(({ id }) => id === 0n)) {

@@ -161,7 +161,7 @@ export class WatchHub {
 
   /** Returns undefined if the server does not respond. */
   async #probeServer(at: ReadyEndpoint): Promise<ServerFacts | undefined> {
-    const capabilities = await this.#parts.probeCapabilities(at);
+    const capabilities = await this.#parts.probeCapabilities(at).catch(() => undefined);
     if (capabilities?.servesLocalReads !== false) {
       return capabilities && { capabilities, revision: 0 };
     }

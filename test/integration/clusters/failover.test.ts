@@ -22,8 +22,8 @@ function startMute(
   server.on('session', (session) => sessions.add(session));
   server.on('stream', (stream, headers) => {
     stream.on('error', () => {});
-    // Before a write, the client asks whether both endpoints belong to one cluster.
-    if (headers[':path']?.endsWith('/Status') === true) {
+    // Before a write, the client asks whether both endpoints belong to one cluster. Before any call, it asks for the kind of server.
+    if (/\/(Status|MemberList)$/u.test(headers[':path'] ?? '')) {
       stream.respond({ 'content-type': 'application/grpc', 'grpc-status': '12' }, { endStream: true });
       return;
     }
