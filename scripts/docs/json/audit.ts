@@ -73,6 +73,12 @@ export const auditShape: Shape = {
     ['target', 'string', 'the new key or prefix', 'a copy or move of `change-keys`'],
     ['planned', 'number', 'keys in the plan', '`change-keys`'],
     ['planned_revision', 'number', 'revision of the plan: it has the keys as they were', '`change-keys`'],
+    [
+      'left_out',
+      'string',
+      'the keys that the plan leaves out, and why. The step then fails although it makes all planned changes',
+      'there are any',
+    ],
     ['undone_revision', 'number', 'the `planned_revision` of the run that is taken back', 'an undo'],
     ['applied', 'number', 'changes that had an effect', '`change-keys`, unless a response was lost'],
     ['last_revision', 'number', 'revision of the last transaction', 'with `applied`'],

@@ -66,6 +66,7 @@ export function createKeysStep(work: ChangeWork, ports: KeysPorts): KeysStep {
       planned: count,
       planned_revision: revision,
       ...(undoneRevision && { undone_revision: undoneRevision }),
+      ...(work.shortfall !== undefined && { left_out: work.shortfall }),
     },
     effect: { kind: identity.change === 'delete' ? 'deletes-keys' : 'writes-keys', volume, leases, wayBack },
     perform: (stop, onProgress, checkBatch) => new ChangeRun(work, ports, stop, onProgress, checkBatch).run(),

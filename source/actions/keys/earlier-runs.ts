@@ -24,8 +24,8 @@ type Entry = Readonly<Record<string, unknown>>;
 const identityFields = ['change', 'selection', 'target', 'file'] as const;
 
 /** A run that left keys out of its plan is logged as failed, although it made every planned change. */
-const isFinished = ({ outcome, count, planned }: Entry): boolean =>
-  outcome === 'done' || (typeof count === 'number' && count === planned);
+const isFinished = ({ outcome, count, planned, left_out: leftOut }: Entry): boolean =>
+  outcome === 'done' || (leftOut !== undefined && count === planned);
 
 /** Returns the runs in their order. */
 export function findLoggedRuns(

@@ -53,6 +53,7 @@ const rareFields: ReadonlySet<string> = new Set([
   'check perf: failure',
   'check perf: members[].roundTripP99Ms',
   'Audit log: found_revision',
+  'Audit log: left_out',
 ]);
 
 const lineShapes: ReadonlySet<string> = new Set(['search', 'watch', 'kube watch', 'top', 'Audit log']);
