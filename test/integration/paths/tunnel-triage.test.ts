@@ -165,4 +165,11 @@ test('behind a tunnel or a balancer, the other members are judged by their peer 
     await etcd.restartMember(near, [`--advertise-client-urls=${urls[near]}`]);
     await findsDead(tunnel);
   });
+
+  await t.test('a lost quorum is only the view of the member that responds', async () => {
+    await etcd.kill(leaderIndex);
+    await eventually('the advice', async () =>
+      (await triage([tunnel])).findings.some(({ next }) => next.includes('they may have a quorum without')),
+    );
+  });
 });

@@ -113,7 +113,14 @@ function reportFailedReads(evidence: ClusterEvidence, margin: Margin, message: s
       (member) =>
         `${memberLabel(member)} was added and has never started: if you can, start it with --initial-cluster-state=existing`,
     );
-  const start = `start ${formatList(others)}${others.length === 1 ? '' : ', one after the other'}, but only on the old data. On the host, check etcd: ${status}; read its log: ${log}. Do not remove a member while the quorum is lost`;
+  // Behind a tunnel, a member that is cut off looks like the last one that runs.
+  const isOneSided =
+    evidence.members.some(({ route }) => route === 'configured') &&
+    silent.every(({ contact }) => contact !== undefined);
+  const doubt = isOneSided
+    ? `first run triage on the host of ${formatList(others)}, because they may have a quorum without the member that responds. If they are down, `
+    : '';
+  const start = `${doubt}start ${formatList(others)}${others.length === 1 ? '' : ', one after the other'}, but only on the old data. On the host, check etcd: ${status}; read its log: ${log}. Do not remove a member while the quorum is lost`;
   return {
     severity: 'critical',
     subject: wholeCluster,
