@@ -18,7 +18,8 @@ export const mostlyLivePart = 0.5;
 /** Less history is not worth a defragmentation of all members, unless the cluster is full. */
 const worthwhileRevisions = 100;
 const worthwhilePart = 0.1;
-const worthwhileBytes = 1000 ** 2;
+/** A few writes of large values can add a megabyte to the pages in use, because each commit copies the last leaf. */
+const worthwhileBytes = 2 * 1000 ** 2;
 /** History that takes more of the database is large. */
 const largePart = 0.25;
 /** A run ends by writing and deleting a test key. */
