@@ -113,7 +113,10 @@ const lines = [
   ...inAllFormats(
     String.raw`txn < "mod(\"a\") > \"0\"\n\nget a\nput c \"x y\" --prev-kv\ndel c --prev-kv\n\nget b\n\n"`,
   ),
-  ...inAllFormats('watch a --rev 1 --prev-kv ~ 2J|x32|AP8b'),
+  // With `-w fields`, etcdctl writes one more line after the value.
+  ...inAllFormats('watch a --rev 1 --prev-kv').map(
+    (line) => `${line} ~ ${line.includes('fields') ? '"Lease" : 0' : '2J|x32|AP8b'}`,
+  ),
   'member list -w json --hex',
   '--consistency s get a z --order=descend --sort-by modify --limit 0x1 --keys-only',
   '-wjson get --from-key b --min-mod-rev 2',
