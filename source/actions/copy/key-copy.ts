@@ -393,7 +393,7 @@ export class KeyCopy {
     }
   }
 
-  /** A checkpoint that changes on the source, and names the target as its source, is that of a copy that runs back. */
+  /** A copy in the opposite direction writes its checkpoint on our source, and names our target in it. */
   #refuseLoop({ changes }: ChangeGroup): void {
     const { target, targetClusterId } = this.#options;
     for (const [name, value] of changes) {

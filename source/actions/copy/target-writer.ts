@@ -96,7 +96,7 @@ export class TargetWriter {
     this.#markRevision = 0;
   }
 
-  /** A comparison cannot tell the copy's own revisions from those of other clients between them, so the keys are read. */
+  /** Reads the keys' revisions, because one comparison cannot tell the copy's writes from other clients' writes between them. */
   async #addRevisions(writes: readonly KeyWrite[]): Promise<readonly KeyWrite[]> {
     if (this.#ownRevisions.size === 0 || writes.every(({ found }) => found !== undefined)) {
       return writes;

@@ -52,7 +52,7 @@ export class KindCatalog {
 
 /**
  * True for a new kind that is off by default. It gets its plain names only if no definition has them: `podgroups` and
- * `workloads` usually mean those of Volcano and Kueue.
+ * `workloads` usually mean the custom resources of Volcano and Kueue.
  */
 const isPreview = ({ version, earlierVersions }: ObjectKind): boolean =>
   earlierVersions !== undefined && !isStableVersion(version);

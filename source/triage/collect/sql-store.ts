@@ -19,7 +19,7 @@ import { callOptions, type ProbeContext } from './asked-members.js';
 import { buildProbeFailure, captureResult, requestStatus } from './status.js';
 
 const historyAgeMaxMs = 60_000;
-/** A Lease with more writes after it is that of a node that has stopped, and says nothing about the store. */
+/** A Lease with more writes after it belongs to a node that has stopped, and says nothing about the store. */
 const laterWritesMax = 200;
 
 export async function collectSqlStore(

@@ -1,4 +1,4 @@
-/** Triage on responses that SeaweedFS does not give. Their form is that of the providers' references. */
+/** Triage on responses that SeaweedFS does not give. The responses follow the providers' references. */
 
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
