@@ -13,7 +13,7 @@ export function describeFlood(
   rows: readonly UsageRow[],
   registryRoots: readonly ByteString[],
   flags: CommandFlags,
-  canDelete = true,
+  canDelete: boolean,
 ): string {
   const { keys, bytes = 0 } = sumOfRows(rows);
   const path = rows.find(

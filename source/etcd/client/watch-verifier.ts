@@ -2,6 +2,7 @@ import type { RangeRequest, RangeResponse } from '../../../proto/generated/etcds
 import { fromBytes, keyAfter, toBytes } from '../../base/bytes/byte-string.js';
 import type { ClientEnvironment } from './environment.js';
 import { EtcdError } from './errors.js';
+import { isCompacted } from './read-failure.js';
 import type { WatchCourse } from './watch-course.js';
 
 export interface VerifierParts {
@@ -129,7 +130,7 @@ export class WatchVerifier {
     }
     const count = (at: number) => this.#parts.range({ ...range, revision: at, countOnly: true });
     const before = await count(countedRevision).catch((error: unknown) =>
-      error instanceof EtcdError && error.kind === 'compacted' ? undefined : Promise.reject(error),
+      isCompacted(error) ? undefined : Promise.reject(error),
     );
     if (before !== undefined && before.count !== (await count(revision)).count) {
       return true;
