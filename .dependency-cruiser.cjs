@@ -21,7 +21,18 @@ const orders = {
   'source/keyspace': ['tree', 'search', 'storage', 'history', 'leases', 'values', 'watch'],
   'source/triage': ['etcd', 'collect', 'host', 'upgrade', 'kubernetes', 'report'],
   'source/actions': ['plans', 'prepare', 'edit', 'copy', 'keys', 'undelete', 'access', 'rescue'],
-  'node-core': ['ports', 'formats', 'raft', 'storage', 'config', 'peers', 'server', 'api', 'offline'],
+  'node-core': [
+    'shared',
+    'ports',
+    'formats',
+    'raft',
+    'storage',
+    'config',
+    'peers',
+    'server',
+    'api',
+    'offline',
+  ],
 };
 
 /** The domains of the inspector: state and reducers at the root of each, and `effects/` and `view/`. */
@@ -56,7 +67,7 @@ module.exports = {
       {
         path: '^node-core/',
         pathNot:
-          '^node-core/(formats/|ports/(after-kill|bounded-read|disk|duration|error-message|expected-error|file-lock|lock|real-disk|real-lock|make-directory|shell-word|text-file|thread-priority)\\.ts$|storage/membership/(member|downgrade)-json\\.ts$|config/self-signed\\.ts$|offline/open/(file-contents|salvage)\\.ts$|offline/history/(log-history|thread/(messages|outcome|packing))\\.ts$)',
+          '^node-core/(formats/|shared/|ports/(disk|lock|real-disk|real-lock)\\.ts$|storage/membership/(member|downgrade)-json\\.ts$|config/self-signed\\.ts$|offline/open/(file-contents|salvage)\\.ts$|offline/history/(log-history|thread/(messages|outcome|packing))\\.ts$)',
       },
     ),
     forbid(

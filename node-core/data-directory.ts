@@ -8,15 +8,15 @@ import { hasWal } from './formats/wal/read.js';
 import { requireConsent } from './offline/take-over/consent.js';
 import { formatMinute } from './offline/take-over/describe.js';
 import { takeOver } from './offline/take-over/take-over.js';
-import { errorCode } from './ports/disk-error.js';
-import { errorMessage } from './ports/error-message.js';
-import { FileLockedError, lockFile } from './ports/file-lock.js';
-import { makeDirectory } from './ports/make-directory.js';
 import { realClock } from './ports/real-clock.js';
 import { realDisk } from './ports/real-disk.js';
 import { lockFileName, realLocker } from './ports/real-lock.js';
-import { shellWord } from './ports/shell-word.js';
 import type { Logger } from './server/logger.js';
+import { errorCode } from './shared/disk-error.js';
+import { errorMessage } from './shared/error-message.js';
+import { FileLockedError, lockFile } from './shared/file-lock.js';
+import { makeDirectory } from './shared/make-directory.js';
+import { shellWord } from './shared/shell-word.js';
 import {
   type EtcdDatabase,
   type EtcdPlaces,

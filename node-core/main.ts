@@ -28,7 +28,6 @@ import { type Confirm, type DataDirectories, openDataDirectories } from './data-
 import { hasWal } from './formats/wal/read.js';
 import { chooseFoundation, openPeerSettings, requireFirstStart } from './peer-settings.js';
 import type { PeerLinks } from './peers/peer-links.js';
-import { errorMessage } from './ports/error-message.js';
 import { hostNames, type NameService } from './ports/host-names.js';
 import { describeListenError } from './ports/listen-error.js';
 import { realClock } from './ports/real-clock.js';
@@ -42,6 +41,7 @@ import { messageOverheadBytes } from './server/member-assembly.js';
 import { startMember } from './server/start-member.js';
 import { etcdVersion } from './server/version.js';
 import { type ServiceManager, serviceManager } from './service-manager.js';
+import { errorMessage } from './shared/error-message.js';
 import { saveOrigin } from './storage/import/data-origin.js';
 
 /** Output streams of a member, and the signal that stops it. */

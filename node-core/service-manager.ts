@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { errorMessage } from './ports/error-message.js';
 import type { Logger } from './server/logger.js';
+import { errorMessage } from './shared/error-message.js';
 
 const run = promisify(execFile);
 const boundMs = 5_000;

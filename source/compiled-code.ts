@@ -131,7 +131,7 @@ export class CompiledCode {
 
 /**
  * Avoids Node's recursive `mkdirSync`, which never ends below /proc (see
- * `node-core/ports/make-directory.ts`).
+ * `node-core/shared/make-directory.ts`).
  */
 function makeFolder(folder: string): void {
   if (fs.existsSync(folder)) {

@@ -1,6 +1,6 @@
 import { writeSync } from 'node:fs';
 import { constants } from 'node:os';
-import { ExpectedError } from '../node-core/ports/expected-error.js';
+import { ExpectedError } from '../node-core/shared/expected-error.js';
 import { explainDefect } from './base/errors/explain-error.js';
 import type { CommandIo } from './commands/shared/command.js';
 import { rejectStalledWrites } from './commands/shared/output/write.js';

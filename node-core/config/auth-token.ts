@@ -1,10 +1,10 @@
 /** Chooses the kind of login tokens, and loads their keys. */
 
 import { createPrivateKey, createPublicKey, createSecretKey, type KeyObject } from 'node:crypto';
-import { readBoundedFile, smallFileBytesMax } from '../ports/bounded-read.js';
-import { parseGoDuration } from '../ports/duration.js';
-import { errorMessage } from '../ports/error-message.js';
-import { plainPem } from '../ports/text-file.js';
+import { readBoundedFile, smallFileBytesMax } from '../shared/bounded-read.js';
+import { parseGoDuration } from '../shared/duration.js';
+import { errorMessage } from '../shared/error-message.js';
+import { plainPem } from '../shared/text-file.js';
 import {
   curveOf,
   familyOf,

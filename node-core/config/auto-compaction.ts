@@ -1,4 +1,4 @@
-import { parseGoDuration } from '../ports/duration.js';
+import { parseGoDuration } from '../shared/duration.js';
 import { ConfigError } from './errors.js';
 import type { Values } from './values.js';
 

@@ -2,9 +2,9 @@
 
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
-import { errorMessage } from '../ports/error-message.js';
 import { realDisk } from '../ports/real-disk.js';
 import { writeFile } from '../ports/write-file.js';
+import { errorMessage } from '../shared/error-message.js';
 import { ConfigError } from './errors.js';
 import { createSelfSigned } from './self-signed.js';
 import type { CertificateFiles, SelfSigned } from './tls-settings.js';

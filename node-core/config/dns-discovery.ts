@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
-import { errorMessage } from '../ports/error-message.js';
 import type { NameService } from '../ports/host-names.js';
+import { errorMessage } from '../shared/error-message.js';
 import { ConfigError } from './errors.js';
 import type { InitialCluster } from './initial-cluster.js';
 import type { NodeConfig } from './node-config.js';

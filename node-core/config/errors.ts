@@ -1,4 +1,4 @@
-import { ExpectedError } from '../ports/expected-error.js';
+import { ExpectedError } from '../shared/expected-error.js';
 
 /** A wrong flag, variable or file that prevents the start. The message tells the operator what to change. */
 export class ConfigError extends ExpectedError {

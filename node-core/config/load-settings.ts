@@ -1,8 +1,8 @@
 /** Chooses the source of the settings: flags and variables, or a configuration file. */
 
-import { readBoundedFile, smallFileBytesMax } from '../ports/bounded-read.js';
-import { errorMessage } from '../ports/error-message.js';
-import { textOfFile } from '../ports/text-file.js';
+import { readBoundedFile, smallFileBytesMax } from '../shared/bounded-read.js';
+import { errorMessage } from '../shared/error-message.js';
+import { textOfFile } from '../shared/text-file.js';
 import { parseConfigFile } from './config-file.js';
 import { ConfigError } from './errors.js';
 import { configFilePath, parseSettings } from './parse-settings.js';

@@ -1,6 +1,6 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
 import type { Writable } from 'node:stream';
-import { errorMessage } from '../ports/error-message.js';
+import { errorMessage } from '../shared/error-message.js';
 import { ConfigError } from './errors.js';
 
 /** The destinations of log lines. */

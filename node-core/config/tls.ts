@@ -3,10 +3,10 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { statSync } from 'node:fs';
 import type { SecureContextOptions, TLSSocket, TlsOptions } from 'node:tls';
-import { readBoundedFileSync, smallFileBytesMax } from '../ports/bounded-read.js';
-import { errorMessage } from '../ports/error-message.js';
-import { plainPem } from '../ports/text-file.js';
 import type { TlsSource } from '../ports/tls-source.js';
+import { readBoundedFileSync, smallFileBytesMax } from '../shared/bounded-read.js';
+import { errorMessage } from '../shared/error-message.js';
+import { plainPem } from '../shared/text-file.js';
 import { ConfigError } from './errors.js';
 import type { createLogger } from './logger.js';
 import { findRevoked, parseRevokedSerials } from './revocation-list.js';

@@ -1,4 +1,4 @@
-import { parseGoDuration } from '../ports/duration.js';
+import { parseGoDuration } from '../shared/duration.js';
 import { parseBoolean } from './boolean.js';
 import { ConfigError } from './errors.js';
 import { type ChoiceFlagName, type FlagName, flags } from './flags.js';

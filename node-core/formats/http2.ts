@@ -1,6 +1,6 @@
 /** Constants of RFC 9113. */
 
-import { ExpectedError } from '../ports/expected-error.js';
+import { ExpectedError } from '../shared/expected-error.js';
 
 export const FrameType = {
   DATA: 0,

@@ -1,7 +1,7 @@
 /** Finds the cluster that already runs at the peer URLs, and this member's id in it. */
 
-import { errorMessage } from '../ports/error-message.js';
-import { ExpectedError } from '../ports/expected-error.js';
+import { errorMessage } from '../shared/error-message.js';
+import { ExpectedError } from '../shared/expected-error.js';
 import { type ClusterMember, decodeMemberJson } from '../storage/membership/member-json.js';
 import {
   clusterIdHeader,

@@ -1,5 +1,5 @@
 import { Entry, Message, MessageType } from '../../proto/generated/raftpb.js';
-import { ExpectedError } from '../ports/expected-error.js';
+import { ExpectedError } from '../shared/expected-error.js';
 import { ByteQueue } from './byte-queue.js';
 
 /** The two streams between members. Each member opens both at each other member. */

@@ -3,8 +3,8 @@
 import type { ClientRequest, IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import type { Message } from '../../proto/generated/raftpb.js';
 import type { Clock, Timer } from '../ports/clock.js';
-import { errorCode } from '../ports/disk-error.js';
-import { errorMessage } from '../ports/error-message.js';
+import { errorCode } from '../shared/disk-error.js';
+import { errorMessage } from '../shared/error-message.js';
 import { type Link, newDecoder, type StreamKind } from './frames.js';
 import type { PeerClient } from './peer-client.js';
 

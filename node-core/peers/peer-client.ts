@@ -1,7 +1,7 @@
 import { type ClientRequest, type IncomingMessage, request as requestHttp } from 'node:http';
 import { request as requestHttps } from 'node:https';
 import type { ConnectionOptions } from 'node:tls';
-import { ExpectedError } from '../ports/expected-error.js';
+import { ExpectedError } from '../shared/expected-error.js';
 import type { PeerLinks } from './peer-links.js';
 
 /** Creates the requests to the peer URLs of other members. */

@@ -1,5 +1,5 @@
 import type { ClientRequest } from 'node:http';
-import { ExpectedError } from '../ports/expected-error.js';
+import { ExpectedError } from '../shared/expected-error.js';
 
 /**
  * The connections that this member opens to others. They can be cut by peer URL, to try out a broken network. Two

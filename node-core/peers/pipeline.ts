@@ -2,7 +2,7 @@
 
 import type { Message } from '../../proto/generated/raftpb.js';
 import { Message as MessageCodec } from '../../proto/generated/raftpb.js';
-import { ExpectedError } from '../ports/expected-error.js';
+import { ExpectedError } from '../shared/expected-error.js';
 import { exchange, type PeerClient } from './peer-client.js';
 
 export interface PipelineOptions {

@@ -3,8 +3,8 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import { crc32 } from 'node:zlib';
 import { Message, MessageType } from '../../proto/generated/raftpb.js';
-import { errorMessage } from '../ports/error-message.js';
-import { ExpectedError } from '../ports/expected-error.js';
+import { errorMessage } from '../shared/error-message.js';
+import { ExpectedError } from '../shared/expected-error.js';
 import { ByteQueue } from './byte-queue.js';
 import { readLength, type StreamKind } from './frames.js';
 import { clusterIdHeader, findMismatch, parseId, replyHeaders, textHeader } from './identification.js';

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import type { ClientRequest } from 'node:http';
 import { crc32 } from 'node:zlib';
 import { Message } from '../../proto/generated/raftpb.js';
-import { ExpectedError } from '../ports/expected-error.js';
+import { ExpectedError } from '../shared/expected-error.js';
 import { withLength } from './frames.js';
 import { openResponse, type PeerClient } from './peer-client.js';
 

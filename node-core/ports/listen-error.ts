@@ -1,5 +1,5 @@
-import { errorCode } from './disk-error.js';
-import { errorMessage } from './error-message.js';
+import { errorCode } from '../shared/disk-error.js';
+import { errorMessage } from '../shared/error-message.js';
 
 /** Says why a port could not be opened, and what to do. */
 export function describeListenError(error: unknown): string {

@@ -1,4 +1,4 @@
-import { ExpectedError } from './expected-error.js';
+import { ExpectedError } from '../shared/expected-error.js';
 
 /** A lock on a data directory. The kernel releases it when the process ends for any reason. */
 export interface DirectoryLock {

@@ -1,10 +1,10 @@
 import { constants, write } from 'node:fs';
 import { type FileHandle, open, readdir, rename, rm, unlink } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import { readBoundedFile, readFlags } from './bounded-read.js';
+import { readBoundedFile, readFlags } from '../shared/bounded-read.js';
+import { errorCode, rethrowSyncFailure, SyncFailedError } from '../shared/disk-error.js';
+import { makeDirectory } from '../shared/make-directory.js';
 import type { Disk, DiskFile } from './disk.js';
-import { errorCode, rethrowSyncFailure, SyncFailedError } from './disk-error.js';
-import { makeDirectory } from './make-directory.js';
 
 /** Only the owner may read and write the files. */
 const fileMode = 0o600;

@@ -1,6 +1,6 @@
 import { constants, type FileHandle, open, stat, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
-import { errorCode } from './disk-error.js';
+import { errorCode } from '../shared/disk-error.js';
 import { type DirectoryLock, DirectoryLockedError, type DirectoryLocker } from './lock.js';
 import { claimSocket, findSocketHolder, type SocketClaim } from './lock-socket.js';
 

@@ -1,6 +1,6 @@
-import { errorMessage } from '../ports/error-message.js';
-import { ExpectedError } from '../ports/expected-error.js';
 import { LostEntriesError } from '../raft/invariant.js';
+import { errorMessage } from '../shared/error-message.js';
+import { ExpectedError } from '../shared/expected-error.js';
 import type { MembershipFailure } from '../storage/membership/cluster.js';
 import { describeReplacement } from '../storage/membership/replacement.js';
 

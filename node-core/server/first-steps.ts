@@ -1,8 +1,8 @@
 /** Brings a member from its open files to its first response. */
 
-import { errorMessage } from '../ports/error-message.js';
 import { pause } from '../ports/pause.js';
 import { noNode } from '../raft/types.js';
+import { errorMessage } from '../shared/error-message.js';
 import { formatId } from '../storage/membership/member-id.js';
 import type { Cooperation } from './cluster/cooperation.js';
 import { DataDirectoryError } from './errors.js';

@@ -1,7 +1,7 @@
-import { errorMessage } from '../ports/error-message.js';
 import { Turns } from '../ports/turns.js';
 import { createRaftNode } from '../raft/node.js';
 import type { RaftNode } from '../raft/types.js';
+import { errorMessage } from '../shared/error-message.js';
 import { Passwords } from '../storage/auth/passwords.js';
 import { createTokenProvider } from '../storage/auth/token-scheme.js';
 import type { TokenProvider } from '../storage/auth/types.js';

@@ -14,9 +14,9 @@ import {
 import { ConfChangeType } from '../../proto/generated/raftpb.js';
 import { unstatedStorageVersion } from '../formats/schema/storage-version.js';
 import type { Clock } from '../ports/clock.js';
-import { errorMessage } from '../ports/error-message.js';
 import type { Steps, Turns } from '../ports/turns.js';
 import { noNode, type RaftNode, type RaftStatus } from '../raft/types.js';
+import { errorMessage } from '../shared/error-message.js';
 import { type Credentials, noCredentials } from '../storage/auth/types.js';
 import type { Access } from '../storage/auth/user-permissions.js';
 import { LeaseNotFoundError } from '../storage/lease/errors.js';

@@ -1,5 +1,5 @@
 import meow, { type AnyFlags } from 'meow';
-import { errorMessage } from '../../node-core/ports/error-message.js';
+import { errorMessage } from '../../node-core/shared/error-message.js';
 import { safeText } from '../base/text/safe-text.js';
 import { dropPeriod } from '../base/text/sentence.js';
 import { type FlagSpec, type FlagValues, UsageError } from './shared/command.js';

@@ -8,7 +8,7 @@ import type {
   FileContents,
   LogOptions,
 } from '../../node-core/offline/open/file-contents.js';
-import { ExpectedError } from '../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../node-core/shared/expected-error.js';
 import { explainError } from '../base/errors/explain-error.js';
 import { type Fetching, fetchBackup } from '../etcd/backup-store/backup-fetcher.js';
 import type { FetchStep, LocalBackup } from '../etcd/backup-store/local-backup.js';

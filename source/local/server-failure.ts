@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../node-core/shared/expected-error.js';
 
 /** A server that this program starts cannot run on this host. That says nothing about the data that it was given. */
 export class ServerFailureError extends ExpectedError {}

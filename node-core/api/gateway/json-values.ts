@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../ports/expected-error.js';
+import { ExpectedError } from '../../shared/expected-error.js';
 
 /** A JSON value in a request is larger than allowed. */
 export class JsonTooLargeError extends ExpectedError {

@@ -1,8 +1,8 @@
 /** Translates the server's errors into etcd's gRPC codes and texts. */
 
 import { MalformedMessageError } from '../../../proto/wire.js';
-import { errorMessage } from '../../ports/error-message.js';
 import { RequestError, type RequestFailure } from '../../server/errors.js';
+import { errorMessage } from '../../shared/error-message.js';
 import { AuthError, type AuthFailure } from '../../storage/auth/errors.js';
 import { BackendClosedError } from '../../storage/backend/errors.js';
 import { LeaseExistsError, LeaseNotFoundError, LeaseTtlTooLargeError } from '../../storage/lease/errors.js';

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../ports/expected-error.js';
+import { ExpectedError } from '../../shared/expected-error.js';
 
 /** The file is not a bbolt database, or it is incomplete or damaged. */
 export class CorruptDatabaseError extends ExpectedError {

@@ -1,6 +1,6 @@
 /** Tells a file of another format from a damaged database. */
 
-import { shellWord } from '../../ports/shell-word.js';
+import { shellWord } from '../../shared/shell-word.js';
 import { hasMagic, pageHeaderBytes, pageSizes } from './format.js';
 
 /** The number of first bytes that `findForeignFormat` needs. */

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../ports/expected-error.js';
+import { ExpectedError } from '../../shared/expected-error.js';
 
 /**
  * The key of a change in the `key` bucket. `main` is the revision of the transaction, and `sub` the position

@@ -1,6 +1,6 @@
-import { errorCode } from '../../ports/disk-error.js';
-import { errorMessage } from '../../ports/error-message.js';
-import { ExpectedError } from '../../ports/expected-error.js';
+import { errorCode } from '../../shared/disk-error.js';
+import { errorMessage } from '../../shared/error-message.js';
+import { ExpectedError } from '../../shared/expected-error.js';
 
 /** The log has records that no writer wrote. A torn end, which a power cut leaves, is not an error. */
 export class WalCorruptError extends ExpectedError {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type * as raftpb from '../../../proto/generated/raftpb.js';
 import type * as walpb from '../../../proto/generated/walpb.js';
 import type { Disk, DiskFile } from '../../ports/disk.js';
-import { SyncFailedError } from '../../ports/disk-error.js';
+import { SyncFailedError } from '../../shared/disk-error.js';
 import { type Addition, encodeAddition, type LogState, omitEmptyState } from './addition.js';
 import { WalBrokenError, WalClosedError, WalWriteError } from './errors.js';
 import { RecordEncoder } from './record-encoder.js';

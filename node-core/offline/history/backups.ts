@@ -4,7 +4,7 @@ import { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { checkHash, hasHash } from '../../formats/checksum/snapshot-hash.js';
 import { toBytes } from '../../formats/schema/byte-string.js';
 import { decodeRevisionKey, encodeRevisionKey } from '../../formats/schema/revision-key.js';
-import { isDefect } from '../../ports/expected-error.js';
+import { isDefect } from '../../shared/expected-error.js';
 import { Cluster as Membership } from '../../storage/membership/cluster.js';
 import { type DatabaseFile, openDatabaseFile } from '../open/database-file.js';
 import { FileBackend } from '../open/file-backend.js';

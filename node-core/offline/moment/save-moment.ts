@@ -1,8 +1,8 @@
 /** Rebuilds the data that a member had at a past revision, as a snapshot. */
 
-import { errorCode } from '../../ports/disk-error.js';
-import { errorMessage } from '../../ports/error-message.js';
-import { ExpectedError } from '../../ports/expected-error.js';
+import { errorCode } from '../../shared/disk-error.js';
+import { errorMessage } from '../../shared/error-message.js';
+import { ExpectedError } from '../../shared/expected-error.js';
 import type { CommittedLog } from '../history/committed-log.js';
 import { openDatabaseFile } from '../open/database-file.js';
 import { OfflineError } from '../open/errors.js';

@@ -1,10 +1,10 @@
 import { statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { hasWal } from '../../formats/wal/read.js';
-import { errorCode } from '../../ports/disk-error.js';
-import { findLockHolder } from '../../ports/file-lock.js';
 import { realDisk } from '../../ports/real-disk.js';
-import { shellWord } from '../../ports/shell-word.js';
+import { errorCode } from '../../shared/disk-error.js';
+import { findLockHolder } from '../../shared/file-lock.js';
+import { shellWord } from '../../shared/shell-word.js';
 import { OfflineError } from './errors.js';
 import type { LogOptions } from './file-contents.js';
 

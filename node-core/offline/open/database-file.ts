@@ -1,7 +1,7 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import type { ReadNow } from '../../formats/bbolt/file-order.js';
 import { SyncDatabase } from '../../formats/bbolt/sync-reader.js';
-import { readFlags } from '../../ports/bounded-read.js';
+import { readFlags } from '../../shared/bounded-read.js';
 import { OfflineError } from './errors.js';
 
 /** An open database file. */

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../ports/expected-error.js';
+import { ExpectedError } from '../../shared/expected-error.js';
 
 /** A file or data directory cannot be shown. The message is a sentence for the operator. */
 export class OfflineError extends ExpectedError {

@@ -4,8 +4,8 @@ import {
   describeNoDatabase,
   metaPagesBytes,
 } from '../../formats/bbolt/foreign-file.js';
-import { readFlags } from '../../ports/bounded-read.js';
-import { ExpectedError } from '../../ports/expected-error.js';
+import { readFlags } from '../../shared/bounded-read.js';
+import { ExpectedError } from '../../shared/expected-error.js';
 import { readBytes } from './database-file.js';
 import { OfflineError } from './errors.js';
 

@@ -3,11 +3,11 @@
 import { mkdtemp, readdir, rm, rmdir, stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { segmentName } from '../../formats/wal/segment-name.js';
-import { runAfterKill } from '../../ports/after-kill.js';
 import type { Disk } from '../../ports/disk.js';
-import { errorCode } from '../../ports/disk-error.js';
-import { errorMessage } from '../../ports/error-message.js';
 import { realLocker } from '../../ports/real-lock.js';
+import { runAfterKill } from '../../shared/after-kill.js';
+import { errorCode } from '../../shared/disk-error.js';
+import { errorMessage } from '../../shared/error-message.js';
 import { RestoreError } from './errors.js';
 
 /** A new ext4 file system contains this directory. */

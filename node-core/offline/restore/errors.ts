@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../ports/expected-error.js';
+import { ExpectedError } from '../../shared/expected-error.js';
 
 /** The snapshot cannot be restored, or not to this place. */
 export class RestoreError extends ExpectedError {

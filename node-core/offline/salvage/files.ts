@@ -2,8 +2,8 @@
 
 import { closeSync, fstatSync, openSync } from 'node:fs';
 import type { ReadNow } from '../../formats/bbolt/file-order.js';
-import { readFlags } from '../../ports/bounded-read.js';
-import { errorCode } from '../../ports/disk-error.js';
+import { readFlags } from '../../shared/bounded-read.js';
+import { errorCode } from '../../shared/disk-error.js';
 import { changedError, readBytes } from '../open/database-file.js';
 import { OfflineError } from '../open/errors.js';
 

@@ -1,9 +1,9 @@
 /** Serves what damaged files of etcd still have, and says how far each key can be trusted. */
 
 import { checkHash, type HashVerdict, wrongHash } from '../../formats/checksum/snapshot-hash.js';
-import { errorCode } from '../../ports/disk-error.js';
-import { errorMessage } from '../../ports/error-message.js';
-import { ExpectedError } from '../../ports/expected-error.js';
+import { errorCode } from '../../shared/disk-error.js';
+import { errorMessage } from '../../shared/error-message.js';
+import { ExpectedError } from '../../shared/expected-error.js';
 import { OfflineError } from '../open/errors.js';
 import { FileBackend } from '../open/file-backend.js';
 import {

@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
-import { shellWord } from '../../ports/shell-word.js';
 import { listOthers } from '../../server/proposals/forced-cluster.js';
+import { shellWord } from '../../shared/shell-word.js';
 import type { EtcdPlaces } from '../../storage/import/import-database.js';
 import type { EtcdLog } from '../open/etcd-log.js';
 import { readClusterVersion } from './cluster-version.js';

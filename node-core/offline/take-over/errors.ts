@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../ports/expected-error.js';
+import { ExpectedError } from '../../shared/expected-error.js';
 
 /** The data of an etcd cannot be taken over, or nobody has asked for it. The message is for the operator. */
 export class TakeOverError extends ExpectedError {

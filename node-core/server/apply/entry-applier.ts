@@ -1,9 +1,9 @@
 /** Decodes log entries into requests and changes of the members, and passes them on. */
 
 import { ConfChange, type Entry, EntryType } from '../../../proto/generated/raftpb.js';
-import { ExpectedError } from '../../ports/expected-error.js';
 import type { Steps } from '../../ports/turns.js';
 import type { RaftNode } from '../../raft/types.js';
+import { ExpectedError } from '../../shared/expected-error.js';
 import type { Cluster } from '../../storage/membership/cluster.js';
 import type { AppliedEntry, MvccStore } from '../../storage/mvcc/types.js';
 import { RequestError } from '../errors.js';

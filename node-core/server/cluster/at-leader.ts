@@ -9,9 +9,9 @@ import { LeaseInternalRequest, LeaseInternalResponse } from '../../../proto/gene
 import type { PeerReply } from '../../peers/peer-client.js';
 import type { PeerTransport } from '../../peers/types.js';
 import type { Clock } from '../../ports/clock.js';
-import { ExpectedError } from '../../ports/expected-error.js';
 import { pause } from '../../ports/pause.js';
 import { noNode } from '../../raft/types.js';
+import { ExpectedError } from '../../shared/expected-error.js';
 import { RequestError } from '../errors.js';
 
 export interface AtLeaderParts {

@@ -9,7 +9,7 @@ import {
 import { LeaseInternalRequest, LeaseInternalResponse } from '../../../proto/generated/leasepb.js';
 import { unstatedStorageVersion } from '../../formats/schema/storage-version.js';
 import type { PeerRequest, PeerResponse } from '../../peers/types.js';
-import { errorMessage } from '../../ports/error-message.js';
+import { errorMessage } from '../../shared/error-message.js';
 import type { Cluster } from '../../storage/membership/cluster.js';
 import { encodeMemberJson } from '../../storage/membership/member-json.js';
 import { CompactedError, FutureRevisionError } from '../../storage/mvcc/errors.js';

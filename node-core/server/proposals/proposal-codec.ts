@@ -1,6 +1,6 @@
 import { RequestHeader } from '../../../proto/generated/etcdserverpb.js';
 import { decodeMessage, nestedEnd, newWriter, readUint64 } from '../../../proto/wire.js';
-import { ExpectedError } from '../../ports/expected-error.js';
+import { ExpectedError } from '../../shared/expected-error.js';
 import { anonymous, type Caller } from '../../storage/auth/types.js';
 import { sizeOfVarint, sizeOfVarint64, writeVarint, writeVarint64 } from '../../storage/mvcc/varint.js';
 import { type ProposalKind, proposalKinds } from '../apply/results.js';

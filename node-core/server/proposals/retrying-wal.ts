@@ -4,9 +4,9 @@ import type { Entry, HardState } from '../../../proto/generated/raftpb.js';
 import type { Snapshot } from '../../../proto/generated/walpb.js';
 import type { Wal } from '../../formats/wal/types.js';
 import type { Clock } from '../../ports/clock.js';
-import { errorCode } from '../../ports/disk-error.js';
-import { errorMessage } from '../../ports/error-message.js';
 import { pause } from '../../ports/pause.js';
+import { errorCode } from '../../shared/disk-error.js';
+import { errorMessage } from '../../shared/error-message.js';
 import type { Logger } from '../logger.js';
 
 const retryEveryMs = 500;

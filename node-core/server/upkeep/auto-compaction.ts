@@ -1,6 +1,6 @@
 import { CompactionRequest } from '../../../proto/generated/etcdserverpb.js';
 import type { Clock } from '../../ports/clock.js';
-import { errorMessage } from '../../ports/error-message.js';
+import { errorMessage } from '../../shared/error-message.js';
 import { CompactedError } from '../../storage/mvcc/errors.js';
 import type { Logger } from '../logger.js';
 

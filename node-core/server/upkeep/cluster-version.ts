@@ -4,7 +4,7 @@ import { compareVersions } from '../../peers/identification.js';
 import { parseMemberVersions } from '../../peers/member-versions.js';
 import type { PeerTransport } from '../../peers/types.js';
 import type { Clock } from '../../ports/clock.js';
-import { errorMessage } from '../../ports/error-message.js';
+import { errorMessage } from '../../shared/error-message.js';
 import type { Cluster } from '../../storage/membership/cluster.js';
 import type { Logger } from '../logger.js';
 import type { OwnProposals } from './own-proposals.js';

@@ -1,6 +1,6 @@
 import type { Clock } from '../../ports/clock.js';
-import { errorMessage } from '../../ports/error-message.js';
 import { quorumSize } from '../../raft/quorum.js';
+import { errorMessage } from '../../shared/error-message.js';
 import type { CompactionHash } from '../../storage/mvcc/compaction-hashes.js';
 import { DataDirectoryError } from '../errors.js';
 import type { Logger } from '../logger.js';

@@ -12,7 +12,7 @@ import {
   ClusterVersionSetRequest,
   DowngradeInfoSetRequest,
 } from '../../../proto/generated/membershippb.js';
-import { errorMessage } from '../../ports/error-message.js';
+import { errorMessage } from '../../shared/error-message.js';
 import type { Caller } from '../../storage/auth/types.js';
 import type { LeaseCheckpoint } from '../../storage/lease/types.js';
 import type { Cluster } from '../../storage/membership/cluster.js';

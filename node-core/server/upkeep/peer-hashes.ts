@@ -1,6 +1,6 @@
 import type { PeerTransport } from '../../peers/types.js';
-import { errorMessage } from '../../ports/error-message.js';
-import { ExpectedError } from '../../ports/expected-error.js';
+import { errorMessage } from '../../shared/error-message.js';
+import { ExpectedError } from '../../shared/expected-error.js';
 import type { Cluster } from '../../storage/membership/cluster.js';
 import type { ClusterMember } from '../../storage/membership/member-json.js';
 import type { Logger } from '../logger.js';

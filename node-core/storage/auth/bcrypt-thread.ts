@@ -1,5 +1,5 @@
 import { Worker } from 'node:worker_threads';
-import { ExpectedError } from '../../ports/expected-error.js';
+import { ExpectedError } from '../../shared/expected-error.js';
 import type { BcryptJob, BcryptResult } from './bcrypt-job.js';
 import { AuthError } from './errors.js';
 

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../ports/expected-error.js';
+import { ExpectedError } from '../../shared/expected-error.js';
 
 /** Failures of etcd's auth store. rpc/errors.ts has their texts. */
 export type AuthFailure =

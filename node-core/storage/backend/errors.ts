@@ -1,6 +1,6 @@
 import type { BucketName } from '../../formats/schema/buckets.js';
-import { errorMessage } from '../../ports/error-message.js';
-import { ExpectedError } from '../../ports/expected-error.js';
+import { errorMessage } from '../../shared/error-message.js';
+import { ExpectedError } from '../../shared/expected-error.js';
 
 /** The file format cannot hold a key of this length. */
 export class KeyTooLongError extends ExpectedError {

@@ -4,7 +4,7 @@ import { close, constants, fstat, ftruncate, openSync, writev } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { promisify } from 'node:util';
-import { ExpectedError } from '../../ports/expected-error.js';
+import { ExpectedError } from '../../shared/expected-error.js';
 
 /** Space that stays free for other files on the same disk, above all for the log; bytes. */
 const othersBytes = 8 << 20;

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import type { DatabaseEntry } from '../../formats/bbolt/entry.js';
-import { readBoundedFileSync, smallFileBytesMax } from '../../ports/bounded-read.js';
 import type { Disk } from '../../ports/disk.js';
-import { errorCode } from '../../ports/disk-error.js';
 import { writeFile } from '../../ports/write-file.js';
+import { readBoundedFileSync, smallFileBytesMax } from '../../shared/bounded-read.js';
+import { errorCode } from '../../shared/disk-error.js';
 
 /**
  * The data with which a cluster began: a hash of the restored snapshot, or `founded` for a cluster that began without

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../ports/expected-error.js';
+import { ExpectedError } from '../../shared/expected-error.js';
 
 /** A data directory of etcd that this server must not use. */
 export class ImportError extends ExpectedError {

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../ports/expected-error.js';
+import { ExpectedError } from '../../shared/expected-error.js';
 
 export class LeaseNotFoundError extends ExpectedError {
   override readonly name = 'LeaseNotFoundError';

@@ -1,7 +1,7 @@
 /** The members of the cluster and its version, as the backend stores them. */
 
 import { type ConfChange, ConfChangeType, type ConfState } from '../../../proto/generated/raftpb.js';
-import { ExpectedError } from '../../ports/expected-error.js';
+import { ExpectedError } from '../../shared/expected-error.js';
 import type { Backend, BackendReader } from '../backend/types.js';
 import { decodeConfStateJson, encodeConfStateJson } from './conf-state-json.js';
 import { decodeDowngradeTarget, encodeDowngradeJson } from './downgrade-json.js';

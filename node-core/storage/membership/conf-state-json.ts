@@ -1,5 +1,5 @@
 import { ConfState } from '../../../proto/generated/raftpb.js';
-import { ExpectedError } from '../../ports/expected-error.js';
+import { ExpectedError } from '../../shared/expected-error.js';
 
 /** The `confState` in the `meta` bucket is invalid. */
 export class MalformedConfStateError extends ExpectedError {

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../ports/expected-error.js';
+import { ExpectedError } from '../../shared/expected-error.js';
 
 /** A member of the cluster. `name` and `clientUrls` are empty until it has started once. */
 export interface ClusterMember {

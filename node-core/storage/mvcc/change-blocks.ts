@@ -1,6 +1,6 @@
 /** Keeps changes in blocks of memory, and compares them there. */
 
-import { ExpectedError } from '../../ports/expected-error.js';
+import { ExpectedError } from '../../shared/expected-error.js';
 import type { Revision } from './key-record.js';
 import type { KeyValueHead } from './key-value-decoding.js';
 

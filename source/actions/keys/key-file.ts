@@ -1,7 +1,7 @@
 /** The file of `export` and `import`. It is the JSON of `etcdctl get -w json`, here with one key a line. */
 
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
-import { exactTextOfFile } from '../../../node-core/ports/text-file.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
+import { exactTextOfFile } from '../../../node-core/shared/text-file.js';
 import { bufferOf } from '../../base/bytes/buffer-of.js';
 import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { JsonReader, type JsonScalar, nameField } from '../../base/text/json-reader.js';

@@ -1,8 +1,8 @@
 import { constants, open } from 'node:fs/promises';
 import { hostname, userInfo } from 'node:os';
 import { dirname, join } from 'node:path';
-import { errorMessage } from '../../../node-core/ports/error-message.js';
-import { makeDirectory } from '../../../node-core/ports/make-directory.js';
+import { errorMessage } from '../../../node-core/shared/error-message.js';
+import { makeDirectory } from '../../../node-core/shared/make-directory.js';
 import { readEnd } from '../../base/files/read-end.js';
 import { stateDirectory } from '../../base/files/state-directory.js';
 import { type Actor, AuditError, type AuditLog } from './audit.js';

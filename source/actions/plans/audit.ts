@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { hexId } from '../../base/text/quantities.js';
 import type { AccessAction } from './access-step.js';
 import type { PlanStep, RequestAction } from './plan.js';

@@ -2,7 +2,7 @@
  * Runs a confirmed plan: checks the cluster before each step, performs the step, and writes the audit log.
  */
 
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { leaseField } from '../../base/text/json-output.js';
 import { byteSize, formatCount } from '../../base/text/quantities.js';

@@ -3,7 +3,7 @@
 import { randomInt, randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { makeDirectory } from '../../../node-core/ports/make-directory.js';
+import { makeDirectory } from '../../../node-core/shared/make-directory.js';
 import { byteSize } from '../../base/text/quantities.js';
 import type { Fetching } from '../../etcd/backup-store/backup-fetcher.js';
 import { openBackup } from '../../etcd/backup-store/open-backup.js';

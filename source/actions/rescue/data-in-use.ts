@@ -2,7 +2,7 @@
 
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { FileLockedError, lockFile } from '../../../node-core/ports/file-lock.js';
+import { FileLockedError, lockFile } from '../../../node-core/shared/file-lock.js';
 import { errorCode } from '../../base/files/error-code.js';
 import type { DataDirectories } from './swap.js';
 

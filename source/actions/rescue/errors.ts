@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 
 /** A rescue or a rejoin cannot continue. The message is one sentence of safe text. */
 export class RescueError extends ExpectedError {

@@ -2,7 +2,7 @@
 
 import { realpath, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { errorMessage } from '../../../node-core/ports/error-message.js';
+import { errorMessage } from '../../../node-core/shared/error-message.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { HostFiles } from '../../etcd/connect/discovery/host-files.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';

@@ -1,7 +1,7 @@
 /** Reads what the plan of a rescue needs, and gives the plan its step. */
 
 import { join } from 'node:path';
-import { shellWord } from '../../../node-core/ports/shell-word.js';
+import { shellWord } from '../../../node-core/shared/shell-word.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { InvariantError } from '../../base/errors/invariant-error.js';
 import { formatProgress, hexId } from '../../base/text/quantities.js';

@@ -1,8 +1,8 @@
 /** The step that a rescue and a rejoin share: build new data next to the old, check once more, and swap. */
 
 import { DirectoryLockedError } from '../../../node-core/ports/lock.js';
-import { makeDirectory } from '../../../node-core/ports/make-directory.js';
 import { realLocker } from '../../../node-core/ports/real-lock.js';
+import { makeDirectory } from '../../../node-core/shared/make-directory.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';

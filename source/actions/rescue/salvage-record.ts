@@ -3,7 +3,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Salvage } from '../../../node-core/offline/open/salvage.js';
-import { makeDirectory } from '../../../node-core/ports/make-directory.js';
+import { makeDirectory } from '../../../node-core/shared/make-directory.js';
 import { jsonText } from '../../base/text/json-output.js';
 import { isExact } from '../../local/salvage/groups.js';
 import { salvageJson } from '../../local/salvage/json.js';

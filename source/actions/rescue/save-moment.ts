@@ -4,7 +4,7 @@ import type { CommittedLog } from '../../../node-core/offline/history/committed-
 import type { Witness } from '../../../node-core/offline/moment/compare-keys.js';
 import type { MomentSources, SavedMoment } from '../../../node-core/offline/moment/save-moment.js';
 import type { Salvage } from '../../../node-core/offline/open/salvage.js';
-import { removeAfterKill } from '../../../node-core/ports/after-kill.js';
+import { removeAfterKill } from '../../../node-core/shared/after-kill.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { formatNumber, formatProgress } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';

@@ -1,6 +1,6 @@
 /** etcd has no index of deletions. Only a watch from a past revision sees all of them. */
 
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { WatchCreateRequest_FilterType } from '../../../proto/generated/etcdserverpb.js';
 import { type Event, Event_EventType } from '../../../proto/generated/mvccpb.js';
 import {

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { RE2JS, RE2JSSyntaxException } from 're2js';
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { type ByteString, fromBytes, toBytes } from './byte-string.js';
 
 /** The text is not a valid pattern, or is too large. `message` is a clause that says why. */

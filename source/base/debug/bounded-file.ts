@@ -10,7 +10,7 @@ import {
   readSync,
   writeSync,
 } from 'node:fs';
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 
 /** `O_NONBLOCK`: a pipe that nobody reads loses lines, and does not stop the program. */
 const openFlags =

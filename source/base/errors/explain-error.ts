@@ -1,4 +1,4 @@
-import { isDefect } from '../../../node-core/ports/expected-error.js';
+import { isDefect } from '../../../node-core/shared/expected-error.js';
 import { debugLog } from '../debug/debug-log.js';
 import { maskUrls } from '../text/mask-secrets.js';
 import { safeText } from '../text/safe-text.js';

@@ -1,5 +1,5 @@
 import { open } from 'node:fs/promises';
-import { readFlags } from '../../../node-core/ports/bounded-read.js';
+import { readFlags } from '../../../node-core/shared/bounded-read.js';
 
 /** Reads the last bytes of a text file. The text is empty if the file is missing or cannot be read. */
 export async function readEnd(path: string, bytesMax: number): Promise<string> {

@@ -2,7 +2,7 @@
 
 import { readdirSync, readlinkSync } from 'node:fs';
 import path from 'node:path';
-import { readBoundedFileSync, smallFileBytesMax } from '../../../node-core/ports/bounded-read.js';
+import { readBoundedFileSync, smallFileBytesMax } from '../../../node-core/shared/bounded-read.js';
 import { loadTls } from '../lazy-builtins.js';
 
 /**

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { safeText } from './safe-text.js';
 
 /** Integers are `bigint`, so that they keep 64 bits. */

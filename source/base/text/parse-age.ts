@@ -1,4 +1,4 @@
-import { type DurationUnits, parseDuration } from '../../../node-core/ports/duration.js';
+import { type DurationUnits, parseDuration } from '../../../node-core/shared/duration.js';
 import { dayMs, hourMs, minuteMs } from './quantities.js';
 
 /** A month has 31 days, so that an age in months never keeps less than the calendar says. A year is kubectl's. */

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { describeMissingLease } from '../../actions/access/lease-plans.js';
 import { parseTtl, ttlForms } from '../../actions/edit/parse-ttl.js';
 import type { AccessResponse } from '../../actions/plans/access-step.js';

@@ -1,5 +1,5 @@
 import { addAbortSignal } from 'node:stream';
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { maskPassword } from '../../base/text/mask-password.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { askPassword } from '../shared/ask-password.js';

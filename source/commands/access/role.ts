@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import type { Permission } from '../../../proto/generated/authpb.js';
 import { AccountReader, accountsMax } from '../../actions/access/accounts.js';
 import { refuseMissing } from '../../actions/access/draft.js';

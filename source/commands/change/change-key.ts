@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { prepareWrite } from '../../actions/edit/prepare-write.js';
 import type { WriteRequest } from '../../actions/edit/write-plan.js';
 import { chooseByLease } from '../../actions/keys/former-leases.js';

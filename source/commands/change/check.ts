@@ -1,4 +1,4 @@
-import { parseGoDuration } from '../../../node-core/ports/duration.js';
+import { parseGoDuration } from '../../../node-core/shared/duration.js';
 import {
   defaultLoadOptions,
   isTestDuration,

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { markName } from '../../actions/copy/copy-mark.js';
 import { describeCopyResult, describeLostLeases } from '../../actions/copy/describe-result.js';
 import type { CopyDifference, CopyResult } from '../../actions/copy/key-copy.js';

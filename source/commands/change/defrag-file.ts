@@ -1,7 +1,7 @@
 import { stat } from 'node:fs/promises';
 import { basename, resolve } from 'node:path';
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
-import { findLockHolder } from '../../../node-core/ports/file-lock.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
+import { findLockHolder } from '../../../node-core/shared/file-lock.js';
 import type { MaintenancePlan } from '../../actions/plans/plan.js';
 import { failCheck, passCheck } from '../../actions/plans/plan-checks.js';
 import { byteSize } from '../../base/text/quantities.js';

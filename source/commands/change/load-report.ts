@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { describeSpeed } from '../../actions/plans/load/describe-speed.js';
 import type { RunResult } from '../../actions/plans/run.js';
 import { describeVerdict } from '../../actions/prepare/load-verdict.js';

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { auditPath, readAuditLog } from '../../actions/plans/audit-file.js';
 import {
   type MembershipFacts,

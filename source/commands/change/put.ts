@@ -1,5 +1,5 @@
-import { errorMessage } from '../../../node-core/ports/error-message.js';
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { errorMessage } from '../../../node-core/shared/error-message.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { parseTtl, ttlForms } from '../../actions/edit/parse-ttl.js';
 import { inputName, readInput } from '../read/decode-input.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import type { MomentChoice, MomentData } from '../../actions/rescue/past-moment.js';
 import type { Moment } from '../../keyspace/history/moment.js';
 import type { Invocation } from '../shared/command.js';

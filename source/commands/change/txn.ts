@@ -1,5 +1,5 @@
 import { addAbortSignal } from 'node:stream';
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import type { TxnResponse } from '../../../proto/generated/etcdserverpb.js';
 import { draftTxn, hasWrites } from '../../actions/keys/txn-plan.js';
 import { safeText } from '../../base/text/safe-text.js';

@@ -1,6 +1,6 @@
 /** Lets the inspector list other clusters and connect to them. */
 
-import { readBoundedFile, smallFileBytesMax } from '../../../node-core/ports/bounded-read.js';
+import { readBoundedFile, smallFileBytesMax } from '../../../node-core/shared/bounded-read.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { userHome } from '../../base/files/user-home.js';
 import type { EtcdClient } from '../../etcd/client/api.js';

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { KindCatalog } from '../../kubernetes/objects/catalog.js';
 import { type ObjectKind, qualifiedPlural } from '../../kubernetes/objects/kind.js';

@@ -1,7 +1,7 @@
 import path from 'node:path';
-import { errorMessage } from '../../../node-core/ports/error-message.js';
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
-import { makeDirectory } from '../../../node-core/ports/make-directory.js';
+import { errorMessage } from '../../../node-core/shared/error-message.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
+import { makeDirectory } from '../../../node-core/shared/make-directory.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { createEtcdClient } from '../../etcd/client/client.js';
 import { systemEnvironment } from '../../etcd/client/environment.js';

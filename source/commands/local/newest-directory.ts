@@ -1,5 +1,5 @@
 import type { DirectorySurvey } from '../../../node-core/offline/open/survey.js';
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { isS3Url } from '../../etcd/s3/location.js';

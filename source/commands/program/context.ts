@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { readBoundedFile, smallFileBytesMax } from '../../../node-core/ports/bounded-read.js';
+import { readBoundedFile, smallFileBytesMax } from '../../../node-core/shared/bounded-read.js';
 import { userHome } from '../../base/files/user-home.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { contextFields } from '../../etcd/connect/contexts/context-text.js';

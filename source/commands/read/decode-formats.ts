@@ -1,8 +1,8 @@
 /** The inputs of `decode` that are not as an API server stores them. */
 
-import { errorMessage } from '../../../node-core/ports/error-message.js';
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
-import { hasByteOrderMark, textOfFile } from '../../../node-core/ports/text-file.js';
+import { errorMessage } from '../../../node-core/shared/error-message.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
+import { hasByteOrderMark, textOfFile } from '../../../node-core/shared/text-file.js';
 import { gunzipIfCompressed } from '../../base/bytes/gunzip.js';
 import { describeValue, type KubeValue } from '../../kubernetes/codec/describe.js';
 import { recognizeValue } from '../../kubernetes/codec/formats/recognize.js';

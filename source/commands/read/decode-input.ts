@@ -1,6 +1,6 @@
 import { addAbortSignal, type Readable } from 'node:stream';
-import { readBoundedFile } from '../../../node-core/ports/bounded-read.js';
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { readBoundedFile } from '../../../node-core/shared/bounded-read.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { errorCode } from '../../base/files/error-code.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { CommandIo } from '../shared/command.js';

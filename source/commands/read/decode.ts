@@ -1,4 +1,4 @@
-import { errorMessage } from '../../../node-core/ports/error-message.js';
+import { errorMessage } from '../../../node-core/shared/error-message.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { findPacker } from '../../etcd/snapshots/compression.js';
 import { DamageFinder, findDamage, withoutCarriageReturns } from '../../kubernetes/codec/damage.js';

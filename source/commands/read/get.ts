@@ -1,6 +1,6 @@
 /** `etcdscope get`: prints keys and values. */
 
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import type { RangeRequest, RangeResponse } from '../../../proto/generated/etcdserverpb.js';
 import {
   RangeRequest_SortOrder as SortOrder,

@@ -1,5 +1,5 @@
 import { createInterface } from 'node:readline/promises';
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import type { CommandIo } from './command.js';
 import { write } from './output/write.js';
 

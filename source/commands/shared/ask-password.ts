@@ -1,5 +1,5 @@
 import { Writable } from 'node:stream';
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { CommandIo } from './command.js';
 

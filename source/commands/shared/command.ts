@@ -1,5 +1,5 @@
 import type { Readable, Writable } from 'node:stream';
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import type { FlagName } from './flag-name.js';
 
 /** A flag as data: parsing, `--help` and shell completion are made from it. */

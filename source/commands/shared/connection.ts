@@ -1,5 +1,5 @@
 import type { FileContents } from '../../../node-core/offline/open/file-contents.js';
-import { readBoundedFile, smallFileBytesMax } from '../../../node-core/ports/bounded-read.js';
+import { readBoundedFile, smallFileBytesMax } from '../../../node-core/shared/bounded-read.js';
 import { userHome } from '../../base/files/user-home.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { MergeReport } from '../../etcd/backup-store/local-backup.js';

@@ -1,5 +1,5 @@
-import { errorMessage } from '../../../node-core/ports/error-message.js';
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { errorMessage } from '../../../node-core/shared/error-message.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { type FlagValues, type Invocation, UsageError } from './command.js';
 import { parseTextFlag } from './text-flag.js';

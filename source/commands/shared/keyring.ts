@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import type { GivenKeys } from '../../kubernetes/encryption/given-keys.js';
 import type { Keyring, OpenKeyring } from '../../kubernetes/encryption/keyring.js';

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { formatNumber } from '../../base/text/quantities.js';
 
 /** Most events that wait while the reader of the output is slow. More than this end the command. */

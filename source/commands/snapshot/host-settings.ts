@@ -1,8 +1,8 @@
 /** Fits a restore to the member on this host, or warns that it does not fit. */
 
 import { randomUUID } from 'node:crypto';
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
-import { shellWord } from '../../../node-core/ports/shell-word.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
+import { shellWord } from '../../../node-core/shared/shell-word.js';
 import { findConfiguredMember } from '../../actions/rescue/local-member.js';
 import {
   applyOwnership,

@@ -1,6 +1,6 @@
 import { tmpdir } from 'node:os';
 import { basename, relative } from 'node:path';
-import { shellWord } from '../../../node-core/ports/shell-word.js';
+import { shellWord } from '../../../node-core/shared/shell-word.js';
 import type { Json } from '../../base/text/json-output.js';
 import {
   byteSize,

@@ -1,4 +1,4 @@
-import { shellWord } from '../../../node-core/ports/shell-word.js';
+import { shellWord } from '../../../node-core/shared/shell-word.js';
 import { chooseBases } from '../../actions/rescue/choose-backups.js';
 import { findClusterBackups } from '../../actions/rescue/find-backups.js';
 import {

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { makeDirectory } from '../../../node-core/ports/make-directory.js';
+import { makeDirectory } from '../../../node-core/shared/make-directory.js';
 import { stateDirectory } from '../../base/files/state-directory.js';
 import { userHome } from '../../base/files/user-home.js';
 import type { Invocation } from '../shared/command.js';

@@ -1,6 +1,6 @@
 /** `lock` and `elect`, which wait in one queue with Go's clients. */
 
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { createKeys } from '../../actions/plans/effects/effect.js';
 import { measureWrite } from '../../actions/plans/effects/write-volume.js';
 import { fromBytes } from '../../base/bytes/byte-string.js';

@@ -1,4 +1,4 @@
-import { parseGoDuration } from '../../../node-core/ports/duration.js';
+import { parseGoDuration } from '../../../node-core/shared/duration.js';
 import { bytesField, type Json } from '../../base/text/json-output.js';
 import { byteSize, clockTime, formatNumber, perSecond, secondMs } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';

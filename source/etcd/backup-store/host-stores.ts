@@ -1,7 +1,7 @@
 /** Finds the stores to which k3s, RKE2 and kops' etcd-manager upload the backups of this host. */
 
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
-import { shellWord } from '../../../node-core/ports/shell-word.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
+import { shellWord } from '../../../node-core/shared/shell-word.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { HostFiles } from '../connect/discovery/host-files.js';
 import { ignoreMissing } from '../connect/discovery/optional-files.js';

@@ -2,7 +2,7 @@
 
 import { buffer } from 'node:stream/consumers';
 import type { ReadAt } from '../../../node-core/formats/bbolt/read-at.js';
-import { shellWord } from '../../../node-core/ports/shell-word.js';
+import { shellWord } from '../../../node-core/shared/shell-word.js';
 import { formatCount } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { Bucket, ListedObject } from '../s3/bucket.js';

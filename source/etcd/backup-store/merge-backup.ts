@@ -1,7 +1,7 @@
 /** Turns Gardener's full snapshot and its deltas into a private file, and says what it has. */
 
 import { CorruptDatabaseError } from '../../../node-core/formats/bbolt/errors.js';
-import { shellWord } from '../../../node-core/ports/shell-word.js';
+import { shellWord } from '../../../node-core/shared/shell-word.js';
 import { boundHeap } from '../../base/heap-bounds.js';
 import {
   calendarDay,

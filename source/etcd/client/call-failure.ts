@@ -1,5 +1,5 @@
 import { status as grpcStatus, type ServiceError, type StatusObject } from '@grpc/grpc-js';
-import { errorMessage } from '../../../node-core/ports/error-message.js';
+import { errorMessage } from '../../../node-core/shared/error-message.js';
 import { debugLog } from '../../base/debug/debug-log.js';
 import type { CallPolicy } from './call-policy.js';
 import { EtcdError, type EtcdErrorKind, UnknownOutcomeError } from './errors.js';

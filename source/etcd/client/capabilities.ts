@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 
 /** What the server behind a connection supports. Code asks for a capability, and never tests the name. */
 export interface Capabilities {

@@ -1,6 +1,6 @@
 /** Keeps the gRPC code out of the inspector's start. */
 
-import { errorMessage } from '../../../node-core/ports/error-message.js';
+import { errorMessage } from '../../../node-core/shared/error-message.js';
 import { debugLog } from '../../base/debug/debug-log.js';
 import type { ConnectOptions } from '../connect/options.js';
 import type {

@@ -4,7 +4,7 @@ import { connect as connectTcp, type Socket } from 'node:net';
 import { pipeline } from 'node:stream';
 import { checkServerIdentity, connect as connectTls } from 'node:tls';
 import { createGunzip } from 'node:zlib';
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { debugLog, msSince } from '../../base/debug/debug-log.js';
 import { dialOptions, type EndpointAddress } from './endpoint-address.js';
 import { EtcdError, type EtcdErrorKind } from './errors.js';

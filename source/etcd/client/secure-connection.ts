@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import type { ConnectionOptions, SecureContext } from 'node:tls';
-import { errorMessage } from '../../../node-core/ports/error-message.js';
+import { errorMessage } from '../../../node-core/shared/error-message.js';
 import { readSystemAuthorities } from '../../base/files/system-authorities.js';
 import { loadTls } from '../../base/lazy-builtins.js';
 import type { ConnectOptions, TlsOptions } from '../connect/options.js';

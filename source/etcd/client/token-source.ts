@@ -1,6 +1,6 @@
 /** Logs in, and keeps the token for later calls. */
 
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import type { CallFailure } from './call-failure.js';
 import type { ClientEnvironment } from './environment.js';
 import type { ReadyEndpoint } from './link.js';

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 
 /** The reason that a file of a connection cannot be used. Discovery decides by it what to try next. */
 export type ConnectionFault = 'missing' | 'forbidden' | 'expired' | 'not-yet-valid' | 'mismatch' | 'other';

@@ -1,6 +1,6 @@
 /** Turns flags and `ETCDCTL_*` variables into the settings of a connection. */
 
-import { parseGoDuration } from '../../../node-core/ports/duration.js';
+import { parseGoDuration } from '../../../node-core/shared/duration.js';
 import { ConnectionError } from './connection-error.js';
 import { formatEndpointUrl, parseEndpointUrl, parseSocketUrl } from './endpoint.js';
 import {

@@ -1,6 +1,6 @@
 import type { KeyObject, X509Certificate } from 'node:crypto';
-import { errorMessage } from '../../../node-core/ports/error-message.js';
-import { plainPem, textOfFile } from '../../../node-core/ports/text-file.js';
+import { errorMessage } from '../../../node-core/shared/error-message.js';
+import { plainPem, textOfFile } from '../../../node-core/shared/text-file.js';
 import { errorCode } from '../../base/files/error-code.js';
 import { loadCrypto } from '../../base/lazy-builtins.js';
 import { ConnectionError, type ConnectionFault } from './connection-error.js';

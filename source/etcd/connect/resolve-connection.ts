@@ -1,6 +1,6 @@
 /** Chooses between flags, variables, a saved context and discovery on this host. */
 
-import { shellWord } from '../../../node-core/ports/shell-word.js';
+import { shellWord } from '../../../node-core/shared/shell-word.js';
 import { etcdCommands, type HostEtcd } from '../distributions/installation.js';
 import type { HostSqlStore } from '../distributions/sql-store.js';
 import { ConnectionError } from './connection-error.js';

@@ -1,5 +1,5 @@
 import dns from 'node:dns/promises';
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { errorCode } from '../../base/files/error-code.js';
 
 interface SrvQuery {

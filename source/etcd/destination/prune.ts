@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import { isTransient } from '../s3/failure.js';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import { readBoundedFile, smallFileBytesMax } from '../../../node-core/ports/bounded-read.js';
-import { makeDirectory } from '../../../node-core/ports/make-directory.js';
+import { readBoundedFile, smallFileBytesMax } from '../../../node-core/shared/bounded-read.js';
+import { makeDirectory } from '../../../node-core/shared/make-directory.js';
 import { stateDirectory } from '../../base/files/state-directory.js';
 import { userHome } from '../../base/files/user-home.js';
 import { writeFileAtomically } from '../../base/files/write-atomically.js';

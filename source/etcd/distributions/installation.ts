@@ -1,4 +1,4 @@
-import { shellWord } from '../../../node-core/ports/shell-word.js';
+import { shellWord } from '../../../node-core/shared/shell-word.js';
 
 /** The way in which etcd was installed on a host. It decides which commands manage etcd there. */
 export type Installation =

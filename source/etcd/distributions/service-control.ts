@@ -1,6 +1,6 @@
 /** The shell commands that stop and start the member on this host. */
 
-import { shellWord } from '../../../node-core/ports/shell-word.js';
+import { shellWord } from '../../../node-core/shared/shell-word.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { HostEtcd } from './installation.js';
 

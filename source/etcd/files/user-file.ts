@@ -3,7 +3,7 @@
 import { constants } from 'node:fs';
 import { copyFile, type FileHandle, link, lstat, open, rename, rm, stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import { removeAfterKill } from '../../../node-core/ports/after-kill.js';
+import { removeAfterKill } from '../../../node-core/shared/after-kill.js';
 import { errorCode } from '../../base/files/error-code.js';
 import { linkUnnamed, openUnnamed } from '../../base/files/unnamed-file.js';
 import { nameDraft, removeAbandonedDrafts, syncDirectory } from '../../base/files/write-atomically.js';

@@ -4,7 +4,7 @@ import { type Stats, statfsSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { freemem, tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { measureFreeSpace } from '../../base/files/free-space.js';
 import { listAncestors, resolveLinks } from '../../base/files/real-path.js';
 import { safeText } from '../../base/text/safe-text.js';

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 
 /** A request to S3 failed, or could not be made. `message` is one sentence of safe text, without credentials. */
 export class S3Error extends ExpectedError {

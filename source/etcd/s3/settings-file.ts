@@ -1,6 +1,6 @@
-import { readBoundedFile, smallFileBytesMax } from '../../../node-core/ports/bounded-read.js';
-import { errorMessage } from '../../../node-core/ports/error-message.js';
-import { textOfFile } from '../../../node-core/ports/text-file.js';
+import { readBoundedFile, smallFileBytesMax } from '../../../node-core/shared/bounded-read.js';
+import { errorMessage } from '../../../node-core/shared/error-message.js';
+import { textOfFile } from '../../../node-core/shared/text-file.js';
 import { errorCode } from '../../base/files/error-code.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { S3Error } from './s3-error.js';

@@ -1,7 +1,7 @@
 /** Decides where the requests for a bucket go. */
 
 import { isIP } from 'node:net';
-import { plainPem } from '../../../node-core/ports/text-file.js';
+import { plainPem } from '../../../node-core/shared/text-file.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { Profile } from './profile.js';
 import { S3Error } from './s3-error.js';

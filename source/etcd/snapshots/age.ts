@@ -1,8 +1,8 @@
 /** Files and keys of age (age-encryption.org/v1). The library is loaded only to use a key. */
 
 import type { Stanza } from 'age-encryption';
-import { readBoundedFile, smallFileBytesMax } from '../../../node-core/ports/bounded-read.js';
-import { textOfFile } from '../../../node-core/ports/text-file.js';
+import { readBoundedFile, smallFileBytesMax } from '../../../node-core/shared/bounded-read.js';
+import { textOfFile } from '../../../node-core/shared/text-file.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { isArmored, removeArmor } from './armor.js';
 import { ArchiveError, DamagedFileError } from './errors.js';

@@ -1,6 +1,6 @@
 /** Recognizes compressed backups by their first bytes. */
 
-import { shellWord } from '../../../node-core/ports/shell-word.js';
+import { shellWord } from '../../../node-core/shared/shell-word.js';
 
 export interface Packer {
   readonly name: string;

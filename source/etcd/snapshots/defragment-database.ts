@@ -6,9 +6,9 @@ import { chmod, chown, open, readdir, rename, rm, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path';
 import { type Database, openDatabase } from '../../../node-core/formats/bbolt/reader.js';
 import { type BucketContent, writeDatabase } from '../../../node-core/formats/bbolt/writer.js';
-import { removeAfterKill } from '../../../node-core/ports/after-kill.js';
-import { FileLockedError, lockFile } from '../../../node-core/ports/file-lock.js';
 import { realDisk } from '../../../node-core/ports/real-disk.js';
+import { removeAfterKill } from '../../../node-core/shared/after-kill.js';
+import { FileLockedError, lockFile } from '../../../node-core/shared/file-lock.js';
 import { resolveLinks } from '../../base/files/real-path.js';
 import { formatNumber } from '../../base/text/quantities.js';
 import { guardDisk } from '../files/guarded-file.js';

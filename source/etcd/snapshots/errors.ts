@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 
 /** A snapshot file cannot be read or written, or is damaged. `message` is one sentence. */
 export class ArchiveError extends ExpectedError {

@@ -4,7 +4,7 @@ import { type FileHandle, lstat, open } from 'node:fs/promises';
 import { findForeignFormat, formatBytes } from '../../../node-core/formats/bbolt/foreign-file.js';
 import { hasMagic } from '../../../node-core/formats/bbolt/format.js';
 import { hasMomentMark, momentMarkEnd } from '../../../node-core/formats/schema/moment-mark.js';
-import { readFlags } from '../../../node-core/ports/bounded-read.js';
+import { readFlags } from '../../../node-core/shared/bounded-read.js';
 import { findLabel, fingerprintEndBytes, isAgeFile } from './age.js';
 import { parseBackupName } from './backup-name.js';
 import { findPacker, type Packer } from './compression.js';

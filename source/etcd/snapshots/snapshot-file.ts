@@ -5,7 +5,7 @@ import { type FileHandle, open } from 'node:fs/promises';
 import { describeForeignFormat, formatBytes } from '../../../node-core/formats/bbolt/foreign-file.js';
 import type { ReadAt } from '../../../node-core/formats/bbolt/read-at.js';
 import { hashBytes, hasHash as isHashedSize } from '../../../node-core/formats/checksum/snapshot-hash.js';
-import { readFlags } from '../../../node-core/ports/bounded-read.js';
+import { readFlags } from '../../../node-core/shared/bounded-read.js';
 import { errorCode } from '../../base/files/error-code.js';
 import { describeCompression } from './compression.js';
 import { ArchiveError, ForeignFormatError } from './errors.js';

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { crc32 } from 'node:zlib';
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { readFreeSpace } from '../../base/files/free-space.js';
 import { type GuardedFile, guardHandle } from '../files/guarded-file.js';
 import { fillPrivateFile, type PrivateFile } from '../files/private-file.js';

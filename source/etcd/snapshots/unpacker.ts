@@ -5,7 +5,7 @@ import { open } from 'node:fs/promises';
 import { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import zlib from 'node:zlib';
-import { readFlags } from '../../../node-core/ports/bounded-read.js';
+import { readFlags } from '../../../node-core/shared/bounded-read.js';
 import { findPacker } from './compression.js';
 import { decodeLzw } from './gardener/lzw.js';
 import { extractK0sSnapshot, measureK0sSnapshot, tarHeaderBytes } from './k0s-archive.js';

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 
 /** The text of a request is wrong. The message is etcdctl's, and may quote hostile input. */
 export class RequestTextError extends ExpectedError {

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import type { AppEvent } from '../state/app.js';
 import { defaultSettings, findFirstPane, firstPanes, type Settings } from '../ui/settings.js';

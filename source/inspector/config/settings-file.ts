@@ -1,8 +1,8 @@
 import { open, stat } from 'node:fs/promises';
 import path from 'node:path';
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
-import { makeDirectory } from '../../../node-core/ports/make-directory.js';
-import { textOfFile } from '../../../node-core/ports/text-file.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
+import { makeDirectory } from '../../../node-core/shared/make-directory.js';
+import { textOfFile } from '../../../node-core/shared/text-file.js';
 import { errorCode } from '../../base/files/error-code.js';
 import { writeFileAtomically } from '../../base/files/write-atomically.js';
 import { defaultSettings, type Settings } from '../ui/settings.js';

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import type { Services } from './services.js';
 
 /** Creates a sleep function on the session's clock. It rejects if the signal is aborted first. */

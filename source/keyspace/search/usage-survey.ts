@@ -1,6 +1,6 @@
 /** Counts the keys of each group for `du`. */
 
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import type { RangeResponse } from '../../../proto/generated/etcdserverpb.js';
 import {
   type ByteString,

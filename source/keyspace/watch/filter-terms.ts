@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
 import { KeyPattern, PatternError } from '../../base/bytes/key-pattern.js';
 import { findChangedObject } from './changed-object.js';

@@ -1,7 +1,7 @@
 /** Decodes objects that Kubernetes has stored as CBOR. */
 
 import { type DecodeOptions, decode } from 'cborg';
-import { errorMessage } from '../../../node-core/ports/error-message.js';
+import { errorMessage } from '../../../node-core/shared/error-message.js';
 import { textOf } from './text.js';
 import type { KubeTree } from './tree.js';
 

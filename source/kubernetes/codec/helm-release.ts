@@ -1,6 +1,6 @@
 /** Helm keeps each revision of a release in a Secret or a ConfigMap: JSON, compressed with gzip, in base64. */
 
-import { errorMessage } from '../../../node-core/ports/error-message.js';
+import { errorMessage } from '../../../node-core/shared/error-message.js';
 import { gunzipIfCompressed } from '../../base/bytes/gunzip.js';
 import { byteSize } from '../../base/text/quantities.js';
 import type { KubeObject } from './describe.js';

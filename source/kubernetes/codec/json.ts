@@ -1,6 +1,6 @@
 /** A JSON parser that keeps large integers exact. */
 
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { stringEnd } from '../../base/text/json-text.js';
 import type { KubeTree } from './tree.js';
 

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import type { KubeMap, KubeTree } from './tree.js';
 
 /** The tree is too large to print. `message` names the limit. */

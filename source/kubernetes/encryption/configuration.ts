@@ -1,6 +1,6 @@
 /** Parses an EncryptionConfiguration, and refuses what an API server refuses. No message quotes a secret. */
 
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { parseYaml, YamlError } from '../../etcd/connect/discovery/yaml/read-yaml.js';
 import {
   findYamlValue,

@@ -1,5 +1,5 @@
-import { readBoundedFile } from '../../../node-core/ports/bounded-read.js';
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { readBoundedFile } from '../../../node-core/shared/bounded-read.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { fileBytesMax } from '../../etcd/connect/discovery/host-files.js';
 import { readNamedText } from '../../etcd/connect/pem-files.js';

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { isList, isMap, type KubeTree } from '../codec/tree.js';
 
 /** The path is not valid for `kubectl`; `message` says where. */

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { type FieldSelection, selectFields } from '../codec/field-selection.js';
 import { type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from '../codec/tree.js';
 import { parseJsonPath } from './json-path.js';

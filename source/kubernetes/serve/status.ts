@@ -1,5 +1,5 @@
 import type { ServerResponse } from 'node:http';
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 
 /** An error response. Kubernetes clients print its message. */
 export class ApiError extends ExpectedError {

@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { removeTemporaryData } from '../temporary-data.js';
 import { LocalMember } from './member.js';
 import { localUrl } from './member-process.js';

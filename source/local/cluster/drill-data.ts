@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { AlarmRequest_AlarmAction as AlarmAction } from '../../../proto/generated/etcdserverpb.js';
 import type { CallOptions, Endpoint, EtcdClient } from '../../etcd/client/api.js';
 import { isNoSpace } from '../../etcd/client/read-failure.js';

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { type NodeProcess, spawnNode } from '../node-process.js';
 
 /** A process of a node-core member. It ends when this program does. */

@@ -1,4 +1,4 @@
-import { makeDirectory } from '../../../node-core/ports/make-directory.js';
+import { makeDirectory } from '../../../node-core/shared/make-directory.js';
 import { localUrl, type MemberOptions, type MemberProcess, spawnMember } from './member-process.js';
 import type { ProcessState } from './own-members.js';
 

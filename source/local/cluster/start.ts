@@ -1,7 +1,7 @@
 import { readdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { readBoundedFile, smallFileBytesMax } from '../../../node-core/ports/bounded-read.js';
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { readBoundedFile, smallFileBytesMax } from '../../../node-core/shared/bounded-read.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { findFreePorts } from '../free-port.js';
 import { makeTemporaryData } from '../temporary-data.js';
 import { LocalCluster, type Place } from './cluster.js';

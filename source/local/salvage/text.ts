@@ -1,7 +1,7 @@
 /** A salvage in words. All text is safe for a terminal. */
 
 import type { KeyState, Salvage, SalvageSource } from '../../../node-core/offline/open/salvage.js';
-import { shellWord } from '../../../node-core/ports/shell-word.js';
+import { shellWord } from '../../../node-core/shared/shell-word.js';
 import { toBytes } from '../../base/bytes/byte-string.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';

@@ -1,4 +1,4 @@
-import { errorMessage } from '../../../node-core/ports/error-message.js';
+import { errorMessage } from '../../../node-core/shared/error-message.js';
 import { errorCode } from '../../base/files/error-code.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { readLiveIdentity } from '../../etcd/client/live-identity.js';

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { readBoundedFile, smallFileBytesMax } from '../../../node-core/ports/bounded-read.js';
-import { makeDirectory } from '../../../node-core/ports/make-directory.js';
+import { readBoundedFile, smallFileBytesMax } from '../../../node-core/shared/bounded-read.js';
+import { makeDirectory } from '../../../node-core/shared/make-directory.js';
 import { writeFileAtomically } from '../../base/files/write-atomically.js';
 import { hexId } from '../../base/text/quantities.js';
 import type { KnownMember } from '../../etcd/distributions/known-members.js';

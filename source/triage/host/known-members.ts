@@ -1,6 +1,6 @@
 /** Gathers the members of this host's cluster from its files, for when its own member cannot list them. */
 
-import { errorMessage } from '../../../node-core/ports/error-message.js';
+import { errorMessage } from '../../../node-core/shared/error-message.js';
 import { stateDirectory } from '../../base/files/state-directory.js';
 import { userHome } from '../../base/files/user-home.js';
 import { findApiServer } from '../../etcd/connect/discovery/api-server.js';

@@ -3,8 +3,8 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { findSegments } from '../../../node-core/formats/wal/segment-name.js';
-import { errorMessage } from '../../../node-core/ports/error-message.js';
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { errorMessage } from '../../../node-core/shared/error-message.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { errorCode } from '../../base/files/error-code.js';
 import type { StoredCluster, StoredMember } from '../../etcd/distributions/known-members.js';
 import { applyChanges, readLog } from './stored/log.js';

@@ -3,7 +3,7 @@
  * default route, which is the wrong one on a master with two networks.
  */
 
-import { shellWord } from '../../../node-core/ports/shell-word.js';
+import { shellWord } from '../../../node-core/shared/shell-word.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { Verdict } from '../etcd/finding.js';
 import { etcdscopeCommand, hostCommand, shellCommand } from '../etcd/typed-command.js';

@@ -1,6 +1,6 @@
 /** Reads the files of this host that decide whether another version of etcd starts. It takes no lock, and writes nothing. */
 
-import { errorMessage } from '../../../node-core/ports/error-message.js';
+import { errorMessage } from '../../../node-core/shared/error-message.js';
 import { type Entry, EntryType } from '../../../proto/generated/raftpb.js';
 import { errorCode } from '../../base/files/error-code.js';
 import { formatCount } from '../../base/text/quantities.js';

@@ -3,7 +3,7 @@ import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { type TestContext, test } from 'node:test';
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { measureWrites } from '../../../source/actions/plans/effects/write-volume.js';
 import { parseArguments } from '../../../source/commands/parse.js';
 import { findCommand } from '../../../source/commands/registry.js';

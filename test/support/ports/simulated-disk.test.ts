@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SyncFailedError } from '../../../node-core/ports/disk-error.js';
+import { SyncFailedError } from '../../../node-core/shared/disk-error.js';
 import { SimulatedDisk } from './simulated-disk.js';
 import { SimulatedEntropy } from './simulated-entropy.js';
 

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import type { Disk, DiskFile } from '../../../node-core/ports/disk.js';
-import { rethrowSyncFailure } from '../../../node-core/ports/disk-error.js';
 import type { Entropy } from '../../../node-core/ports/entropy.js';
+import { rethrowSyncFailure } from '../../../node-core/shared/disk-error.js';
 import { SimulatedMedium, sectorBytes } from './simulated-medium.js';
 import { SimulatedNames } from './simulated-names.js';
 

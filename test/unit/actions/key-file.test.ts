@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { ExpectedError } from '../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { parseKeyFile } from '../../../source/actions/keys/key-file.js';
 import { JsonReader } from '../../../source/base/text/json-reader.js';
 import { seededRandom, testSeed } from '../../support/seeded-random.js';

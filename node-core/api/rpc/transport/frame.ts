@@ -1,7 +1,7 @@
 /** Writes and reads the prefix that separates gRPC messages. */
 
 import { constants, gunzipSync } from 'node:zlib';
-import { errorMessage } from '../../../ports/error-message.js';
+import { errorMessage } from '../../../shared/error-message.js';
 import { type Message, sizeOfMessage, totalLength } from './message.js';
 import { RpcError, StatusCode } from './status.js';
 

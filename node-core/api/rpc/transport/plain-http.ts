@@ -4,8 +4,8 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { errorMessage } from '../../../ports/error-message.js';
-import { ExpectedError } from '../../../ports/expected-error.js';
+import { errorMessage } from '../../../shared/error-message.js';
+import { ExpectedError } from '../../../shared/expected-error.js';
 import {
   type HttpHandler,
   type HttpReply,

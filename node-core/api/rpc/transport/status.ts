@@ -1,5 +1,5 @@
 import { goQuote } from '../../../formats/go-quote.js';
-import { ExpectedError } from '../../../ports/expected-error.js';
+import { ExpectedError } from '../../../shared/expected-error.js';
 
 /** gRPC's status codes with their numbers. */
 export const StatusCode = {

@@ -1,5 +1,5 @@
 import { closeSync, openSync } from 'node:fs';
-import { readFlags } from '../../../ports/bounded-read.js';
+import { readFlags } from '../../../shared/bounded-read.js';
 
 const openMax = 16;
 

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../../ports/expected-error.js';
+import { ExpectedError } from '../../../shared/expected-error.js';
 
 /** Entries that were scanned are gone. The log must be opened again. */
 export class LogChangedError extends ExpectedError {

@@ -1,6 +1,6 @@
 /** Gives each step a row for each key and lease that it reads or may change. */
 
-import { ExpectedError } from '../../../ports/expected-error.js';
+import { ExpectedError } from '../../../shared/expected-error.js';
 import type { Base } from './base.js';
 import { IntColumn } from './column.js';
 import { type Facts, noLease, Row, unknownLease } from './facts.js';

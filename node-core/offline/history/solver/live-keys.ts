@@ -7,7 +7,7 @@ import type {
 } from '../../../../proto/generated/etcdserverpb.js';
 import type { KeyValue } from '../../../../proto/generated/mvccpb.js';
 import { toBytes } from '../../../formats/schema/byte-string.js';
-import { ExpectedError } from '../../../ports/expected-error.js';
+import { ExpectedError } from '../../../shared/expected-error.js';
 import type { Names } from '../../salvage/names.js';
 import type { LivePorts } from '../log-history.js';
 import { type Column, FloatColumn } from './column.js';

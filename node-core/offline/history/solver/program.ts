@@ -10,9 +10,9 @@ import {
 import { type Entry, EntryType } from '../../../../proto/generated/raftpb.js';
 import { emptyBytes } from '../../../../proto/wire.js';
 import { findFirst } from '../../../formats/number-table.js';
-import { ExpectedError } from '../../../ports/expected-error.js';
 import type { Steps } from '../../../ports/turns.js';
 import { decodeProposal } from '../../../server/proposals/proposal-codec.js';
+import { ExpectedError } from '../../../shared/expected-error.js';
 import { anonymous, type Caller } from '../../../storage/auth/types.js';
 import { decodeRequest, type Request } from '../../salvage/log/requests.js';
 import type { Names } from '../../salvage/names.js';

@@ -3,8 +3,8 @@
  * and leave the old directory behind.
  */
 
-import { ExpectedError } from '../../../ports/expected-error.js';
-import { shellWord } from '../../../ports/shell-word.js';
+import { ExpectedError } from '../../../shared/expected-error.js';
+import { shellWord } from '../../../shared/shell-word.js';
 import type { CommittedLog } from '../committed-log.js';
 import { LogChangedError } from '../log/errors.js';
 import type { ReadLive, ReadStatus } from '../log-history.js';

@@ -1,8 +1,8 @@
 /** Keeps the history of a cluster open while its log is purged, replaced, or left behind by its member. */
 
-import { errorCode } from '../../../ports/disk-error.js';
-import { errorMessage } from '../../../ports/error-message.js';
-import { ExpectedError, isDefect } from '../../../ports/expected-error.js';
+import { errorCode } from '../../../shared/disk-error.js';
+import { errorMessage } from '../../../shared/error-message.js';
+import { ExpectedError, isDefect } from '../../../shared/expected-error.js';
 import type { CommittedLog } from '../committed-log.js';
 import { LogChangedError } from '../log/errors.js';
 import { openCommittedLog } from '../log/open-committed-log.js';

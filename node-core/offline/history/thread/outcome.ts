@@ -1,5 +1,5 @@
-import { errorMessage } from '../../../ports/error-message.js';
-import { ExpectedError, isDefect } from '../../../ports/expected-error.js';
+import { errorMessage } from '../../../shared/error-message.js';
+import { ExpectedError, isDefect } from '../../../shared/expected-error.js';
 import type { Failure, Outcome } from './messages.js';
 
 /** Never rejects. */

@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parentPort } from 'node:worker_threads';
-import { lowerThreadPriority } from '../../../ports/thread-priority.js';
+import { lowerThreadPriority } from '../../../shared/thread-priority.js';
 import { createLogHistory } from '../history.js';
 import type { ReadLive, ReadOptions, ReadStatus } from '../log-history.js';
 import { HistoryKeeper, type OpenedLog } from './history-keeper.js';

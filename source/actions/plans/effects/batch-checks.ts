@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import { findProbeKey } from '../../../etcd/client/probe-key.js';
 import { captureResult } from '../../../triage/collect/status.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../triage/etcd/evidence.js';

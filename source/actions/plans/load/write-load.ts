@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
-import { errorMessage } from '../../../../node-core/ports/error-message.js';
+import { errorMessage } from '../../../../node-core/shared/error-message.js';
 import { KVService } from '../../../../proto/generated/etcdserverpb.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import { findClusterBackups } from '../../../actions/rescue/find-backups.js';
 import { describeGap, describeLeftOut } from '../../../actions/undelete/describe-restoration.js';
 import { describeLacks, describeSources, isWhole } from '../../../actions/undelete/describe-sources.js';

@@ -1,4 +1,4 @@
-import { readBoundedFile, smallFileBytesMax } from '../../../../node-core/ports/bounded-read.js';
+import { readBoundedFile, smallFileBytesMax } from '../../../../node-core/shared/bounded-read.js';
 import { ConnectionError } from '../../../etcd/connect/connection-error.js';
 import type { ConnectionDefaults } from '../../../etcd/connect/flags.js';
 import type { ConnectOptions, UserCredentials } from '../../../etcd/connect/options.js';

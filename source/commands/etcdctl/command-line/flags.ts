@@ -1,4 +1,4 @@
-import { parseGoDuration } from '../../../../node-core/ports/duration.js';
+import { parseGoDuration } from '../../../../node-core/shared/duration.js';
 import { InvariantError } from '../../../base/errors/invariant-error.js';
 import { ExitError, exitCodes } from '../exit-error.js';
 import { quote } from '../go/format.js';

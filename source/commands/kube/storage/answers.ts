@@ -1,4 +1,4 @@
-import { shellWord } from '../../../../node-core/ports/shell-word.js';
+import { shellWord } from '../../../../node-core/shared/shell-word.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';

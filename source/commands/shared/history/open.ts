@@ -1,4 +1,4 @@
-import { isDefect } from '../../../../node-core/ports/expected-error.js';
+import { isDefect } from '../../../../node-core/shared/expected-error.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { capitalize, dropPeriod } from '../../../base/text/sentence.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';

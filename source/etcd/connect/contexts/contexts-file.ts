@@ -3,10 +3,10 @@
 import { open, realpath, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { readBoundedFile, smallFileBytesMax } from '../../../../node-core/ports/bounded-read.js';
-import { errorMessage } from '../../../../node-core/ports/error-message.js';
-import { makeDirectory } from '../../../../node-core/ports/make-directory.js';
-import { textOfFile } from '../../../../node-core/ports/text-file.js';
+import { readBoundedFile, smallFileBytesMax } from '../../../../node-core/shared/bounded-read.js';
+import { errorMessage } from '../../../../node-core/shared/error-message.js';
+import { makeDirectory } from '../../../../node-core/shared/make-directory.js';
+import { textOfFile } from '../../../../node-core/shared/text-file.js';
 import { errorCode } from '../../../base/files/error-code.js';
 import { writeFileAtomically } from '../../../base/files/write-atomically.js';
 import { ConnectionError } from '../connection-error.js';

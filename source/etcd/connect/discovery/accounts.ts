@@ -1,4 +1,4 @@
-import { readBoundedFile, smallFileBytesMax } from '../../../../node-core/ports/bounded-read.js';
+import { readBoundedFile, smallFileBytesMax } from '../../../../node-core/shared/bounded-read.js';
 import type { HostFiles } from './host-files.js';
 
 export interface Account {

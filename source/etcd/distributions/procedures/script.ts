@@ -1,6 +1,6 @@
 /** The parts that procedures are written with. Every line is a command or a `#` comment, and safe text. */
 
-import { shellWord } from '../../../../node-core/ports/shell-word.js';
+import { shellWord } from '../../../../node-core/shared/shell-word.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { MemberAddress } from '../etcd-settings.js';
 import { hiddenSetting, type UnitFlag } from '../installation.js';

@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import { KeyValue } from '../../../../proto/generated/mvccpb.js';
 import { formatNumber } from '../../../base/text/quantities.js';
 import type { PartName } from './part-name.js';

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { pipeline } from 'node:stream';
 import zlib from 'node:zlib';
-import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import type { KeyValue } from '../../../../proto/generated/mvccpb.js';
 import { errorCode } from '../../../base/files/error-code.js';
 import { byteSize, formatNumber } from '../../../base/text/quantities.js';

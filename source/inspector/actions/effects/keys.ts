@@ -1,7 +1,7 @@
 /** Reads the cluster for an action on keys, and returns its plan. An export has none, and is written at once. */
 
-import { readBoundedFile } from '../../../../node-core/ports/bounded-read.js';
-import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
+import { readBoundedFile } from '../../../../node-core/shared/bounded-read.js';
+import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import { parseTtl } from '../../../actions/edit/parse-ttl.js';
 import { prepareWrite } from '../../../actions/edit/prepare-write.js';
 import { countDeletion, manyKeys, planDeletion } from '../../../actions/keys/delete-plan.js';

@@ -1,5 +1,5 @@
 import type { SuspendTerminal } from 'ink';
-import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import type { Interruption } from './terminal.js';
 
 /**

@@ -1,6 +1,6 @@
 /** Lists the known clusters, and switches to another one. */
 
-import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import type { Services } from '../../effects/services.js';
 import type { EffectSlots, RunEffect } from '../../state/step.js';

@@ -1,6 +1,6 @@
 // Effects of a change: opens the editor, reads the value to restore, and plans the write.
 
-import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import { prepareWrite } from '../../../actions/edit/prepare-write.js';
 import { findWriteLimit } from '../../../actions/edit/write-limit.js';
 import { refuseWrite, type WriteRequest } from '../../../actions/edit/write-plan.js';

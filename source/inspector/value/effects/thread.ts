@@ -2,7 +2,7 @@
 
 import { setImmediate as turn } from 'node:timers/promises';
 import { Worker, type WorkerOptions } from 'node:worker_threads';
-import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import type { ByteString } from '../../../base/bytes/byte-string.js';
 import { InvariantError } from '../../../base/errors/invariant-error.js';
 import type { Comparison, ValuePair } from '../../../keyspace/values/content.js';

@@ -2,7 +2,7 @@
 // asked, because receiving everything at once would stop the screen.
 
 import { parentPort, workerData } from 'node:worker_threads';
-import { lowerThreadPriority } from '../../../../node-core/ports/thread-priority.js';
+import { lowerThreadPriority } from '../../../../node-core/shared/thread-priority.js';
 import {
   buildTextDocuments,
   detectNature,

@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { searchRegistry } from '../../../keyspace/search/find-registry.js';
 import { EtcdObjects } from '../../../kubernetes/objects/etcd-objects.js';

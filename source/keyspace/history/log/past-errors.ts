@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import { formatNumber } from '../../../base/text/quantities.js';
 import { keyText } from '../../../base/text/safe-text.js';
 import { EtcdError } from '../../../etcd/client/errors.js';

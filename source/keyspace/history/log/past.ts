@@ -5,7 +5,7 @@ import type {
   Reach,
   ReadOptions,
 } from '../../../../node-core/offline/history/log-history.js';
-import { ExpectedError, isDefect } from '../../../../node-core/ports/expected-error.js';
+import { ExpectedError, isDefect } from '../../../../node-core/shared/expected-error.js';
 import type { RangeRequest } from '../../../../proto/generated/etcdserverpb.js';
 import { byteSize } from '../../../base/text/quantities.js';
 import { capitalize, dropPeriod } from '../../../base/text/sentence.js';

@@ -1,4 +1,4 @@
-import { findLockHolder } from '../../../../node-core/ports/file-lock.js';
+import { findLockHolder } from '../../../../node-core/shared/file-lock.js';
 import type { HostFiles } from '../../../etcd/connect/discovery/host-files.js';
 import { waitAtMost } from '../wait-at-most.js';
 import { readDatabase } from './membership.js';

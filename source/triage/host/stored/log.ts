@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { recordType } from '../../../../node-core/formats/wal/record.js';
 import { contiguousTail, type SegmentName } from '../../../../node-core/formats/wal/segment-name.js';
 import { readSegment } from '../../../../node-core/formats/wal/segment-reader.js';
-import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import { decodeMemberJson, isPromotion } from '../../../../node-core/storage/membership/member-json.js';
 import { Metadata } from '../../../../proto/generated/etcdserverpb.js';
 import {

@@ -5,7 +5,7 @@ import { openDatabase } from '../../../../node-core/formats/bbolt/reader.js';
 import { crc32c } from '../../../../node-core/formats/checksum/crc32c.js';
 import { decodeCounter, metaKeys } from '../../../../node-core/formats/schema/meta.js';
 import { decodeRevisionKey } from '../../../../node-core/formats/schema/revision-key.js';
-import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import { decodeDowngradeTarget } from '../../../../node-core/storage/membership/downgrade-json.js';
 import { decodeMemberJson } from '../../../../node-core/storage/membership/member-json.js';
 import { Snapshot } from '../../../../proto/generated/raftpb.js';

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import { toBytes } from '../../../base/bytes/byte-string.js';
 import type { ReadSystemObject } from '../../../etcd/backup-store/host-stores.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';

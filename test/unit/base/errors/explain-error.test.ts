@@ -4,7 +4,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
 import { gunzipSync } from 'node:zlib';
-import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import { PutRequest } from '../../../../proto/generated/etcdserverpb.js';
 import { explainDefect, explainError } from '../../../../source/base/errors/explain-error.js';
 import { InvariantError } from '../../../../source/base/errors/invariant-error.js';

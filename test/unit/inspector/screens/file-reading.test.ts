@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Salvage } from '../../../../node-core/offline/open/salvage.js';
-import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import { FileReading } from '../../../../source/commands/local/file-reading.js';
 import type { EtcdClient } from '../../../../source/etcd/client/api.js';
 import { createLazyClient } from '../../../../source/etcd/client/lazy-client.js';

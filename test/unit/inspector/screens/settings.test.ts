@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { ExpectedError } from '../../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import type { Settings } from '../../../../source/inspector/ui/settings.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';

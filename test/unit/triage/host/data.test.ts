@@ -20,8 +20,8 @@ import { encodeRevisionKey } from '../../../../node-core/formats/schema/revision
 import { RecordEncoder } from '../../../../node-core/formats/wal/record-encoder.js';
 import { segmentName } from '../../../../node-core/formats/wal/segment-name.js';
 import { encodeRaftSnapshot, raftSnapshotName } from '../../../../node-core/offline/restore/raft-snapshot.js';
-import { lockFile } from '../../../../node-core/ports/file-lock.js';
 import { realDisk } from '../../../../node-core/ports/real-disk.js';
+import { lockFile } from '../../../../node-core/shared/file-lock.js';
 import { Metadata } from '../../../../proto/generated/etcdserverpb.js';
 import { KeyValue } from '../../../../proto/generated/mvccpb.js';
 import { ConfState, Entry, HardState } from '../../../../proto/generated/raftpb.js';

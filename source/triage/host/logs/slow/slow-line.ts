@@ -1,6 +1,6 @@
 /** Parses the lines in which etcd 3.4 to 3.7 report something slow. Of a request, only its kind and key are kept. */
 
-import { parseGoDuration } from '../../../../../node-core/ports/duration.js';
+import { parseGoDuration } from '../../../../../node-core/shared/duration.js';
 import { type Entry, unquote } from '../entry.js';
 
 /** One request may have a line of each of the kinds `apply`, `trace` and `stats`, in this order. */

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { ExpectedError } from '../../../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../../../node-core/shared/expected-error.js';
 import { errorCode } from '../../../../base/files/error-code.js';
 import { findMemberSetup } from '../../../../etcd/connect/discovery/discover.js';
 import type { HostFiles } from '../../../../etcd/connect/discovery/host-files.js';

@@ -1,4 +1,4 @@
-import { shellWord } from '../../../../../node-core/ports/shell-word.js';
+import { shellWord } from '../../../../../node-core/shared/shell-word.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import type { StartCause } from '../../../etcd/start/cause.js';
 import { shellCommand, type TypedCommand } from '../../../etcd/typed-command.js';

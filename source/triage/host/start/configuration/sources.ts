@@ -1,6 +1,6 @@
 /** Finds the file and the line that set a flag. */
 
-import { textOfFile } from '../../../../../node-core/ports/text-file.js';
+import { textOfFile } from '../../../../../node-core/shared/text-file.js';
 import type { HostFiles } from '../../../../etcd/connect/discovery/host-files.js';
 import type { MemberSetup } from '../../../../etcd/connect/discovery/launch.js';
 import { settingsFromArguments } from '../../../../etcd/connect/discovery/settings.js';

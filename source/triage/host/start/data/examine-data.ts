@@ -1,5 +1,5 @@
-import { errorMessage } from '../../../../../node-core/ports/error-message.js';
-import { findLockHolder } from '../../../../../node-core/ports/file-lock.js';
+import { errorMessage } from '../../../../../node-core/shared/error-message.js';
+import { findLockHolder } from '../../../../../node-core/shared/file-lock.js';
 import { errorCode } from '../../../../base/files/error-code.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import type { HostFiles } from '../../../../etcd/connect/discovery/host-files.js';

@@ -1,5 +1,5 @@
 import type { ReadAt } from '../../../../../node-core/formats/bbolt/read-at.js';
-import { ExpectedError } from '../../../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../../../node-core/shared/expected-error.js';
 import { withFile } from '../../stored/read-file.js';
 import { waitAtMost } from '../../wait-at-most.js';
 import type { MemberFile } from './member-files.js';

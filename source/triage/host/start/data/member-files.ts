@@ -1,7 +1,7 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { findSegments, type SegmentName } from '../../../../../node-core/formats/wal/segment-name.js';
-import { ExpectedError } from '../../../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../../../node-core/shared/expected-error.js';
 import { errorCode } from '../../../../base/files/error-code.js';
 import type { HostFiles } from '../../../../etcd/connect/discovery/host-files.js';
 

@@ -14,10 +14,10 @@ import type { LivePorts } from '../../../../../node-core/offline/history/log-his
 import { FileBackend } from '../../../../../node-core/offline/open/file-backend.js';
 import { closeStores, openStores } from '../../../../../node-core/offline/open/open-state.js';
 import { Replay } from '../../../../../node-core/offline/replay/replay.js';
-import { ExpectedError } from '../../../../../node-core/ports/expected-error.js';
 import { realClock } from '../../../../../node-core/ports/real-clock.js';
 import { Turns } from '../../../../../node-core/ports/turns.js';
 import { etcdVersion } from '../../../../../node-core/server/version.js';
+import { ExpectedError } from '../../../../../node-core/shared/expected-error.js';
 import { contains, keyRange } from '../../../../../node-core/storage/mvcc/key-range.js';
 import {
   AlarmType,

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { after, describe, test } from 'node:test';
 import { createLogHistory } from '../../../../../node-core/offline/history/history.js';
 import type { LogHistory } from '../../../../../node-core/offline/history/log-history.js';
-import { ExpectedError } from '../../../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../../../node-core/shared/expected-error.js';
 import { type SeededRandom, seededRandom, testSeed } from '../../../../support/seeded-random.js';
 import { auditChanges, auditRange, everything, type Span } from './audit.js';
 import { Clients, drawHabits, type Habits, kubernetesHabits } from './clients.js';

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { OfflineState } from '../../../../../node-core/offline/open/open-state.js';
-import { ExpectedError } from '../../../../../node-core/ports/expected-error.js';
+import { ExpectedError } from '../../../../../node-core/shared/expected-error.js';
 import type { KeyValue } from '../../../../../proto/generated/mvccpb.js';
 import { temporaryDirectory } from '../../../../support/node-core/temporary-backend.js';
 import { type SeededRandom, seededRandom } from '../../../../support/seeded-random.js';

@@ -1,7 +1,7 @@
 /** Says how to replace one of etcd's certificates. */
 
 import { isIP } from 'node:net';
-import { shellWord } from '../../../../../../node-core/ports/shell-word.js';
+import { shellWord } from '../../../../../../node-core/shared/shell-word.js';
 import { safeText } from '../../../../../base/text/safe-text.js';
 import { readReadableCertificates } from '../../../../../etcd/connect/discovery/disk-certificates.js';
 import { hostCommand, shellCommand, type TypedCommand } from '../../../../etcd/typed-command.js';

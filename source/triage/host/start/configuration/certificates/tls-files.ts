@@ -1,7 +1,7 @@
 /** Reads the files of etcd's TLS settings as etcd does, and says why it could not. */
 
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
-import { errorMessage } from '../../../../../../node-core/ports/error-message.js';
+import { errorMessage } from '../../../../../../node-core/shared/error-message.js';
 import { errorCode } from '../../../../../base/files/error-code.js';
 import { findVolume, isWithin, lacksVolume, resolveLinks } from '../files/host-paths.js';
 import { describeDenial, describeUser, findDenial, findEtcdUser, read } from '../files/permissions.js';

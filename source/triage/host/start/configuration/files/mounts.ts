@@ -1,6 +1,6 @@
 /** Finds data that is not mounted, or mounted read-only: on the host, or into the pod. */
 
-import { shellWord } from '../../../../../../node-core/ports/shell-word.js';
+import { shellWord } from '../../../../../../node-core/shared/shell-word.js';
 import { errorCode } from '../../../../../base/files/error-code.js';
 import { maskUrls } from '../../../../../base/text/mask-secrets.js';
 import { hostCommand } from '../../../../etcd/typed-command.js';

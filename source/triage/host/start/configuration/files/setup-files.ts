@@ -1,6 +1,6 @@
 /** Finds faults in the files that start etcd: they are missing, cannot be parsed, or exist twice. */
 
-import { textOfFile } from '../../../../../../node-core/ports/text-file.js';
+import { textOfFile } from '../../../../../../node-core/shared/text-file.js';
 import { errorCode } from '../../../../../base/files/error-code.js';
 import { type HostFiles, listNames } from '../../../../../etcd/connect/discovery/host-files.js';
 import type { Launch } from '../../../../../etcd/connect/discovery/launch.js';

@@ -1,7 +1,7 @@
 /** Finds values that etcd cannot parse. */
 
 import { isIP } from 'node:net';
-import { parseGoDuration } from '../../../../../../node-core/ports/duration.js';
+import { parseGoDuration } from '../../../../../../node-core/shared/duration.js';
 import type { Member } from '../member.js';
 import { configurationCause, type Result } from '../result.js';
 import { describeSetting } from '../sources.js';

@@ -1,7 +1,7 @@
 /** Finds the version of the etcd that a unit or manifest starts. The program is read, never run. */
 
 import { open } from 'node:fs/promises';
-import { readFlags } from '../../../../../../node-core/ports/bounded-read.js';
+import { readFlags } from '../../../../../../node-core/shared/bounded-read.js';
 import type { HostFiles } from '../../../../../etcd/connect/discovery/host-files.js';
 import type { Launch } from '../../../../../etcd/connect/discovery/launch.js';
 

@@ -3,7 +3,7 @@
 import { createSocket } from 'node:dgram';
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import { shellWord } from '../../../../../../node-core/ports/shell-word.js';
+import { shellWord } from '../../../../../../node-core/shared/shell-word.js';
 import { errorCode } from '../../../../../base/files/error-code.js';
 import { formatList } from '../../../../etcd/responding-members.js';
 import { hasPeers, type Member, readOwnEntry } from '../member.js';

@@ -1,7 +1,7 @@
 /** Finds other processes that hold etcd's ports or the lock of its database. */
 
 import { stat } from 'node:fs/promises';
-import { findLockHolder } from '../../../../../../node-core/ports/file-lock.js';
+import { findLockHolder } from '../../../../../../node-core/shared/file-lock.js';
 import type { Member } from '../member.js';
 import { hostCause, type Result } from '../result.js';
 import { describeSetting } from '../sources.js';

@@ -4,7 +4,7 @@ import { closeSync, constants, mkdtempSync, openSync, rmSync, writeFileSync } fr
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { readBoundedFile, readBoundedFileSync } from '../../../../node-core/ports/bounded-read.js';
+import { readBoundedFile, readBoundedFileSync } from '../../../../node-core/shared/bounded-read.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'bounded-read-'));
 after(() => rmSync(directory, { recursive: true }));

@@ -3,7 +3,7 @@ import { mkdtemp, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { makeDirectory } from '../../../../node-core/ports/make-directory.js';
+import { makeDirectory } from '../../../../node-core/shared/make-directory.js';
 
 const root = await mkdtemp(join(tmpdir(), 'make-directory-test-'));
 after(() => rm(root, { recursive: true }));

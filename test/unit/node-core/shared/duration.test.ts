@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseGoDuration } from '../../../../node-core/ports/duration.js';
+import { parseGoDuration } from '../../../../node-core/shared/duration.js';
 
 /** Pairs from the documentation and tests of Go's time.ParseDuration. */
 const durations: readonly (readonly [string, number])[] = [
