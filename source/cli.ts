@@ -4,6 +4,8 @@ import { debugLog } from './base/debug/debug-log.js';
 import { explainError } from './base/errors/explain-error.js';
 import { maskArgument } from './base/text/mask-password.js';
 import { programVersion } from './base/version.js';
+import { etcdctlNames, listAcceptedFlags } from './commands/aliases/global-flags.js';
+import { v2Successors } from './commands/aliases/v2-successors.js';
 import { describeCommandLine, startDebugLog } from './commands/debug-flag.js';
 import { inspectFlags } from './commands/inspect-flags.js';
 import { areAllKnown, findFirstOperand, parseArguments } from './commands/parse.js';
@@ -15,8 +17,6 @@ import { informationFlags } from './commands/shared/information-flags.js';
 import { findNearestWord } from './commands/shared/nearest-word.js';
 import { formatFlag } from './commands/shared/output/format.js';
 import { write } from './commands/shared/output/write.js';
-import { etcdctlNames, listAcceptedFlags } from './commands/spelling/global-flags.js';
-import { v2Successors } from './commands/spelling/v2-successors.js';
 import { exitOnUnhandledErrors, findLostOutput, processIo, Stopped } from './process-io.js';
 
 /** Exit code for a wrong command line: EX_USAGE of sysexits. It differs from triage's 1, 2 and 3. */
@@ -64,7 +64,7 @@ export async function runCommandLine(argv: readonly string[], io: CommandIo): Pr
   checkOperands(command, operands, argv);
   const invocation = { operands, flags, repeated, rest, io };
   if ('isTTY' in io.stderr && io.stderr.isTTY === true && etcdctlNames.has(command.name)) {
-    await (await import('./commands/spelling/difference-note.js')).noteDifferences(command.name, invocation);
+    await (await import('./commands/aliases/difference-note.js')).noteDifferences(command.name, invocation);
   }
   const running = command.run(invocation);
   return awaitExitCode(running, io, command.isListing?.(operands) === true);

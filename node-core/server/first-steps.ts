@@ -4,7 +4,7 @@ import { pause } from '../ports/pause.js';
 import { noNode } from '../raft/types.js';
 import { errorMessage } from '../shared/error-message.js';
 import { formatId } from '../storage/membership/member-id.js';
-import type { Cooperation } from './cluster/cooperation.js';
+import type { PeerCoordinator } from './cluster/peer-coordinator.js';
 import { DataDirectoryError } from './errors.js';
 import { requireOwnData } from './own-data.js';
 import type { RaftDriver } from './proposals/raft-driver.js';
@@ -20,7 +20,7 @@ interface Parts {
   readonly state: MemberState;
   readonly driver: RaftDriver;
   readonly own: OwnProposals;
-  readonly others: Cooperation | undefined;
+  readonly others: PeerCoordinator | undefined;
   /** Resolves when this member leads for the first time. */
   readonly elected: Promise<void>;
 }

@@ -12,7 +12,7 @@ import { EntryApplier } from './apply/entry-applier.js';
 import { Quota } from './apply/quota.js';
 import { countSlowApply } from './apply/slow-apply.js';
 import { SpaceGuard } from './apply/space-guard.js';
-import { Cooperation } from './cluster/cooperation.js';
+import { PeerCoordinator } from './cluster/peer-coordinator.js';
 import { toMemberFailedError } from './errors.js';
 import { FirstSteps } from './first-steps.js';
 import { MemberAuth } from './member-auth.js';
@@ -93,7 +93,7 @@ export class MemberAssembly {
   readonly #auth: MemberAuth;
   readonly member: RunningMember;
   readonly #autoCompaction: AutoCompaction | undefined;
-  readonly #others: Cooperation | undefined;
+  readonly #others: PeerCoordinator | undefined;
   readonly #elected = Promise.withResolvers<void>();
   readonly #failed = Promise.withResolvers<never>();
   readonly #replaced = Promise.withResolvers<void>();
@@ -376,13 +376,13 @@ export class MemberAssembly {
     });
   }
 
-  #createOthers(node: RaftNode): Cooperation | undefined {
+  #createOthers(node: RaftNode): PeerCoordinator | undefined {
     const { peers: settings, founder } = this.#options;
     if (settings === undefined) {
       return undefined;
     }
     const { log, snapshots } = this.#storage;
-    return new Cooperation({
+    return new PeerCoordinator({
       ...this.#options,
       settings,
       identity: log.identity,

@@ -38,8 +38,8 @@ import type {
 } from './apply/results.js';
 import type { SpaceGuard } from './apply/space-guard.js';
 import { checkTxn, isReadOnly, isSerializable, planTxn, readTxn } from './apply/txn.js';
-import type { Cooperation } from './cluster/cooperation.js';
 import type { MemberChanges } from './cluster/member-changes.js';
+import type { PeerCoordinator } from './cluster/peer-coordinator.js';
 import { RequestError } from './errors.js';
 import type { Logger } from './logger.js';
 import type { DiskDurations, LeaseDetails, Member, MemberCounters, MemberIdentity } from './member.js';
@@ -65,7 +65,7 @@ export interface RunningMemberParts {
     readonly reads: Pick<RaftDriver['reads'], 'timedOutCount' | 'failedCount'>;
   };
   /** Undefined for a member that runs alone. */
-  readonly others?: Pick<Cooperation, 'atLeader' | 'changes' | 'moveLeader' | 'activity'> | undefined;
+  readonly others?: Pick<PeerCoordinator, 'atLeader' | 'changes' | 'moveLeader' | 'activity'> | undefined;
   readonly own: Pick<OwnProposals, 'setDowngrade'>;
   readonly proposals: Pick<Proposals, 'propose' | 'proposeChange' | 'pendingCount' | 'failedCount'>;
   readonly expiry: Pick<LeaseExpiry, 'revokeExpired'>;

@@ -5,9 +5,9 @@ import type {
   MemberStatus,
   SeenCluster,
 } from '../../source/triage/etcd/evidence.js';
-import type { RuleId } from '../../source/triage/etcd/finding.js';
 import type { LogEvidence } from '../../source/triage/etcd/log-evidence.js';
 import type { StoreContents, StoreEvidence } from '../../source/triage/etcd/store-evidence.js';
+import type { RuleId } from '../../source/triage/finding.js';
 import {
   calmHistory,
   clusterId,

@@ -1,7 +1,7 @@
 import type { ClusterEvidence } from '../../source/triage/etcd/evidence.js';
-import { type Finding, isRemark, type RuleId, type Verdict } from '../../source/triage/etcd/finding.js';
 import { judgeCluster } from '../../source/triage/etcd/judge.js';
-import { commandText, noCommandFlags } from '../../source/triage/etcd/typed-command.js';
+import { type Finding, isRemark, type RuleId, type Verdict } from '../../source/triage/finding.js';
+import { commandText, noCommandFlags } from '../../source/triage/typed-command.js';
 import { exampleClusters } from './example-clusters.js';
 import { plain, sentence, shellLines } from './markdown.js';
 

@@ -5,6 +5,8 @@ import { isDefect } from '../../node-core/shared/expected-error.js';
 import { type DebugFields, setDebugLog } from '../base/debug/debug-log.js';
 import { errorCode } from '../base/files/error-code.js';
 import { safeText } from '../base/text/safe-text.js';
+import { etcdctlNames } from './aliases/global-flags.js';
+import { v2Successors } from './aliases/v2-successors.js';
 import { findCommand } from './registry.js';
 import {
   type Command,
@@ -14,8 +16,6 @@ import {
   UsageError,
 } from './shared/command.js';
 import { write } from './shared/output/write.js';
-import { etcdctlNames } from './spelling/global-flags.js';
-import { v2Successors } from './spelling/v2-successors.js';
 
 const variable = 'ETCDSCOPE_DEBUG';
 const stderrPath = '/dev/stderr';

@@ -1,5 +1,5 @@
 import { cellWidth, wrap } from '../base/text/cells.js';
-import { type Finding, isRemark, type RuleId } from './etcd/finding.js';
+import { type Finding, isRemark, type RuleId } from './finding.js';
 import type { KubernetesRule } from './kubernetes/finding.js';
 
 /** The subject of each rule. Subjects are listed in this order, and so are their checks: the most telling first. */

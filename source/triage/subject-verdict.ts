@@ -1,5 +1,5 @@
 import { formatCount } from '../base/text/quantities.js';
-import type { Finding } from './etcd/finding.js';
+import type { Finding } from './finding.js';
 import type { KubernetesCheck, KubernetesOutcome } from './kubernetes/check.js';
 import { essentialRules, findWorstSeverity, type Severity } from './severity.js';
 

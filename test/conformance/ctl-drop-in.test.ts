@@ -349,7 +349,7 @@ test('without endpoints, ctl takes the address and the certificates of this host
     '/m1.key': key,
   });
   const found = await discoverOnHost(new Map(), { env: { ETCDSCOPE_ROOT: root }, now: Date.now });
-  assert.deepEqual(Object.fromEntries(found?.ground.values ?? []), {
+  assert.deepEqual(Object.fromEntries(found?.defaults.values ?? []), {
     endpoints: 'https://127.0.0.1:2379',
     cacert: path.join(root, 'ca.crt'),
     cert: path.join(root, 'm1.crt'),

@@ -3,7 +3,7 @@ import type { Meta } from './format.js';
 import type { Page } from './page.js';
 import { readNewestMeta, readTreePage } from './pages.js';
 import type { ReadAt } from './read-at.js';
-import type { FilePart, Reading } from './reading.js';
+import type { FilePart, PageReading } from './reading.js';
 
 /** Reads the pages of a file, according to its newest valid meta page. */
 export class PageSource {
@@ -30,7 +30,7 @@ export class PageSource {
     return this.run(readTreePage(this.meta, id));
   }
 
-  run<T>(reading: Reading<T>): Promise<T> {
+  run<T>(reading: PageReading<T>): Promise<T> {
     return finish(reading, (part) =>
       part.isPage ? this.#readPage(part) : this.#source.read(part.offset, part.length),
     );
@@ -46,7 +46,7 @@ export class PageSource {
   }
 }
 
-async function finish<T>(reading: Reading<T>, read: (part: FilePart) => Promise<Uint8Array>): Promise<T> {
+async function finish<T>(reading: PageReading<T>, read: (part: FilePart) => Promise<Uint8Array>): Promise<T> {
   let step = reading.next();
   while (step.done !== true) {
     step = reading.next(await read(step.value));

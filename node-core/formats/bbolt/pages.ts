@@ -12,7 +12,7 @@ import {
   requirePlausible,
 } from './format.js';
 import { Page } from './page.js';
-import type { Reading } from './reading.js';
+import type { PageReading } from './reading.js';
 
 /**
  * Limit for a page with its overflow, which is read at once. bbolt puts up to four values into one page,
@@ -25,7 +25,7 @@ const pageBytesMax = 256 << 20;
  * id.
  * @throws CorruptDatabaseError
  */
-export function* readNewestMeta(fileBytes: number): Reading<Meta> {
+export function* readNewestMeta(fileBytes: number): PageReading<Meta> {
   const first = yield* readMetaAt(0);
   let newest = first;
   for (const pageBytes of first === undefined ? pageSizes : [first.pageBytes]) {
@@ -45,12 +45,12 @@ export function* readNewestMeta(fileBytes: number): Reading<Meta> {
   return newest;
 }
 
-function* readMetaAt(offset: number): Reading<Meta | undefined> {
+function* readMetaAt(offset: number): PageReading<Meta | undefined> {
   return readMeta(yield { offset, length: pageHeaderBytes + 64, isPage: false });
 }
 
 /** Reads a leaf or branch page with its overflow. @throws CorruptDatabaseError */
-export function* readTreePage(meta: Meta, id: number): Reading<Page> {
+export function* readTreePage(meta: Meta, id: number): PageReading<Page> {
   const { pageBytes } = meta;
   requireInFile(meta, id);
   const offset = id * pageBytes;
@@ -96,7 +96,7 @@ const countFollows = 0xffff;
  * Counts the pages that hold no data. 0 when the file has no list of them. Some tools write files whose list is
  * another page. That harms no reader, so it counts as none, too.
  */
-export function* countFreePages({ pageBytes, freelistPage }: Meta): Reading<number> {
+export function* countFreePages({ pageBytes, freelistPage }: Meta): PageReading<number> {
   if (freelistPage === undefined) {
     return 0;
   }

@@ -5,7 +5,7 @@ import { countStripes, type ReadNow, scanInFileOrder } from './file-order.js';
 import type { Meta } from './format.js';
 import type { VisitEntry } from './page.js';
 import { countFreePages, readNewestMeta } from './pages.js';
-import type { FilePart, Reading } from './reading.js';
+import type { FilePart, PageReading } from './reading.js';
 import {
   type BucketRoot,
   findNested,
@@ -44,16 +44,16 @@ export class SyncDatabase {
   }
 
   /** Runs a reading whose pages follow each other. */
-  run<T>(reading: Reading<T>): T {
+  run<T>(reading: PageReading<T>): T {
     return this.#runWith(reading, (part) => pageWithin(this.#blocks.find(part.offset), part));
   }
 
   /** Runs a reading of one entry. */
-  lookUp<T>(reading: Reading<T>): T {
+  lookUp<T>(reading: PageReading<T>): T {
     return this.#runWith(reading, (part) => this.#branches.readPage(part));
   }
 
-  #runWith<T>(reading: Reading<T>, readPage: (part: FilePart) => Uint8Array): T {
+  #runWith<T>(reading: PageReading<T>, readPage: (part: FilePart) => Uint8Array): T {
     let step = reading.next();
     while (step.done !== true) {
       const part = step.value;

@@ -2,7 +2,7 @@ import { CorruptDatabaseError } from './errors.js';
 import { bucketHeaderBytes, type Meta, pageHeaderBytes, readUint64 } from './format.js';
 import { Page } from './page.js';
 import { readTreePage } from './pages.js';
-import type { Reading } from './reading.js';
+import type { PageReading } from './reading.js';
 
 /** bbolt's trees have 4 levels at 100 million keys. A tree deeper than this limit has a cycle. */
 export const depthMax = 32;
@@ -17,7 +17,7 @@ export interface Found {
 }
 
 /** Finds the element with this key. */
-export function* findElement(meta: Meta, root: BucketRoot, key: Uint8Array): Reading<Found | undefined> {
+export function* findElement(meta: Meta, root: BucketRoot, key: Uint8Array): PageReading<Found | undefined> {
   let page = yield* readRoot(meta, root);
   for (let depth = 1; !page.isLeaf; depth += 1) {
     page = yield* descend(meta, page, page.childIndexFor(key), depth);
@@ -27,14 +27,22 @@ export function* findElement(meta: Meta, root: BucketRoot, key: Uint8Array): Rea
 }
 
 /** Finds the value of a key. @returns undefined if there is no such key */
-export function* findValue(meta: Meta, root: BucketRoot, key: Uint8Array): Reading<Uint8Array | undefined> {
+export function* findValue(
+  meta: Meta,
+  root: BucketRoot,
+  key: Uint8Array,
+): PageReading<Uint8Array | undefined> {
   const found = yield* findElement(meta, root, key);
   found?.page.requireAll('keys');
   return found?.page.value(found.index);
 }
 
 /** Finds a nested bucket. */
-export function* findNested(meta: Meta, root: BucketRoot, name: Uint8Array): Reading<BucketRoot | undefined> {
+export function* findNested(
+  meta: Meta,
+  root: BucketRoot,
+  name: Uint8Array,
+): PageReading<BucketRoot | undefined> {
   const found = yield* findElement(meta, root, name);
   found?.page.requireAll('buckets');
   return found && rootOfNested(found);
@@ -86,12 +94,12 @@ export class LeafCursor {
   }
 
   /** Goes to the leaf where keys from `start` on begin; without it, to the first one. Call this once. */
-  *begin(start: Uint8Array | undefined): Reading<LeafPosition> {
+  *begin(start: Uint8Array | undefined): PageReading<LeafPosition> {
     return yield* this.#enter(yield* readRoot(this.#meta, this.#root), start);
   }
 
   /** @returns undefined at the end */
-  *next(): Reading<LeafPosition | undefined> {
+  *next(): PageReading<LeafPosition | undefined> {
     for (let top = this.#stack.at(-1); top !== undefined; top = this.#stack.at(-1)) {
       top.index += 1;
       if (top.index < top.page.count) {
@@ -104,7 +112,7 @@ export class LeafCursor {
   }
 
   /** Goes down to a leaf below `top`. */
-  *#enter(top: Page, start: Uint8Array | undefined): Reading<LeafPosition> {
+  *#enter(top: Page, start: Uint8Array | undefined): PageReading<LeafPosition> {
     let page = top;
     while (!page.isLeaf) {
       const index = start === undefined ? 0 : page.childIndexFor(start);
@@ -118,10 +126,10 @@ export class LeafCursor {
 }
 
 /** Reads the leaves at the end of a bucket, the last one first, until they have at least so many bytes. */
-export function* readLastLeaves(meta: Meta, root: BucketRoot, bytes: number): Reading<readonly Page[]> {
+export function* readLastLeaves(meta: Meta, root: BucketRoot, bytes: number): PageReading<readonly Page[]> {
   const leaves: Page[] = [];
   let left = bytes;
-  function* collect(page: Page, depth: number): Reading<void> {
+  function* collect(page: Page, depth: number): PageReading<void> {
     if (page.isLeaf) {
       leaves.push(page);
       left -= page.sizeBytes;
@@ -141,11 +149,11 @@ export function* readLastLeaves(meta: Meta, root: BucketRoot, bytes: number): Re
   return leaves;
 }
 
-function* readRoot(meta: Meta, root: BucketRoot): Reading<Page> {
+function* readRoot(meta: Meta, root: BucketRoot): PageReading<Page> {
   return typeof root === 'number' ? yield* readTreePage(meta, root) : root;
 }
 
-function* descend(meta: Meta, branch: Page, index: number, depth: number): Reading<Page> {
+function* descend(meta: Meta, branch: Page, index: number, depth: number): PageReading<Page> {
   if (branch.count === 0) {
     throw new CorruptDatabaseError(branch.id, 'it is a branch without children');
   }

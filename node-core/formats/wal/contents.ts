@@ -6,7 +6,7 @@ import { recordType } from './record.js';
 import type { TornTail, WalContents } from './types.js';
 
 /** Position of a record, for error messages. */
-export interface Place {
+export interface RecordPosition {
   /** Path of the segment. */
   readonly path: string;
   readonly offset: number;
@@ -14,7 +14,7 @@ export interface Place {
 
 interface PlacedSnapshot {
   readonly snapshot: walpb.Snapshot;
-  readonly place: Place;
+  readonly place: RecordPosition;
 }
 
 /** Collects the content of the log from its records, in the order they were written. */
@@ -24,7 +24,7 @@ export class ContentsBuilder {
   readonly #snapshots: PlacedSnapshot[] = [];
   /** The latest run of entries with consecutive indices. */
   #run: raftpb.Entry[] = [];
-  #runPlace: Place = { path: '', offset: 0 };
+  #runPlace: RecordPosition = { path: '', offset: 0 };
   #lastIndex = 0;
   /**
    * A snapshot from a leader that replaces this log, because the log holds another entry at its index. It counts
@@ -44,7 +44,7 @@ export class ContentsBuilder {
   }
 
   /** @throws WalCorruptError */
-  add(record: walpb.Record, place: Place): void {
+  add(record: walpb.Record, place: RecordPosition): void {
     try {
       this.#add(record, place);
     } catch (error) {
@@ -52,7 +52,7 @@ export class ContentsBuilder {
     }
   }
 
-  #add(record: walpb.Record, place: Place): void {
+  #add(record: walpb.Record, place: RecordPosition): void {
     switch (record.type) {
       case recordType.metadata:
         this.#setMetadata(record.data, place);
@@ -74,7 +74,7 @@ export class ContentsBuilder {
     }
   }
 
-  #setMetadata(metadata: Uint8Array, place: Place): void {
+  #setMetadata(metadata: Uint8Array, place: RecordPosition): void {
     if (this.#metadata !== undefined && Buffer.compare(this.#metadata, metadata) !== 0) {
       throw damageAt(place, 'the metadata differs from that of the previous segment');
     }
@@ -82,7 +82,7 @@ export class ContentsBuilder {
   }
 
   /** An entry whose index exists already replaces that entry and all after it (Raft paper, figure 7). */
-  #addEntry(entry: raftpb.Entry, place: Place): void {
+  #addEntry(entry: raftpb.Entry, place: RecordPosition): void {
     const first = this.#run[0]?.index ?? entry.index;
     const position = entry.index - first;
     if (position <= 0 || position > this.#run.length) {
@@ -98,7 +98,7 @@ export class ContentsBuilder {
     }
   }
 
-  #addSnapshot(snapshot: walpb.Snapshot, place: Place): void {
+  #addSnapshot(snapshot: walpb.Snapshot, place: RecordPosition): void {
     this.#snapshots.push({ snapshot, place });
     this.#lastIndex = Math.max(this.#lastIndex, snapshot.index);
     const held = this.#run[snapshot.index - (this.#run[0]?.index ?? 0)];
@@ -194,6 +194,6 @@ function requireSameTerm({ snapshot, place }: PlacedSnapshot, after: walpb.Snaps
   }
 }
 
-function damageAt(place: Place, damage: string): WalCorruptError {
+function damageAt(place: RecordPosition, damage: string): WalCorruptError {
   return new WalCorruptError(place.path, place.offset, damage);
 }

@@ -2,9 +2,9 @@
 
 import type { Steps } from '../../ports/turns.js';
 import type { KeyRange } from '../../storage/mvcc/key-range.js';
+import { mayReplaceWrites, sharesLoggedPuts } from './backup-lineage.js';
 import type { Backup, Backups } from './backups.js';
 import { listBaseIndexes } from './base-indexes.js';
-import { mayReplaceWrites, sharesLoggedPuts } from './kinship.js';
 import { Moment } from './moment.js';
 import { type Base, readBase } from './solver/base.js';
 import { allDialects, type Dialect, listDialects } from './solver/dialects.js';

@@ -57,16 +57,16 @@ export async function reachBack(log: CommittedLog, index: number, pace: Pace): P
  * - `foreign`: the log has other puts there, or another term.
  * - `unknown`: the log has no put there to compare.
  */
-export type Kinship = 'shared' | 'foreign' | 'unknown';
+export type Lineage = 'shared' | 'foreign' | 'unknown';
 
 const entriesAtOnce = 1_000;
 
 /** A restored cluster can have the ids and the indexes of the old one. Only the same writes show that it is not. */
-export async function findKinship(
+export async function findLineage(
   { backend, revision }: Base,
   log: CommittedLog,
   pace: Pace,
-): Promise<Kinship> {
+): Promise<Lineage> {
   const { index } = backend.consistent;
   const stored = findLastPut(backend, revision);
   if (hasOtherTerm(backend, log)) {

@@ -5,7 +5,7 @@ import type { MvccStore } from '../../storage/mvcc/types.js';
 import type { CommittedLog } from '../history/committed-log.js';
 import { closeStores, openStores } from '../open/open-state.js';
 import { readIndex } from '../open/read-index.js';
-import { Replay } from '../replay/replay.js';
+import { EntryReplay } from '../replay/replay.js';
 import type { Base } from './base.js';
 import type { Pace } from './pace.js';
 
@@ -14,7 +14,7 @@ export class LogReplay {
   readonly #base: Base;
   readonly #log: CommittedLog;
   readonly #state: MemberState;
-  readonly #replay: Replay;
+  readonly #replay: EntryReplay;
   readonly #pace: Pace;
   readonly #firstIndex: number;
 
@@ -22,7 +22,7 @@ export class LogReplay {
     this.#base = base;
     this.#log = log;
     this.#state = state;
-    this.#replay = new Replay(state);
+    this.#replay = new EntryReplay(state);
     this.#pace = pace;
     this.#firstIndex = state.store.applied.index;
   }

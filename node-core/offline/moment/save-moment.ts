@@ -9,8 +9,8 @@ import { OfflineError } from '../open/errors.js';
 import {
   type Base,
   findHashProblem,
-  findKinship,
-  type Kinship,
+  findLineage,
+  type Lineage,
   listsMember,
   openBase,
   reachBack,
@@ -166,18 +166,18 @@ class MomentSearch {
     log.follow();
     const isInside = index > 0 && index <= log.lastIndex;
     const isInReach = isInside && (await reachBack(log, index + 1, this.#pace));
-    const kinship = isInReach ? await findKinship(base, log, this.#pace) : 'unknown';
-    if (kinship === 'foreign') {
+    const lineage = isInReach ? await findLineage(base, log, this.#pace) : 'unknown';
+    if (lineage === 'foreign') {
       return this.#reject(`${path} ${notOfCluster} (it has other writes than the log)`);
     }
     const isLater = revision > this.#sources.revision;
     if (isInReach && !isLater) {
       const problem = file && (await findHashProblem(file, this.#pace));
       return problem === undefined
-        ? this.#replay(base, log, kinship, path)
+        ? this.#replay(base, log, lineage, path)
         : this.#reject(`${path} ${problem}`);
     }
-    if (kinship === 'shared' || listsMember(base, log.identity.memberId)) {
+    if (lineage === 'shared' || listsMember(base, log.identity.memberId)) {
       this.#related.push({ path, revision });
     }
     if (isLater) {
@@ -210,7 +210,7 @@ class MomentSearch {
   }
 
   /** @param name begins a clause about the base */
-  async #replay(base: Base, log: CommittedLog, kinship: Kinship, name: string): Promise<Rebuilt | undefined> {
+  async #replay(base: Base, log: CommittedLog, lineage: Lineage, name: string): Promise<Rebuilt | undefined> {
     const { revision, witness } = this.#sources;
     const replay = await LogReplay.open(base, log, this.#pace);
     try {
@@ -227,7 +227,7 @@ class MomentSearch {
           `${name} leads to revision ${replay.store.revision}, which the member cannot show for a comparison`,
         );
       }
-      if (comparison === undefined && kinship !== 'shared') {
+      if (comparison === undefined && lineage !== 'shared') {
         return this.#reject(`${name} ${mayBeOther} (it has no write in common with the log)`);
       }
     } finally {

@@ -3,7 +3,7 @@
 import { realDisk } from '../../ports/real-disk.js';
 import type { MemberIdentity } from '../../server/member.js';
 import type { MemberState } from '../../server/state.js';
-import { Replay } from '../replay/replay.js';
+import { EntryReplay } from '../replay/replay.js';
 import { storePosition } from '../replay/store-position.js';
 import { readEtcdLog } from './etcd-log.js';
 import type { LogOptions } from './file-contents.js';
@@ -31,7 +31,7 @@ export async function replayLog(
   const stored = state.store.applied.index;
   const { identity, entries, uncertain } = await readEtcdLog(realDisk, places, stored, options);
   const missing = entries.filter(({ index }) => index > stored);
-  const replay = new Replay(state);
+  const replay = new EntryReplay(state);
   for (const entry of missing) {
     replay.apply(entry);
   }

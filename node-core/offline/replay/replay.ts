@@ -18,7 +18,7 @@ const noLimitBytes = -1;
 const defaultBcryptCost = 10;
 
 /** Applies the entries of a WAL to the stores of a stopped member, as etcd does at its start. */
-export class Replay {
+export class EntryReplay {
   readonly #state: MemberState;
   readonly #applier: Applier;
   readonly #members: MemberChanges;

@@ -4,7 +4,7 @@ import type { Clock } from '../../ports/clock.js';
 import { Turns } from '../../ports/turns.js';
 import type { Backend } from '../../storage/backend/types.js';
 import { openStores } from '../open/open-state.js';
-import { Replay } from '../replay/replay.js';
+import { EntryReplay } from '../replay/replay.js';
 import type { StoppedEtcd } from './stopped-etcd.js';
 
 export interface ReplayOptions {
@@ -35,7 +35,7 @@ export async function replayInto(
   const turns = new Turns(clock, setImmediate);
   const state = openStores(backend, { turns, maxFragmentBytes });
   try {
-    const replay = new Replay(state, bcryptCost);
+    const replay = new EntryReplay(state, bcryptCost);
     let gatheredBytes = 0;
     for (const entry of missing) {
       signal.throwIfAborted();

@@ -3,12 +3,7 @@
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { hexId } from '../../base/text/quantities.js';
 import { chain } from '../../etcd/distributions/procedures/script.js';
-import {
-  type CommandFlags,
-  commandText,
-  etcdscopeCommand,
-  hostCommand,
-} from '../../triage/etcd/typed-command.js';
+import { type CommandFlags, commandText, etcdscopeCommand, hostCommand } from '../../triage/typed-command.js';
 import { formatSteps } from '../plans/recovery-steps.js';
 import { markName } from './copy-mark.js';
 

@@ -10,7 +10,7 @@ import {
   findRespondingMembers,
 } from '../../triage/etcd/responding-members.js';
 import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
-import type { TypedCommand } from '../../triage/etcd/typed-command.js';
+import type { TypedCommand } from '../../triage/typed-command.js';
 import { confirmationFor } from '../plans/confirmation.js';
 import type { KeysEffect } from '../plans/effects/effect.js';
 import { measureWrite } from '../plans/effects/write-volume.js';

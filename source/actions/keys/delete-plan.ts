@@ -12,7 +12,7 @@ import {
   commandText,
   type EtcdscopeCommand,
   etcdscopeCommand,
-} from '../../triage/etcd/typed-command.js';
+} from '../../triage/typed-command.js';
 import { confirmationFor } from '../plans/confirmation.js';
 import { addVolumes, noWrites, type WriteVolume } from '../plans/effects/write-volume.js';
 import {

@@ -8,7 +8,7 @@ import {
 } from '../../base/bytes/byte-string.js';
 import { suggestHex } from '../../base/text/escape-hint.js';
 import { keyText } from '../../base/text/safe-text.js';
-import { type EtcdscopeCommand, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
+import { type EtcdscopeCommand, etcdscopeCommand } from '../../triage/typed-command.js';
 
 /** The keys in [from, to), and how the operator has named them. */
 export interface KeySelection {

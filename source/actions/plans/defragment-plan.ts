@@ -12,7 +12,7 @@ import {
   type RespondingMember,
 } from '../../triage/etcd/responding-members.js';
 import { reclaimableBytes } from '../../triage/etcd/rules/storage.js';
-import type { TypedCommand } from '../../triage/etcd/typed-command.js';
+import type { TypedCommand } from '../../triage/typed-command.js';
 import { confirmationFor } from './confirmation.js';
 import { checkDiskSpace } from './disk-checks.js';
 import { type PlanMember, type PlanResult, type PlanStep, refusePlan } from './plan.js';

@@ -14,7 +14,7 @@ import {
 } from '../../triage/etcd/responding-members.js';
 import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
 import { type DataGroup, findDataGroups, judgeData, saveGroupCommand } from '../../triage/etcd/rules/data.js';
-import { type CommandFlags, commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
+import { type CommandFlags, commandText, etcdscopeCommand } from '../../triage/typed-command.js';
 import type { RecoveryGuide } from './recovery-outline.js';
 import { commandElsewhere } from './recovery-steps.js';
 import {

@@ -15,7 +15,7 @@ import {
 } from '../../triage/etcd/responding-members.js';
 import { learnerProgress } from '../../triage/etcd/rules/learner.js';
 import { omitLeftOverMembers } from '../../triage/etcd/rules/left-over-members.js';
-import type { TypedCommand } from '../../triage/etcd/typed-command.js';
+import type { TypedCommand } from '../../triage/typed-command.js';
 import { confirmationFor } from './confirmation.js';
 import { findSuccessor } from './defragment-plan.js';
 import { describeStart, planJoining } from './joining.js';

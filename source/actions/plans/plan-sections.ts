@@ -1,7 +1,7 @@
 /** The sections of a plan in their order, as both commands and the inspector show them. */
 
 import { byteSize } from '../../base/text/quantities.js';
-import { type CommandFlags, commandText } from '../../triage/etcd/typed-command.js';
+import { type CommandFlags, commandText } from '../../triage/typed-command.js';
 import type { MaintenancePlan, PlanCheck, PlanPreview } from './plan.js';
 import type { SizeChange } from './steps.js';
 

@@ -3,7 +3,7 @@ import type { Json } from '../../base/text/json-output.js';
 import type { ClusterIdentity } from '../../etcd/identity/compare-clusters.js';
 import type { SalvageSection } from '../../local/salvage/text.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import type { TypedCommand } from '../../triage/etcd/typed-command.js';
+import type { TypedCommand } from '../../triage/typed-command.js';
 import type { AccessAction, AccessStep } from './access-step.js';
 import type { CheckBatch, Effects, KeysEffect, PromisedSnapshot } from './effects/effect.js';
 import type { StepReport } from './step-report.js';

@@ -17,7 +17,7 @@ import {
 } from '../../triage/etcd/responding-members.js';
 import { isQuorumLost, measureMargin } from '../../triage/etcd/rules/quorum.js';
 import { findSplitBrain } from '../../triage/etcd/split-brain.js';
-import { type CommandFlags, commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
+import { type CommandFlags, commandText, etcdscopeCommand } from '../../triage/typed-command.js';
 import { describeDataDoubt, describeDifferentData, type KeyCounts } from './different-data-guide.js';
 import { nameWay, type RecoveryGuide } from './recovery-outline.js';
 import { formatSteps } from './recovery-steps.js';

@@ -5,7 +5,7 @@ import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import type { ProcedureStep } from '../../etcd/distributions/procedures/procedure.js';
 import { chain } from '../../etcd/distributions/procedures/script.js';
 import { serviceControl } from '../../etcd/distributions/service-control.js';
-import { commandText, etcdscopeCommand, noCommandFlags } from '../../triage/etcd/typed-command.js';
+import { commandText, etcdscopeCommand, noCommandFlags } from '../../triage/typed-command.js';
 
 /** Commands stand at the margin, so that they can be copied as they are. */
 export const formatSteps = (steps: readonly ProcedureStep[]): readonly string[] =>

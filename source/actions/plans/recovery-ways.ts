@@ -6,7 +6,7 @@ import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence
 import { findHostEtcd, findMemberOnHost, listAbsentMembers } from '../../triage/etcd/host.js';
 import { findDownMember, isAlone, isDamaged, listStartCommands } from '../../triage/etcd/host-member.js';
 import { findVoters, formatList, memberLabel } from '../../triage/etcd/responding-members.js';
-import { type CommandFlags, commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
+import { type CommandFlags, commandText, etcdscopeCommand } from '../../triage/typed-command.js';
 import { findQuotaFlag, guessClientUrls } from './new-member.js';
 import type { RecoveryWay } from './recovery-outline.js';
 import { commandElsewhere, describeRejoining, runWhileStopped } from './recovery-steps.js';

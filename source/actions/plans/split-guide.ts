@@ -17,7 +17,7 @@ import {
   saveSideCommand,
 } from '../../triage/etcd/split-brain.js';
 import type { ClusterSide } from '../../triage/etcd/split-evidence.js';
-import { type CommandFlags, commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
+import { type CommandFlags, commandText, etcdscopeCommand } from '../../triage/typed-command.js';
 import { commandElsewhere } from './recovery-steps.js';
 
 export const beforeChoice = [

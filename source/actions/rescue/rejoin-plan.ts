@@ -8,8 +8,8 @@ import type { ProcedureStep } from '../../etcd/distributions/procedures/procedur
 import { findRescuedRevision } from '../../etcd/identity/rescued-cluster.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
 import { findVoters, formatList, isUnstarted, memberLabel } from '../../triage/etcd/responding-members.js';
-import { commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
 import { sharesUrl } from '../../triage/host/merge-members.js';
+import { commandText, etcdscopeCommand } from '../../triage/typed-command.js';
 import { checkMembership, findSilentVoter } from '../plans/membership-checks.js';
 import {
   type DataStep,

@@ -4,7 +4,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import type { ProcedureStep } from '../../etcd/distributions/procedures/procedure.js';
 import { quorumSize } from '../../triage/etcd/responding-members.js';
-import { commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
+import { commandText, etcdscopeCommand } from '../../triage/typed-command.js';
 import { type DataStep, failedChecks, type MaintenancePlan, type PlanCheck } from '../plans/plan.js';
 import { cautionCheck, failCheck } from '../plans/plan-checks.js';
 import {

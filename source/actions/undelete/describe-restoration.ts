@@ -3,7 +3,7 @@ import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import { isBuiltInGroup } from '../../kubernetes/codec/kind-path.js';
-import type { NeedlessReason } from '../../kubernetes/objects/made-again.js';
+import type { NeedlessReason } from '../../kubernetes/objects/recreated.js';
 import { countKinds } from './apply-file.js';
 import type { FoundKeys } from './find-lost.js';
 import type { Restoration } from './restore-objects.js';

@@ -14,8 +14,8 @@ import { creationRank, type PresentObjects, toApplyForm } from '../../kubernetes
 import { KindCatalog } from '../../kubernetes/objects/catalog.js';
 import { EtcdObjects } from '../../kubernetes/objects/etcd-objects.js';
 import type { ObjectKind } from '../../kubernetes/objects/kind.js';
-import { findNeedlessReason, type NeedlessReason } from '../../kubernetes/objects/made-again.js';
 import { readCatalog } from '../../kubernetes/objects/read-catalog.js';
+import { findNeedlessReason, type NeedlessReason } from '../../kubernetes/objects/recreated.js';
 import type { FoundKeys, RecreatedKey } from './find-lost.js';
 import type { StoredKey } from './past-keys.js';
 import type { UndeletePorts } from './ports.js';

@@ -6,9 +6,9 @@ import {
 } from '../../actions/plans/load/load-size.js';
 import { byteSize, formatCount } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
+import { runWithPlan } from '../aliases/run-with-plan.js';
 import type { Invocation } from '../shared/command.js';
 import { parseTextFlag } from '../shared/text-flag.js';
-import { runWithPlan } from '../spelling/run-with-plan.js';
 
 /** Runs etcdctl's test of memory use, if the quota has room for it. */
 export function runDatascale(load: LoadName, invocation: Invocation): Promise<number> {

@@ -145,7 +145,7 @@ function testPerf(options: LoadOptions, invocation: Invocation): Promise<number>
 
 /** Runs the commands of `--auto-compact` and `--auto-defrag`. stdout keeps only the result of the test. */
 async function reclaimSpace(invocation: Invocation): Promise<void> {
-  const { toStderr } = await import('../spelling/run-with-plan.js');
+  const { toStderr } = await import('../aliases/run-with-plan.js');
   const { flags, ...quiet } = { ...toStderr(invocation), operands: [] };
   if (flags.has('auto-compact')) {
     await (await import('./compact.js')).compactCommand.run({

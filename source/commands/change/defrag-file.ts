@@ -9,7 +9,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import { localConnection } from '../../etcd/connect/options.js';
 import { databasePathOf, defragmentDatabase } from '../../etcd/snapshots/defragment-database.js';
 import { reasonOf } from '../../etcd/snapshots/snapshot-file.js';
-import { noCommandFlags } from '../../triage/etcd/typed-command.js';
+import { noCommandFlags } from '../../triage/typed-command.js';
 import type { Invocation } from '../shared/command.js';
 import { openClient } from '../shared/connection.js';
 import { withProgress } from '../shared/progress.js';

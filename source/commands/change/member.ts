@@ -114,7 +114,7 @@ export const memberCommand: Command = {
       throw new UsageError(`member ${name} does not take --${wrong.name}; leave it out`);
     }
     if (name === 'list' && operands.length === 0) {
-      return import('../spelling/run-as-etcdctl.js').then(({ runAsEtcdctl }) =>
+      return import('../aliases/run-as-etcdctl.js').then(({ runAsEtcdctl }) =>
         runAsEtcdctl('member', invocation),
       );
     }

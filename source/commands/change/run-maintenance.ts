@@ -15,7 +15,7 @@ import { dropPeriod } from '../../base/text/sentence.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { collectEvidence } from '../../triage/collect/evidence.js';
 import { addHostReport, type ReadHost } from '../../triage/collect/host-report.js';
-import { type CommandFlags, commandText } from '../../triage/etcd/typed-command.js';
+import { type CommandFlags, commandText } from '../../triage/typed-command.js';
 import { askLine } from '../shared/ask-line.js';
 import { type CommandIo, type FlagSpec, type Invocation, UsageError } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';

@@ -5,7 +5,7 @@ import { locateMember, type RescuePorts } from '../../actions/rescue/situation.j
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { ConnectionError } from '../../etcd/connect/connection-error.js';
 import { localConnection } from '../../etcd/connect/options.js';
-import { noCommandFlags } from '../../triage/etcd/typed-command.js';
+import { noCommandFlags } from '../../triage/typed-command.js';
 import { fetcherOf } from '../shared/backup-fetcher.js';
 import type { FlagSpec, Invocation } from '../shared/command.js';
 import { type ConnectionTarget, findCluster, openClient } from '../shared/connection.js';

@@ -6,6 +6,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import { readTxn } from '../../etcd/txn-text/read-txn.js';
 import { RequestTextError } from '../../etcd/txn-text/text-error.js';
 import { isSecretKey } from '../../kubernetes/codec/registry-key.js';
+import { confirmAndRunDraft } from '../aliases/run-with-plan.js';
 import { loadPrinter } from '../etcdctl/printers/load-printer.js';
 import { writeOutput } from '../etcdctl/printers/output.js';
 import { maskedValue } from '../read/get-printer.js';
@@ -14,7 +15,6 @@ import { withClient } from '../shared/connection.js';
 import { etcdctlFormatFlag, etcdctlFormats } from '../shared/output/format.js';
 import { write } from '../shared/output/write.js';
 import { parseTextFlag } from '../shared/text-flag.js';
-import { confirmAndRunDraft } from '../spelling/run-with-plan.js';
 import { bypassFlag, withKeysPorts } from './many-keys.js';
 import { gateFlags } from './run-maintenance.js';
 

@@ -17,7 +17,7 @@ import type { OpenHistory } from '../../keyspace/history/log/open-history.js';
 import type { OpenKeyring } from '../../kubernetes/encryption/keyring.js';
 import type { OwnMembers } from '../../local/cluster/own-members.js';
 import type { ReadHost } from '../../triage/collect/host-report.js';
-import type { CommandFlags } from '../../triage/etcd/typed-command.js';
+import type { CommandFlags } from '../../triage/typed-command.js';
 import { clusterName } from '../shared/cluster-name.js';
 import type { CommandIo, FlagValues } from '../shared/command.js';
 import { fullCommandFlags } from '../shared/command-flags.js';
@@ -78,7 +78,7 @@ export function createClusters(started: StartedCluster, flags: FlagValues, io: C
       const parsed = await parseConnection({
         flags: keptFlags,
         env: resolved.env,
-        ground: resolved.ground,
+        defaults: resolved.defaults,
         otherMembers: resolved.otherMembers,
         readFile: (file) => readBoundedFile(file, smallFileBytesMax, signal),
         nowMs: io.now(),
@@ -87,8 +87,8 @@ export function createClusters(started: StartedCluster, flags: FlagValues, io: C
       const { options, readHost } = addHostKnowledge(resolved, parsed, io);
       const { source, notes, registryRoot } = resolved;
       const contextName = resolved.contextName ?? clusterName(options.endpoints[0] ?? '');
-      const { env, ground } = resolved;
-      const commandFlags = fullCommandFlags({ flags: keptFlags, shell: io.env, env, ground });
+      const { env, defaults } = resolved;
+      const commandFlags = fullCommandFlags({ flags: keptFlags, shell: io.env, env, defaults });
       const openKeyring = createKeyringOpener({ flags: keptFlags, io });
       const target = { contextName, source, commandFlags, notes, readHost, registryRoot, openKeyring };
       const openHistory = createHistoryOpener({ kind: 'host' }, { flags: keptFlags, io });
@@ -143,8 +143,11 @@ function savedChoices({ contexts }: SavedContexts): readonly ClusterChoice[] {
 }
 
 /** The cluster that this host's files describe. Empty when the session started with it. */
-function hostChoice({ ground, source, notes }: Resolved, started: StartedCluster): readonly ClusterChoice[] {
-  const endpoints = ground?.values.get('endpoints') ?? '';
+function hostChoice(
+  { defaults, source, notes }: Resolved,
+  started: StartedCluster,
+): readonly ClusterChoice[] {
+  const endpoints = defaults?.values.get('endpoints') ?? '';
   const [first = ''] = endpoints.split(',');
   if (endpoints === '' || source === started.source || started.options.endpoints.includes(first)) {
     return [];

@@ -10,9 +10,8 @@ import { createDecryptingClient } from '../../kubernetes/encryption/decrypting-c
 import { EtcdObjects } from '../../kubernetes/objects/etcd-objects.js';
 import { findObjectsRoot } from '../../kubernetes/objects/find-root.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { reportUnknown } from '../../triage/etcd/finding.js';
 import { isSilent } from '../../triage/etcd/responding-members.js';
-import { commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
+import { reportUnknown } from '../../triage/finding.js';
 import type { KubernetesOutcome } from '../../triage/kubernetes/check.js';
 import { collectKubernetesEvidence, type SurroundingsPorts } from '../../triage/kubernetes/collect.js';
 import type { KubernetesFinding } from '../../triage/kubernetes/finding.js';
@@ -20,6 +19,7 @@ import { judgeKubernetes, worstKubernetesSeverity } from '../../triage/kubernete
 import { reuseProbe } from '../../triage/kubernetes/live-ports.js';
 import { checkWithoutEtcd } from '../../triage/kubernetes/without-etcd.js';
 import { summarizeSubject } from '../../triage/subject-verdict.js';
+import { commandText, etcdscopeCommand } from '../../triage/typed-command.js';
 import { openObjects } from '../kube/open-objects.js';
 import { examineKubernetes, podsMax } from '../kube/triage.js';
 import type { CommandIo, Invocation } from '../shared/command.js';

@@ -7,7 +7,7 @@ import type { UsageProgress } from '../../keyspace/search/usage.js';
 import { createDecryptingClient } from '../../kubernetes/encryption/decrypting-client.js';
 import { EtcdObjects } from '../../kubernetes/objects/etcd-objects.js';
 import { findLostOutput } from '../../process-io.js';
-import { reportUnknown } from '../../triage/etcd/finding.js';
+import { reportUnknown } from '../../triage/finding.js';
 import { collectKubernetesEvidence } from '../../triage/kubernetes/collect.js';
 import type { KubernetesFinding } from '../../triage/kubernetes/finding.js';
 import {

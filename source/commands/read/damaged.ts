@@ -21,7 +21,7 @@ import {
 import { DamageFinder } from '../../kubernetes/codec/damage.js';
 import { findFailure } from '../../kubernetes/codec/decryption-record.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
-import { commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
+import { commandText, etcdscopeCommand } from '../../triage/typed-command.js';
 import type { Command, Invocation } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';
 import { withDecryptingClient } from '../shared/decrypting-connection.js';

@@ -2,7 +2,7 @@ import { createKeysCommand, nameKey } from '../../actions/keys/selection.js';
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { sumOfRows } from '../../keyspace/search/describe-usage.js';
 import type { UsageRow } from '../../keyspace/search/usage.js';
-import { type CommandFlags, commandText, etcdscopeCommand } from '../../triage/etcd/typed-command.js';
+import { type CommandFlags, commandText, etcdscopeCommand } from '../../triage/typed-command.js';
 
 const floodShare = 2 / 3;
 const floodKeys = 10_000;

@@ -8,7 +8,7 @@ import {
   findSetting,
   removeOverruled,
 } from '../../etcd/connect/flags.js';
-import type { CommandFlags } from '../../triage/etcd/typed-command.js';
+import type { CommandFlags } from '../../triage/typed-command.js';
 import type { FlagValues } from './command.js';
 import { formatKeyringFlags } from './keyring-flags.js';
 
@@ -20,7 +20,7 @@ export interface ConnectionOrigin {
   /** The variables that count for this connection. */
   readonly env: Environment;
   /** Values from a saved context, or from this host's files. */
-  readonly ground: ConnectionDefaults | undefined;
+  readonly defaults: ConnectionDefaults | undefined;
 }
 
 /**
@@ -73,10 +73,10 @@ function formatFlag(name: ConnectionFlagName, value: string | boolean | undefine
 }
 
 function findFlagValue(
-  { flags, env, ground }: ConnectionOrigin,
+  { flags, env, defaults }: ConnectionOrigin,
   name: ConnectionFlagName,
 ): string | undefined {
-  const below = ground && removeOverruled(ground, flags, env);
+  const below = defaults && removeOverruled(defaults, flags, env);
   return findSetting(name, flags, env)?.value ?? below?.values.get(name);
 }
 

@@ -15,7 +15,7 @@ import type { OpenHistory } from '../../keyspace/history/log/open-history.js';
 import type { OpenKeyring } from '../../kubernetes/encryption/keyring.js';
 import type { OwnMembers } from '../../local/cluster/own-members.js';
 import type { ReadHost } from '../../triage/collect/host-report.js';
-import type { CommandFlags } from '../../triage/etcd/typed-command.js';
+import type { CommandFlags } from '../../triage/typed-command.js';
 import { askPassword } from './ask-password.js';
 import { clusterName } from './cluster-name.js';
 import { type Invocation, UsageError } from './command.js';
@@ -211,7 +211,7 @@ async function resolveTarget(given: ConnectionRequest): Promise<ConnectionTarget
   const parsed = await parseConnection({
     flags,
     env: resolved.env,
-    ground: resolved.ground,
+    defaults: resolved.defaults,
     otherMembers: resolved.otherMembers,
     readFile: (path) => readBoundedFile(path, smallFileBytesMax, io.signal),
     nowMs: io.now(),
@@ -229,8 +229,8 @@ async function resolveTarget(given: ConnectionRequest): Promise<ConnectionTarget
     resolved.contextName ??
     resolved.sqlStore?.distribution ??
     safeText(clusterName(options.endpoints[0] ?? ''));
-  const { source, notes, registryRoot, env, ground } = resolved;
-  const commandFlags = commandFlagsOf({ flags, shell: io.env, env, ground });
+  const { source, notes, registryRoot, env, defaults } = resolved;
+  const commandFlags = commandFlagsOf({ flags, shell: io.env, env, defaults });
   return {
     contextName,
     source,

@@ -143,7 +143,7 @@ export const watchCommand: Command = {
 
 /** The forms that only etcdctl has keep its output, and its meaning: KEY is one key without `--prefix`. */
 async function watchAsEtcdctl(invocation: Invocation): Promise<number> {
-  const { describeEntry, runAsEtcdctl } = await import('../spelling/run-as-etcdctl.js');
+  const { describeEntry, runAsEtcdctl } = await import('../aliases/run-as-etcdctl.js');
   const shared = [
     formatFlag.name,
     'exact',

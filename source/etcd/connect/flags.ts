@@ -128,7 +128,7 @@ export interface ConnectionDefaults {
 export interface Setting {
   readonly value: string;
   readonly source: string;
-  readonly level: 'flag' | 'environment' | 'ground';
+  readonly level: 'flag' | 'environment' | 'defaults';
 }
 
 /**
@@ -165,11 +165,11 @@ const overruled: Partial<Record<ConnectionFlagName, readonly ConnectionFlagName[
  * another.
  */
 export function removeOverruled(
-  ground: ConnectionDefaults,
+  defaults: ConnectionDefaults,
   flags: GivenFlags,
   env: Environment,
 ): ConnectionDefaults {
-  const values = new Map(ground.values);
+  const values = new Map(defaults.values);
   for (const { name } of connectionFlags) {
     if (findSetting(name, flags, env) !== undefined) {
       for (const gone of [name, ...(overruled[name] ?? [])]) {
@@ -177,5 +177,5 @@ export function removeOverruled(
       }
     }
   }
-  return { ...ground, values };
+  return { ...defaults, values };
 }

@@ -19,7 +19,7 @@ export interface ConnectionInputs {
   readonly flags: GivenFlags;
   readonly env: Environment;
   /** Values for flags that are neither given nor set by a variable. */
-  readonly ground?: ConnectionDefaults | undefined;
+  readonly defaults?: ConnectionDefaults | undefined;
   /** See `ConnectOptions`. */
   readonly otherMembers?: readonly string[] | undefined;
   readonly readFile: ReadFile;
@@ -72,15 +72,15 @@ export async function parseConnection(inputs: ConnectionInputs): Promise<Connect
 
 type Read = (name: ConnectionFlagName) => Setting | undefined;
 
-function createReader({ flags, env, ground }: ConnectionInputs): Read {
-  const below = ground && removeOverruled(ground, flags, env);
+function createReader({ flags, env, defaults }: ConnectionInputs): Read {
+  const below = defaults && removeOverruled(defaults, flags, env);
   return (name) => {
     const value = below?.values.get(name);
     return (
       findSetting(name, flags, env) ??
       (below === undefined || value === undefined
         ? undefined
-        : { value, source: below.source, level: 'ground' })
+        : { value, source: below.source, level: 'defaults' })
     );
   };
 }

@@ -57,7 +57,7 @@ export interface HostReport {
 /** The connection to make, and how it was found. */
 export interface Resolved {
   /** Values for flags that are neither given nor set by a variable. undefined when none are needed. */
-  readonly ground: ConnectionDefaults | undefined;
+  readonly defaults: ConnectionDefaults | undefined;
   /** The variables that apply to this connection. */
   readonly env: Environment;
   /** The name of the saved context. undefined when the cluster is called by its endpoint. */
@@ -95,7 +95,7 @@ export async function resolveConnection(inputs: ResolveInputs): Promise<Resolved
   if (hasGivenEndpoints(inputs.flags, inputs.env)) {
     const source = inputs.flags.has('endpoints') ? 'flags' : 'environment';
     return {
-      ground: undefined,
+      defaults: undefined,
       env: inputs.env,
       contextName: undefined,
       source,
@@ -107,7 +107,7 @@ export async function resolveConnection(inputs: ResolveInputs): Promise<Resolved
   if (saved.current !== undefined && inputs.ignoresCurrentContext !== true) {
     const { current } = saved;
     return {
-      ground: toConnectionDefaults(current, findContext(saved, current)),
+      defaults: toConnectionDefaults(current, findContext(saved, current)),
       env: inputs.env,
       contextName: current,
       source: 'context',
@@ -133,14 +133,14 @@ export const ofCluster: readonly ConnectionFlagName[] = [
  * Uses the context that was typed, and ignores the shell's variables, because they belong to another cluster.
  */
 async function resolveContext(inputs: ResolveInputs, name: string): Promise<Resolved> {
-  const ground = toConnectionDefaults(name, findContext(await inputs.readContexts(), name));
+  const defaults = toConnectionDefaults(name, findContext(await inputs.readContexts(), name));
   const exported = ofCluster.flatMap((flag) => findSetting(flag, new Map(), inputs.env)?.source ?? []);
-  const asksPassword = ground.values.has('user') && !ground.values.has('password-file');
+  const asksPassword = defaults.values.has('user') && !defaults.values.has('password-file');
   const ignored = new Set(asksPassword ? exported : [...exported, 'ETCDCTL_PASSWORD']);
   const env = Object.fromEntries(Object.entries(inputs.env).filter(([variable]) => !ignored.has(variable)));
   const isElsewhere = inputs.flags.has('endpoints');
   return {
-    ground,
+    defaults,
     env,
     // Other endpoints may lead to another cluster, and a confirmation must not call that by this name.
     contextName: isElsewhere ? undefined : name,
@@ -195,16 +195,16 @@ async function searchHost(inputs: ResolveInputs): Promise<Resolved> {
     );
   }
   const endpoint = `${wantsTls ? 'https' : 'http'}://${loopback}`;
-  const ground: ConnectionDefaults = { source: loopback, values: new Map([['endpoints', endpoint]]) };
+  const defaults: ConnectionDefaults = { source: loopback, values: new Map([['endpoints', endpoint]]) };
   const notes = [...listObstacles(discovery), `found an etcd that responds at ${endpoint}`];
-  return { ...found, ground, source: 'loopback', notes, otherMembers: [] };
+  return { ...found, defaults, source: 'loopback', notes, otherMembers: [] };
 }
 
 /** Returns the endpoint of a member that does not serve, and whose files give no connection, without certificates. */
 async function resolveUnusable(
   discovery: Discovery,
   { acceptsConnections, hasStartFault }: ResolveInputs,
-): Promise<Pick<Resolved, 'ground' | 'source' | 'notes'> | undefined> {
+): Promise<Pick<Resolved, 'defaults' | 'source' | 'notes'> | undefined> {
   const source = discovery.attempts.find(({ isThere }) => isThere)?.source;
   const endpoint = discovery.etcd?.clientUrls[0] ?? `https://${loopback}`;
   if (source === undefined || !(await hasStartFault?.(discovery.etcd, await acceptsConnections(endpoint)))) {
@@ -213,7 +213,7 @@ async function resolveUnusable(
   const notes = [
     `found ${source}, whose files give no connection; once they are corrected, run etcdscope again`,
   ];
-  return { ground: { source, values: new Map([['endpoints', endpoint]]) }, source, notes };
+  return { defaults: { source, values: new Map([['endpoints', endpoint]]) }, source, notes };
 }
 
 /**
@@ -241,7 +241,7 @@ async function resolveEndpoints(
   { etcd, sqlStore }: Discovery,
   { elsewhere }: RegistryPlaces,
   { acceptsConnections }: ResolveInputs,
-): Promise<Pick<Resolved, 'ground' | 'source' | 'notes' | 'otherMembers'>> {
+): Promise<Pick<Resolved, 'defaults' | 'source' | 'notes' | 'otherMembers'>> {
   const [own] = endpoints;
   const others = otherEndpoints.filter((endpoint) => !endpoints.includes(endpoint));
   const isDown = own !== undefined && (etcd ?? sqlStore) !== undefined && !(await acceptsConnections(own));
@@ -250,7 +250,7 @@ async function resolveEndpoints(
     sqlStore ? { kind: 'service', unit: sqlStore.unit } : etcd?.installation,
   );
   return {
-    ground: { source, values: new Map([...settings, ['endpoints', tried.join(',')]]) },
+    defaults: { source, values: new Map([...settings, ['endpoints', tried.join(',')]]) },
     source,
     // A server name belongs to one member, so no other member can be verified with it.
     otherMembers: settings.has('tls-server-name') ? undefined : others,

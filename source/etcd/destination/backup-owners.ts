@@ -5,7 +5,7 @@ import { findRescuedRevision } from '../identity/rescued-cluster.js';
 import { readSnapshotIdentity } from '../identity/snapshot-identity.js';
 import type { Backup } from '../snapshots/keep-backups.js';
 import { isFutureDated } from '../snapshots/retention.js';
-import type { Destination, OpenSnapshot, Reading } from './destination.js';
+import type { Destination, OpenSnapshot, ReadDepth } from './destination.js';
 import { maskHistory } from './fingerprint.js';
 import { judgeOwnership, type Ownership } from './ownership.js';
 
@@ -109,7 +109,7 @@ export class BackupOwners {
     });
   }
 
-  async #judge(backup: Backup, reading: Reading): Promise<Ownership> {
+  async #judge(backup: Backup, reading: ReadDepth): Promise<Ownership> {
     const sampled = await this.#judgeSamples(backup, reading);
     const rollback = sampled.kind === 'unrelated' ? undefined : await this.#findRollback(backup);
     if (sampled.kind === 'unrelated' || sampled.kind === 'diverged') {
@@ -168,7 +168,7 @@ export class BackupOwners {
     return shared > 0 && backup.clusterId === clusterId ? { kind: 'own' } : undefined;
   }
 
-  async #judgeSamples(backup: Backup, reading: Reading): Promise<Ownership> {
+  async #judgeSamples(backup: Backup, reading: ReadDepth): Promise<Ownership> {
     const { snapshot, clusterId, rescues, recorded } = this.#saved;
     const stored = await this.#destination.readIdentity(backup, reading);
     const isRecorded = recorded.has(basename(backup.path));

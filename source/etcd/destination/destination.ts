@@ -25,7 +25,7 @@ export type OpenSnapshot = Pick<SnapshotFile, 'database'>;
 export type OnStored<T> = (stored: Stored<T>, snapshot: OpenSnapshot) => Promise<void>;
 
 /** `quick` may use a fingerprint in place of the backup's pages. */
-export type Reading = 'quick' | 'full';
+export type ReadDepth = 'quick' | 'full';
 
 /** It is empty for a backup that is gone, is damaged, or is encrypted and has no usable fingerprint. */
 export interface StoredIdentity extends ClusterIdentity {
@@ -74,7 +74,7 @@ export interface Destination {
   removeAbandoned(nowMs: number, isOwn: (name: string) => boolean): Promise<readonly string[]>;
   /** Lists the backups of all clusters. */
   listBackups(): Promise<readonly Backup[]>;
-  readIdentity(backup: Backup, reading: Reading): Promise<StoredIdentity>;
+  readIdentity(backup: Backup, reading: ReadDepth): Promise<StoredIdentity>;
   /** Missing where it would take a download. Returns undefined for a backup that is encrypted, damaged or gone. */
   compareKeys?(
     backup: Backup,

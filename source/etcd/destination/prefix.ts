@@ -22,7 +22,7 @@ import type {
   DestinationOptions,
   Draft,
   OnStored,
-  Reading,
+  ReadDepth,
   Stored,
   StoredIdentity,
 } from './destination.js';
@@ -171,7 +171,7 @@ export class PrefixDestination implements Destination {
     });
   }
 
-  async readIdentity(backup: Backup, reading: Reading): Promise<StoredIdentity> {
+  async readIdentity(backup: Backup, reading: ReadDepth): Promise<StoredIdentity> {
     const object = await this.#bucket.stat(this.#findKey(backup));
     if (object === undefined || object.bytes === 0) {
       return {};

@@ -5,7 +5,7 @@ import type { AccessChange } from '../../actions/access/change.js';
 import type { Role, User } from '../../actions/access/rights.js';
 import type { PlanResult } from '../../actions/plans/plan.js';
 import type { Lease } from '../../keyspace/leases/read-lease.js';
-import { type CommandFlags, noCommandFlags } from '../../triage/etcd/typed-command.js';
+import { type CommandFlags, noCommandFlags } from '../../triage/typed-command.js';
 import type { SessionEvent } from '../state/session.js';
 import type { Step } from '../state/step.js';
 

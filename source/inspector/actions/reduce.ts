@@ -5,7 +5,7 @@ import { listRecoverySteps } from '../../actions/plans/recovery-outline.js';
 import type { RunEvent, RunResult } from '../../actions/plans/run.js';
 import type { JudgedLoad } from '../../actions/prepare/measure-load.js';
 import { clampIndex } from '../../base/text/list-window.js';
-import { noCommandFlags } from '../../triage/etcd/typed-command.js';
+import { noCommandFlags } from '../../triage/typed-command.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionFacts } from '../state/session.js';
 import { type Reduce, step } from '../state/step.js';

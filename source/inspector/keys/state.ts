@@ -12,7 +12,7 @@ import type { SessionEvent } from '../state/session.js';
 import type { RowName } from './rows.js';
 import type { KeysSearch, SearchMatch, WideSearch } from './search.js';
 import type { SortOrder } from './sort.js';
-import type { KeyChange, KeyTree, Reading } from './tree.js';
+import type { DirectoryRead, KeyChange, KeyTree } from './tree.js';
 import type { KeysUsage } from './usage.js';
 
 /** The live feed of all changes of the cluster, as far as the tree has them. */
@@ -84,7 +84,7 @@ export type KeysEvent =
       readonly listing: number;
       readonly discoveries: readonly Discovery[];
       readonly frontier: ByteString;
-      readonly reading: Reading;
+      readonly reading: DirectoryRead;
       readonly revision: number | undefined;
       readonly cost: ListingCost;
     }

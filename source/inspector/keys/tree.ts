@@ -19,7 +19,7 @@ export interface KeyChange {
   readonly lease: bigint;
 }
 
-export type Reading =
+export type DirectoryRead =
   /** `isPaced`: the next request waits, to spare the member. `isEarly`: the listing waits until the file is read. */
   | { readonly kind: 'reading'; readonly isPaced?: boolean; readonly isEarly?: boolean }
   /** There are more children, which are read once the user scrolls to them. */
@@ -43,7 +43,7 @@ export interface Directory {
   readonly children: Children;
   /** Number of children that are keys. */
   readonly leaves: number;
-  readonly reading: Reading;
+  readonly reading: DirectoryRead;
   /** Number of the listing that reads this directory. Responses that carry another number are dropped. */
   readonly listing: number;
   /**

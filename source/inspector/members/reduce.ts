@@ -3,7 +3,6 @@
 import type { MemberChange } from '../../actions/plans/member-change.js';
 import { clampIndex } from '../../base/text/list-window.js';
 import type { ClusterEvidence, ClusterHistory, DataCheck, LeaderChange } from '../../triage/etcd/evidence.js';
-import type { Finding } from '../../triage/etcd/finding.js';
 import { judgeCluster, worstSeverity } from '../../triage/etcd/judge.js';
 import {
   findLeader,
@@ -13,6 +12,7 @@ import {
   labelOf,
 } from '../../triage/etcd/responding-members.js';
 import { nameStore } from '../../triage/etcd/sql-store/store.js';
+import type { Finding } from '../../triage/finding.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent, SessionFacts, ShownFile } from '../state/session.js';
 import { type Reduce, type Step, step } from '../state/step.js';

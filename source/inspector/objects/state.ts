@@ -15,7 +15,7 @@ import type { ObjectRow } from './row.js';
 import type { RowChanges } from './rows.js';
 
 /** How far the objects of a table are read. */
-export type Reading =
+export type TableRead =
   | { readonly kind: 'reading'; readonly left?: number }
   | { readonly kind: 'done' }
   /** A large kind is read in parts. `left` objects follow after those that were read. */
@@ -52,7 +52,7 @@ export interface OpenTable {
   readonly cursor: ByteString | undefined;
   readonly cursorIndex: number;
   readonly top: number;
-  readonly reading: Reading;
+  readonly reading: TableRead;
   readonly following: Following;
   readonly cost: ReadCost;
   /** When the rows were last judged, because some become unwell by waiting. In wall milliseconds. */
@@ -127,7 +127,7 @@ export type ObjectsEvent =
       readonly run: number;
       readonly rows: readonly ObjectRow[];
       readonly isAfresh: boolean;
-      readonly reading: Reading;
+      readonly reading: TableRead;
       readonly cost: ReadCost;
       readonly nowMs: number;
     }

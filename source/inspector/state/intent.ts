@@ -4,7 +4,7 @@ import type { RunResult } from '../../actions/plans/run.js';
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { Moment } from '../../keyspace/history/moment.js';
 import type { ClusterEvidence, DataCheck } from '../../triage/etcd/evidence.js';
-import type { Finding } from '../../triage/etcd/finding.js';
+import type { Finding } from '../../triage/finding.js';
 import type { KubernetesCheck } from '../../triage/kubernetes/check.js';
 import type { ObjectsQuery } from '../objects/query.js';
 

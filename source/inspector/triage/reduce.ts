@@ -2,13 +2,13 @@
 
 import { clampIndex } from '../../base/text/list-window.js';
 import type { ClusterEvidence, DataCheck } from '../../triage/etcd/evidence.js';
-import { type Finding, joinUnknown } from '../../triage/etcd/finding.js';
 import { worstSeverity } from '../../triage/etcd/judge.js';
-import { type CommandFlags, noCommandFlags } from '../../triage/etcd/typed-command.js';
+import { type Finding, joinUnknown } from '../../triage/finding.js';
 import type { KubernetesCheck } from '../../triage/kubernetes/check.js';
 import { isPassed } from '../../triage/passed-checks.js';
 import type { Severity } from '../../triage/severity.js';
 import { isProblem, severityOrder } from '../../triage/severity.js';
+import { type CommandFlags, noCommandFlags } from '../../triage/typed-command.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent, ShownFile } from '../state/session.js';
 import { type Reduce, type Step, step } from '../state/step.js';

@@ -18,7 +18,7 @@ export interface TreePlace {
 export type TablePlace = Pick<OpenTable, 'query' | 'cursor'>;
 
 /** The user's place: the focused pane, the selected row, and the moment. */
-export interface Place {
+export interface VisitedPlace {
   readonly pane: PaneId;
   readonly row: TreePlace | undefined;
   /** Undefined in all panes but Objects. */
@@ -28,8 +28,8 @@ export interface Place {
 
 /** Places to go back to and forward to, the nearest last. */
 export interface Places {
-  readonly back: readonly Place[];
-  readonly forward: readonly Place[];
+  readonly back: readonly VisitedPlace[];
+  readonly forward: readonly VisitedPlace[];
 }
 
 export const noPlaces: Places = { back: [], forward: [] };
@@ -44,7 +44,12 @@ export interface PlacedState {
   readonly objects: { readonly open: OpenTable | undefined };
 }
 
-export function placeOf({ ui: { focus: pane, moment }, keys, value, objects: { open } }: PlacedState): Place {
+export function placeOf({
+  ui: { focus: pane, moment },
+  keys,
+  value,
+  objects: { open },
+}: PlacedState): VisitedPlace {
   const place = { pane, row: findRow(pane, keys, value.key), moment };
   return pane === 'objects' && open !== undefined
     ? { ...place, table: { query: open.query, cursor: open.cursor } }
@@ -66,7 +71,7 @@ function findRow(pane: PaneId, keys: KeysState, shown: ByteString | undefined): 
   return path === undefined ? undefined : { path, isDirectory: directory !== undefined };
 }
 
-function isSame(one: Place | undefined, other: Place): boolean {
+function isSame(one: VisitedPlace | undefined, other: VisitedPlace): boolean {
   return (
     one !== undefined &&
     one.pane === other.pane &&
@@ -77,7 +82,7 @@ function isSame(one: Place | undefined, other: Place): boolean {
 }
 
 /** Remembers the place that a jump left. */
-export function recordJump(places: Places, from: Place, to: Place): Places {
+export function recordJump(places: Places, from: VisitedPlace, to: VisitedPlace): Places {
   if (isSame(from, to) || isSame(places.back.at(-1), from)) {
     return places;
   }
@@ -88,8 +93,8 @@ export function recordJump(places: Places, from: Place, to: Place): Places {
 export function stepThroughPlaces(
   { back, forward }: Places,
   by: -1 | 1,
-  from: Place,
-): { readonly to: Place; readonly places: Places } | undefined {
+  from: VisitedPlace,
+): { readonly to: VisitedPlace; readonly places: Places } | undefined {
   const to = (by < 0 ? back : forward).at(-1);
   if (to === undefined) {
     return undefined;

@@ -9,7 +9,7 @@ import { type CopyEvent, type CopyState, reduceCopy } from './copy.js';
 import { type LeavingEvent, type LeavingState, reduceLeaving } from './leaving.js';
 import { createConnectionNotice, type Notice, withNotice } from './notices.js';
 import { type CommandState, type PaletteEvent, reducePalette } from './palette.js';
-import { noPlaces, type Place, type Places, stepThroughPlaces } from './places.js';
+import { noPlaces, type Places, stepThroughPlaces, type VisitedPlace } from './places.js';
 import { defaultSettings, reduceSettings, type SettingsEvent, type SettingsState } from './settings.js';
 
 /** Pages that open over the panes. */
@@ -79,7 +79,7 @@ export type UiEvent =
   | CopyEvent
   | SettingsEvent
   /** The user went back (-1) or forward (1) from a place. */
-  | { readonly type: 'went'; readonly by: -1 | 1; readonly from: Place }
+  | { readonly type: 'went'; readonly by: -1 | 1; readonly from: VisitedPlace }
   /** Unlike `focus`, it leaves no place to go back to. */
   | { readonly type: 'first-pane-chosen'; readonly pane: PaneId }
   | { readonly type: 'zoom-toggled' }

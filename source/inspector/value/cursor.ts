@@ -9,20 +9,29 @@ import {
   lastRow,
   lastScreen,
   movePlace,
-  type Place,
   scrollPlace,
   type Viewport,
+  type ViewportPosition,
 } from './viewport.js';
 
 /** The row that contains a place, after folding or a new width has moved the rows. */
-function alignPlace(document: ValueDocument, { line, offset }: Place, viewport: Viewport): Place {
+function alignPlace(
+  document: ValueDocument,
+  { line, offset }: ViewportPosition,
+  viewport: Viewport,
+): ViewportPosition {
   const inside = Math.min(line, Math.max(0, lineCount(document, viewport.columns) - 1));
   const shown = shownLine(viewport.folds, inside);
   return { line: shown, offset: viewport.wrap && shown === line ? offset : 0 };
 }
 
 /** The first visible row, moved only as far as needed to show the cursor. */
-function scrollToCursor(document: ValueDocument, top: Place, cursor: Place, viewport: Viewport): Place {
+function scrollToCursor(
+  document: ValueDocument,
+  top: ViewportPosition,
+  cursor: ViewportPosition,
+  viewport: Viewport,
+): ViewportPosition {
   if (isAfter(top, cursor)) {
     return cursor;
   }

@@ -153,11 +153,11 @@ function findKeptText({ edit: { stage } }: ValueState, start: EditorStart): Uint
 
 function startEdit(state: ValueState, bypasses: boolean): ValueStep {
   const reason = explainNoEdit(state);
-  const ground = findEditBase(state.live.content);
-  if (reason !== undefined || state.key === undefined || ground === undefined) {
+  const editBase = findEditBase(state.live.content);
+  if (reason !== undefined || state.key === undefined || editBase === undefined) {
     return showWarning(state, reason ?? '');
   }
-  const { stored } = ground;
+  const { stored } = editBase;
   const refusal = findRefusal('edit', { key: toBytes(state.key), value: stored?.value }, bypasses);
   if (refusal !== undefined) {
     return refuseChange(state, 'edit', refusal);

@@ -8,7 +8,7 @@ import { countUpTo, type FoundHits } from './finder.js';
 import { openLine } from './reduce-folds.js';
 import type { SearchEvent, ValueSearch } from './search-events.js';
 import { isMasked, shownDocument, type ValueEffect, type ValueState, type ValueView } from './state.js';
-import { isAfter, lastScreen, movePlace, type Place, type Viewport } from './viewport.js';
+import { isAfter, lastScreen, movePlace, type Viewport, type ViewportPosition } from './viewport.js';
 
 type ValueStep = Step<ValueState, ValueEffect>;
 
@@ -43,14 +43,18 @@ export function searchText({ found, at }: ValueSearch): string {
 }
 
 /** Position of a row in the document, in characters of a text or in bytes. */
-function positionOf(document: ValueDocument, { line, offset }: Place, { columns }: Viewport): number {
+function positionOf(
+  document: ValueDocument,
+  { line, offset }: ViewportPosition,
+  { columns }: Viewport,
+): number {
   if (document.kind === 'text') {
     return (document.starts[line] ?? 0) + offset;
   }
   return Math.max(0, line - wrapDescription(document, columns).length) * bytesPerLine(document, columns);
 }
 
-function placeOf(document: ValueDocument, position: number, { columns, wrap }: Viewport): Place {
+function placeOf(document: ValueDocument, position: number, { columns, wrap }: Viewport): ViewportPosition {
   if (document.kind !== 'text') {
     return {
       line:

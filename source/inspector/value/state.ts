@@ -23,7 +23,7 @@ import { noFolds } from './folds.js';
 import type { HistoryEvent, PastState } from './history.js';
 import type { OwnerEffect, OwnerEvent, OwnerSearch } from './owner-search.js';
 import type { SearchEffect, SearchEvent, ValueSearch } from './search-events.js';
-import { documentStart, type Place, type Viewport } from './viewport.js';
+import { documentStart, type Viewport, type ViewportPosition } from './viewport.js';
 
 /** The time that a lease had left at `atMs`, in wall milliseconds. */
 export interface LeaseLife {
@@ -58,9 +58,9 @@ export interface ValueView {
   /** True after the user asked to see this value although it may be a secret. */
   readonly isUnmasked: boolean;
   /** Start of the first visible row. */
-  readonly place: Place;
+  readonly place: ViewportPosition;
   /** Start of the cursor's row, which is always visible. */
-  readonly cursor: Place;
+  readonly cursor: ViewportPosition;
   readonly viewport: Viewport;
   /** Height of the pane: rows of the value and of the facts below it. */
   readonly paneRows: number;

@@ -7,7 +7,7 @@ import { lineCount, lineText, type ValueDocument } from '../../keyspace/values/d
 import { type Folds, foldEnd, lineAfter, lineBefore, shownLine } from './folds.js';
 
 /** The start of a row: its line, and the offset in the line if lines are wrapped. */
-export interface Place {
+export interface ViewportPosition {
   readonly line: number;
   readonly offset: number;
 }
@@ -20,7 +20,7 @@ export interface Viewport {
   readonly folds: Folds;
 }
 
-export const documentStart: Place = { line: 0, offset: 0 };
+export const documentStart: ViewportPosition = { line: 0, offset: 0 };
 
 const oneCellEach = /^[\x20-\x7e]*$/;
 
@@ -63,7 +63,11 @@ function isWrapped(document: ValueDocument, line: number, { wrap, folds }: Viewp
 }
 
 /** The next row; undefined at the end. */
-export function nextRow(document: ValueDocument, place: Place, view: Viewport): Place | undefined {
+export function nextRow(
+  document: ValueDocument,
+  place: ViewportPosition,
+  view: Viewport,
+): ViewportPosition | undefined {
   if (document.kind === 'text' && isWrapped(document, place.line, view)) {
     const rest = lineText(document, place.line).slice(place.offset);
     const length = rowLength(rest, view.columns);
@@ -76,7 +80,11 @@ export function nextRow(document: ValueDocument, place: Place, view: Viewport): 
 }
 
 /** The previous row; undefined at the start. */
-function rowBefore(document: ValueDocument, place: Place, view: Viewport): Place | undefined {
+function rowBefore(
+  document: ValueDocument,
+  place: ViewportPosition,
+  view: Viewport,
+): ViewportPosition | undefined {
   const isLineStart = place.offset === 0;
   if (isLineStart && place.line === 0) {
     return undefined;
@@ -90,22 +98,27 @@ function rowBefore(document: ValueDocument, place: Place, view: Viewport): Place
 }
 
 /** The first row of the last screen. */
-export function lastScreen(document: ValueDocument, view: Viewport): Place {
+export function lastScreen(document: ValueDocument, view: Viewport): ViewportPosition {
   return movePlace(document, lastRow(document, view), 1 - view.rows, view);
 }
 
 /** The last row of the document. */
-export function lastRow(document: ValueDocument, view: Viewport): Place {
+export function lastRow(document: ValueDocument, view: Viewport): ViewportPosition {
   const line = shownLine(view.folds, Math.max(0, lineCount(document, view.columns) - 1));
   const text = document.kind === 'text' && isWrapped(document, line, view) ? lineText(document, line) : '';
   return { line, offset: text === '' ? 0 : lastRowStart(text, view.columns) };
 }
 
-export const isAfter = (one: Place, other: Place): boolean =>
+export const isAfter = (one: ViewportPosition, other: ViewportPosition): boolean =>
   one.line > other.line || (one.line === other.line && one.offset > other.offset);
 
 /** Moves by rows, or back if negative, and stops at either end. */
-export function movePlace(document: ValueDocument, place: Place, by: number, view: Viewport): Place {
+export function movePlace(
+  document: ValueDocument,
+  place: ViewportPosition,
+  by: number,
+  view: Viewport,
+): ViewportPosition {
   let current = place;
   for (let left = Math.abs(by); left > 0; left -= 1) {
     const next = by > 0 ? nextRow(document, current, view) : rowBefore(document, current, view);
@@ -118,7 +131,12 @@ export function movePlace(document: ValueDocument, place: Place, by: number, vie
 }
 
 /** Moves by rows, and stops where the last screen is full. */
-export function scrollPlace(document: ValueDocument, place: Place, by: number, view: Viewport): Place {
+export function scrollPlace(
+  document: ValueDocument,
+  place: ViewportPosition,
+  by: number,
+  view: Viewport,
+): ViewportPosition {
   const current = movePlace(document, place, by, view);
   if (by <= 0) {
     return current;

@@ -8,7 +8,7 @@ import type { ListingPorts } from '../tree/listing.js';
 import { partition, type Span } from '../tree/partition.js';
 import { estimateDirectories, estimateUsage, type Stratum, type UsageEstimate } from './usage-estimate.js';
 import type { CountedSpan } from './usage-groups.js';
-import type { Part, UncountedSpan } from './usage-strata.js';
+import type { UncountedSpan, UsageSpan } from './usage-strata.js';
 
 export interface SampleStart {
   readonly revision: number | undefined;
@@ -82,7 +82,7 @@ export class UsageSampler {
   }
 
   /** Estimates a group of `keys` keys. Each of its parts is read, and those that weigh much are read in several places. */
-  async estimate(parts: readonly Part[], keys: number): Promise<UsageEstimate> {
+  async estimate(parts: readonly UsageSpan[], keys: number): Promise<UsageEstimate> {
     const { values } = this.#start;
     if (keys <= values) {
       return estimateDirectories(
@@ -90,7 +90,7 @@ export class UsageSampler {
         keys,
       );
     }
-    const isHeavy = (part: Part): part is CountedSpan =>
+    const isHeavy = (part: UsageSpan): part is CountedSpan =>
       part.keys !== undefined && part.firstKey !== undefined && part.keys >= keys * heavyShare;
     const directories: (readonly Place[])[] = [];
     for (const span of parts.filter(isHeavy)) {
@@ -121,7 +121,7 @@ export class UsageSampler {
   }
 
   /** A part with twice its share of the keys may hide a large namespace, so each of its namespaces is read. */
-  async #readParts(parts: readonly Part[], keys: number): Promise<readonly Place[]> {
+  async #readParts(parts: readonly UsageSpan[], keys: number): Promise<readonly Place[]> {
     const places = await this.#read(parts, valuesOfPlace);
     const isCrowded = (place: Place): boolean =>
       listInner(place).length > 0 && place.stratum.keys > Math.max(valuesOfPlace, (2 * keys) / parts.length);

@@ -17,7 +17,7 @@ export interface UncountedSpan extends Span {
 }
 
 /** A directory, the keys between two directories, or some namespaces of a kind. */
-export type Part = CountedSpan | UncountedSpan;
+export type UsageSpan = CountedSpan | UncountedSpan;
 
 /** Below the group's own directory, only those with this share of all surveyed keys are listed, at most 500 a level. */
 const listedShareMin = 0.002;
@@ -56,7 +56,7 @@ export class GroupDivider {
    * The parts cover the same keys as the group's spans.
    * @param partsMax namespaces are joined to make no more parts than this
    */
-  async divide({ spans, keys }: UsageGroup, partsMax: number): Promise<readonly Part[]> {
+  async divide({ spans, keys }: UsageGroup, partsMax: number): Promise<readonly UsageSpan[]> {
     const { by, separator } = this.#survey;
     // The spans of a namespace are its directories already.
     return by === 'namespace' || separator === noSeparator
@@ -64,8 +64,12 @@ export class GroupDivider {
       : this.#divideAll(spans, 0, partsMax / keys);
   }
 
-  async #divideAll(parts: readonly Part[], depth: number, partsPerKey: number): Promise<readonly Part[]> {
-    const divided: Part[] = [];
+  async #divideAll(
+    parts: readonly UsageSpan[],
+    depth: number,
+    partsPerKey: number,
+  ): Promise<readonly UsageSpan[]> {
+    const divided: UsageSpan[] = [];
     for (const part of parts) {
       // Deeper kinds leave half of the parts to the directories next to them.
       const cut = await this.#cutKind(part, depth === 0 ? partsPerKey : partsPerKey / 2);
@@ -80,7 +84,7 @@ export class GroupDivider {
   }
 
   /** Undefined unless the part is a kind of a large registry. */
-  async #cutKind(part: Part, partsPerKey: number): Promise<readonly Part[] | undefined> {
+  async #cutKind(part: UsageSpan, partsPerKey: number): Promise<readonly UsageSpan[] | undefined> {
     const { by, prefix, keys, separator } = this.#survey;
     const root = by === 'kind' ? prefix : usualRoots.find((each) => part.from.startsWith(each));
     if (
@@ -117,7 +121,7 @@ export class GroupDivider {
     return [...names].sort();
   }
 
-  #isWorthListing(part: Part, depth: number): boolean {
+  #isWorthListing(part: UsageSpan, depth: number): boolean {
     const { by, keys, separator } = this.#survey;
     const keysMin = Math.max(listedKeysMin, depth === 0 ? 0 : keys * listedShareMin);
     if (part.keys === undefined || part.keys < keysMin || depth >= (by === 'kind' ? 1 : depthMax)) {
@@ -127,7 +131,7 @@ export class GroupDivider {
   }
 
   /** Returns no parts for a directory in which no other was found. */
-  async #list({ from: prefix, keys }: Part): Promise<readonly Part[]> {
+  async #list({ from: prefix, keys }: UsageSpan): Promise<readonly UsageSpan[]> {
     const { separator, revision, isShifted } = this.#survey;
     const total = isShifted ? undefined : keys;
     const start = { prefix, separator, total, revision, isPast: this.#isPast, withFirstKeys: true };
@@ -154,7 +158,11 @@ export class GroupDivider {
 }
 
 /** Cuts all of a kind's directory into ranges with equal numbers of namespaces. */
-function joinNamespaces(path: ByteString, starts: readonly ByteString[], partsMax: number): readonly Part[] {
+function joinNamespaces(
+  path: ByteString,
+  starts: readonly ByteString[],
+  partsMax: number,
+): readonly UsageSpan[] {
   const spans = spansBetween([path, ...starts.slice(1)], prefixEnd(path));
   const each = Math.ceil(spans.length / partsMax);
   const groups = Map.groupBy(spans, (_, index) => Math.floor(index / each));

@@ -15,9 +15,9 @@ import { hasDirectories, type Layout, layoutSpans } from './layout.js';
 import {
   isPostponed,
   type LeafFound,
+  type ListingPart,
   newPart,
   nothing,
-  type Part,
   reportDiscovery,
   setInFlight,
 } from './part.js';
@@ -59,7 +59,7 @@ export interface RangeResult {
 export interface RangeQuery {
   readonly range: RangeSpec;
   /** undefined for the query that checks the layout. */
-  readonly part: Part | undefined;
+  readonly part: ListingPart | undefined;
   /** Probable number of keys that the server visits. */
   readonly visits: number;
   /** Probable number of keys that the server sends. */
@@ -87,9 +87,9 @@ const restShare = 0.1;
 export class ListingPlan {
   readonly #region: Region;
   readonly #layout: Layout | undefined;
-  #parts: Part[] = [];
+  #parts: ListingPart[] = [];
   /** Directories that need a count of their own, because their account was dropped. */
-  #recounts: Part[] = [];
+  #recounts: ListingPart[] = [];
   readonly #estimates = new Estimates();
   #layoutProbe: RangeQuery | undefined;
   #isProbeInFlight = false;
@@ -182,7 +182,7 @@ export class ListingPlan {
     }
   }
 
-  #count(part: Part, directory: FoundDirectory, count: number): void {
+  #count(part: ListingPart, directory: FoundDirectory, count: number): void {
     directory.count = count;
     this.#settle(directory);
     this.#recounts = this.#recounts.filter((each) => each !== part);
@@ -215,8 +215,8 @@ export class ListingPlan {
   }
 
   /** Yields the parts to query next, until enough children wait to be reported. */
-  *#nextParts(): Generator<Part, void, void> {
-    const gaps: Part[] = [];
+  *#nextParts(): Generator<ListingPart, void, void> {
+    const gaps: ListingPart[] = [];
     let ahead = 0;
     for (const part of this.#parts) {
       ahead += part.found.length;
@@ -245,7 +245,7 @@ export class ListingPlan {
     }
   }
 
-  #createQuery(part: Part): RangeQuery {
+  #createQuery(part: ListingPart): RangeQuery {
     const { from, to, account, page, known, counts } = part;
     const atMost = account?.unread;
     const visits =
@@ -261,7 +261,7 @@ export class ListingPlan {
   }
 
   /** Takes the children in a response, and divides the rest of the part. */
-  #take(part: Part, { keys, count }: RangeResult): void {
+  #take(part: ListingPart, { keys, count }: RangeResult): void {
     if (part.known !== undefined) {
       if (count > 0) {
         this.#find(part, part.known, count, keys[0]?.key);
@@ -284,7 +284,7 @@ export class ListingPlan {
    * may have more keys (`open`), and the number of keys in all others (`closed`)
    */
   #takeKeys(
-    part: Part,
+    part: ListingPart,
     keys: readonly FoundKey[],
     isWhole: boolean,
   ): { readonly path: ByteString; readonly open: FoundDirectory | undefined; readonly closed: number } {
@@ -314,7 +314,7 @@ export class ListingPlan {
     return { path, open: undefined, closed: at };
   }
 
-  #find(part: Part, path: ByteString, count: number, firstKey: ByteString | undefined): void {
+  #find(part: ListingPart, path: ByteString, count: number, firstKey: ByteString | undefined): void {
     part.found = [this.#directory(path, count, firstKey)];
     this.#estimates.addChildCount(count);
   }
@@ -330,7 +330,7 @@ export class ListingPlan {
   }
 
   /** Divides the rest of a part, after the last child of a response. */
-  #leave(part: Part, { path, open, count, seen, page }: Leftover): void {
+  #leave(part: ListingPart, { path, open, count, seen, page }: Leftover): void {
     const from = open === undefined ? keyAfter(path) : prefixEnd(path);
     if (from >= part.to) {
       if (open !== undefined) {
@@ -361,7 +361,7 @@ export class ListingPlan {
 
   /** Inserts parts after another one. @param counts the directory that the first new part counts */
   #insert(
-    after: Part,
+    after: ListingPart,
     stretches: readonly Stretch[],
     account: Account,
     page: number,

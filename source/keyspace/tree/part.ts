@@ -4,7 +4,7 @@ import type { Discovery } from './discovery.js';
 import type { Span, Stretch } from './partition.js';
 
 /** A stretch of the directory that one query is about. No child crosses its bounds. */
-export interface Part extends Span {
+export interface ListingPart extends Span {
   /** The path, when the part is exactly one directory. That may not exist. */
   readonly known: ByteString | undefined;
   /** True for a gap between such directories. It is probably empty, and totals may show that. */
@@ -38,7 +38,7 @@ export function newPart(
   page: number,
   counts?: FoundDirectory,
   isNumbered = false,
-): Part {
+): ListingPart {
   return {
     from,
     to,
@@ -55,7 +55,7 @@ export function newPart(
 }
 
 /** Records that a query about the part was sent, or has completed or was withdrawn. */
-export function setInFlight(part: Part, isInFlight: boolean): void {
+export function setInFlight(part: ListingPart, isInFlight: boolean): void {
   if (part.isInFlight === isInFlight) {
     return;
   }
@@ -69,7 +69,7 @@ export function setInFlight(part: Part, isInFlight: boolean): void {
  * Returns true for a numbered directory that should wait, because the queries in flight probably cover
  * all keys.
  */
-export function isPostponed({ isNumbered, account }: Part): boolean {
+export function isPostponed({ isNumbered, account }: ListingPart): boolean {
   return isNumbered && account !== undefined && account.inFlight >= (account.expected ?? numbersFirst);
 }
 

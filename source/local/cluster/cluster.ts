@@ -6,7 +6,7 @@ import { localUrl } from './member-process.js';
 import type { OwnMember } from './own-members.js';
 
 /** A member's name and its ports on this host. They stay the same as long as its cluster exists. */
-export interface Place {
+export interface MemberPorts {
   readonly name: string;
   readonly clientPort: number;
   readonly peerPort: number;
@@ -16,14 +16,14 @@ export interface Place {
 export class LocalCluster {
   readonly isTemporary: boolean;
   readonly members: readonly LocalMember[];
-  readonly #places: readonly Place[];
+  readonly #places: readonly MemberPorts[];
   readonly #directory: string;
   readonly #listeners = new Set<() => void>();
   /** Pairs of members between which the network is cut. */
   #cuts: readonly (readonly [string, string])[] = [];
 
   /** @param isTemporary deletes the directory in the end */
-  constructor(places: readonly Place[], directory: string, isTemporary: boolean) {
+  constructor(places: readonly MemberPorts[], directory: string, isTemporary: boolean) {
     this.#places = places;
     this.#directory = directory;
     this.isTemporary = isTemporary;

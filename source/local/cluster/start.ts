@@ -4,7 +4,7 @@ import { readBoundedFile, smallFileBytesMax } from '../../../node-core/shared/bo
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { findFreePorts } from '../free-port.js';
 import { makeTemporaryData } from '../temporary-data.js';
-import { LocalCluster, type Place } from './cluster.js';
+import { LocalCluster, type MemberPorts } from './cluster.js';
 import { MemberStartError } from './member-process.js';
 
 export interface LocalClusterOptions {
@@ -48,7 +48,7 @@ export async function startLocalCluster({ count, directory }: LocalClusterOption
   }
 }
 
-async function choosePlaces(count: number): Promise<Place[]> {
+async function choosePlaces(count: number): Promise<MemberPorts[]> {
   const ports = await findFreePorts(2 * count);
   return Array.from({ length: count }, (_, position) => ({
     name: count === 1 ? 'local' : `local${position + 1}`,
@@ -58,7 +58,7 @@ async function choosePlaces(count: number): Promise<Place[]> {
 }
 
 /** @returns undefined for a directory that holds no cluster of several members */
-async function readPlaces(directory: string): Promise<readonly Place[] | undefined> {
+async function readPlaces(directory: string): Promise<readonly MemberPorts[] | undefined> {
   const file = path.join(directory, placesFile);
   let text: string;
   try {
@@ -67,7 +67,7 @@ async function readPlaces(directory: string): Promise<readonly Place[] | undefin
     return undefined;
   }
   try {
-    const places: readonly Place[] = JSON.parse(text);
+    const places: readonly MemberPorts[] = JSON.parse(text);
     return places.map(({ name, clientPort, peerPort }) => ({ name, clientPort, peerPort }));
   } catch (error) {
     throw new ExpectedError(`${file} does not name the members of this cluster: remove ${directory}`, {
@@ -76,7 +76,7 @@ async function readPlaces(directory: string): Promise<readonly Place[] | undefin
   }
 }
 
-async function startAll(places: readonly Place[], kept: string | undefined): Promise<LocalCluster> {
+async function startAll(places: readonly MemberPorts[], kept: string | undefined): Promise<LocalCluster> {
   const directory = kept ?? (await makeTemporaryData());
   const cluster = new LocalCluster(places, directory, kept === undefined);
   try {

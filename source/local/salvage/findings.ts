@@ -1,6 +1,6 @@
 import type { Salvage } from '../../../node-core/offline/open/salvage.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
-import type { Finding } from '../../triage/etcd/finding.js';
+import type { Finding } from '../../triage/finding.js';
 import { listGroups, nameGroup, stateNames } from './groups.js';
 import { describeSalvage, showKey, summarizeSalvage, uncertainStates } from './text.js';
 

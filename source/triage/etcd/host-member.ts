@@ -5,13 +5,13 @@ import { safeText } from '../../base/text/safe-text.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import { serviceControl } from '../../etcd/distributions/service-control.js';
 import { findRescuedRevision } from '../../etcd/identity/rescued-cluster.js';
+import { shellCommand, type TypedCommand } from '../typed-command.js';
 import type { ClusterEvidence, MemberEvidence, ProbeFailure } from './evidence.js';
 import { findHostEtcd, findMemberOnHost } from './host.js';
 import { describeMissingResponse, findVoters, mayBeHealthy } from './responding-members.js';
 import { newestRevision } from './rules/same-cluster.js';
 import type { StartCause } from './start/cause.js';
 import { type DataState, selectCauses } from './start/select-causes.js';
-import { shellCommand, type TypedCommand } from './typed-command.js';
 
 export interface DownMember {
   readonly etcd: HostEtcd;

@@ -1,3 +1,4 @@
+import type { Finding, RuleId, SqlStoreRuleId, Verdict } from '../finding.js';
 import type { Severity } from '../severity.js';
 import {
   essentialRules,
@@ -7,7 +8,6 @@ import {
   type TriageExitCode,
 } from '../severity.js';
 import type { ClusterEvidence } from './evidence.js';
-import type { Finding, RuleId, SqlStoreRuleId, Verdict } from './finding.js';
 import { findRespondingMembers } from './responding-members.js';
 import { judgeAlarms } from './rules/alarms.js';
 import { judgeBackups } from './rules/backups.js';

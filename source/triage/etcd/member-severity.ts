@@ -1,6 +1,6 @@
+import { type Finding, isAbout } from '../finding.js';
 import type { Severity } from '../severity.js';
 import type { MemberEvidence } from './evidence.js';
-import { type Finding, isAbout } from './finding.js';
 import { isInconclusive, isRunning, isUnstarted, memberLabel } from './responding-members.js';
 
 /**

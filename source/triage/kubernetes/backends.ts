@@ -2,7 +2,7 @@
 
 import { listAt, textAt, valueAt } from '../../kubernetes/codec/tree.js';
 import { KindCatalog } from '../../kubernetes/objects/catalog.js';
-import type { BackendEvidence, Reading, ServiceName } from './evidence.js';
+import type { BackendEvidence, ReadObjects, ServiceName } from './evidence.js';
 import type { ObjectReader } from './read-objects.js';
 
 /** More services than this are not looked up. */
@@ -53,7 +53,7 @@ async function addOtherNamespaces(
   });
 }
 
-async function readSlices(reader: ObjectReader, namespace: string): Promise<Reading<SliceCount>> {
+async function readSlices(reader: ObjectReader, namespace: string): Promise<ReadObjects<SliceCount>> {
   if (sliceKind === undefined) {
     return { items: [], read: 0, total: 0 };
   }
@@ -70,7 +70,7 @@ async function readSlices(reader: ObjectReader, namespace: string): Promise<Read
 async function judgeService(
   reader: ObjectReader,
   service: ServiceName,
-  slices: Reading<SliceCount>,
+  slices: ReadObjects<SliceCount>,
 ): Promise<BackendEvidence> {
   const own = slices.items.filter((slice) => slice.service === service.name);
   const waiting = own.reduce((sum, slice) => sum + slice.waiting, 0);

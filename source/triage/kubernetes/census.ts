@@ -10,7 +10,7 @@ import { podHealthFields, podTable } from '../../kubernetes/objects/tables/pods.
 import type { Census, ShortWorkload, UnhealthyNode, UnhealthyPod } from './check.js';
 import { findClusterTime } from './cluster-time.js';
 import { rangeOf, readShortWorkloads } from './collect.js';
-import { type KubernetesEvidence, type NodeEvidence, nodesMax, type Reading } from './evidence.js';
+import { type KubernetesEvidence, type NodeEvidence, nodesMax, type ReadObjects } from './evidence.js';
 import { nodeFields, readNode, summarizeUnhealthyPod, timeAt } from './object-evidence.js';
 import type { ObjectReader } from './read-objects.js';
 import { findSilentNodes } from './rules/nodes.js';
@@ -20,7 +20,7 @@ const countedMax = { pods: 10_000, nodes: 2_000 } as const;
 const worstMax = 20;
 
 function createCensus<Item>(
-  { read, total, undecoded = 0, problem }: Reading<unknown>,
+  { read, total, undecoded = 0, problem }: ReadObjects<unknown>,
   unhealthy: readonly Item[],
 ): Census<Item> {
   const reasons = [
@@ -71,7 +71,7 @@ const podSelection = mergeSelections(podTable.narrowSelection, {
   },
 });
 
-export const readAllPods = (reader: ObjectReader): Promise<Reading<Suspect>> =>
+export const readAllPods = (reader: ObjectReader): Promise<ReadObjects<Suspect>> =>
   reader.read({ ...rangeOf('pods', [], countedMax.pods), selection: podSelection }, readSuspect);
 
 const findOwner = (pod: KubeMap, kind: string): string =>

@@ -12,7 +12,7 @@ import {
   type KubernetesEvidence,
   type NodeEvidence,
   nodesMax,
-  type Reading,
+  type ReadObjects,
   type StorageEvidence,
   type WebhookEvidence,
   type WorkloadEvidence,
@@ -271,7 +271,7 @@ async function readNodes(
   reader: ObjectReader,
   count: number,
   silent: readonly string[],
-): Promise<Reading<NodeEvidence>> {
+): Promise<ReadObjects<NodeEvidence>> {
   const range = rangeOf('nodes', nodeFields, nodesMax);
   const read = (name?: string) =>
     reader.read({ ...range, name }, (object, stored) => [readNode(object, stored)]);
@@ -325,7 +325,7 @@ const shortageGraceMs = 120_000;
 export async function readSystemWorkloads(
   reader: ObjectReader,
   objects: Awaited<ReturnType<typeof readObjectEvidence>>,
-): Promise<Reading<WorkloadEvidence>> {
+): Promise<ReadObjects<WorkloadEvidence>> {
   const { items: known, total, problem } = objects.namespaces;
   const isListed = problem === undefined && known.length === total;
   const namespaces = listSystemNamespaces(reader).filter(
@@ -343,7 +343,7 @@ export async function readSystemWorkloads(
   return { ...reading, items: await Promise.all(overdue.map(explain)) };
 }
 
-async function readAllWebhooks(reader: ObjectReader): Promise<Reading<WebhookEvidence>> {
+async function readAllWebhooks(reader: ObjectReader): Promise<ReadObjects<WebhookEvidence>> {
   const kinds = ['ValidatingWebhookConfiguration', 'MutatingWebhookConfiguration'] as const;
   return joinReadings(
     await Promise.all(
@@ -354,7 +354,7 @@ async function readAllWebhooks(reader: ObjectReader): Promise<Reading<WebhookEvi
   );
 }
 
-function joinReadings<T>(readings: readonly Reading<T>[]): Reading<T> {
+function joinReadings<T>(readings: readonly ReadObjects<T>[]): ReadObjects<T> {
   const problems = readings.filter(({ problem }) => problem !== undefined);
   const failed = problems.find(({ isEncrypted }) => isEncrypted !== true) ?? problems[0];
   return {

@@ -17,30 +17,30 @@ export interface KubernetesEvidence {
    * The addresses of API servers that were alive within the last 15 s. Each keeps a key in etcd that etcd deletes
    * when it is not renewed, so this does not depend on a clock.
    */
-  readonly aliveApiServers: Reading<string>;
+  readonly aliveApiServers: ReadObjects<string>;
   /** True if such a key was seen earlier, so that the lack of one means that no API server runs. */
   readonly keepsMasterLeases?: boolean;
   /** Leases of `kube-system`: one for each API server, and those of the controllers. */
-  readonly systemLeases: Reading<LeaseEvidence>;
+  readonly systemLeases: ReadObjects<LeaseEvidence>;
   /** One for each node. */
-  readonly nodeLeases: Reading<LeaseEvidence>;
+  readonly nodeLeases: ReadObjects<LeaseEvidence>;
   /**
    * In a cluster of more than `nodesMax` only the nodes whose lease is old, and none when there are more of
    * those.
    */
-  readonly nodes: Reading<NodeEvidence>;
+  readonly nodes: ReadObjects<NodeEvidence>;
   /** Pods of `kube-system` and of the namespaces of network plugins that are unhealthy. */
-  readonly pods: Reading<PodEvidence>;
+  readonly pods: ReadObjects<PodEvidence>;
   /** Workloads of those namespaces that have lacked pods for a while. Missing in the inspector's first verdict. */
-  readonly workloads?: Reading<WorkloadEvidence> | undefined;
-  readonly webhooks: Reading<WebhookEvidence>;
+  readonly workloads?: ReadObjects<WorkloadEvidence> | undefined;
+  readonly webhooks: ReadObjects<WebhookEvidence>;
   /** Custom kinds whose objects a webhook converts. */
-  readonly conversions: Reading<ConversionEvidence>;
+  readonly conversions: ReadObjects<ConversionEvidence>;
   /** APIServices that an extension API server serves. */
-  readonly apiServices: Reading<ApiServiceEvidence>;
-  readonly namespaces: Reading<NamespaceEvidence>;
+  readonly apiServices: ReadObjects<ApiServiceEvidence>;
+  readonly namespaces: ReadObjects<NamespaceEvidence>;
   /** Certificate requests without a certificate. */
-  readonly certificateRequests: Reading<CertificateRequestEvidence>;
+  readonly certificateRequests: ReadObjects<CertificateRequestEvidence>;
   /** The services that webhooks, conversions and APIServices need. */
   readonly backends: readonly BackendEvidence[];
   /** Some of the values that an API server cannot read. */
@@ -119,7 +119,7 @@ export interface LoggedFault {
 export const nodesMax = 200;
 
 /** Objects of one kind, as far as they were read. */
-export interface Reading<T> {
+export interface ReadObjects<T> {
   readonly items: readonly T[];
   /** How many objects were read; `items` may hold only those that matter. */
   readonly read: number;

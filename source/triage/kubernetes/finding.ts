@@ -1,5 +1,5 @@
-import type { Finding, Verdict } from '../etcd/finding.js';
 import { formatList } from '../etcd/responding-members.js';
+import type { Finding, Verdict } from '../finding.js';
 import type { KubernetesEvidence } from './evidence.js';
 
 export type KubernetesRule =

@@ -1,7 +1,7 @@
 /** The commands that findings suggest for a master. */
 
 import { safeText } from '../../base/text/safe-text.js';
-import { hostCommand, shellCommand, type TypedCommand } from '../etcd/typed-command.js';
+import { hostCommand, shellCommand, type TypedCommand } from '../typed-command.js';
 import type { HostEvidence } from './evidence.js';
 
 const rke2Crictl = ['/var/lib/rancher/rke2/bin/crictl', '-c', '/var/lib/rancher/rke2/agent/etc/crictl.yaml'];

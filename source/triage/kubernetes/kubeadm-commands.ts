@@ -5,8 +5,8 @@
 
 import { shellWord } from '../../../node-core/shared/shell-word.js';
 import { safeText } from '../../base/text/safe-text.js';
-import type { Verdict } from '../etcd/finding.js';
-import { etcdscopeCommand, hostCommand, shellCommand } from '../etcd/typed-command.js';
+import type { Verdict } from '../finding.js';
+import { etcdscopeCommand, hostCommand, shellCommand } from '../typed-command.js';
 import type { KubeadmNode } from './evidence.js';
 
 type Repair = Pick<Verdict, 'next' | 'commands'>;

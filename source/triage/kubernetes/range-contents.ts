@@ -1,6 +1,6 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { StoredObject } from '../../kubernetes/objects/object-source.js';
-import type { Reading } from './evidence.js';
+import type { ReadObjects } from './evidence.js';
 
 /** What the rules keep of one object. */
 export interface Digest<T> {
@@ -37,7 +37,7 @@ export class RangeContents<T> {
   #end: ReadEnd | undefined;
   /** Objects beyond the limit, or after a failure. */
   #unread = 0;
-  #reading: Reading<T> | undefined;
+  #reading: ReadObjects<T> | undefined;
 
   constructor(digest: (stored: StoredObject) => Digest<T>, limit: number) {
     this.#digest = digest;
@@ -83,7 +83,7 @@ export class RangeContents<T> {
     }
   }
 
-  getReading(): Reading<T> {
+  getReading(): ReadObjects<T> {
     this.#reading ??= this.#sumUp();
     return this.#reading;
   }
@@ -97,7 +97,7 @@ export class RangeContents<T> {
     }
   }
 
-  #sumUp(): Reading<T> {
+  #sumUp(): ReadObjects<T> {
     for (const stored of this.#written.values()) {
       this.add(stored);
     }

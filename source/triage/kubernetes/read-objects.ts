@@ -11,7 +11,7 @@ import { type FieldSelection, selectFields } from '../../kubernetes/codec/field-
 import type { KubeMap } from '../../kubernetes/codec/tree.js';
 import { keysOf, placeOf } from '../../kubernetes/objects/etcd-objects.js';
 import type { ObjectRange, ObjectSource, StoredObject } from '../../kubernetes/objects/object-source.js';
-import type { DamagedValue, Reading } from './evidence.js';
+import type { DamagedValue, ReadObjects } from './evidence.js';
 import { type Digest, RangeContents } from './range-contents.js';
 
 /** Damaged values that are kept; `etcdscope damaged` finds all. */
@@ -77,7 +77,7 @@ export class ObjectReader {
    * Converts each object to any number of items. A range that cannot be read is a problem, not an error. Equal ranges
    * must have the same `convert`, whose result may depend on nothing but the object.
    */
-  async read<T>(range: ReadRange, convert: Convert<T>): Promise<Reading<T>> {
+  async read<T>(range: ReadRange, convert: Convert<T>): Promise<ReadObjects<T>> {
     const keys = keysOf(this.root, range);
     const id = [keys.from, keys.to, range.limit, ...range.fields].join(' ');
     let known = this.#ranges.get(id) as KnownRange<T> | undefined;

@@ -1,16 +1,16 @@
 import type { ClusterEvidence } from '../etcd/evidence.js';
-import { reportUnknown } from '../etcd/finding.js';
 import { nameStore } from '../etcd/sql-store/store.js';
+import { reportUnknown } from '../finding.js';
 import type { KubernetesCheck } from './check.js';
 import { probeSurroundings, type Surroundings, type SurroundingsPorts } from './collect.js';
-import type { Reading } from './evidence.js';
+import type { ReadObjects } from './evidence.js';
 import type { KubernetesFinding, KubernetesRule } from './finding.js';
 import { judgeKubernetes } from './judge.js';
 
 /** The rules that have something to say about this host alone. */
 const rules: readonly KubernetesRule[] = ['static-pods', 'host-certificates', 'api-server'];
 
-const unread: Reading<never> = { items: [], read: 0, total: 0, problem: 'they were not read' };
+const unread: ReadObjects<never> = { items: [], read: 0, total: 0, problem: 'they were not read' };
 
 function judgeHost(probedAtMs: number, surroundings: Surroundings): readonly KubernetesFinding[] {
   const findings = judgeKubernetes({

@@ -1,6 +1,6 @@
 import type { Json } from '../../base/text/json-output.js';
-import { type Finding, nextText } from '../etcd/finding.js';
-import { type CommandFlags, commandText } from '../etcd/typed-command.js';
+import { type Finding, nextText } from '../finding.js';
+import { type CommandFlags, commandText } from '../typed-command.js';
 
 /** `next` repeats the commands, for programs that read only this field. */
 export function findingJson(

@@ -6,10 +6,10 @@ import { severitySign } from '../../base/text/severity-sign.js';
 import { programVersion } from '../../base/version.js';
 import { describeMetrics } from '../etcd/describe-metrics.js';
 import type { ClusterEvidence } from '../etcd/evidence.js';
-import { type Finding, isRemark } from '../etcd/finding.js';
 import { memberLabel } from '../etcd/responding-members.js';
 import type { StartEvidence } from '../etcd/start/cause.js';
-import { type CommandFlags, commandText } from '../etcd/typed-command.js';
+import { type Finding, isRemark } from '../finding.js';
+import { type CommandFlags, commandText } from '../typed-command.js';
 import { listStatusColumns, statusRow } from './member-status.js';
 import type { HostFacts, Report, Sizes } from './report.js';
 

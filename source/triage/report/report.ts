@@ -8,12 +8,12 @@ import type { ListingPorts } from '../../keyspace/tree/listing.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
 import { findObjectsRoot } from '../../kubernetes/objects/find-root.js';
 import type { ClusterEvidence } from '../etcd/evidence.js';
-import type { Finding } from '../etcd/finding.js';
 import { findMemberOnHost } from '../etcd/host.js';
 import { judgeCluster } from '../etcd/judge.js';
 import { findRespondingMembers } from '../etcd/responding-members.js';
 import { omitKeyNames } from '../etcd/split-brain.js';
-import type { CommandFlags } from '../etcd/typed-command.js';
+import type { Finding } from '../finding.js';
+import type { CommandFlags } from '../typed-command.js';
 import { listSeenChanges, type Notice, readAuditNotices, readEventNotices } from './notices.js';
 
 /**

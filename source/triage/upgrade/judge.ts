@@ -1,4 +1,4 @@
-import type { Finding, Verdict } from '../etcd/finding.js';
+import type { Finding, Verdict } from '../finding.js';
 import { findWorstSeverity, type Severity, sortWorstFirst } from '../severity.js';
 import type { UpgradeEvidence } from './evidence.js';
 import { judgeAuthentication, judgeHealth, judgeOtherHosts, remindOfBackup } from './rules/cluster.js';

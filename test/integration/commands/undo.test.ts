@@ -26,7 +26,7 @@ import { prefixRange } from '../../../source/commands/shared/key-range.js';
 import { createPacedReads } from '../../../source/commands/shared/paced-reads.js';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import { collectEvidence } from '../../../source/triage/collect/evidence.js';
-import { noCommandFlags } from '../../../source/triage/etcd/typed-command.js';
+import { noCommandFlags } from '../../../source/triage/typed-command.js';
 import { connect } from '../../support/etcd/connect.js';
 import { chooseVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { type RunningEtcd, startEtcd } from '../../support/etcd/start-etcd.js';

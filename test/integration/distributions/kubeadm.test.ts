@@ -7,13 +7,13 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
 import { machineHostFiles } from '../../../source/etcd/connect/discovery/host-files.js';
-import { commandText, noCommandFlags, type TypedCommand } from '../../../source/triage/etcd/typed-command.js';
 import { readKubernetesHost } from '../../../source/triage/kubernetes/host/read-host.js';
 import {
   renewKubelet,
   rewriteKubeconfig,
   rewriteManifest,
 } from '../../../source/triage/kubernetes/kubeadm-commands.js';
+import { commandText, noCommandFlags, type TypedCommand } from '../../../source/triage/typed-command.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { eventually } from '../../support/eventually.js';
 import { haveKubernetes } from '../../support/kubernetes/api-server.js';

@@ -9,12 +9,12 @@ import { machineHostFiles } from '../../../source/etcd/connect/discovery/host-fi
 import { localConnection } from '../../../source/etcd/connect/options.js';
 import { createKeyring } from '../../../source/kubernetes/encryption/create-keyring.js';
 import { EtcdObjects } from '../../../source/kubernetes/objects/etcd-objects.js';
-import { nextText } from '../../../source/triage/etcd/finding.js';
-import { commandText, noCommandFlags } from '../../../source/triage/etcd/typed-command.js';
+import { nextText } from '../../../source/triage/finding.js';
 import { collectKubernetesEvidence } from '../../../source/triage/kubernetes/collect.js';
 import type { KubernetesFinding, KubernetesRule } from '../../../source/triage/kubernetes/finding.js';
 import { judgeKubernetes } from '../../../source/triage/kubernetes/judge.js';
 import { createStorageProbe } from '../../../source/triage/kubernetes/probe-storage.js';
+import { commandText, noCommandFlags } from '../../../source/triage/typed-command.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { batchPortsOf } from '../../support/etcd/fake-range.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';

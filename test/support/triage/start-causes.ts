@@ -2,7 +2,7 @@
 
 import type { ClusterEvidence } from '../../../source/triage/etcd/evidence.js';
 import type { StartCause } from '../../../source/triage/etcd/start/cause.js';
-import { hostCommand } from '../../../source/triage/etcd/typed-command.js';
+import { hostCommand } from '../../../source/triage/typed-command.js';
 import {
   clusterId,
   clusterOf,

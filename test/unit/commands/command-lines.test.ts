@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { listAcceptedFlags } from '../../../source/commands/aliases/global-flags.js';
 import { parseArguments } from '../../../source/commands/parse.js';
 import { loadCommands } from '../../../source/commands/registry.js';
 import { type FlagSpec, UsageError } from '../../../source/commands/shared/command.js';
-import { listAcceptedFlags } from '../../../source/commands/spelling/global-flags.js';
 import { type SeededRandom, seededRandom, testSeed } from '../../support/seeded-random.js';
 
 const commands = (await loadCommands()).filter(({ raw }) => raw !== true);

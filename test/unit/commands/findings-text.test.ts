@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Invocation } from '../../../source/commands/shared/command.js';
 import { describeFindings } from '../../../source/commands/shared/output/findings.js';
-import type { Finding } from '../../../source/triage/etcd/finding.js';
-import { noCommandFlags } from '../../../source/triage/etcd/typed-command.js';
+import type { Finding } from '../../../source/triage/finding.js';
+import { noCommandFlags } from '../../../source/triage/typed-command.js';
 
 const bare = { subject: 'cluster', why: '', evidence: '', next: '' };
 const passed: readonly Finding[] = [

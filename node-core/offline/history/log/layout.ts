@@ -3,7 +3,7 @@
 import type { EntryId } from '../committed-log.js';
 import type { Segment } from './segment.js';
 
-export interface Part {
+export interface SegmentRange {
   readonly segment: Segment;
   readonly first: number;
   readonly last: number;
@@ -11,7 +11,7 @@ export interface Part {
 
 export interface Layout {
   /** Ascending, without a gap. */
-  readonly parts: readonly Part[];
+  readonly parts: readonly SegmentRange[];
   readonly firstIndex: number;
   readonly lastIndex: number;
   /** The term of the last entry. */
@@ -44,18 +44,18 @@ export function layOut(segments: readonly Segment[], applied: readonly EntryId[]
   return { parts, firstIndex, lastIndex, lastTerm, isAfterGap: written.isAfterGap || replacedIndex > 0 };
 }
 
-const findTerm = (parts: readonly Part[], index: number): number | undefined =>
+const findTerm = (parts: readonly SegmentRange[], index: number): number | undefined =>
   parts.find(({ first, last }) => first <= index && index <= last)?.segment.entries.termOf(index);
 
 /** A leader never replaces its own entries, so all that it wrote before an applied one are committed. */
-function findCommit(parts: readonly Part[], applied: EntryId): number {
+function findCommit(parts: readonly SegmentRange[], applied: EntryId): number {
   const index = Math.min(applied.index, parts.at(-1)?.last ?? 0);
   return findTerm(parts, index) === applied.term ? index : 0;
 }
 
 /** The entries of a file replace those of older files from the same index on. */
 function joinRuns(segments: readonly Segment[]): Pick<Layout, 'parts' | 'isAfterGap'> {
-  const parts: Part[] = [];
+  const parts: SegmentRange[] = [];
   for (const segment of segments.toReversed()) {
     const { first, last, length, isAfterGap } = segment.entries;
     const next = parts[0]?.first ?? last + 1;
@@ -76,7 +76,11 @@ function joinRuns(segments: readonly Segment[]): Pick<Layout, 'parts' | 'isAfter
  * Returns the index of the last snapshot from a leader, or 0. The entries up to it may never have been committed,
  * although the commit index has passed them. A member's own snapshot has the term of the entry at its index.
  */
-function findReplacedIndex(segments: readonly Segment[], parts: readonly Part[], commit: number): number {
+function findReplacedIndex(
+  segments: readonly Segment[],
+  parts: readonly SegmentRange[],
+  commit: number,
+): number {
   const first = parts[0]?.first ?? Number.POSITIVE_INFINITY;
   return segments
     .flatMap(({ snapshots }) => snapshots)

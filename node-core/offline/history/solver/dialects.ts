@@ -1,6 +1,6 @@
 /** The ways in which releases of etcd refuse different requests. */
 export interface Dialect {
-  /** Up to 3.5, a new alarm replaces the other type and the checks of users, and clearing one type ends both. */
+  /** From 3.6 on, both alarm types and the checks of users apply together. Before, a new alarm replaces the others. */
   readonly stacksAlarms: boolean;
   /** NOSPACE also refuses a transaction whose only puts are in a nested one. */
   readonly countsNestedPuts: boolean;

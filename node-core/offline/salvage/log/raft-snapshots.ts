@@ -22,7 +22,7 @@ export interface RaftSnapshot {
 
 /** etcd keeps five. */
 const snapshotsMax = 16;
-/** Only data of etcd's first API makes a file larger than a few kilobytes. */
+/** Only data of the v2 API makes a file larger than a few kilobytes. */
 const snapshotBytesMax = 64 << 20;
 
 /** @returns the newest first */

@@ -8,7 +8,7 @@ import { txnCostBytes } from '../../../server/apply/quota.js';
 import { isRequestFailure } from '../../../server/apply/request-failure.js';
 import type { MemberState } from '../../../server/state.js';
 import type { Caller } from '../../../storage/auth/types.js';
-import { Replay } from '../../replay/replay.js';
+import { EntryReplay } from '../../replay/replay.js';
 
 /** An answer that may be a guess. */
 export interface Verdict {
@@ -34,11 +34,11 @@ export class Rules {
   readonly state: MemberState;
   /** False while entries that changed them may be missing. Each request is then probably allowed. */
   areKnown = false;
-  readonly #replay: Replay;
+  readonly #replay: EntryReplay;
 
   constructor(state: MemberState, bcryptCost?: number) {
     this.state = state;
-    this.#replay = new Replay(state, bcryptCost);
+    this.#replay = new EntryReplay(state, bcryptCost);
   }
 
   /** Applies a change of users, roles or alarms. */

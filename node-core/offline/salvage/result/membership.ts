@@ -3,7 +3,7 @@
 import { EntryType } from '../../../../proto/generated/raftpb.js';
 import { unlessMalformed } from '../../../formats/unless-malformed.js';
 import type { MemberState } from '../../../server/state.js';
-import { Replay } from '../../replay/replay.js';
+import { EntryReplay } from '../../replay/replay.js';
 import type { Choice } from '../bases.js';
 import type { Examination } from '../examination.js';
 
@@ -28,7 +28,7 @@ export function updateMembership(
     unlessMalformed(() => cluster.add(member));
   }
   const known = snapshot?.index ?? (isWhole ? state.index : 0);
-  const replay = new Replay(result);
+  const replay = new EntryReplay(result);
   for (const entry of isComplete ? [] : outline.clusterEntries) {
     // The last name and version count, whatever the state has.
     if (entry.index > (entry.type === EntryType.EntryConfChange || isWhole ? known : 0)) {

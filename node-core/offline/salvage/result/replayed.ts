@@ -3,7 +3,7 @@
 import { Event_EventType } from '../../../../proto/generated/mvccpb.js';
 import type { PackedIndex } from '../../../storage/mvcc/change-table.js';
 import { KeyRecord } from '../../../storage/mvcc/key-record.js';
-import { Replay } from '../../replay/replay.js';
+import { EntryReplay } from '../../replay/replay.js';
 import { copyBuckets } from '../backend.js';
 import { column } from '../database/change-rows.js';
 import { cellAt, type StoredState } from '../database/stored-state.js';
@@ -53,7 +53,7 @@ export async function buildReplayed({
       isCovered[key] = Number(proof.coversLogged(key));
     }
   });
-  const replay = new Replay(state);
+  const replay = new EntryReplay(state);
   const onProgress = progress.begin();
   for (const { position, entry } of log?.read(log.entries.countUpTo(index)) ?? []) {
     onProgress(position / (log?.entries.length ?? 1));

@@ -6,7 +6,7 @@ import { likelyRegistryKey } from '../../../kubernetes/codec/registry-key.js';
 import { listAt } from '../../../kubernetes/codec/tree.js';
 import { builtInKinds } from '../../../kubernetes/objects/built-in-kinds.js';
 import type { ObjectKind } from '../../../kubernetes/objects/kind.js';
-import { findNeedlessReason, isMostlyMadeAgain } from '../../../kubernetes/objects/made-again.js';
+import { findNeedlessReason, isMostlyRecreated } from '../../../kubernetes/objects/recreated.js';
 import { compareKeys, type FoundKeys, type LostRequest, type LostScope, toRanges } from '../find-lost.js';
 import { type KeyAt, readStoredMap, type StoredKey } from '../past-keys.js';
 import type { UndeletePorts } from '../ports.js';
@@ -57,7 +57,7 @@ export async function completeValues(
   { log, older, cluster }: ValuePorts,
   { withNeedless }: RestoreOptions,
 ): Promise<{ readonly found: Found; readonly findings: LogFindings }> {
-  const isWanted = (key: ByteString): boolean => withNeedless || !isMadeAgain(key);
+  const isWanted = (key: ByteString): boolean => withNeedless || !isRecreated(key);
   const changes = await log.readChanges(toRanges({ scope }), found.since);
   const lacking = found.withoutValue.filter(({ key }) => isWanted(key));
   const undecided = await listUndecided(found, scope, [...log.undecided].filter(isWanted), cluster);
@@ -182,13 +182,13 @@ function findKind(key: ByteString): ObjectKind | undefined {
 function sortByNeed(keys: readonly ByteString[]): readonly ByteString[] {
   const { first = [], last = [] } = Object.groupBy(keys, (key) => {
     const kind = findKind(key);
-    return kind !== undefined && isMostlyMadeAgain(kind) ? 'last' : 'first';
+    return kind !== undefined && isMostlyRecreated(kind) ? 'last' : 'first';
   });
   return [...first, ...last];
 }
 
 /** Judges by the key alone. Only its value shows whether the account `default` is worth keeping. */
-function isMadeAgain(key: ByteString): boolean {
+function isRecreated(key: ByteString): boolean {
   const kind = findKind(key);
   const object = new Map([['metadata', new Map([['name', key.slice(key.lastIndexOf('/') + 1)]])]]);
   return (

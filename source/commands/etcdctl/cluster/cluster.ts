@@ -16,7 +16,7 @@ import { type Settings, toUrl } from './settings.js';
 export type Send<Response> = (client: EtcdClient, options: CallOptions) => Promise<Response>;
 
 /** A number of milliseconds, `--command-timeout`, or the longer default of requests that etcdctl does not limit. */
-export type Timeout = number | 'command' | 'patient';
+export type Timeout = number | 'command' | 'half-minute';
 
 /** etcdctl waits these out until its timeout, and scripts that have just started a member rely on that. */
 const passingErrors: readonly EtcdErrorKind[] = ['unreachable', 'tls', 'not-etcd', 'no-leader'];
@@ -55,7 +55,7 @@ export class Cluster {
     const { flags, io } = this.#call;
     const limits = {
       command: flags.duration('command-timeout'),
-      patient: this.settings.options.commandTimeoutMs,
+      'half-minute': this.settings.options.commandTimeoutMs,
     };
     const limitMs = Math.min(typeof timeout === 'number' ? timeout : limits[timeout], 2 ** 31 - 1);
     const { client } = this;

@@ -6,7 +6,7 @@ import type { CommandIo } from '../../shared/command.js';
 import { probeLoopback } from '../../shared/reachability.js';
 
 export interface HostEndpoint {
-  readonly ground: ConnectionDefaults;
+  readonly defaults: ConnectionDefaults;
   readonly registryRoot: string | undefined;
 }
 
@@ -20,7 +20,7 @@ export async function discoverOnHost(
   io: Pick<CommandIo, 'env' | 'now'>,
 ): Promise<HostEndpoint | undefined> {
   try {
-    const { ground, registryRoot } = await resolveConnection({
+    const { defaults, registryRoot } = await resolveConnection({
       flags,
       env: {},
       contextName: undefined,
@@ -30,11 +30,11 @@ export async function discoverOnHost(
       probeLoopback: async () => 'silence',
       acceptsConnections: async () => true,
     });
-    const endpoints = ground?.values.get('endpoints') ?? '';
+    const endpoints = defaults?.values.get('endpoints') ?? '';
     const isTlsAtDefault = /^https:\/\/(?:127\.0\.0\.1|localhost):2379$/u.test(endpoints);
     const isDefaultUsable =
       !isTlsAtDefault && (await probeLoopback()) === (flags.size === 0 ? 'plain' : 'tls');
-    return ground === undefined || isDefaultUsable ? undefined : { ground, registryRoot };
+    return defaults === undefined || isDefaultUsable ? undefined : { defaults, registryRoot };
   } catch (error) {
     if (error instanceof ConnectionError) {
       return undefined;

@@ -23,7 +23,7 @@ const defaultEndpoint = '127.0.0.1:2379';
 const defaultRequestBytesMax = 2 * 2 ** 20;
 const int32Max = 2 ** 31 - 1;
 /** The limit for requests that etcdctl lets wait for ever. etcd gives up on a proposal after about 7 s. */
-const patientTimeoutMs = 30_000;
+const longTimeoutMs = 30_000;
 
 /** Reads the cluster that the global flags name. @throws ExitError */
 export async function readSettings(call: Call): Promise<Settings> {
@@ -66,9 +66,9 @@ export async function readSettings(call: Call): Promise<Settings> {
     return completeSettings(call, '', endpoints, given);
   }
   const found = await (await import('./discover.js')).discoverOnHost(given, io);
-  const endpoints = found?.ground.values.get('endpoints')?.split(',') ?? [defaultEndpoint];
+  const endpoints = found?.defaults.values.get('endpoints')?.split(',') ?? [defaultEndpoint];
   return {
-    ...(await completeSettings(call, '', endpoints, given, found?.ground)),
+    ...(await completeSettings(call, '', endpoints, given, found?.defaults)),
     ...(found && { host: found }),
   };
 }
@@ -110,13 +110,13 @@ async function completeSettings(
   prefix: FlagPrefix,
   endpoints: readonly string[],
   tlsFlags: ReadonlyMap<string, string>,
-  ground?: ConnectionDefaults,
+  defaults?: ConnectionDefaults,
 ): Promise<Settings> {
   const { flags, io } = call;
   const options = await parseConnection({
     flags: tlsFlags,
     env: {},
-    ground,
+    defaults,
     readFile: (path) => readBoundedFile(path, smallFileBytesMax, io.signal),
     nowMs: io.now(),
   }).catch(refuseSettings);
@@ -129,8 +129,8 @@ async function completeSettings(
       ...options,
       isVerbatim: true,
       user: await readUser(call, prefix),
-      dialTimeoutMs: Math.min(readMs('dial-timeout'), patientTimeoutMs),
-      commandTimeoutMs: flags.isGiven('command-timeout') ? readMs('command-timeout') : patientTimeoutMs,
+      dialTimeoutMs: Math.min(readMs('dial-timeout'), longTimeoutMs),
+      commandTimeoutMs: flags.isGiven('command-timeout') ? readMs('command-timeout') : longTimeoutMs,
       keepaliveTimeMs: readMs('keepalive-time'),
       keepaliveTimeoutMs: readMs('keepalive-timeout'),
       requestBytesMax: flags.int('max-request-bytes') || defaultRequestBytesMax,

@@ -20,7 +20,7 @@ export async function changeAccess(
   const response = await (await context.connect()).change(
     details,
     send,
-    'patient',
+    'half-minute',
     Object.fromEntries(masked),
   );
   await context.print(context.printer.acknowledge(response, [sentence]));

@@ -44,7 +44,7 @@ async function prepareTest(context: Context): Promise<Test> {
   const range = prefixRange(Buffer.from(prefix));
   const { kvs, header } = await cluster.request(
     (client, options) => client.kv.range({ ...range, limit: 1 }, options),
-    'patient',
+    'half-minute',
   );
   if (kvs.length > 0) {
     throw new ExitError(
@@ -68,7 +68,7 @@ async function reclaimSpace({ cluster, range }: Test, context: Context): Promise
     await cluster.change(
       { compact_revision: revision },
       (client, options) => client.kv.compact({ revision, physical: true }, options),
-      'patient',
+      'half-minute',
     );
     await context.say(`Compacted with revision ${revision}`);
   }
@@ -76,7 +76,7 @@ async function reclaimSpace({ cluster, range }: Test, context: Context): Promise
     await context.say(`Defragmenting ${quote(endpoint)}`);
     await cluster
       .only(endpoint)
-      .change({ step: 'defrag' }, (client, options) => client.maintenance.defragment(options), 'patient');
+      .change({ step: 'defrag' }, (client, options) => client.maintenance.defragment(options), 'half-minute');
     await context.say(`Defragmented ${quote(endpoint)}`);
   }
 }

@@ -42,7 +42,10 @@ export async function elect(context: Context): Promise<void> {
   }
   const cluster = await context.connect();
   const key = argumentBytes(`${name}/`);
-  await cluster.request((client, options) => client.kv.range({ key, countOnly: true }, options), 'patient');
+  await cluster.request(
+    (client, options) => client.kv.range({ key, countOnly: true }, options),
+    'half-minute',
+  );
   for await (const response of observe(cluster.client, argumentBytes(name), context.io.signal)) {
     await context.print(context.printer.get(response));
   }
@@ -71,7 +74,7 @@ async function holdFirstPlace(
       : error;
   };
   const session = await cluster
-    .request((client) => openSession(client, place.ttl, signal), 'patient')
+    .request((client) => openSession(client, place.ttl, signal), 'half-minute')
     .catch(failWaiting);
   try {
     const holding = await campaign(

@@ -104,7 +104,7 @@ export async function txn(context: Context): Promise<void> {
     ...request.failure,
   ]);
   const response = await (hasWrites
-    ? cluster.change(details, (client, options) => client.kv.txn(request, options), 'patient')
-    : cluster.request((client, options) => client.kv.txn(request, options), 'patient'));
+    ? cluster.change(details, (client, options) => client.kv.txn(request, options), 'half-minute')
+    : cluster.request((client, options) => client.kv.txn(request, options), 'half-minute'));
   await context.print(context.printer.txn(response));
 }

@@ -38,14 +38,14 @@ export async function timeToLive(context: Context): Promise<void> {
   const id = parseLeaseId(context, 'lease timetolive command needs lease ID as argument');
   const keys = context.flags.bool('keys');
   const response = await (await context.connect())
-    .request((client, options) => client.lease.timeToLive({ id, keys }, options), 'patient')
+    .request((client, options) => client.lease.timeToLive({ id, keys }, options), 'half-minute')
     .catch(failAsConnection);
   await context.print(context.printer.leaseTimeToLive(response, keys));
 }
 
 export async function list(context: Context): Promise<void> {
   const response = await (await context.connect())
-    .request((client, options) => client.lease.list(options), 'patient')
+    .request((client, options) => client.lease.list(options), 'half-minute')
     .catch(failAsConnection);
   await context.print(context.printer.leaseList(response));
 }
@@ -54,7 +54,7 @@ export async function keepAlive(context: Context): Promise<void> {
   const id = parseLeaseId(context, 'lease keep-alive command needs lease ID as argument');
   const cluster = await context.connect();
   const first = await cluster
-    .request((client, options) => client.lease.keepAliveOnce(id, options), 'patient')
+    .request((client, options) => client.lease.keepAliveOnce(id, options), 'half-minute')
     .catch(failAsConnection);
   if (context.flags.bool('once')) {
     if (first.ttl <= 0) {

@@ -69,14 +69,14 @@ class Mirror {
     for (;;) {
       const { kvs, more, header } = await this.#source.request(
         (client, options) => client.kv.range(request, options),
-        'patient',
+        'half-minute',
       );
       const revision = request.revision || (header?.revision ?? 0);
       for (const { key, value } of kvs) {
         const renamed = Buffer.concat([this.#to, key.subarray(this.#from.length)]);
         await this.#destination.request(
           (client, options) => client.kv.put({ key: renamed, value }, options),
-          'patient',
+          'half-minute',
         );
         this.changes += 1;
       }
@@ -99,7 +99,7 @@ class Mirror {
         commit: async (success) => {
           await this.#destination.request(
             (client, options) => client.kv.txn({ success }, options),
-            'patient',
+            'half-minute',
           );
           this.changes += success.length;
         },

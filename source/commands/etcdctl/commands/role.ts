@@ -29,7 +29,7 @@ export async function get(context: Context): Promise<void> {
   const role = parseRole(context);
   const response = await (await context.connect()).request(
     (client, options) => client.auth.roleGet(role, options),
-    'patient',
+    'half-minute',
   );
   await context.print(context.printer.roleGet(response, role));
 }
@@ -38,7 +38,7 @@ export async function list(context: Context): Promise<void> {
   requireOperands(context, 0, 'role list command requires no arguments');
   const response = await (await context.connect()).request(
     (client, options) => client.auth.roleList(options),
-    'patient',
+    'half-minute',
   );
   await context.print(context.printer.roleList(response));
 }

@@ -29,7 +29,7 @@ export async function save(context: Context): Promise<void> {
         isLimited ? options : { signal: options.signal, unexplained: true },
       );
       return saveSnapshot(noteVersion(chunks), path, () => {});
-    }, 'patient')
+    }, 'half-minute')
     .catch((error: unknown) => {
       throw new ExitError(exitCodes.interrupted, describeSnapshotError(error));
     });

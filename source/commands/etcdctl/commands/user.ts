@@ -96,7 +96,10 @@ export async function revokeRole(context: Context): Promise<void> {
 export async function get(context: Context): Promise<void> {
   const name = parseName(context);
   const cluster = await context.connect();
-  const response = await cluster.request((client, options) => client.auth.userGet(name, options), 'patient');
+  const response = await cluster.request(
+    (client, options) => client.auth.userGet(name, options),
+    'half-minute',
+  );
   if (!context.flags.bool('detail')) {
     return context.print(context.printer.userGet(response, name));
   }
@@ -105,7 +108,7 @@ export async function get(context: Context): Promise<void> {
     await context.say('');
     const permissions = await cluster.request(
       (client, options) => client.auth.roleGet(role, options),
-      'patient',
+      'half-minute',
     );
     await context.print(context.printer.roleGet(permissions, role));
   }
@@ -115,7 +118,7 @@ export async function list(context: Context): Promise<void> {
   requireOperands(context, 0, 'user list command requires no arguments');
   const response = await (await context.connect()).request(
     (client, options) => client.auth.userList(options),
-    'patient',
+    'half-minute',
   );
   await context.print(context.printer.userList(response));
 }

@@ -13,12 +13,12 @@ import {
 } from '../../../keyspace/storage/kind-storage.js';
 import type { KeyringOrigin } from '../../../kubernetes/encryption/keyring.js';
 import { newestMinor } from '../../../kubernetes/objects/versions/kind-releases.js';
-import { commandText } from '../../../triage/etcd/typed-command.js';
 import { formatNames } from '../../../triage/kubernetes/finding.js';
 import { describeObstacles, formatKey } from '../../../triage/kubernetes/rules/storage/encryption.js';
 import { listLiveKinds } from '../../../triage/kubernetes/rules/storage/live-kinds.js';
 import { formatKeys, formatResource } from '../../../triage/kubernetes/rules/storage/name-objects.js';
 import { saveBefore } from '../../../triage/kubernetes/rules/storage/versions.js';
+import { commandText } from '../../../triage/typed-command.js';
 import { countPlain, isMeantEncrypted, type StorageReport } from './report.js';
 
 /** Paragraphs, and commands that must not be wrapped. Safe text. */

@@ -6,7 +6,7 @@ import {
   sumCounts,
 } from '../../../keyspace/storage/kind-storage.js';
 import type { OldVersion } from '../../../keyspace/storage/old-versions.js';
-import type { CommandFlags } from '../../../triage/etcd/typed-command.js';
+import type { CommandFlags } from '../../../triage/typed-command.js';
 
 export interface StorageReport {
   readonly survey: StorageSurvey;

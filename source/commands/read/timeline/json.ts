@@ -4,9 +4,9 @@ import { describeTimes } from '../../../keyspace/history/timeline/describe-timel
 import { countChanges, countSlices, cutSlices, findAxis } from '../../../keyspace/history/timeline/slices.js';
 import { boundRevisions } from '../../../keyspace/history/timeline/time-bounds.js';
 import type { TimeBounds, Timeline, TimelineMark } from '../../../keyspace/history/timeline/timeline.js';
-import type { Finding } from '../../../triage/etcd/finding.js';
-import { type CommandFlags, commandText, etcdscopeCommand } from '../../../triage/etcd/typed-command.js';
+import type { Finding } from '../../../triage/finding.js';
 import { findingJson } from '../../../triage/report/finding-json.js';
+import { type CommandFlags, commandText, etcdscopeCommand } from '../../../triage/typed-command.js';
 
 /** Ten weeks. A longer span comes from a wrong clock, or from a cluster that was switched off. */
 const minutesMax = 100_000;

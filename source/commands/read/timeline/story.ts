@@ -22,8 +22,8 @@ import {
   formatDatedTime,
 } from '../../../keyspace/history/timeline/time-bounds.js';
 import type { Timeline, TimelineMark } from '../../../keyspace/history/timeline/timeline.js';
-import type { Finding } from '../../../triage/etcd/finding.js';
-import { type CommandFlags, commandText, etcdscopeCommand } from '../../../triage/etcd/typed-command.js';
+import type { Finding } from '../../../triage/finding.js';
+import { type CommandFlags, commandText, etcdscopeCommand } from '../../../triage/typed-command.js';
 import { findingText } from '../../shared/output/findings.js';
 import { indent } from '../../shared/output/indent.js';
 import { rightAligned, type Table } from '../../shared/output/table.js';

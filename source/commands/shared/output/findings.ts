@@ -1,12 +1,12 @@
 import type { Json } from '../../../base/text/json-output.js';
 import { duration, formatCount } from '../../../base/text/quantities.js';
 import { severitySign } from '../../../base/text/severity-sign.js';
-import { type Finding, joinUnknown, nextText } from '../../../triage/etcd/finding.js';
 import { countFindings } from '../../../triage/etcd/judge.js';
-import { type CommandFlags, commandText } from '../../../triage/etcd/typed-command.js';
+import { type Finding, joinUnknown, nextText } from '../../../triage/finding.js';
 import { isPassed, listPassedChecks } from '../../../triage/passed-checks.js';
 import { findingJson } from '../../../triage/report/finding-json.js';
 import type { Severity } from '../../../triage/severity.js';
+import { type CommandFlags, commandText } from '../../../triage/typed-command.js';
 import type { Invocation } from '../command.js';
 import { indent } from './indent.js';
 import type { Result } from './printer.js';

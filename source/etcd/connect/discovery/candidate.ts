@@ -47,7 +47,7 @@ export interface Candidate {
 }
 
 /** A kind of installation, and how to find its etcd. */
-export interface Place {
+export interface DiscoveryPlace {
   readonly source: string;
   /** The paths that are searched, for messages. */
   readonly searchedPaths: string;

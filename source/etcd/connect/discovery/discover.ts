@@ -7,7 +7,7 @@ import { ConnectionError } from '../connection-error.js';
 import { parseSocketUrl } from '../endpoint.js';
 import type { ConnectionFlagName } from '../flags.js';
 import { formatDay } from '../pem-files.js';
-import type { Candidate, Place } from './candidate.js';
+import type { Candidate, DiscoveryPlace } from './candidate.js';
 import { type ClientChoice, chooseClient, findPairProblems } from './choose-client-certificate.js';
 import { chooseServer, type ServerChoice } from './choose-server.js';
 import { type CertificateFiles, readDiskCertificates } from './disk-certificates.js';
@@ -70,7 +70,7 @@ export interface DiscoveryInputs {
 }
 
 /** The places in the order of the search. The first that leads to an etcd is used, else the first with a kine. */
-const places: readonly Place[] = [
+const places: readonly DiscoveryPlace[] = [
   kubeadm,
   k3s,
   rke2,

@@ -1,7 +1,7 @@
 /** Finds `force-new-cluster` in the files from which a member is started. */
 
 import type { HostEtcd } from '../../distributions/installation.js';
-import type { Candidate, Place } from './candidate.js';
+import type { Candidate, DiscoveryPlace } from './candidate.js';
 import type { HostFiles } from './host-files.js';
 import { ignoreUnreadable } from './optional-files.js';
 import { readRancherFlags } from './rancher-flags.js';
@@ -12,7 +12,7 @@ const flag = 'force-new-cluster';
 const mention = /^(?![ \t]*[#;]).*force[-_]new[-_]cluster(?![-_])/imu;
 
 /** Probes a place, and adds to its member the files that set the flag. @throws ConnectionError */
-export async function probePlace(place: Place, host: HostFiles): Promise<Candidate | undefined> {
+export async function probePlace(place: DiscoveryPlace, host: HostFiles): Promise<Candidate | undefined> {
   const paths = new Set<string>();
   const read: HostFiles['read'] = (path) => {
     paths.add(path);

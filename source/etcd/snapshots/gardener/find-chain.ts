@@ -5,17 +5,17 @@ import type { Task } from '../restore-snapshot.js';
 import type { Chain } from './chain.js';
 import { mapAhead } from './map-ahead.js';
 import { compareParts, isDeltaPath, splitPath } from './part-name.js';
-import { listParts, type Part, type PartStore } from './stores.js';
+import { type BackupPart, listParts, type PartStore } from './stores.js';
 
-export interface FoundChain extends Chain<Part> {
+export interface FoundChain extends Chain<BackupPart> {
   /** The parts that were left out for their tag. */
-  readonly excluded: readonly Part[];
+  readonly excluded: readonly BackupPart[];
   /** True if more parts may have that tag. */
   readonly hasUnreadTags: boolean;
   /** The last part before the full snapshot. */
-  readonly earlier: Part | undefined;
+  readonly earlier: BackupPart | undefined;
   /** A part with a lower revision that was saved after the chain: the cluster was reset, or two share the prefix. */
-  readonly rival: Part | undefined;
+  readonly rival: BackupPart | undefined;
 }
 
 const tagRequests = 16;
@@ -61,10 +61,10 @@ async function findInDirectory(
   if (start === -1) {
     return undefined;
   }
-  const deltas: Part[] = [];
-  const excluded: Part[] = [];
+  const deltas: BackupPart[] = [];
+  const excluded: BackupPart[] = [];
   let hasUnreadTags = false;
-  const check = async (part: Part) => ({
+  const check = async (part: BackupPart) => ({
     part,
     isExcluded: part.name !== lastName && (await part.isExcluded()),
   });
@@ -82,7 +82,7 @@ async function findInDirectory(
   return 'no full';
 }
 
-async function findRival(before: readonly Part[], last: Part): Promise<Part | undefined> {
+async function findRival(before: readonly BackupPart[], last: BackupPart): Promise<BackupPart | undefined> {
   const [newest] = before
     .filter((part) => part.lastRevision < last.lastRevision && part.savedAtMs > last.savedAtMs + clockSkewMs)
     .toSorted((a, b) => b.savedAtMs - a.savedAtMs);

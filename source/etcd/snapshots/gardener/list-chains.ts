@@ -1,17 +1,17 @@
 import { formatCount } from '../../../base/text/quantities.js';
 import type { ListedSnapshot } from '../listed-file.js';
 import { findRoute, groupChains } from './chain.js';
-import type { Part } from './stores.js';
+import type { BackupPart } from './stores.js';
 
 /**
  * Makes one row of each full snapshot with its deltas, by their names and sizes alone. A row has the path, revision and time of
  * its `last` part before any gap, so that its path opens what it describes.
  */
-export function listChains<Listed extends Part>(
+export function listChains<Listed extends BackupPart>(
   parts: readonly Listed[],
 ): readonly { readonly last: Listed; readonly row: ListedSnapshot }[] {
   const { chains, orphans } = groupChains(parts);
-  const describe = ({ path, savedAtMs }: Part, all: readonly Part[]) => ({
+  const describe = ({ path, savedAtMs }: BackupPart, all: readonly BackupPart[]) => ({
     path,
     savedAtMs,
     bytes: all.reduce((sum, { bytes }) => sum + bytes, 0),

@@ -22,9 +22,9 @@ import { Changes } from './changes.js';
 import { mapAhead } from './map-ahead.js';
 import { DisagreementError, Overlaps } from './overlaps.js';
 import { DamagedDeltaError, readDelta } from './read-delta.js';
-import type { Part } from './stores.js';
+import type { BackupPart } from './stores.js';
 
-export interface Merged extends Route<Part> {
+export interface Merged extends Route<BackupPart> {
   /** The number of leases that got `newLeaseSeconds`. */
   readonly newLeases: number;
   /**
@@ -57,7 +57,7 @@ const prefetchedDeltas = 16;
  */
 export async function mergeChain(
   full: SnapshotFile,
-  chain: Chain<Part>,
+  chain: Chain<BackupPart>,
   target: GuardedFile,
   task: Task,
 ): Promise<Merged> {
@@ -65,7 +65,7 @@ export async function mergeChain(
   const database = await openDatabase(readAhead(full.database));
   // On a master, etcd may need the same disk or memory.
   const roomBytes = (await readFreeSpace(tmpdir())).freeBytes / 2;
-  const damage = new Map<Part, string>();
+  const damage = new Map<BackupPart, string>();
   let { deltas } = chain;
   let disagreement: string | undefined;
   for (;;) {
@@ -112,13 +112,13 @@ interface MergeOptions extends Task {
   readonly hasHash: boolean;
   readonly fullRevision: number;
   readonly fullAtMs: number;
-  readonly deltas: readonly Part[];
+  readonly deltas: readonly BackupPart[];
   readonly roomBytes: number;
 }
 
 class Merge {
   /** The delta that is being read. */
-  current: Part | undefined;
+  current: BackupPart | undefined;
   readonly clock: Merged['clock'][number][];
   readonly #options: MergeOptions;
 
@@ -209,7 +209,7 @@ class Merge {
   }
 }
 
-async function prefetch(delta: Part) {
+async function prefetch(delta: BackupPart) {
   const bytes = delta.bytes <= prefetchedBytesMax ? await buffer(delta.read()) : undefined;
   const read = async function* (): AsyncGenerator<Uint8Array, void> {
     yield* bytes === undefined ? delta.read() : [bytes];

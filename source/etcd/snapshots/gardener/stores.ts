@@ -11,7 +11,7 @@ import { reasonOf } from '../snapshot-file.js';
 import { isLayoutName, type PartName, parsePartName } from './part-name.js';
 
 /** A full snapshot or a delta. */
-export interface Part extends PartName {
+export interface BackupPart extends PartName {
   /** A path or an S3 URL. Hostile text. */
   readonly path: string;
   readonly bytes: number;
@@ -27,10 +27,12 @@ interface Folder<Listed> {
 }
 
 /** Lists one directory. The chunks of uploads lie a level below their part, and so are left out. */
-export type PartStore<Listed extends Part = Part> = (directory: string) => Promise<Folder<Listed>>;
+export type PartStore<Listed extends BackupPart = BackupPart> = (
+  directory: string,
+) => Promise<Folder<Listed>>;
 
 export const localStore: PartStore = async (directory) => {
-  const parts: Part[] = [];
+  const parts: BackupPart[] = [];
   const below: string[] = [];
   for (const name of await readNames(directory)) {
     const path = toDirectoryPrefix(directory) + name;
@@ -65,7 +67,7 @@ async function* readFile(path: string): AsyncGenerator<Uint8Array, void> {
 export function createBucketStore(
   bucket: Bucket,
   known?: ReadonlyMap<string, Listing>,
-): PartStore<Part & { readonly object: ListedObject }> {
+): PartStore<BackupPart & { readonly object: ListedObject }> {
   let hasTags = true;
   const isExcluded = async (key: string): Promise<boolean | undefined> => {
     try {
@@ -100,7 +102,7 @@ export function createBucketStore(
  * Lists the parts in Gardener's prefix, or in a directory of its layouts.
  * @throws ArchiveError, S3Error
  */
-export async function listParts<Listed extends Part>(
+export async function listParts<Listed extends BackupPart>(
   store: PartStore<Listed>,
   directory: string,
   depth = 2,

@@ -2,7 +2,7 @@ import { canRun, failedChecks, type MaintenancePlan } from '../../../actions/pla
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import type { CommandFlags } from '../../../triage/etcd/typed-command.js';
+import type { CommandFlags } from '../../../triage/typed-command.js';
 import type { DialogModel, PaneSize, ViewContext } from '../../components/pane-model.js';
 import { paragraph, planRows, previewRows } from '../../components/plan-rows.js';
 import type { Binding } from '../../keymap/binding.js';

@@ -2,7 +2,7 @@ import { toBytes } from '../../../base/bytes/byte-string.js';
 import { byteSize, formatCount } from '../../../base/text/quantities.js';
 import { isPlainText, keyLine } from '../../../base/text/safe-text.js';
 import { findStoredForm } from '../../../kubernetes/codec/decryption-record.js';
-import { commandText } from '../../../triage/etcd/typed-command.js';
+import { commandText } from '../../../triage/typed-command.js';
 import { cursorRow } from '../../keys/cursor.js';
 import type { KeysState } from '../../keys/reduce.js';
 import { selectedRow } from '../../objects/state.js';

@@ -5,7 +5,7 @@ import type { OpenHistory } from '../../../keyspace/history/log/open-history.js'
 import type { OpenKeyring } from '../../../kubernetes/encryption/keyring.js';
 import type { OwnMembers } from '../../../local/cluster/own-members.js';
 import type { ReadHost } from '../../../triage/collect/host-report.js';
-import type { CommandFlags } from '../../../triage/etcd/typed-command.js';
+import type { CommandFlags } from '../../../triage/typed-command.js';
 import type { FollowedFile } from '../../effects/followed-file.js';
 import type { ClusterChoices } from '../reduce.js';
 

@@ -13,7 +13,7 @@ import { layoutAt } from '../../../kubernetes/codec/registry-children.js';
 import { usualRoots } from '../../../kubernetes/codec/resources.js';
 import { startLeanHeap } from '../../effects/lean-heap.js';
 import type { KeysEffect, KeysEvent } from '../reduce.js';
-import type { Reading } from '../tree.js';
+import type { DirectoryRead } from '../tree.js';
 
 type Dispatch = (event: KeysEvent) => void;
 
@@ -148,7 +148,7 @@ export class ListingRun {
     }
   }
 
-  #report(reading: Reading): void {
+  #report(reading: DirectoryRead): void {
     const { frontier, revision, cost } = this.#listing;
     const discoveries = this.#found;
     this.#found = [];

@@ -18,7 +18,6 @@ import type { MemberMetrics, Timing } from '../../../etcd/metrics/member-metrics
 import type { MetricsReading } from '../../../etcd/metrics/reading.js';
 import { joinTrends, measureTrend } from '../../../etcd/metrics/trend.js';
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
-import type { Finding, RuleId } from '../../../triage/etcd/finding.js';
 import { chooseFigures, findMeasuredMembers } from '../../../triage/etcd/measured-members.js';
 import {
   describeMissingResponse,
@@ -26,6 +25,7 @@ import {
   isInconclusive,
   labelOf,
 } from '../../../triage/etcd/responding-members.js';
+import type { Finding, RuleId } from '../../../triage/finding.js';
 import { changeTexts, type MembersState, revisionRates } from '../reduce.js';
 
 const sparklineWidth = 16;

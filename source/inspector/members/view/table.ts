@@ -14,7 +14,6 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { severitySign } from '../../../base/text/severity-sign.js';
 import type { MemberMetrics, Timing } from '../../../etcd/metrics/member-metrics.js';
 import type { ClusterEvidence, MemberEvidence, MemberStatus } from '../../../triage/etcd/evidence.js';
-import type { Finding } from '../../../triage/etcd/finding.js';
 import { chooseFigures } from '../../../triage/etcd/measured-members.js';
 import { memberSeverity } from '../../../triage/etcd/member-severity.js';
 import {
@@ -26,6 +25,7 @@ import {
 } from '../../../triage/etcd/responding-members.js';
 import { raftLag, raftLagWarning } from '../../../triage/etcd/rules/lag.js';
 import { measureQuotaUse } from '../../../triage/etcd/rules/storage.js';
+import type { Finding } from '../../../triage/finding.js';
 import { type Column, columnWidth } from '../../components/table.js';
 import type { OwnState } from '../own-cluster.js';
 import { describeProcess } from './own/processes.js';

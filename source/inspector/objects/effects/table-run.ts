@@ -20,7 +20,7 @@ import { sharedTicks } from '../../effects/shared-ticks.js';
 import { countPart, foundRowsMax, type ObjectsQuery } from '../query.js';
 import type { ObjectRow } from '../row.js';
 import { createRowReader, type RowReader } from '../rows.js';
-import { type ObjectsEvent, type ReadCost, type Reading, shownTimeMs } from '../state.js';
+import { type ObjectsEvent, type ReadCost, shownTimeMs, type TableRead } from '../state.js';
 
 /** Objects are decoded for this time, in milliseconds, before key presses get their turn. */
 const sliceMs = 8;
@@ -170,7 +170,7 @@ export class TableRun {
     this.#isReplacing = false;
   }
 
-  #show(rows: readonly ObjectRow[], isAfresh: boolean, reading: Reading): void {
+  #show(rows: readonly ObjectRow[], isAfresh: boolean, reading: TableRead): void {
     const { run } = this.#options;
     const nowMs = this.#services.nowMs();
     this.#dispatch({ type: 'objects-read', run, rows, isAfresh, reading, cost: this.#cost, nowMs });
@@ -332,7 +332,7 @@ class Part {
     return this.left === 0 || this.#read >= this.limit.read || this.#found >= this.limit.found;
   }
 
-  get reading(): Reading {
+  get reading(): TableRead {
     if (this.left === 0) {
       return { kind: 'done' };
     }

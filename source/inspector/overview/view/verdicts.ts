@@ -3,9 +3,9 @@
 import { wrap } from '../../../base/text/cells.js';
 import { clockTime, formatCount, formatNumber, formatProgress } from '../../../base/text/quantities.js';
 import { span } from '../../../base/text/rows.js';
-import type { Finding } from '../../../triage/etcd/finding.js';
 import { formatList } from '../../../triage/etcd/responding-members.js';
 import { nameStore } from '../../../triage/etcd/sql-store/store.js';
+import type { Finding } from '../../../triage/finding.js';
 import { isProblem, severityOrder } from '../../../triage/severity.js';
 import { hasUnhealthyObjects, isAboutBackups, summarizeSubject } from '../../../triage/subject-verdict.js';
 import type { ShownFile } from '../../state/session.js';

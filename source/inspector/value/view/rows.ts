@@ -19,7 +19,7 @@ import {
 } from '../../../keyspace/values/document.js';
 import { countUpTo } from '../finder.js';
 import { foldEnd } from '../folds.js';
-import { isAfter, nextRow, type Place, rowLength, type Viewport } from '../viewport.js';
+import { isAfter, nextRow, rowLength, type Viewport, type ViewportPosition } from '../viewport.js';
 
 /** Longest line that is coloured, because colouring has to read the whole line. */
 const colouredMax = 2_000;
@@ -143,7 +143,7 @@ function foldedRow(document: TextDocument, line: number, last: number, columns: 
 
 function textRow(
   document: TextDocument,
-  { line, offset }: Place,
+  { line, offset }: ViewportPosition,
   { columns, wrap }: Viewport,
   hits: Hits | undefined,
 ): Row {
@@ -195,7 +195,7 @@ function bytesRow(document: BytesDocument, line: number, columns: number): Row {
   return hexRow(document.bytes, line - about.length, columns);
 }
 
-function rowAt(document: ValueDocument, place: Place, view: Viewport, hits?: Hits): Row {
+function rowAt(document: ValueDocument, place: ViewportPosition, view: Viewport, hits?: Hits): Row {
   if (document.kind === 'bytes') {
     return bytesRow(document, place.line, view.columns);
   }
@@ -206,7 +206,7 @@ function rowAt(document: ValueDocument, place: Place, view: Viewport, hits?: Hit
 }
 
 export interface DocumentRow {
-  readonly place: Place;
+  readonly place: ViewportPosition;
   readonly row: Row;
   /** True for the cursor's row. */
   readonly isSelected: boolean;
@@ -215,13 +215,13 @@ export interface DocumentRow {
 /** The visible rows, starting at a place. */
 export function documentRows(
   document: ValueDocument,
-  place: Place,
-  cursor: Place,
+  place: ViewportPosition,
+  cursor: ViewportPosition,
   view: Viewport,
   hits?: Hits,
 ): readonly DocumentRow[] {
   const rows: DocumentRow[] = [];
-  for (let at: Place | undefined = place; at !== undefined && rows.length < view.rows; ) {
+  for (let at: ViewportPosition | undefined = place; at !== undefined && rows.length < view.rows; ) {
     const next = nextRow(document, at, view);
     const isSelected = !isAfter(at, cursor) && (next === undefined || isAfter(next, cursor));
     rows.push({ place: at, row: rowAt(document, at, view, hits), isSelected });

@@ -27,7 +27,11 @@ type Hole = Extract<WatchMessage, { kind: 'hole' }>;
 export function watchPast(past: Past, options: PastWatchOptions, listener: Listener): WatchSubscription {
   const ended = new AbortController();
   const signal = AbortSignal.any([ended.signal, ...(options.signal ? [options.signal] : [])]);
-  const replay = new Replay(past, { ...options, signal }, (message) => signal.aborted || listener(message));
+  const replay = new LogWatchReplay(
+    past,
+    { ...options, signal },
+    (message) => signal.aborted || listener(message),
+  );
   let subscription: WatchSubscription;
   const subscribe = (startRevision: number, wasCreated: boolean): void => {
     let isRepeat = wasCreated;
@@ -55,7 +59,7 @@ const firstPageChanges = 500;
 const unproven = 'The write-ahead log does not prove what they changed.';
 
 /** Turns the changes of the log into the messages of one watch. */
-class Replay {
+class LogWatchReplay {
   readonly #past: Past;
   readonly #options: PastWatchOptions;
   readonly #listener: Listener;

@@ -1,6 +1,6 @@
 import { safeText } from '../../../base/text/safe-text.js';
+import { buildSubject, type Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
-import { buildSubject, type Verdict } from '../finding.js';
 import { commandsOf, findHostEtcd } from '../host.js';
 import { advertisesLoopback, formatList, memberLabel } from '../responding-members.js';
 

@@ -1,9 +1,9 @@
 import { byteSize, percent } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { buildSubject, reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
+import { etcdscopeCommand } from '../../typed-command.js';
 import type { AlarmEvidence, ClusterEvidence } from '../evidence.js';
-import { buildSubject, reportOk, reportUnknown, type Verdict, wholeCluster } from '../finding.js';
 import { findRespondingMembers, formatList, labelOf } from '../responding-members.js';
-import { etcdscopeCommand } from '../typed-command.js';
 import { describeMissingFirst, freeSpaceCommands, saveSnapshotCommand } from './repair-commands.js';
 import { fullRatio, measureQuotaUse } from './storage.js';
 

@@ -1,10 +1,10 @@
 import { dayMs, duration } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
+import { etcdscopeCommand, hostCommand, type TypedCommand } from '../../typed-command.js';
 import type { BackupDirectory, ClusterEvidence } from '../evidence.js';
-import { reportUnknown, type Verdict, wholeCluster } from '../finding.js';
 import { formatList } from '../responding-members.js';
 import { findNewestStored } from '../store-evidence.js';
-import { etcdscopeCommand, hostCommand, type TypedCommand } from '../typed-command.js';
 
 /** The age that is too old when nothing shows how often there should be a backup. */
 const ageMaxMs = 8 * dayMs;

@@ -1,8 +1,8 @@
 import { calendarDay, duration, formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { Renewal } from '../../../etcd/distributions/installation.js';
+import { reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { CertificateFilesEvidence, ClusterEvidence, DiskCertificateEvidence } from '../evidence.js';
-import { reportOk, reportUnknown, type Verdict } from '../finding.js';
 import { commandsOf } from '../host.js';
 import { judgeValidity, suggestRenewal } from './validity.js';
 

@@ -1,6 +1,6 @@
 import { calendarDay, duration, formatCount } from '../../../base/text/quantities.js';
+import { buildSubject, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { CertificateEvidence, ClusterEvidence, MemberEvidence } from '../evidence.js';
-import { buildSubject, reportOk, reportUnknown, type Verdict } from '../finding.js';
 import { commandsOf } from '../host.js';
 import { describeMissingResponse, formatList, isUnstarted, memberLabel } from '../responding-members.js';
 import { judgeValidity, suggestRenewal } from './validity.js';

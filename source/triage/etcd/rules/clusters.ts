@@ -1,10 +1,10 @@
 import { formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { type Verdict, wholeCluster } from '../../finding.js';
+import { etcdscopeCommand, type TypedCommand } from '../../typed-command.js';
 import type { ClusterEvidence, MemberEvidence, OtherCluster } from '../evidence.js';
-import { type Verdict, wholeCluster } from '../finding.js';
 import { findHostEtcd } from '../host.js';
 import { findRespondingMembers, formatList, memberLabel } from '../responding-members.js';
-import { etcdscopeCommand, type TypedCommand } from '../typed-command.js';
 import { measureMargin } from './quorum.js';
 import { suggestReplacement } from './replace-member.js';
 import { newestRevision } from './same-cluster.js';

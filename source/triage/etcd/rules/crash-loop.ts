@@ -1,6 +1,6 @@
 import { duration, hourMs } from '../../../base/text/quantities.js';
+import type { Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
-import type { Verdict } from '../finding.js';
 import { commandsOf, findServingOnHost } from '../host.js';
 import { type FailedRun, failureWindowMs, type LogEvidence } from '../log-evidence.js';
 import { memberLabel } from '../responding-members.js';

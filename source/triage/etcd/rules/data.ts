@@ -1,7 +1,8 @@
 import { byteSize, duration, formatCount, formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
+import { etcdscopeCommand, type TypedCommand } from '../../typed-command.js';
 import type { ClusterEvidence, DataCheck, HashedMember } from '../evidence.js';
-import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../finding.js';
 import {
   describeMissingResponse,
   findRespondingMembers,
@@ -9,7 +10,6 @@ import {
   labelOf,
   memberLabel,
 } from '../responding-members.js';
-import { etcdscopeCommand, type TypedCommand } from '../typed-command.js';
 import { nameSnapshot } from './repair-commands.js';
 
 /** Members with the same data. `mark` is the revision or the hash that they share, as a text. */

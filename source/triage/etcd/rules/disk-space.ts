@@ -4,12 +4,12 @@ import { walSegmentBytes } from '../../../../node-core/formats/wal/segment-size.
 import { byteSize, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { databaseStepBytes, inodesMin } from '../../../etcd/files/reserve.js';
+import { reportOk, reportUnknown, type Verdict } from '../../finding.js';
+import { hostCommand } from '../../typed-command.js';
 import type { ClusterEvidence, DiskEvidence, MemberEvidence } from '../evidence.js';
-import { reportOk, reportUnknown, type Verdict } from '../finding.js';
 import { findMemberOnHost } from '../host.js';
 import { findDownMember } from '../host-member.js';
 import { memberLabel } from '../responding-members.js';
-import { hostCommand } from '../typed-command.js';
 
 /** The kubelet begins to evict pods at this share of free inodes. */
 const inodeShareMin = 0.05;

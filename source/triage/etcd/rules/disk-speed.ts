@@ -1,8 +1,8 @@
 import { shortDuration } from '../../../base/text/quantities.js';
 import type { Timing } from '../../../etcd/metrics/member-metrics.js';
+import { buildSubject, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { Severity } from '../../severity.js';
 import type { ClusterEvidence } from '../evidence.js';
-import { buildSubject, reportOk, reportUnknown, type Verdict } from '../finding.js';
 import {
   areSlow,
   type CurrentFigures,

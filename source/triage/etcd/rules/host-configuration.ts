@@ -1,11 +1,11 @@
 import { hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { reportOk, type Verdict, wholeCluster } from '../../finding.js';
+import { etcdscopeCommand } from '../../typed-command.js';
 import type { ClusterEvidence } from '../evidence.js';
-import { reportOk, type Verdict, wholeCluster } from '../finding.js';
 import { findHostEtcd, findMemberOnHost, listAbsentMembers } from '../host.js';
 import { formatList, isLoopback, memberLabel } from '../responding-members.js';
 import { findSplitBrain } from '../split-brain.js';
-import { etcdscopeCommand } from '../typed-command.js';
 
 export function judgeHostConfiguration(evidence: ClusterEvidence): readonly Verdict[] {
   return [...judgeForcedCluster(evidence), ...judgeLoopbackPeer(evidence), ...judgeAbsentMembers(evidence)];

@@ -2,8 +2,9 @@ import { formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { capitalize } from '../../../base/text/sentence.js';
 import { findRescuedRevision } from '../../../etcd/identity/rescued-cluster.js';
+import { type Verdict, wholeCluster } from '../../finding.js';
+import { etcdscopeCommand } from '../../typed-command.js';
 import type { ClusterEvidence } from '../evidence.js';
-import { type Verdict, wholeCluster } from '../finding.js';
 import { commandsOf, findHostEtcd } from '../host.js';
 import {
   type DownMember,
@@ -21,7 +22,6 @@ import {
   memberLabel,
   quorumSize,
 } from '../responding-members.js';
-import { etcdscopeCommand } from '../typed-command.js';
 import { isFarBelow, newestRevision } from './same-cluster.js';
 
 export type Advice = Pick<Verdict, 'next' | 'commands'>;

@@ -1,6 +1,7 @@
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
+import { reportOk, reportUnknown, type Verdict } from '../../finding.js';
+import { hostCommand } from '../../typed-command.js';
 import type { ClusterEvidence, MemberStatus } from '../evidence.js';
-import { reportOk, reportUnknown, type Verdict } from '../finding.js';
 import {
   entriesPerSecond,
   findRespondingLeader,
@@ -12,7 +13,6 @@ import {
   memberLabel,
   type RespondingMember,
 } from '../responding-members.js';
-import { hostCommand } from '../typed-command.js';
 
 /** Shows the I/O wait, in column wa. `iostat` is missing on many hosts. */
 export const diskCheck = hostCommand('vmstat', '1', '5');

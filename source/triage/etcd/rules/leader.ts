@@ -1,6 +1,6 @@
 import { duration, formatCount, formatNumber } from '../../../base/text/quantities.js';
+import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
 import type { ClusterEvidence, ClusterHistory, LeaderChange } from '../evidence.js';
-import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../finding.js';
 import { findMeasuredMembers } from '../measured-members.js';
 import {
   findLeader,

@@ -1,6 +1,7 @@
 import { duration, formatCount, formatNumber, hexId, percent } from '../../../base/text/quantities.js';
+import { reportOk, reportUnknown, type Verdict } from '../../finding.js';
+import { etcdscopeCommand } from '../../typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
-import { reportOk, reportUnknown, type Verdict } from '../finding.js';
 import {
   describeMissingResponse,
   findRespondingLeader,
@@ -8,7 +9,6 @@ import {
   memberLabel,
   type RespondingMember,
 } from '../responding-members.js';
-import { etcdscopeCommand } from '../typed-command.js';
 import { raftLag, raftLagWarning } from './lag.js';
 import { promotionCommand } from './repair-commands.js';
 

@@ -2,11 +2,11 @@
 
 import { formatCount, hexId } from '../../../base/text/quantities.js';
 import { serviceControl } from '../../../etcd/distributions/service-control.js';
+import { type Verdict, wholeCluster } from '../../finding.js';
+import { etcdscopeCommand, shellCommand, type TypedCommand } from '../../typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
-import { type Verdict, wholeCluster } from '../finding.js';
 import { findMemberOnHost } from '../host.js';
 import { formatList, memberLabel } from '../responding-members.js';
-import { etcdscopeCommand, shellCommand, type TypedCommand } from '../typed-command.js';
 
 export function listLeftOverMembers({ host, members }: ClusterEvidence): readonly MemberEvidence[] {
   return members.filter(

@@ -1,7 +1,7 @@
 import { formatCount, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { buildSubject, reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
 import type { ClusterEvidence, DeadEndpoint, MemberEvidence, ProbeFailure, Stranger } from '../evidence.js';
-import { buildSubject, reportOk, reportUnknown, type Verdict, wholeCluster } from '../finding.js';
 import { commandsOf, findHostEtcd } from '../host.js';
 import { findDownMember } from '../host-member.js';
 import { findRespondingMembers, formatList, isInconclusive, memberLabel } from '../responding-members.js';

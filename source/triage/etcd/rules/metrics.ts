@@ -1,5 +1,5 @@
+import { buildSubject, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
-import { buildSubject, reportOk, reportUnknown, type Verdict } from '../finding.js';
 import { findMeasuredMembers } from '../measured-members.js';
 import { describeMissingResponse, formatList, memberLabel } from '../responding-members.js';
 

@@ -1,5 +1,5 @@
+import { buildSubject, reportOk, type Verdict } from '../../finding.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
-import { buildSubject, reportOk, type Verdict } from '../finding.js';
 import { findRespondingMembers, formatList, memberLabel } from '../responding-members.js';
 
 /** A member connects to the others within seconds of its start. */

@@ -1,6 +1,6 @@
 import { shortDuration } from '../../../base/text/quantities.js';
+import { buildSubject, reportOk, type Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
-import { buildSubject, reportOk, type Verdict } from '../finding.js';
 import { areSlow, type CurrentFigures, chooseFigures, findMeasuredMembers } from '../measured-members.js';
 import { formatList, labelOf } from '../responding-members.js';
 

@@ -1,6 +1,6 @@
 import { byteSize, formatNumber, percent } from '../../../base/text/quantities.js';
+import { buildSubject, reportOk, type Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
-import { buildSubject, reportOk, type Verdict } from '../finding.js';
 import { findMemberOnHost } from '../host.js';
 import { findMeasuredMembers } from '../measured-members.js';
 import { formatList } from '../responding-members.js';

@@ -1,6 +1,6 @@
 import { duration, formatCount, formatNumber } from '../../../base/text/quantities.js';
+import { buildSubject, reportOk, type Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
-import { buildSubject, reportOk, type Verdict } from '../finding.js';
 import { findMeasuredMembers } from '../measured-members.js';
 
 /** The limit of etcd's own alert rules. */

@@ -1,6 +1,6 @@
 import { formatCount } from '../../../base/text/quantities.js';
+import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
-import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../finding.js';
 import { commandsOf } from '../host.js';
 import { findDownMember } from '../host-member.js';
 import {

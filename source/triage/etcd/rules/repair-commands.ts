@@ -1,7 +1,7 @@
 import { calendarDay, clockTime, hexId } from '../../../base/text/quantities.js';
+import { type EtcdscopeCommand, etcdscopeCommand, type TypedCommand } from '../../typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
 import { findRespondingMembers, findVoters, formatList, memberLabel } from '../responding-members.js';
-import { type EtcdscopeCommand, etcdscopeCommand, type TypedCommand } from '../typed-command.js';
 
 /** Commands that several findings recommend. Each runs as it is typed. */
 

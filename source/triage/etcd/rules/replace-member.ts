@@ -1,8 +1,8 @@
+import type { Verdict } from '../../finding.js';
+import { etcdscopeCommand } from '../../typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
-import type { Verdict } from '../finding.js';
 import { findMemberOnHost } from '../host.js';
 import { findRespondingMembers, memberLabel } from '../responding-members.js';
-import { etcdscopeCommand } from '../typed-command.js';
 import { replacementCommand } from './repair-commands.js';
 
 /**

@@ -2,10 +2,10 @@ import { duration, formatNumber, hexId } from '../../../base/text/quantities.js'
 import { safeText } from '../../../base/text/safe-text.js';
 import { compareClusters, type Rescue } from '../../../etcd/identity/compare-clusters.js';
 import { findRescuedRevision } from '../../../etcd/identity/rescued-cluster.js';
+import { type Verdict, wholeCluster } from '../../finding.js';
+import { etcdscopeCommand, hostCommand } from '../../typed-command.js';
 import type { ClusterEvidence, OlderData, SeenCluster } from '../evidence.js';
-import { type Verdict, wholeCluster } from '../finding.js';
 import { findRespondingMembers } from '../responding-members.js';
-import { etcdscopeCommand, hostCommand } from '../typed-command.js';
 import { describeLastBackup } from './backups.js';
 
 /** Revisions that the cluster may be behind what was seen, because a member that lags may respond. */

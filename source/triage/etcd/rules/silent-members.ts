@@ -1,8 +1,9 @@
 import { hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { EtcdCommands } from '../../../etcd/distributions/installation.js';
+import { buildSubject, reportUnknown, type Verdict } from '../../finding.js';
+import { etcdscopeCommand, type TypedCommand } from '../../typed-command.js';
 import type { ClusterEvidence, MemberEvidence, ProbeFailureReason } from '../evidence.js';
-import { buildSubject, reportUnknown, type Verdict } from '../finding.js';
 import { commandsOf, findHostEtcd } from '../host.js';
 import { findMeasuredMembers, findMembersInContact } from '../measured-members.js';
 import {
@@ -16,7 +17,6 @@ import {
   isUnstarted,
   memberLabel,
 } from '../responding-members.js';
-import { etcdscopeCommand, type TypedCommand } from '../typed-command.js';
 import { isQuorumLost, measureMargin } from './quorum.js';
 import { removalCommand, replacementCommand } from './repair-commands.js';
 

@@ -1,6 +1,6 @@
 import { duration, formatCount } from '../../../base/text/quantities.js';
+import { buildSubject, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { ClusterEvidence, LatencyRound } from '../evidence.js';
-import { buildSubject, reportOk, reportUnknown, type Verdict } from '../finding.js';
 import {
   findRespondingLeader,
   findRespondingMembers,

@@ -6,8 +6,8 @@ import {
   minuteMs,
   percent,
 } from '../../../base/text/quantities.js';
+import type { Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
-import type { Verdict } from '../finding.js';
 import { findServingOnHost } from '../host.js';
 import { type Delay, type SlowGroup, type SlowRequests, slowWindowMs } from '../log-evidence.js';
 import { memberLabel } from '../responding-members.js';

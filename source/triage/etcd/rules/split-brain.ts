@@ -1,5 +1,6 @@
+import { buildSubject, type Verdict } from '../../finding.js';
+import { etcdscopeCommand } from '../../typed-command.js';
 import type { ClusterEvidence } from '../evidence.js';
-import { buildSubject, type Verdict } from '../finding.js';
 import {
   describeSide,
   describeSides,
@@ -10,7 +11,6 @@ import {
   saveSideCommand,
 } from '../split-brain.js';
 import type { ClusterSide, Rival } from '../split-evidence.js';
-import { etcdscopeCommand } from '../typed-command.js';
 
 /** Each side of a split brain is healthy by all other rules. */
 export function judgeSplitBrain(evidence: ClusterEvidence): readonly Verdict[] {

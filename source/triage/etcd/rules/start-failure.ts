@@ -3,8 +3,9 @@
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { capitalize } from '../../../base/text/sentence.js';
 import { isManagedByDistribution } from '../../../etcd/distributions/installation.js';
+import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
+import { etcdscopeCommand } from '../../typed-command.js';
 import type { ClusterEvidence } from '../evidence.js';
-import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../finding.js';
 import { commandsOf, findMemberOnHost } from '../host.js';
 import {
   type DownMember,
@@ -16,7 +17,6 @@ import {
 } from '../host-member.js';
 import { memberLabel } from '../responding-members.js';
 import { isOfCertificate, needsOtherData, type StartCause, type StartEvidence } from '../start/cause.js';
-import { etcdscopeCommand } from '../typed-command.js';
 import {
   type Advice,
   describeImpact,

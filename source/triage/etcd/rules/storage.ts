@@ -1,7 +1,8 @@
 import { byteSize, duration, percent } from '../../../base/text/quantities.js';
 import { defaultQuotaBytes, type EtcdCommands } from '../../../etcd/distributions/installation.js';
+import { buildSubject, reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
+import { etcdscopeCommand } from '../../typed-command.js';
 import type { ClusterEvidence, MemberStatus } from '../evidence.js';
-import { buildSubject, reportOk, reportUnknown, type Verdict, wholeCluster } from '../finding.js';
 import { forecastFull, type Growth, roughTime } from '../forecast.js';
 import { commandsOf } from '../host.js';
 import {
@@ -10,7 +11,6 @@ import {
   memberLabel,
   type RespondingMember,
 } from '../responding-members.js';
-import { etcdscopeCommand } from '../typed-command.js';
 import { describeMissingFirst, freeSpaceCommands } from './repair-commands.js';
 
 export const quotaWarning = 0.8;

@@ -1,8 +1,8 @@
 import { calendarDay, dayMs, duration } from '../../../base/text/quantities.js';
 import type { Renewal } from '../../../etcd/distributions/installation.js';
+import type { Verdict } from '../../finding.js';
+import { shellCommand } from '../../typed-command.js';
 import type { CertificateEvidence } from '../evidence.js';
-import type { Verdict } from '../finding.js';
-import { shellCommand } from '../typed-command.js';
 
 const warningMs = 30 * dayMs;
 const criticalMs = 7 * dayMs;

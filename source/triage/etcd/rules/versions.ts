@@ -1,14 +1,14 @@
 import { safeText } from '../../../base/text/safe-text.js';
+import { buildSubject, reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
+import type { TypedCommand } from '../../typed-command.js';
 import { type Defect, findDefects, findFixedVersion } from '../defects.js';
 import type { ClusterEvidence } from '../evidence.js';
-import { buildSubject, reportOk, reportUnknown, type Verdict, wholeCluster } from '../finding.js';
 import {
   findRespondingMembers,
   formatList,
   memberLabel,
   type RespondingMember,
 } from '../responding-members.js';
-import type { TypedCommand } from '../typed-command.js';
 import { parseVersion, type Version } from '../version.js';
 
 /** The newest minor version of etcd 3 that gets no more fixes. */

@@ -2,7 +2,6 @@
 
 import { byteSize, duration, formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import type { ClusterEvidence } from '../evidence.js';
 import {
   type Finding,
   reportOk,
@@ -10,11 +9,12 @@ import {
   type SqlStoreRuleId,
   type Verdict,
   wholeCluster,
-} from '../finding.js';
+} from '../../finding.js';
+import { etcdscopeCommand, hostCommand } from '../../typed-command.js';
+import type { ClusterEvidence } from '../evidence.js';
 import { describeMissingResponse, findRespondingMembers } from '../responding-members.js';
 import { lacksInodes, usableBytes } from '../rules/disk-space.js';
 import { messagesOf } from '../rules/silent-members.js';
-import { etcdscopeCommand, hostCommand } from '../typed-command.js';
 import { backlogRevisions, nameStore } from './store.js';
 
 const rules: Readonly<Record<SqlStoreRuleId, (evidence: ClusterEvidence) => readonly Verdict[]>> = {

@@ -1,4 +1,4 @@
-import type { TypedCommand } from '../typed-command.js';
+import type { TypedCommand } from '../../typed-command.js';
 
 /** A reason why this host's member does not start, or does not serve. All text is safe for a terminal. */
 export type StartCause = {

@@ -3,10 +3,10 @@ import type { HostFiles } from '../../../etcd/connect/discovery/host-files.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import type { Examination, LastRun } from '../../etcd/start/cause.js';
 import { waitAtMost } from '../wait-at-most.js';
-import { examineBelow } from './below/examine-below.js';
 import { describeLastRun, findEtcdCauses } from './etcd-causes.js';
 import { readEtcdLog } from './read/etcd-log.js';
 import { findRuns } from './runs.js';
+import { examineSupervisor } from './supervisor/examine-supervisor.js';
 
 /** A cause in etcd's own log must not wait for the journals of others, which can be slow to open. */
 const timeoutsMs = { withCause: 500, withoutCause: 2_000 };
@@ -22,7 +22,7 @@ export async function examineLogs(
   const own = findEtcdCauses(runs, nowMs);
   const timeoutMs = own.length > 0 ? timeoutsMs.withCause : timeoutsMs.withoutCause;
   const below = await waitAtMost(
-    examineBelow({ host, etcd, runs, nowMs, timeoutMs }),
+    examineSupervisor({ host, etcd, runs, nowMs, timeoutMs }),
     { causes: [], unchecked: ['what starts etcd: reading its files and logs takes too long'] },
     timeoutMs + 250,
   );

@@ -2,8 +2,8 @@ import { formatCount } from '../../../base/text/quantities.js';
 import { formatUser, formatWrites } from '../../../keyspace/history/timeline/describe-timeline.js';
 import { formatBounds } from '../../../keyspace/history/timeline/time-bounds.js';
 import type { Bypass, WritersCheck } from '../../../keyspace/history/timeline/timeline.js';
-import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../etcd/finding.js';
-import { etcdscopeCommand } from '../../etcd/typed-command.js';
+import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
+import { etcdscopeCommand } from '../../typed-command.js';
 import type { KubernetesEvidence } from '../evidence.js';
 import { formatNames } from '../finding.js';
 

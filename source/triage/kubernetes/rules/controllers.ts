@@ -1,6 +1,6 @@
 import { duration } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { reportOk, type Verdict } from '../../etcd/finding.js';
+import { reportOk, type Verdict } from '../../finding.js';
 import { findClusterTime, findOldLeases } from '../cluster-time.js';
 import type { KubernetesEvidence, LeaseEvidence } from '../evidence.js';
 import { formatNames } from '../finding.js';

@@ -1,11 +1,11 @@
 import type { ClusterEvidence } from '../../etcd/evidence.js';
-import { type Finding, type RuleId, type Verdict, wholeCluster } from '../../etcd/finding.js';
 import { judgeCluster } from '../../etcd/judge.js';
 import { findRespondingMembers, isSilent } from '../../etcd/responding-members.js';
 import { alarmsOf } from '../../etcd/rules/alarms.js';
 import { isQuorumLost } from '../../etcd/rules/quorum.js';
 import { nameStore } from '../../etcd/sql-store/store.js';
-import { etcdscopeCommand } from '../../etcd/typed-command.js';
+import { type Finding, type RuleId, type Verdict, wholeCluster } from '../../finding.js';
+import { etcdscopeCommand } from '../../typed-command.js';
 import type { KubernetesEvidence } from '../evidence.js';
 
 interface Outage {

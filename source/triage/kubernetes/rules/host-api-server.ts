@@ -4,7 +4,7 @@ import { clockTime } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { isPlain, isReadWhole } from '../../../keyspace/storage/kind-storage.js';
 import { formatList } from '../../etcd/responding-members.js';
-import { etcdscopeCommand, hostCommand, type TypedCommand } from '../../etcd/typed-command.js';
+import { etcdscopeCommand, hostCommand, type TypedCommand } from '../../typed-command.js';
 import { findClusterTime } from '../cluster-time.js';
 import type { HostApiServer, KubernetesEvidence, LogCause, LoggedFault, Readiness } from '../evidence.js';
 import { formatNames, type KubernetesVerdict, thisHost } from '../finding.js';

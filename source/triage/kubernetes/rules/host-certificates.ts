@@ -1,8 +1,8 @@
 import { calendarDay, duration, formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { etcdCommands, type Renewal } from '../../../etcd/distributions/installation.js';
-import { reportOk, reportUnknown, type Verdict } from '../../etcd/finding.js';
 import { judgeValidity, suggestRenewal } from '../../etcd/rules/validity.js';
+import { reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { HostCertificate, HostEvidence, KubernetesEvidence } from '../evidence.js';
 import { formatNames, type KubernetesVerdict, thisHost } from '../finding.js';
 import { renewKubelet } from '../kubeadm-commands.js';

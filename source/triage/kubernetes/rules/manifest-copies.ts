@@ -1,9 +1,9 @@
 import { safeText } from '../../../base/text/safe-text.js';
 import { baseName } from '../../../etcd/connect/discovery/shell-words.js';
 import { parking } from '../../../etcd/distributions/service-control.js';
-import type { Verdict } from '../../etcd/finding.js';
-import { hostCommand } from '../../etcd/typed-command.js';
+import type { Verdict } from '../../finding.js';
 import type { Severity } from '../../severity.js';
+import { hostCommand } from '../../typed-command.js';
 import type { IgnoredManifest, StaticPodEvidence } from '../evidence.js';
 import { formatNames, thisHost } from '../finding.js';
 import { hasUsualName } from '../host/manifest-files.js';

@@ -1,11 +1,11 @@
 import { formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { reportUnknown, type Verdict } from '../../etcd/finding.js';
-import type { KubernetesEvidence, Reading } from '../evidence.js';
+import { reportUnknown, type Verdict } from '../../finding.js';
+import type { KubernetesEvidence, ReadObjects } from '../evidence.js';
 import { formatNames } from '../finding.js';
 import { judgeEncryption } from './storage/encryption.js';
 
-function listReadings(evidence: KubernetesEvidence): Readonly<Record<string, Reading<unknown>>> {
+function listReadings(evidence: KubernetesEvidence): Readonly<Record<string, ReadObjects<unknown>>> {
   return {
     'leases of API servers': evidence.aliveApiServers,
     'leases of kube-system': evidence.systemLeases,

@@ -1,8 +1,8 @@
 import { safeText } from '../../../base/text/safe-text.js';
-import { reportOk, type Verdict } from '../../etcd/finding.js';
 import { findDownMember } from '../../etcd/host-member.js';
-import { hostCommand } from '../../etcd/typed-command.js';
+import { reportOk, type Verdict } from '../../finding.js';
 import type { Severity } from '../../severity.js';
+import { hostCommand } from '../../typed-command.js';
 import { findClusterTime } from '../cluster-time.js';
 import type { KubeadmNode, KubernetesEvidence, MissingFile, StaticPodEvidence } from '../evidence.js';
 import { formatNames, type KubernetesVerdict, thisHost } from '../finding.js';

@@ -1,8 +1,8 @@
 import { InvariantError } from '../../../base/errors/invariant-error.js';
 import { formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { reportOk, type Verdict } from '../../etcd/finding.js';
-import { etcdscopeCommand, hostCommand } from '../../etcd/typed-command.js';
+import { reportOk, type Verdict } from '../../finding.js';
+import { etcdscopeCommand, hostCommand } from '../../typed-command.js';
 import type { KubernetesEvidence, PodEvidence } from '../evidence.js';
 import { formatNames } from '../finding.js';
 import { findSilentNodes } from './nodes.js';

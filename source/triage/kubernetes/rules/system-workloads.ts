@@ -1,8 +1,8 @@
 import { duration, formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import type { Verdict } from '../../etcd/finding.js';
-import { etcdscopeCommand } from '../../etcd/typed-command.js';
+import type { Verdict } from '../../finding.js';
 import { isProblem } from '../../severity.js';
+import { etcdscopeCommand } from '../../typed-command.js';
 import { findClusterTime } from '../cluster-time.js';
 import type { KubernetesEvidence, WorkloadEvidence } from '../evidence.js';
 import { isControllerSilent } from './controllers.js';

@@ -1,7 +1,7 @@
 import { formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { reportOk, reportUnknown, type Verdict } from '../../etcd/finding.js';
-import { etcdscopeCommand, hostCommand, type TypedCommand } from '../../etcd/typed-command.js';
+import { reportOk, reportUnknown, type Verdict } from '../../finding.js';
+import { etcdscopeCommand, hostCommand, type TypedCommand } from '../../typed-command.js';
 import { serviceText } from '../backends.js';
 import { findClusterTime } from '../cluster-time.js';
 import type { BackendEvidence, KubernetesEvidence, ServiceName, WebhookEvidence } from '../evidence.js';

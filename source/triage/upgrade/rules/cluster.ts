@@ -2,7 +2,6 @@
 
 import { safeText } from '../../../base/text/safe-text.js';
 import type { ClusterEvidence } from '../../etcd/evidence.js';
-import { type RuleId, reportOk, reportUnknown, type Verdict, wholeCluster } from '../../etcd/finding.js';
 import { findMemberOnHost } from '../../etcd/host.js';
 import { judgeCluster } from '../../etcd/judge.js';
 import {
@@ -14,7 +13,8 @@ import {
   quorumSize,
 } from '../../etcd/responding-members.js';
 import { omitLeftOverMembers } from '../../etcd/rules/left-over-members.js';
-import { etcdscopeCommand } from '../../etcd/typed-command.js';
+import { type RuleId, reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
+import { etcdscopeCommand } from '../../typed-command.js';
 import type { UpgradeEvidence } from '../evidence.js';
 import { findPresentMinor } from './versions.js';
 

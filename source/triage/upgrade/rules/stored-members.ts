@@ -3,10 +3,10 @@
 import { formatCount, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { StoredMember } from '../../../etcd/distributions/known-members.js';
-import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../etcd/finding.js';
 import { formatList } from '../../etcd/responding-members.js';
-import { etcdscopeCommand } from '../../etcd/typed-command.js';
+import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
 import { compareMembers } from '../../host/stored/member-data.js';
+import { etcdscopeCommand } from '../../typed-command.js';
 import type { UpgradeData, UpgradeEvidence } from '../evidence.js';
 import { findPresentMinor } from './versions.js';
 

@@ -2,9 +2,9 @@
 
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../etcd/finding.js';
 import { formatList } from '../../etcd/responding-members.js';
 import { parseVersion } from '../../etcd/version.js';
+import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
 import { listV2Content } from '../../host/stored/v2-store.js';
 import type { UpgradeData, UpgradeEvidence } from '../evidence.js';
 import { findPresentMinor } from './versions.js';

@@ -1,10 +1,10 @@
 import { safeText } from '../../../base/text/safe-text.js';
 import { findDefects, findFixedVersion } from '../../etcd/defects.js';
-import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../etcd/finding.js';
 import { findRespondingMembers, formatList, memberLabel } from '../../etcd/responding-members.js';
 import { patchBeforeUpgrade } from '../../etcd/rules/versions.js';
-import { etcdscopeCommand } from '../../etcd/typed-command.js';
 import { parseVersion } from '../../etcd/version.js';
+import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
+import { etcdscopeCommand } from '../../typed-command.js';
 import type { UpgradeEvidence } from '../evidence.js';
 
 interface Release {

@@ -5,7 +5,7 @@ import { planDefragment } from '../../../../source/actions/plans/defragment-plan
 import { checkLeaderMove, checkMembership } from '../../../../source/actions/plans/membership-checks.js';
 import { canRun, type MaintenancePlan, type PlanResult } from '../../../../source/actions/plans/plan.js';
 import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
-import { commandText, noCommandFlags } from '../../../../source/triage/etcd/typed-command.js';
+import { commandText, noCommandFlags } from '../../../../source/triage/typed-command.js';
 import {
   clusterOf,
   memberId,

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { describeRecovery, recoveryLines } from '../../../../source/actions/plans/recovery-guide.js';
 import type { HostEtcd, Installation } from '../../../../source/etcd/distributions/installation.js';
 import type { ClusterEvidence, HostEvidence } from '../../../../source/triage/etcd/evidence.js';
-import { noCommandFlags } from '../../../../source/triage/etcd/typed-command.js';
+import { noCommandFlags } from '../../../../source/triage/typed-command.js';
 import { seededRandom, testSeed } from '../../../support/seeded-random.js';
 import {
   clusterId,

@@ -2,11 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { commandFlagsOf, fullCommandFlags } from '../../../../source/commands/shared/command-flags.js';
 import type { ConnectionDefaults } from '../../../../source/etcd/connect/flags.js';
-import {
-  commandText,
-  etcdscopeCommand,
-  type TypedCommand,
-} from '../../../../source/triage/etcd/typed-command.js';
+import { commandText, etcdscopeCommand, type TypedCommand } from '../../../../source/triage/typed-command.js';
 
 const disarm = etcdscopeCommand('disarm');
 const promote: TypedCommand = { program: 'etcdctl', words: ['member', 'promote', '8e9e'] };
@@ -27,13 +23,13 @@ const kubeadm: ConnectionDefaults = {
 };
 
 test('on a master etcdscope needs no flags, and etcdctl gets all of them', () => {
-  const flags = commandFlagsOf({ flags: new Map(), shell: {}, env: {}, ground: kubeadm });
+  const flags = commandFlagsOf({ flags: new Map(), shell: {}, env: {}, defaults: kubeadm });
   assert.equal(commandText(disarm, flags), 'etcdscope disarm');
   assert.equal(
     commandText(promote, flags),
     'etcdctl --endpoints=https://127.0.0.1:2379 --cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/healthcheck-client.crt --key=/etc/kubernetes/pki/etcd/healthcheck-client.key member promote 8e9e',
   );
-  const full = fullCommandFlags({ flags: new Map(), shell: {}, env: {}, ground: kubeadm });
+  const full = fullCommandFlags({ flags: new Map(), shell: {}, env: {}, defaults: kubeadm });
   assert.match(
     commandText(disarm, full),
     /^etcdscope disarm --endpoints=https:\/\/127\.0\.0\.1:2379 --cacert=/,
@@ -48,7 +44,7 @@ test('typed flags are repeated, but not a password', () => {
     ['password', 'secret'],
     ['dial-timeout', '1s'],
   ]);
-  const flags = commandFlagsOf({ flags: given, shell: {}, env: {}, ground: undefined });
+  const flags = commandFlagsOf({ flags: given, shell: {}, env: {}, defaults: undefined });
   const line = String.raw`etcdscope disarm --endpoints=https://a:2379 '--cacert=my ca'\''s.crt' --user=root`;
   assert.equal(commandText(disarm, flags), line);
   assert.doesNotMatch(commandText(promote, flags), /secret/);
@@ -56,7 +52,7 @@ test('typed flags are repeated, but not a password', () => {
 
 test('etcdctl gets no flag whose variable is exported: it refuses to run with both', () => {
   const shell = { ETCDCTL_ENDPOINTS: 'https://a:2379', ETCDCTL_CERT: 'old.crt', ETCDCTL_KEY: 'old.key' };
-  const flags = commandFlagsOf({ flags: new Map(), shell, env: shell, ground: undefined });
+  const flags = commandFlagsOf({ flags: new Map(), shell, env: shell, defaults: undefined });
   assert.equal(commandText(disarm, flags), 'etcdscope disarm');
   assert.equal(commandText(promote, flags), 'etcdctl member promote 8e9e');
   assert.equal(commandText(ofOneMember, flags), 'ETCDCTL_ENDPOINTS=https://b:2379 etcdctl defrag');
@@ -66,7 +62,7 @@ test('etcdctl gets no flag whose variable is exported: it refuses to run with bo
     values: new Map([['endpoints', 'http://c:2379']]),
   };
   const typed = new Map([['context', 'prod']]);
-  const other = commandFlagsOf({ flags: typed, shell, env: {}, ground: context });
+  const other = commandFlagsOf({ flags: typed, shell, env: {}, defaults: context });
   assert.equal(commandText(disarm, other), 'etcdscope disarm --context=prod');
   assert.equal(
     commandText(promote, other),
@@ -75,7 +71,7 @@ test('etcdctl gets no flag whose variable is exported: it refuses to run with bo
 });
 
 test('text from a cluster stays one word, and acts on neither shell nor terminal', () => {
-  const flags = commandFlagsOf({ flags: new Map(), shell: {}, env: {}, ground: undefined });
+  const flags = commandFlagsOf({ flags: new Map(), shell: {}, env: {}, defaults: undefined });
   const line = commandText(etcdscopeCommand('defrag', "m1'; rm -rf / #\u001b[2J"), flags);
   assert.equal(line, String.raw`etcdscope defrag 'm1'\''; rm -rf / #\x1b[2J'`);
 });

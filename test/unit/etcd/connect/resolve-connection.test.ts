@@ -55,8 +55,8 @@ const resolve = (situation: Situation): Promise<Resolved> => resolveConnection(i
 /** The final options of the client. */
 async function connection(situation: Situation, askPassword?: (user: string) => Promise<string>) {
   const { flags, nowMs } = inputs(situation);
-  const { ground, env } = await resolve(situation);
-  return parseConnection({ flags, env, ground, readFile: (path) => readFile(path), nowMs, askPassword });
+  const { defaults, env } = await resolve(situation);
+  return parseConnection({ flags, env, defaults, readFile: (path) => readFile(path), nowMs, askPassword });
 }
 
 type Values = readonly (readonly [SavedFlagName, string])[];

@@ -9,7 +9,7 @@ const unguardedWrite =
 /** Small files of the program itself, under names that it chooses. */
 const ownFiles = [
   'actions/plans/audit-file.ts',
-  'commands/spelling/difference-note.ts',
+  'commands/aliases/difference-note.ts',
   'compiled-code.ts',
   'etcd/connect/contexts/contexts-file.ts',
   'etcd/destination/save-record.ts',

@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import type { Clusters } from '../../../../source/inspector/contexts/effects/clusters.js';
 import { measureFillers } from '../../../../source/inspector/overview/effects/fillers.js';
 import { defaultSettings } from '../../../../source/inspector/ui/settings.js';
-import { noCommandFlags } from '../../../../source/triage/etcd/typed-command.js';
+import { noCommandFlags } from '../../../../source/triage/typed-command.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import type { FakeCluster } from '../../../support/inspector/fake-cluster.js';

@@ -4,9 +4,9 @@ import { noFolds } from '../../../../source/inspector/value/folds.js';
 import {
   lastScreen,
   nextRow,
-  type Place,
   scrollPlace,
   type Viewport,
+  type ViewportPosition,
 } from '../../../../source/inspector/value/viewport.js';
 import {
   buildDocument,
@@ -110,10 +110,10 @@ describe('lines of a value', () => {
 describe('scrolling', () => {
   const view = (wrap: boolean): Viewport => ({ columns: 10, rows: 4, wrap, folds: noFolds });
 
-  function placesOf(document: ValueDocument, viewport: Viewport): readonly Place[] {
-    const places: Place[] = [];
+  function placesOf(document: ValueDocument, viewport: Viewport): readonly ViewportPosition[] {
+    const places: ViewportPosition[] = [];
     for (
-      let at: Place | undefined = { line: 0, offset: 0 };
+      let at: ViewportPosition | undefined = { line: 0, offset: 0 };
       at !== undefined;
       at = nextRow(document, at, viewport)
     ) {

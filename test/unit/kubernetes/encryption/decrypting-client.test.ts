@@ -9,11 +9,7 @@ import { readEncryption } from '../../../../source/kubernetes/codec/envelope.js'
 import { createDecryptingClient } from '../../../../source/kubernetes/encryption/decrypting-client.js';
 import { KindCatalog } from '../../../../source/kubernetes/objects/catalog.js';
 import { EtcdObjects } from '../../../../source/kubernetes/objects/etcd-objects.js';
-import {
-  commandText,
-  etcdscopeCommand,
-  noCommandFlags,
-} from '../../../../source/triage/etcd/typed-command.js';
+import { commandText, etcdscopeCommand, noCommandFlags } from '../../../../source/triage/typed-command.js';
 import { collect } from '../../../support/collect.js';
 import { eventually } from '../../../support/eventually.js';
 import { encryptValue, testKey } from '../../../support/kubernetes/encryption.js';

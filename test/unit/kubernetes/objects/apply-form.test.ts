@@ -9,7 +9,7 @@ import {
 } from '../../../../source/kubernetes/objects/apply-form.js';
 import { KindCatalog } from '../../../../source/kubernetes/objects/catalog.js';
 import type { ObjectKind } from '../../../../source/kubernetes/objects/kind.js';
-import { findNeedlessReason } from '../../../../source/kubernetes/objects/made-again.js';
+import { findNeedlessReason } from '../../../../source/kubernetes/objects/recreated.js';
 
 const catalog = new KindCatalog();
 

@@ -5,7 +5,7 @@ import type { HostEtcd } from '../../../../source/etcd/distributions/installatio
 import type { ClusterEvidence, HostEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { judgeCluster, triageExitCode } from '../../../../source/triage/etcd/judge.js';
 import { findReplacement } from '../../../../source/triage/etcd/rules/same-cluster.js';
-import { commandText, noCommandFlags } from '../../../../source/triage/etcd/typed-command.js';
+import { commandText, noCommandFlags } from '../../../../source/triage/typed-command.js';
 import {
   clusterId,
   clusterOf,

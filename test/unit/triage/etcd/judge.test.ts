@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { HostEtcd, Installation } from '../../../../source/etcd/distributions/installation.js';
 import type { ClusterEvidence, MemberStatus } from '../../../../source/triage/etcd/evidence.js';
-import { type Finding, isRemark, joinUnknown, type RuleId } from '../../../../source/triage/etcd/finding.js';
 import { addHostQuota } from '../../../../source/triage/etcd/host.js';
 import {
   countFindings,
@@ -10,8 +9,9 @@ import {
   triageExitCode,
   worstSeverity,
 } from '../../../../source/triage/etcd/judge.js';
-import { commandText, noCommandFlags } from '../../../../source/triage/etcd/typed-command.js';
+import { type Finding, isRemark, joinUnknown, type RuleId } from '../../../../source/triage/finding.js';
 import type { Severity } from '../../../../source/triage/severity.js';
+import { commandText, noCommandFlags } from '../../../../source/triage/typed-command.js';
 import {
   calmHistory,
   clusterId,

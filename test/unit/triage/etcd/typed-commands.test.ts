@@ -5,9 +5,9 @@ import { runCommandLine } from '../../../../source/cli.js';
 import { commandEntries } from '../../../../source/commands/registry.js';
 import { type CommandIo, UsageError } from '../../../../source/commands/shared/command.js';
 import type { ClusterEvidence, MemberStatus } from '../../../../source/triage/etcd/evidence.js';
-import type { Finding } from '../../../../source/triage/etcd/finding.js';
 import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
-import { commandText, noCommandFlags } from '../../../../source/triage/etcd/typed-command.js';
+import type { Finding } from '../../../../source/triage/finding.js';
+import { commandText, noCommandFlags } from '../../../../source/triage/typed-command.js';
 import { freePorts } from '../../../support/network/free-ports.js';
 import {
   clusterId,

@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { storageText } from '../../../../source/commands/kube/storage/text.js';
 import { type BackupSurvey, listKeyUses } from '../../../../source/keyspace/storage/key-use.js';
 import { listOldVersions } from '../../../../source/keyspace/storage/old-versions.js';
-import { commandText, noCommandFlags } from '../../../../source/triage/etcd/typed-command.js';
 import { summarizeSubject } from '../../../../source/triage/subject-verdict.js';
+import { commandText, noCommandFlags } from '../../../../source/triage/typed-command.js';
 import { encryptValue, testKey } from '../../../support/kubernetes/encryption.js';
 import { masterFiles } from '../../../support/kubernetes/example-faults.js';
 import {

@@ -21,9 +21,9 @@ import {
   compareCreateRevision,
   firstOfRange,
   leaseFor,
-  type Place,
   putOperation,
   Queue,
+  type QueuePlace,
   rangeOperation,
 } from './queue.js';
 
@@ -93,7 +93,7 @@ async function campaign(
 
 /** Runs `action`, and removes the candidate from the queue if it fails. */
 async function leaveOnFailure(
-  place: Place,
+  place: QueuePlace,
   calls: OwnCalls,
   context: CallContext,
   action: () => Promise<void>,
@@ -108,7 +108,7 @@ async function leaveOnFailure(
 }
 
 async function proclaim(
-  place: Place,
+  place: QueuePlace,
   value: Uint8Array,
   lease: bigint,
   calls: OwnCalls,
@@ -127,7 +127,7 @@ async function proclaim(
 
 /** Deletes the candidate's key. A key that is already gone is not an error. */
 async function resign(
-  place: Place,
+  place: QueuePlace,
   calls: OwnCalls,
   context: CallContext,
 ): Promise<ResponseHeader | undefined> {
@@ -144,6 +144,6 @@ function requireLeader(leader: LeaderKey | undefined): LeaderKey {
   return leader;
 }
 
-function placeOf({ key, rev }: LeaderKey): Place {
+function placeOf({ key, rev }: LeaderKey): QueuePlace {
   return { key, createRevision: rev };
 }

@@ -9,9 +9,9 @@ import {
   compareCreateRevision,
   firstOfRange,
   leaseFor,
-  type Place,
   putOperation,
   Queue,
+  type QueuePlace,
   rangeOperation,
 } from './queue.js';
 
@@ -58,7 +58,7 @@ async function lock(
  * it stays there if authentication is on.
  */
 async function waitForTurn(
-  { key, createRevision }: Place,
+  { key, createRevision }: QueuePlace,
   queue: Queue,
   calls: OwnCalls,
   context: CallContext,

@@ -26,7 +26,7 @@ const sessionTtlSeconds = 60;
  * A place in a queue: a key below the queue's prefix, bound to a lease. Create revisions order the queue, and
  * the oldest key is its head.
  */
-export interface Place {
+export interface QueuePlace {
   readonly key: Uint8Array;
   readonly createRevision: number;
 }
@@ -102,7 +102,7 @@ export async function leaseFor(lease: bigint, calls: OwnCalls, context: CallCont
 }
 
 /** Compares the key's create revision. 0 means that the key does not exist. */
-export function compareCreateRevision({ key, createRevision }: Place): Compare {
+export function compareCreateRevision({ key, createRevision }: QueuePlace): Compare {
   return Compare.create({ key, target: CompareTarget.CREATE, createRevision });
 }
 

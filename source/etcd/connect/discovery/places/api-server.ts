@@ -2,7 +2,7 @@
 
 import type { HostEtcd } from '../../../distributions/installation.js';
 import { findApiServer } from '../api-server.js';
-import type { Candidate, Place } from '../candidate.js';
+import type { Candidate, DiscoveryPlace } from '../candidate.js';
 import { createRemoteCandidate, parseQuota, splitUrls } from '../etcd-server.js';
 import type { HostFiles } from '../host-files.js';
 import { ignoreUnreadable } from '../optional-files.js';
@@ -11,7 +11,7 @@ import { findStaticPod, manifestDirectory } from '../static-pod.js';
 const source = 'API server';
 
 /** An etcd that only the API server's flags name: it runs on another host, or leaves no files on this one. */
-export const apiServer: Place = {
+export const apiServer: DiscoveryPlace = {
   source,
   searchedPaths: `${manifestDirectory}/kube-apiserver.yaml and kube-apiserver.service`,
   detect,

@@ -1,5 +1,5 @@
 import type { Installation } from '../../../distributions/installation.js';
-import type { Candidate, ClientPair, Place } from '../candidate.js';
+import type { Candidate, ClientPair, DiscoveryPlace } from '../candidate.js';
 import { createCandidate } from '../etcd-server.js';
 import { type HostFiles, listNames } from '../host-files.js';
 import { sameOnHost } from '../host-path.js';
@@ -16,7 +16,7 @@ interface Certificates {
 }
 
 /** RKE1 runs etcd in a Docker container. The member's certificate is named like `kube-etcd-10-0-0-1.pem`. */
-export const rke1: Place = createPlace(
+export const rke1: DiscoveryPlace = createPlace(
   'RKE1',
   '/etc/kubernetes/ssl',
   { kind: 'rke1' },
@@ -37,7 +37,7 @@ export const rke1: Place = createPlace(
 );
 
 /** Talos starts etcd itself. Its disk is visible from a pod. */
-export const talos: Place = createPlace(
+export const talos: DiscoveryPlace = createPlace(
   'Talos',
   '/system/secrets/etcd',
   { kind: 'talos' },
@@ -58,7 +58,7 @@ function createPlace(
   directory: string,
   installation: Installation,
   find: (host: HostFiles, directory: string) => Promise<Certificates>,
-): Place {
+): DiscoveryPlace {
   const detect = async (host: HostFiles): Promise<Candidate | undefined> => {
     const { authority, clients, flags = [] } = await find(host, directory);
     if (clients.length === 0) {

@@ -1,6 +1,6 @@
 import { readNamedText } from '../../pem-files.js';
 import type { ApiServer } from '../api-server.js';
-import type { Candidate, Place } from '../candidate.js';
+import type { Candidate, DiscoveryPlace } from '../candidate.js';
 import { createCandidate, createRemoteCandidate, listPairsNextTo, splitUrls } from '../etcd-server.js';
 import type { HostFiles } from '../host-files.js';
 import { sameOnHost } from '../host-path.js';
@@ -16,7 +16,11 @@ const source = 'k0s';
 const defaultDirectory = '/var/lib/k0s';
 
 /** An etcd or a kine that the k0s controller starts as a process. */
-export const k0s: Place = { source, searchedPaths: `${defaultDirectory} and k0scontroller.service`, detect };
+export const k0s: DiscoveryPlace = {
+  source,
+  searchedPaths: `${defaultDirectory} and k0scontroller.service`,
+  detect,
+};
 
 async function findController(host: HostFiles) {
   const service = await findService(host, 'k0s', (args) => args[0] === 'controller');

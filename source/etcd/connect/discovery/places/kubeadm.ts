@@ -1,7 +1,7 @@
 import { clientRenewal, type Installation } from '../../../distributions/installation.js';
 import { parking } from '../../../distributions/service-control.js';
 import { ConnectionError } from '../../connection-error.js';
-import type { Candidate, ClientPair, Place } from '../candidate.js';
+import type { Candidate, ClientPair, DiscoveryPlace } from '../candidate.js';
 import { createCandidate, listPairsNextTo } from '../etcd-server.js';
 import { isExternalEtcd } from '../external-etcd.js';
 import { type HostFiles, listNames } from '../host-files.js';
@@ -23,10 +23,10 @@ const manifestPath = `${manifestDirectory}/etcd.yaml`;
 /**
  * An etcd that runs as a static pod next to the API server, set up by kubeadm or a tool that uses kubeadm.
  */
-export const kubeadm: Place = { source, searchedPaths: manifestPath, detect };
+export const kubeadm: DiscoveryPlace = { source, searchedPaths: manifestPath, detect };
 
 /** The same, while its manifest is outside the kubelet's directory, so that it does not run. */
-export const parkedPod: Place = {
+export const parkedPod: DiscoveryPlace = {
   source: 'stopped pod',
   searchedPaths: `${parking.directory}/etcd.yaml${parking.suffix}`,
   detect: findParked,

@@ -1,4 +1,4 @@
-import type { Candidate, ClientPair, Place } from '../candidate.js';
+import type { Candidate, ClientPair, DiscoveryPlace } from '../candidate.js';
 import { createCandidate, splitUrls } from '../etcd-server.js';
 import { type HostFiles, listNames } from '../host-files.js';
 import { sameOnHost } from '../host-path.js';
@@ -12,7 +12,11 @@ const resources = '/etc/kubernetes/static-pod-resources';
 const etcdCertificates = `${resources}/etcd-certs`;
 
 /** An etcd that OpenShift's cluster-etcd-operator runs as a static pod. */
-export const openshift: Place = { source, searchedPaths: `${manifestPath} and ${resources}`, detect };
+export const openshift: DiscoveryPlace = {
+  source,
+  searchedPaths: `${manifestPath} and ${resources}`,
+  detect,
+};
 
 async function detect(host: HostFiles): Promise<Candidate | undefined> {
   const pod = await findPod(host);

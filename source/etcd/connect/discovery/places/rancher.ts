@@ -2,7 +2,7 @@
 
 import type { RancherServer } from '../../../distributions/installation.js';
 import { ConnectionError } from '../../connection-error.js';
-import type { Candidate, ClientPair, Place } from '../candidate.js';
+import type { Candidate, ClientPair, DiscoveryPlace } from '../candidate.js';
 import { createCandidate, createRemoteCandidate, splitUrls } from '../etcd-server.js';
 import type { HostFiles } from '../host-files.js';
 import { sameOnHost } from '../host-path.js';
@@ -19,14 +19,14 @@ import {
 type Distribution = 'k3s' | 'RKE2';
 
 /** An etcd inside k3s, or as a static pod of RKE2. Both write the same configuration file for it. */
-export const k3s: Place = createPlace('k3s');
-export const rke2: Place = createPlace('RKE2');
+export const k3s: DiscoveryPlace = createPlace('k3s');
+export const rke2: DiscoveryPlace = createPlace('RKE2');
 
 function nameOf(source: Distribution): 'k3s' | 'rke2' {
   return source === 'k3s' ? 'k3s' : 'rke2';
 }
 
-function createPlace(source: Distribution): Place {
+function createPlace(source: Distribution): DiscoveryPlace {
   return {
     source,
     searchedPaths: `/var/lib/rancher/${nameOf(source)}/server`,

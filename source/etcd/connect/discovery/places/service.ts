@@ -2,7 +2,7 @@
 
 import { ConnectionError } from '../../connection-error.js';
 import { readNamedText } from '../../pem-files.js';
-import type { Candidate, Place } from '../candidate.js';
+import type { Candidate, DiscoveryPlace } from '../candidate.js';
 import { parseEnvironmentFile } from '../environment-file.js';
 import { createCandidate } from '../etcd-server.js';
 import { type HostFiles, listNames } from '../host-files.js';
@@ -24,14 +24,14 @@ import { findUsualClients } from '../usual-clients.js';
  * An etcd that runs as a service of the host. Reads its unit, or else the files that usually hold its
  * settings.
  */
-export const service: Place = {
+export const service: DiscoveryPlace = {
   source: 'service',
   searchedPaths: 'etcd.service, /etc/etcd/*.yml, /etc/etcd.env and /etc/default/etcd',
   detect,
 };
 
 /** A service that sets no address, as Debian installs it. It counts once it has run, and when there is no other. */
-export const defaultService: Place = {
+export const defaultService: DiscoveryPlace = {
   source: 'plain service',
   searchedPaths: 'the data directory of an etcd.service without addresses',
   detect: detectDefaults,

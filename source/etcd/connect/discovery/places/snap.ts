@@ -2,7 +2,7 @@ import type { HostEtcd } from '../../../distributions/installation.js';
 import { ConnectionError } from '../../connection-error.js';
 import { readNamedText } from '../../pem-files.js';
 import type { ApiServer } from '../api-server.js';
-import type { Candidate, Place } from '../candidate.js';
+import type { Candidate, DiscoveryPlace } from '../candidate.js';
 import { createRemoteCandidate, splitUrls } from '../etcd-server.js';
 import type { HostFiles } from '../host-files.js';
 import { sameOnHost } from '../host-path.js';
@@ -14,8 +14,12 @@ const directories = { microk8s: '/var/snap/microk8s/current', canonical: '/var/s
 const argumentsPath = (directory: string): string => `${directory}/args/kube-apiserver`;
 
 /** MicroK8s and Canonical Kubernetes. They usually keep their data in dqlite, not in etcd. */
-export const microk8s: Place = createPlace('MicroK8s', directories.microk8s, 'snap.microk8s.daemon-etcd');
-export const canonical: Place = createPlace('Canonical K8s', directories.canonical);
+export const microk8s: DiscoveryPlace = createPlace(
+  'MicroK8s',
+  directories.microk8s,
+  'snap.microk8s.daemon-etcd',
+);
+export const canonical: DiscoveryPlace = createPlace('Canonical K8s', directories.canonical);
 
 /** Reads the flags of a snap's API server. @throws ConnectionError */
 export async function readSnapApiServer(host: HostFiles): Promise<ApiServer | undefined> {
@@ -43,7 +47,7 @@ async function readSettings(
   return text === undefined ? undefined : settingsFromArguments(splitWords(text, variables));
 }
 
-function createPlace(source: string, directory: string, unit?: string): Place {
+function createPlace(source: string, directory: string, unit?: string): DiscoveryPlace {
   const path = argumentsPath(directory);
   const detect = async (host: HostFiles): Promise<Candidate | undefined> => {
     const settings = await readSettings(host, directory, source);

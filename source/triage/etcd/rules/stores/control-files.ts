@@ -1,9 +1,9 @@
 import { shellWord } from '../../../../../node-core/shared/shell-word.js';
 import { safeText } from '../../../../base/text/safe-text.js';
-import { type Verdict, wholeCluster } from '../../finding.js';
+import { type Verdict, wholeCluster } from '../../../finding.js';
+import { hostCommand, shellCommand } from '../../../typed-command.js';
 import { formatList } from '../../responding-members.js';
 import type { StoreContents, StoreEvidence } from '../../store-evidence.js';
-import { hostCommand, shellCommand } from '../../typed-command.js';
 
 const marker = 'etcd-cluster-created';
 const spec = 'etcd-cluster-spec';

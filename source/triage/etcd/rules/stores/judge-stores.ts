@@ -1,11 +1,11 @@
 import { duration, hourMs, minuteMs } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../../base/text/sentence.js';
+import { reportUnknown, type Verdict, wholeCluster } from '../../../finding.js';
+import { etcdscopeCommand, hostCommand } from '../../../typed-command.js';
 import type { ClusterEvidence } from '../../evidence.js';
-import { reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
 import { formatList } from '../../responding-members.js';
 import type { StoreEvidence } from '../../store-evidence.js';
-import { etcdscopeCommand, hostCommand } from '../../typed-command.js';
 import { judgeControlFiles } from './control-files.js';
 import { judgeLifecycle } from './lifecycle.js';
 import { judgeUploads } from './uploads.js';

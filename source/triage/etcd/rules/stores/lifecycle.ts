@@ -1,9 +1,9 @@
 import { dayMs, duration, formatCount } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { parseS3Url } from '../../../../etcd/s3/location.js';
-import { reportOk, type Verdict, wholeCluster } from '../../finding.js';
+import { reportOk, type Verdict, wholeCluster } from '../../../finding.js';
+import { hostCommand } from '../../../typed-command.js';
 import type { LifecycleThreat, StoreContents } from '../../store-evidence.js';
-import { hostCommand } from '../../typed-command.js';
 
 /**
  * Names the lifecycle rules that remove or archive etcd-manager's control files, or the last backup. A rule is named

@@ -1,8 +1,9 @@
 import { dayMs, duration } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../../base/text/sentence.js';
+import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../../finding.js';
+import { hostCommand, shellCommand, type TypedCommand } from '../../../typed-command.js';
 import type { BackupDirectory, ClusterEvidence } from '../../evidence.js';
-import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
 import { findHostEtcd } from '../../host.js';
 import {
   findSeries,
@@ -11,7 +12,6 @@ import {
   type UploadedBackup,
   uploadMs,
 } from '../../store-evidence.js';
-import { hostCommand, shellCommand, type TypedCommand } from '../../typed-command.js';
 import { limitOf, saveCommand } from '../backups.js';
 
 type Store = Pick<StoreEvidence, 'name' | 'uploader' | 'isMain'>;

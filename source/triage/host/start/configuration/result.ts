@@ -1,7 +1,7 @@
 import { shellWord } from '../../../../../node-core/shared/shell-word.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import type { StartCause } from '../../../etcd/start/cause.js';
-import { shellCommand, type TypedCommand } from '../../../etcd/typed-command.js';
+import { shellCommand, type TypedCommand } from '../../../typed-command.js';
 
 export type Cause = Extract<StartCause, { readonly next: string }>;
 

@@ -1,8 +1,8 @@
 import { formatCount } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { countChecked, sumCounts } from '../../../../keyspace/storage/kind-storage.js';
-import { reportOk, type Verdict } from '../../../etcd/finding.js';
-import { etcdscopeCommand } from '../../../etcd/typed-command.js';
+import { reportOk, type Verdict } from '../../../finding.js';
+import { etcdscopeCommand } from '../../../typed-command.js';
 import type { KubernetesEvidence } from '../../evidence.js';
 import { listLiveKinds } from './live-kinds.js';
 import { formatKeys, wholeListFails } from './name-objects.js';

@@ -14,8 +14,8 @@ import {
   type KeyringOrigin,
   pluginForbidden,
 } from '../../../../kubernetes/encryption/keyring.js';
-import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../../etcd/finding.js';
-import { etcdscopeCommand } from '../../../etcd/typed-command.js';
+import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../../finding.js';
+import { etcdscopeCommand } from '../../../typed-command.js';
 import type { KubernetesEvidence } from '../../evidence.js';
 import { formatNames, thisHost } from '../../finding.js';
 import { listLiveKinds } from './live-kinds.js';

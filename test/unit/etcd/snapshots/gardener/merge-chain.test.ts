@@ -7,7 +7,7 @@ import { createPrivateFile } from '../../../../../source/etcd/files/private-file
 import { listChains } from '../../../../../source/etcd/snapshots/gardener/list-chains.js';
 import { mergeChain } from '../../../../../source/etcd/snapshots/gardener/merge-chain.js';
 import { compareParts, parsePartName } from '../../../../../source/etcd/snapshots/gardener/part-name.js';
-import type { Part } from '../../../../../source/etcd/snapshots/gardener/stores.js';
+import type { BackupPart } from '../../../../../source/etcd/snapshots/gardener/stores.js';
 import { openSnapshotFile } from '../../../../../source/etcd/snapshots/snapshot-file.js';
 import { encodeDelta, nameOfPart } from '../../../../support/etcd/gardener.js';
 import { fileOf, sampleDatabase, withHash } from '../../../../support/etcd/snapshots.js';
@@ -28,7 +28,7 @@ const listEvents = (first: number, last: number): Event[] =>
     }),
   );
 
-function createPart(name: string, data: Buffer): Part {
+function createPart(name: string, data: Buffer): BackupPart {
   const named = parsePartName(name) ?? assert.fail(name);
   const read = () => Readable.from([data]);
   return { ...named, path: name, bytes: data.length, read, isExcluded: async () => false };
@@ -48,7 +48,7 @@ async function createMerger(t: TestContext) {
   );
   const target = await createPrivateFile('a copy');
   t.after(() => Promise.all([snapshot.close(), target.close()]));
-  return async (deltas: readonly Part[]) => {
+  return async (deltas: readonly BackupPart[]) => {
     await target.truncate(0);
     const task = { signal: t.signal, onProgress: () => undefined };
     const merged = await mergeChain(snapshot, { full, deltas: deltas.toSorted(compareParts) }, target, task);
@@ -78,7 +78,7 @@ test(`any deltas of one history merge up to the first revision that none has int
       return createDelta(first, last, seconds, random.below(6) === 0 ? Buffer.alloc(0) : undefined);
     });
     let reached = fullRevision;
-    const has = (delta: Part) =>
+    const has = (delta: BackupPart) =>
       delta.bytes > 0 && delta.firstRevision <= reached + 1 && delta.lastRevision > reached;
     while (deltas.some(has)) {
       reached += 1;

@@ -13,8 +13,8 @@ import {
 import { countChanges, cutSlices, findAxis } from '../../../../../source/keyspace/history/timeline/slices.js';
 import { boundRevisions } from '../../../../../source/keyspace/history/timeline/time-bounds.js';
 import type { MarkKind, Timeline } from '../../../../../source/keyspace/history/timeline/timeline.js';
-import { noCommandFlags } from '../../../../../source/triage/etcd/typed-command.js';
 import { judgeBypass } from '../../../../../source/triage/kubernetes/rules/bypass.js';
+import { noCommandFlags } from '../../../../../source/triage/typed-command.js';
 import { batchPortsOf } from '../../../../support/etcd/fake-range.js';
 import {
   apiServer,

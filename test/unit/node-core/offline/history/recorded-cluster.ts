@@ -13,7 +13,7 @@ import type { CommittedLog } from '../../../../../node-core/offline/history/comm
 import type { LivePorts } from '../../../../../node-core/offline/history/log-history.js';
 import { FileBackend } from '../../../../../node-core/offline/open/file-backend.js';
 import { closeStores, openStores } from '../../../../../node-core/offline/open/open-state.js';
-import { Replay } from '../../../../../node-core/offline/replay/replay.js';
+import { EntryReplay } from '../../../../../node-core/offline/replay/replay.js';
 import { realClock } from '../../../../../node-core/ports/real-clock.js';
 import { Turns } from '../../../../../node-core/ports/turns.js';
 import { etcdVersion } from '../../../../../node-core/server/version.js';
@@ -53,7 +53,7 @@ export class RecordedCluster {
   readonly revisionAfter = [1];
   /** So many of the newest entries are committed, but reads do not see them yet. */
   unapplied = 0;
-  readonly #replay = new Replay(this.state);
+  readonly #replay = new EntryReplay(this.state);
 
   get revision(): number {
     return this.state.store.revision;

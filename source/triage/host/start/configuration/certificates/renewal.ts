@@ -4,7 +4,7 @@ import { isIP } from 'node:net';
 import { shellWord } from '../../../../../../node-core/shared/shell-word.js';
 import { safeText } from '../../../../../base/text/safe-text.js';
 import { readReadableCertificates } from '../../../../../etcd/connect/discovery/disk-certificates.js';
-import { hostCommand, shellCommand, type TypedCommand } from '../../../../etcd/typed-command.js';
+import { hostCommand, shellCommand, type TypedCommand } from '../../../../typed-command.js';
 import type { Member } from '../member.js';
 import type { Cause } from '../result.js';
 import { canonicalHost, listUrls } from '../urls.js';

@@ -3,7 +3,7 @@
 import { shellWord } from '../../../../../../node-core/shared/shell-word.js';
 import { errorCode } from '../../../../../base/files/error-code.js';
 import { maskUrls } from '../../../../../base/text/mask-secrets.js';
-import { hostCommand } from '../../../../etcd/typed-command.js';
+import { hostCommand } from '../../../../typed-command.js';
 import type { Member } from '../member.js';
 import { type Cause, commandUnless, configurationCause, hostCause, type Result } from '../result.js';
 import { describeSetting, locateWord } from '../sources.js';

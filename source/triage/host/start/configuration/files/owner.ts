@@ -2,7 +2,7 @@
 
 import { posix } from 'node:path';
 import { listNames } from '../../../../../etcd/connect/discovery/host-files.js';
-import { hostCommand } from '../../../../etcd/typed-command.js';
+import { hostCommand } from '../../../../typed-command.js';
 import type { Member } from '../member.js';
 import { type Cause, hostCause, type Result } from '../result.js';
 import { isWithin, resolveLinks } from './host-paths.js';

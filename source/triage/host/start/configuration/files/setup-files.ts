@@ -22,7 +22,7 @@ import {
 import type { HostEtcd } from '../../../../../etcd/distributions/installation.js';
 import { parking } from '../../../../../etcd/distributions/service-control.js';
 import { formatList } from '../../../../etcd/responding-members.js';
-import { hostCommand } from '../../../../etcd/typed-command.js';
+import { hostCommand } from '../../../../typed-command.js';
 import type { Member } from '../member.js';
 import { type Cause, configurationCause, type Result } from '../result.js';
 import { lacksVolume } from './host-paths.js';

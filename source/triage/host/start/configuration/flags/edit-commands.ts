@@ -3,7 +3,7 @@
 import { baseName } from '../../../../../etcd/connect/discovery/shell-words.js';
 import type { FlagProblem } from '../../../../../etcd/distributions/etcd-flags.js';
 import { parking } from '../../../../../etcd/distributions/service-control.js';
-import { hostCommand, type TypedCommand } from '../../../../etcd/typed-command.js';
+import { hostCommand, type TypedCommand } from '../../../../typed-command.js';
 import type { Member } from '../member.js';
 import { commandUnless } from '../result.js';
 import { variableName } from '../sources.js';

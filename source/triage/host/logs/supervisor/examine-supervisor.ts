@@ -4,7 +4,7 @@ import { minuteMs } from '../../../../base/text/quantities.js';
 import type { Examination, StartCause } from '../../../etcd/start/cause.js';
 import { kernelMessages, systemdMessages } from '../../../etcd/start/messages/host.js';
 import { findCause } from '../../../etcd/start/messages/message.js';
-import { hostCommand } from '../../../etcd/typed-command.js';
+import { hostCommand } from '../../../typed-command.js';
 import { type Entry, parseEntry } from '../entry.js';
 import { citeLine } from '../quote.js';
 import { findOwnUnit } from '../read/etcd-log.js';
@@ -13,7 +13,7 @@ import type { Run } from '../runs.js';
 import { examineKubelet } from './kubelet.js';
 import type { Situation } from './situation.js';
 
-export async function examineBelow(situation: Situation): Promise<Examination> {
+export async function examineSupervisor(situation: Situation): Promise<Examination> {
   const [kernel, kubelet] = await Promise.all([examineKernel(situation), examineKubelet(situation)]);
   return {
     causes: [...kernel.causes, ...kubelet.causes, ...findSystemdCauses(situation)],

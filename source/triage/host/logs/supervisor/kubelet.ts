@@ -6,7 +6,7 @@ import type { Examination, StartCause } from '../../../etcd/start/cause.js';
 import { fatalMessages, waitingMessages } from '../../../etcd/start/messages/etcd.js';
 import { kubeletMessages } from '../../../etcd/start/messages/host.js';
 import { findCause, matchesMessage } from '../../../etcd/start/messages/message.js';
-import { hostCommand } from '../../../etcd/typed-command.js';
+import { hostCommand } from '../../../typed-command.js';
 import { citeLine } from '../quote.js';
 import { readUnitJournal } from '../read/journal.js';
 import { findFailedRun, findRuns, type Run } from '../runs.js';

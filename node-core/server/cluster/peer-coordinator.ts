@@ -28,7 +28,7 @@ import { handlePeerRequest, type RespondingMember } from './peer-responses.js';
 import { SnapshotExchange } from './snapshot-exchange.js';
 import { WaitingProposals } from './waiting-proposals.js';
 
-export interface CooperationParts {
+export interface PeerCoordinatorParts {
   readonly settings: PeerSettings;
   readonly identity: MemberIdentity;
   readonly peerUrls: readonly string[];
@@ -58,12 +58,12 @@ export interface CooperationParts {
 }
 
 /** Connects a member with the others of its cluster, and does the work that needs them. */
-export class Cooperation {
+export class PeerCoordinator {
   readonly atLeader: AtLeader;
   readonly changes: MemberChanges;
   readonly activity: PeerActivity;
   readonly snapshots: SnapshotExchange;
-  readonly #parts: CooperationParts;
+  readonly #parts: PeerCoordinatorParts;
   readonly #network: PeerNetwork;
   readonly #version: ClusterVersion;
   readonly #comparison: DataComparison;
@@ -72,7 +72,7 @@ export class Cooperation {
   #removal: Timer | undefined;
   #hasHadLeader = false;
 
-  constructor(parts: CooperationParts) {
+  constructor(parts: PeerCoordinatorParts) {
     const { settings, identity, cluster, store, clock, timeoutMs, driver, member, snapshots } = parts;
     const receive = (message: Message) => driver().runOnNode((node) => node.step(message));
     this.#parts = parts;

@@ -1,7 +1,7 @@
 /** The commands that findings suggest, before the flags of the connection are added. */
 
-import { shellWord } from '../../../node-core/shared/shell-word.js';
-import { safeText } from '../../base/text/safe-text.js';
+import { shellWord } from '../../node-core/shared/shell-word.js';
+import { safeText } from '../base/text/safe-text.js';
 
 export interface EtcdscopeCommand {
   readonly program: 'etcdscope';

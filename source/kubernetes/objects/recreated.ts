@@ -37,7 +37,7 @@ const replaceable: ReadonlySet<string> = new Set([
 ]);
 
 /** True for kinds whose objects mostly belong to a controller. Only an object's value shows whether it does. */
-export const isMostlyMadeAgain = ({ group, plural }: ObjectKind): boolean =>
+export const isMostlyRecreated = ({ group, plural }: ObjectKind): boolean =>
   replaceable.has(`${group}/${plural}`) || `${group}/${plural}` === '/endpoints';
 
 /**

@@ -1,5 +1,5 @@
-import type { Severity } from '../severity.js';
-import { formatList } from './responding-members.js';
+import { formatList } from './etcd/responding-members.js';
+import type { Severity } from './severity.js';
 import { type CommandFlags, commandText, type TypedCommand } from './typed-command.js';
 
 export type RuleId =
