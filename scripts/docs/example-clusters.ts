@@ -37,7 +37,7 @@ const fiveMinutesMs = 300_000;
 
 const storeUrl = 's3://state/prod/backups/etcd/main/';
 
-/** Example clusters with faults: one for each finding that docs/triage.md explains. */
+/** Example clusters with faults: one for each finding that docs/reference/findings.md explains. */
 export const exampleClusters: Readonly<Record<RuleId, readonly ClusterEvidence[]>> = {
   'split-brain': [splitOf(), splitOf({ hasQuorum: false })].map((split) =>
     clusterOf([memberOf(1)], { split }),

@@ -11,14 +11,14 @@ const folder = path.join(import.meta.dirname, '../../docs');
 
 /** Functions that generate parts of pages, by page and marker. */
 const madeParts: Readonly<Record<string, Readonly<Record<string, () => string | Promise<string>>>>> = {
-  'inspector.md': { keys: keyTables, names: nameTable },
-  'commands.md': { list: commandTable, commands: commandSections },
-  'json.md': { fields: jsonSections },
-  'triage.md': { findings: findingSections },
-  'kubernetes-triage.md': { findings: kubernetesSections },
-  'start-failures.md': messageTables,
-  'start-failures.zh-CN.md': chineseMessageTables,
-  'server.md': { flags: serverFlags },
+  'reference/inspector.md': { keys: keyTables, names: nameTable },
+  'reference/commands.md': { list: commandTable, commands: commandSections },
+  'reference/json.md': { fields: jsonSections },
+  'reference/findings.md': { findings: findingSections },
+  'reference/kubernetes-findings.md': { findings: kubernetesSections },
+  'reference/start-failures.md': messageTables,
+  'zh-CN/start-failures.md': chineseMessageTables,
+  'reference/server.md': { flags: serverFlags },
 };
 
 export interface Page {

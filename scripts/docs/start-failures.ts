@@ -1,4 +1,4 @@
-/** The catalogue of messages as the tables of docs/start-failures.md and of its Chinese version. */
+/** The catalogue of messages as the tables of docs/reference/start-failures.md and of its Chinese version. */
 
 import { fatalMessages, waitingMessages } from '../../source/triage/etcd/start/messages/etcd.js';
 import {

@@ -1,9 +1,9 @@
 /**
- * The promised JSON, as data. `docs/json.md` is generated from it, and `test/integration/commands/json-reference.test.ts` validates the
+ * The promised JSON, as data. `docs/reference/json.md` is generated from it, and `test/integration/commands/json-reference.test.ts` validates the
  * program's output against it.
  */
 
-/** `docs/json.md` explains these types. */
+/** `docs/reference/json.md` explains these types. */
 type Scalar = 'string' | 'prose' | 'bytes' | 'id' | 'time' | 'number' | 'boolean';
 
 export type FieldType =

@@ -7,7 +7,7 @@ export interface KeyPress {
 }
 
 /**
- * A key and what it does. The help, the footer, the manual page and docs/inspector.md are made from these
+ * A key and what it does. The help, the footer, the manual page and docs/reference/inspector.md are made from these
  * records, so every key must be here.
  */
 export interface Binding<State, Event> {

@@ -1,5 +1,5 @@
 /**
- * Holds `docs/json.md` against the built program, on the bundled server. Scripts rely on these fields: add new ones to
+ * Holds `docs/reference/json.md` against the built program, on the bundled server. Scripts rely on these fields: add new ones to
  * `scripts/docs/json/`, and never remove or change one.
  */
 import assert from 'node:assert/strict';
@@ -380,7 +380,7 @@ async function loseMembers(t: TestContext, { run, start, finish, members, file }
   await run('snapshot list', 'snapshot list ~/');
 }
 
-test('the program prints the fields of docs/json.md, and no others', async (t) => {
+test('the program prints the fields of docs/reference/json.md, and no others', async (t) => {
   const single = await setUp(t, 1);
   const three = await setUp(t, 3);
   await fill(single.client);

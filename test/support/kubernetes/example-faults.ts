@@ -173,7 +173,7 @@ const widgets = {
 
 const policyEvent = { reason: 'PolicyViolation', source: { component: 'kyverno' } };
 
-/** Clusters with faults, by the rule that finds them: one for each finding that docs/kubernetes-triage.md explains. */
+/** Clusters with faults, by the rule that finds them: one for each finding that docs/reference/kubernetes-findings.md explains. */
 export const exampleFaults: Readonly<Record<KubernetesRule, readonly FakeKubernetes[]>> = {
   etcd: [
     kubernetesWith([], { files: masterFiles, etcd: fullEtcd }),

@@ -21,7 +21,7 @@ function isScalar(value: unknown, type: string): boolean {
   }
 }
 
-/** Validates output against the reference of `docs/json.md`, and records which of its fields were printed. */
+/** Validates output against the reference of `docs/reference/json.md`, and records which of its fields were printed. */
 export class JsonReference {
   /** Each names a field that is not listed, is missing, or has another type. */
   readonly violations = new Set<string>();

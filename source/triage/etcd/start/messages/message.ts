@@ -1,6 +1,6 @@
 import type { StartCause } from '../cause.js';
 
-/** A kind of cause, with the messages that show it. docs/start-failures.md is made from these. */
+/** A kind of cause, with the messages that show it. docs/reference/start-failures.md is made from these. */
 export type KnownMessage = {
   /** Verbatim parts of messages. `…` stands for any text. */
   readonly texts: readonly string[];
