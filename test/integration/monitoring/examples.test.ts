@@ -8,16 +8,16 @@ import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { eventually } from '../../support/eventually.js';
 import { typeCommand } from '../../support/program/type-command.js';
 
-const page = await readFile(path.join(import.meta.dirname, '../../../docs/monitoring.md'), 'utf8');
+const page = await readFile(path.join(import.meta.dirname, '../../../docs/reference/monitoring.md'), 'utf8');
 
 /** The text of a code block that contains the word. */
 function findBlock(word: string): string {
   const block = [...page.matchAll(/```\w+\n([\s\S]*?)```/gu)].find(([, text = '']) => text.includes(word));
-  assert.ok(block?.[1], `docs/monitoring.md has no example with ${word}`);
+  assert.ok(block?.[1], `docs/reference/monitoring.md has no example with ${word}`);
   return block[1];
 }
 
-test('the examples of docs/monitoring.md speak when something is wrong, and only then', async (t) => {
+test('the examples of docs/reference/monitoring.md speak when something is wrong, and only then', async (t) => {
   if (!haveEtcd(t, '3.6')) {
     return;
   }
