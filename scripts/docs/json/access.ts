@@ -1,19 +1,24 @@
 import { arrayOf, oneOf, type Shape } from './shape.js';
 
-const complete = ['complete', 'boolean', 'false if `--limit` left some out'] as const;
+const complete = ['complete', 'boolean', 'false if `--limit` left out entries'] as const;
 const ifRead = 'not `lease keep-alive`';
 
 export const accessShapes: readonly Shape[] = [
   {
     title: 'Lease',
     about:
-      '`lease timetolive` prints one. `lease keep-alive` without `--once` prints a line for each renewal.',
+      '`lease timetolive` prints one lease. `lease keep-alive` without `--once` prints a line for each renewal.',
     fields: [
       ['lease', 'id', 'lease id'],
       ['ttlSeconds', 'number', 'the TTL that a renewal restores'],
       ['remainingSeconds', 'number', 'the time left', ifRead],
-      ['keyCount', 'number', 'number of its keys', `${ifRead}, and the user may read all of them`],
-      ['keys', 'object[]', 'its first key, or all of them with `--keys`', ifRead],
+      [
+        'keyCount',
+        'number',
+        'number of keys attached to the lease',
+        `${ifRead}, and the user may read all of them`,
+      ],
+      ['keys', 'object[]', 'the first attached key, or all attached keys with `--keys`', ifRead],
       ['keys[].key', 'bytes', 'the key'],
     ],
   },
@@ -28,13 +33,13 @@ export const accessShapes: readonly Shape[] = [
   },
   {
     title: 'User',
-    about: '`user get` prints one. Its rights apply while authentication is on.',
+    about: "`user get` prints one user. The user's permissions apply while authentication is on.",
     fields: [
       ['name', 'string', 'user name'],
-      ['roles', 'string[]', 'its roles'],
-      ['isAdmin', 'boolean', 'whether it has the role `root`'],
-      ['read', arrayOf('Key range'), 'the keys that its roles together may read'],
-      ['write', arrayOf('Key range'), 'the same for writing'],
+      ['roles', 'string[]', "the user's roles"],
+      ['isAdmin', 'boolean', 'whether the user has the role `root`'],
+      ['read', arrayOf('Key range'), "the keys that the user's roles allow reading"],
+      ['write', arrayOf('Key range'), "the keys that the user's roles allow writing"],
     ],
   },
   {
@@ -44,12 +49,12 @@ export const accessShapes: readonly Shape[] = [
   },
   {
     title: 'Role',
-    about: '`role get` prints one.',
+    about: '`role get` prints one role.',
     fields: [
       ['name', 'string', 'role name'],
-      ['permissions', 'object[]', 'its permissions; empty for `root`, which needs none'],
+      ['permissions', 'object[]', "the role's permissions; empty for `root`, which needs none"],
       ['permissions[].type', oneOf('read', 'write', 'readwrite'), 'what is allowed'],
-      ['permissions[].keys', { shape: 'Key range' }, 'for which keys'],
+      ['permissions[].keys', { shape: 'Key range' }, 'the keys that the permission covers'],
     ],
   },
   {
