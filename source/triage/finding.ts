@@ -48,6 +48,10 @@ export type SqlStoreRuleId = 'sql-store' | 'sql-disk' | 'sql-compaction' | 'sql-
  */
 export interface Finding<Rule extends string = RuleId> {
   readonly rule: Rule;
+  /** Names the kind of finding. It never changes, is unique among all rules, and is the anchor in the manual. */
+  readonly code: string;
+  /** The `subject` of the rule. It is not in the JSON. */
+  readonly group?: RuleSubject;
   readonly severity: Severity;
   /** The names of the members it is about as one text, such as `m1 and m2`, or `cluster`. */
   readonly subject: string;
@@ -98,12 +102,66 @@ export function joinUnknown<Rule extends string>(
   });
 }
 
-/** A finding without the id of its rule. */
-export type Verdict = Omit<Finding, 'rule'>;
+/**
+ * A finding as a rule returns it. A warning or a critical finding needs a `Code`. Other findings get `RULE-ok` or
+ * `RULE-unknown` unless they have a code. Without the type argument, the code is optional.
+ */
+export type Verdict<Code extends string = never> = Omit<Finding, 'rule' | 'code' | 'group'> &
+  ([Code] extends [never] ? { readonly code?: string } : { readonly code: Code } | Unalarming<Code>);
+
+interface Unalarming<Code = never> {
+  readonly severity: 'ok' | 'unknown';
+  readonly code?: Code;
+}
+
+/** The heading under which the passed checks of a rule are listed. */
+export type RuleSubject =
+  | ('store' | 'members' | 'Raft' | 'storage' | 'latency' | 'processes' | 'TLS')
+  | ('API' | 'control' | 'nodes' | 'objects');
+
+export interface Rule<Evidence, Id extends string = string> {
+  readonly id: Id;
+  /** Undefined for a rule whose passed checks are not listed, such as a rule of `check upgrade`. */
+  readonly subject: RuleSubject | undefined;
+  readonly codes: readonly string[];
+  /**
+   * Judges all of the evidence. Returns `unknown` when it cannot judge, and nothing only when the rule does not apply
+   * or another rule reports the same problem.
+   */
+  readonly judge: (evidence: Evidence) => readonly Verdict[];
+}
+
+/** The compiler refuses a `judge` that can return a code which is not in `codes`. */
+export const defineRule = <Evidence, Id extends string, Code extends string = never>(
+  id: Id,
+  subject: RuleSubject | undefined,
+  codes: readonly Code[],
+  judge: (evidence: Evidence) => readonly Verdict<NoInfer<Code>>[],
+): Rule<Evidence, Id> => ({ id, subject, codes, judge });
+
+export function toFinding<Id extends string>(
+  { id, subject }: { readonly id: Id; readonly subject?: RuleSubject | undefined },
+  { code, ...verdict }: Verdict,
+): Finding<Id> {
+  return {
+    rule: id,
+    code: code ?? `${id}-${verdict.severity}`,
+    ...(subject && { group: subject }),
+    ...verdict,
+  };
+}
+
+export const runRule = <Evidence, Id extends string>(
+  rule: Rule<Evidence, Id>,
+  evidence: Evidence,
+): readonly Finding<Id>[] => rule.judge(evidence).map((verdict) => toFinding(rule, verdict));
+
+/** An ok or unknown verdict without a code, which every rule may return. */
+type PlainVerdict = Omit<Verdict, 'code' | 'severity'> & Unalarming;
 
 export const wholeCluster = 'cluster';
 
-export function reportOk(title: string, subject: string = wholeCluster): Verdict {
+export function reportOk(title: string, subject: string = wholeCluster): PlainVerdict {
   return { severity: 'ok', subject, title, why: '', evidence: '', next: '' };
 }
 
@@ -117,6 +175,6 @@ export function reportUnknown(
   evidence: string,
   next = '',
   subject: string = wholeCluster,
-): Verdict {
+): PlainVerdict {
   return { severity: 'unknown', subject, title, why: '', evidence, next };
 }

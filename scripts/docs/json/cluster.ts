@@ -136,6 +136,11 @@ export const clusterShapes: readonly Shape[] = [
     about: 'A finding in `triage` and in the report file.',
     fields: [
       ['rule', 'string', 'id of the rule, such as `quorum` or `member-answers`'],
+      [
+        'code',
+        'string',
+        'stable name of the finding, such as `quorum-lost`; by default `RULE-ok` or `RULE-unknown`',
+      ],
       ['severity', severity, '`unknown`: the check could not run'],
       ['subject', 'prose', 'the members or objects that the finding is about'],
       ['cause', 'string', 'id of the cause, such as `stale-database`', 'the rule is `start-failure`'],

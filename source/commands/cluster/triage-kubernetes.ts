@@ -11,7 +11,7 @@ import { EtcdObjects } from '../../kubernetes/objects/etcd-objects.js';
 import { findObjectsRoot } from '../../kubernetes/objects/find-root.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { isSilent } from '../../triage/etcd/responding-members.js';
-import { reportUnknown } from '../../triage/finding.js';
+import { reportUnknown, toFinding } from '../../triage/finding.js';
 import type { KubernetesOutcome } from '../../triage/kubernetes/check.js';
 import { collectKubernetesEvidence, type SurroundingsPorts } from '../../triage/kubernetes/collect.js';
 import type { KubernetesFinding } from '../../triage/kubernetes/finding.js';
@@ -110,7 +110,7 @@ export async function includeKubernetes(
     },
   });
   const describeFailure = (reason: string): KubernetesPart =>
-    describe([{ rule: 'reading', ...reportUnknown('Kubernetes', reason) }]);
+    describe([toFinding({ id: 'reading' }, reportUnknown('Kubernetes', reason))]);
   try {
     if (!isSilent(evidence)) {
       return await examineKubernetes(await openObjects(client, target, invocation), invocation, io.now);

@@ -1,6 +1,7 @@
 import { EtcdError } from '../../etcd/client/errors.js';
 import { addStartEvidence } from '../../triage/collect/start-evidence.js';
 import { judgeCluster, triageExitCode } from '../../triage/etcd/judge.js';
+import { toFinding } from '../../triage/finding.js';
 import { probeEtcd } from '../../triage/kubernetes/live-ports.js';
 import { judgeEtcd } from '../../triage/kubernetes/rules/etcd.js';
 import type { Invocation } from '../shared/command.js';
@@ -26,7 +27,7 @@ export async function reportEtcdOutage(
   const probe = await probeEtcd(client, readHost, now, signal);
   const etcd = await addStartEvidence(probe, undefined, readHost, { isThorough: false, signal });
   const exitCode = triageExitCode(etcd, judgeCluster(etcd));
-  const findings = judgeEtcd({ etcd }).map((verdict) => ({ rule: 'etcd', ...verdict }));
+  const findings = judgeEtcd({ etcd }).map((verdict) => toFinding({ id: 'etcd' }, verdict));
   if (findings.length === 0 || (exitCode === uncheckedExitCode && etcd.host?.isSource !== true)) {
     throw error;
   }

@@ -7,7 +7,7 @@ import type { UsageProgress } from '../../keyspace/search/usage.js';
 import { createDecryptingClient } from '../../kubernetes/encryption/decrypting-client.js';
 import { EtcdObjects } from '../../kubernetes/objects/etcd-objects.js';
 import { findLostOutput } from '../../process-io.js';
-import { reportUnknown } from '../../triage/finding.js';
+import { reportUnknown, toFinding } from '../../triage/finding.js';
 import { collectKubernetesEvidence } from '../../triage/kubernetes/collect.js';
 import type { KubernetesFinding } from '../../triage/kubernetes/finding.js';
 import {
@@ -89,7 +89,7 @@ async function findDataTime({ client, target }: OpenObjects, nowMs: number): Pro
 /** The rules take an object that the log lacks for one that did not exist. */
 function reportGaps(gaps: GapTally): readonly KubernetesFinding[] {
   const title = 'The log lacks objects of that time, so a finding about a missing object may be wrong';
-  return gaps.isEmpty ? [] : [{ rule: 'reading', ...reportUnknown(title, gaps.describe(3).join(' ')) }];
+  return gaps.isEmpty ? [] : [toFinding({ id: 'reading' }, reportUnknown(title, gaps.describe(3).join(' ')))];
 }
 
 /** Only `--since` lets triage read the log. */

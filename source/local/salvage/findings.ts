@@ -21,6 +21,7 @@ export function judgeSalvage(salvage: Salvage): readonly Finding<'salvage'>[] {
   const { damage, sources, doubts } = describeSalvage(salvage, Number.POSITIVE_INFINITY);
   const whole: Finding<'salvage'> = {
     rule: 'salvage',
+    code: 'salvaged-data',
     severity: 'warning',
     subject: 'files',
     title: `salvaged from damaged data: ${summarizeSalvage(salvage)}`,
@@ -42,6 +43,7 @@ function judgeState(salvage: Salvage, state: UncertainState): Finding<'salvage'>
   const keys = list(salvage.keys[state].slice(0, namesMax).map(showKey), salvage.counts[state]);
   return {
     rule: 'salvage',
+    code: `salvaged-keys-${state}`,
     severity: 'warning',
     subject: state,
     title: `${formatCount(salvage.counts[state], 'key is', 'keys are')} ${stateNames[state]}`,

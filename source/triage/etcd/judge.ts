@@ -1,4 +1,4 @@
-import type { Finding, RuleId, SqlStoreRuleId, Verdict } from '../finding.js';
+import { type Finding, type RuleId, type SqlStoreRuleId, toFinding, type Verdict } from '../finding.js';
 import type { Severity } from '../severity.js';
 import {
   essentialRules,
@@ -97,10 +97,9 @@ export function judgeCluster(evidence: ClusterEvidence): readonly Finding[] {
   const hasResponse = findRespondingMembers(evidence).length > 0;
   const ofRaft = omitOtherSides(omitLeftOverMembers(evidence));
   const findings = ruleIds.flatMap((rule) =>
-    rules[rule](rule === 'left-over-members' ? evidence : ofRaft).map((verdict) => ({
-      rule,
-      ...(hasResponse ? verdict : shortenUnknown(rule, verdict)),
-    })),
+    rules[rule](rule === 'left-over-members' ? evidence : ofRaft).map((verdict) =>
+      toFinding({ id: rule }, hasResponse ? verdict : shortenUnknown(rule, verdict)),
+    ),
   );
   return sortWorstFirst(findings);
 }

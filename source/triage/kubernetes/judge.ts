@@ -1,3 +1,4 @@
+import { toFinding } from '../finding.js';
 import {
   essentialRules,
   exitCodes,
@@ -69,7 +70,7 @@ export function judgeKubernetes(evidence: KubernetesEvidence): readonly Kubernet
   const placed = kubernetesRules.flatMap((rule) =>
     rules[rule](evidence).map(({ placeOf = rule, ...verdict }) => ({
       place: kubernetesRules.indexOf(placeOf),
-      finding: { rule, ...verdict },
+      finding: toFinding({ id: rule }, verdict),
     })),
   );
   return sortWorstFirst(placed.toSorted((a, b) => a.place - b.place).map(({ finding }) => finding));

@@ -1,6 +1,6 @@
 import type { ClusterEvidence } from '../etcd/evidence.js';
 import { nameStore } from '../etcd/sql-store/store.js';
-import { reportUnknown } from '../finding.js';
+import { reportUnknown, toFinding } from '../finding.js';
 import type { KubernetesCheck } from './check.js';
 import { probeSurroundings, type Surroundings, type SurroundingsPorts } from './collect.js';
 import type { ReadObjects } from './evidence.js';
@@ -51,7 +51,7 @@ export async function checkWithoutEtcd(
   if (found[0]?.severity !== 'critical') {
     return { kind: 'failed', message: silence, isFound: wasFound || surroundings.host?.isMaster === true };
   }
-  const unknown = { rule: 'reading', ...reportUnknown('the objects of Kubernetes', silence) } as const;
+  const unknown = toFinding({ id: 'reading' }, reportUnknown('the objects of Kubernetes', silence));
   const uncounted = { total: 0, read: 0, unhealthy: 0, worst: [], problem: silence };
   return {
     kind: 'judged',

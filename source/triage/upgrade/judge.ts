@@ -1,4 +1,4 @@
-import type { Finding, Verdict } from '../finding.js';
+import { type Finding, toFinding, type Verdict } from '../finding.js';
 import { findWorstSeverity, type Severity, sortWorstFirst } from '../severity.js';
 import type { UpgradeEvidence } from './evidence.js';
 import { judgeAuthentication, judgeHealth, judgeOtherHosts, remindOfBackup } from './rules/cluster.js';
@@ -27,7 +27,7 @@ const ruleIds = Object.keys(rules) as readonly UpgradeRule[];
 /** Returns the findings, worst first. A critical one stops the new version, or the cluster during the upgrade. */
 export function judgeUpgrade(evidence: UpgradeEvidence): readonly Finding<UpgradeRule>[] {
   return sortWorstFirst(
-    ruleIds.flatMap((rule) => rules[rule](evidence).map((verdict) => ({ rule, ...verdict }))),
+    ruleIds.flatMap((rule) => rules[rule](evidence).map((verdict) => toFinding({ id: rule }, verdict))),
   );
 }
 

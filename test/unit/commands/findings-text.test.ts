@@ -7,9 +7,9 @@ import { noCommandFlags } from '../../../source/triage/typed-command.js';
 
 const bare = { subject: 'cluster', why: '', evidence: '', next: '' };
 const passed: readonly Finding[] = [
-  { ...bare, rule: 'alarms', severity: 'ok', title: 'no alarms' },
-  { ...bare, rule: 'quorum', severity: 'ok', title: 'quorum 3/3' },
-  { ...bare, rule: 'quota', severity: 'ok', title: 'quota 1 %' },
+  { ...bare, rule: 'alarms', code: 'alarms-ok', severity: 'ok', title: 'no alarms' },
+  { ...bare, rule: 'quorum', code: 'quorum-ok', severity: 'ok', title: 'quorum 3/3' },
+  { ...bare, rule: 'quota', code: 'quota-ok', severity: 'ok', title: 'quota 1 %' },
 ];
 
 function listLines(findings: readonly Finding[]) {
@@ -26,6 +26,9 @@ test('a healthy triage lists its checks by subject, aligned', () => {
 });
 
 test('after a problem, the passed checks take one line', () => {
-  const lines = listLines([{ ...bare, rule: 'leader', severity: 'critical', title: 'no leader' }, ...passed]);
+  const lines = listLines([
+    { ...bare, rule: 'leader', code: 'no-leader', severity: 'critical', title: 'no leader' },
+    ...passed,
+  ]);
   assert.deepEqual(lines, ['✖ no leader', '● 3 checks passed (--all shows each)']);
 });

@@ -1,4 +1,5 @@
 import { drawsAsciiOnly } from '../../../base/text/ascii-text.js';
+import { toFinding } from '../../../triage/finding.js';
 import { judgeBypass } from '../../../triage/kubernetes/rules/bypass.js';
 import type { Command } from '../../shared/command.js';
 import { withClient } from '../../shared/connection.js';
@@ -61,7 +62,7 @@ export const timelineCommand: Command = {
     const printer = createPrinter(invocation);
     return withClient({ ...invocation, canReadFile: true }, async (client, target) => {
       const timeline = await readCommandTimeline(since, client, target, io);
-      const findings = judgeBypass(timeline).map((verdict) => ({ rule: 'bypass', ...verdict }));
+      const findings = judgeBypass(timeline).map((verdict) => toFinding({ id: 'bypass' }, verdict));
       // All suggested commands read the same past.
       const ofPast = formatFileFlags([pastBackupsFlag, identityFlag], flags);
       const commandFlags = {

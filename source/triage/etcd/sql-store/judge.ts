@@ -7,6 +7,7 @@ import {
   reportOk,
   reportUnknown,
   type SqlStoreRuleId,
+  toFinding,
   type Verdict,
   wholeCluster,
 } from '../../finding.js';
@@ -26,7 +27,7 @@ const rules: Readonly<Record<SqlStoreRuleId, (evidence: ClusterEvidence) => read
 
 export const judgeSqlStore = (evidence: ClusterEvidence): readonly Finding[] =>
   (Object.keys(rules) as readonly SqlStoreRuleId[]).flatMap((rule) =>
-    rules[rule](evidence).map((verdict) => ({ rule, ...verdict })),
+    rules[rule](evidence).map((verdict) => toFinding({ id: rule }, verdict)),
   );
 
 function judgeResponse(evidence: ClusterEvidence): readonly Verdict[] {

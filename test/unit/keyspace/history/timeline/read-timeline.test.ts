@@ -239,7 +239,7 @@ describe('the marks of a timeline', () => {
     history.renew('kube-node-lease/n1', minuteMs);
     history.run(4);
     const timeline = { ...(await read(history, { kind: 'revision', revision: 10 })), unplacedWrites: 2 };
-    const findings = judgeBypass(timeline).map((verdict) => ({ rule: 'bypass', ...verdict }));
+    const findings = judgeBypass(timeline).map((verdict) => ({ rule: 'bypass', code: 'bypass', ...verdict }));
     const reference = new JsonReference();
     reference.validate(
       'timeline',
