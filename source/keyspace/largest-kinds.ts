@@ -1,5 +1,3 @@
-/** Finds out what fills the database. */
-
 import { toBytes } from '../base/bytes/byte-string.js';
 import { byteSize, formatCount } from '../base/text/quantities.js';
 import { keyText } from '../base/text/safe-text.js';

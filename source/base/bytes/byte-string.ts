@@ -59,3 +59,13 @@ export function rangeStart(from: ByteString): Uint8Array {
 export function rangeEnd(to: ByteString): Uint8Array {
   return toBytes(to === endOfKeys ? '\0' : to);
 }
+
+/** Follows etcd's rules: a range without an end is a single key, and the end `\0` means all keys from the start on. */
+export function isInRange(
+  key: Uint8Array,
+  { key: start = key, rangeEnd: end }: { readonly key?: Uint8Array; readonly rangeEnd?: Uint8Array },
+): boolean {
+  const order = Buffer.compare(key, start);
+  const isOpen = end?.length === 1 && end[0] === 0;
+  return end?.length ? order >= 0 && (isOpen || Buffer.compare(key, end) < 0) : order === 0;
+}

@@ -3,13 +3,13 @@
 import type { MemberOptions } from '../../actions/rescue/local-member.js';
 import { locateMember, type RescuePorts } from '../../actions/rescue/situation.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import { refuseSqlStore } from '../../etcd/client/capabilities.js';
 import { ConnectionError } from '../../etcd/connect/connection-error.js';
 import { localConnection } from '../../etcd/connect/options.js';
 import { noCommandFlags } from '../../triage/typed-command.js';
 import { fetcherOf } from '../shared/backup-fetcher.js';
 import type { FlagSpec, Invocation } from '../shared/command.js';
 import { type ConnectionTarget, findCluster, openClient } from '../shared/connection.js';
-import { refuseSqlStore } from '../shared/refuse-sql-store.js';
 import { parseTextFlag } from '../shared/text-flag.js';
 import { parsePeerUrlsFlag } from '../snapshot/initial-cluster.js';
 

@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { explainError } from '../../base/errors/explain-error.js';
+import { refuseSqlStore } from '../../etcd/client/capabilities.js';
 import { collectEvidence } from '../../triage/collect/evidence.js';
 import { addHostReport } from '../../triage/collect/host-report.js';
 import { addSplitEvidence } from '../../triage/collect/split-brain.js';
@@ -16,7 +17,6 @@ import { openHost } from '../shared/host-knowledge.js';
 import { describeFindings } from '../shared/output/findings.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { withProgress } from '../shared/progress.js';
-import { refuseSqlStore } from '../shared/refuse-sql-store.js';
 
 /** `check upgrade VERSION` */
 export async function runCheckUpgrade(invocation: Invocation): Promise<number> {

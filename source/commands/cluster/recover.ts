@@ -4,6 +4,7 @@ import type { RecoveryGuide } from '../../actions/plans/recovery-outline.js';
 import { describeUploadedBackup } from '../../actions/rescue/uploaded-backup.js';
 import type { Json } from '../../base/text/json-output.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import { refuseSqlStore } from '../../etcd/client/capabilities.js';
 import { ConnectionError } from '../../etcd/connect/connection-error.js';
 import { ofCluster } from '../../etcd/connect/resolve-connection.js';
 import { compareMembers } from '../../etcd/identity/compare-members.js';
@@ -25,7 +26,6 @@ import { formatFlag } from '../shared/output/format.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { linesText } from '../shared/output/write.js';
 import { withProgress } from '../shared/progress.js';
-import { refuseSqlStore } from '../shared/refuse-sql-store.js';
 import { checkData, dataFlag } from './check-data.js';
 
 export const recoverCommand: Command = {

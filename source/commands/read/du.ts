@@ -4,6 +4,7 @@ import { bytesField, type Json } from '../../base/text/json-output.js';
 import { byteSize, duration, formatCount, formatNumber, unknownText } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import { findBytesInUse } from '../../etcd/client/capabilities.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import {
   bytesText,
@@ -341,9 +342,7 @@ function usageJson(
 /** Bytes in use in the database of the member that responds. undefined when it does not report them. */
 async function readBytesInUse(client: EtcdClient, hasRaft: boolean): Promise<number | undefined> {
   try {
-    const { dbSize, dbSizeInUse } = await client.maintenance.status();
-    // kine reports its used pages as the size.
-    return hasRaft ? dbSizeInUse : dbSize;
+    return findBytesInUse(await client.maintenance.status(), hasRaft);
   } catch {
     return undefined;
   }

@@ -1,5 +1,3 @@
-/** Downloads, decrypts and unpacks a backup into a private file. */
-
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';

@@ -50,6 +50,12 @@ export const kineCapabilities: Capabilities = {
   ranges: 'sql',
 };
 
+/** kine has no field for the bytes in use, and reports them as the size of the database. */
+export const findBytesInUse = (
+  status: { readonly dbSize: number; readonly dbSizeInUse: number | undefined },
+  hasRaft: boolean,
+): number | undefined => (hasRaft ? status.dbSizeInUse : status.dbSize);
+
 /** Completes a sentence about something that needs `hasRaft`. */
 export const describeLackOfRaft = ({ name }: Capabilities): string =>
   `is not available on ${name}, a SQL store that etcdscope only reads: change objects with kubectl, and back up or repair the store with the tools of its database`;
@@ -64,7 +70,12 @@ export async function requireRaft(
   signal?: AbortSignal,
 ): Promise<void> {
   const capabilities = await client.readCapabilities({ signal }).catch(() => etcdCapabilities);
-  if (!capabilities.hasRaft) {
-    throw new ExpectedError(`${what} ${describeLackOfRaft(capabilities)}`);
+  refuseSqlStore(capabilities.hasRaft ? undefined : capabilities, what);
+}
+
+/** @param sqlStore the store that a probe or this host's files have shown, if any. @throws ExpectedError */
+export function refuseSqlStore(sqlStore: object | undefined, what: string): void {
+  if (sqlStore !== undefined) {
+    throw new ExpectedError(`${what} ${describeLackOfRaft(kineCapabilities)}`);
   }
 }

@@ -1,25 +1,32 @@
 import { setMaxListeners } from 'node:events';
 import { type ChannelOptions, Client as GrpcClient, logVerbosity, setLogVerbosity } from '@grpc/grpc-js';
+import {
+  ClusterService,
+  LeaseService,
+  MaintenanceService,
+  type SnapshotResponse,
+} from '../../../proto/generated/etcdserverpb.js';
 import { debugLog } from '../../base/debug/debug-log.js';
 import type { ConnectOptions } from '../connect/options.js';
-import type { Endpoint, EtcdClient } from './api.js';
+import type { CallOptions, ClusterApi, Endpoint, EtcdClient, LeaseApi } from './api.js';
+import { attemptExchange } from './attempt.js';
 import { authApi } from './auth.js';
 import { openBulkConnection } from './bulk-connection.js';
 import { logCalls } from './call-log.js';
-import { localReadPolicy } from './call-policy.js';
+import { localReadPolicy, quorumReadPolicy, writePolicy } from './call-policy.js';
 import { Caller, type CallerParts } from './caller.js';
 import { etcdCapabilities } from './capabilities.js';
 import { CapabilityProbe } from './capability-probe.js';
 import { channelCredentials } from './channel-credentials.js';
 import { checkOptions } from './check-options.js';
-import { clusterApi } from './cluster.js';
+import { openChunks, streamChunks } from './chunk-stream.js';
+import type { ClusterChoice } from './cluster-choice.js';
 import { connectError } from './connect-failure.js';
 import { channelTarget, type EndpointAddress, parseEndpoint, socketAddress } from './endpoint-address.js';
 import type { ClientEnvironment } from './environment.js';
 import { EtcdError } from './errors.js';
 import { Identities } from './identities.js';
 import { kvApi } from './kv.js';
-import { leaseApi } from './lease.js';
 import { Link } from './link.js';
 import { maintenanceApi } from './maintenance.js';
 import { MemberProbes, type MemberProbesParts } from './member-probes.js';
@@ -28,7 +35,6 @@ import { Pool } from './pool.js';
 import { type ProbeOptions, probe } from './probe.js';
 import { createSecureConnection, type SecureConnection } from './secure-connection.js';
 import { readServedCertificate } from './served-certificate.js';
-import { streamSnapshot } from './snapshot.js';
 import { WatchHub } from './watch-hub.js';
 
 /**
@@ -38,8 +44,8 @@ import { WatchHub } from './watch-hub.js';
 const responseBytesMax = 256 * 1024 * 1024;
 
 /**
- * Bytes that a server may send before the client has read those before them. With Node's 64 kB a large response waits again
- * and again, and takes twice the time.
+ * The HTTP/2 flow-control window. With Node's default of 64 kB, a large response stalls repeatedly and takes twice as
+ * long.
  */
 const flowWindowBytes = 4_000_000;
 
@@ -264,4 +270,63 @@ class Dialer {
       'grpc.primary_user_agent': 'etcdscope',
     };
   }
+}
+
+/** @param choice - learns the members of the cluster in use */
+function clusterApi(caller: Caller, choice: ClusterChoice): ClusterApi {
+  return {
+    memberList: async (request = {}, options) => {
+      const policy =
+        request.linearizable === true ? quorumReadPolicy('member list') : localReadPolicy('member list');
+      const response = await caller.callUnary(
+        ClusterService.memberList,
+        request,
+        { ...policy, needsNoRaft: true },
+        options,
+      );
+      if (response.header !== undefined) {
+        choice.learn(response.header.clusterId, response.members);
+      }
+      return response;
+    },
+    memberAdd: (request, options) =>
+      caller.callUnary(ClusterService.memberAdd, request, writePolicy('member add'), options),
+    memberRemove: (id, options) =>
+      caller.callUnary(ClusterService.memberRemove, { id }, writePolicy('member remove'), options),
+    memberUpdate: (request, options) =>
+      caller.callUnary(ClusterService.memberUpdate, request, writePolicy('member update'), options),
+    memberPromote: (id, options) =>
+      caller.callUnary(ClusterService.memberPromote, { id }, writePolicy('member promote'), options),
+  };
+}
+
+function leaseApi(caller: Caller): LeaseApi {
+  return {
+    grant: (request, options) =>
+      caller.callUnary(LeaseService.leaseGrant, request, writePolicy('lease grant'), options),
+    revoke: (id, options) =>
+      caller.callUnary(LeaseService.leaseRevoke, { id }, writePolicy('lease revoke'), options),
+    keepAliveOnce: (id, options = {}) =>
+      caller.call(quorumReadPolicy('lease keep-alive'), options, (attempt) =>
+        attemptExchange(LeaseService.leaseKeepAlive, { id }, attempt),
+      ),
+    timeToLive: (request, options) =>
+      caller.callUnary(
+        LeaseService.leaseTimeToLive,
+        request,
+        quorumReadPolicy('lease time-to-live'),
+        options,
+      ),
+    list: (options) => caller.callUnary(LeaseService.leaseLeases, {}, localReadPolicy('lease list'), options),
+  };
+}
+
+function streamSnapshot(
+  caller: Caller,
+  options: CallOptions = {},
+): AsyncGenerator<SnapshotResponse, void, void> {
+  const policy = { ...localReadPolicy('snapshot'), isAnonymous: true };
+  return streamChunks(caller, policy, options, (attempt) =>
+    openChunks(MaintenanceService.snapshot, {}, attempt, options),
+  );
 }

@@ -1,5 +1,3 @@
-/** Chooses one cluster where endpoints disagree. */
-
 import { formatEndpointUrl, isLoopbackUrl, parseEndpointUrl } from '../connect/endpoint.js';
 import type { ConnectOptions } from '../connect/options.js';
 import type { Endpoint } from './api.js';

@@ -6,8 +6,8 @@
 import { type RangeRequest, RangeResponse } from '../../../proto/generated/etcdserverpb.js';
 import {
   type ByteString,
-  endOfKeys,
   fromBytes,
+  isInRange,
   prefixEnd,
   sharedLength,
   toBytes,
@@ -30,15 +30,6 @@ function parseBounds({ key = new Uint8Array(), rangeEnd = new Uint8Array() }: Bo
 export function findDirectory(bounds: Bounds): Required<Bounds> {
   const { directory } = parseBounds(bounds);
   return { key: toBytes(directory), rangeEnd: toBytes(prefixEnd(directory)) };
-}
-
-export function isInRange(
-  key: Uint8Array,
-  { key: from = key, rangeEnd = new Uint8Array() }: Bounds,
-): boolean {
-  const end = fromBytes(rangeEnd);
-  const order = Buffer.compare(key, from);
-  return end === '' ? order === 0 : order >= 0 && fromBytes(key) < (end === '\0' ? endOfKeys : end);
 }
 
 /** Takes up to three requests. */

@@ -1,5 +1,3 @@
-/** Chooses the key for test reads. */
-
 import type { CallOptions, EtcdClient } from './api.js';
 import { EtcdError } from './errors.js';
 

@@ -1,5 +1,3 @@
-/** Turns the errors of TLS into failures that name their cause. */
-
 import type { PeerCertificate } from 'node:tls';
 import type { ConnectFailure } from './connect-failure.js';
 import { sanitizeText } from './sanitize-text.js';

@@ -1,5 +1,3 @@
-/** Logs in, and keeps the token for later calls. */
-
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import type { CallFailure } from './call-failure.js';
 import type { ClientEnvironment } from './environment.js';

@@ -8,12 +8,13 @@ import {
   type WatchResponse,
   WatchService,
 } from '../../../proto/generated/etcdserverpb.js';
+import { isInRange } from '../../base/bytes/byte-string.js';
 import { adaptBounds, checkReplay, createKeyRenamer } from './adapt-request.js';
 import type { WatchMessage, WatchOptions } from './api.js';
 import { callMetadata, serializer } from './attempt.js';
 import { quorumReadPolicy } from './call-policy.js';
 import type { Capabilities } from './capabilities.js';
-import { findDirectory, isInRange } from './directory-range.js';
+import { findDirectory } from './directory-range.js';
 import type { ClientEnvironment } from './environment.js';
 import { EtcdError } from './errors.js';
 import type { ReadyEndpoint } from './link.js';

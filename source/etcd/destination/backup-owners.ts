@@ -1,13 +1,14 @@
 import { basename } from 'node:path';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
-import type { Rescue } from '../identity/compare-clusters.js';
+import { type ClusterIdentity, compareClusters, type Rescue } from '../identity/compare-clusters.js';
+import { compareMembers } from '../identity/compare-members.js';
+import { compareHistories } from '../identity/history-sample.js';
 import { findRescuedRevision } from '../identity/rescued-cluster.js';
 import { readSnapshotIdentity } from '../identity/snapshot-identity.js';
 import type { Backup } from '../snapshots/keep-backups.js';
 import { isFutureDated } from '../snapshots/retention.js';
 import type { Destination, OpenSnapshot, ReadDepth } from './destination.js';
 import { maskHistory } from './fingerprint.js';
-import { judgeOwnership, type Ownership } from './ownership.js';
 
 /** The backup that was just saved, and what this host knows about its cluster. */
 export interface NewBackup extends Backup {
@@ -28,7 +29,7 @@ const sentences = {
   unknown: ['nothing proves that it is of this cluster', 'if it is, remove it yourself'],
 } as const;
 
-/** Reads the older backups of a destination, as far as it takes to know whose they are. */
+/** Reads the older backups of a destination, as far as needed to know which cluster they belong to. */
 export class BackupOwners {
   readonly #destination: Destination;
   readonly #saved: NewBackup;
@@ -54,7 +55,7 @@ export class BackupOwners {
     this.#diverged = diverged;
   }
 
-  /** Chooses by their names: the same id or, after a rescue, an id whose backups ended when ours began. */
+  /** Selects backups by name: they have the same cluster id or, after a rescue, an id whose backups ended when ours began. */
   listCandidates(): readonly Backup[] {
     const backups = this.#backups;
     const { clusterId, savedAtMs } = this.#saved;
@@ -69,7 +70,7 @@ export class BackupOwners {
     return backups.filter((each) => each.clusterId === clusterId || !activeIds.has(each.clusterId));
   }
 
-  /** Enough to count a backup among those that stay. */
+  /** The weaker check, which is enough to count a backup as retained. */
   async isOwn(backup: Backup): Promise<boolean> {
     if (!this.#verdicts.has(backup)) {
       const quick = await this.#judge(backup, 'quick');
@@ -78,7 +79,7 @@ export class BackupOwners {
     return this.#verdicts.get(backup)?.kind === 'own';
   }
 
-  /** Enough to remove a backup. Call it after `isOwn` has seen the others. */
+  /** The stronger check, which is needed to remove a backup. Call it after `isOwn` has seen the other backups. */
   async isProven(backup: Backup): Promise<boolean> {
     const verdict = await this.#judge(backup, 'full');
     this.#verdicts.set(backup, verdict);
@@ -189,4 +190,39 @@ export class BackupOwners {
       ([{ clusterId }, { kind }]) => kind === 'unrelated' && clusterId === this.#saved.clusterId,
     );
   }
+}
+
+type Ownership =
+  | { readonly kind: 'own' }
+  /** `reason` is a clause about the older backup and the new one. */
+  | { readonly kind: 'unrelated' | 'diverged' | 'unknown'; readonly reason: string };
+
+interface OwnershipEvidence {
+  readonly older: ClusterIdentity;
+  readonly saved: ClusterIdentity;
+  readonly rescues: readonly Rescue[];
+  /** True if this host has saved the older backup, from the same endpoints. */
+  readonly isRecorded: boolean;
+}
+
+/** Decides whether an older backup belongs to the same cluster as the new backup. Names cannot tell: cluster ids repeat. */
+function judgeOwnership({ older, saved, rescues, isRecorded }: OwnershipEvidence): Ownership {
+  const { relation, reason, rescuedRevision } = compareClusters(older, saved, rescues);
+  if (relation === 'unrelated' || relation === 'diverged') {
+    return { kind: relation, reason };
+  }
+  const { isGeneric, sharesPeerUrl } = compareMembers(older, saved);
+  const overlap = older.history && saved.history && compareHistories(older.history, saved.history);
+  // A compaction may have dropped every write that the two had in common.
+  const isSameSource = isRecorded && (!isGeneric || overlap?.sharesCreation === true);
+  if (older.clusterId === saved.clusterId) {
+    return relation === 'same' || isSameSource ? { kind: 'own' } : { kind: 'unknown', reason };
+  }
+  if (relation !== 'ancestor' || rescuedRevision === undefined) {
+    return { kind: 'unrelated', reason };
+  }
+  // A staging cluster that was seeded from production's backup also continues its data.
+  return isSameSource || (sharesPeerUrl && !isGeneric && overlap?.sharesCreation === true)
+    ? { kind: 'own' }
+    : { kind: 'unknown', reason: `${reason}, but perhaps as a copy of a cluster that still exists` };
 }

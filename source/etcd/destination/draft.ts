@@ -1,5 +1,3 @@
-/** The way of a snapshot from a private file to a destination. */
-
 import { createHash } from 'node:crypto';
 import { hasMomentMark, momentMarkEnd } from '../../../node-core/formats/schema/moment-mark.js';
 import { sweepBuffers } from '../../base/heap-bounds.js';

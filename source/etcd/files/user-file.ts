@@ -1,5 +1,3 @@
-/** Writes the files that the user names. */
-
 import { constants } from 'node:fs';
 import { copyFile, type FileHandle, link, lstat, open, rename, rm, stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';

@@ -1,16 +1,17 @@
 /** The checks that every user-named file and every large temporary file gets. */
 
 import { type Stats, statfsSync } from 'node:fs';
-import { stat } from 'node:fs/promises';
+import { readdir, stat } from 'node:fs/promises';
 import { freemem, tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
+import { findSegments } from '../../../node-core/formats/wal/segment-name.js';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { measureFreeSpace } from '../../base/files/free-space.js';
-import { listAncestors, resolveLinks } from '../../base/files/real-path.js';
+import { identify, listAncestors, resolveLinks } from '../../base/files/real-path.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { findHostMembers, type HostMember } from './host-members.js';
-import { isMemberFile } from './member-files.js';
 import { type DiskUse, findShortage } from './reserve.js';
+import type { MemberDirectories } from './running-members.js';
 
 /** A file is not written. `message` is a sentence of safe text, and `reason` the clause in it that says why. */
 export class WriteError extends ExpectedError {
@@ -137,3 +138,29 @@ const findExisting = (path: string): Promise<{ readonly path: string; readonly s
     (stats) => ({ path, stats }),
     (error: unknown) => (dirname(path) === path ? Promise.reject(error) : findExisting(dirname(path))),
   );
+
+/** Returns true for a path in a member's `member/` or WAL directory. Other files in a data directory do no harm. */
+async function isMemberFile(realPath: string, members: readonly MemberDirectories[]): Promise<boolean> {
+  const directories = (await Promise.all(members.map(listOwnDirectories))).flat();
+  const owned = new Set(await Promise.all(directories.map(identify)));
+  const above = await Promise.all(listAncestors(realPath).map(identify));
+  return above.some((id) => id !== undefined && owned.has(id)) || looksLikeMemberFile(realPath);
+}
+
+async function listOwnDirectories({ database, wal }: MemberDirectories): Promise<readonly string[]> {
+  // An empty --wal-dir is waiting for a restore.
+  const hasWal = findSegments(await readdir(wal).catch(() => [])).length > 0;
+  const own = [database, hasWal ? wal : undefined].filter((path) => path !== undefined);
+  return [...own, ...own.map((path) => dirname(path)).filter((path) => basename(path) === 'member')];
+}
+
+/** Recognizes the files of a member that is neither configured nor seen running. */
+async function looksLikeMemberFile(path: string): Promise<boolean> {
+  const names = await readdir(dirname(path)).catch((): string[] => []);
+  const segments = findSegments(names);
+  return (
+    (path.endsWith('/snap/db') && names.includes('db')) ||
+    segments.some(({ file }) => file === basename(path)) ||
+    (segments.length > 0 && names.every((name) => /\.(?:wal|tmp|broken)$|^lost\+found$/u.test(name)))
+  );
+}

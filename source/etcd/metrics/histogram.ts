@@ -1,5 +1,3 @@
-/** Histograms as Prometheus counts them, and what can be read from them. */
-
 /** How many events took at most as long as each bound. */
 export interface Histogram {
   /** Upper bounds in seconds, ascending. The last one is infinity. */

@@ -1,9 +1,12 @@
+import { execFile } from 'node:child_process';
+import { lookup } from 'node:dns';
+import { setMaxListeners } from 'node:events';
 import { Agent as HttpAgent } from 'node:http';
 import { Agent as HttpsAgent } from 'node:https';
-import { BlockList, isIP } from 'node:net';
+import { BlockList, isIP, type LookupFunction } from 'node:net';
 import { createSecureContext } from 'node:tls';
 import { readSystemAuthorities } from '../../base/files/system-authorities.js';
-import { lookupInChild } from './lookup.js';
+import { createError } from './http.js';
 import { S3Error } from './s3-error.js';
 import type { BucketOptions, StoreSettings } from './store-settings.js';
 
@@ -45,7 +48,7 @@ function parseProxy(text: string | undefined): URL | undefined {
   return url;
 }
 
-/** Follows Go's rules, as the other programs of a master do: Node's own know no networks, and send loopback to the proxy. */
+/** Follows Go's rules, as the other programs of a master do: Node's rules lack CIDRs, and proxy loopback too. */
 export function findProxy(server: URL, environment: Environment): string | undefined {
   const read = (name: string): string | undefined => environment[name] || environment[name.toLowerCase()];
   const isSecure = server.protocol === 'https:';
@@ -70,3 +73,35 @@ function isExcepted(entry: string, host: string, port: string): boolean {
   const suffix = `.${name.replace(/^\*?\./u, '')}`;
   return name === '*' || name.replace(/^\[|\]$/gu, '') === host || (name !== '' && host.endsWith(suffix));
 }
+
+/** A lookup that fails later than this has waited for a name server that does not respond. */
+const promptMs = 1_000;
+
+const exiting = new AbortController();
+setMaxListeners(0, exiting.signal);
+process.once('exit', () => exiting.abort());
+
+/**
+ * Looks a name up as the system does, but in a child process. Node's own lookup cannot be cancelled, and the process
+ * cannot end before it: 10 s for each silent name server. It is the fallback if getent is missing or fails at once.
+ */
+const lookupInChild: LookupFunction = (name, options, callback) => {
+  if (name.startsWith('-')) {
+    return lookup(name, options, callback);
+  }
+  const startMs = performance.now();
+  execFile('getent', ['ahosts', name], { signal: exiting.signal }, (_error, output) => {
+    const addresses = [...new Set(output.split(/\s/u).filter(isIP))].map((address) => ({
+      address,
+      family: isIP(address),
+    }));
+    const [first] = addresses;
+    if (first !== undefined) {
+      callback(null, options.all ? addresses : first.address, first.family);
+    } else if (performance.now() - startMs < promptMs && !exiting.signal.aborted) {
+      lookup(name, options, callback);
+    } else {
+      callback(createError('EAI_AGAIN', 'no name server responds'), []);
+    }
+  });
+};

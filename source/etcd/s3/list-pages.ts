@@ -1,5 +1,3 @@
-/** Reads the paged listings of a bucket. */
-
 import type { XmlElement } from '@rgrove/parse-xml';
 import { formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';

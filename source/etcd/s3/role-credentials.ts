@@ -1,5 +1,3 @@
-/** Gets the temporary credentials of a pod's or an instance's role. */
-
 import { setTimeout as pause } from 'node:timers/promises';
 import { errorCode } from '../../base/files/error-code.js';
 import { safeText } from '../../base/text/safe-text.js';

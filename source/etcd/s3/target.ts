@@ -1,5 +1,3 @@
-/** Decides where the requests for a bucket go. */
-
 import { isIP } from 'node:net';
 import { plainPem } from '../../../node-core/shared/text-file.js';
 import { safeText } from '../../base/text/safe-text.js';

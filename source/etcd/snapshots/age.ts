@@ -4,7 +4,6 @@ import type { Stanza } from 'age-encryption';
 import { readBoundedFile, smallFileBytesMax } from '../../../node-core/shared/bounded-read.js';
 import { textOfFile } from '../../../node-core/shared/text-file.js';
 import { safeText } from '../../base/text/safe-text.js';
-import { isArmored, removeArmor } from './armor.js';
 import { ArchiveError, DamagedFileError } from './errors.js';
 import { reasonOf } from './snapshot-file.js';
 
@@ -45,7 +44,7 @@ export function findLabel(beginning: Uint8Array): SnapshotLabel | undefined {
     : undefined;
 }
 
-/** A stanza of its own, because released versions require the label's to have no body. */
+/** A stanza of its own, because released versions require that the label's stanza has no body. */
 const fingerprintStanza = 'etcdscope-history';
 /** Number of first bytes that `findFingerprint` needs. */
 export const fingerprintEndBytes = 16_384;
@@ -269,4 +268,31 @@ async function readKeyLines(
     throw new ArchiveError(`${label} has no key: make one with age-keygen.`);
   }
   return lines;
+}
+
+/** age's ASCII armor. The library decodes it only as one string, and a backup is too large for that. */
+const firstLine = '-----BEGIN AGE ENCRYPTED FILE-----';
+const lastLine = '-----END AGE ENCRYPTED FILE-----';
+
+/** Whitespace may surround the armor. */
+const paddingMax = 1_024;
+
+const isArmored = (beginning: Uint8Array): boolean =>
+  Buffer.from(beginning.subarray(0, paddingMax)).toString('latin1').trimStart().startsWith(firstLine);
+
+/**
+ * Decodes the base64 between the first and the last line. It need not be strict, because age authenticates every byte
+ * of the result, and its length.
+ */
+async function* removeArmor(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void> {
+  const [first, last] = [firstLine.replaceAll(' ', ''), lastLine.replaceAll(' ', '')];
+  let text = '';
+  for await (const chunk of chunks) {
+    text += Buffer.from(chunk).toString('latin1').replaceAll(/\s+/gu, '');
+    text = text.startsWith(first) ? text.slice(first.length) : text;
+    const length = Math.max(0, text.length - first.length) & ~3;
+    yield Buffer.from(text.slice(0, length), 'base64');
+    text = text.slice(length);
+  }
+  yield Buffer.from(text.replace(last, ''), 'base64');
 }

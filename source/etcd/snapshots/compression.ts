@@ -1,5 +1,3 @@
-/** Recognizes compressed backups by their first bytes. */
-
 import { shellWord } from '../../../node-core/shared/shell-word.js';
 
 export interface Packer {

@@ -1,5 +1,3 @@
-/** Finds out what one file in a directory of backups is. */
-
 import { type FileHandle, lstat, open } from 'node:fs/promises';
 import { findForeignFormat, formatBytes } from '../../../node-core/formats/bbolt/foreign-file.js';
 import { hasMagic } from '../../../node-core/formats/bbolt/format.js';

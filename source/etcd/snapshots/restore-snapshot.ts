@@ -1,5 +1,3 @@
-/** Creates a data directory from a snapshot. */
-
 import { resolve, sep } from 'node:path';
 import { walSegmentBytes } from '../../../node-core/formats/wal/segment-size.js';
 import type { SavedDatabase } from '../../../node-core/offline/restore/restore.js';

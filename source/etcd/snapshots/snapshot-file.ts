@@ -1,5 +1,3 @@
-/** Opens a snapshot for reading, and explains why one cannot be opened. */
-
 import { createHash } from 'node:crypto';
 import { type FileHandle, open } from 'node:fs/promises';
 import { describeForeignFormat, formatBytes } from '../../../node-core/formats/bbolt/foreign-file.js';

@@ -1,5 +1,3 @@
-/** Checks the contents of a snapshot, and counts them. */
-
 import { CorruptDatabaseError } from '../../../node-core/formats/bbolt/errors.js';
 import { pageFlag, readMeta, readPageHeader } from '../../../node-core/formats/bbolt/format.js';
 import { type Database, openDatabase } from '../../../node-core/formats/bbolt/reader.js';

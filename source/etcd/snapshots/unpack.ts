@@ -1,5 +1,3 @@
-/** Unpacks a compressed backup so that it can be read. */
-
 import { createReadStream } from 'node:fs';
 import { type FileHandle, open, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,14 +1,10 @@
-/** Finds the way to unpack a compressed backup. */
-
 import { createReadStream } from 'node:fs';
 import { open } from 'node:fs/promises';
-import { Duplex } from 'node:stream';
-import { pipeline } from 'node:stream/promises';
+import { Duplex, pipeline } from 'node:stream';
 import zlib from 'node:zlib';
 import { readFlags } from '../../../node-core/shared/bounded-read.js';
 import { findPacker } from './compression.js';
 import { decodeLzw } from './gardener/lzw.js';
-import { extractK0sSnapshot, measureK0sSnapshot, tarHeaderBytes } from './k0s-archive.js';
 
 export interface Unpacker {
   /** The offset of the compressed data in the file. */
@@ -21,14 +17,14 @@ export interface Unpacker {
   readChecksum?(packedBytes: number): Promise<number>;
 }
 
-/** Each piece waits for a thread, so small ones take longer. */
+/** zlib hands each chunk to a thread, so small chunks are slower. */
 const options = { chunkSize: 256 << 10 };
 
 /** The fixed part of the header of a file in a zip archive. */
 const zipHeaderBytes = 30;
 const deflateMethod = 8;
 const zipFlag = { encrypted: 1, checksumFollows: 8 } as const;
-/** It may stand before a checksum that follows the data. */
+/** This signature may precede a checksum that follows the data. */
 const optionalSignature = 0x08074b50;
 
 /** Returns undefined if the file is not compressed, if another program has to unpack it, or if it cannot be read. */
@@ -107,7 +103,7 @@ export const canUnpack = async (path: string): Promise<boolean> => (await findUn
 export async function unpackBeginning(path: string, unpacker: Unpacker): Promise<Uint8Array | undefined> {
   const unpacked = unpacker.createStream();
   // The loop gets the same errors, and ends the streams when it is left.
-  pipeline(createReadStream(path, { start: unpacker.start }), unpacked).catch(() => undefined);
+  pipeline(createReadStream(path, { start: unpacker.start }), unpacked, () => undefined);
   try {
     for await (const piece of unpacked) {
       return piece;
@@ -129,5 +125,35 @@ function gunzipPart(beginning: Uint8Array): Buffer | undefined {
     return zlib.gunzipSync(beginning, { finishFlush: zlib.constants.Z_SYNC_FLUSH });
   } catch {
     return undefined;
+  }
+}
+
+const tarHeaderBytes = 512;
+/** A backup of k0s is a tar archive in gzip that begins with this file. */
+const entryName = 'etcd-snapshot.db\0';
+
+/** Returns the size of the snapshot after this tar header. Undefined for the beginning of any other data. */
+function measureK0sSnapshot(beginning: Uint8Array): number | undefined {
+  const header = Buffer.from(beginning.subarray(0, tarHeaderBytes)).toString('latin1');
+  const size = /^[0-7]+/u.exec(header.slice(124, 136))?.[0];
+  return header.startsWith(entryName) && header.startsWith('ustar', 257) && size !== undefined
+    ? Number.parseInt(size, 8)
+    : undefined;
+}
+
+/** Unpacks the rest of the archive too, so that gzip compares its checksum. */
+async function* extractK0sSnapshot(
+  packed: AsyncIterable<Uint8Array>,
+  bytes: number,
+  options: zlib.ZlibOptions,
+): AsyncGenerator<Uint8Array, void> {
+  let offset = -tarHeaderBytes;
+  // The loop gets the errors of the pipeline.
+  for await (const piece of pipeline(packed, zlib.createGunzip(options), () => undefined)) {
+    const part = piece.subarray(Math.max(0, -offset), Math.max(0, bytes - offset));
+    offset += piece.length;
+    if (part.length > 0) {
+      yield part;
+    }
   }
 }

@@ -1,9 +1,9 @@
-/** Reads a directory of the key tree from the cluster. */
-
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import type { RangeRequest, RangeResponse } from '../../../proto/generated/etcdserverpb.js';
 import { type ByteString, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
+import type { Grant } from '../../etcd/client/errors.js';
 import { EtcdError } from '../../etcd/client/errors.js';
+import { joinGrants, spanOf } from '../../etcd/client/granted-keys.js';
 import { isRevisionGone } from '../../etcd/client/read-failure.js';
 import type { Budget } from './budget.js';
 import { type Discovery, toFoundKey } from './discovery.js';
@@ -16,7 +16,6 @@ import {
   type Region,
 } from './listing-plan.js';
 import type { RangeBatch } from './range-batch.js';
-import { readGrantedParts } from './readable-ranges.js';
 
 export type RangeFunction = (
   request: Partial<RangeRequest>,
@@ -120,7 +119,7 @@ export class DirectoryListing {
     this.#skipsDenied = start.skipsDenied === true;
   }
 
-  /** The refusal since which only the keys are listed and counted that the user may read. */
+  /** Set after a denied request. From then on, only the keys that the user may read are listed and counted. */
   get denial(): EtcdError | undefined {
     return this.#denial;
   }
@@ -374,4 +373,39 @@ function rangeRequest(range: RangeSpec, revision: number | undefined) {
     serializable: true,
     revision: revision ?? 0,
   };
+}
+
+type Request = Partial<RangeRequest> & Pick<RangeRequest, 'key' | 'rangeEnd' | 'limit'>;
+
+/**
+ * Reads ascending ranges as if only the keys existed that the user may read. etcd refuses a range as a whole if it
+ * reaches beyond them.
+ */
+async function readGrantedParts(
+  requests: readonly Request[],
+  grants: readonly Grant[],
+  readRanges: (requests: readonly Request[]) => Promise<readonly RangeResponse[]>,
+): Promise<readonly RangeResponse[]> {
+  const readable = joinGrants(grants, 'mayRead');
+  const parts = requests.map((request) => {
+    const wanted = spanOf(request);
+    return readable
+      .filter(({ from, to }) => from < wanted.to && wanted.from < to)
+      .map(({ from, to }) => ({
+        ...request,
+        key: from > wanted.from ? rangeStart(from) : request.key,
+        rangeEnd: to < wanted.to ? rangeEnd(to) : request.rangeEnd,
+      }));
+  });
+  const responses = [...(await readRanges(parts.flat()))];
+  const header = responses[0]?.header;
+  return requests.map(({ limit }, index) => {
+    const own = responses.splice(0, parts[index]?.length);
+    return {
+      header,
+      more: false,
+      kvs: own.flatMap(({ kvs }) => kvs).slice(0, limit),
+      count: own.reduce((sum, { count }) => sum + count, 0),
+    };
+  });
 }

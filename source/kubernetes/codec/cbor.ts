@@ -1,5 +1,3 @@
-/** Decodes objects that Kubernetes has stored as CBOR. */
-
 import { type DecodeOptions, decode } from 'cborg';
 import { errorMessage } from '../../../node-core/shared/error-message.js';
 import { textOf } from './text.js';

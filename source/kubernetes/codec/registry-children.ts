@@ -1,5 +1,3 @@
-/** The directories that an API server is known to keep in etcd. */
-
 import { usualRoots } from './resources.js';
 
 /**

@@ -1,5 +1,3 @@
-/** The kinds of Kubernetes itself, with their names and their directories in etcd. */
-
 import { groupOf, kindDirectory, pluralOf } from '../codec/kind-path.js';
 import type { ObjectKind } from './kind.js';
 import { newestMinor } from './versions/kind-releases.js';

@@ -1,5 +1,3 @@
-/** Reads and watches Kubernetes objects in etcd. */
-
 import type { RangeRequest } from '../../../proto/generated/etcdserverpb.js';
 import { Event_EventType, type KeyValue } from '../../../proto/generated/mvccpb.js';
 import {

@@ -1,9 +1,8 @@
-/** Routes and serves the requests of `kube serve`. */
-
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
 import { explainError } from '../../base/errors/explain-error.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { selectFields } from '../codec/field-selection.js';
+import { parseRecordName } from '../codec/helm-release.js';
 import { compactJson } from '../codec/print-json.js';
 import type { KindCatalog } from '../objects/catalog.js';
 import { explainStoredForm } from '../objects/conversion.js';
@@ -29,7 +28,6 @@ import { LiveObjects } from './live-objects.js';
 import { ObjectFilter } from './object-filter.js';
 import { createListWriter, createTableWriter, type ObjectWriter } from './object-writer.js';
 import { findProblem } from './read-object.js';
-import { refuseHelm } from './refuse-helm.js';
 import { parseRoute, type Route } from './route.js';
 import { schemaDocument, schemaIndex } from './schemas.js';
 import { sendList } from './send-list.js';
@@ -420,3 +418,22 @@ function describeVersion(version: string): unknown {
 
 const describeSilence = (sinceMs: number): string =>
   `no member of etcd responds: objects are as of ${new Date(sinceMs).toISOString()}`;
+
+/**
+ * Helm silently skips the records that it cannot decode, so masked Secrets would give an empty list. Programs
+ * with its library, such as k9s, have their own user agent; kubectl and tables may use the same selector.
+ * @throws ApiError when Helm asks for its Secrets
+ */
+function refuseHelm(
+  { kind, name = '' }: ObjectRange,
+  labels: string,
+  { accept = '', 'user-agent': agent = '' }: IncomingHttpHeaders,
+): void {
+  const isList =
+    labels.split(',').includes('owner=helm') && !agent.startsWith('kubectl') && !accept.includes('as=Table');
+  const isOne = /^helm\b/iu.test(agent) && parseRecordName(name) !== undefined;
+  if (kind.directory === 'secrets/' && (isList || isOne)) {
+    const advice = 'start etcdscope kube serve with --show-secrets';
+    throw new ApiError(403, 'Forbidden', `Helm keeps its releases in Secrets, which are masked: ${advice}.`);
+  }
+}

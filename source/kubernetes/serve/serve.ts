@@ -1,5 +1,3 @@
-/** The HTTPS server of `kube serve`. */
-
 import { randomBytes } from 'node:crypto';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';

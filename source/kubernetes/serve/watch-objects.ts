@@ -1,5 +1,3 @@
-/** Serves the watch requests of the Kubernetes API. */
-
 import type { KubeMap, KubeTree } from '../codec/tree.js';
 import type { ObjectChange, ObjectRange, ObjectSource, StoredObject } from '../objects/object-source.js';
 import type { ObjectFilter } from './object-filter.js';

@@ -1,4 +1,4 @@
-/** Tells a workload's last change of its template from its ReplicaSets or ControllerRevisions. */
+/** Derives the last change of a workload's template from its ReplicaSets or ControllerRevisions. */
 
 import { minuteMs } from '../../base/text/quantities.js';
 import type { Images } from './object-facts.js';

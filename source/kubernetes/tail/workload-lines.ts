@@ -1,5 +1,3 @@
-/** Lays out the view by workload for a screen. */
-
 import { cellWidth, cutMiddle, fit, takeLastCells, wrap } from '../../base/text/cells.js';
 import { progressBar } from '../../base/text/progress-bar.js';
 import type { Row, Span } from '../../base/text/row.js';

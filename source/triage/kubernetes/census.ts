@@ -1,4 +1,4 @@
-/** Counts the unhealthy ones among all nodes, pods and workloads. No rule needs that: they are no part of the control plane. */
+/** Counts unhealthy nodes, pods and workloads. No rule uses these counts, because the rules judge only the control plane. */
 
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';

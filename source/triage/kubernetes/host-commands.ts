@@ -1,5 +1,3 @@
-/** The commands that findings suggest for a master. */
-
 import { safeText } from '../../base/text/safe-text.js';
 import { hostCommand, shellCommand, type TypedCommand } from '../typed-command.js';
 import type { HostEvidence } from './evidence.js';

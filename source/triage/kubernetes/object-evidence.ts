@@ -1,10 +1,11 @@
+import { X509Certificate } from 'node:crypto';
 import { isBeingDeleted } from '../../kubernetes/codec/deletion.js';
 import { type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from '../../kubernetes/codec/tree.js';
 import type { StoredObject } from '../../kubernetes/objects/object-source.js';
 import { summarizePod } from '../../kubernetes/objects/tables/pods.js';
-import { readCaBundle } from './ca-bundle.js';
 import type {
   ApiServiceEvidence,
+  CaBundle,
   CertificateRequestEvidence,
   ConditionEvidence,
   ConversionEvidence,
@@ -253,4 +254,24 @@ export function readCertificateRequest(
           approvedAtMs: conditions.find(({ type }) => type === 'Approved')?.sinceMs,
         },
       ];
+}
+
+/** A bundle of public CAs has about 150 certificates. A larger bundle than this limit is not checked. */
+const certificatesMax = 200;
+
+/** Reads the field `caBundle`. Undefined when it is empty: the API server then uses the CAs of its image. */
+function readCaBundle(holder: KubeTree | undefined): CaBundle | undefined {
+  const pem = Buffer.from(textAt(holder, 'caBundle'), 'base64').toString('latin1');
+  const blocks = pem.match(/^-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/gmu) ?? [];
+  return pem === '' || blocks.length > certificatesMax ? undefined : blocks.flatMap(readValidity);
+}
+
+/** Go skips a certificate that it cannot parse, and uses the others. */
+function readValidity(pem: string): CaBundle {
+  try {
+    const { validFrom, validTo } = new X509Certificate(pem);
+    return [{ validFromMs: Date.parse(validFrom), validToMs: Date.parse(validTo) }];
+  } catch {
+    return [];
+  }
 }

@@ -1,5 +1,3 @@
-/** The ways in which kubeadm sets up the host of a new member. */
-
 import { isIP } from 'node:net';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { Setting } from '../etcd-settings.js';

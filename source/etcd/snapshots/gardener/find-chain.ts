@@ -38,8 +38,9 @@ export async function findChain(
   const found = await search(directory);
   // After an update of Gardener, the first deltas in v2 continue a full snapshot in v1.
   const isInV2 = /(?:^|\/)v2\/?$/u.test(directory);
-  const chain = found === 'no full' && isInV2 ? await search(directory.replace(/v2\/?$/u, '')) : found;
-  if (chain === 'no full') {
+  const chain =
+    found === 'no-full-snapshot' && isInV2 ? await search(directory.replace(/v2\/?$/u, '')) : found;
+  if (chain === 'no-full-snapshot') {
     throw new ArchiveError(
       `${safeText(path)} cannot be read: Gardener's deltas need the full snapshot before them, and there is none, or it is excluded; put it next to them.`,
     );
@@ -55,7 +56,7 @@ async function findInDirectory(
   directory: string,
   lastName: string | undefined,
   onProgress: Task['onProgress'],
-): Promise<FoundChain | 'no full' | undefined> {
+): Promise<FoundChain | 'no-full-snapshot' | undefined> {
   const all = (await listParts(store, directory)).toSorted(compareParts).toReversed();
   const start = all.findIndex(({ name }) => name === (lastName ?? name));
   if (start === -1) {
@@ -79,7 +80,7 @@ async function findInDirectory(
     const rival = lastName === undefined ? await findRival(before, deltas[0] ?? part) : undefined;
     return { full: part, deltas: deltas.toReversed(), excluded, hasUnreadTags, earlier: before[0], rival };
   }
-  return 'no full';
+  return 'no-full-snapshot';
 }
 
 async function findRival(before: readonly BackupPart[], last: BackupPart): Promise<BackupPart | undefined> {

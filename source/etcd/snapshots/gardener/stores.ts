@@ -1,5 +1,3 @@
-/** The places where Gardener's files lie: directories, and buckets. */
-
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import type { Bucket, ListedObject, Listing } from '../../s3/bucket.js';

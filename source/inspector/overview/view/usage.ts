@@ -7,6 +7,7 @@ import { byteSize, clockTime, formatCount } from '../../../base/text/quantities.
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { keyText } from '../../../base/text/safe-text.js';
+import { findBytesInUse } from '../../../etcd/client/capabilities.js';
 import { columnWidth } from '../../components/table.js';
 import { notableBytes } from '../fullness.js';
 import { type Filler, isCutOff, type OverviewState } from '../state.js';
@@ -114,9 +115,8 @@ function listUnused(
   { measured, file, evidence }: OverviewState,
 ): readonly Part[] {
   const { dbSize = 0, hasNoSpace = false } = measured?.fullness ?? {};
-  // kine reports only the pages that are in use.
   const isSql = evidence?.sqlStore !== undefined;
-  const dbSizeInUse = isSql ? dbSize : measured?.fullness?.dbSizeInUse;
+  const dbSizeInUse = measured?.fullness && findBytesInUse(measured.fullness, !isSql);
   if (dbSizeInUse === undefined || file !== undefined || fillers.some(({ bytes }) => bytes === undefined)) {
     return [];
   }

@@ -1,4 +1,4 @@
-/** Tells of single changes from the log whether they went past the API server. */
+/** Decides whether a single change in the WAL bypassed the API server. */
 
 import type { ChangesPage, LoggedRevision } from '../../../../node-core/offline/history/log-history.js';
 import { type ByteString, fromBytes } from '../../../base/bytes/byte-string.js';

@@ -2,9 +2,12 @@
 
 import type { LoggedRevision } from '../../../../node-core/offline/history/log-history.js';
 import { type ByteString, fromBytes } from '../../../base/bytes/byte-string.js';
+import { isBeingDeleted } from '../../../kubernetes/codec/deletion.js';
+import { listAt } from '../../../kubernetes/codec/tree.js';
 import { ApiServerNames } from './api-server-names.js';
 import { buildClock, type ClockReadings, type PlacedLogMark } from './build-clock.js';
 import { RegistryWrites } from './bypasses.js';
+import type { ChangeReader } from './change-reader.js';
 import {
   countRevisions,
   findClockMarks,
@@ -13,10 +16,10 @@ import {
   type MemberNames,
 } from './cluster-marks.js';
 import { Deletions } from './deletions.js';
+import type { Termination } from './mass-deletions.js';
 import { type Put, readTimes } from './read-times.js';
 import { findRegistryPlace, isSystemLease, type RegistryPlace } from './registry-places.js';
 import { type RolloutPorts, readRollouts, workloadResources } from './rollouts.js';
-import { readTerminations } from './terminations.js';
 import { boundRevisions } from './time-bounds.js';
 import type { RevisionRange, Timeline, TimelineClock, UntimedMark, WritersCheck } from './timeline.js';
 
@@ -142,7 +145,7 @@ export class TimelineCollector {
     return buildClock(readings, logMarks, this.#getEnd());
   }
 
-  /** An API server may show its name only in an older block, so nobody is blamed before `isFinal`. */
+  /** An API server may show its name only in an older block, so no bypass is reported before `isFinal`. */
   buildTimeline(
     clock: TimelineClock,
     logMarks: readonly PlacedLogMark[],
@@ -200,4 +203,24 @@ export class TimelineCollector {
       ? this.#writes.check(clock, from, countRevisions(holes))
       : { kind: 'unknown', reason: 'only a member’s log has the names' };
   }
+}
+
+/** Finds the writes that made a namespace Terminating. */
+async function readTerminations(
+  reader: ChangeReader,
+  directory: ByteString,
+  range: RevisionRange,
+): Promise<readonly Termination[]> {
+  const found: Termination[] = [];
+  for await (const { revision, changes } of reader.readRevisions({ prefix: directory }, range, 'both')) {
+    for (const { kv, previous } of changes) {
+      const [before, after] = [await reader.decode(previous), await reader.decode(kv)];
+      // The namespace controller adds conditions with its first write.
+      const isFirst = before ? !isBeingDeleted(before) : listAt(after, 'status', 'conditions').length === 0;
+      if (after !== undefined && isBeingDeleted(after) && isFirst) {
+        found.push({ namespace: fromBytes(kv.key).slice(directory.length), revision });
+      }
+    }
+  }
+  return found;
 }

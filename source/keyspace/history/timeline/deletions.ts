@@ -1,4 +1,4 @@
-/** Collects deletions, and tells those that were many as marks. */
+/** Groups deletions, and adds a timeline event for each mass deletion. */
 
 import type { LoggedRevision } from '../../../../node-core/offline/history/log-history.js';
 import { type ByteString, prefixEnd } from '../../../base/bytes/byte-string.js';

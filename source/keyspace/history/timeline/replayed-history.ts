@@ -10,6 +10,7 @@ import {
   type ByteString,
   endOfKeys,
   fromBytes,
+  isInRange,
   rangeEnd,
   rangeStart,
 } from '../../../base/bytes/byte-string.js';
@@ -116,13 +117,10 @@ class Replay {
     this.#revisions.set(kv.modRevision, changes);
   }
 
-  select({ key, rangeEnd: end, fromRevision, toRevision }: ChangesRequest): readonly LoggedRevision[] {
-    const isOpen = end.length === 1 && end[0] === 0;
-    const isInRange = ({ kv }: LoggedChange): boolean =>
-      Buffer.compare(kv.key, key) >= 0 && (isOpen || Buffer.compare(kv.key, end) < 0);
+  select({ fromRevision, toRevision, ...range }: ChangesRequest): readonly LoggedRevision[] {
     const revisions: LoggedRevision[] = [];
     for (let revision = fromRevision; revision <= toRevision; revision += 1) {
-      const changes = this.#revisions.get(revision)?.filter(isInRange) ?? [];
+      const changes = this.#revisions.get(revision)?.filter(({ kv }) => isInRange(kv.key, range)) ?? [];
       if (changes.length > 0) {
         revisions.push({ revision, index: 0, user: '', isLeaseEnd: false, changes, isComplete: true });
       }

@@ -1,5 +1,3 @@
-/** kubectl's columns for the kinds that control the cluster. */
-
 import { isBeingDeleted } from '../../codec/deletion.js';
 import { type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from '../../codec/tree.js';
 import { ageOf, formatAge } from './age.js';

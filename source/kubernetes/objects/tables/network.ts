@@ -1,5 +1,3 @@
-/** kubectl's columns for services and other kinds of networking. */
-
 import { type KubeMap, type KubeTree, listAt, textAt, valueAt } from '../../codec/tree.js';
 import { ageOf } from './age.js';
 import { defineTable, nameOf, type ObjectTable } from './object-table.js';

@@ -1,5 +1,3 @@
-/** The form in which each kind defines its table. */
-
 import { type FieldSelection, selectFields } from '../../codec/field-selection.js';
 import { type KubeMap, textAt } from '../../codec/tree.js';
 import { isDeletionLate } from './read-fields.js';

@@ -1,5 +1,3 @@
-/** kubectl's columns for volumes, claims and other kinds of storage. */
-
 import { isBeingDeleted } from '../../codec/deletion.js';
 import { type KubeMap, listAt, mapAt, textAt, valueAt } from '../../codec/tree.js';
 import { ageOf } from './age.js';

@@ -1,5 +1,3 @@
-/** Evaluates the roles and bindings that etcd holds. */
-
 import { InvariantError } from '../../../base/errors/invariant-error.js';
 import { type KubeMap, type KubeTree, listAt, textAt } from '../../codec/tree.js';
 import { UnreadableTally } from '../../codec/unreadable-tally.js';

@@ -1,5 +1,3 @@
-/** Collects the evidence about Kubernetes that is not in etcd. */
-
 import type { HostFiles } from '../../../etcd/connect/discovery/host-files.js';
 import type { HostEvidence, HostKind } from '../evidence.js';
 import { readHostCertificates } from './certificates.js';
