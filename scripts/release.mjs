@@ -65,7 +65,7 @@ function assetsFor(arch) {
   const parts = readdirSync(path.join(dist, 'parts'))
     .filter((file) => file.endsWith('.cjs') || file.includes(`-linux-${arch}-`))
     .map((file) => `parts/${file}`);
-  const names = [...parts, ...['lmdb', 'sodium'].map((name) => `native/${name}-linux-${arch}-glibc.node`)];
+  const names = [...parts, `native/lmdb-linux-${arch}-glibc.node`];
   return Object.fromEntries(names.map((name) => [name, path.join(dist, name)]));
 }
 

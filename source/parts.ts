@@ -70,24 +70,16 @@ function requireFirst(id: string): unknown {
   if (id === 'native:lmdb') {
     return loadLmdb();
   }
-  if (id === 'native:sodium') {
-    return loadForPlatform('sodium');
-  }
   const [, part, chunk] = /^part:([\w-]+)\/(.+)$/.exec(id) ?? [];
   return part === undefined || chunk === undefined ? requireFromNode(id) : loadPart(part, chunk);
 }
 
-/** Loads a native module, if there is one for this platform. Linux has one for each C library. */
-function loadForPlatform(name: string): unknown {
+/** Linux has one native module for each C library. */
+function loadLmdb(): unknown {
   const { existsSync } = requireFromNode('node:fs') as typeof import('node:fs');
   const { platform, arch } = process;
   const libc = platform !== 'linux' ? '' : existsSync('/etc/alpine-release') ? '-musl' : '-glibc';
-  return loadNativeModule(`native/${name}-${platform}-${arch}${libc}.node`);
-}
-
-function loadLmdb(): unknown {
-  const { platform, arch } = process;
-  const native = loadForPlatform('lmdb');
+  const native = loadNativeModule(`native/lmdb-${platform}-${arch}${libc}.node`);
   if (native === undefined) {
     throw new ExpectedError(
       `the bundled server does not run on ${platform}-${arch}; use an etcd for this platform`,

@@ -1,7 +1,6 @@
 /**
  * Collects lmdb's native modules for all platforms, so that a `dist/` from one machine runs on another. npm
- * installs the module for this machine. The others are downloaded once for each version. libsodium only makes
- * decryption faster, so it is there only for the platforms of control planes.
+ * installs the module for this machine. The others are downloaded once for each version.
  */
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
@@ -39,16 +38,11 @@ function modulesIn(folder, name) {
     });
 }
 
-const sodiumModules = ['linux-x64', 'linux-arm64'].map((platform) => ({
-  name: `sodium-${platform}-glibc.node`,
-  file: path.join(root, 'node_modules/sodium-native/prebuilds', platform, 'sodium-native.node'),
-}));
-
-/** @returns each module's file, and its name in the program, which `source/parts.ts` looks for */
-export const nativeModules = () => [...lmdbModules(), ...sodiumModules];
-
-/** If a platform's package cannot be downloaded, it is left out and reported on stderr. */
-function lmdbModules() {
+/**
+ * If a platform's package cannot be downloaded, it is left out and reported on stderr.
+ * @returns each module's file, and its name in the program, which `source/parts.ts` looks for
+ */
+export function nativeModules() {
   const packages = platformPackages();
   const installedFolder = ({ name }) => path.join(root, 'node_modules', name);
   const downloaded = downloadPackages(packages.filter((each) => !existsSync(installedFolder(each))));

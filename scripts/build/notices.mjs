@@ -14,24 +14,6 @@ const compiledIntoLmdb = [
   { title: 'node-addon-api', license: 'MIT', folder: 'node-addon-api' },
 ];
 
-/** The package sodium-native does not include the licence of the library in its native module. */
-const libsodium = {
-  title: "libsodium, in sodium-native's module",
-  license: 'ISC',
-  texts: [
-    `Copyright (c) 2013-2026 Frank Denis <j at pureftpd dot org>
-
-Permission to use, copy, modify, and/or distribute this software for any purpose with or without fee is hereby granted,
-provided that the above copyright notice and this permission notice appear in all copies.
-
-THE SOFTWARE IS PROVIDED "AS IS" AND THE AUTHOR DISCLAIMS ALL WARRANTIES WITH REGARD TO THIS SOFTWARE INCLUDING ALL
-IMPLIED WARRANTIES OF MERCHANTABILITY AND FITNESS. IN NO EVENT SHALL THE AUTHOR BE LIABLE FOR ANY SPECIAL, DIRECT,
-INDIRECT, OR CONSEQUENTIAL DAMAGES OR ANY DAMAGES WHATSOEVER RESULTING FROM LOSS OF USE, DATA OR PROFITS, WHETHER IN AN
-ACTION OF CONTRACT, NEGLIGENCE OR OTHER TORTIOUS ACTION, ARISING OUT OF OR IN CONNECTION WITH THE USE OR PERFORMANCE OF
-THIS SOFTWARE.`,
-  ],
-};
-
 const isLicense = (file) => /^(licen[cs]e|notice|copying|copyright)\b/iu.test(file);
 
 /**
@@ -99,14 +81,12 @@ export function thirdPartyNotices(metafiles) {
     ),
   );
   const folders = [...new Set(files.map(packageOf))].filter((folder) => folder !== undefined).sort();
-  const notices = [...folders, 'node_modules/sodium-native'].map((folder) =>
-    noticeOf(path.join(root, folder)),
-  );
+  const notices = folders.map((folder) => noticeOf(path.join(root, folder)));
   const compiled = compiledIntoLmdb.map(({ title, license, folder }) => ({
     title: `${title}, in lmdb's native module`,
     license,
     texts: licenseTexts(path.join(root, 'node_modules', folder)),
   }));
   const head = 'etcdscope contains the following software, each under its own licence.';
-  return `${[head, ...[...notices, libsodium, ...compiled].map(({ title, license, texts }) => `${title}\nLicence: ${license}\n\n${texts.join('\n\n')}`)].join(separator)}\n`;
+  return `${[head, ...[...notices, ...compiled].map(({ title, license, texts }) => `${title}\nLicence: ${license}\n\n${texts.join('\n\n')}`)].join(separator)}\n`;
 }

@@ -105,11 +105,10 @@ function compile(text) {
 
 /** Returns the text of each part by its name, and esbuild's metafiles. */
 async function buildParts() {
-  const [bcryptWorker, indexWorker, valueWorker, gcmWorker, historyWorker] = await Promise.all([
+  const [bcryptWorker, indexWorker, valueWorker, historyWorker] = await Promise.all([
     buildThread('node-core/storage/auth/bcrypt-worker.ts'),
     buildThread('node-core/offline/open/index-worker.ts'),
     buildThread('source/inspector/value/effects/worker.ts'),
-    buildThread('source/kubernetes/encryption/gcm/worker.ts'),
     // It has the auth store for its permissions, and never starts the thread of that store.
     buildThread('node-core/offline/history/thread/worker.ts', {
       logOverride: { 'empty-import-meta': 'silent' },
@@ -119,11 +118,9 @@ async function buildParts() {
     ...settings,
     define: {
       ...settings.define,
-      __ETCDSCOPE_HAS_PARTS__: 'true',
       __ETCDSCOPE_BCRYPT_WORKER__: JSON.stringify(bcryptWorker.outputFiles[0].text),
       __ETCDSCOPE_INDEX_WORKER__: JSON.stringify(indexWorker.outputFiles[0].text),
       __ETCDSCOPE_VALUE_WORKER__: JSON.stringify(valueWorker.outputFiles[0].text),
-      __ETCDSCOPE_GCM_WORKER__: JSON.stringify(gcmWorker.outputFiles[0].text),
       __ETCDSCOPE_HISTORY_WORKER__: JSON.stringify(historyWorker.outputFiles[0].text),
     },
     alias: { ...settings.alias, 'node:process': './scripts/build/process.mjs' },
@@ -137,7 +134,7 @@ async function buildParts() {
   });
   return {
     parts: await makeParts(chunks),
-    metafiles: [bcryptWorker, indexWorker, valueWorker, gcmWorker, historyWorker, chunks].map(
+    metafiles: [bcryptWorker, indexWorker, valueWorker, historyWorker, chunks].map(
       ({ metafile }) => metafile,
     ),
   };

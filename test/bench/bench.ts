@@ -8,7 +8,7 @@ export interface BenchRow {
   /** `more` if a larger number is better. */
   readonly better: 'more' | 'less';
   readonly goal?: Goal;
-  /** A bound for `ours` itself, in `unit`: an upper one if less is better. It takes the place of a goal. */
+  /** A bound for `ours` itself, such as memory, in place of a goal. Times depend on the machine, so they have none. */
   readonly limit?: number;
   readonly note?: string;
 }

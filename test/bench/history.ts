@@ -19,20 +19,16 @@ const factor = Number(process.env['ETCDSCOPE_BENCH_LOG_FACTOR'] ?? 1);
 const peerName = 'plain read';
 /** The bar shows the newest changes before their gaps are closed. The others may need all of the log for that. */
 const screens = [
-  { what: 'from "t" to the newest changes', keys: 't', result: /a column is/u, limit: 1, note: 'aim 0.5 s' },
+  { what: 'from "t" to the newest changes', keys: 't', result: /a column is/u },
   {
     what: 'from ":at 10m" to its tree',
     keys: ':at 10m\r',
     result: /PAST \(log(?![\s\S]*reading)/u,
-    limit: 1,
-    note: 'aim 0.5 s',
   },
   {
     what: 'from ":since 10m" to its end',
     keys: ':since 10m\r',
     result: /incomplete: reading|history (?:since|from)/u,
-    limit: 1,
-    note: 'aim 0.5 s',
   },
 ];
 
@@ -43,24 +39,20 @@ export const history: Bench = {
   async run(report) {
     const full = await measureLog(fullBytes, rounds);
     const peer = median(full.peer.map(({ seconds }) => seconds));
-    const row = (what: string, ours: number, limit: number): BenchRow => ({
+    const row = (what: string, ours: number): BenchRow => ({
       what,
       ours,
       peer,
       peerName,
       unit: 's',
       better: 'less',
-      limit,
     });
     const wholeSeconds = median(full.whole.map(({ seconds }) => seconds));
-    for (const { what, keys, limit, note } of screens) {
-      report({ ...row(`inspector, ${what}`, median(full.screens.get(keys) ?? []), limit), note });
+    for (const { what, keys } of screens) {
+      report(row(`inspector, ${what}`, median(full.screens.get(keys) ?? [])));
     }
-    report({
-      ...row('get --at 10m, start to end', median(full.recent.map(({ seconds }) => seconds)), 1),
-      note: 'aim 0.5 s',
-    });
-    report({ ...row('get at the oldest revision, start to end', wholeSeconds, 6), note: 'aim 3 s' });
+    report(row('get --at 10m, start to end', median(full.recent.map(({ seconds }) => seconds))));
+    report(row('get at the oldest revision, start to end', wholeSeconds));
     report({
       what: 'its CPU time',
       ours: median(full.whole.map(({ cpuSeconds }) => cpuSeconds)),
@@ -70,7 +62,8 @@ export const history: Bench = {
       better: 'less',
     });
     report({
-      ...row('its memory at the highest', median(full.whole.map((usage) => usage.residentMegabytes)), 500),
+      ...row('its memory at the highest', median(full.whole.map((usage) => usage.residentMegabytes))),
+      limit: 500,
       peer: median(full.peer.map((usage) => usage.residentMegabytes)),
       unit: 'MB',
       note: 'aim 250 MB',
@@ -79,7 +72,7 @@ export const history: Bench = {
       const { whole, peer: peers } = await measureLog(factor * fullBytes, 1);
       const [{ seconds = 0, residentMegabytes = 0 } = {}] = whole;
       report({
-        ...row(`the same with ${factor} times the log`, seconds, Math.floor(factor * wholeSeconds)),
+        ...row(`the same with ${factor} times the log`, seconds),
         peer: peers[0]?.seconds ?? 0,
         note: `${Math.round(residentMegabytes)} MB`,
       });

@@ -161,12 +161,7 @@ function startWriter(program: string, etcd: RunningEtcd): ChildProcess {
 }
 
 function tell(ours: readonly Measured[], peer: readonly Measured[], report: (row: BenchRow) => void): void {
-  const compare = (
-    what: string,
-    unit: string,
-    figure: (measured: readonly Measured[]) => number,
-    goal: Pick<BenchRow, 'limit'> = {},
-  ): void =>
+  const compare = (what: string, unit: string, figure: (measured: readonly Measured[]) => number): void =>
     report({
       what,
       unit,
@@ -174,7 +169,6 @@ function tell(ours: readonly Measured[], peer: readonly Measured[], report: (row
       peer: figure(peer),
       peerName: 'raw ANSI writer',
       better: 'less',
-      ...goal,
     });
   const latency = (share: number) => (measured: readonly Measured[]) =>
     percentile(
@@ -183,7 +177,7 @@ function tell(ours: readonly Measured[], peer: readonly Measured[], report: (row
     );
   const middle = (figure: (measured: Measured) => number) => (measured: readonly Measured[]) =>
     median(measured.map(figure));
-  compare('key to screen, p50', 'ms', latency(0.5), { limit: 16 });
+  compare('key to screen, p50', 'ms', latency(0.5));
   compare('key to screen, p99', 'ms', latency(0.99));
   compare(
     'written under load',

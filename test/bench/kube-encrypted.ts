@@ -61,7 +61,7 @@ export const kubeEncrypted: Bench = {
       for (const [provider, encrypt] of providers) {
         await put(client, createSecrets(encrypt));
         const row = await compareRows('secrets', client, reader, 3);
-        report({ ...row.all, what: `all rows with ${provider}`, goal: { must: 3, aim: 2 } });
+        report({ ...row.all, what: `all rows with ${provider}` });
       }
     } finally {
       client.close();

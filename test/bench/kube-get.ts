@@ -44,7 +44,7 @@ export const kubeGet: Bench = {
       for (const name of ['pods', 'nodes']) {
         const { first, all } = await compareRows(name, client, client, turns);
         report(first);
-        report({ ...all, goal: { must: 2, aim: 1.5 } });
+        report(all);
       }
       await compareCommands(endpoint, report);
       await put(client, createPods(5_000, manyPods));

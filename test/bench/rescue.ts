@@ -38,7 +38,6 @@ export const rescue: Bench = {
         unit: 's',
         ...compare((usage) => usage.seconds),
         ours: median(used.triage.map((usage) => usage.seconds)),
-        limit: 1,
       });
       report({ what: 'CPU time', unit: 's', ...compare((usage) => usage.cpuSeconds) });
       const memory = compare((usage) => usage.residentMegabytes);

@@ -5,8 +5,8 @@ import { bufferOf } from '../../base/bytes/buffer-of.js';
 import type { KvApi } from '../../etcd/client/api.js';
 import { tryParseJson } from '../codec/json.js';
 import { isMap, textAt } from '../codec/tree.js';
+import { decryptGcm } from './ciphers.js';
 import { ConfigurationError } from './configuration.js';
-import { decryptGcm } from './gcm/decrypt.js';
 
 const directory = '/bootstrap/';
 
@@ -48,7 +48,7 @@ export async function readBootstrapConfiguration(
 function openBootstrapData(value: string, passphrase: string): string | undefined {
   const [salt = '', sealed = ''] = value.split(':', 2);
   const key = createSecretKey(pbkdf2Sync(passphrase, salt, 4096, 32, 'sha1'));
-  const plaintext = decryptGcm({ key, isSeed: false }, Buffer.from(sealed, 'base64'), Buffer.alloc(0));
+  const plaintext = decryptGcm(key, Buffer.from(sealed, 'base64'), Buffer.alloc(0));
   const files = plaintext && tryParseJson(plaintext.toString());
   if (!isMap(files)) {
     throw new ConfigurationError('the bootstrap data in etcd is damaged: use --encryption-provider-config');

@@ -1,21 +1,16 @@
-import { createDecipheriv, createSecretKey } from 'node:crypto';
+import { createDecipheriv, createHmac, createSecretKey, type KeyObject } from 'node:crypto';
+import { xsalsa20poly1305 } from '@noble/ciphers/salsa.js';
+import { bufferOf } from '../../base/bytes/buffer-of.js';
 import { isCbor } from '../codec/cbor.js';
 import { isKubernetesProtobuf } from '../codec/envelope.js';
 import type { LocalKey } from './configuration.js';
-import { decryptGcm, type GcmSecret } from './gcm/decrypt.js';
-import type { GcmThread } from './gcm/thread.js';
-import { createSecretboxDecipher } from './secretbox.js';
 
 /** Decrypts the bytes after a value's prefix. Undefined for another key, and for damage that the cipher detects. */
 type Decipher = (data: Uint8Array) => Uint8Array | undefined;
 
-/** Plaintext; undefined for a wrong key; a text if a plugin failed. */
+/** The plaintext, undefined for a wrong key, or the error message of a KMS plugin. */
 export type Attempt = Uint8Array | undefined | string;
-export type KeyDecipher = (
-  data: Uint8Array,
-  etcdKey: Uint8Array,
-  thread?: GcmThread,
-) => Attempt | Promise<Attempt>;
+export type KeyDecipher = (data: Uint8Array, etcdKey: Uint8Array) => Attempt | Promise<Attempt>;
 
 export const aesKeyLengths: readonly number[] = [16, 24, 32];
 
@@ -24,14 +19,56 @@ export function createDecipher({ provider, secret }: Omit<LocalKey, 'name'>): Ke
     return createCbcDecipher(secret);
   }
   if (provider === 'secretbox') {
-    return createSecretboxDecipher(secret);
+    return (data) => openSecretbox(secret, data);
   }
-  return createGcmDecipher({ key: createSecretKey(secret), isSeed: false });
+  const key = createSecretKey(secret);
+  return (data, etcdKey) => decryptGcm(key, data, etcdKey);
 }
 
-export function createGcmDecipher(secret: GcmSecret): KeyDecipher {
-  return (data, etcdKey, thread) =>
-    thread === undefined ? decryptGcm(secret, data, etcdKey) : thread.decrypt(secret, data, etcdKey);
+const secretboxNonceBytes = 24;
+
+/** Decrypts nonce, tag and ciphertext. Node has no secretbox. */
+function openSecretbox(key: Uint8Array, data: Uint8Array): Uint8Array | undefined {
+  try {
+    const box = xsalsa20poly1305(key, data.subarray(0, secretboxNonceBytes));
+    return bufferOf(box.decrypt(data.subarray(secretboxNonceBytes)));
+  } catch {
+    return undefined;
+  }
+}
+
+const gcmNonceBytes = 12;
+const gcmTagBytes = 16;
+
+/** Decrypts nonce, ciphertext and tag. Returns undefined if the tag is wrong. */
+export function decryptGcm(key: KeyObject, data: Uint8Array, aad: Uint8Array): Buffer | undefined {
+  if (data.length < gcmNonceBytes + gcmTagBytes) {
+    return undefined;
+  }
+  const bytes = key.symmetricKeySize;
+  const cipher = bytes === 32 ? 'aes-256-gcm' : bytes === 24 ? 'aes-192-gcm' : 'aes-128-gcm';
+  const decipher = createDecipheriv(cipher, key, data.subarray(0, gcmNonceBytes));
+  decipher.setAAD(aad).setAuthTag(data.subarray(-gcmTagBytes));
+  const plaintext = decipher.update(data.subarray(gcmNonceBytes, -gcmTagBytes));
+  try {
+    decipher.final();
+    return plaintext;
+  } catch {
+    return undefined;
+  }
+}
+
+const infoBytes = 32;
+
+/**
+ * KMS v2 derives the key of each value from a seed and the `info` at the start of the value. The derivation is one
+ * block of HKDF-Expand. Node's `hkdf` cannot be used, because it also extracts.
+ */
+export function createSeedDecipher(seed: KeyObject): KeyDecipher {
+  return (data, etcdKey) => {
+    const key = createHmac('sha256', seed).update(data.subarray(0, infoBytes)).update(Buffer.of(1)).digest();
+    return decryptGcm(createSecretKey(key), data.subarray(infoBytes), etcdKey);
+  };
 }
 
 const blockBytes = 16;

@@ -2,7 +2,6 @@ import { beginsWith } from '../../base/bytes/begins-with.js';
 import { isEncrypted, readEncryption } from '../codec/envelope.js';
 import { type Attempt, createDecipher, type KeyDecipher } from './ciphers.js';
 import type { ConfigurationEntry, KmsProvider, ProviderKey } from './configuration.js';
-import { GcmThread } from './gcm/thread.js';
 import type { ConfiguredKey, Decryption, FailureReason, Keyring, KeyringOrigin } from './keyring.js';
 import { numberNamesakes } from './namesakes.js';
 import { findResource, listCoveringNames, normalizeResource } from './resource-names.js';
@@ -22,7 +21,6 @@ const plain: Decryption = { kind: 'plain' };
 const identity: Key = { provider: 'identity', name: '', prefix: Buffer.alloc(0), decipher: () => undefined };
 const directoriesMax = 10_000;
 const slash = 0x2f;
-const gcmThread = new GcmThread();
 
 const withoutSecret = ({ provider, name, position }: ConfiguredKey): ConfiguredKey =>
   position === undefined ? { provider, name } : { provider, name, position };
@@ -45,8 +43,8 @@ export function createKeyring(
     origin,
     entries: entries.map(({ resources, keys }) => ({ resources, keys: keys.map(withoutSecret) })),
     keysFor: (etcdKey) => findOwnKeys(etcdKey)?.map(withoutSecret),
-    decrypt: (etcdKey, value, isBulk) =>
-      isEncrypted(value) ? tryKeys({ origin, etcdKey, value, order: findOrder(etcdKey), isBulk }, 0) : plain,
+    decrypt: (etcdKey, value) =>
+      isEncrypted(value) ? tryKeys({ origin, etcdKey, value, order: findOrder(etcdKey) }, 0) : plain,
     wouldRead(etcdKey, decryption) {
       const own = findOwnKeys(etcdKey);
       if (own === undefined || (decryption.kind === 'failed' && decryption.reason === 'plugin-failed')) {
@@ -119,7 +117,6 @@ interface Task {
   readonly etcdKey: Uint8Array;
   readonly value: Uint8Array;
   readonly order: KeyOrder;
-  readonly isBulk: boolean | undefined;
 }
 
 interface FailedAttempt {
@@ -129,15 +126,11 @@ interface FailedAttempt {
 
 /** Tries each key whose prefix fits, as an API server does: a name may have colons, and may stand for several keys. */
 function tryKeys(task: Task, from: number, failed?: FailedAttempt): Decryption | Promise<Decryption> {
-  const { etcdKey, value, order, isBulk } = task;
+  const { etcdKey, value, order } = task;
   for (let at = from; at < order.all.length; at += 1) {
     const key = order.all[at];
     if (key !== undefined && beginsWith(value, key.prefix)) {
-      const attempt = key.decipher(
-        value.subarray(key.prefix.length),
-        etcdKey,
-        isBulk ? gcmThread : undefined,
-      );
+      const attempt = key.decipher(value.subarray(key.prefix.length), etcdKey);
       return attempt instanceof Promise
         ? attempt.then((late) => conclude(task, key, late, failed))
         : conclude(task, key, attempt, failed);

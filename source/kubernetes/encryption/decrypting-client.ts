@@ -1,6 +1,5 @@
 import type * as etcd from '../../../proto/generated/etcdserverpb.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
-import { beginsWith } from '../../base/bytes/begins-with.js';
 import { InvariantError } from '../../base/errors/invariant-error.js';
 import type { EtcdClient, KvApi, WatchMessage } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
@@ -90,19 +89,14 @@ const waitingMax = 256;
 
 const hasEncryptedValue = (kv: KeyValue | undefined): boolean => kv !== undefined && isEncrypted(kv.value);
 
-async function decryptInPlace(
-  kvs: readonly KeyValue[],
-  open: Open,
-  signal?: AbortSignal,
-  isBulk = false,
-): Promise<void> {
+async function decryptInPlace(kvs: readonly KeyValue[], open: Open, signal?: AbortSignal): Promise<void> {
   if (!kvs.some(hasEncryptedValue)) {
     return;
   }
   const keyring = await open();
   const waiting: Promise<void>[] = [];
   for (const kv of kvs) {
-    const decryption = keyring.decrypt(kv.key, kv.value, isBulk);
+    const decryption = keyring.decrypt(kv.key, kv.value);
     if (!(decryption instanceof Promise)) {
       deliver(kv, decryption);
     } else if (waiting.push(decryption.then((late) => deliver(kv, late))) === waitingMax) {
@@ -114,17 +108,10 @@ async function decryptInPlace(
   throwIfCancelled(signal);
 }
 
-/** So many values take a few milliseconds. */
+/** Decrypting this many values takes a few milliseconds. */
 const valuesAtOnce = 200;
-/** A thread decrypts these while the reader works on the part before them. */
-const partsAhead = 4;
-/** Each such value is a request to a plugin, which would still be made after the reader has stopped. */
-const kmsV1Prefix = Buffer.from('k8s:enc:kms:v1:');
 
-/**
- * Delivers copies in small parts, so that plaintext is read while it is in the CPU cache, and is collected young. The
- * next page is requested and received in the pauses.
- */
+/** Delivers decrypted copies in small parts, so that key presses and the next page are handled between them. */
 async function* decryptPage(
   kvs: readonly KeyValue[],
   open: Open,
@@ -134,21 +121,12 @@ async function* decryptPage(
     yield kvs;
     return;
   }
-  const decryptPart = async (at: number): Promise<readonly KeyValue[]> => {
-    const part = kvs.slice(at, at + valuesAtOnce).map((kv) => ({ ...kv }));
-    await decryptInPlace(part, open, signal, true);
-    return part;
-  };
-  const ahead = kvs.some(({ value }) => beginsWith(value, kmsV1Prefix)) ? 0 : partsAhead;
-  const started: Promise<readonly KeyValue[]>[] = [];
   for (let at = 0; at < kvs.length; at += valuesAtOnce) {
     await new Promise((resolve) => setImmediate(resolve));
-    const next = decryptPart(at);
-    next.catch(() => undefined);
-    started.push(next);
-    yield* started.splice(0, started.length - ahead);
+    const part = kvs.slice(at, at + valuesAtOnce).map((kv) => ({ ...kv }));
+    await decryptInPlace(part, open, signal);
+    yield part;
   }
-  yield* started;
 }
 
 function throwIfCancelled(signal: AbortSignal | undefined): void {

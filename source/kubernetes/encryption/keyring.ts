@@ -70,10 +70,10 @@ export interface Keyring {
    */
   keysFor(etcdKey: Uint8Array): readonly ConfiguredKey[] | undefined;
   /**
-   * Tries the keys of the resource, then all others. Needs the whole value. `isBulk` says that the caller asks for many
-   * values before it waits, so a thread may take some. Only that thread and a KMS give a promise, which never rejects.
+   * Tries the keys of the resource, then all other keys. It needs the whole value. Only a KMS provider returns a promise,
+   * which never rejects.
    */
-  decrypt(etcdKey: Uint8Array, value: Uint8Array, isBulk?: boolean): Decryption | Promise<Decryption>;
+  decrypt(etcdKey: Uint8Array, value: Uint8Array): Decryption | Promise<Decryption>;
   /** Whether an API server with this configuration reads the value. Undefined if that is not known. */
   wouldRead(etcdKey: Uint8Array, decryption: Decryption): boolean | undefined;
 }

@@ -1,4 +1,3 @@
-import { preload } from '../../base/bytes/preload.js';
 import { describeValue, type KubeObject, type KubeValue } from '../codec/describe.js';
 import { explainEncryption, explainUnreadable } from '../codec/explain-unreadable.js';
 import type { FieldSelection } from '../codec/field-selection.js';
@@ -29,7 +28,6 @@ export function readStoredObject(
   stored: StoredObject,
   selection?: FieldSelection,
 ): StoredReading {
-  preload(stored.value);
   if (isOfHelm(kind)) {
     return readRelease(stored, selection === undefined);
   }

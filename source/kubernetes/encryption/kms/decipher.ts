@@ -8,11 +8,11 @@ import {
   type Attempt,
   aesKeyLengths,
   createCbcDecipher,
-  createGcmDecipher,
+  createSeedDecipher,
+  decryptGcm,
   type KeyDecipher,
 } from '../ciphers.js';
 import type { KmsProvider } from '../configuration.js';
-import { decryptGcm } from '../gcm/decrypt.js';
 import { KmsPlugin, type PluginPorts } from './plugin.js';
 
 /** A stored value in its parts. */
@@ -48,7 +48,7 @@ export function createKmsDecipher(provider: KmsProvider, ports: PluginPorts): Ke
     dataKeys.set(id, pending);
     return pending;
   };
-  return (data, etcdKey, thread) => {
+  return (data, etcdKey) => {
     const sealed = parse(bufferOf(data));
     if (sealed === undefined) {
       return undefined;
@@ -56,7 +56,7 @@ export function createKmsDecipher(provider: KmsProvider, ports: PluginPorts): Ke
     const decipher = dataKeys.get(sealed.id) ?? unwrap(sealed);
     return decipher instanceof Promise
       ? decipher.then<Attempt>((late) => (typeof late === 'string' ? late : late(sealed.payload, etcdKey)))
-      : decipher(sealed.payload, etcdKey, thread);
+      : decipher(sealed.payload, etcdKey);
   };
 }
 
@@ -67,13 +67,13 @@ const createV1Decipher =
   (key: KeyObject): KeyDecipher =>
   (payload, etcdKey) =>
     isAesKey(key)
-      ? (decryptGcm({ key, isSeed: false }, payload, etcdKey) ?? createCbcDecipher(key.export())(payload))
+      ? (decryptGcm(key, payload, etcdKey) ?? createCbcDecipher(key.export())(payload))
       : undefined;
 
-const createV2Decipher = (key: KeyObject): KeyDecipher =>
-  isAesKey(key) ? createGcmDecipher({ key, isSeed: false }) : () => undefined;
-
-const createSeedDecipher = (key: KeyObject): KeyDecipher => createGcmDecipher({ key, isSeed: true });
+const createV2Decipher =
+  (key: KeyObject): KeyDecipher =>
+  (payload, etcdKey) =>
+    isAesKey(key) ? decryptGcm(key, payload, etcdKey) : undefined;
 
 const tagOf = (number: number): number => (number << 3) | 2;
 

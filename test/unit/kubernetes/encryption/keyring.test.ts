@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict';
-import { createHash, createHmac, randomBytes } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { describeValue } from '../../../../source/kubernetes/codec/describe.js';
 import { readEncryption } from '../../../../source/kubernetes/codec/envelope.js';
 import { textAt } from '../../../../source/kubernetes/codec/tree.js';
-import { createExpander } from '../../../../source/kubernetes/encryption/gcm/seed.js';
 import { eventually } from '../../../support/eventually.js';
 import { tree } from '../../../support/hosts/searching.js';
 import {
@@ -71,7 +70,7 @@ test('damage never throws, and an authenticated cipher never yields other bytes'
   }
 });
 
-test('secretbox opens and authenticates each of many values, before and after libsodium takes over', async () => {
+test('secretbox opens and authenticates each of many values', async () => {
   const seed = testSeed();
   const random = seededRandom(seed);
   const key = testKey('secretbox');
@@ -190,12 +189,4 @@ test('a plugin that does not run is named with its socket', async (t) => {
   plugin.stop();
   const decryption = await (await openGiven({ secrets: [plugin] })).decrypt(secretKey, encryptV1(plugin));
   assert.match(decryption.kind === 'failed' ? decryption.explanation : '', /kms\.sock does not listen/u);
-});
-
-test('a key is derived as HMAC does, from a seed of any length', () => {
-  for (const length of [32, 64, 65, 200]) {
-    const [seed, info] = [randomBytes(length), randomBytes(32)];
-    const expected = createHmac('sha256', seed).update(info).update(Buffer.of(1)).digest();
-    assert.deepEqual(Buffer.from(createExpander(seed)(info), 'latin1'), expected);
-  }
 });
