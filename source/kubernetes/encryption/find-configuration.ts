@@ -33,7 +33,7 @@ export async function findConfiguration(host: HostFiles): Promise<FoundConfigura
     return readConfiguration(host, hostPath(named), hostPath);
   }
   // k3s and RKE2 add the flag themselves, and OpenShift has it in a file of its own.
-  const isFlagHidden = evidence.startsWith('configuration of ') || settings.has('openshift-config');
+  const isFlagHidden = server.hasHiddenFlags === true || settings.has('openshift-config');
   const usual = isFlagHidden ? await readUsualFile(host, hostPath) : undefined;
   return usual ?? { origin: { kind: 'no-flag', evidence } };
 }

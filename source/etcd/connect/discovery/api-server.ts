@@ -20,6 +20,8 @@ export interface ApiServer {
   readonly evidence: string;
   readonly settings: Settings;
   readonly hostPath: HostPath;
+  /** True for k3s and RKE2, which pass the API server more flags than `settings` has. */
+  readonly hasHiddenFlags?: boolean;
 }
 
 const findInManifest = async (host: HostFiles): Promise<ApiServer | undefined> => {
@@ -47,7 +49,7 @@ const createRancherFinder =
     const settings = settingsFromArguments(flags.listValues(`${program}-arg`).map((flag) => `--${flag}`));
     return settings.size === 0
       ? undefined
-      : { settings, evidence: `configuration of ${name}`, hostPath: sameOnHost };
+      : { settings, evidence: `configuration of ${name}`, hostPath: sameOnHost, hasHiddenFlags: true };
   };
 
 /**
