@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { createHmac } from 'node:crypto';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Permission, Permission_Type as PermissionType } from '../../proto/generated/authpb.js';
 import { AuthService, KVService } from '../../proto/generated/etcdserverpb.js';
+import { emptyFolder } from '../support/empty-folder.js';
 import { haveEtcd } from '../support/etcd/etcd-binaries.js';
 import { bytes } from '../support/wire/requests.js';
 import { type SubjectName, startSubject } from '../support/wire/subjects.js';
@@ -26,8 +26,7 @@ test('node-core takes and refuses JSON Web Tokens as etcd 3.6', async (t) => {
   if (!haveEtcd(t, '3.6')) {
     return;
   }
-  const directory = await mkdtemp(join(tmpdir(), 'etcdscope-jwt-'));
-  t.after(() => rm(directory, { recursive: true, force: true }));
+  const directory = await emptyFolder(t);
   const file = join(directory, 'secret');
   await writeFile(file, secret);
   const flags = ['--bcrypt-cost=4', `--auth-token=jwt,sign-method=HS256,priv-key=${file},ttl=1h`];

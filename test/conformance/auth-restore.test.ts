@@ -1,7 +1,5 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
@@ -11,6 +9,7 @@ import {
   UserAddOptions,
 } from '../../proto/generated/authpb.js';
 import { AuthService, KVService } from '../../proto/generated/etcdserverpb.js';
+import { emptyFolder } from '../support/empty-folder.js';
 import { findEtcd, haveEtcd } from '../support/etcd/etcd-binaries.js';
 import { spawnEtcd } from '../support/etcd/etcd-process.js';
 import { freePorts } from '../support/network/free-ports.js';
@@ -40,8 +39,7 @@ test('a snapshot with users becomes an etcd 3.6 that they log in to', async (t) 
   if (!haveEtcd(t, '3.6')) {
     return;
   }
-  const directory = await mkdtemp(join(tmpdir(), 'etcdscope-auth-'));
-  t.after(() => rm(directory, { recursive: true, force: true, maxRetries: 3 }));
+  const directory = await emptyFolder(t);
   const member = await startNodeCore(['--bcrypt-cost=4']);
   t.after(() => member.stop());
   const original = await withClient(member.address, async (client) => {

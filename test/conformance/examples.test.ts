@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { statSync } from 'node:fs';
-import { chmod, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { chmod, mkdir, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { ctlCommand } from '../../source/commands/etcdctl/command.js';
 import { utlCommand } from '../../source/commands/etcdutl/command.js';
+import { emptyFolder } from '../support/empty-folder.js';
 import { bytes, clientOf } from '../support/etcd/connect.js';
 import { haveEtcd } from '../support/etcd/etcd-binaries.js';
 import { type RunningEtcd, startEtcd } from '../support/etcd/start-etcd.js';
@@ -119,8 +119,7 @@ const keys = [
 const kinds: Readonly<Record<string, string>> = { pods: 'Pod', events: 'Event', services: 'Service' };
 
 async function prepare(t: TestContext, etcd: RunningEtcd): Promise<string> {
-  const directory = await mkdtemp(path.join(tmpdir(), 'etcdscope-examples-'));
-  t.after(() => rm(directory, { recursive: true, force: true }));
+  const directory = await emptyFolder(t);
   await mkdir(path.join(directory, 'bin'));
   await mkdir(path.join(directory, '.config', 'fish', 'completions'), { recursive: true });
   const program = path.join(directory, 'bin', 'etcdscope');

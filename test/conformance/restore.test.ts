@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { emptyFolder } from '../support/empty-folder.js';
 import { type EtcdVersion, haveEtcd } from '../support/etcd/etcd-binaries.js';
 import { runProgram } from '../support/program/run-program.js';
 import {
@@ -17,8 +16,7 @@ import { type SubjectName, startSubject } from '../support/wire/subjects.js';
 import { WireClient } from '../support/wire/wire-client.js';
 
 async function temporary(t: TestContext): Promise<string> {
-  const directory = await mkdtemp(join(tmpdir(), 'etcdscope-restore-'));
-  t.after(() => rm(directory, { recursive: true, force: true, maxRetries: 3 }));
+  const directory = await emptyFolder(t);
   return directory;
 }
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { chmod, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { chmod, readdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { emptyFolder } from '../support/empty-folder.js';
 import { haveEtcd, oldestAndNewest } from '../support/etcd/etcd-binaries.js';
 import { type RunningEtcd, startEtcd } from '../support/etcd/start-etcd.js';
 import { openShell, type Shell } from '../support/program/shell.js';
@@ -25,8 +25,7 @@ async function editing<Opened extends Terminal>(
   etcd: RunningEtcd,
   open: (args: readonly string[], options: TerminalOptions) => Opened | Promise<Opened>,
 ): Promise<{ readonly shell: Opened; readonly directory: string }> {
-  const directory = await mkdtemp(path.join(tmpdir(), 'etcdscope-editing-'));
-  t.after(() => rm(directory, { recursive: true, force: true }));
+  const directory = await emptyFolder(t);
   const file = path.join(directory, 'editor');
   await writeFile(file, editor);
   await chmod(file, 0o700);

@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
 import { cpSync, readdirSync, rmSync, statSync } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { test } from 'node:test';
+import { emptyFolder } from '../support/empty-folder.js';
 import { freePorts } from '../support/network/free-ports.js';
 import { bundle } from '../support/program/bundle.js';
 import { openCommand } from '../support/program/terminal.js';
@@ -17,8 +16,7 @@ const folder = path.join(path.dirname(bundle), 'parts');
 const isFirst = (file: string): boolean => /^(cli|first)-/u.test(file);
 
 test('the inspector shows its first frame without the other parts of the program', async (t) => {
-  const copy = await mkdtemp(path.join(tmpdir(), 'etcdscope-first-frame-'));
-  t.after(() => rm(copy, { recursive: true, force: true }));
+  const copy = await emptyFolder(t);
   cpSync(path.dirname(bundle), copy, { recursive: true });
   for (const file of readdirSync(path.join(copy, 'parts'))) {
     if (!isFirst(file)) {

@@ -1,15 +1,14 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { emptyFolder } from '../support/empty-folder.js';
 import { haveEtcd, oldestAndNewest } from '../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../support/etcd/start-etcd.js';
 import { runProgram } from '../support/program/run-program.js';
 
 async function stateHome(t: TestContext): Promise<string> {
-  const directory = await mkdtemp(path.join(tmpdir(), 'etcdscope-state-'));
-  t.after(() => rm(directory, { recursive: true }));
+  const directory = await emptyFolder(t);
   return directory;
 }
 

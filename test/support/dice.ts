@@ -1,4 +1,6 @@
-/** Draws random numbers that can be repeated from a seed (mulberry32). */
+import { stepGenerator } from './seeded-random.js';
+
+/** Like `seededRandom`, but it takes the remainder of the random bits. Recorded seeds depend on that. */
 export class Dice {
   #state: number;
 
@@ -8,10 +10,9 @@ export class Dice {
 
   /** Returns a whole number in `[0, limit)`. */
   below(limit: number): number {
-    this.#state = (this.#state + 0x6d2b79f5) | 0;
-    let mixed = Math.imul(this.#state ^ (this.#state >>> 15), this.#state | 1);
-    mixed ^= mixed + Math.imul(mixed ^ (mixed >>> 7), mixed | 61);
-    return ((mixed ^ (mixed >>> 14)) >>> 0) % limit;
+    const [state, bits] = stepGenerator(this.#state);
+    this.#state = state;
+    return bits % limit;
   }
 
   chance(percent: number): boolean {

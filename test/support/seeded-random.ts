@@ -1,4 +1,4 @@
-/** Random numbers that a seed repeats (mulberry32). */
+/** Random numbers that a seed repeats. */
 export interface SeededRandom {
   /** Returns a whole number in `[0, limit)`. */
   below(limit: number): number;
@@ -8,15 +8,21 @@ export interface SeededRandom {
   copy(): SeededRandom;
 }
 
+/** One step of the generator mulberry32. Returns the next state, and 32 random bits. */
+export function stepGenerator(before: number): readonly [state: number, bits: number] {
+  const state = (before + 0x6d2b79f5) | 0;
+  let mixed = Math.imul(state ^ (state >>> 15), 1 | state);
+  mixed ^= mixed + Math.imul(mixed ^ (mixed >>> 7), 61 | mixed);
+  return [state, (mixed ^ (mixed >>> 14)) >>> 0];
+}
+
 export function seededRandom(seed: number): SeededRandom {
   let state = seed;
-  const next = () => {
-    state = (state + 0x6d2b79f5) | 0;
-    let mixed = Math.imul(state ^ (state >>> 15), 1 | state);
-    mixed = (mixed + Math.imul(mixed ^ (mixed >>> 7), 61 | mixed)) ^ mixed;
-    return ((mixed ^ (mixed >>> 14)) >>> 0) / 4_294_967_296;
+  const below = (limit: number) => {
+    const [next, bits] = stepGenerator(state);
+    state = next;
+    return Math.floor((bits / 2 ** 32) * limit);
   };
-  const below = (limit: number) => Math.floor(next() * limit);
   return {
     below,
     pick: (choices) => {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { emptyFolder } from '../../support/empty-folder.js';
 import { connect } from '../../support/etcd/connect.js';
 import { haveEtcd, oldestAndNewest } from '../../support/etcd/etcd-binaries.js';
 import { type RunningEtcd, startEtcd } from '../../support/etcd/start-etcd.js';
@@ -25,8 +25,7 @@ async function openInspector(
   [columns, rows]: readonly [number, number],
   flags: readonly string[],
 ): Promise<{ readonly screen: Terminal; readonly directory: string }> {
-  const directory = await mkdtemp(join(tmpdir(), 'etcdscope-undelete-'));
-  t.after(() => rm(directory, { recursive: true, force: true }));
+  const directory = await emptyFolder(t);
   const env = { XDG_STATE_HOME: directory, HOME: directory };
   const screen = openTerminal(['--endpoints', etcd.endpoints[0] ?? '', ...flags], { columns, rows, env });
   t.after(() => screen.kill('SIGKILL'));

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { test } from 'node:test';
+import { emptyFolder } from '../../support/empty-folder.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { eventually } from '../../support/eventually.js';
@@ -15,8 +15,7 @@ test('check perf plans, tests, judges, and leaves a line in the audit log', asyn
   }
   const etcd = await startEtcd({ version: '3.6', members: 3 });
   t.after(etcd.stop);
-  const state = await mkdtemp(path.join(tmpdir(), 'etcdscope-check-'));
-  t.after(() => rm(state, { recursive: true, force: true }));
+  const state = await emptyFolder(t);
   const check = (...args: readonly string[]) =>
     runProgram(['check', 'perf', '--endpoints', etcd.endpoints.join(','), '--duration', '1s', ...args], {
       env: { XDG_STATE_HOME: state },

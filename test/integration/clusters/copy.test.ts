@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { DeleteRangeRequest, PutRequest, RequestOp } from '../../../proto/generated/etcdserverpb.js';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
+import { emptyFolder } from '../../support/empty-folder.js';
 import { createAuthority, loopbackHosts } from '../../support/etcd/certificates.js';
 import { clientOf, connect } from '../../support/etcd/connect.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
@@ -53,8 +53,7 @@ async function start(t: TestContext, version: '3.4' | '3.6' | '3.7'): Promise<Ru
 }
 
 async function stateDirectory(t: TestContext): Promise<Readonly<Record<string, string>>> {
-  const directory = await mkdtemp(join(tmpdir(), 'etcdscope-copy-'));
-  t.after(() => rm(directory, { recursive: true, force: true }));
+  const directory = await emptyFolder(t);
   return { HOME: directory, XDG_STATE_HOME: directory, XDG_CONFIG_HOME: directory };
 }
 

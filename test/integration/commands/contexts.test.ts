@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { emptyFolder } from '../../support/empty-folder.js';
 import { createAuthority, loopbackHosts } from '../../support/etcd/certificates.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
@@ -10,8 +10,7 @@ import { type Finished, runProgram } from '../../support/program/run-program.js'
 import { openTerminal } from '../../support/program/terminal.js';
 
 async function directory(t: TestContext): Promise<string> {
-  const made = await mkdtemp(path.join(tmpdir(), 'etcdscope-contexts-'));
-  t.after(() => rm(made, { recursive: true, force: true }));
+  const made = await emptyFolder(t);
   return made;
 }
 

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { PutRequest, RequestOp } from '../../../proto/generated/etcdserverpb.js';
@@ -17,6 +16,7 @@ import { createPacedReads } from '../../../source/commands/shared/paced-reads.js
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import { UnknownOutcomeError } from '../../../source/etcd/client/errors.js';
 import { noCommandFlags } from '../../../source/triage/typed-command.js';
+import { emptyFolder } from '../../support/empty-folder.js';
 import { bytes, connect } from '../../support/etcd/connect.js';
 import { chooseVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { type RunningEtcd, startEtcd } from '../../support/etcd/start-etcd.js';
@@ -432,8 +432,7 @@ async function createStage(t: TestContext, version: RunningEtcd['version']): Pro
     flags: [`--max-txn-ops=${txnOpsMax}`, '--quota-backend-bytes=8000000'],
   });
   t.after(etcd.stop);
-  const directory = await mkdtemp(path.join(tmpdir(), 'etcdscope-keys-'));
-  t.after(() => rm(directory, { recursive: true, force: true }));
+  const directory = await emptyFolder(t);
   return new Stage(etcd, connect(t, { endpoints: etcd.endpoints }), directory);
 }
 

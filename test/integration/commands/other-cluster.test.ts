@@ -1,9 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
 import { test } from 'node:test';
+import { emptyFolder } from '../../support/empty-folder.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { eventually } from '../../support/eventually.js';
@@ -46,8 +44,7 @@ test('from one etcd to another and back: password typed blind, nothing of the fi
   if (!(haveEtcd(t, '3.4') && haveEtcd(t, '3.6'))) {
     return;
   }
-  const home = await mkdtemp(path.join(tmpdir(), 'etcdscope-other-'));
-  t.after(() => rm(home, { recursive: true, force: true }));
+  const home = await emptyFolder(t);
   const [first, second] = await Promise.all([
     startEtcd({ version: '3.6' }),
     startEtcd({ version: '3.4', auth: { rootPassword: 'hunter2' } }),

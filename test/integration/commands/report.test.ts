@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { emptyFolder } from '../../support/empty-folder.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { createHostTree, kubeadmManifest } from '../../support/hosts/host-tree.js';
@@ -12,8 +12,7 @@ import { runProgram } from '../../support/program/run-program.js';
 const secret = 'hunter2zQ9';
 
 async function makeDirectory(t: TestContext): Promise<string> {
-  const directory = await mkdtemp(path.join(tmpdir(), 'etcdscope-report-'));
-  t.after(() => rm(directory, { recursive: true, force: true }));
+  const directory = await emptyFolder(t);
   return directory;
 }
 

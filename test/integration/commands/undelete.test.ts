@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { randomInt } from 'node:crypto';
-import { mkdtemp, readFile, rm, stat } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
 import { restoreKeys } from '../../../source/actions/plans/restore-keys-step.js';
 import { undeleteCommand } from '../../../source/commands/change/undelete/command.js';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
+import { emptyFolder } from '../../support/empty-folder.js';
 import { bytes, connect, text } from '../../support/etcd/connect.js';
 import { type EtcdVersion, etcdVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { randomFrom } from '../../support/etcd/fake-range.js';
@@ -31,8 +31,7 @@ interface Stage {
 async function openStage(t: TestContext, version: EtcdVersion): Promise<Stage> {
   const etcd = await startEtcd({ version });
   t.after(etcd.stop);
-  const directory = await mkdtemp(join(tmpdir(), 'etcdscope-undelete-'));
-  t.after(() => rm(directory, { recursive: true, force: true }));
+  const directory = await emptyFolder(t);
   const client = connect(t, { endpoints: etcd.endpoints });
   return {
     client,

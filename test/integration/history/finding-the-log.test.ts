@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { cp, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cp, mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { type TestContext, test } from 'node:test';
@@ -8,6 +7,7 @@ import { createHistoryOpener } from '../../../source/commands/shared/history/ope
 import type { LogPlace } from '../../../source/commands/shared/history/sources.js';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import type { OpenedHistory } from '../../../source/keyspace/history/log/open-history.js';
+import { emptyFolder } from '../../support/empty-folder.js';
 import { bytes, connect, text } from '../../support/etcd/connect.js';
 import { chooseVersions, type EtcdVersion, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
@@ -31,8 +31,7 @@ function createOpener(t: TestContext, home: string, root?: string, place: LogPla
 
 /** Makes a host whose unit names a copy of a data directory. */
 async function makeHostWith(t: TestContext, dataDirectory: string): Promise<string> {
-  const root = await mkdtemp(join(tmpdir(), 'etcdscope-host-'));
-  t.after(() => rm(root, { recursive: true }));
+  const root = await emptyFolder(t);
   const unit = join(root, 'etc/systemd/system/etcd.service');
   await mkdir(dirname(unit), { recursive: true });
   const flags = '--data-dir=/data --wal-dir=/fast/wal --listen-client-urls=http://127.0.0.1:1';

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { emptyFolder } from '../../support/empty-folder.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { eventually } from '../../support/eventually.js';
@@ -8,7 +9,6 @@ import { haveKubernetes, runKubectl, startApiServer } from '../../support/kubern
 import { startKmsPlugin, testKey, writeConfiguration } from '../../support/kubernetes/encryption.js';
 import { haveHelm, installReleases } from '../../support/kubernetes/helm.js';
 import { runProgram, startProgram } from '../../support/program/run-program.js';
-import { emptyFolder } from '../../support/program/whole-program.js';
 import { askHelm, checkHelmReleases } from './helm-releases.js';
 
 const definitions = `

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { mkdir, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { emptyFolder } from '../../support/empty-folder.js';
 import { connect } from '../../support/etcd/connect.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
@@ -17,7 +18,6 @@ import {
 import { entry, field, stored } from '../../support/kubernetes/wire-writer.js';
 import { runProgram } from '../../support/program/run-program.js';
 import { openTerminal } from '../../support/program/terminal.js';
-import { emptyFolder } from '../../support/program/whole-program.js';
 
 const [secretCanary, mapCanary] = ['kiwi-of-the-secret', 'lark-of-the-config'];
 const [secretKey, mapKey] = ['/registry/secrets/shop/db', '/registry/configmaps/shop/settings'];

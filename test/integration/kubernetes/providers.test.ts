@@ -1,6 +1,4 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { machineHostFiles } from '../../../source/etcd/connect/discovery/host-files.js';
@@ -9,6 +7,7 @@ import { readEncryption } from '../../../source/kubernetes/codec/envelope.js';
 import { textAt } from '../../../source/kubernetes/codec/tree.js';
 import { readGivenKeys } from '../../../source/kubernetes/encryption/given-keys.js';
 import { openKeyring } from '../../../source/kubernetes/encryption/open-keyring.js';
+import { emptyFolder } from '../../support/empty-folder.js';
 import { bytes, connect, text } from '../../support/etcd/connect.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
@@ -40,8 +39,7 @@ test('the keyring reads what a real API server writes with each provider', async
   if (!haveKubernetes(t) || !haveEtcd(t, '3.6')) {
     return;
   }
-  const directory = await mkdtemp(join(tmpdir(), 'etcdscope-providers-'));
-  t.after(() => rm(directory, { recursive: true }));
+  const directory = await emptyFolder(t);
   const v1 = await startKmsPlugin(join(directory, 'v1.sock'), { apiVersion: 'v1', name: 'old:vault' });
   const v2 = await startKmsPlugin(`@${directory}`);
   t.after(() => [v1, v2].map((plugin) => plugin.stop()));

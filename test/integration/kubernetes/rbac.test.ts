@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { request } from 'node:https';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { createEtcdClient } from '../../../source/etcd/client/client.js';
@@ -9,6 +8,7 @@ import { systemEnvironment } from '../../../source/etcd/client/environment.js';
 import { localConnection } from '../../../source/etcd/connect/options.js';
 import { EtcdObjects } from '../../../source/kubernetes/objects/etcd-objects.js';
 import { serveApi } from '../../../source/kubernetes/serve/serve.js';
+import { emptyFolder } from '../../support/empty-folder.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { eventually } from '../../support/eventually.js';
@@ -73,8 +73,7 @@ test(`kube serve authorizes --as like the API server (TEST_SEED=${seed})`, async
   const source = new EtcdObjects(client, '/registry/');
   const api = await serveApi({ source, version: 'v1.34.3', showsSecrets: false, nowMs: Date.now }, 0);
   t.after(() => api.close());
-  const home = await mkdtemp(join(tmpdir(), 'etcdscope-kubectl-'));
-  t.after(() => rm(home, { recursive: true, force: true }));
+  const home = await emptyFolder(t);
   const kubeconfig = join(home, 'config');
   await writeFile(kubeconfig, api.kubeconfig);
   const kubectl = (line: string) => runKubectl({ kubeconfig, home }, line.split(' '));

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { createEtcdClient } from '../../../source/etcd/client/client.js';
@@ -9,6 +8,7 @@ import { systemEnvironment } from '../../../source/etcd/client/environment.js';
 import { localConnection } from '../../../source/etcd/connect/options.js';
 import { EtcdObjects } from '../../../source/kubernetes/objects/etcd-objects.js';
 import { serveApi } from '../../../source/kubernetes/serve/serve.js';
+import { emptyFolder } from '../../support/empty-folder.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { eventually } from '../../support/eventually.js';
@@ -136,8 +136,7 @@ test('kubectl prints the same from etcd as from the API server, and continues wh
   await real.kubectl(['create', '-f', '-'], objects);
   const client = createEtcdClient(localConnection(endpoint), systemEnvironment);
   t.after(() => client.close());
-  const home = await mkdtemp(join(tmpdir(), 'etcdscope-kubectl-'));
-  t.after(() => rm(home, { recursive: true, force: true }));
+  const home = await emptyFolder(t);
   const source = new EtcdObjects(client, '/registry/');
   const api = await serveApi({ source, version: 'v1.34.3', showsSecrets: false, nowMs: Date.now }, 0);
   t.after(() => api.close());

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { undeleteCommand } from '../../../source/commands/change/undelete/command.js';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
+import { emptyFolder } from '../../support/empty-folder.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { eventually } from '../../support/eventually.js';
@@ -302,8 +302,7 @@ test('a whole registry that was deleted at once comes back with its old identity
   const before = await readIds(api);
   await api.stop();
   await etcd.etcdctl('del', '--prefix', '/registry/');
-  const state = await mkdtemp(join(tmpdir(), 'etcdscope-undelete-'));
-  t.after(() => rm(state, { recursive: true, force: true }));
+  const state = await emptyFolder(t);
   const argv = ['--prefix', '/registry/', '--keys', '--all', '--yes'];
   const { stdout } = await runCommandWith({ XDG_STATE_HOME: state }, undeleteCommand, etcd, ...argv);
   assert.match(stdout, /done: Restore/u);

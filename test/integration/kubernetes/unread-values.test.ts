@@ -1,8 +1,7 @@
 /** No command claims more than it has read. */
 
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { createEtcdClient } from '../../../source/etcd/client/client.js';
@@ -10,6 +9,7 @@ import { systemEnvironment } from '../../../source/etcd/client/environment.js';
 import { localConnection } from '../../../source/etcd/connect/options.js';
 import { EtcdObjects } from '../../../source/kubernetes/objects/etcd-objects.js';
 import { serveApi } from '../../../source/kubernetes/serve/serve.js';
+import { emptyFolder } from '../../support/empty-folder.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { haveKubernetes, runKubectl } from '../../support/kubernetes/api-server.js';
@@ -24,8 +24,7 @@ async function startWith(t: TestContext, keys: Keys) {
   const [endpoint = ''] = etcd.endpoints;
   const client = createEtcdClient(localConnection(endpoint), systemEnvironment);
   t.after(() => client.close());
-  const home = await mkdtemp(join(tmpdir(), 'etcdscope-unread-'));
-  t.after(() => rm(home, { recursive: true, force: true }));
+  const home = await emptyFolder(t);
   const put = async (more: Keys) => {
     for (const [key, value] of Object.entries(more)) {
       await client.kv.put({ key: Buffer.from(key), value: Buffer.from(value) });

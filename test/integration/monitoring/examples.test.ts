@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { test } from 'node:test';
+import { emptyFolder } from '../../support/empty-folder.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { eventually } from '../../support/eventually.js';
@@ -23,8 +23,7 @@ test('the examples of docs/reference/monitoring.md speak when something is wrong
   }
   const etcd = await startEtcd({ version: '3.6', flags: ['--quota-backend-bytes=200000'] });
   t.after(etcd.stop);
-  const directory = await mkdtemp(path.join(tmpdir(), 'etcdscope-monitoring-'));
-  t.after(() => rm(directory, { recursive: true, force: true }));
+  const directory = await emptyFolder(t);
   const connect = `export ETCDCTL_ENDPOINTS=${etcd.endpoints[0]}`;
   const cronLine = /^\*\/10 \* \* \* \* root (.*)$/mu.exec(findBlock('MAILTO'))?.[1];
   const script = findBlock('etcdscope_triage_exit_code').replace(/^#!.*\n/u, '');

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
+import { readFile } from 'node:fs/promises';
 import { type TestContext, test } from 'node:test';
+import { emptyFolder } from '../../support/empty-folder.js';
 import { clientOf } from '../../support/etcd/connect.js';
 import { chooseVersions, haveEtcd, oldestAndNewest } from '../../support/etcd/etcd-binaries.js';
 import { parseEtcdctl } from '../../support/etcd/etcdctl-json.js';
@@ -18,8 +17,7 @@ async function startForTest(t: TestContext, options: EtcdOptions): Promise<Runni
 
 /** Creates a directory for the audit log, so that the test does not write to the user's own. */
 async function stateHome(t: TestContext): Promise<string> {
-  const directory = await mkdtemp(path.join(tmpdir(), 'etcdscope-state-'));
-  t.after(() => rm(directory, { recursive: true }));
+  const directory = await emptyFolder(t);
   return directory;
 }
 

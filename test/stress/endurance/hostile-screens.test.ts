@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { chmod, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, test } from 'node:test';
+import { emptyFolder } from '../../support/empty-folder.js';
 import { nasty, values } from '../../support/etcd/hostile-cluster.js';
 import { eventually } from '../../support/eventually.js';
 import { demoCluster } from '../../support/inspector/demo-cluster.js';
@@ -85,8 +85,7 @@ describe('hostile values in the value pane', () => {
   });
 
   test('stay inside on both sides of a conflict', async (t) => {
-    const directory = await mkdtemp(path.join(tmpdir(), 'etcdscope-hostile-'));
-    t.after(() => rm(directory, { recursive: true, force: true }));
+    const directory = await emptyFolder(t);
     const editor = path.join(directory, 'editor');
     // Without control characters: a value that has some is refused before the editor opens.
     const text = Buffer.from(values['wide'] ?? '').toString();

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import { EtcdError } from '../../../source/etcd/client/errors.js';
+import { emptyFolder } from '../empty-folder.js';
 import { type Finished, runProgram } from '../program/run-program.js';
 import { createAuthority, loopbackHosts } from './certificates.js';
 import { connect } from './connect.js';
@@ -37,8 +37,7 @@ export async function startFullCluster(
   const tls = { server, authorityFile: authority.certificateFile, client: user, requireClient: true };
   const etcd = await startEtcd({ version, members, tls, flags: [`--quota-backend-bytes=${quotaBytes}`] });
   t.after(etcd.stop);
-  const directory = await mkdtemp(path.join(tmpdir(), 'etcdscope-reclaim-'));
-  t.after(() => rm(directory, { recursive: true, force: true }));
+  const directory = await emptyFolder(t);
   const client = connect(t, {
     endpoints: etcd.endpoints,
     tls: {

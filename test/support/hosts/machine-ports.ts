@@ -1,5 +1,3 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -7,11 +5,11 @@ import { machineActor, machineFiles, openAuditLog } from '../../../source/action
 import type { MaintenancePorts } from '../../../source/actions/plans/run.js';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import { collectEvidence } from '../../../source/triage/collect/evidence.js';
+import { emptyFolder } from '../empty-folder.js';
 
 /** The I/O of a run: a real cluster, and an audit log that is removed after the test. */
 export async function portsFor(t: TestContext, client: EtcdClient): Promise<MaintenancePorts> {
-  const directory = await mkdtemp(join(tmpdir(), 'etcdscope-audit-'));
-  t.after(() => rm(directory, { recursive: true, force: true }));
+  const directory = await emptyFolder(t);
   return {
     client,
     collect: () => collectEvidence(client, undefined, Date.now),

@@ -1,37 +1,22 @@
 import type { Clock } from '../../../source/inspector/app/run.js';
+import { SimulatedClock } from '../ports/simulated-clock.js';
 
-interface Timer {
-  readonly dueMs: number;
-  readonly callback: () => void;
-}
-
-/** A clock that stands still until a test moves it. */
+/** The inspector's clock on simulated time, which stands still until a test moves it. */
 export class FakeClock implements Clock {
-  #nowMs: number;
-  readonly #timers = new Set<Timer>();
+  readonly #time = new SimulatedClock();
 
   constructor(startMs: number) {
-    this.#nowMs = startMs;
+    this.#time.advance(startMs);
   }
 
-  readonly nowMs = (): number => this.#nowMs;
+  readonly nowMs = (): number => this.#time.monotonicMs();
 
   after(delayMs: number, callback: () => void): () => void {
-    const timer = { dueMs: this.#nowMs + Math.max(0, delayMs), callback };
-    this.#timers.add(timer);
-    return () => this.#timers.delete(timer);
+    return this.#time.startTimer(delayMs, callback).cancel;
   }
 
-  /** Moves to the next timer that is due by `untilMs` and runs it; returns false if there is none. */
+  /** Moves to the next timer that is due by `untilMs` and runs it. Returns false if there is none. */
   runNext(untilMs: number): boolean {
-    const [next] = [...this.#timers].sort((one, other) => one.dueMs - other.dueMs);
-    if (next === undefined || next.dueMs > untilMs) {
-      this.#nowMs = Math.max(this.#nowMs, untilMs);
-      return false;
-    }
-    this.#timers.delete(next);
-    this.#nowMs = Math.max(this.#nowMs, next.dueMs);
-    next.callback();
-    return true;
+    return this.#time.fireNext(untilMs);
   }
 }

@@ -33,18 +33,28 @@ export class SimulatedClock implements Clock {
     return { cancel: () => this.#remove(timer) };
   }
 
-  /**
-   * Moves the time forward. Each timer on the way fires at its own moment, including new timers that they
-   * start.
-   */
+  get pendingTimers(): number {
+    return this.#pending.length;
+  }
+
+  /** Moves the time forward. Each timer fires at its own moment, including timers that start on the way. */
   advance(durationMs: number): void {
     const endMs = this.#monotonicMs + durationMs;
-    for (let next = this.#pending[0]; next !== undefined && next.dueMs <= endMs; next = this.#pending[0]) {
+    while (this.fireNext(endMs)) {
+      // Each call fires one timer.
+    }
+  }
+
+  /** Moves to the next timer and fires it. If no timer is due by `untilMs`, moves there and returns false. */
+  fireNext(untilMs: number): boolean {
+    const [next] = this.#pending;
+    const isDue = next !== undefined && next.dueMs <= untilMs;
+    this.#monotonicMs = Math.max(this.#monotonicMs, isDue ? next.dueMs : untilMs);
+    if (isDue) {
       this.#remove(next);
-      this.#monotonicMs = Math.max(this.#monotonicMs, next.dueMs);
       next.action();
     }
-    this.#monotonicMs = endMs;
+    return isDue;
   }
 
   /** Sets the wall clock, as an administrator or NTP would. Timers are not affected. */

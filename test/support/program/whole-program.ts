@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { mkdtemp, rm, symlink } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { symlink } from 'node:fs/promises';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
 import { promisify } from 'node:util';
+import { emptyFolder } from '../empty-folder.js';
 import { findEtcd } from '../etcd/etcd-binaries.js';
 import { spawnEtcd } from '../etcd/etcd-process.js';
 import { freePorts } from '../network/free-ports.js';
@@ -12,13 +12,6 @@ import { longTimeoutVariables } from '../timeouts.js';
 import { openCommand } from './terminal.js';
 
 const run = promisify(execFile);
-
-/** An empty folder that is removed when the test has ended. */
-export async function emptyFolder(t: TestContext): Promise<string> {
-  const folder = await mkdtemp(path.join(tmpdir(), 'etcdscope-install-'));
-  t.after(() => rm(folder, { recursive: true, force: true, maxRetries: 3 }));
-  return folder;
-}
 
 /**
  * Uses all that an installed program consists of, on servers of its own: the bundled server with its native module,

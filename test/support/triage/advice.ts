@@ -1,15 +1,12 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
 import type { TestContext } from 'node:test';
+import { emptyFolder } from '../empty-folder.js';
 import type { EtcdVersion } from '../etcd/etcd-binaries.js';
 import { type RunningEtcd, startEtcd } from '../etcd/start-etcd.js';
 import { typeCommand } from '../program/type-command.js';
 
 /** Creates a directory for the files that commands write. */
 export async function makeDirectory(t: TestContext): Promise<string> {
-  const directory = await mkdtemp(path.join(tmpdir(), 'etcdscope-repairs-'));
-  t.after(() => rm(directory, { recursive: true, force: true }));
+  const directory = await emptyFolder(t);
   return directory;
 }
 

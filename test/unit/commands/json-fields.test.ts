@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { test } from 'node:test';
 import { findCommand } from '../../../source/commands/registry.js';
+import { emptyFolder } from '../../support/empty-folder.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { type RunningEtcd, startEtcd } from '../../support/etcd/start-etcd.js';
 import { runCommandWith } from '../../support/program/run-command.js';
@@ -185,8 +184,7 @@ test('the field names in the JSON of every command do not change', async (t) => 
   }
   const etcd = await startEtcd({ version: '3.4' });
   t.after(etcd.stop);
-  const directory = await mkdtemp(path.join(tmpdir(), 'etcdscope-json-'));
-  t.after(() => rm(directory, { recursive: true }));
+  const directory = await emptyFolder(t);
   await fill(etcd);
   const env = { XDG_CONFIG_HOME: directory, XDG_STATE_HOME: directory };
   const files: Readonly<Record<string, string>> = {

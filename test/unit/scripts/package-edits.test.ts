@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { build } from 'esbuild';
 import { editPackages, type PackageEdit, replacing } from '../../../scripts/build/package-edits.mjs';
+import { emptyFolder } from '../../support/empty-folder.js';
 
 const edit: PackageEdit = {
   file: 'layout/load.js',
@@ -14,8 +14,7 @@ const edit: PackageEdit = {
 
 /** Bundles a program that imports the package `layout`, whose only file has this name and text. */
 async function bundle(t: TestContext, file: string, text: string): Promise<string> {
-  const root = await mkdtemp(path.join(tmpdir(), 'etcdscope-edits-'));
-  t.after(() => rm(root, { recursive: true }));
+  const root = await emptyFolder(t);
   const folder = path.join(root, 'node_modules', 'layout');
   await mkdir(folder, { recursive: true });
   await writeFile(path.join(folder, 'package.json'), JSON.stringify({ main: file }));

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { AuditError } from '../../../../source/actions/plans/audit.js';
 import { auditPath, machineFiles, openAuditLog } from '../../../../source/actions/plans/audit-file.js';
+import { emptyFolder } from '../../../support/empty-folder.js';
 
 test('the audit log is under XDG_STATE_HOME, or under the default that XDG defines', () => {
   assert.equal(
@@ -16,8 +16,7 @@ test('the audit log is under XDG_STATE_HOME, or under the default that XDG defin
 });
 
 test('lines are appended to a file that only its owner reads, in a directory only its owner enters', async (t) => {
-  const directory = await mkdtemp(join(tmpdir(), 'etcdscope-audit-'));
-  t.after(() => rm(directory, { recursive: true, force: true }));
+  const directory = await emptyFolder(t);
   const path = join(directory, 'state', 'etcdscope', 'audit.log');
   const log = openAuditLog(path, machineFiles);
   await log.append('{"one":1}');
@@ -28,8 +27,7 @@ test('lines are appended to a file that only its owner reads, in a directory onl
 });
 
 test('an error for a log that cannot be written says what to do', async (t) => {
-  const directory = await mkdtemp(join(tmpdir(), 'etcdscope-audit-'));
-  t.after(() => rm(directory, { recursive: true, force: true }));
+  const directory = await emptyFolder(t);
   const file = join(directory, 'not-a-directory');
   await writeFile(file, '');
   for (const path of [join(file, 'audit.log'), '/proc/none/etcdscope/audit.log']) {

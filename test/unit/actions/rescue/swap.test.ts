@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
@@ -15,6 +14,7 @@ import {
   stagedDirectories,
   swapData,
 } from '../../../../source/actions/rescue/swap.js';
+import { emptyFolder } from '../../../support/empty-folder.js';
 import { eventually } from '../../../support/eventually.js';
 import { sourceFlags } from '../../../support/program/source-flags.js';
 
@@ -48,8 +48,7 @@ const layouts = {
 };
 
 async function prepare(t: TestContext, wal: string | undefined): Promise<DataDirectories> {
-  const root = await mkdtemp(join(tmpdir(), 'etcdscope-swap-'));
-  t.after(() => rm(root, { recursive: true, force: true }));
+  const root = await emptyFolder(t);
   const directories = { data: join(root, 'data'), wal: wal && join(root, wal) };
   await writeData(directories, 'old', segments);
   await writeData(stagedDirectories(directories), 'new', segments.slice(0, 1));

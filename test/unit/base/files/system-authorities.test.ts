@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, symlink, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { test } from 'node:test';
 import { readSystemAuthorities } from '../../../../source/base/files/system-authorities.js';
+import { emptyFolder } from '../../../support/empty-folder.js';
 import { createAuthority, loopbackHosts } from '../../../support/etcd/certificates.js';
 import { haveEtcd } from '../../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../../support/etcd/start-etcd.js';
@@ -15,8 +15,7 @@ test('without --cacert the authorities of the system are trusted, as by etcdctl'
   }
   const authority = await createAuthority();
   t.after(authority.remove);
-  const directory = await mkdtemp(path.join(tmpdir(), 'etcdscope-authorities-'));
-  t.after(() => rm(directory, { recursive: true, force: true }));
+  const directory = await emptyFolder(t);
   const server = await authority.issue({ commonName: 'srv', hosts: loopbackHosts });
   const etcd = await startEtcd({ version: '3.6', tls: { server, authorityFile: authority.certificateFile } });
   t.after(etcd.stop);
@@ -41,8 +40,7 @@ test('without --cacert the authorities of the system are trusted, as by etcdctl'
 test('a directory of authorities: each certificate once, whatever links there are', async (t) => {
   const authority = await createAuthority();
   t.after(authority.remove);
-  const directory = await mkdtemp(path.join(tmpdir(), 'etcdscope-authorities-'));
-  t.after(() => rm(directory, { recursive: true, force: true }));
+  const directory = await emptyFolder(t);
   await writeFile(
     path.join(directory, 'ca.pem'),
     `# our own\r\n${authority.certificate}${authority.certificate}`,

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
@@ -9,6 +8,7 @@ import { gzipSync } from 'node:zlib';
 import { parseArguments } from '../../../../source/commands/parse.js';
 import { decodeCommand } from '../../../../source/commands/read/decode.js';
 import { type CommandIo, UsageError } from '../../../../source/commands/shared/command.js';
+import { emptyFolder } from '../../../support/empty-folder.js';
 import { encryptValue, testKey, writeConfiguration } from '../../../support/kubernetes/encryption.js';
 import { entry, field, int, stored } from '../../../support/kubernetes/wire-writer.js';
 
@@ -45,8 +45,7 @@ const mapYaml = 'apiVersion: v1\ndata:\n  mode: "on"\nkind: ConfigMap\nmetadata:
 const lineFeed = Buffer.from('\n');
 
 async function saved(t: TestContext, values: Readonly<Record<string, Uint8Array>>): Promise<string> {
-  const directory = await mkdtemp(path.join(tmpdir(), 'etcdscope-decode-'));
-  t.after(() => rm(directory, { recursive: true }));
+  const directory = await emptyFolder(t);
   for (const [name, value] of Object.entries(values)) {
     await writeFile(path.join(directory, name), value);
   }

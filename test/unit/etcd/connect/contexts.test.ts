@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, readdir, readFile, stat, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
@@ -21,11 +20,11 @@ import {
   withContext,
   withoutContext,
 } from '../../../../source/etcd/connect/contexts/saved-context.js';
+import { emptyFolder } from '../../../support/empty-folder.js';
 import { sourceFlags } from '../../../support/program/source-flags.js';
 
 async function configHome(t: TestContext): Promise<string> {
-  const directory = await mkdtemp(join(tmpdir(), 'etcdscope-config-'));
-  t.after(() => rm(directory, { recursive: true, force: true }));
+  const directory = await emptyFolder(t);
   return directory;
 }
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { openBucket } from '../../../../source/etcd/s3/open-bucket.js';
+import { emptyFolder } from '../../../support/empty-folder.js';
 import { temporaryDirectory } from '../../../support/node-core/temporary-backend.js';
 import { formatError, startStandIn } from './stand-in.js';
 
@@ -90,8 +90,7 @@ test('a service without a role, or with a broken response, gets a sentence witho
 });
 
 test("a pod's role comes from its agent, or from STS", async (t) => {
-  const directory = await mkdtemp(join(tmpdir(), 'etcdscope-test-'));
-  t.after(() => rm(directory, { recursive: true }));
+  const directory = await emptyFolder(t);
   const file = join(directory, 'token');
   await writeFile(file, 'jwt\n');
   const disabled = { AWS_EC2_METADATA_DISABLED: 'true' };

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { findProxy } from '../../../../source/etcd/s3/agent.js';
@@ -9,6 +8,7 @@ import { parseS3Url } from '../../../../source/etcd/s3/location.js';
 import { readProfile } from '../../../../source/etcd/s3/profile.js';
 import type { StoreSettings } from '../../../../source/etcd/s3/store-settings.js';
 import { findTarget, locateBucket } from '../../../../source/etcd/s3/target.js';
+import { emptyFolder } from '../../../support/empty-folder.js';
 
 interface Setup {
   readonly variables?: Record<string, string>;
@@ -19,8 +19,7 @@ interface Setup {
 
 /** Returns where requests would go, and with which key. It makes none. */
 async function resolve(t: TestContext, { variables, files = {}, hostSettings, bucket = 'b' }: Setup) {
-  const home = await mkdtemp(join(tmpdir(), 'etcdscope-test-'));
-  t.after(() => rm(home, { recursive: true }));
+  const home = await emptyFolder(t);
   await mkdir(join(home, '.aws'));
   for (const [name, text] of Object.entries(files)) {
     await writeFile(join(home, '.aws', name), text);

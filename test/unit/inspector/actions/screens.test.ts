@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { findLimit } from '../../../../source/actions/plans/load/find-limit.js';
@@ -8,6 +7,7 @@ import { judgeFigures, type LoadFigures } from '../../../../source/actions/plans
 import type { MaintenancePlan } from '../../../../source/actions/plans/plan.js';
 import type { RunResult } from '../../../../source/actions/plans/run.js';
 import type { JudgedLoad } from '../../../../source/actions/prepare/measure-load.js';
+import { emptyFolder } from '../../../support/empty-folder.js';
 import { eventually } from '../../../support/eventually.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
@@ -21,8 +21,7 @@ const sizes = [
 ] as const;
 
 async function stateDirectory(t: TestContext): Promise<string> {
-  const directory = await mkdtemp(join(tmpdir(), 'etcdscope-state-'));
-  t.after(() => rm(directory, { recursive: true, force: true }));
+  const directory = await emptyFolder(t);
   return directory;
 }
 

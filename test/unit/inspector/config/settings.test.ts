@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
 import {
@@ -9,12 +8,12 @@ import {
   settingsPath,
 } from '../../../../source/inspector/config/settings-file.js';
 import { parseSettings } from '../../../../source/inspector/config/settings-text.js';
+import { emptyFolder } from '../../../support/empty-folder.js';
 
 const read = (text: string) => parseSettings(text, 'config.json');
 
 async function folder(t: TestContext): Promise<string> {
-  const created = await mkdtemp(path.join(tmpdir(), 'etcdscope-config-'));
-  t.after(() => rm(created, { recursive: true, force: true }));
+  const created = await emptyFolder(t);
   return created;
 }
 

@@ -1,10 +1,8 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { test } from 'node:test';
 import * as etcd from '../../../../proto/generated/etcdserverpb.js';
 import { EtcdError } from '../../../../source/etcd/client/errors.js';
+import { emptyFolder } from '../../../support/empty-folder.js';
 import { eventually } from '../../../support/eventually.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
@@ -21,8 +19,7 @@ for (const size of sizes) {
   const name = `${size.columns}x${size.rows}`;
 
   test(`members at ${name}: a lost member is replaced, from the question to the wait`, async (t) => {
-    const directory = await mkdtemp(join(tmpdir(), 'etcdscope-state-'));
-    t.after(() => rm(directory, { recursive: true, force: true }));
+    const directory = await emptyFolder(t);
     const client = new FakeClient(demoCluster).up();
     silence(client, 'm3');
     Object.assign(client.cluster, {

@@ -1,9 +1,7 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
 import { describe, test } from 'node:test';
 import type { RunResult } from '../../../../source/actions/plans/run.js';
 import { EtcdError } from '../../../../source/etcd/client/errors.js';
+import { emptyFolder } from '../../../support/empty-folder.js';
 import { eventually } from '../../../support/eventually.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
@@ -81,8 +79,7 @@ describe('while something is waited for', () => {
     }));
 
   test('an action runs, and is over', async (t) => {
-    const directory = await mkdtemp(path.join(tmpdir(), 'etcdscope-state-'));
-    t.after(() => rm(directory, { recursive: true, force: true }));
+    const directory = await emptyFolder(t);
     const environment = { XDG_STATE_HOME: directory };
     const start = async (screen: Screen, client: FakeClient): Promise<void> => {
       Object.assign(client.maintenance, { defragment: never });

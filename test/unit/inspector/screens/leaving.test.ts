@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { EventEmitter } from 'node:events';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
 import * as etcd from '../../../../proto/generated/etcdserverpb.js';
 import { describeUnfinishedStep } from '../../../../source/inspector/app/input/quit-question.js';
+import { emptyFolder } from '../../../support/empty-folder.js';
 import { eventually } from '../../../support/eventually.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
@@ -67,8 +67,7 @@ async function withRun(
   [columns, rows]: readonly [number, number],
   use: (screen: Screen, endStep: () => void, audit: () => Promise<string>) => Promise<void>,
 ): Promise<void> {
-  const directory = await mkdtemp(join(tmpdir(), 'etcdscope-leaving-'));
-  t.after(() => rm(directory, { recursive: true, force: true }));
+  const directory = await emptyFolder(t);
   const [single] = demoCluster.members;
   assert.ok(single);
   const client = new FakeClient({ ...demoCluster, members: [single], leaderId: single.id }).up();

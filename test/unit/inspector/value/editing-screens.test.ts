@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { chmod, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { chmod, readdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
+import { emptyFolder } from '../../../support/empty-folder.js';
 import { eventually } from '../../../support/eventually.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
@@ -22,8 +22,7 @@ interface Place {
 
 /** Creates a private directory with a shell script as the editor. `$1` is the file to edit. */
 async function placeWith(t: TestContext, script: string): Promise<Place> {
-  const directory = await mkdtemp(path.join(tmpdir(), 'etcdscope-edit-test-'));
-  t.after(() => rm(directory, { recursive: true, force: true }));
+  const directory = await emptyFolder(t);
   const editor = path.join(directory, 'editor');
   await writeFile(editor, `#!/bin/sh\n${script}\n`);
   await chmod(editor, 0o700);

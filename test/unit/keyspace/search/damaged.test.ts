@@ -1,11 +1,9 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { putCommand } from '../../../../source/commands/change/put.js';
 import { damagedCommand } from '../../../../source/commands/read/damaged.js';
 import { duCommand } from '../../../../source/commands/read/du.js';
+import { emptyFolder } from '../../../support/empty-folder.js';
 import { connect } from '../../../support/etcd/connect.js';
 import { etcdVersions, haveEtcd } from '../../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../../support/etcd/start-etcd.js';
@@ -16,8 +14,7 @@ const secret = stored('v1', 'Secret', field(1, field(1, 'db')), entry(2, 'passwo
 const key = '/registry/secrets/shop/db';
 
 async function auditIn(t: TestContext): Promise<NodeJS.ProcessEnv> {
-  const directory = await mkdtemp(path.join(tmpdir(), 'etcdscope-damaged-'));
-  t.after(() => rm(directory, { recursive: true }));
+  const directory = await emptyFolder(t);
   return { XDG_STATE_HOME: directory };
 }
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { generateKeyPairSync, type KeyObject } from 'node:crypto';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { loadTokenScheme } from '../../../../node-core/config/auth-token.js';
+import { emptyFolder } from '../../../support/empty-folder.js';
 
 const refused = (text: string, message: string | RegExp) =>
   assert.rejects(loadTokenScheme(text, 300_000), { name: 'ConfigError', message });
@@ -13,8 +13,7 @@ async function writeKeys(
   t: TestContext,
   keys: Readonly<Record<string, KeyObject | string>>,
 ): Promise<string> {
-  const directory = await mkdtemp(join(tmpdir(), 'etcdscope-keys-'));
-  t.after(() => rm(directory, { recursive: true, force: true }));
+  const directory = await emptyFolder(t);
   for (const [name, key] of Object.entries(keys)) {
     await writeFile(join(directory, name), typeof key === 'string' ? key : pemOf(key));
   }

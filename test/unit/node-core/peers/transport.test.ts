@@ -1,10 +1,8 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { type AddressInfo, connect, createServer as createTcpServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { requestHeaders } from '../../../../node-core/peers/identification.js';
@@ -16,6 +14,7 @@ import type { PeerService } from '../../../../node-core/peers/types.js';
 import type { Clock } from '../../../../node-core/ports/clock.js';
 import { realClock } from '../../../../node-core/ports/real-clock.js';
 import { Message, MessageType } from '../../../../proto/generated/raftpb.js';
+import { emptyFolder } from '../../../support/empty-folder.js';
 import { createAuthority, loopbackHosts } from '../../../support/etcd/certificates.js';
 import { eventually } from '../../../support/eventually.js';
 import { freePorts } from '../../../support/network/free-ports.js';
@@ -148,8 +147,7 @@ test('messages arrive once, before and after the streams are open', async (t) =>
 });
 
 test('members on one host reach each other over Unix sockets', async (t) => {
-  const directory = await mkdtemp(join(tmpdir(), 'etcdscope-peers-'));
-  t.after(() => rm(directory, { recursive: true }));
+  const directory = await emptyFolder(t);
   const start = (id: bigint) => startParty(t, id, { socket: join(directory, `m${id}:1`) });
   const [a, b] = [await start(1n), await start(2n)];
   introduce(a, b);

@@ -1,12 +1,10 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { createRescuedClusterId } from '../../../../source/etcd/identity/rescued-cluster.js';
 import { judgeSameCluster } from '../../../../source/triage/etcd/rules/same-cluster.js';
 import { isOwnBackup } from '../../../../source/triage/host/backup-owner.js';
 import { LocalEvidence } from '../../../../source/triage/host/local-evidence.js';
+import { emptyFolder } from '../../../support/empty-folder.js';
 import { clusterId, clusterOf, hostOf, memberOf } from '../../../support/triage/cluster-evidence.js';
 import { splitOf } from '../../../support/triage/split-evidence.js';
 
@@ -20,8 +18,7 @@ const stray = clusterOf([memberOf(1)], {
 
 /** Returns a function that gives what a new run of the program has, with one home for all runs. */
 async function prepareRuns(t: TestContext) {
-  const home = await mkdtemp(join(tmpdir(), 'etcdscope-local-'));
-  t.after(() => rm(home, { recursive: true, force: true }));
+  const home = await emptyFolder(t);
   const environment = { XDG_STATE_HOME: home, ETCDSCOPE_ROOT: home };
   return { home, run: () => new LocalEvidence({ environment, endpoints: ['https://127.0.0.1:2379'] }) };
 }

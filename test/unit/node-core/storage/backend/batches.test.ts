@@ -5,7 +5,7 @@ import type { Engine } from '../../../../../node-core/storage/backend/engine.js'
 import { BackendWriteError } from '../../../../../node-core/storage/backend/errors.js';
 import type { WriteBuffer } from '../../../../../node-core/storage/backend/write-buffer.js';
 import { eventually } from '../../../../support/eventually.js';
-import { ManualClock } from '../../../../support/node-core/clocks.js';
+import { SimulatedClock } from '../../../../support/ports/simulated-clock.js';
 
 const bytes = (text: string) => Buffer.from(text);
 
@@ -66,7 +66,7 @@ class NotingEngine implements Engine {
 
 function openNoting() {
   const engine = new NotingEngine();
-  const clock = new ManualClock();
+  const clock = new SimulatedClock();
   const errors: Error[] = [];
   const backend = new BufferedBackend(engine, {
     clock,

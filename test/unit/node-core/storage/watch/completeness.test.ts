@@ -4,13 +4,13 @@ import { createWatchHub } from '../../../../../node-core/storage/watch/hub.js';
 import type { WatchHub, WatchSpec, WatchStream } from '../../../../../node-core/storage/watch/types.js';
 import { WatchCreateRequest_FilterType as FilterType } from '../../../../../proto/generated/etcdserverpb.js';
 import { textOf } from '../../../../support/node-core/byte-strings.js';
-import { ManualClock } from '../../../../support/node-core/clocks.js';
 import { type NaiveChange, NaiveStore } from '../../../../support/node-core/naive-store.js';
 import {
   applyToModel,
   applyToStore,
   nextOperation,
 } from '../../../../support/node-core/random-operations.js';
+import { SimulatedClock } from '../../../../support/ports/simulated-clock.js';
 import { type SeededRandom, seededRandom, testSeed } from '../../../../support/seeded-random.js';
 import { temporaryStore } from '../mvcc/temporary-store.js';
 import { immediateDelivery, NotingSink, SteppedDelivery, watchOf } from './noting-sink.js';
@@ -37,7 +37,7 @@ async function play(t: TestContext, late: SteppedDelivery | undefined): Promise<
   const random = seededRandom(seed);
   const s = await temporaryStore(t);
   const model = new NaiveStore();
-  const clock = new ManualClock();
+  const clock = new SimulatedClock();
   const hub = createWatchHub(s.store, {
     ...(late?.options ?? immediateDelivery),
     clock,
@@ -72,7 +72,7 @@ async function play(t: TestContext, late: SteppedDelivery | undefined): Promise<
 function act(
   random: SeededRandom,
   hub: WatchHub,
-  clock: ManualClock,
+  clock: SimulatedClock,
   model: NaiveStore,
   watched: Watched[],
 ): void {

@@ -5,7 +5,7 @@ import type { WatchHub, WatchStream } from '../../../../../node-core/storage/wat
 import { WatchCreateRequest_FilterType as FilterType } from '../../../../../proto/generated/etcdserverpb.js';
 import { Event } from '../../../../../proto/generated/mvccpb.js';
 import { bytesOf } from '../../../../support/node-core/byte-strings.js';
-import { ManualClock } from '../../../../support/node-core/clocks.js';
+import { SimulatedClock } from '../../../../support/ports/simulated-clock.js';
 import { type TemporaryStore, temporaryStore } from '../mvcc/temporary-store.js';
 import { describeEvents, immediateDelivery, NotingSink, SteppedDelivery, watchOf } from './noting-sink.js';
 
@@ -16,7 +16,7 @@ type DeliveryOptions = Omit<WatchHubOptions, 'clock' | 'maxFragmentBytes'>;
 interface Fixture {
   readonly s: TemporaryStore;
   readonly hub: WatchHub;
-  readonly clock: ManualClock;
+  readonly clock: SimulatedClock;
 }
 
 async function fixture(
@@ -25,7 +25,7 @@ async function fixture(
   delivery: DeliveryOptions = immediateDelivery,
 ): Promise<Fixture> {
   const s = await temporaryStore(t);
-  const clock = new ManualClock();
+  const clock = new SimulatedClock();
   const hub = createWatchHub(s.store, { ...delivery, clock, maxFragmentBytes });
   t.after(() => hub.close());
   return { s, hub, clock };
