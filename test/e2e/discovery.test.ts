@@ -147,7 +147,7 @@ test('this host’s member dies while the inspector runs: it continues with anot
   await terminal.see('+ /second');
   terminal.type('5');
   await terminal.see('m1 does not respond');
-  assert.doesNotMatch(terminal.screen(), /no given endpoint responds/u);
+  assert.doesNotMatch(terminal.screen(), /no configured endpoint responds/u);
   terminal.type('q');
   assert.equal(await terminal.exited, 0);
 });

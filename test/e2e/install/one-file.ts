@@ -6,8 +6,9 @@ import { copyFile, readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { emptyFolder } from '../../support/empty-folder.js';
 import { openCommand } from '../../support/program/terminal.js';
-import { checkWholeProgram, emptyFolder } from '../../support/program/whole-program.js';
+import { checkWholeProgram } from '../../support/program/whole-program.js';
 
 const release = fileURLToPath(new URL('../../../release', import.meta.url));
 const own = `etcdscope-linux-${process.arch}`;

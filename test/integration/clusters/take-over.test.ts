@@ -201,11 +201,13 @@ test('an etcd that is started on data that was taken over waits until the member
     log += text;
   });
   await eventually('it waits for the lock', () => log.includes('flocked by another process'));
-  assert.doesNotMatch(log, /ready to serve|starting local etcd server/u);
+  const hasOpenedData = /starting etcd server/u;
+  assert.doesNotMatch(log, hasOpenedData);
   await assert.rejects(
     startNodeCore([`--data-dir=${directory}`]),
     new RegExp(`data directory ${directory} is in use by process ${member.pid}`, 'u'),
   );
   await member.terminate();
   await eventually('it continues', () => log.includes('ready to serve client requests'));
+  assert.match(log, hasOpenedData);
 });

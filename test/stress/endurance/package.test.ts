@@ -5,9 +5,10 @@ import path from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { emptyFolder } from '../../support/empty-folder.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { bundle } from '../../support/program/bundle.js';
-import { checkWholeProgram, emptyFolder } from '../../support/program/whole-program.js';
+import { checkWholeProgram } from '../../support/program/whole-program.js';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 
