@@ -67,7 +67,7 @@ module.exports = {
       {
         path: '^node-core/',
         pathNot:
-          '^node-core/(formats/|shared/|ports/(disk|lock|real-disk|real-lock)\\.ts$|storage/membership/(member|downgrade)-json\\.ts$|config/self-signed\\.ts$|offline/open/(file-contents|salvage)\\.ts$|offline/history/(log-history|thread/(messages|outcome|packing))\\.ts$)',
+          '^node-core/(formats/|shared/|ports/(disk|lock|real-disk|real-lock)\\.ts$|config/self-signed\\.ts$|offline/open/(file-contents|salvage)\\.ts$|offline/history/(log-history|thread/(messages|outcome|packing))\\.ts$)',
       },
     ),
     forbid(

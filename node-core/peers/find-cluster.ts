@@ -1,8 +1,8 @@
 /** Finds the cluster that already runs at the peer URLs, and this member's id in it. */
 
+import { type ClusterMember, decodeMemberJson } from '../formats/membership/member-json.js';
 import { errorMessage } from '../shared/error-message.js';
 import { ExpectedError } from '../shared/expected-error.js';
-import { type ClusterMember, decodeMemberJson } from '../storage/membership/member-json.js';
 import {
   clusterIdHeader,
   compareVersions,

@@ -8,12 +8,12 @@ import type {
   RangeRequest,
   TxnRequest,
 } from '../../proto/generated/etcdserverpb.js';
+import type { ClusterMember } from '../formats/membership/member-json.js';
 import type { Steps } from '../ports/turns.js';
 import type { RaftStatus } from '../raft/types.js';
 import type { Credentials } from '../storage/auth/types.js';
 import type { Backend } from '../storage/backend/types.js';
 import type { LeaseView } from '../storage/lease/types.js';
-import type { ClusterMember } from '../storage/membership/member-json.js';
 import type { MvccStore } from '../storage/mvcc/types.js';
 import type { DatabaseFile } from '../storage/snapshot/database-file.js';
 import type { WatchHub } from '../storage/watch/types.js';

@@ -12,6 +12,7 @@ import {
   type TxnRequest,
 } from '../../proto/generated/etcdserverpb.js';
 import { ConfChangeType } from '../../proto/generated/raftpb.js';
+import { type ClusterMember, encodeMemberJson } from '../formats/membership/member-json.js';
 import { unstatedStorageVersion } from '../formats/schema/storage-version.js';
 import type { Clock } from '../ports/clock.js';
 import type { Steps, Turns } from '../ports/turns.js';
@@ -20,7 +21,6 @@ import { errorMessage } from '../shared/error-message.js';
 import { type Credentials, noCredentials } from '../storage/auth/types.js';
 import type { Access } from '../storage/auth/user-permissions.js';
 import { LeaseNotFoundError } from '../storage/lease/errors.js';
-import { type ClusterMember, encodeMemberJson } from '../storage/membership/member-json.js';
 import type { MvccStore, StoreView } from '../storage/mvcc/types.js';
 import type { DatabaseFile } from '../storage/snapshot/database-file.js';
 import type { SnapshotMaker } from '../storage/snapshot/snapshot-maker.js';

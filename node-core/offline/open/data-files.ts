@@ -1,5 +1,6 @@
 import { statSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { findRaftSnapshots } from '../../formats/raft-snapshot.js';
 import { hasWal } from '../../formats/wal/read.js';
 import { realDisk } from '../../ports/real-disk.js';
 import { errorCode } from '../../shared/disk-error.js';
@@ -84,17 +85,11 @@ export async function findLastWrite({ database, log }: Pick<DataFiles, 'database
   return Math.max(...[database, ...segments].map((path) => statSync(path).mtimeMs));
 }
 
-/** Lists the indexes of the `.snap` files as their names have them, ascending. */
-export const listSnapshotIndexes = (names: readonly string[]): string[] =>
-  names.flatMap((name) => /^[0-9a-f]{16}-([0-9a-f]{16})\.snap$/u.exec(name)?.[1] ?? []).sort();
-
 /** The newest `.snap` file names the state from which the member continues. */
 export function findReceived(directory: string, names: readonly string[]): EtcdFiles['received'] {
-  const newest = listSnapshotIndexes(names).at(-1);
-  const name = `${newest}.snap.db`;
-  return newest !== undefined && names.includes(name)
-    ? { path: join(directory, name), index: Number.parseInt(newest, 16) }
-    : undefined;
+  const index = findRaftSnapshots(names)[0]?.index;
+  const name = `${index?.toString(16).padStart(16, '0')}.snap.db`;
+  return index !== undefined && names.includes(name) ? { path: join(directory, name), index } : undefined;
 }
 
 /**

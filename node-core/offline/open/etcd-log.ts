@@ -2,10 +2,9 @@
 
 import { join } from 'node:path';
 import { Metadata } from '../../../proto/generated/etcdserverpb.js';
-import { type ConfState, type HardState, Snapshot } from '../../../proto/generated/raftpb.js';
-import * as snappb from '../../../proto/generated/snappb.js';
+import type { ConfState, HardState } from '../../../proto/generated/raftpb.js';
 import type * as walpb from '../../../proto/generated/walpb.js';
-import { crc32c } from '../../formats/checksum/crc32c.js';
+import { decodeRaftSnapshot, findRaftSnapshots, raftSnapshotName } from '../../formats/raft-snapshot.js';
 import { WalSnapshotMissingError } from '../../formats/wal/errors.js';
 import { readWal } from '../../formats/wal/read.js';
 import type { WalContents } from '../../formats/wal/types.js';
@@ -13,8 +12,6 @@ import type { Disk } from '../../ports/disk.js';
 import type { MemberIdentity } from '../../server/member.js';
 import { type AcceptedLog, findAcceptedLog } from '../../server/proposals/forced-cluster.js';
 import { errorCode } from '../../shared/disk-error.js';
-import { raftSnapshotName } from '../restore/raft-snapshot.js';
-import { listSnapshotIndexes } from './data-files.js';
 import { OfflineError } from './errors.js';
 import type { LogOptions } from './file-contents.js';
 
@@ -70,9 +67,8 @@ async function readContents(
   if (stored <= checkedEntries) {
     return readWal(disk, wal, after);
   }
-  const snapshotIndex = listSnapshotIndexes(await disk.list(join(member, 'snap')))
-    .map((digits) => Number.parseInt(digits, 16))
-    .findLast((index) => index <= stored);
+  const snapshots = findRaftSnapshots(await disk.list(join(member, 'snap')));
+  const snapshotIndex = snapshots.find(({ index }) => index <= stored)?.index;
   const firstIndex = Math.min(snapshotIndex ?? 0, stored - checkedEntries);
   // etcd writes the file of a snapshot before its record, so the log may only have an older one.
   return readWal(disk, wal, after, firstIndex).catch((error: unknown) =>
@@ -91,11 +87,11 @@ async function readConfState(
   }
   const path = join(directory, raftSnapshotName({ index, term }));
   try {
-    const { crc, data } = snappb.Snapshot.decode(await disk.readAll(path));
-    if (crc !== crc32c(data)) {
+    const snapshot = decodeRaftSnapshot(await disk.readAll(path));
+    if (snapshot === undefined) {
       throw new OfflineError(`${path} is damaged: it does not match its checksum`);
     }
-    return Snapshot.decode(data).metadata?.confState;
+    return snapshot.confState;
   } catch (error) {
     if (errorCode(error) === 'ENOENT') {
       throw new OfflineError(`${path} is missing, which says who the members of the cluster are`);

@@ -5,6 +5,8 @@ import { type DatabaseEdits, editDatabase } from '../../formats/bbolt/edit.js';
 import type { DatabaseEntry } from '../../formats/bbolt/entry.js';
 import { type ReadAt, readFromFile } from '../../formats/bbolt/read-at.js';
 import { type Database, openDatabase } from '../../formats/bbolt/reader.js';
+import { type ClusterMember, encodeMemberJson } from '../../formats/membership/member-json.js';
+import { encodeRaftSnapshot, raftSnapshotName, type SnapshotPlace } from '../../formats/raft-snapshot.js';
 import { encodeCompactRevision, encodeCounter, metaKeys } from '../../formats/schema/meta.js';
 import { encodeRevisionKey } from '../../formats/schema/revision-key.js';
 import { isKnownStorageVersion, newestStorageVersion } from '../../formats/schema/storage-version.js';
@@ -15,11 +17,9 @@ import { foundingEntries, foundingTerm } from '../../server/proposals/raft-log.j
 import { encodeConfStateJson } from '../../storage/membership/conf-state-json.js';
 import type { FoundingCluster } from '../../storage/membership/founding-cluster.js';
 import { formatId } from '../../storage/membership/member-id.js';
-import { type ClusterMember, encodeMemberJson } from '../../storage/membership/member-json.js';
 import { type Claim, claimDirectory, undoAfterKill } from './claim-directory.js';
 import { copyDatabase } from './copy-database.js';
 import { RestoreError } from './errors.js';
-import { encodeRaftSnapshot, raftSnapshotName, type SnapshotPlace } from './raft-snapshot.js';
 import { type Contents, readContents } from './read-contents.js';
 
 /** A database that this program has just written. */

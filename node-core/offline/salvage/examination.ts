@@ -1,9 +1,9 @@
 /** Reads the files of a member, and compares its database with its log. */
 
 import { checkHash } from '../../formats/checksum/snapshot-hash.js';
+import { type ClusterMember, decodeMemberJson } from '../../formats/membership/member-json.js';
 import { fromBytes } from '../../formats/schema/byte-string.js';
 import type { MemberState } from '../../server/state.js';
-import { type ClusterMember, decodeMemberJson } from '../../storage/membership/member-json.js';
 import type { SalvageSource } from '../open/salvage.js';
 import { PageCensus } from './database/page-census.js';
 import type { SmallBuckets } from './database/small-buckets.js';

@@ -1,11 +1,11 @@
 /** Describes the data of a stopped etcd to the operator. */
 
 import type { Database } from '../../formats/bbolt/reader.js';
+import { decodeMemberJson } from '../../formats/membership/member-json.js';
 import { decodeCompactRevision, metaKeys } from '../../formats/schema/meta.js';
 import { decodeRevisionKey } from '../../formats/schema/revision-key.js';
 import { findEtcdDatabase } from '../../storage/import/import-database.js';
 import { formatId } from '../../storage/membership/member-id.js';
-import { decodeMemberJson } from '../../storage/membership/member-json.js';
 import { findLastWrite } from '../open/data-files.js';
 import type { EtcdLog } from '../open/etcd-log.js';
 import { readClusterVersion } from './cluster-version.js';

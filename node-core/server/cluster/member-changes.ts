@@ -1,13 +1,13 @@
 /** Adds, promotes and removes members. */
 
 import { ConfChangeType } from '../../../proto/generated/raftpb.js';
+import { type ClusterMember, encodeMemberJson } from '../../formats/membership/member-json.js';
 import type { PeerTransport } from '../../peers/types.js';
 import type { Clock } from '../../ports/clock.js';
 import { quorumSize } from '../../raft/quorum.js';
 import type { RaftStatus } from '../../raft/types.js';
 import type { Cluster } from '../../storage/membership/cluster.js';
 import { addedMemberId } from '../../storage/membership/member-id.js';
-import { type ClusterMember, encodeMemberJson } from '../../storage/membership/member-json.js';
 import { RequestError } from '../errors.js';
 import type { PeerActivity } from '../metrics/peer-activity.js';
 import type { Proposals } from '../proposals/proposals.js';

@@ -1,6 +1,7 @@
 /** Joins the parts that only a member with peers has. */
 
 import { type ConfChange, type Message, MessageType } from '../../../proto/generated/raftpb.js';
+import type { ClusterMember } from '../../formats/membership/member-json.js';
 import type { Wal } from '../../formats/wal/types.js';
 import type { Clock, Timer } from '../../ports/clock.js';
 import type { Disk } from '../../ports/disk.js';
@@ -8,7 +9,6 @@ import { pause } from '../../ports/pause.js';
 import { noNode, type ProposalOutcome, type RaftStatus } from '../../raft/types.js';
 import type { OpenEngine } from '../../storage/backend/engine.js';
 import type { Cluster } from '../../storage/membership/cluster.js';
-import type { ClusterMember } from '../../storage/membership/member-json.js';
 import type { MvccStore } from '../../storage/mvcc/types.js';
 import type { SnapshotMaker } from '../../storage/snapshot/snapshot-maker.js';
 import { DataDirectoryError, MemberRemovedError, RequestError } from '../errors.js';

@@ -1,11 +1,11 @@
 /** Keeps the transport in step with the member list. */
 
 import { type ConfChange, ConfChangeType } from '../../../proto/generated/raftpb.js';
+import type { ClusterMember } from '../../formats/membership/member-json.js';
 import type { PeerAddress, PeerService, PeerTransport, PeerTransportOptions } from '../../peers/types.js';
 import type { Clock } from '../../ports/clock.js';
 import { quorumSize } from '../../raft/quorum.js';
 import type { Cluster } from '../../storage/membership/cluster.js';
-import type { ClusterMember } from '../../storage/membership/member-json.js';
 import type { Logger } from '../logger.js';
 import type { MemberIdentity } from '../member.js';
 import type { PeerActivity } from '../metrics/peer-activity.js';

@@ -7,11 +7,11 @@ import {
   ResponseHeader,
 } from '../../../proto/generated/etcdserverpb.js';
 import { LeaseInternalRequest, LeaseInternalResponse } from '../../../proto/generated/leasepb.js';
+import { encodeMemberJson } from '../../formats/membership/member-json.js';
 import { unstatedStorageVersion } from '../../formats/schema/storage-version.js';
 import type { PeerRequest, PeerResponse } from '../../peers/types.js';
 import { errorMessage } from '../../shared/error-message.js';
 import type { Cluster } from '../../storage/membership/cluster.js';
-import { encodeMemberJson } from '../../storage/membership/member-json.js';
 import { CompactedError, FutureRevisionError } from '../../storage/mvcc/errors.js';
 import type { MvccStore } from '../../storage/mvcc/types.js';
 import { RequestError } from '../errors.js';

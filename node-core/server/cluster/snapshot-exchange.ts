@@ -8,6 +8,8 @@ import {
   type Snapshot,
   SnapshotMetadata,
 } from '../../../proto/generated/raftpb.js';
+import type { ClusterMember } from '../../formats/membership/member-json.js';
+import { encodeMemberStore } from '../../formats/v2-store.js';
 import type { Wal } from '../../formats/wal/types.js';
 import type { PeerTransport } from '../../peers/types.js';
 import type { Clock } from '../../ports/clock.js';
@@ -18,8 +20,6 @@ import { ExpectedError } from '../../shared/expected-error.js';
 import type { OpenEngine } from '../../storage/backend/engine.js';
 import { chooseReceived, storeReceived } from '../../storage/import/received-state.js';
 import { readConfState, readMembers } from '../../storage/membership/cluster.js';
-import type { ClusterMember } from '../../storage/membership/member-json.js';
-import { encodeMemberStore } from '../../storage/membership/member-store.js';
 import type { SnapshotMaker } from '../../storage/snapshot/snapshot-maker.js';
 import type { Logger } from '../logger.js';
 import { databaseFormatPath } from './peer-responses.js';

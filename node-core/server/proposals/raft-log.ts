@@ -10,6 +10,7 @@ import {
   HardState,
   Snapshot,
 } from '../../../proto/generated/raftpb.js';
+import { type ClusterMember, encodeMemberJson } from '../../formats/membership/member-json.js';
 import { createWal, openWal } from '../../formats/wal/open.js';
 import type { Wal, WalContents, WalOptions } from '../../formats/wal/types.js';
 import type { Disk } from '../../ports/disk.js';
@@ -17,7 +18,6 @@ import { MemoryStorage } from '../../raft/memory-storage.js';
 import type { ConsistentPoint } from '../../storage/backend/types.js';
 import { type FoundingCluster, foundingCluster } from '../../storage/membership/founding-cluster.js';
 import { bootstrapClusterId, bootstrapMemberId } from '../../storage/membership/member-id.js';
-import { type ClusterMember, encodeMemberJson } from '../../storage/membership/member-json.js';
 import { DataDirectoryError } from '../errors.js';
 import type { MemberIdentity } from '../member.js';
 import { findAcceptedLog, leaveOthers, listOthers } from './forced-cluster.js';

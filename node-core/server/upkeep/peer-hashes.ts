@@ -1,8 +1,8 @@
+import type { ClusterMember } from '../../formats/membership/member-json.js';
 import type { PeerTransport } from '../../peers/types.js';
 import { errorMessage } from '../../shared/error-message.js';
 import { ExpectedError } from '../../shared/expected-error.js';
 import type { Cluster } from '../../storage/membership/cluster.js';
-import type { ClusterMember } from '../../storage/membership/member-json.js';
 import type { Logger } from '../logger.js';
 
 /** The hash of a member's keys at a revision, as HashKV computes it. */

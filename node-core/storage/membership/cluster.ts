@@ -1,12 +1,17 @@
 /** The members of the cluster and its version, as the backend stores them. */
 
 import { type ConfChange, ConfChangeType, type ConfState } from '../../../proto/generated/raftpb.js';
+import { decodeDowngradeTarget, encodeDowngradeJson } from '../../formats/membership/downgrade-json.js';
+import {
+  type ClusterMember,
+  decodeMemberJson,
+  encodeMemberJson,
+  isPromotion,
+} from '../../formats/membership/member-json.js';
 import { ExpectedError } from '../../shared/expected-error.js';
 import type { Backend, BackendReader } from '../backend/types.js';
 import { decodeConfStateJson, encodeConfStateJson } from './conf-state-json.js';
-import { decodeDowngradeTarget, encodeDowngradeJson } from './downgrade-json.js';
 import { formatId } from './member-id.js';
-import { type ClusterMember, decodeMemberJson, encodeMemberJson, isPromotion } from './member-json.js';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();

@@ -1,5 +1,5 @@
+import type { ClusterMember } from '../../formats/membership/member-json.js';
 import { bootstrapClusterId, bootstrapMemberId } from './member-id.js';
-import type { ClusterMember } from './member-json.js';
 
 /** A new cluster, before any of its members has started. */
 export interface FoundingCluster {

@@ -1,9 +1,9 @@
 import type { DatabaseEntry } from '../../../node-core/formats/bbolt/entry.js';
 import type { ReadAt } from '../../../node-core/formats/bbolt/read-at.js';
 import { type Bucket, type Database, openDatabase } from '../../../node-core/formats/bbolt/reader.js';
+import { decodeMemberJson } from '../../../node-core/formats/membership/member-json.js';
 import { decodeCompactRevision, metaKeys } from '../../../node-core/formats/schema/meta.js';
 import { decodeRevisionKey, encodeRevisionKey } from '../../../node-core/formats/schema/revision-key.js';
-import { decodeMemberJson } from '../../../node-core/storage/membership/member-json.js';
 import { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
 import type { ClusterIdentity } from './compare-clusters.js';

@@ -2,12 +2,12 @@
 
 import { readdir, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { readV2Member } from '../../../node-core/formats/v2-store.js';
 import type { HostFiles } from '../../etcd/connect/discovery/host-files.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import type { LeftOverMembers } from '../etcd/evidence.js';
 import { compareMembers, findDataPaths, readMemberData } from './stored/member-data.js';
 import { type RaftSnapshot, readRaftSnapshot } from './stored/membership.js';
-import { findValue } from './stored/v2-store.js';
 import { waitAtMost } from './wait-at-most.js';
 
 const timeoutMs = 10_000;
@@ -44,7 +44,7 @@ async function search(
   const data = await readMemberData(paths, () => ({ signal }));
   const ids = compareMembers(data).leftOver.map(({ id }) => id);
   const hasAll = ({ v2Store }: RaftSnapshot): boolean =>
-    ids.every((id) => findValue(v2Store, ['0', 'members', id.toString(16), 'raftAttributes']) !== undefined);
+    ids.every((id) => readV2Member(v2Store, id).peerUrls.length > 0);
   const isLoaded = hasAll(await readStartSnapshot(paths.snap, names));
   const inV2Store = isLoaded ? 'now' : hasAll(data.snapshot) ? 'after-restart' : 'after-snapshot';
   return ids.length === 0 ? undefined : { ids, inV2Store };

@@ -6,7 +6,7 @@
 import { request as requestPlain } from 'node:http';
 import { request as requestSecure } from 'node:https';
 import { connect } from 'node:net';
-import { decodeMemberJson } from '../../../node-core/storage/membership/member-json.js';
+import { decodeMemberJson } from '../../../node-core/formats/membership/member-json.js';
 import { debugLog, msSince } from '../../base/debug/debug-log.js';
 import { errorCode } from '../../base/files/error-code.js';
 import type { HostFiles } from '../../etcd/connect/discovery/host-files.js';

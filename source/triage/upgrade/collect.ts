@@ -1,7 +1,7 @@
 /** Reads the files of this host that decide whether another version of etcd starts. It takes no lock, and writes nothing. */
 
+import { findRefusedV2Method } from '../../../node-core/formats/v2-store.js';
 import { errorMessage } from '../../../node-core/shared/error-message.js';
-import { type Entry, EntryType } from '../../../proto/generated/raftpb.js';
 import { errorCode } from '../../base/files/error-code.js';
 import { formatCount } from '../../base/text/quantities.js';
 import { findMember } from '../../etcd/connect/discovery/discover.js';
@@ -11,8 +11,8 @@ import type { ClusterEvidence, ProbeResult } from '../etcd/evidence.js';
 import { findHostEtcd } from '../etcd/host.js';
 import { findRespondingMembers } from '../etcd/responding-members.js';
 import { readMember } from '../host/start/configuration/member.js';
+import type { LogOptions } from '../host/stored/log.js';
 import { findDataPaths, readMemberData } from '../host/stored/member-data.js';
-import { findRefusedV2Method } from '../host/stored/v2-store.js';
 import { waitAtMost } from '../host/wait-at-most.js';
 import type { Target, UpgradeData, UpgradeEvidence } from './evidence.js';
 
@@ -88,12 +88,13 @@ async function readData(
   walDirectory: string | undefined,
 ): Promise<UpgradeData> {
   let requests: { readonly index: number; readonly method: string }[] = [];
-  const onEntry = ({ type, index, data }: Entry): void => {
+  const onEntry: LogOptions['onEntry'] = (entry) => {
+    const { index } = entry;
     // An entry whose index exists already replaces that entry and all after it.
     while ((requests.at(-1)?.index ?? -1) >= index) {
       requests.pop();
     }
-    const method = type === EntryType.EntryNormal ? findRefusedV2Method(data) : undefined;
+    const method = findRefusedV2Method(entry);
     if (method !== undefined) {
       requests.push({ index, method });
     }

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { listV2Content } from '../../../node-core/formats/v2-store.js';
 import { machineHostFiles } from '../../../source/etcd/connect/discovery/host-files.js';
 import type { ClusterEvidence, MemberStatus } from '../../../source/triage/etcd/evidence.js';
-import { listV2Content } from '../../../source/triage/host/stored/v2-store.js';
 import { collectUpgradeEvidence, unread } from '../../../source/triage/upgrade/collect.js';
 import { parseTarget } from '../../../source/triage/upgrade/evidence.js';
 import { findUpgradeVerdict, judgeUpgrade } from '../../../source/triage/upgrade/judge.js';

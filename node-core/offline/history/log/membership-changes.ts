@@ -1,7 +1,7 @@
 /** Tells changes of membership from the requests that etcd refused, which are in the log as well. */
 
 import { ConfChange, ConfChangeType, type Entry } from '../../../../proto/generated/raftpb.js';
-import { decodeMemberJson, isPromotion } from '../../../storage/membership/member-json.js';
+import { decodeMemberJson, isPromotion } from '../../../formats/membership/member-json.js';
 import type { CommittedLog } from '../committed-log.js';
 import type { LogMark } from '../log-history.js';
 

@@ -6,6 +6,7 @@ import type { DatabaseEntry } from '../../../formats/bbolt/entry.js';
 import { bucketHeaderBytes, readUint64 } from '../../../formats/bbolt/format.js';
 import { Page } from '../../../formats/bbolt/page.js';
 import { readPageWithin, unlessCorrupt, walkTree } from '../../../formats/bbolt/tolerant-tree.js';
+import { decodeMemberJson } from '../../../formats/membership/member-json.js';
 import type { BucketName } from '../../../formats/schema/buckets.js';
 import { fromBytes } from '../../../formats/schema/byte-string.js';
 import { decodeLease, leaseKey } from '../../../formats/schema/lease-record.js';
@@ -14,7 +15,6 @@ import { isRevisionKey } from '../../../formats/schema/revision-key.js';
 import { unlessMalformed } from '../../../formats/unless-malformed.js';
 import { decodeConfStateJson } from '../../../storage/membership/conf-state-json.js';
 import { formatId } from '../../../storage/membership/member-id.js';
-import { decodeMemberJson } from '../../../storage/membership/member-json.js';
 import type { PageCensus } from './page-census.js';
 
 export interface Bucket {

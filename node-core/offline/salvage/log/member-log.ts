@@ -3,13 +3,13 @@
 import { join } from 'node:path';
 import { Metadata } from '../../../../proto/generated/etcdserverpb.js';
 import { Entry } from '../../../../proto/generated/raftpb.js';
+import type { ClusterMember } from '../../../formats/membership/member-json.js';
 import { unlessMalformed } from '../../../formats/unless-malformed.js';
 import { findSegments, segmentsFrom } from '../../../formats/wal/segment-name.js';
 import { walSegmentBytes } from '../../../formats/wal/segment-size.js';
 import type { EntryPlaces } from '../../../formats/wal/tolerant/entry-places.js';
 import { readSegmentMetadata, type ScannedLog, scanLog } from '../../../formats/wal/tolerant/scan.js';
 import type { MemberIdentity } from '../../../server/member.js';
-import type { ClusterMember } from '../../../storage/membership/member-json.js';
 import { OfflineError } from '../../open/errors.js';
 import type { Extent, SourceFile, SourceFiles } from '../files.js';
 import type { RaftSnapshot } from './raft-snapshots.js';

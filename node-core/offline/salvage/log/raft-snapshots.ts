@@ -1,12 +1,8 @@
-/** Reads the `.snap` files of a member. */
-
 import { join } from 'node:path';
-import { type ConfState, Snapshot } from '../../../../proto/generated/raftpb.js';
-import * as snappb from '../../../../proto/generated/snappb.js';
-import { crc32c } from '../../../formats/checksum/crc32c.js';
-import { unlessMalformed } from '../../../formats/unless-malformed.js';
-import type { ClusterMember } from '../../../storage/membership/member-json.js';
-import { decodeMemberStore } from '../../../storage/membership/member-store.js';
+import type { ConfState } from '../../../../proto/generated/raftpb.js';
+import type { ClusterMember } from '../../../formats/membership/member-json.js';
+import { decodeRaftSnapshot, findRaftSnapshots } from '../../../formats/raft-snapshot.js';
+import { listV2MemberIds, parseV2Store, readV2Member } from '../../../formats/v2-store.js';
 import type { SourceFiles } from '../files.js';
 
 export interface RaftSnapshot {
@@ -31,35 +27,16 @@ export function readRaftSnapshots(
   directory: string,
   names: readonly string[],
 ): RaftSnapshot[] {
-  return names
-    .flatMap((name) => {
-      const [, term, index] = /^([0-9a-f]{16})-([0-9a-f]{16})\.snap$/u.exec(name) ?? [];
-      return term === undefined || index === undefined
-        ? []
-        : [
-            {
-              path: join(directory, name),
-              index: Number.parseInt(index, 16),
-              term: Number.parseInt(term, 16),
-            },
-          ];
-    })
+  return findRaftSnapshots(names)
     .sort((one, other) => other.index - one.index)
     .slice(0, snapshotsMax)
-    .map((snapshot) => {
-      const file = files.open(snapshot.path);
-      const bytes = file.read(0, Math.min(file.sizeBytes, snapshotBytesMax));
+    .map(({ file: name, index, term }) => {
+      const path = join(directory, name);
+      const file = files.open(path);
+      const snapshot = decodeRaftSnapshot(file.read(0, Math.min(file.sizeBytes, snapshotBytesMax)));
       files.close([file]);
-      return { ...snapshot, contents: unlessMalformed(() => decodeContents(bytes)) };
+      const store = snapshot && parseV2Store(snapshot.storeBytes);
+      const members = listV2MemberIds(store).map((id) => readV2Member(store, id));
+      return { path, index, term, contents: snapshot && { confState: snapshot.confState, members } };
     });
-}
-
-function decodeContents(bytes: Uint8Array): RaftSnapshot['contents'] {
-  const { crc, data } = snappb.Snapshot.decode(bytes);
-  if (data.length === 0 || crc !== crc32c(data)) {
-    return undefined;
-  }
-  const snapshot = Snapshot.decode(data);
-  const members = decodeMemberStore(Buffer.from(snapshot.data).toString());
-  return { confState: snapshot.metadata?.confState, members };
 }

@@ -3,6 +3,7 @@
 import { readdir } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
+import { findRaftSnapshots } from '../../../../node-core/formats/raft-snapshot.js';
 import { findSegments } from '../../../../node-core/formats/wal/segment-name.js';
 import { stateDirectory } from '../../../base/files/state-directory.js';
 import { userHome } from '../../../base/files/user-home.js';
@@ -67,14 +68,13 @@ async function readRemovedMembers(host: HostFiles, etcd: HostEtcd): Promise<read
   if (!hasRemovedMembers) {
     return [];
   }
-  const names = (await readdir(snap))
-    .filter((name) => name.endsWith('.snap'))
-    .sort()
-    .slice(-snapshotsMax);
-  const snapshots = await Promise.all(names.map((name) => readRaftSnapshot(snap, [name])));
+  const files = findRaftSnapshots(await readdir(snap))
+    .slice(0, snapshotsMax)
+    .reverse();
+  const snapshots = await Promise.all(files.map(({ file }) => readRaftSnapshot(snap, [file])));
   // The members of a young cluster may be in no snapshot yet.
   const added =
-    members.length === 1 && names.length < snapshotsMax
+    members.length === 1 && files.length < snapshotsMax
       ? listAddedMembers(await readLog(wal, findSegments(await readdir(wal)), 0, { segmentsMax: 1 }))
       : [];
   return [...snapshots.flatMap((snapshot) => snapshot.members), ...added];

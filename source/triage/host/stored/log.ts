@@ -1,11 +1,11 @@
 /** Reads the ids and the configuration changes in a write-ahead log, without keeping its other entries. */
 
 import { join } from 'node:path';
+import { decodeMemberJson, isPromotion } from '../../../../node-core/formats/membership/member-json.js';
 import { recordType } from '../../../../node-core/formats/wal/record.js';
 import { contiguousTail, type SegmentName } from '../../../../node-core/formats/wal/segment-name.js';
 import { readSegment } from '../../../../node-core/formats/wal/segment-reader.js';
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
-import { decodeMemberJson, isPromotion } from '../../../../node-core/storage/membership/member-json.js';
 import { Metadata } from '../../../../proto/generated/etcdserverpb.js';
 import {
   ConfChange,

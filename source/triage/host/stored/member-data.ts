@@ -2,6 +2,7 @@
 
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { findRaftSnapshots } from '../../../../node-core/formats/raft-snapshot.js';
 import { findSegments } from '../../../../node-core/formats/wal/segment-name.js';
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import type { HostFiles } from '../../../etcd/connect/discovery/host-files.js';
@@ -50,10 +51,9 @@ export async function readMemberData(
   const database = await readDatabase(join(snap, 'db'));
   let orphanIndex = Infinity;
   for (let attempt = 1; attempt <= attemptsMax; attempt += 1) {
-    // A snapshot's name is TERM-INDEX.snap.
-    const names = (await readdir(snap)).filter(
-      (name) => Number.parseInt(name.slice(17, 33), 16) < orphanIndex,
-    );
+    const names = findRaftSnapshots(await readdir(snap))
+      .filter(({ index }) => index < orphanIndex)
+      .map(({ file }) => file);
     const snapshot = await readRaftSnapshot(snap, names);
     const options = createOptions();
     const log = await readLog(wal, findSegments(await readdir(wal)), snapshot.index, options);

@@ -2,17 +2,15 @@
 
 import { join } from 'node:path';
 import { openDatabase } from '../../../../node-core/formats/bbolt/reader.js';
-import { crc32c } from '../../../../node-core/formats/checksum/crc32c.js';
+import { decodeDowngradeTarget } from '../../../../node-core/formats/membership/downgrade-json.js';
+import { decodeMemberJson } from '../../../../node-core/formats/membership/member-json.js';
+import { decodeRaftSnapshot, findRaftSnapshots } from '../../../../node-core/formats/raft-snapshot.js';
 import { decodeCounter, metaKeys } from '../../../../node-core/formats/schema/meta.js';
 import { decodeRevisionKey } from '../../../../node-core/formats/schema/revision-key.js';
+import { parseV2Store, readV2Member } from '../../../../node-core/formats/v2-store.js';
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
-import { decodeDowngradeTarget } from '../../../../node-core/storage/membership/downgrade-json.js';
-import { decodeMemberJson } from '../../../../node-core/storage/membership/member-json.js';
-import { Snapshot } from '../../../../proto/generated/raftpb.js';
-import * as snappb from '../../../../proto/generated/snappb.js';
 import type { StoredMember } from '../../../etcd/distributions/known-members.js';
 import { withFile } from './read-file.js';
-import { findValue, parseFields } from './v2-store.js';
 
 /** The members after the log entry with this index. */
 export interface Membership {
@@ -81,33 +79,19 @@ export function readDatabase(path: string): Promise<StoredDatabase> {
 
 /** Reads the newest `.snap` file that is intact. Without one, the result is the state before the first entry. */
 export async function readRaftSnapshot(directory: string, names: readonly string[]): Promise<RaftSnapshot> {
-  const newestFirst = names
-    .filter((name) => /^[0-9a-f]{16}-[0-9a-f]{16}\.snap$/u.test(name))
-    .sort()
-    .reverse();
-  for (const name of newestFirst.slice(0, 5)) {
-    const membership = await withFile(join(directory, name), async (file) =>
-      decodeRaftSnapshot(await file.read(0, file.size)),
-    ).catch(() => undefined);
-    if (membership !== undefined) {
-      return membership;
+  for (const { file } of findRaftSnapshots(names).slice(0, 5)) {
+    const bytes = await withFile(join(directory, file), ({ size, read }) => read(0, size)).catch(
+      () => undefined,
+    );
+    const snapshot = bytes && decodeRaftSnapshot(bytes);
+    if (snapshot?.confState !== undefined) {
+      const { voters, learners } = snapshot.confState;
+      const v2Store = parseV2Store(snapshot.storeBytes);
+      const members = [...voters, ...learners]
+        .slice(0, membersMax)
+        .map((id) => ({ ...readV2Member(v2Store, id), isLearner: learners.includes(id) }));
+      return { index: snapshot.index, members, v2Store };
     }
   }
   return { index: 0, members: [] };
-}
-
-function decodeRaftSnapshot(bytes: Uint8Array): RaftSnapshot | undefined {
-  const { crc, data } = snappb.Snapshot.decode(bytes);
-  const { metadata, data: store } = Snapshot.decode(data);
-  if (crc !== crc32c(data) || metadata?.confState === undefined) {
-    return undefined;
-  }
-  const { voters, learners } = metadata.confState;
-  const root = parseFields(Buffer.from(store).toString())['Root'];
-  const members = [...voters, ...learners].slice(0, membersMax).map((id) => {
-    const read = (name: string) => parseFields(findValue(root, ['0', 'members', id.toString(16), name]));
-    const json = JSON.stringify({ id: String(id), ...read('raftAttributes'), ...read('attributes') });
-    return { ...decodeMemberJson(json), isLearner: learners.includes(id) };
-  });
-  return { index: metadata.index, members, v2Store: root };
 }

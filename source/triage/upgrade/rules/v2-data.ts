@@ -1,11 +1,11 @@
 /** Judges the v2 store, which etcd 3.5 is the last version to serve. */
 
+import { listV2Content } from '../../../../node-core/formats/v2-store.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { formatList } from '../../etcd/responding-members.js';
 import { parseVersion } from '../../etcd/version.js';
 import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
-import { listV2Content } from '../../host/stored/v2-store.js';
 import type { UpgradeData, UpgradeEvidence } from '../evidence.js';
 import { findPresentMinor } from './versions.js';
 

@@ -3,20 +3,20 @@
 import { mkdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { DatabaseEntry } from '../../../../node-core/formats/bbolt/entry.js';
+import { encodeMemberJson } from '../../../../node-core/formats/membership/member-json.js';
+import {
+  encodeRaftSnapshot,
+  raftSnapshotName,
+  type SnapshotPlace,
+} from '../../../../node-core/formats/raft-snapshot.js';
 import { type BucketName, bucketNames } from '../../../../node-core/formats/schema/buckets.js';
 import { encodeLease, leaseKey } from '../../../../node-core/formats/schema/lease-record.js';
 import { encodeCompactRevision, encodeCounter, metaKeys } from '../../../../node-core/formats/schema/meta.js';
 import { encodeRevisionKey } from '../../../../node-core/formats/schema/revision-key.js';
 import { walSegmentBytes } from '../../../../node-core/formats/wal/segment-size.js';
-import {
-  encodeRaftSnapshot,
-  raftSnapshotName,
-  type SnapshotPlace,
-} from '../../../../node-core/offline/restore/raft-snapshot.js';
 import type { ProposalKind } from '../../../../node-core/server/apply/results.js';
 import { encodeProposal } from '../../../../node-core/server/proposals/proposal-codec.js';
 import { encodeConfStateJson } from '../../../../node-core/storage/membership/conf-state-json.js';
-import { encodeMemberJson } from '../../../../node-core/storage/membership/member-json.js';
 import { KeyValue } from '../../../../proto/generated/mvccpb.js';
 import { ConfState, Entry, HardState } from '../../../../proto/generated/raftpb.js';
 import { writeFileAt } from '../../../support/node-core/databases.js';

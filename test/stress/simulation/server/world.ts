@@ -1,8 +1,8 @@
 import { createSecretKey } from 'node:crypto';
+import type { ClusterMember } from '../../../../node-core/formats/membership/member-json.js';
 import type { BucketName } from '../../../../node-core/formats/schema/buckets.js';
 import type { RunningMember } from '../../../../node-core/server/running-member.js';
 import { foundingCluster } from '../../../../node-core/storage/membership/founding-cluster.js';
-import type { ClusterMember } from '../../../../node-core/storage/membership/member-json.js';
 import { AlarmType } from '../../../../proto/generated/etcdserverpb.js';
 import { AuthStates } from '../history/auth-states.js';
 import { Revisions } from '../history/revisions.js';

@@ -2,9 +2,9 @@
 
 import { readFromMemory } from '../../../../node-core/formats/bbolt/read-at.js';
 import { writeDatabase } from '../../../../node-core/formats/bbolt/writer.js';
+import { encodeMemberJson } from '../../../../node-core/formats/membership/member-json.js';
 import { encodeCompactRevision, metaKeys } from '../../../../node-core/formats/schema/meta.js';
 import { encodeRevisionKey } from '../../../../node-core/formats/schema/revision-key.js';
-import { encodeMemberJson } from '../../../../node-core/storage/membership/member-json.js';
 import type { RangeRequest } from '../../../../proto/generated/etcdserverpb.js';
 import { KeyValue } from '../../../../proto/generated/mvccpb.js';
 import type { EtcdClient } from '../../../../source/etcd/client/api.js';

@@ -1,6 +1,7 @@
 /** Decides from the scans of a member's files what etcd would do at its start (etcd: bootstrap.go). */
 
 import { join } from 'node:path';
+import type { SnapshotPosition } from '../../../../../node-core/formats/raft-snapshot.js';
 import { segmentName } from '../../../../../node-core/formats/wal/segment-name.js';
 import type { Metadata } from '../../../../../proto/generated/etcdserverpb.js';
 import { hexId } from '../../../../base/text/quantities.js';
@@ -9,7 +10,6 @@ import type { StartCause } from '../../../etcd/start/cause.js';
 import type { DatabaseScan } from './database-scan.js';
 import type { LogOutline, LogScan } from './log-scan.js';
 import type { MemberFiles } from './member-files.js';
-import type { RaftSnapshot } from './raft-snapshots.js';
 
 export interface DataScans {
   readonly files: MemberFiles;
@@ -19,7 +19,7 @@ export interface DataScans {
   /** The owner of each segment. */
   readonly owners: readonly (Metadata | undefined)[];
   /** Newest first. */
-  readonly raftSnapshots: readonly RaftSnapshot[];
+  readonly raftSnapshots: readonly SnapshotPosition[];
 }
 
 /** Returns the causes, the most decisive first. */
@@ -91,7 +91,7 @@ function findSnapshotIndex({ log, database, raftSnapshots }: DataScans): number 
     return raftSnapshots[0]?.index ?? 0;
   }
   const readsFiles = (database?.state?.minorVersion ?? 7) < 7;
-  const isRecorded = ({ index, term }: RaftSnapshot) =>
+  const isRecorded = ({ index, term }: SnapshotPosition) =>
     log.snapshots.some((record) => record.index === index && record.term === term);
   return (readsFiles ? raftSnapshots.find(isRecorded) : log.snapshots.at(-1))?.index ?? 0;
 }

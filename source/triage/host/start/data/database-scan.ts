@@ -3,11 +3,11 @@ import { pageFlag, pageHeaderBytes, readPageHeader } from '../../../../../node-c
 import type { ReadAt } from '../../../../../node-core/formats/bbolt/read-at.js';
 import { type Database, openDatabase } from '../../../../../node-core/formats/bbolt/reader.js';
 import { findNested } from '../../../../../node-core/formats/bbolt/tree.js';
+import { decodeMemberJson } from '../../../../../node-core/formats/membership/member-json.js';
 import { decodeLease } from '../../../../../node-core/formats/schema/lease-record.js';
 import { decodeCounter, metaKeys } from '../../../../../node-core/formats/schema/meta.js';
 import { decodeRevisionKey } from '../../../../../node-core/formats/schema/revision-key.js';
 import { unlessMalformed } from '../../../../../node-core/formats/unless-malformed.js';
-import { decodeMemberJson } from '../../../../../node-core/storage/membership/member-json.js';
 import { KeyValue } from '../../../../../proto/generated/mvccpb.js';
 import { errorCode } from '../../../../base/files/error-code.js';
 import { quickBytesMax, type ReadOptions, readMemberFile } from './file-access.js';

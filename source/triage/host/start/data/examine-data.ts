@@ -1,3 +1,4 @@
+import { decodeRaftSnapshot, type SnapshotPosition } from '../../../../../node-core/formats/raft-snapshot.js';
 import { errorMessage } from '../../../../../node-core/shared/error-message.js';
 import { findLockHolder } from '../../../../../node-core/shared/file-lock.js';
 import { errorCode } from '../../../../base/files/error-code.js';
@@ -7,10 +8,9 @@ import type { HostEtcd } from '../../../../etcd/distributions/installation.js';
 import type { Examination } from '../../../etcd/start/cause.js';
 import { type DataScans, findDataCauses } from './data-causes.js';
 import { type DatabaseScan, scanDatabase } from './database-scan.js';
-import { type ReadOptions, requireResponse } from './file-access.js';
+import { type ReadOptions, readMemberFile, requireResponse } from './file-access.js';
 import { type LogScan, readSegmentOwner, scanLog } from './log-scan.js';
 import { listMemberFiles, type MemberFile, type MemberFiles, stampOf, stampOfAll } from './member-files.js';
-import { readRaftSnapshots } from './raft-snapshots.js';
 
 /** Keeps the latest result of a long read, until its files change. */
 class LatestScan<T> {
@@ -95,13 +95,30 @@ async function scanFiles(files: MemberFiles, options: ReadOptions): Promise<Data
   return {
     files,
     owners,
-    raftSnapshots: await readRaftSnapshots(files.raftSnapshots, options),
+    raftSnapshots: await listIntactSnapshots(files, options),
     log: await logScans.read(segments, options, () => scanLog(segments, options)),
     database:
       database === undefined || database.size === 0
         ? undefined
         : await databaseScans.read([database], options, () => scanDatabase(database, options)),
   };
+}
+
+/** A larger `.snap` file has v2 data. Its name is trusted, because its checksum would block the event loop. */
+const checkedSnapshotBytesMax = 32 << 20;
+
+async function listIntactSnapshots(files: MemberFiles, options: ReadOptions): Promise<SnapshotPosition[]> {
+  const intact: SnapshotPosition[] = [];
+  for (const file of files.raftSnapshots) {
+    const snapshot =
+      file.size > checkedSnapshotBytesMax
+        ? file
+        : decodeRaftSnapshot(await readMemberFile(file, options, ({ size, read }) => read(0, size)));
+    if (snapshot !== undefined) {
+      intact.push({ index: snapshot.index, term: snapshot.term });
+    }
+  }
+  return intact;
 }
 
 function listUnread({ files, database, log }: DataScans): readonly string[] {

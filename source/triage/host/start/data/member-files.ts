@@ -1,5 +1,6 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { findRaftSnapshots, type SnapshotPosition } from '../../../../../node-core/formats/raft-snapshot.js';
 import { findSegments, type SegmentName } from '../../../../../node-core/formats/wal/segment-name.js';
 import { ExpectedError } from '../../../../../node-core/shared/expected-error.js';
 import { errorCode } from '../../../../base/files/error-code.js';
@@ -24,7 +25,7 @@ export interface MemberFiles {
   /** Oldest first. */
   readonly segments: readonly (MemberFile & SegmentName)[];
   /** The `.snap` files, newest first. */
-  readonly raftSnapshots: readonly MemberFile[];
+  readonly raftSnapshots: readonly (MemberFile & SnapshotPosition)[];
   /** The `.snap.db` files: databases that a leader has sent, by their index. */
   readonly received: ReadonlyMap<number, MemberFile>;
 }
@@ -45,7 +46,9 @@ export async function listMemberFiles(
     ...segment,
     ...(await describeFile(host, join(walDirectory, segment.file))),
   }));
-  const raftSnapshots = names.filter((name) => /^[0-9a-f]{16}-[0-9a-f]{16}\.snap$/u.test(name));
+  const raftSnapshots = findRaftSnapshots(names)
+    .slice(0, raftSnapshotsMax)
+    .map(async (snapshot) => ({ ...snapshot, ...(await describeSnap(snapshot.file)) }));
   const received = names
     .filter((name) => /^[0-9a-f]{16}\.snap\.db$/u.test(name))
     .map(async (name) => [Number.parseInt(name, 16), await describeSnap(name)] as const);
@@ -58,7 +61,7 @@ export async function listMemberFiles(
     ),
     database: names.includes('db') ? await describeSnap('db') : undefined,
     segments: segmentFiles,
-    raftSnapshots: await Promise.all(raftSnapshots.slice(-raftSnapshotsMax).toReversed().map(describeSnap)),
+    raftSnapshots: await Promise.all(raftSnapshots),
     received: new Map(receivedFiles),
   };
 }

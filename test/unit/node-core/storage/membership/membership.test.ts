@@ -1,5 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import {
+  decodeMemberJson,
+  encodeMemberJson,
+} from '../../../../../node-core/formats/membership/member-json.js';
 import { Cluster } from '../../../../../node-core/storage/membership/cluster.js';
 import {
   decodeConfStateJson,
@@ -10,10 +14,6 @@ import {
   bootstrapMemberId,
   formatId,
 } from '../../../../../node-core/storage/membership/member-id.js';
-import {
-  decodeMemberJson,
-  encodeMemberJson,
-} from '../../../../../node-core/storage/membership/member-json.js';
 import { ConfChange, ConfChangeType, ConfState } from '../../../../../proto/generated/raftpb.js';
 import {
   openIn,
