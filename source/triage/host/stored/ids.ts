@@ -1,7 +1,5 @@
-import { recordType } from '../../../../node-core/formats/wal/record.js';
+import { readSegmentOwner } from '../../../../node-core/formats/wal/outline.js';
 import { findSegments } from '../../../../node-core/formats/wal/segment-name.js';
-import { readSegment } from '../../../../node-core/formats/wal/segment-reader.js';
-import { Metadata } from '../../../../proto/generated/etcdserverpb.js';
 import type { HostFiles } from '../../../etcd/connect/discovery/host-files.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { waitAtMost } from '../wait-at-most.js';
@@ -12,10 +10,7 @@ interface Ids {
   readonly memberId: bigint;
 }
 
-/** The ids are in the second record of each segment. */
-const headBytes = 512;
-
-/** Reads whose log this host has, without reading its entries. Undefined when that fails. */
+/** Reads the ids of the member and its cluster from this host's WAL. Undefined when that fails. */
 export function readIds(
   host: HostFiles,
   { dataDirectory, walDirectory }: Pick<HostEtcd, 'dataDirectory' | 'walDirectory'>,
@@ -30,18 +25,6 @@ async function readHead(host: HostFiles, directory: string): Promise<Ids | undef
     return undefined;
   }
   const path = await host.actualPath(`${directory}/${newest.file}`);
-  let metadata: Metadata | undefined;
-  await withFile(
-    path,
-    ({ size, read }) =>
-      readSegment(
-        { file: { size: async () => Math.min(size, headBytes), read }, path, newest: true },
-        undefined,
-        ({ type, data }) => {
-          metadata ??= type === recordType.metadata ? Metadata.decode(data) : undefined;
-        },
-      ),
-    // The head ends in the middle of a record.
-  ).catch(() => undefined);
+  const metadata = await withFile(path, readSegmentOwner);
   return metadata && { clusterId: metadata.clusterID, memberId: metadata.nodeID };
 }

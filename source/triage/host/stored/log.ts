@@ -2,45 +2,29 @@
 
 import { join } from 'node:path';
 import { decodeMemberJson, isPromotion } from '../../../../node-core/formats/membership/member-json.js';
-import { recordType } from '../../../../node-core/formats/wal/record.js';
+import { type OutlineListener, WalOutline } from '../../../../node-core/formats/wal/outline.js';
 import { contiguousTail, type SegmentName } from '../../../../node-core/formats/wal/segment-name.js';
-import { readSegment } from '../../../../node-core/formats/wal/segment-reader.js';
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
-import { Metadata } from '../../../../proto/generated/etcdserverpb.js';
-import {
-  ConfChange,
-  ConfChangeType,
-  Entry,
-  EntryType,
-  HardState,
-} from '../../../../proto/generated/raftpb.js';
-import * as walpb from '../../../../proto/generated/walpb.js';
+import { ConfChangeType } from '../../../../proto/generated/raftpb.js';
 import type { StoredMember } from '../../../etcd/distributions/known-members.js';
 import type { Membership } from './membership.js';
 import { withFile } from './read-file.js';
 
-export interface StoredLog {
+export interface StoredLog extends Pick<WalOutline, 'changes' | 'commitIndex'> {
   readonly clusterId: bigint;
   readonly memberId: bigint;
-  readonly changes: readonly Change[];
-  /** A lower bound: etcd does not sync the log for a new commit index alone. */
-  readonly commitIndex: number;
   /** The index of the newest Raft snapshot that the log records as committed. */
   readonly snapshotIndex: number;
   /** False when some of the wanted entries were not read. */
   readonly isComplete: boolean;
 }
 
-interface Change extends ConfChange {
-  readonly index: number;
-}
+type Change = StoredLog['changes'][number];
 
-export interface LogOptions {
+export interface LogOptions extends Pick<OutlineListener, 'onEntry'> {
   /** Most segments that are read. Each has 64 MB. */
   readonly segmentsMax?: number;
   readonly signal?: AbortSignal;
-  /** Gets every entry that is read, also replaced ones. Its data is valid only during the call. */
-  readonly onEntry?: (entry: Entry) => void;
   readonly onSegment?: (segmentsLeft: number) => void;
 }
 
@@ -56,75 +40,32 @@ export async function readLog(
 ): Promise<StoredLog> {
   const newest = contiguousTail(segments).slice(-segmentsMax);
   const first = newest.findLastIndex(({ index }) => index <= afterIndex + 1);
-  const scan = new LogScan(onEntry);
+  const outline = new WalOutline({ onEntry });
   let damage: unknown;
   try {
     for (const segment of newest.slice(Math.max(first, 0))) {
       signal?.throwIfAborted();
       onSegment?.(newest.length - newest.indexOf(segment));
       const path = join(directory, segment.file);
-      await withFile(path, ({ size, read }) =>
-        readSegment(
-          { file: { size: async () => size, read }, path, newest: segment === newest.at(-1) },
-          undefined,
-          (record) => scan.add(record),
-        ),
-      );
+      await withFile(path, (file) => outline.read(file, path, segment === newest.at(-1)));
     }
   } catch (error) {
     damage = error;
   }
-  const { metadata, changes, commitIndex } = scan;
-  if (metadata === undefined) {
+  const { owner, changes, commitIndex, snapshots } = outline;
+  if (owner === undefined) {
     throw damage ?? new ExpectedError(`the WAL in ${directory} is empty`);
   }
   const isComplete = first >= 0 && damage === undefined;
-  const snapshotIndex = scan.snapshotIndexes.findLast((index) => index <= commitIndex) ?? 0;
+  const snapshotIndex = snapshots.at(-1)?.index ?? 0;
   return {
-    clusterId: metadata.clusterID,
-    memberId: metadata.nodeID,
+    clusterId: owner.clusterID,
+    memberId: owner.nodeID,
     changes,
     commitIndex,
     snapshotIndex,
     isComplete,
   };
-}
-
-class LogScan {
-  metadata: Metadata | undefined;
-  commitIndex = 0;
-  readonly changes: Change[] = [];
-  readonly snapshotIndexes: number[] = [];
-  readonly #onEntry: LogOptions['onEntry'];
-
-  constructor(onEntry: LogOptions['onEntry']) {
-    this.#onEntry = onEntry;
-  }
-
-  add({ type, data }: walpb.Record): void {
-    if (type === recordType.metadata) {
-      this.metadata = Metadata.decode(data);
-    } else if (type === recordType.hardState) {
-      this.commitIndex = HardState.decode(data).commit;
-    } else if (type === recordType.entry) {
-      const entry = Entry.decode(data);
-      this.#addEntry(entry);
-      this.#onEntry?.(entry);
-    } else if (type === recordType.snapshot) {
-      this.snapshotIndexes.push(walpb.Snapshot.decode(data).index);
-    }
-  }
-
-  /** An entry whose index exists already replaces that entry and all after it. */
-  #addEntry({ type, index, data }: Entry): void {
-    while ((this.changes.at(-1)?.index ?? -1) >= index) {
-      this.changes.pop();
-    }
-    if (type === EntryType.EntryConfChange) {
-      // The copy lets go of the reader's buffer.
-      this.changes.push({ ...ConfChange.decode(Uint8Array.from(data)), index });
-    }
-  }
 }
 
 const isAddition = ({ type }: Change): boolean =>

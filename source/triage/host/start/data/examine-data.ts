@@ -1,4 +1,5 @@
 import { decodeRaftSnapshot, type SnapshotPosition } from '../../../../../node-core/formats/raft-snapshot.js';
+import { readSegmentOwner } from '../../../../../node-core/formats/wal/outline.js';
 import { errorMessage } from '../../../../../node-core/shared/error-message.js';
 import { findLockHolder } from '../../../../../node-core/shared/file-lock.js';
 import { errorCode } from '../../../../base/files/error-code.js';
@@ -9,7 +10,7 @@ import type { Examination } from '../../../etcd/start/cause.js';
 import { type DataScans, findDataCauses } from './data-causes.js';
 import { type DatabaseScan, scanDatabase } from './database-scan.js';
 import { type ReadOptions, readMemberFile, requireResponse } from './file-access.js';
-import { type LogScan, readSegmentOwner, scanLog } from './log-scan.js';
+import { type LogScan, scanLog } from './log-scan.js';
 import { listMemberFiles, type MemberFile, type MemberFiles, stampOf, stampOfAll } from './member-files.js';
 
 /** Keeps the latest result of a long read, until its files change. */
@@ -90,7 +91,7 @@ async function scanFiles(files: MemberFiles, options: ReadOptions): Promise<Data
   const { database, segments } = files;
   const owners = [];
   for (const segment of segments) {
-    owners.push(await readSegmentOwner(segment, options));
+    owners.push(await readMemberFile(segment, options, readSegmentOwner));
   }
   return {
     files,
