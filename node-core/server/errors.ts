@@ -1,7 +1,7 @@
+import type { MembershipFailure } from '../formats/membership/member-change.js';
 import { LostEntriesError } from '../raft/invariant.js';
 import { errorMessage } from '../shared/error-message.js';
 import { ExpectedError } from '../shared/expected-error.js';
-import type { MembershipFailure } from '../storage/membership/cluster.js';
 import { describeReplacement } from '../storage/membership/replacement.js';
 
 /** Failures of requests, named as in etcd's server. rpc/errors.ts has their texts for clients. */

@@ -1,3 +1,4 @@
+import { usualMaxLearners } from '../formats/membership/member-change.js';
 import { Turns } from '../ports/turns.js';
 import { createRaftNode } from '../raft/node.js';
 import type { RaftNode } from '../raft/types.js';
@@ -5,7 +6,6 @@ import { errorMessage } from '../shared/error-message.js';
 import { Passwords } from '../storage/auth/passwords.js';
 import { createTokenProvider } from '../storage/auth/token-scheme.js';
 import type { TokenProvider } from '../storage/auth/types.js';
-import { usualMaxLearners } from '../storage/membership/cluster.js';
 import { defaultMvccOptions } from '../storage/mvcc/store.js';
 import { Applier } from './apply/applier.js';
 import { EntryApplier } from './apply/entry-applier.js';

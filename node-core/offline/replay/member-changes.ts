@@ -1,5 +1,6 @@
 import type { ConfChange } from '../../../proto/generated/raftpb.js';
-import { type Cluster, usualMaxLearners } from '../../storage/membership/cluster.js';
+import { usualMaxLearners } from '../../formats/membership/member-change.js';
+import type { Cluster } from '../../storage/membership/cluster.js';
 
 /**
  * Applies logged changes of the members. The WAL also has the changes that etcd refused, but not its `--max-learners`.

@@ -1,12 +1,17 @@
 /** The members of the cluster and its version, as the backend stores them. */
 
-import { type ConfChange, ConfChangeType, type ConfState } from '../../../proto/generated/raftpb.js';
+import type { ConfChange, ConfState } from '../../../proto/generated/raftpb.js';
 import { decodeDowngradeTarget, encodeDowngradeJson } from '../../formats/membership/downgrade-json.js';
+import {
+  applyMemberChange,
+  decodeMemberChange,
+  type MembershipFailure,
+  validateMemberChange,
+} from '../../formats/membership/member-change.js';
 import {
   type ClusterMember,
   decodeMemberJson,
   encodeMemberJson,
-  isPromotion,
 } from '../../formats/membership/member-json.js';
 import { ExpectedError } from '../../shared/expected-error.js';
 import type { Backend, BackendReader } from '../backend/types.js';
@@ -35,13 +40,6 @@ export function readConfState(backend: BackendReader): ConfState | undefined {
   const value = backend.get('meta', confStateKey);
   return value === undefined ? undefined : decodeConfStateJson(decoder.decode(value));
 }
-
-/** The reason why a configuration change does not fit the members, as in etcd. */
-export type MembershipFailure =
-  'member-not-found' | 'member-exists' | 'peer-url-exists' | 'member-not-learner' | 'too-many-learners';
-
-/** etcd's default for the number of learners at a time. */
-export const usualMaxLearners = 1;
 
 /**
  * The members of the cluster, and its version. The buckets `members`, `members_removed`, `cluster` and `meta`
@@ -82,50 +80,19 @@ export class Cluster {
     if (failure !== undefined) {
       return failure;
     }
-    const member = this.#members.get(change.nodeId);
-    if (change.type === ConfChangeType.ConfChangeRemoveNode) {
-      this.remove(change.nodeId);
-      return undefined;
-    }
-    const named = decodeMemberJson(decoder.decode(change.context));
+    const member = applyMemberChange(decodeMemberChange(change), this.#members.get(change.nodeId));
     if (member === undefined) {
-      const isLearner = change.type === ConfChangeType.ConfChangeAddLearnerNode;
-      this.#save({ ...named, id: change.nodeId, isLearner });
-    } else if (change.type === ConfChangeType.ConfChangeUpdateNode) {
-      this.#save({ ...member, peerUrls: named.peerUrls });
+      this.remove(change.nodeId);
     } else {
-      this.#save({ ...member, isLearner: false });
+      this.#save(member);
     }
     return undefined;
   }
 
   /** Returns etcd's reason to refuse a configuration change, or undefined if it fits. */
   findObjection(change: ConfChange, maxLearners: number): MembershipFailure | undefined {
-    const { type, nodeId } = change;
-    const member = this.#members.get(nodeId);
-    if (this.isRemoved(nodeId)) {
-      return 'member-not-found';
-    }
-    if (type === ConfChangeType.ConfChangeRemoveNode) {
-      return member === undefined ? 'member-not-found' : undefined;
-    }
-    const context = decoder.decode(change.context);
-    if (type === ConfChangeType.ConfChangeAddNode && isPromotion(context)) {
-      const isLearner = member?.isLearner ?? true;
-      return member === undefined ? 'member-not-found' : isLearner ? undefined : 'member-not-learner';
-    }
-    const isUpdate = type === ConfChangeType.ConfChangeUpdateNode;
-    if (isUpdate !== (member !== undefined)) {
-      return isUpdate ? 'member-not-found' : 'member-exists';
-    }
-    const others = [...this.#members.values()].filter(({ id }) => id !== nodeId);
-    const taken = new Set(others.flatMap(({ peerUrls }) => peerUrls));
-    if (decodeMemberJson(context).peerUrls.some((url) => taken.has(url))) {
-      return 'peer-url-exists';
-    }
-    const learners = others.filter(({ isLearner }) => isLearner).length;
-    const isLearner = type === ConfChangeType.ConfChangeAddLearnerNode;
-    return isLearner && learners >= maxLearners ? 'too-many-learners' : undefined;
+    const wasRemoved = this.isRemoved(change.nodeId);
+    return validateMemberChange(decodeMemberChange(change), this.members(), { wasRemoved, maxLearners });
   }
 
   /** @throws MemberExistsError */

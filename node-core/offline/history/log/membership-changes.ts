@@ -1,21 +1,23 @@
 /** Tells changes of membership from the requests that etcd refused, which are in the log as well. */
 
-import { ConfChange, ConfChangeType, type Entry } from '../../../../proto/generated/raftpb.js';
-import { decodeMemberJson, isPromotion } from '../../../formats/membership/member-json.js';
+import { ConfChange, type Entry } from '../../../../proto/generated/raftpb.js';
+import {
+  decodeMemberChange,
+  isAddition,
+  type MemberChange,
+  usualMaxLearners,
+  validateMemberChange,
+} from '../../../formats/membership/member-change.js';
 import type { CommittedLog } from '../committed-log.js';
 import type { LogMark } from '../log-history.js';
 
 type MembershipMark = Extract<LogMark, { kind: 'membership' }>;
-type Change = MembershipMark['change'];
 /** `member`: a voter or a learner. */
 type Role = 'voter' | 'learner' | 'member' | 'absent';
 
-interface Request {
+interface Request extends MemberChange {
   readonly index: number;
   readonly isFounding: boolean;
-  readonly memberId: bigint;
-  readonly change: Change;
-  readonly peerUrls: readonly string[];
 }
 
 /** The members whose changes were accepted. */
@@ -41,13 +43,11 @@ export class MembershipChanges {
 
   /** @throws MalformedMessageError, MalformedMemberError */
   add({ index, term, data }: Entry): void {
-    const { type, nodeId: memberId, context } = ConfChange.decode(data);
-    const text = Buffer.from(context).toString();
-    const change = nameChange(type, text);
-    if (change !== undefined) {
-      const peerUrls = change === 'removed' ? [] : decodeMemberJson(text).peerUrls;
-      this.#requests.push({ index, isFounding: term <= foundingTerm, memberId, change, peerUrls });
-    }
+    this.#requests.push({
+      ...decodeMemberChange(ConfChange.decode(data)),
+      index,
+      isFounding: term <= foundingTerm,
+    });
   }
 
   noteStart(index: number, memberId: bigint): void {
@@ -60,12 +60,14 @@ export class MembershipChanges {
     const members: Members = new Map();
     let isComplete = this.#log.firstIndex === 1;
     for (const request of this.#requests) {
-      const { index, memberId, change } = request;
+      const { index, kind: change } = request;
+      const memberId = request.member.id;
       const before = members.get(memberId)?.role ?? (isComplete ? 'absent' : this.#findRoleBefore(request));
+      const failure = validate(request, before, members);
+      // The WAL does not show --max-learners, so etcd may have accepted a learner beyond the default limit.
       const isAccepted: boolean | undefined =
-        isPossible(change, before) &&
-        !takesPeerUrl(request, members) &&
-        this.#judge(request, before, isComplete && !mayExceedLearners(request, members));
+        (failure === undefined || failure === 'too-many-learners') &&
+        this.#judge(request, before, isComplete && failure === undefined);
       isComplete &&= isAccepted !== undefined;
       if (isAccepted === true) {
         applyChange(members, request, before);
@@ -79,18 +81,19 @@ export class MembershipChanges {
 
   /** Returns undefined if the log does not show whether etcd accepted a request that was possible. */
   #judge(request: Request, before: Role | undefined, isAllKnown: boolean): boolean | undefined {
-    const { index, memberId, change } = request;
+    const { index, kind: change } = request;
+    const memberId = request.member.id;
     if (isAllKnown || (change === 'removed' && before !== undefined)) {
       return true;
     }
     if (change === 'promoted' && before === 'learner') {
       return true;
     }
-    if (change !== 'added' && change !== 'learner-added') {
+    if (!isAddition(request)) {
       return undefined;
     }
     // A new member's id holds the time of the request, so no other request has added it.
-    const removal = this.#requests.find((other) => other.memberId === memberId && other.change === 'removed');
+    const removal = this.#requests.find(({ kind, member }) => member.id === memberId && kind === 'removed');
     const roles = this.#listRoles(memberId).filter((seen) => seen.index >= index);
     if (roles.some(({ role }) => role !== 'absent')) {
       return true;
@@ -101,10 +104,10 @@ export class MembershipChanges {
   }
 
   /** Returns undefined if the role is not known, or an earlier request may have changed it. */
-  #findRoleBefore({ index, memberId }: Request): Role | undefined {
-    const earlier = this.#requests.findLast((other) => other.memberId === memberId && other.index < index);
+  #findRoleBefore({ index, member: { id } }: Request): Role | undefined {
+    const earlier = this.#requests.findLast((other) => other.member.id === id && other.index < index);
     const since = earlier?.index ?? this.#log.firstIndex - 1;
-    const roles = this.#listRoles(memberId).filter((seen) => since <= seen.index && seen.index < index);
+    const roles = this.#listRoles(id).filter((seen) => since <= seen.index && seen.index < index);
     return (roles.findLast(({ role }) => role !== 'member') ?? roles.at(-1))?.role;
   }
 
@@ -122,42 +125,21 @@ export class MembershipChanges {
   }
 }
 
-function nameChange(type: ConfChangeType, context: string): Change | undefined {
-  switch (type) {
-    case ConfChangeType.ConfChangeAddNode:
-      return isPromotion(context) ? 'promoted' : 'added';
-    case ConfChangeType.ConfChangeAddLearnerNode:
-      return 'learner-added';
-    case ConfChangeType.ConfChangeRemoveNode:
-      return 'removed';
-    case ConfChangeType.ConfChangeUpdateNode:
-      return 'updated';
-    default:
-      return undefined;
-  }
+/** Where the WAL does not show the member's role, assumes the role that the request needs. */
+function validate(request: Request, before: Role | undefined, members: Members) {
+  const { id } = request.member;
+  const isPresent = before === undefined ? !isAddition(request) : before !== 'absent';
+  const known = [...members]
+    .filter(([otherId, { role }]) => otherId !== id && role !== 'absent')
+    .map(([otherId, { role, peerUrls }]) => ({ id: otherId, peerUrls, isLearner: role === 'learner' }));
+  const subject = isPresent ? [{ id, peerUrls: [], isLearner: before !== 'voter' }] : [];
+  const wasRemoved = members.get(id)?.role === 'absent';
+  return validateMemberChange(request, [...known, ...subject], { wasRemoved, maxLearners: usualMaxLearners });
 }
 
-function isPossible(change: Change, before: Role | undefined): boolean {
-  if (change === 'added' || change === 'learner-added') {
-    return before === undefined || before === 'absent';
-  }
-  return before !== 'absent' && !(change === 'promoted' && before === 'voter');
-}
-
-const takesPeerUrl = ({ memberId, peerUrls }: Request, members: Members): boolean =>
-  [...members].some(([id, other]) => id !== memberId && other.peerUrls.some((url) => peerUrls.includes(url)));
-
-/** The number of learners has a limit, which the log does not show. */
-const mayExceedLearners = ({ change }: Request, members: Members): boolean =>
-  change === 'learner-added' && [...members.values()].some(({ role }) => role === 'learner');
-
-function applyChange(
-  members: Members,
-  { memberId, change, peerUrls }: Request,
-  before: Role | undefined,
-): void {
-  members.set(memberId, {
-    role: change === 'updated' ? (before ?? 'member') : rolesAfter[change],
-    peerUrls: change === 'promoted' ? (members.get(memberId)?.peerUrls ?? []) : peerUrls,
+function applyChange(members: Members, { kind, member }: Request, before: Role | undefined): void {
+  members.set(member.id, {
+    role: kind === 'updated' ? (before ?? 'member') : rolesAfter[kind],
+    peerUrls: kind === 'promoted' ? (members.get(member.id)?.peerUrls ?? []) : member.peerUrls,
   });
 }

@@ -1,11 +1,16 @@
 /** Reads the ids and the configuration changes in a write-ahead log, without keeping its other entries. */
 
 import { join } from 'node:path';
-import { decodeMemberJson, isPromotion } from '../../../../node-core/formats/membership/member-json.js';
+import {
+  applyMemberChange,
+  decodeMemberChange,
+  isAddition,
+  usualMaxLearners,
+  validateMemberChange,
+} from '../../../../node-core/formats/membership/member-change.js';
 import { type OutlineListener, WalOutline } from '../../../../node-core/formats/wal/outline.js';
 import { contiguousTail, type SegmentName } from '../../../../node-core/formats/wal/segment-name.js';
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
-import { ConfChangeType } from '../../../../proto/generated/raftpb.js';
 import type { StoredMember } from '../../../etcd/distributions/known-members.js';
 import type { Membership } from './membership.js';
 import { withFile } from './read-file.js';
@@ -18,8 +23,6 @@ export interface StoredLog extends Pick<WalOutline, 'changes' | 'commitIndex'> {
   /** False when some of the wanted entries were not read. */
   readonly isComplete: boolean;
 }
-
-type Change = StoredLog['changes'][number];
 
 export interface LogOptions extends Pick<OutlineListener, 'onEntry'> {
   /** Most segments that are read. Each has 64 MB. */
@@ -68,16 +71,16 @@ export async function readLog(
   };
 }
 
-const isAddition = ({ type }: Change): boolean =>
-  type === ConfChangeType.ConfChangeAddNode || type === ConfChangeType.ConfChangeAddLearnerNode;
-
 /** Lists every member that the log adds, also those that it removes later. */
 export const listAddedMembers = ({ changes }: StoredLog): readonly StoredMember[] =>
-  changes.filter(isAddition).flatMap((change) => applyChange([], change));
+  changes
+    .map(decodeMemberChange)
+    .filter(isAddition)
+    .map(({ member }) => member);
 
 /**
- * Applies the changes after `base`. Of those that may not be committed only additions count, so that no member
- * that may exist is left out.
+ * Applies the changes after `base`. Of the changes that may not be committed, only additions count, so that no
+ * member that may exist is left out.
  * @param database shows which changes etcd has applied
  */
 export function applyChanges(
@@ -86,40 +89,29 @@ export function applyChanges(
   database: Membership | undefined,
 ): readonly StoredMember[] {
   const commitIndex = Math.max(log.commitIndex, database?.index ?? 0);
-  const changes = log.changes.filter(
-    (change) => change.index > base.index && (change.index <= commitIndex || isAddition(change)),
-  );
-  // etcd refuses a second learner, unless --max-learners allows it. Then the database or a later change has it.
-  const isRefused = (members: readonly StoredMember[], { type, nodeId, index }: Change): boolean =>
-    type === ConfChangeType.ConfChangeAddLearnerNode &&
-    members.some(({ isLearner }) => isLearner) &&
-    !database?.members.some(({ id }) => id === nodeId) &&
-    !changes.some((later) => later.nodeId === nodeId && later.index > index);
-  return changes.reduce(
-    (members, change) => (isRefused(members, change) ? members : applyChange(members, change)),
-    base.members,
-  );
-}
-
-/** The log also has the changes that etcd refused when it applied them (etcd: ValidateConfigurationChange). */
-function applyChange(members: readonly StoredMember[], change: Change): readonly StoredMember[] {
-  const { type, nodeId: id } = change;
-  const others = members.filter((member) => member.id !== id);
-  if (type === ConfChangeType.ConfChangeRemoveNode) {
-    return others;
+  const changes = log.changes
+    .filter(({ index }) => index > base.index)
+    .map((change) => ({ ...decodeMemberChange(change), index: change.index }))
+    .filter((change) => change.index <= commitIndex || isAddition(change));
+  const members = new Map(base.members.map((member) => [member.id, member]));
+  const removedIds = new Set<bigint>();
+  for (const change of changes) {
+    const { id } = change.member;
+    // The WAL does not show --max-learners. If it allowed another learner, the database or a later change has that learner.
+    const isConfirmed =
+      database?.members.some((member) => member.id === id) === true ||
+      changes.some((later) => later.member.id === id && later.index > change.index);
+    const limits = { wasRemoved: removedIds.has(id), maxLearners: isConfirmed ? Infinity : usualMaxLearners };
+    if (validateMemberChange(change, [...members.values()], limits) !== undefined) {
+      continue;
+    }
+    const member = applyMemberChange(change, members.get(id));
+    if (member === undefined) {
+      members.delete(id);
+      removedIds.add(id);
+    } else {
+      members.set(id, member);
+    }
   }
-  const update = (fields: Partial<StoredMember>) =>
-    members.map((member) => (member.id === id ? { ...member, ...fields } : member));
-  const json = Buffer.from(change.context).toString();
-  if (isPromotion(json)) {
-    return update({ isLearner: false });
-  }
-  const member = decodeMemberJson(json);
-  if (others.some(({ peerUrls }) => peerUrls.some((url) => member.peerUrls.includes(url)))) {
-    return members;
-  }
-  if (!isAddition(change)) {
-    return update({ peerUrls: member.peerUrls });
-  }
-  return others.length === members.length ? [...members, member] : members;
+  return [...members.values()];
 }

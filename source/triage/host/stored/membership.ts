@@ -3,19 +3,21 @@
 import { join } from 'node:path';
 import { openDatabase } from '../../../../node-core/formats/bbolt/reader.js';
 import { decodeDowngradeTarget } from '../../../../node-core/formats/membership/downgrade-json.js';
-import { decodeMemberJson } from '../../../../node-core/formats/membership/member-json.js';
+import {
+  type ClusterMember,
+  decodeMemberJson,
+} from '../../../../node-core/formats/membership/member-json.js';
 import { decodeRaftSnapshot, findRaftSnapshots } from '../../../../node-core/formats/raft-snapshot.js';
 import { decodeCounter, metaKeys } from '../../../../node-core/formats/schema/meta.js';
 import { decodeRevisionKey } from '../../../../node-core/formats/schema/revision-key.js';
 import { parseV2Store, readV2Member } from '../../../../node-core/formats/v2-store.js';
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
-import type { StoredMember } from '../../../etcd/distributions/known-members.js';
 import { withFile } from './read-file.js';
 
 /** The members after the log entry with this index. */
 export interface Membership {
   readonly index: number;
-  readonly members: readonly StoredMember[];
+  readonly members: readonly ClusterMember[];
 }
 
 export interface StoredDatabase extends Membership {
@@ -39,7 +41,7 @@ export function readDatabase(path: string): Promise<StoredDatabase> {
   const read = () =>
     withFile(path, async (file) => {
       const database = await openDatabase(file);
-      const members: StoredMember[] = [];
+      const members: ClusterMember[] = [];
       for await (const batch of (await database.findBucket('members'))?.entries() ?? []) {
         if (
           members.push(...batch.map(({ value }) => decodeMemberJson(Buffer.from(value).toString()))) >
