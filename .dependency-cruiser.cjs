@@ -81,6 +81,15 @@ module.exports = {
       { path: '^source/etcd/client/' },
     ),
     forbid(
+      'triage decodes no record of the WAL and no page: node-core/formats/ does',
+      { path: '^source/triage/' },
+      {
+        path: '^proto/generated/(raftpb|walpb|snappb)|^node-core/formats/(bbolt|checksum|wal)/',
+        pathNot:
+          '/(bbolt/(check|errors|read-at|reader)|wal/(errors|outline|segment-name|segment-size))\\.ts$',
+      },
+    ),
+    forbid(
       'pure folders do no I/O',
       {
         path: [
