@@ -106,6 +106,14 @@ test('changes of membership that etcd refuses are no marks', () => {
   ]);
 });
 
+test('the id of a removed member cannot be added again, as with ErrIDRemoved of etcd', () => {
+  assert.deepEqual(listMarks(1, [...founding, add(2n), remove(2n), add(2n)]), [
+    'election 2 2',
+    'membership 3 added 2 false',
+    'membership 4 removed 2 false',
+  ]);
+});
+
 test('without the beginning, a change is only a request unless a start or a snapshot decides it', () => {
   const logged = [
     add(2n),
