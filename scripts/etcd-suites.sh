@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs etcd's own end-to-end tests on node-core: scripts/etcd-suites.sh common|e2e [PATTERN]
 # ETCDSCOPE_CLIENT=1 runs them on the real etcd, with the built program as etcdctl and etcdutl. The PATTERN `ctl` stands for
-# the tests in ctl_v3_* and utl_*; docs/etcdctl.md lists those that fail.
+# the tests in ctl_v3_* and utl_*; docs/internals/test-results.md lists those that fail.
 # ETCDSCOPE_REAL=1 runs them on the real etcd, to see which of them pass on this host at all.
 # Of tests/e2e, those fail that open etcd's database file, wait for words of its log, or start another release on its data.
 # Some of them wait for ever, so give a PATTERN. TestInPlaceRecovery fails, too: a new member stops while most of its peers have other data.

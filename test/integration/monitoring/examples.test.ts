@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { test } from 'node:test';
@@ -8,16 +9,15 @@ import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { eventually } from '../../support/eventually.js';
 import { typeCommand } from '../../support/program/type-command.js';
 
-const page = await readFile(path.join(import.meta.dirname, '../../../docs/reference/monitoring.md'), 'utf8');
-
-/** The text of a code block that contains the word. */
-function findBlock(word: string): string {
+/** Returns the first code block that contains the word, from a page in docs/. */
+function findBlock(file: string, word: string): string {
+  const page = readFileSync(path.join(import.meta.dirname, '../../../docs', file), 'utf8');
   const block = [...page.matchAll(/```\w+\n([\s\S]*?)```/gu)].find(([, text = '']) => text.includes(word));
-  assert.ok(block?.[1], `docs/reference/monitoring.md has no example with ${word}`);
+  assert.ok(block?.[1], `docs/${file} has no example with ${word}`);
   return block[1];
 }
 
-test('the examples of docs/reference/monitoring.md speak when something is wrong, and only then', async (t) => {
+test('the manual’s cron job and Prometheus script report a problem only when there is one', async (t) => {
   if (!haveEtcd(t, '3.6')) {
     return;
   }
@@ -25,8 +25,8 @@ test('the examples of docs/reference/monitoring.md speak when something is wrong
   t.after(etcd.stop);
   const directory = await emptyFolder(t);
   const connect = `export ETCDCTL_ENDPOINTS=${etcd.endpoints[0]}`;
-  const cronLine = /^\*\/10 \* \* \* \* root (.*)$/mu.exec(findBlock('MAILTO'))?.[1];
-  const script = findBlock('etcdscope_triage_exit_code').replace(/^#!.*\n/u, '');
+  const cronLine = /^\*\/10 \* \* \* \* root (.*)$/mu.exec(findBlock('triage.md', 'MAILTO'))?.[1];
+  const script = findBlock('reference/monitoring.md', 'etcdscope_triage_exit_code').replace(/^#!.*\n/u, '');
   const runCron = () => typeCommand(`${connect}\n${cronLine}`, '3.6');
   const runScript = async (): Promise<string> => {
     await typeCommand(`${connect}\nset -- '${directory}'\n${script}`, '3.6').catch(() => undefined);
