@@ -1,92 +1,102 @@
-import type { KubernetesFinding, KubernetesRule } from '../../source/triage/kubernetes/finding.js';
+import type { KubernetesFinding, KubernetesRule } from '../../source/triage/kubernetes/judge.js';
 import { exampleFaults } from '../../test/support/kubernetes/example-faults.js';
 import { type FakeKubernetes, judgeFake } from '../../test/support/kubernetes/fake-kubernetes.js';
 import { nowMs } from '../../test/support/kubernetes/objects.js';
 import { describeFinding, type Topic } from './findings.js';
 
-const topics: Readonly<Record<Exclude<KubernetesRule, 'coverage' | 'reading'>, Topic>> = {
+const topics: Readonly<Record<KubernetesRule, Topic>> = {
   etcd: {
     title: 'etcd',
     about:
-      'An alarm, a lost quorum, or an etcd that does not respond comes first: no lease can be renewed then, whoever runs. [Triage](triage.md) judges all the rest of etcd.',
+      'An alarm, a lost quorum or an etcd that does not respond is reported first, because no component can renew its lease in that state. [Findings about etcd](findings.md) covers everything else about etcd.',
   },
   'api-server': {
     title: 'API server',
     about:
-      'Each API server keeps a key in etcd that etcd deletes 15 s after its end, and a lease that others keep for an hour. When none runs, all leases grow old for that one reason: everything else is then judged as it was when the last one stopped. On a master, its `/readyz` and its log name the cause. When it cannot decrypt, the next step depends on what is missing: a key, the KMS plugin, the mount for the plugin’s socket, or only a restart.',
+      'Each API server keeps a key in etcd, which etcd deletes 15 s after the server stops, and a Lease, which stays for an hour. If no API server runs, all leases grow old for that one reason, so the other rules judge the cluster as it was when the last API server stopped. On a master, `/readyz` and the API server’s log show the cause. If the API server cannot decrypt objects, the next step depends on what is missing: a key, the KMS plugin, the mount for the plugin’s socket, or only a restart.',
   },
   'static-pods': {
     title: 'Manifests of this host',
     about:
-      'On a master of kubeadm, kubespray, RKE2 or OpenShift, the kubelet starts the control plane from manifests. Each has to be there once and be YAML, each mount needs its volume, and the files that flags name have to exist and be mounted. A copy that runs in place of the manifest is critical if it differs in the encryption configuration, or in the address, prefix or certificates for etcd. The last line of a program that ended is taken from its log.',
+      'On a master of kubeadm, kubespray, RKE2 or OpenShift, the kubelet starts the control plane from manifests. Each manifest must exist exactly once and be valid YAML, each mount needs a volume, and the files that flags name must exist and be mounted. A copy that runs in place of the manifest is critical if it has a different encryption configuration, or a different address, prefix or certificate for etcd. If a program has exited, triage quotes the last line of its log.',
   },
   'host-certificates': {
     title: 'Certificates of this host',
     about:
-      'Certificates and kubeconfigs of the control plane and the kubelet. Warning 30 days before the end, critical 7 days before. Those that live for days only count in the last tenth of their time. [Triage](triage.md#certificate-files-of-this-host) judges those of etcd.',
+      'This rule checks the certificates and kubeconfigs of the control plane and the kubelet. It warns 30 days before a certificate expires, and is critical 7 days before. A short-lived certificate is reported only in the last tenth of its lifetime. [Another rule](findings.md#certificate-files-of-this-host) checks the certificates of etcd.',
   },
   encryption: {
     title: 'Encryption keys',
     about:
-      'Triage decrypts the objects of all kinds with the configuration of this host, or the one that you give. The API server loads that file when it starts, so kubectl may work until its next restart. Keys are never shown.',
+      'Triage decrypts the objects of all kinds with this host’s encryption configuration, or with the configuration that you pass. The API server loads that file when it starts, so kubectl may work until the next restart. Triage never shows a key.',
   },
   'stored-versions': {
-    title: 'Versions that are gone',
+    title: 'Removed API versions',
     about:
-      'An object stays in the version in which it was last written. Built-in kinds are compared with the types of Kubernetes 1.16 to 1.37, and custom kinds with their definition. The version of Kubernetes comes from this host’s manifest. Without it, kubelets and stored objects give a lower bound, and a doubtful case is a warning.',
+      'An object stays stored in the API version in which it was last written. Triage compares built-in kinds with the types of Kubernetes 1.16 to 1.37, and custom kinds with their CRD. It takes the Kubernetes version from this host’s manifest. Without a manifest, the kubelets and the stored objects give a lower bound, and an uncertain case is a warning.',
   },
   values: {
     title: 'Damaged values',
     about:
-      'Values of all kinds that an API server lists. `etcdscope damaged` also checks its internal data, and objects of kinds that are gone.',
+      'This rule checks the values of all kinds that an API server lists. `etcdscope damaged` also checks the API server’s internal data, and the objects of kinds that no longer exist.',
   },
   floods: {
     title: 'Floods',
     about:
-      'A kind that has two thirds of all objects and at least 2,000, or two thirds of all bytes and at least 16 MB. Pods, nodes and CRDs count from 537 MB on. The writer comes from `managedFields`, or from the source of an event.',
+      'A kind floods the database if it has at least 2,000 objects and two thirds of all objects, or at least 16 MB and two thirds of all bytes. Pods, nodes and CRDs are reported only above 537 MB. The name of the writer comes from `managedFields`, or from the source of an event.',
   },
   'large-objects': {
     title: 'Large objects',
     about:
-      'From 75 % of etcd’s default request limit of 1.5 MiB, and from 90 % of 1 MiB for ConfigMaps and Secrets.',
+      'An object is reported at 75 % of etcd’s default request limit of 1.5 MiB. A ConfigMap or Secret is reported at 90 % of 1 MiB.',
   },
   bypass: {
-    title: 'Writes past the API server',
+    title: 'Writes that bypass the API server',
     about:
-      'Only with `--since`, and in the inspector after `t`, because it reads the member’s log. [Timeline](timeline.md#writes-past-the-api-server) says how the API server’s name is found.',
+      'This rule reads the member’s write-ahead log (WAL), so it runs only with `--since`, or in the inspector after you press `t`. [Timeline](timeline.md) explains how etcdscope finds the API server’s user name.',
   },
   controllers: {
     title: 'Scheduler and controller manager',
     about:
-      'One of each works at a time, and renews a lease. Others that wait are normal. Without leader election there is no lease to judge.',
+      'Only one instance of each program is active at a time, and that instance renews a lease. Standby instances are normal. Without leader election there is no lease, so this rule reports nothing.',
   },
   webhooks: {
     title: 'Webhooks',
     about:
-      'Admission webhooks with `failurePolicy: Fail`, and conversion webhooks of custom kinds, need a service with their port and a ready endpoint; a missing service is looked for in the other namespaces. A fault is critical when the webhook keeps its own pods, those of `kube-system`, or the leases of nodes from being written. Any webhook needs a valid certificate in its `caBundle`, if it has one: critical with `Fail`, a warning with `Ignore`.',
+      'Admission webhooks with `failurePolicy: Fail` and conversion webhooks need a service that has their port and a ready endpoint. If the service is missing, triage looks for it in the other namespaces. An unavailable webhook is critical if it blocks its own pods, the pods in `kube-system`, or the leases of nodes. A webhook that has a `caBundle` needs a valid certificate in it: a bad bundle is critical with `Fail`, and a warning with `Ignore`.',
   },
   nodes: {
     title: 'Nodes',
     about:
-      'A kubelet renews its lease every 10 s. A node is silent after 60 s, by the order of the writes in etcd: a wrong clock does not matter. In clusters of up to 200 nodes their conditions are judged, too.',
+      'A kubelet renews its lease every 10 s, and its node is reported after 60 s without a renewal. Triage uses the order of the writes in etcd, so a wrong clock does not matter. In clusters of up to 200 nodes, it also checks the conditions of the nodes.',
   },
   'system-pods': {
-    title: 'Pods of Kubernetes itself',
+    title: 'System pods',
     about:
-      'Pods of `kube-system`, of network plugins, and of OpenShift’s control plane that crash, or wait for more than two minutes. Also their Deployments, StatefulSets and DaemonSets that have lacked pods for two minutes, with the cause from their conditions or events, unless another finding explains it.',
+      'This rule checks the pods in `kube-system`, in the namespaces of network plugins, and in OpenShift’s control plane. It reports pods that crash, or that wait for more than two minutes. It also reports Deployments, StatefulSets and DaemonSets in these namespaces that have lacked pods for two minutes, with the cause from their conditions or events, unless another finding explains the shortage.',
   },
   'api-services': {
     title: 'Aggregated APIs',
-    about: 'An APIService hands a group of the API to another server, such as metrics-server.',
+    about: 'An APIService delegates an API group to another server, such as metrics-server.',
   },
   namespaces: {
     title: 'Namespaces that cannot be deleted',
     about:
-      'Those that have been Terminating for more than five minutes, with the reason that the controller manager gives.',
+      'This rule reports namespaces that have been Terminating for more than five minutes, with the reason that the controller manager gives.',
   },
   'certificate-requests': {
     title: 'Certificate requests',
-    about: 'Those that have waited for more than five minutes.',
+    about: 'This rule reports certificate signing requests that have waited for more than five minutes.',
+  },
+  coverage: {
+    title: 'Values that were not checked',
+    about:
+      'The finding `coverage-unknown` names the stored values that lie beyond the limits of triage, or that were written after the inspector’s last survey. `etcdscope kube storage` checks all values.',
+  },
+  reading: {
+    title: 'Objects that were not read',
+    about:
+      'The finding `reading-unknown` names the kinds that could not be read or decrypted, or that have more objects than triage reads. It also says if `/readyz` could not be checked on a master.',
   },
 };
 

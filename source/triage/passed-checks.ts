@@ -1,6 +1,6 @@
 import { cellWidth, wrap } from '../base/text/cells.js';
 import { type Finding, isRemark, type RuleId } from './finding.js';
-import type { KubernetesRule } from './kubernetes/finding.js';
+import type { KubernetesRule } from './kubernetes/judge.js';
 
 /** The subject of each rule. Subjects are listed in this order, and so are their checks: the most telling first. */
 const subjects: Readonly<Record<RuleId | KubernetesRule, string>> = {

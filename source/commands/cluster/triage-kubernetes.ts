@@ -14,7 +14,7 @@ import { isSilent } from '../../triage/etcd/responding-members.js';
 import { reportUnknown, toFinding } from '../../triage/finding.js';
 import type { KubernetesOutcome } from '../../triage/kubernetes/check.js';
 import { collectKubernetesEvidence, type SurroundingsPorts } from '../../triage/kubernetes/collect.js';
-import type { KubernetesFinding } from '../../triage/kubernetes/finding.js';
+import type { KubernetesFinding } from '../../triage/kubernetes/judge.js';
 import { judgeKubernetes, worstKubernetesSeverity } from '../../triage/kubernetes/judge.js';
 import { reuseProbe } from '../../triage/kubernetes/live-ports.js';
 import { checkWithoutEtcd } from '../../triage/kubernetes/without-etcd.js';

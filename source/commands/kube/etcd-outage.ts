@@ -1,9 +1,9 @@
 import { EtcdError } from '../../etcd/client/errors.js';
 import { addStartEvidence } from '../../triage/collect/start-evidence.js';
 import { judgeCluster, triageExitCode } from '../../triage/etcd/judge.js';
-import { toFinding } from '../../triage/finding.js';
+import { runRule } from '../../triage/finding.js';
 import { probeEtcd } from '../../triage/kubernetes/live-ports.js';
-import { judgeEtcd } from '../../triage/kubernetes/rules/etcd.js';
+import { etcdRule } from '../../triage/kubernetes/rules/etcd.js';
 import type { Invocation } from '../shared/command.js';
 import { describeFindings } from '../shared/output/findings.js';
 import type { Printer } from '../shared/output/printer.js';
@@ -27,7 +27,7 @@ export async function reportEtcdOutage(
   const probe = await probeEtcd(client, readHost, now, signal);
   const etcd = await addStartEvidence(probe, undefined, readHost, { isThorough: false, signal });
   const exitCode = triageExitCode(etcd, judgeCluster(etcd));
-  const findings = judgeEtcd({ etcd }).map((verdict) => toFinding({ id: 'etcd' }, verdict));
+  const findings = runRule(etcdRule, { etcd });
   if (findings.length === 0 || (exitCode === uncheckedExitCode && etcd.host?.isSource !== true)) {
     throw error;
   }

@@ -9,7 +9,7 @@ import { EtcdObjects } from '../../kubernetes/objects/etcd-objects.js';
 import { findLostOutput } from '../../process-io.js';
 import { reportUnknown, toFinding } from '../../triage/finding.js';
 import { collectKubernetesEvidence } from '../../triage/kubernetes/collect.js';
-import type { KubernetesFinding } from '../../triage/kubernetes/finding.js';
+import type { KubernetesFinding } from '../../triage/kubernetes/judge.js';
 import {
   judgeKubernetes,
   kubernetesExitCode,

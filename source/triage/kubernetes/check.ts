@@ -1,4 +1,4 @@
-import type { KubernetesFinding } from './finding.js';
+import type { KubernetesFinding } from './judge.js';
 
 /** What is known about the Kubernetes whose API server keeps its objects in this etcd. */
 export type KubernetesCheck =

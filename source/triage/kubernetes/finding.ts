@@ -1,37 +1,17 @@
 import { formatList } from '../etcd/responding-members.js';
-import type { Finding, Verdict } from '../finding.js';
-import type { KubernetesEvidence } from './evidence.js';
+import type { Verdict } from '../finding.js';
 
-export type KubernetesRule =
-  | 'etcd'
-  | 'api-server'
-  | 'static-pods'
-  | 'host-certificates'
-  | 'encryption'
-  | 'stored-versions'
-  | 'values'
-  | 'bypass'
-  | 'controllers'
-  | 'webhooks'
-  | 'nodes'
-  | 'system-pods'
-  | 'api-services'
-  | 'namespaces'
-  | 'certificate-requests'
-  | 'floods'
-  | 'large-objects'
-  | 'coverage'
-  | 'reading';
+export type KubernetesVerdict<Code extends string = string> = Verdict<Code> & {
+  /** Sorts the finding with the findings of this rule, because it causes more or less than its own rule usually finds. */
+  readonly placeOf?: 'static-pods' | 'values' | 'controllers' | 'api-services' | 'certificate-requests';
+};
 
-export type KubernetesFinding = Finding<KubernetesRule>;
+export type Group<Item> = readonly [Item, ...Item[]];
 
-export interface KubernetesVerdict extends Verdict {
-  /** Sorts the finding among those of another rule, because it causes more than its own rule's usually do, or less. */
-  readonly placeOf?: KubernetesRule;
-}
-
-/** A rule judges all of the evidence. It returns nothing when it does not apply to this cluster or host. */
-export type KubernetesJudge = (evidence: KubernetesEvidence) => readonly KubernetesVerdict[];
+export const listGroups = <Item>(
+  items: readonly Item[],
+  keyOf: (item: Item) => unknown,
+): readonly Group<Item>[] => [...Map.groupBy(items, keyOf).values()] as [Item, ...Item[]][];
 
 export const thisHost = 'this host';
 

@@ -11,7 +11,7 @@ const showService = (unit: string): readonly TypedCommand[] => [
 
 /**
  * Commands that show why a control plane component does not run. They need no API server. Without a known
- * host they are those of static pods, as kubeadm and most others use them.
+ * host they assume static pods, which kubeadm and most other installers use.
  */
 export function showProgram(host: HostEvidence | undefined, program: string): readonly TypedCommand[] {
   switch (host?.kind) {
@@ -23,7 +23,7 @@ export function showProgram(host: HostEvidence | undefined, program: string): re
       const crictl = host?.kind === 'rke2' ? rke2Crictl : ['crictl'];
       return [
         hostCommand(...crictl, 'ps', '-a', '--name', program),
-        // The file can be read when the container runtime does not respond, too.
+        // The file is readable even if the container runtime does not respond.
         shellCommand('tail', '-n', '50', `/var/log/pods/*_${program}-*/${program}/*.log`),
       ];
     }

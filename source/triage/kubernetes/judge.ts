@@ -1,4 +1,4 @@
-import { toFinding } from '../finding.js';
+import { type Finding, type Rule, toFinding, type Verdict } from '../finding.js';
 import {
   essentialRules,
   exitCodes,
@@ -8,69 +8,75 @@ import {
   type TriageExitCode,
 } from '../severity.js';
 import type { KubernetesEvidence } from './evidence.js';
-import type { KubernetesFinding, KubernetesJudge, KubernetesRule } from './finding.js';
-import { judgeApiServer } from './rules/api-server.js';
-import { judgeApiServices } from './rules/api-services.js';
-import { judgeBypass } from './rules/bypass.js';
-import { judgeCertificateRequests } from './rules/certificate-requests.js';
-import { judgeControllers } from './rules/controllers.js';
-import { isEtcdOut, judgeEtcd } from './rules/etcd.js';
+import type { KubernetesVerdict } from './finding.js';
+import { apiServerRule } from './rules/api-server.js';
+import { apiServicesRule } from './rules/api-services.js';
+import { bypassRule } from './rules/bypass.js';
+import { certificateRequestsRule } from './rules/certificate-requests.js';
+import { controllersRule } from './rules/controllers.js';
+import { etcdRule, isEtcdOut } from './rules/etcd.js';
 import { isHostApiServerStarved } from './rules/host-api-server.js';
-import { judgeHostCertificates } from './rules/host-certificates.js';
-import { judgeNamespaces } from './rules/namespaces.js';
-import { judgeNodes } from './rules/nodes.js';
-import { isUnreadable, judgeReading } from './rules/reading.js';
-import { judgeStaticPods } from './rules/static-pods.js';
-import { judgeCoverage } from './rules/storage/coverage.js';
-import { judgeValues } from './rules/storage/damage.js';
-import { judgeEncryption } from './rules/storage/encryption.js';
-import { judgeFloods } from './rules/storage/floods.js';
-import { judgeLargeObjects } from './rules/storage/large-objects.js';
-import { judgeStoredVersions } from './rules/storage/versions.js';
-import { judgeSystemPods } from './rules/system-pods.js';
-import { judgeWebhooks } from './rules/webhooks.js';
+import { hostCertificatesRule } from './rules/host-certificates.js';
+import { namespacesRule } from './rules/namespaces.js';
+import { nodesRule } from './rules/nodes.js';
+import { isUnreadable, readingRule } from './rules/reading.js';
+import { staticPodsRule } from './rules/static-pods.js';
+import { coverageRule } from './rules/storage/coverage.js';
+import { valuesRule } from './rules/storage/damage.js';
+import { encryptionRule } from './rules/storage/encryption.js';
+import { floodsRule } from './rules/storage/floods.js';
+import { largeObjectsRule } from './rules/storage/large-objects.js';
+import { storedVersionsRule } from './rules/storage/versions.js';
+import { systemPodsRule } from './rules/system-pods.js';
+import { webhooksRule } from './rules/webhooks.js';
 
-/** A warning about stored values becomes the likely cause when an API server does not get ready, and names no other. */
-const promoteWhenStarved =
-  (judge: KubernetesJudge): KubernetesJudge =>
-  (evidence) =>
-    judge(evidence).map((verdict) =>
-      verdict.severity === 'warning' && isHostApiServerStarved(evidence)
-        ? { ...verdict, severity: 'critical' }
-        : verdict,
-    );
+/** A warning about stored values becomes the likely cause when an API server is not ready for no other known reason. */
+const promoteWhenStarved = <Id extends string>(
+  rule: Rule<KubernetesEvidence, Id>,
+): Rule<KubernetesEvidence, Id> => ({
+  ...rule,
+  judge: (evidence) =>
+    rule
+      .judge(evidence)
+      .map((verdict) =>
+        verdict.severity === 'warning' && isHostApiServerStarved(evidence)
+          ? { ...verdict, severity: 'critical' }
+          : verdict,
+      ),
+});
 
-/** All rules. Within one severity, findings appear in this order: causes before what follows from them. */
-const rules: Readonly<Record<KubernetesRule, KubernetesJudge>> = {
-  etcd: judgeEtcd,
-  'static-pods': judgeStaticPods,
-  'host-certificates': judgeHostCertificates,
-  encryption: judgeEncryption,
-  'stored-versions': promoteWhenStarved(judgeStoredVersions),
-  values: judgeValues,
-  bypass: judgeBypass,
-  floods: promoteWhenStarved(judgeFloods),
-  'api-server': judgeApiServer,
-  controllers: judgeControllers,
-  webhooks: judgeWebhooks,
-  nodes: judgeNodes,
-  'system-pods': judgeSystemPods,
-  'api-services': judgeApiServices,
-  namespaces: judgeNamespaces,
-  'certificate-requests': judgeCertificateRequests,
-  'large-objects': judgeLargeObjects,
-  coverage: judgeCoverage,
-  reading: judgeReading,
-};
+/** Within one severity, findings appear in this order: causes before their consequences. */
+export const kubernetesRules = [
+  etcdRule,
+  staticPodsRule,
+  hostCertificatesRule,
+  encryptionRule,
+  promoteWhenStarved(storedVersionsRule),
+  valuesRule,
+  bypassRule,
+  promoteWhenStarved(floodsRule),
+  apiServerRule,
+  controllersRule,
+  webhooksRule,
+  nodesRule,
+  systemPodsRule,
+  apiServicesRule,
+  namespacesRule,
+  certificateRequestsRule,
+  largeObjectsRule,
+  coverageRule,
+  readingRule,
+];
 
-export const kubernetesRules = Object.keys(rules) as readonly KubernetesRule[];
+export type KubernetesRule = (typeof kubernetesRules)[number]['id'];
+export type KubernetesFinding = Finding<KubernetesRule>;
 
-/** Runs all rules on the evidence and returns their findings, worst first. */
+/** Returns the findings, worst first. */
 export function judgeKubernetes(evidence: KubernetesEvidence): readonly KubernetesFinding[] {
   const placed = kubernetesRules.flatMap((rule) =>
-    rules[rule](evidence).map(({ placeOf = rule, ...verdict }) => ({
-      place: kubernetesRules.indexOf(placeOf),
-      finding: toFinding({ id: rule }, verdict),
+    rule.judge(evidence).map(({ placeOf, ...verdict }: Verdict & Pick<KubernetesVerdict, 'placeOf'>) => ({
+      place: kubernetesRules.findIndex(({ id }) => id === (placeOf ?? rule.id)),
+      finding: toFinding(rule, verdict),
     })),
   );
   return sortWorstFirst(placed.toSorted((a, b) => a.place - b.place).map(({ finding }) => finding));

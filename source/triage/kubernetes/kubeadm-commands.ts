@@ -1,6 +1,6 @@
 /**
- * The commands with which kubeadm writes a file of this node again. Without an address kubeadm takes that of the
- * default route, which is the wrong one on a master with two networks.
+ * The commands with which kubeadm writes a file of this node again. Without a flag, kubeadm takes the address of the
+ * default route, which may be wrong on a master with two networks.
  */
 
 import { shellWord } from '../../../node-core/shared/shell-word.js';
@@ -18,12 +18,14 @@ const findEndpoint = (node: KubeadmNode | undefined) =>
   node?.apiEndpoint ?? { address: 'ADDRESS', port: 6443 };
 
 const explainAddress = (node: KubeadmNode | undefined): string =>
-  node?.apiEndpoint === undefined ? '. ADDRESS is the one at which the other masters reach this host' : '';
+  node?.apiEndpoint === undefined
+    ? '. For ADDRESS, use the address at which the other masters reach this host'
+    : '';
 
 /** @param component `apiserver`, `controller-manager` or `scheduler` */
 export function rewriteManifest(component: string, node: KubeadmNode | undefined): Repair {
   const next =
-    'save the lines below ClusterConfiguration, without their indentation, as cluster.yaml; then let kubeadm write the manifest again';
+    'read the ConfigMap kubeadm-config, and save the content of its ClusterConfiguration field, unindented, as cluster.yaml. Then regenerate the manifest with kubeadm';
   const read = etcdscopeCommand('kube', 'get', 'cm', 'kubeadm-config', '-n', 'kube-system', '-o', 'yaml');
   const phase = ['kubeadm', 'init', 'phase', 'control-plane', component];
   if (component !== 'apiserver') {
@@ -48,7 +50,7 @@ export function rewriteKubeconfig(component: string, node: KubeadmNode | undefin
   const { address, port } = findEndpoint(node);
   const flags = [`--apiserver-advertise-address=${address}`, `--apiserver-bind-port=${port}`];
   return {
-    next: `let kubeadm write it again${explainAddress(node)}`,
+    next: `regenerate the kubeconfig with kubeadm${explainAddress(node)}`,
     commands: [hostCommand('kubeadm', 'init', 'phase', 'kubeconfig', component, ...flags)],
   };
 }
@@ -62,7 +64,7 @@ const restart = 'systemctl restart kubelet';
 /** Follows Kubernetes' guide, but creates the new file before the old ones are deleted. */
 export function renewKubelet(node: KubeadmNode | undefined): Repair {
   const guide =
-    'the kubelet renews it while the API server and the controller manager work. If it is too late, follow "Kubelet client certificate rotation fails" in Kubernetes’ page "Troubleshooting kubeadm"';
+    'the kubelet renews its certificate as long as the API server and the controller manager work. If the certificate has already expired, follow "Kubelet client certificate rotation fails" in Kubernetes’ page "Troubleshooting kubeadm"';
   if (node?.name === undefined || node.kubeletServer === undefined) {
     return { next: guide };
   }
@@ -87,9 +89,9 @@ export function renewKubelet(node: KubeadmNode | undefined): Repair {
   ];
   const first = node.hasAuthorityKey
     ? ''
-    : `. First type this on a master, and move the file here: ${create}`;
+    : `. First run this command on a master, and move the new file to this host: ${create}`;
   return {
-    next: `${guide}${first}. Repeat the command with openssl until the kubelet has its new certificate; the node then becomes Ready`,
+    next: `${guide}${first}. Repeat the openssl check until the kubelet has its new certificate; the node then becomes Ready`,
     commands: steps.map((commands) => shellCommand(commands.join(' && '))),
   };
 }

@@ -4,13 +4,13 @@ import { reportUnknown, toFinding } from '../finding.js';
 import type { KubernetesCheck } from './check.js';
 import { probeSurroundings, type Surroundings, type SurroundingsPorts } from './collect.js';
 import type { ReadObjects } from './evidence.js';
-import type { KubernetesFinding, KubernetesRule } from './finding.js';
+import type { KubernetesFinding, KubernetesRule } from './judge.js';
 import { judgeKubernetes } from './judge.js';
 
-/** The rules that have something to say about this host alone. */
+/** The rules that can judge this host without any object from etcd. */
 const rules: readonly KubernetesRule[] = ['static-pods', 'host-certificates', 'api-server'];
 
-const unread: ReadObjects<never> = { items: [], read: 0, total: 0, problem: 'they were not read' };
+const unread: ReadObjects<never> = { items: [], read: 0, total: 0, problem: 'the objects were not read' };
 
 function judgeHost(probedAtMs: number, surroundings: Surroundings): readonly KubernetesFinding[] {
   const findings = judgeKubernetes({

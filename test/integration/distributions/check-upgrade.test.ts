@@ -20,7 +20,7 @@ type Host = Awaited<ReturnType<typeof createUpgradedHost>>;
 async function listStops(host: Host, version: string): Promise<readonly string[]> {
   const { code, stops } = await host.judge('check', 'upgrade', version);
   assert.equal(code === 2, stops.length > 0);
-  return stops.map(({ rule }) => rule);
+  return stops.map((finding) => finding.code);
 }
 
 /** A crash between the file of a snapshot and its record in the WAL leaves such a file. */
@@ -42,12 +42,12 @@ describe('check upgrade', { concurrency: 2 }, () => {
     }
     const host = await createUpgradedHost(t);
     await host.restart('3.4', ['--logger=capnslog']);
-    assert.ok((await listStops(host, '3.6')).includes('version-step'));
-    assert.deepEqual(await listStops(host, '3.5'), ['flags']);
+    assert.ok((await listStops(host, '3.6')).includes('upgrade-skips-version'));
+    assert.deepEqual(await listStops(host, '3.5'), ['upgrade-setting-refused']);
     assert.match(await host.tryVersion('3.5'), /capnslog is removed/u);
     await host.restart('3.5', ['--discovery-fallback=proxy']);
     await host.finishUpgrade('3.5');
-    assert.deepEqual(await listStops(host, '3.6'), ['flags']);
+    assert.deepEqual(await listStops(host, '3.6'), ['upgrade-setting-refused']);
     assert.match(await host.tryVersion('3.6'), /v2 proxy is deprecated/u);
 
     await host.restart('3.6', ['--experimental-initial-corrupt-check=true']);
@@ -78,7 +78,7 @@ describe('check upgrade', { concurrency: 2 }, () => {
     await host.restart('3.5', ['--enable-v2']);
     await fetch(`${host.client}/health`);
     await host.configure([]);
-    assert.deepEqual(await listStops(host, '3.6'), ['v2-data']);
+    assert.deepEqual(await listStops(host, '3.6'), ['upgrade-v2-requests']);
     assert.match(await host.tryVersion('3.6'), /v2ToV3Request|disallowed v2 WAL/u);
 
     await host.restart('3.5', ['--enable-v2']);
@@ -113,7 +113,7 @@ describe('check upgrade', { concurrency: 2 }, () => {
     await host.etcdctl('3.4', 'snapshot', 'restore', `${host.root}/s.db`, ...restore);
     await host.restart('3.5');
     await host.finishUpgrade('3.5');
-    assert.deepEqual(await listStops(host, '3.6'), ['stored-members']);
+    assert.deepEqual(await listStops(host, '3.6'), ['upgrade-left-over-members']);
 
     const readAdvice = async () =>
       (await host.judge('triage')).findings.find(({ rule }) => rule === 'left-over-members');
@@ -144,7 +144,7 @@ describe('check upgrade', { concurrency: 2 }, () => {
     await addOrphanSnapshot(`${host.dataDirectory}/member/snap`);
     const file = await realDisk.open(`${host.dataDirectory}/member/snap/db`, 'read-write');
     await editDatabase(file, { replaced: new Map([['members', []]]) }).finally(() => file.close());
-    assert.deepEqual(await listStops(host, '3.6'), ['stored-members']);
+    assert.deepEqual(await listStops(host, '3.6'), ['upgrade-members-missing']);
     assert.notEqual(await host.tryVersion('3.6'), 'starts');
   });
 });

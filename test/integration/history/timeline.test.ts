@@ -119,7 +119,7 @@ for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'], '3.5')) {
         .map((line) => /by .*/u.exec(line)?.[0]),
       [`by ann  rev ${direct}`],
     );
-    assert.match(triage, /▲ ann wrote to the registry past the API server/u);
+    assert.match(triage, /▲ ann wrote to the registry directly/u);
     assert.doesNotMatch(plain, /past the API server/u);
     const reference = new JsonReference();
     reference.validate('timeline', JSON.parse(json));

@@ -11,7 +11,7 @@ import { createKeyring } from '../../../source/kubernetes/encryption/create-keyr
 import { EtcdObjects } from '../../../source/kubernetes/objects/etcd-objects.js';
 import { nextText } from '../../../source/triage/finding.js';
 import { collectKubernetesEvidence } from '../../../source/triage/kubernetes/collect.js';
-import type { KubernetesFinding, KubernetesRule } from '../../../source/triage/kubernetes/finding.js';
+import type { KubernetesFinding } from '../../../source/triage/kubernetes/judge.js';
 import { judgeKubernetes } from '../../../source/triage/kubernetes/judge.js';
 import { createStorageProbe } from '../../../source/triage/kubernetes/probe-storage.js';
 import { commandText, noCommandFlags } from '../../../source/triage/typed-command.js';
@@ -208,12 +208,12 @@ test('each fault of a control plane is found, also when no API server runs any m
     );
   });
 
-  /** The finding of a rule that has this in its title. */
-  const find = (findings: readonly KubernetesFinding[], rule: KubernetesRule, title: RegExp) => {
-    const found = findings.find((finding) => finding.rule === rule && title.test(finding.title));
+  /** The finding with this code, and with these names or figures in its title. */
+  const find = (findings: readonly KubernetesFinding[], code: string, title = /./u) => {
+    const found = findings.find((finding) => finding.code === code && title.test(finding.title));
     assert.ok(
       found,
-      `${rule} ${title} in:\n${findings.map((each) => `${each.rule}: ${each.title}`).join('\n')}`,
+      `${code} ${title} in:\n${findings.map((each) => `${each.code}: ${each.title}`).join('\n')}`,
     );
     return found;
   };
@@ -240,9 +240,9 @@ test('each fault of a control plane is found, also when no API server runs any m
       const all = await look();
       return all.some(({ rule, severity }) => rule === 'controllers' && severity === 'critical') && all;
     });
-    const scheduler = find(findings, 'controllers', /^no scheduler has worked for 1\d m/u);
+    const scheduler = find(findings, 'scheduler-down', / 1\d m/u);
     assert.equal(scheduler.severity, 'critical');
-    const silent = find(findings, 'nodes', /^node worker-1 has not reported for 1\d m/u);
+    const silent = find(findings, 'node-not-reporting', /worker-1 .* 1\d m/u);
     assert.match(silent.evidence, /lease of worker-1/u);
   });
 
@@ -281,7 +281,7 @@ test('each fault of a control plane is found, also when no API server runs any m
         (error: Error) => /failed calling webhook "pods\.guard\.acme\.io"/u.test(error.message),
       ),
     );
-    const deadlock = find(await look(), 'webhooks', /pods\.guard\.acme\.io/u);
+    const deadlock = find(await look(), 'webhook-unavailable', /pods\.guard\.acme\.io/u);
     const patch = deadlock.commands?.find(({ words }) => words[0] === 'kubectl')?.words.slice(1) ?? [];
     await api.kubectl(patch);
     await eventually('its own pods can be created again', () =>
@@ -317,8 +317,10 @@ test('each fault of a control plane is found, also when no API server runs any m
     await stopManager();
     await renewLeases(Date.now() - 5 * minuteMs);
     const findings = await look();
-    find(findings, 'api-server', /^the API server runs, but no node or controller has reached it for 5 m/u);
-    assert.ok(!findings.some(({ title }) => /^no (?:controller manager|node) /u.test(title)));
+    find(findings, 'api-server-cut-off', / 5 m/u);
+    assert.ok(
+      !findings.some(({ code }) => code === 'controller-manager-down' || code === 'all-nodes-not-reporting'),
+    );
   });
 
   await t.test('without an API server everything is judged as it was at its end', async () => {
@@ -337,21 +339,21 @@ test('each fault of a control plane is found, also when no API server runs any m
       const all = await look(70 * minuteMs);
       return all.some(({ rule, severity }) => rule === 'api-server' && severity === 'critical') && all;
     });
-    for (const [rule, severity, title] of [
-      ['api-server', 'critical', /^no API server has run for (?:1 h|59 m)/u],
-      ['encryption', 'critical', /^secrets are encrypted, and the API server runs without --encryption/u],
-      ['values', 'critical', /^1 value cannot be decoded/u],
-      ['controllers', 'critical', /^the scheduler had stopped 2\d m .*before the API server did/u],
-      ['webhooks', 'critical', /pods\.guard\.acme\.io cannot be called/u],
-      ['webhooks', 'warning', /^objects of widgets\.acme\.io cannot be converted/u],
-      ['nodes', 'critical', /^node worker-1 had not reported/u],
-      ['system-pods', 'warning', /coredns.*CrashLoopBackOff/u],
-      ['api-services', 'warning', /v1beta1\.metrics\.k8s\.io/u],
-      ['namespaces', 'warning', /^namespace old-shop/u],
-      ['namespaces', 'warning', /^namespace new-shop/u],
-      ['certificate-requests', 'warning', /^1 certificate request waits for an approval/u],
+    for (const [code, severity, title] of [
+      ['api-server-stopped', 'critical', / (?:1 h|59 m)/u],
+      ['encryption-config-missing', 'critical', /^secrets /u],
+      ['damaged-value', 'critical', /^1 value/u],
+      ['scheduler-down', 'critical', / 2\d m .*before/u],
+      ['webhook-unavailable', 'critical', /pods\.guard\.acme\.io/u],
+      ['conversion-webhook-unavailable', 'warning', /widgets\.acme\.io/u],
+      ['node-not-reporting', 'critical', /worker-1/u],
+      ['system-pod-failing', 'warning', /coredns.*CrashLoopBackOff/u],
+      ['api-service-unavailable', 'warning', /v1beta1\.metrics\.k8s\.io/u],
+      ['namespace-terminating', 'warning', /old-shop/u],
+      ['namespace-terminating', 'warning', /new-shop/u],
+      ['csr-not-approved', 'warning', /^1 /u],
     ] as const) {
-      assert.equal(find(findings, rule, title).severity, severity, rule);
+      assert.equal(find(findings, code, title).severity, severity, code);
     }
     assert.equal(findings.filter(({ severity }) => severity !== 'ok').length, 12, 'nothing else is said');
     const flags = { ...noCommandFlags, etcdscope: [`--endpoints=${endpoint}`] };
@@ -411,26 +413,19 @@ test('each fault of a control plane is found, also when no API server runs any m
     );
 
     const findings = await look(70 * minuteMs);
-    assert.match(
-      find(findings, 'api-server', /^no API server/u).evidence,
-      /ends with: .*\/nonexistent\/sa\.pub/u,
-    );
-    const moved = find(findings, 'static-pods', /^the manifest of kube-scheduler is missing/u);
+    assert.match(find(findings, 'api-server-stopped').evidence, /ends with: .*\/nonexistent\/sa\.pub/u);
+    const moved = find(findings, 'manifest-missing', /kube-scheduler/u);
     assert.deepEqual(moved.commands?.[0]?.words, [
       'mv',
       '/etc/kubernetes/manifests-off/kube-scheduler.yaml',
       '/etc/kubernetes/manifests/kube-scheduler.yaml',
     ]);
-    find(findings, 'static-pods', /^the manifest of kube-controller-manager cannot be read/u);
-    const lacking = find(
-      findings,
-      'static-pods',
-      /^kube-apiserver cannot start: .*front-proxy-ca\.crt does not exist/u,
-    );
+    find(findings, 'manifest-unreadable', /kube-controller-manager/u);
+    const lacking = find(findings, 'manifest-file-missing', /^kube-apiserver .*front-proxy-ca\.crt/u);
     assert.match(lacking.evidence, /--requestheader-client-ca-file/u);
 
     const nextYear = await look(400 * dayMs);
-    const expired = find(nextYear, 'host-certificates', /^\d+ certificates of Kubernetes expired 3\d d ago/u);
+    const expired = find(nextYear, 'kube-certificate-expired', /^\d+ certificates .* 3\d d/u);
     assert.match(nextText(expired, noCommandFlags), /kubeadm certs renew all/u);
   });
 });

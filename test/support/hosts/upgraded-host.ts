@@ -13,6 +13,7 @@ import { tree } from './searching.js';
 
 interface PrintedFinding {
   readonly rule: string;
+  readonly code: string;
   readonly severity: string;
   readonly title: string;
   readonly evidence: string;

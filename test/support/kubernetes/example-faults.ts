@@ -1,5 +1,6 @@
-import type { KubernetesRule } from '../../../source/triage/kubernetes/finding.js';
+import type { KubernetesRule } from '../../../source/triage/kubernetes/judge.js';
 import { clusterOf, memberId, memberOf, silentMember, withStatus } from '../triage/cluster-evidence.js';
+import { aloneAndDown } from '../triage/start-causes.js';
 import { encryptValue, type TestProvider, testKey } from './encryption.js';
 import type { FakeKubernetes } from './fake-kubernetes.js';
 import {
@@ -84,13 +85,27 @@ const cutOffKubernetes: FakeKubernetes = {
 const apiManifest = `${manifests}/kube-apiserver.yaml`;
 
 /** The log of this host's API server, with lines that it wrote ten seconds ago. */
-export const apiServerLog = (...lines: readonly string[]) => ({
+export const apiServerLog = (...lines: readonly string[]) => logAt(nowMs - 10_000, lines);
+
+const logAt = (atMs: number, lines: readonly string[]) => ({
   '/var/log/pods/kube-system_kube-apiserver-master-1_5a1e/kube-apiserver/0.log': lines
-    .map((line) => `${new Date(nowMs - 10_000).toISOString()} stderr F ${line}\n`)
+    .map((line) => `${new Date(atMs).toISOString()} stderr F ${line}\n`)
     .join(''),
 });
 
 export const refused = { kind: 'refused', endpoint: '127.0.0.1:6443' } as const;
+
+const exitingWith = (error: string): FakeKubernetes =>
+  kubernetesWith([], { files: { ...masterFiles, ...apiServerLog(`Error: ${error}`) }, readiness: refused });
+
+const failedList = (error: string): string =>
+  `E1121 10:41:57.000000 1 cacher.go:468] cacher (secrets): unexpected ListAndWatch error: failed to list *core.Secret: ${error}; reinitializing...`;
+
+const notReadyWith = (check: string, ...lines: readonly string[]): FakeKubernetes =>
+  kubernetesWith([], {
+    files: { ...masterFiles, ...apiServerLog(...lines) },
+    readiness: { kind: 'not-ready', status: 500, checks: [check], reason: '' },
+  });
 
 export const fullEtcd = clusterOf([
   withStatus(1, { alarms: [{ memberId: memberId(1), alarm: 'NOSPACE' }], dbSize: 2 * 1024 ** 3 }),
@@ -114,6 +129,8 @@ export const webhookWithBundle = (pem: string, failurePolicy = 'Fail') =>
     failurePolicy,
     clientConfig: { url: 'https://guard.acme.io', caBundle: Buffer.from(pem).toString('base64') },
   });
+
+const caBundle = Buffer.from(expiredCertificate).toString('base64');
 
 const hourAgo = { lastTransitionTime: '2026-11-21T08:00:00Z' };
 
@@ -171,6 +188,8 @@ const widgets = {
   spec: { group: 'acme.io', names: { plural: 'widgets' }, versions: [{ name: 'v1', storage: true }] },
 };
 
+const proxyPod = pod('kube-proxy-9k2lm');
+
 const policyEvent = { reason: 'PolicyViolation', source: { component: 'kyverno' } };
 
 /** Clusters with faults, by the rule that finds them: one for each finding that docs/reference/kubernetes-findings.md explains. */
@@ -183,6 +202,7 @@ export const exampleFaults: Readonly<Record<KubernetesRule, readonly FakeKuberne
         quorumRead: { known: false, why: { reason: 'no-leader', message: 'no leader' } },
       }),
     }),
+    kubernetesWith([], { files: masterFiles, etcd: aloneAndDown }),
   ],
   bypass: [
     kubernetesWith([], {
@@ -221,6 +241,23 @@ export const exampleFaults: Readonly<Record<KubernetesRule, readonly FakeKuberne
     stoppedKubernetes,
     cutOffKubernetes,
     kubernetesWith([apiServerLease('master-2', 20 * minuteMs)]),
+    { ...stoppedKubernetes, files: masterFiles, readiness: { kind: 'ready' } },
+    kubernetesWith([], { files: masterFiles, readiness: refused }),
+    exitingWith('failed to create listener: listen tcp 0.0.0.0:6443: bind: address already in use'),
+    exitingWith('error while parsing file: resources[0].providers: Required value'),
+    exitingWith('open /etc/kubernetes/pki/sa.pub: no such file or directory'),
+    exitingWith('transport: authentication handshake failed: x509: certificate signed by unknown authority'),
+    notReadyWith('informer-sync', failedList('no matching prefix found')),
+    notReadyWith('kms-providers'),
+    notReadyWith(
+      'kms-providers',
+      failedList('failed to decrypt DEK: dial unix /run/kms/kms.sock: connect: no such file or directory'),
+    ),
+    notReadyWith('informer-sync', failedList('proto: illegal wireType 7')),
+    kubernetesWith([], {
+      files: { ...masterFiles, ...logAt(nowMs, Array(3).fill(failedList('proto: illegal wireType 7'))) },
+      readiness: { kind: 'ready' },
+    }),
   ],
   'static-pods': [
     {
@@ -247,14 +284,26 @@ export const exampleFaults: Readonly<Record<KubernetesRule, readonly FakeKuberne
       files: masterWith({ [apiManifest]: manifest('kube-apiserver').replace('k8s-certs', 'audit') }),
     },
     { ...stoppedKubernetes, files: masterWith({ [`${apiManifest}.bak`]: manifest('kube-apiserver') }) },
+    kubernetesWith([], { files: masterWith({ [`${manifests}/backup.yaml`]: manifest('kube-apiserver') }) }),
   ],
-  'host-certificates': [withCertificates(-3), withCertificates(20)],
+  'host-certificates': [withCertificates(-3), withCertificates(20), withCertificates(367)],
   encryption: [
     withSecret(true, [testKey('aescbc', 'key-of-june'), 'identity']),
     withSecret(true, [testKey('aescbc', 'key-of-may', 'other bytes'), 'identity']),
     withSecret(true, [keyOfMay], 'configmaps'),
     withSecret(false, [keyOfMay]),
     withSecret(true),
+    kubernetesWith([], {
+      files: masterFiles,
+      keys: { [secretKey]: 'k8s:enc:kms:v2:vault:…' },
+      encryption: {
+        secrets: [
+          {
+            kms: { apiVersion: 'v2', name: 'vault', endpoint: 'unix:///nonexistent/kms.sock', timeout: '3s' },
+          },
+        ],
+      },
+    }),
   ],
   'stored-versions': [
     kubernetesWith([], {
@@ -305,6 +354,14 @@ export const exampleFaults: Readonly<Record<KubernetesRule, readonly FakeKuberne
       },
     ]),
     kubernetesWith([webhookWithBundle(expiredCertificate)]),
+    kubernetesWith([
+      {
+        ...widgets,
+        spec: {
+          conversion: { strategy: 'Webhook', webhookClientConfig: { url: 'https://acme.io', caBundle } },
+        },
+      },
+    ]),
   ],
   nodes: [
     kubernetesWith([
@@ -321,6 +378,7 @@ export const exampleFaults: Readonly<Record<KubernetesRule, readonly FakeKuberne
           'container runtime network not ready: NetworkReady=false reason:NetworkPluginNotReady message:Network plugin returns error: cni plugin not initialized',
       }),
     ]),
+    kubernetesWith([node('worker-1', { type: 'DiskPressure', reason: 'KubeletHasDiskPressure' })]),
   ],
   'system-pods': [
     kubernetesWith([pod('coredns-7d4b9c8f5b-x2x7k', crashing('coredns'))]),
@@ -360,6 +418,10 @@ export const exampleFaults: Readonly<Record<KubernetesRule, readonly FakeKuberne
         '',
       ),
     ]),
+    kubernetesWith([pod('coredns-7d4b9c8f5b-x2x7k', { conditions: [{ type: 'Ready', status: 'False' }] })]),
+    kubernetesWith([
+      { ...proxyPod, metadata: { ...proxyPod.metadata, deletionTimestamp: hourAgo.lastTransitionTime } },
+    ]),
   ],
   'api-services': [
     kubernetesWith([
@@ -369,6 +431,13 @@ export const exampleFaults: Readonly<Record<KubernetesRule, readonly FakeKuberne
         message: 'endpoints for service/metrics-server in "kube-system" have no addresses',
       }),
       service('kube-system', 'metrics-server'),
+    ]),
+    kubernetesWith([
+      {
+        ...apiService('v1beta1.metrics.k8s.io', { status: 'True' }),
+        spec: { service: { namespace: 'kube-system', name: 'metrics-server' }, caBundle },
+      },
+      endpoints('kube-system', 'metrics-server', [true]),
     ]),
   ],
   namespaces: [

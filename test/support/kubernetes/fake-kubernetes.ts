@@ -14,7 +14,7 @@ import type {
   KubernetesEvidence,
   Readiness,
 } from '../../../source/triage/kubernetes/evidence.js';
-import type { KubernetesFinding } from '../../../source/triage/kubernetes/finding.js';
+import type { KubernetesFinding } from '../../../source/triage/kubernetes/judge.js';
 import { judgeKubernetes } from '../../../source/triage/kubernetes/judge.js';
 import { createStorageProbe } from '../../../source/triage/kubernetes/probe-storage.js';
 import { batchPortsOf } from '../etcd/fake-range.js';

@@ -73,17 +73,23 @@ test("the versions of the members are judged as etcd's upgrade guides ask", asyn
   const judge = async (target: string, ...statuses: readonly Partial<MemberStatus>[]) =>
     (await check(t, target, {}, clusterOf(statuses.map((status, index) => withStatus(index + 1, status)))))
       .filter(({ rule, severity }) => severity !== 'ok' && ['version-step', 'patch-release'].includes(rule))
-      .map(({ severity, title }) => `${severity}: ${title}`)
+      .map(({ severity, code, next }) => `${severity}: ${code}: ${next}`)
       .join();
   assert.equal(await judge('3.6', { version: '3.5.32' }), '');
-  assert.match(await judge('3.7', { version: '3.6.10' }), /^warning: 3\.6\.11/u);
+  assert.match(await judge('3.7', { version: '3.6.10' }), /^warning: upgrade-patch-required: .*3\.6\.11/u);
   assert.match(
     await judge('3.7', { version: '3.6.14' }, { version: '3.5.33' }),
-    /^critical: 3.7 cannot follow 3.5/u,
+    /^critical: upgrade-skips-version: .*3\.6/u,
   );
-  assert.match(await judge('3.7', { version: '3.6.14' }, { version: '3.7.1' }), /^warning: .* under way/u);
-  assert.match(await judge('3.7', { version: '3.6.14', downgradeTo: '3.5.0' }), /^critical: a downgrade/u);
-  assert.match(await judge('3.5', { version: '3.6.14' }), /^critical: 3.5 is older/u);
+  assert.match(
+    await judge('3.7', { version: '3.6.14' }, { version: '3.7.1' }),
+    /^warning: upgrade-in-progress:/u,
+  );
+  assert.match(
+    await judge('3.7', { version: '3.6.14', downgradeTo: '3.5.0' }),
+    /^critical: upgrade-during-downgrade:/u,
+  );
+  assert.match(await judge('3.5', { version: '3.6.14' }), /^critical: upgrade-target-older:/u);
 });
 
 test('an upgrade must wait while the next stop of a member would end the quorum', async (t) => {

@@ -1,6 +1,6 @@
 import { drawsAsciiOnly } from '../../../base/text/ascii-text.js';
-import { toFinding } from '../../../triage/finding.js';
-import { judgeBypass } from '../../../triage/kubernetes/rules/bypass.js';
+import { runRule } from '../../../triage/finding.js';
+import { bypassRule } from '../../../triage/kubernetes/rules/bypass.js';
 import type { Command } from '../../shared/command.js';
 import { withClient } from '../../shared/connection.js';
 import { fileFlag, identityFlag } from '../../shared/file-flag.js';
@@ -62,7 +62,7 @@ export const timelineCommand: Command = {
     const printer = createPrinter(invocation);
     return withClient({ ...invocation, canReadFile: true }, async (client, target) => {
       const timeline = await readCommandTimeline(since, client, target, io);
-      const findings = judgeBypass(timeline).map((verdict) => toFinding({ id: 'bypass' }, verdict));
+      const findings = runRule(bypassRule, timeline);
       // All suggested commands read the same past.
       const ofPast = formatFileFlags([pastBackupsFlag, identityFlag], flags);
       const commandFlags = {

@@ -12,7 +12,7 @@ import {
   sumUpReads,
 } from '../../../triage/kubernetes/collect.js';
 import type { KubernetesEvidence } from '../../../triage/kubernetes/evidence.js';
-import type { KubernetesFinding } from '../../../triage/kubernetes/finding.js';
+import type { KubernetesFinding } from '../../../triage/kubernetes/judge.js';
 import { judgeKubernetes } from '../../../triage/kubernetes/judge.js';
 import { ObjectReader } from '../../../triage/kubernetes/read-objects.js';
 import { isHostApiServerDown } from '../../../triage/kubernetes/rules/host-api-server.js';

@@ -5,7 +5,7 @@ import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
 import { createKeyring } from '../../../kubernetes/encryption/create-keyring.js';
 import type { Surroundings } from '../../../triage/kubernetes/collect.js';
 import type { StorageEvidence } from '../../../triage/kubernetes/evidence.js';
-import type { KubernetesFinding, KubernetesRule } from '../../../triage/kubernetes/finding.js';
+import type { KubernetesFinding, KubernetesRule } from '../../../triage/kubernetes/judge.js';
 import { createStorageProbe } from '../../../triage/kubernetes/probe-storage.js';
 import type { ObjectReader } from '../../../triage/kubernetes/read-objects.js';
 import { getBackgroundReads } from '../../effects/background-reads.js';

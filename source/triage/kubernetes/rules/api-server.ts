@@ -1,19 +1,36 @@
 import { clockTime, duration } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
+import { defineRule, reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
 import { hostCommand } from '../../typed-command.js';
 import { findClusterTime, findOldLeases } from '../cluster-time.js';
 import type { KubernetesEvidence } from '../evidence.js';
 import { formatNames, type KubernetesVerdict, thisHost } from '../finding.js';
 import { describeLastLogLine, showProgram } from '../host-commands.js';
 import { isEtcdOut } from './etcd.js';
-import { isHostApiServerDown, judgeFailingLists, judgeHostApiServer } from './host-api-server.js';
+import {
+  hostApiServerCodes,
+  isHostApiServerDown,
+  judgeFailingLists,
+  judgeHostApiServer,
+} from './host-api-server.js';
 import { readinessTopic } from './reading.js';
+
+const codes = [
+  'api-server-stopped',
+  'api-server-cut-off',
+  'api-server-instance-down',
+  'leases-not-renewed',
+  'readyz-not-checked',
+  ...hostApiServerCodes,
+] as const;
+type Code = (typeof codes)[number];
+
+export const apiServerRule = defineRule('api-server', 'API', codes, judgeApiServer);
 
 const program = 'kube-apiserver';
 
-/** Judges whether an API server runs. Everything else in Kubernetes needs one. */
-export function judgeApiServer(evidence: KubernetesEvidence): readonly KubernetesVerdict[] {
+/** Judges whether an API server runs. Everything else in Kubernetes depends on it. */
+function judgeApiServer(evidence: KubernetesEvidence): readonly KubernetesVerdict<Code>[] {
   const own = judgeHostApiServer(evidence);
   const all = judgeLeases(evidence);
   return own.length === 0
@@ -21,29 +38,29 @@ export function judgeApiServer(evidence: KubernetesEvidence): readonly Kubernete
     : [...own, ...all.filter(({ severity }) => severity !== 'ok')];
 }
 
-/** Leases show that an API server writes, and not that it serves. */
-function reportUnasked({ etcd, hostApiServer }: KubernetesEvidence): readonly KubernetesVerdict[] {
+/** Leases show that an API server writes, but not that it serves requests. */
+function reportUnasked({ etcd, hostApiServer }: KubernetesEvidence): readonly KubernetesVerdict<Code>[] {
   const readiness = hostApiServer?.readiness;
   if (readiness === undefined) {
-    const why = 'an API server can renew its lease and still fail requests; on a master, kube triage asks it';
-    return etcd === undefined
-      ? []
-      : [{ ...reportOk('/readyz was not asked: this host is not known as a master of the cluster'), why }];
+    const title = '/readyz was not checked: this host is not known as a master of the cluster';
+    const why =
+      'an API server can renew its lease and still fail requests; run kube triage on a master to check /readyz';
+    return etcd === undefined ? [] : [{ ...reportOk(title), code: 'readyz-not-checked', why }];
   }
-  // A server that lets nobody in may be broken, so the cluster is not called healthy then.
+  // A server that denies every client may be broken, so the cluster is not called healthy.
   return readiness.kind === 'unchecked' && readiness.isDenied
     ? [
         reportUnknown(
           readinessTopic,
           safeText(readiness.reason),
-          'run with sudo, or see whether the kubeconfigs of this host have expired',
+          'run with sudo, or check whether the kubeconfigs of this host have expired',
           thisHost,
         ),
       ]
     : [];
 }
 
-function judgeLeases(evidence: KubernetesEvidence): readonly Verdict[] {
+function judgeLeases(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
   const { aliveApiServers, systemLeases, nodeLeases } = evidence;
   const { judgedAtMs, halt } = findClusterTime(evidence);
   const kind = evidence.hostApiServer?.readiness.kind;
@@ -59,7 +76,7 @@ function judgeLeases(evidence: KubernetesEvidence): readonly Verdict[] {
   }
   const alive = aliveApiServers.items.length;
   if (alive === 0 && systemLeases.items.length + nodeLeases.items.length === 0) {
-    const why = aliveApiServers.problem ?? 'etcd holds no lease of one';
+    const why = aliveApiServers.problem ?? 'etcd holds no lease of an API server';
     return [reportUnknown('whether an API server runs', safeText(why))];
   }
   const silent = judgeSilentServers(evidence);
@@ -79,25 +96,26 @@ function describeLastWrite({ systemLeases, nodeLeases, probedAtMs }: KubernetesE
   return ages.length === 0 ? 'just now' : `${duration(Math.min(...ages))} ago`;
 }
 
-/** Old leases, although an API server runs or may run. */
-function reportUnwritten(evidence: KubernetesEvidence, writtenAtMs: number): Verdict {
+/** Reports that all leases are old, although an API server runs or may run. */
+function reportUnwritten(evidence: KubernetesEvidence, writtenAtMs: number): Verdict<Code> {
   const isExplained = isEtcdOut(evidence) || isHostApiServerDown(evidence);
   return {
+    code: 'leases-not-renewed',
     severity: 'critical',
     subject: wholeCluster,
     title: `no lease has been renewed for ${duration(Math.max(0, evidence.probedAtMs - writtenAtMs))}`,
-    why: 'all other findings about objects describe the time of the last write',
-    evidence: `the last one was renewed at ${clockTime(writtenAtMs)}`,
+    why: 'all other findings about objects describe the cluster at the time of the last write',
+    evidence: `the last lease was renewed at ${clockTime(writtenAtMs)}`,
     ...(isExplained
-      ? { next: 'this follows from the findings above' }
+      ? { next: 'fix the findings above, which cause this problem' }
       : {
-          next: 'the API server of this host is ready. If etcd was just repaired, check again in a minute; otherwise see whether --etcd-servers leads to this etcd',
+          next: 'the API server of this host is ready. If etcd was just repaired, check again in a minute; otherwise check whether its --etcd-servers flag points to this etcd',
           commands: showProgram(evidence.host, program),
         }),
   };
 }
 
-function reportStopped(evidence: KubernetesEvidence, stoppedAtMs: number): Verdict {
+function reportStopped(evidence: KubernetesEvidence, stoppedAtMs: number): Verdict<Code> {
   const { host, probedAtMs } = evidence;
   const pod = host?.staticPods.find((each) => each.program === program);
   const sign = evidence.aliveApiServers.problem === undefined ? ['etcd holds no lease of an API server'] : [];
@@ -105,36 +123,40 @@ function reportStopped(evidence: KubernetesEvidence, stoppedAtMs: number): Verdi
   const isToldAbove = isHostApiServerDown(evidence);
   const place = host?.isMaster === true ? 'on this host' : 'on a master';
   return {
+    code: 'api-server-stopped',
     severity: 'critical',
     subject: wholeCluster,
     title: `no API server has run for ${duration(Math.max(0, probedAtMs - stoppedAtMs))}`,
-    why: 'kubectl does not respond, and no pod is scheduled, replaced or updated; running containers continue. All other findings describe the time when it stopped',
+    why: 'kubectl does not respond, and no pod is scheduled, replaced or updated; running containers continue. All other findings describe the cluster at the time when the API server stopped',
     evidence: [
       `the last lease was renewed at ${clockTime(stoppedAtMs)}`,
       ...sign,
       ...(isToldAbove ? [] : describeLastLogLine(host, program)),
     ].join('; '),
     ...(isToldAbove
-      ? { next: 'this follows from the findings above; check the other masters, too, if there are any' }
+      ? {
+          next: 'fix the findings above, which cause this problem. If there are other masters, check them too',
+        }
       : {
           next: isFoundHere
-            ? `first do what the finding about ${program} on this host says, then see whether it starts`
-            : `${place}, see why it does not run`,
+            ? `first fix the finding about the manifest of ${program} on this host, then check whether the API server starts`
+            : `${place}, find out why the API server does not run`,
           commands: showProgram(host, program),
         }),
   };
 }
 
 /** Certificates that expired on the same day are the usual cause. */
-function reportCutOff(evidence: KubernetesEvidence, cutOffAtMs: number): Verdict {
+function reportCutOff(evidence: KubernetesEvidence, cutOffAtMs: number): Verdict<Code> {
   const kind = evidence.host?.kind;
   return {
+    code: 'api-server-cut-off',
     severity: 'critical',
     subject: wholeCluster,
     title: `the API server runs, but no node or controller has reached it for ${duration(evidence.probedAtMs - cutOffAtMs)}`,
-    why: 'neither nodes nor controllers can work with it: no pod is scheduled, replaced or updated. All other findings describe the time when that began',
-    evidence: `it renews its own lease in etcd, and all other leases were last renewed at ${clockTime(cutOffAtMs)} or before`,
-    next: 'see whether certificates expired, whether the address that nodes use leads to it, and whether a webhook rejects Lease updates; its log shows the rejected clients',
+    why: 'nodes and controllers cannot use the API server, so no pod is scheduled, replaced or updated. All other findings describe the cluster at the time when they lost contact',
+    evidence: `the API server renews its own lease in etcd, but all other leases were last renewed at ${clockTime(cutOffAtMs)} or before`,
+    next: 'check whether certificates have expired, whether the address that nodes use leads to the API server, and whether a webhook rejects Lease updates. The API server’s log shows the clients that it rejects',
     commands: [
       ...(kind === undefined || kind === 'kubeadm'
         ? [hostCommand('kubeadm', 'certs', 'check-expiration')]
@@ -144,20 +166,22 @@ function reportCutOff(evidence: KubernetesEvidence, cutOffAtMs: number): Verdict
   };
 }
 
-/** Reports API servers that stopped while others run. Each keeps a lease for an hour after its end. */
-function judgeSilentServers(evidence: KubernetesEvidence): readonly Verdict[] {
+/** Reports API servers that stopped while others run. The lease of a stopped server stays for an hour. */
+function judgeSilentServers(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
   const leases = evidence.systemLeases.items.filter(({ isApiServer }) => isApiServer);
   const hosts = findOldLeases(leases, evidence).map(({ hostname, name }) => safeText(hostname || name));
   return hosts.length === 0
     ? []
     : [
         {
+          code: 'api-server-instance-down',
           severity: 'warning',
           subject: wholeCluster,
           title: `the API server on ${formatNames(hosts)} does not run`,
-          why: 'clients that are sent to it fail, and the next failure may stop the control plane',
-          evidence: 'it stopped renewing its lease within the last hour, while others continue',
-          next: 'on that host, see why; if it was removed on purpose, this goes away within an hour',
+          why: 'requests that are routed to this API server fail, and one more failure may stop the control plane',
+          evidence:
+            'it stopped renewing its lease within the last hour, while other API servers still renew their leases',
+          next: 'on that host, find out why the API server does not run. If it was removed on purpose, this finding disappears within an hour',
           commands: showProgram(evidence.host, program),
         },
       ];

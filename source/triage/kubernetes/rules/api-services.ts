@@ -1,11 +1,11 @@
 import { formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { reportOk, type Verdict } from '../../finding.js';
+import { defineRule, reportOk, type Verdict } from '../../finding.js';
 import { hostCommand } from '../../typed-command.js';
 import { serviceText } from '../backends.js';
 import { findClusterTime } from '../cluster-time.js';
 import type { ApiServiceEvidence, KubernetesEvidence } from '../evidence.js';
-import { formatNames } from '../finding.js';
+import { formatNames, type Group, listGroups } from '../finding.js';
 import { findBundleFault, renewBundle } from './ca-bundle.js';
 import {
   correctReference,
@@ -16,34 +16,42 @@ import {
   showPods,
 } from './webhooks.js';
 
-/** A server that was just installed needs a while until it responds. */
+const codes = ['api-service-unavailable', 'api-service-bad-ca-bundle'] as const;
+type Code = (typeof codes)[number];
+
+export const apiServicesRule = defineRule('api-services', 'API', codes, judgeApiServices);
+
+/** A server that was just installed needs some time before it responds. */
 const startMs = 180_000;
 
-/** Reports groups of the API that no server serves. */
-export function judgeApiServices(evidence: KubernetesEvidence): readonly Verdict[] {
+/** Reports aggregated APIs whose server does not respond. */
+function judgeApiServices(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
   const { items } = evidence.apiServices;
-  const away = items.filter((item) => isAway(item, evidence));
+  const unavailable = items.filter((item) => isUnavailable(item, evidence));
   const { judgedAtMs } = findClusterTime(evidence);
   const isNew = ({ available }: ApiServiceEvidence): boolean =>
     available?.status === 'False' && judgedAtMs - available.sinceMs <= startMs;
-  const groups = Map.groupBy(
-    away.filter((item) => !isNew(item)),
+  const groups = listGroups(
+    unavailable.filter((item) => !isNew(item)),
     ({ service }) => identifyBackend(service, evidence),
   );
-  if (groups.size > 0 || items.length === 0) {
-    return [...groups.values()].flatMap((group) => report(group, evidence));
+  if (groups.length > 0 || items.length === 0) {
+    return groups.map((group) => report(group, evidence));
   }
   return [
     reportOk(
-      away.length === 0
+      unavailable.length === 0
         ? `${formatCount(items.length, 'aggregated API')} available`
-        : `${formatCount(away.length, 'new aggregated API')} ${away.length === 1 ? 'does' : 'do'} not respond yet`,
+        : `${formatCount(unavailable.length, 'new aggregated API')} ${unavailable.length === 1 ? 'does' : 'do'} not respond yet`,
     ),
   ];
 }
 
-/** The condition `Available` is checked without the caBundle, and stays true when that expires. */
-function isAway({ service, available, caBundle }: ApiServiceEvidence, evidence: KubernetesEvidence): boolean {
+/** The condition `Available` is checked without the caBundle, and stays true when the bundle expires. */
+function isUnavailable(
+  { service, available, caBundle }: ApiServiceEvidence,
+  evidence: KubernetesEvidence,
+): boolean {
   return (
     available?.status === 'False' ||
     findBundleFault(caBundle, evidence.probedAtMs) !== undefined ||
@@ -51,38 +59,34 @@ function isAway({ service, available, caBundle }: ApiServiceEvidence, evidence: 
   );
 }
 
-function report(group: readonly ApiServiceEvidence[], evidence: KubernetesEvidence): readonly Verdict[] {
+function report(group: Group<ApiServiceEvidence>, evidence: KubernetesEvidence): Verdict<Code> {
   const [first] = group;
-  if (first === undefined) {
-    return [];
-  }
   const names = group.map(({ name }) => safeText(name));
   const backend = findDeadBackend(first.service, evidence);
   const fault = backend === undefined ? findBundleFault(first.caBundle, evidence.probedAtMs) : undefined;
-  return [
-    {
-      severity: 'warning',
-      subject: safeText(serviceText(first.service)),
-      title: `${group.length === 1 ? 'aggregated API' : `${group.length} aggregated APIs`} ${formatNames(names)} ${group.length === 1 ? 'does' : 'do'} not respond${fault === undefined ? '' : `: ${fault.title}`}`,
-      why: 'its resources cannot be used, no namespace can be deleted, and kubectl is slow or reports discovery errors',
-      evidence:
-        backend === undefined
-          ? (fault?.evidence ??
-            safeText(first.available?.message || first.available?.reason || 'it is not available'))
-          : describeBackend(backend),
-      next: `${fault === undefined ? 'see why its pods are not ready' : renewBundle}; if it was uninstalled, delete its APIService (${describeNeed(evidence)})`,
-      commands: [
-        showPods(first.service.namespace),
-        ...(backend?.state === 'no-service'
-          ? group.map(({ name }) => hostCommand('kubectl', 'delete', 'apiservice', name))
-          : []),
-      ],
-      ...(backend &&
-        correctReference(
-          backend,
-          'spec.service',
-          group.map(({ name }) => `apiservice/${name}`),
-        )),
-    },
-  ];
+  return {
+    code: fault === undefined ? 'api-service-unavailable' : 'api-service-bad-ca-bundle',
+    severity: 'warning',
+    subject: safeText(serviceText(first.service)),
+    title: `${group.length === 1 ? 'aggregated API' : `${group.length} aggregated APIs`} ${formatNames(names)} ${group.length === 1 ? 'does' : 'do'} not respond${fault === undefined ? '' : `: ${fault.title}`}`,
+    why: 'the resources of this API cannot be used, no namespace can be deleted, and kubectl is slow or reports discovery errors',
+    evidence:
+      backend === undefined
+        ? (fault?.evidence ??
+          safeText(first.available?.message || first.available?.reason || 'the APIService is not available'))
+        : describeBackend(backend),
+    next: `${fault === undefined ? 'find out why the pods that serve this API are not ready' : renewBundle}. If the API was uninstalled, delete its APIService (${describeNeed(evidence)})`,
+    commands: [
+      showPods(first.service.namespace),
+      ...(backend?.state === 'no-service'
+        ? group.map(({ name }) => hostCommand('kubectl', 'delete', 'apiservice', name))
+        : []),
+    ],
+    ...(backend &&
+      correctReference(
+        backend,
+        'spec.service',
+        group.map(({ name }) => `apiservice/${name}`),
+      )),
+  };
 }

@@ -2,15 +2,19 @@ import { formatCount } from '../../../base/text/quantities.js';
 import { formatUser, formatWrites } from '../../../keyspace/history/timeline/describe-timeline.js';
 import { formatBounds } from '../../../keyspace/history/timeline/time-bounds.js';
 import type { Bypass, WritersCheck } from '../../../keyspace/history/timeline/timeline.js';
-import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
+import { defineRule, reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
 import { etcdscopeCommand } from '../../typed-command.js';
 import type { KubernetesEvidence } from '../evidence.js';
 import { formatNames } from '../finding.js';
 
-const topic = 'whether anybody wrote past the API server';
+export const bypassRule = defineRule('bypass', 'objects', ['api-server-bypassed'], judgeBypass);
 
-/** Says who wrote to the registry directly. It says nothing unless somebody has asked for the past. */
-export function judgeBypass({ writers }: Pick<KubernetesEvidence, 'writers'>): readonly Verdict[] {
+const topic = 'whether any write bypassed the API server';
+
+/** Reports clients that wrote to the registry directly. It returns nothing unless the WAL was read, as with `--since`. */
+function judgeBypass({
+  writers,
+}: Pick<KubernetesEvidence, 'writers'>): readonly Verdict<'api-server-bypassed'>[] {
   if (writers === undefined) {
     return [];
   }
@@ -26,24 +30,27 @@ type Checked = Extract<WritersCheck, { kind: 'checked' }>;
 
 const formatServers = ({ apiServers }: Checked): string => formatNames(apiServers.map(formatUser));
 
-/** Whoever borrows the API server's certificate has its name, so this speaks of names only. */
-function reportNoBypass(writers: Checked): Verdict {
+/** A client that borrows the API server's certificate has the same name, so the title speaks only of names. */
+function reportNoBypass(writers: Checked): Verdict<'api-server-bypassed'> {
   const { unknownRevisions } = writers;
   const rest =
-    unknownRevisions > 0 ? `; the log does not show ${formatCount(unknownRevisions, 'revision')}` : '';
-  return reportOk(`writes to the registry have only the API server’s name, ${formatServers(writers)}${rest}`);
+    unknownRevisions > 0 ? `; the WAL does not show ${formatCount(unknownRevisions, 'revision')}` : '';
+  return reportOk(
+    `all writes to the registry came from the API server’s user, ${formatServers(writers)}${rest}`,
+  );
 }
 
-function reportBypass(bypass: Bypass, writers: Checked): Verdict {
+function reportBypass(bypass: Bypass, writers: Checked): Verdict<'api-server-bypassed'> {
   const { user, puts, deletions, keys, time, command } = bypass;
   const more = puts + deletions > keys.length && keys.length > 1 ? ', and others' : '';
   return {
+    code: 'api-server-bypassed',
     severity: 'warning',
     subject: wholeCluster,
-    title: `${formatUser(user)} wrote to the registry past the API server`,
-    why: 'no RBAC, admission or validation has checked these writes, and Kubernetes’ audit log lacks them',
+    title: `${formatUser(user)} wrote to the registry directly, bypassing the API server`,
+    why: 'these writes skipped RBAC, admission and validation, and they are not in the Kubernetes audit log',
     evidence: `${formatWrites(bypass)}, ${puts + deletions > 1 ? 'the first ' : ''}${formatBounds(time, undefined)}: ${keys.join(', ')}${more}. The API server writes as ${formatServers(writers)}`,
-    next: `see what was written, and ${user === '' ? 'how a client reaches etcd without a name' : 'who holds that certificate or password'}`,
+    next: `check what was written, and find out ${user === '' ? 'how a client can reach etcd without a user name' : 'who holds that certificate or password'}`,
     commands: [etcdscopeCommand(...command)],
   };
 }

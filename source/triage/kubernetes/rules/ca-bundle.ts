@@ -7,13 +7,13 @@ export interface BundleFault {
   readonly evidence: string;
 }
 
-/** Says why no server can be verified with the bundle. Undefined if one of its certificates is valid. */
+/** Says why no server can be verified with the bundle. Undefined if any of its certificates is valid. */
 export function findBundleFault(bundle: CaBundle | undefined, nowMs: number): BundleFault | undefined {
   if (bundle === undefined || !bundle.every((each) => each.validToMs < nowMs || each.validFromMs > nowMs)) {
     return undefined;
   }
   if (bundle.length === 0) {
-    return { title: 'its caBundle cannot be parsed', evidence: 'caBundle holds no certificate in PEM' };
+    return { title: 'its caBundle cannot be parsed', evidence: 'caBundle holds no PEM certificate' };
   }
   const endMs = Math.max(...bundle.map(({ validToMs }) => validToMs));
   const which = bundle.length === 1 ? 'the certificate' : `the last of ${bundle.length} certificates`;
@@ -24,9 +24,9 @@ export function findBundleFault(bundle: CaBundle | undefined, nowMs: number): Bu
       }
     : {
         title: 'its caBundle is not valid yet',
-        evidence: 'no certificate in caBundle is valid by this clock',
+        evidence: 'no certificate in caBundle is valid by this machine’s clock',
       };
 }
 
 export const renewBundle =
-  'issue a new certificate for its server, and put the CA into caBundle; many operators do both when their pods restart';
+  'issue a new serving certificate, and put its CA into caBundle; many operators do both when their pods restart';

@@ -1,39 +1,48 @@
 import { duration } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { reportOk, type Verdict } from '../../finding.js';
+import { defineRule, reportOk, type Verdict } from '../../finding.js';
 import { findClusterTime, findOldLeases } from '../cluster-time.js';
 import type { KubernetesEvidence, LeaseEvidence } from '../evidence.js';
 import { formatNames } from '../finding.js';
 import { describeLastLogLine, showProgram } from '../host-commands.js';
 
+const codes = ['controller-manager-down', 'scheduler-down', 'cloud-controller-manager-down'] as const;
+type Code = (typeof codes)[number];
+
+export const controllersRule = defineRule('controllers', 'control', codes, judgeControllers);
+
 interface Controller {
-  /** As the subject of a title. */
+  readonly code: Code;
+  /** The name in a title. */
   readonly what: string;
   readonly severity: 'critical' | 'warning';
   readonly why: string;
 }
 
-/** Programs of which one at a time works, by the name of the lease that it holds. */
+/** The programs that elect a leader, by the name of their lease. */
 const controllers: Readonly<Record<string, Controller>> = {
   'kube-controller-manager': {
+    code: 'controller-manager-down',
     what: 'controller manager',
     severity: 'critical',
-    why: 'lost pods are not replaced, endpoints not updated, certificates not signed, and namespaces not deleted',
+    why: 'lost pods are not replaced, endpoints are not updated, certificates are not signed, and namespaces are not deleted',
   },
   'kube-scheduler': {
+    code: 'scheduler-down',
     what: 'scheduler',
     severity: 'critical',
     why: 'new pods are not scheduled and stay Pending',
   },
   'cloud-controller-manager': {
+    code: 'cloud-controller-manager-down',
     what: 'cloud controller manager',
     severity: 'warning',
     why: 'new nodes keep the uninitialized taint, and load balancers are not updated',
   },
 };
 
-/** Judges the leases of the scheduler and the controllers. Without leader election there is none to judge. */
-export function judgeControllers(evidence: KubernetesEvidence): readonly Verdict[] {
+/** Judges the leases of the scheduler and the controllers. Without leader election they have no leases. */
+function judgeControllers(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
   const leases = evidence.systemLeases.items.filter(({ name }) => Object.hasOwn(controllers, name));
   const verdicts = findOldLeases(leases, evidence).flatMap((lease) => reportSilent(lease, evidence));
   if (verdicts.length > 0 || leases.length === 0) {
@@ -42,7 +51,7 @@ export function judgeControllers(evidence: KubernetesEvidence): readonly Verdict
   const names = leases.flatMap(({ name }) => controllers[name]?.what ?? []);
   const { halt } = findClusterTime(evidence);
   const verb = names.length === 1 ? 'works' : 'work';
-  return [reportOk(`${formatNames(names)} ${halt === undefined ? verb : 'worked until then'}`)];
+  return [reportOk(`${formatNames(names)} ${halt === undefined ? verb : 'worked until the outage'}`)];
 }
 
 export const isControllerSilent = (program: string, evidence: KubernetesEvidence): boolean =>
@@ -51,30 +60,31 @@ export const isControllerSilent = (program: string, evidence: KubernetesEvidence
     evidence,
   ).length > 0;
 
-function reportSilent(lease: LeaseEvidence, evidence: KubernetesEvidence): readonly Verdict[] {
+function reportSilent(lease: LeaseEvidence, evidence: KubernetesEvidence): readonly Verdict<Code>[] {
   const controller = controllers[lease.name];
   if (controller === undefined) {
     return [];
   }
   const { judgedAtMs, halt } = findClusterTime(evidence);
-  const { severity, what, why } = controller;
-  // `HOST_UUID`
+  const { code, severity, what, why } = controller;
+  // The holder has the form `HOST_UUID`.
   const holder = safeText(lease.holder.replace(/_[^_]*$/u, ''));
   const silence = duration(judgedAtMs - lease.renewedAtMs);
   return [
     {
+      code,
       severity,
       subject: lease.name,
       title:
         halt === undefined
           ? `no ${what} has worked for ${silence}`
-          : `the ${what} had stopped ${silence} before ${halt === 'stopped' ? 'the API server did' : 'the others lost the API server'}`,
+          : `the ${what} had stopped ${silence} before ${halt === 'stopped' ? 'the API server did' : 'the other components lost contact with the API server'}`,
       why,
       evidence: [
-        holder === '' ? 'its lease has no holder' : `the last one ran on ${holder}`,
+        holder === '' ? 'its lease has no holder' : `the last active instance ran on ${holder}`,
         ...describeLastLogLine(evidence.host, lease.name),
       ].join('; '),
-      next: `on ${holder === '' ? 'each master' : holder}, see why it does not run`,
+      next: `on ${holder === '' ? 'each master' : holder}, find out why the ${what} does not run`,
       commands: showProgram(evidence.host, lease.name),
     },
   ];

@@ -7,7 +7,7 @@ import { formatList } from '../../etcd/responding-members.js';
 import { etcdscopeCommand, hostCommand, type TypedCommand } from '../../typed-command.js';
 import { findClusterTime } from '../cluster-time.js';
 import type { HostApiServer, KubernetesEvidence, LogCause, LoggedFault, Readiness } from '../evidence.js';
-import { formatNames, type KubernetesVerdict, thisHost } from '../finding.js';
+import { formatNames, type KubernetesVerdict, listGroups, thisHost } from '../finding.js';
 import { showKubelet, showProgram } from '../host-commands.js';
 import { isEtcdOut } from './etcd.js';
 import { judgeValues } from './storage/damage.js';
@@ -16,65 +16,91 @@ import { listLiveKinds } from './storage/live-kinds.js';
 import { judgeStoredVersions } from './storage/versions.js';
 import { isConversionReported } from './webhooks.js';
 
+export const hostApiServerCodes = [
+  'api-server-unhealthy',
+  'api-server-bad-flag',
+  'api-server-cannot-listen',
+  'api-server-bad-encryption-config',
+  'api-server-cannot-read-file',
+  'api-server-cannot-decrypt',
+  'api-server-kms-failing',
+  'api-server-kms-not-mounted',
+  'api-server-etcd-tls',
+  'api-server-etcd-unreachable',
+  'api-server-unreadable-objects',
+  'api-server-cannot-list',
+] as const;
+type Code = (typeof hostApiServerCodes)[number];
+
 const program = 'kube-apiserver';
 
 interface Remedy {
+  readonly code: Code;
   /** The end of the title. */
   readonly cause: string;
   readonly next: string;
   /** The words to look for in the manifest. */
   readonly pattern?: string;
   readonly commands?: readonly TypedCommand[];
-  /** True when neither stored values nor expired certificates can be behind it. */
+  /** True if neither stored values nor expired certificates can cause this fault. */
   readonly isRoot?: true;
 }
 
 const remedies: Readonly<Record<LogCause, Remedy>> = {
   flag: {
+    code: 'api-server-bad-flag',
     cause: 'it rejects a flag',
-    next: 'correct or remove the flag in its manifest; an upgrade may have removed it',
+    next: 'correct or remove the flag in the API server’s manifest. After an upgrade, the flag may no longer exist',
     isRoot: true,
   },
   port: {
+    code: 'api-server-cannot-listen',
     cause: 'it cannot listen on its port',
-    next: 'stop the program that has the port, or correct --bind-address and --secure-port',
+    next: 'stop the program that uses the port, or correct --bind-address and --secure-port',
     commands: [hostCommand('ss', '-ltnp')],
     isRoot: true,
   },
   'encryption-configuration': {
+    code: 'api-server-bad-encryption-config',
     cause: 'it cannot load its encryption configuration',
-    next: 'correct the file, or copy it from another master or a backup. Keep all of its keys',
+    next: 'correct the encryption configuration file, or copy it from another master or a backup. Keep all of its keys',
     pattern: '--encryption-provider-config',
     isRoot: true,
   },
   file: {
+    code: 'api-server-cannot-read-file',
     cause: 'it cannot read a file',
-    next: 'put the file back, and see that its manifest mounts it',
+    next: 'put the file back, and make sure that the API server’s manifest mounts it',
     isRoot: true,
   },
   decryption: {
+    code: 'api-server-cannot-decrypt',
     cause: 'it cannot decrypt stored objects',
-    next: 'see which key they need. If its encryption configuration lacks that key, put it back from another master or a backup; then restart the API server',
+    next: 'find out which key the objects need. If the encryption configuration lacks that key, copy the key from another master or a backup, then restart the API server',
     commands: [etcdscopeCommand('kube', 'storage')],
   },
   kms: {
+    code: 'api-server-kms-failing',
     cause: 'its KMS plugin fails',
-    next: 'see whether the plugin runs, reaches its key service, and has its socket mounted into the API server',
+    next: 'check that the KMS plugin runs, that it reaches its key service, and that its socket is mounted into the API server’s pod',
   },
   'etcd-tls': {
+    code: 'api-server-etcd-tls',
     cause: 'its TLS handshake with etcd fails',
-    next: 'check the files of --etcd-cafile, --etcd-certfile and --etcd-keyfile, and that etcd’s certificate names the address in --etcd-servers',
+    next: 'check the files that --etcd-cafile, --etcd-certfile and --etcd-keyfile name, and check that etcd’s certificate includes the address in --etcd-servers',
     pattern: '--etcd-',
   },
   'etcd-unreachable': {
+    code: 'api-server-etcd-unreachable',
     cause: 'it cannot reach etcd',
-    next: 'compare --etcd-servers with the client URLs of the members',
+    next: 'compare --etcd-servers with the client URLs of the etcd members',
     pattern: '--etcd-',
     commands: [etcdscopeCommand('members')],
   },
   list: {
+    code: 'api-server-unreadable-objects',
     cause: 'it cannot list stored objects',
-    next: 'find the values that it cannot read',
+    next: 'find the stored values that the API server cannot read',
     commands: [etcdscopeCommand('damaged')],
   },
 };
@@ -85,7 +111,7 @@ export function isHostApiServerDown({ hostApiServer }: KubernetesEvidence): bool
   return kind === 'unchecked' ? hostApiServer?.log?.fatal !== undefined : kind !== 'ready';
 }
 
-/** The key of this host's API server stays in etcd for 15 s after its end. */
+/** The key of this host's API server stays in etcd for 15 s after the server stops, so that key does not count. */
 export function hasOtherApiServer(evidence: KubernetesEvidence): boolean {
   const { items } = evidence.aliveApiServers;
   const own = evidence.hostApiServer?.address;
@@ -93,7 +119,7 @@ export function hasOtherApiServer(evidence: KubernetesEvidence): boolean {
   return hasOther && findClusterTime(evidence).halt === undefined && !isEtcdOut(evidence);
 }
 
-/** True when the only API server runs and does not serve, for no known reason but its lists. */
+/** True when the only API server runs but is not ready, and slow or failing lists are the only known cause. */
 export function isHostApiServerStarved(evidence: KubernetesEvidence): boolean {
   const { hostApiServer: server } = evidence;
   if (server === undefined || hasOtherApiServer(evidence)) {
@@ -105,7 +131,7 @@ export function isHostApiServerStarved(evidence: KubernetesEvidence): boolean {
   return isWaiting && (findFault(server)?.cause ?? findCauseInChecks(readiness) ?? 'list') === 'list';
 }
 
-export function judgeHostApiServer(evidence: KubernetesEvidence): readonly KubernetesVerdict[] {
+export function judgeHostApiServer(evidence: KubernetesEvidence): readonly KubernetesVerdict<Code>[] {
   const { hostApiServer: server } = evidence;
   if (server === undefined || !isHostApiServerDown(evidence)) {
     return [];
@@ -118,12 +144,13 @@ export function judgeHostApiServer(evidence: KubernetesEvidence): readonly Kuber
   const isAlone = !hasOtherApiServer(evidence);
   return [
     {
+      code: remedy?.code ?? 'api-server-unhealthy',
       severity: isAlone ? 'critical' : 'warning',
       subject: thisHost,
       title: `the API server of this host ${state}${remedy === undefined ? '' : `: ${remedy.cause}`}`,
       why: isAlone
         ? 'kubectl fails, and pods may not be scheduled, replaced or updated; running containers continue'
-        : 'clients that are sent to it fail, and the next failure may stop the control plane',
+        : 'requests that are routed to this API server fail, and one more failure may stop the control plane',
       evidence: [...describeReadiness(server.readiness), ...describeLog(server, fault)].join('; '),
       ...suggest(evidence, remedy, fault),
       ...(hasEnded && remedy?.isRoot && { placeOf: 'static-pods' }),
@@ -131,7 +158,7 @@ export function judgeHostApiServer(evidence: KubernetesEvidence): readonly Kuber
   ];
 }
 
-/** The log says that decryption fails whether a key, a plugin, a mount or only a restart is missing. */
+/** The log reports the same decryption failure for a missing key, plugin, mount or restart, so this tells them apart. */
 function selectRemedy(cause: LogCause, fault: LoggedFault | undefined, evidence: KubernetesEvidence): Remedy {
   const remedy = remedies[cause];
   const { hostApiServer: server } = evidence;
@@ -140,22 +167,24 @@ function selectRemedy(cause: LogCause, fault: LoggedFault | undefined, evidence:
   }
   if (server.unmountedSocket !== undefined) {
     return {
+      code: 'api-server-kms-not-mounted',
       cause: 'the socket of its KMS plugin is not mounted into its pod',
-      next: `add a hostPath volume and a volumeMount for the directory of ${server.unmountedSocket} to its manifest. Leave the encryption configuration as it is`,
+      next: `add a hostPath volume and a volumeMount for the directory of ${server.unmountedSocket} to the API server’s manifest. Leave the encryption configuration as it is`,
       pattern: 'mountPath',
     };
   }
   const line = fault?.line ?? '';
   if (cause === 'kms' || findCauseInChecks(server.readiness) === 'kms' || /rpc error|\bDEK\b/u.test(line)) {
-    return { cause: remedy.cause, next: remedies.kms.next };
+    return { ...remedies.kms, cause: remedy.cause };
   }
   if (hasEncryptionFault(evidence)) {
-    return { ...remedy, next: 'do what the finding about encryption says' };
+    return { ...remedy, next: 'follow the next step of the finding about encryption' };
   }
   return isReadableWithFile(line, evidence)
     ? {
+        code: remedy.code,
         cause: remedy.cause,
-        next: 'the encryption configuration on disk reads these objects, so it probably runs with an older one. Restart the API server: stop its container, and the kubelet starts it again',
+        next: 'the encryption configuration on disk can decrypt these objects, so the API server probably still uses an older configuration. Restart the API server: stop its container, and the kubelet starts it again',
       }
     : remedy;
 }
@@ -181,28 +210,24 @@ function isReadableWithFile(line: string, { storage }: KubernetesEvidence): bool
   );
 }
 
-/** `/readyz` covers the lists at the start only. The rules about stored values and webhooks come first: they name causes. */
-export function judgeFailingLists(evidence: KubernetesEvidence): readonly KubernetesVerdict[] {
+/** `/readyz` checks lists only at start-up. Kinds that the rules about values or webhooks already explain are left out. */
+export function judgeFailingLists(evidence: KubernetesEvidence): readonly KubernetesVerdict<Code>[] {
   if (isHostApiServerDown(evidence) || isEtcdOut(evidence)) {
     return [];
   }
   const failing = (evidence.hostApiServer?.log?.failingLists ?? []).filter(
     ({ resource }) => !isConversionReported(resource, evidence) && !hasReportedValues(resource, evidence),
   );
-  const groups = Map.groupBy(failing, (fault) => suggestForList(fault, evidence).next);
-  return [...groups.values()].flatMap((group) =>
-    group.slice(0, 1).map(
-      (first): KubernetesVerdict => ({
-        severity: 'warning',
-        subject: thisHost,
-        title: `the API server of this host cannot list ${formatList(group.map(({ resource }) => resource))}`,
-        why: `kubectl get fails for ${group.length === 1 ? 'this kind' : 'these kinds'}, and so do the controllers that need the objects`,
-        evidence: `its log repeats: ${first.line}`,
-        ...suggestForList(first, evidence),
-        placeOf: 'api-services',
-      }),
-    ),
-  );
+  return listGroups(failing, (fault) => suggestForList(fault, evidence).next).map((group) => ({
+    code: 'api-server-cannot-list',
+    severity: 'warning',
+    subject: thisHost,
+    title: `the API server of this host cannot list ${formatList(group.map(({ resource }) => resource))}`,
+    why: `kubectl get fails for ${group.length === 1 ? 'this kind' : 'these kinds'}, and so do the controllers that need the objects`,
+    evidence: `its log repeats: ${group[0].line}`,
+    ...suggestForList(group[0], evidence),
+    placeOf: 'api-services',
+  }));
 }
 
 /** True when a rule about stored values has a critical finding about this kind. */
@@ -225,14 +250,14 @@ function suggestForList(
 ): Pick<KubernetesVerdict, 'next' | 'commands'> {
   if (fault.line.includes('conversion webhook')) {
     return {
-      next: 'repair the conversion webhook that the CRD names: see whether the API server reaches it, and read its log',
+      next: 'repair the conversion webhook that the CRD names: check whether the API server can reach the webhook, and read its log',
       commands: showProgram(evidence.host, program),
     };
   }
   return fault.cause === 'decryption' || fault.cause === 'kms'
     ? suggest(evidence, selectRemedy(fault.cause, fault, evidence), fault)
     : {
-        next: 'repair what that line names; if it names a key, find all values that cannot be read',
+        next: 'fix the error in the quoted log line. If the line names a key, find all stored values that cannot be read',
         commands: [etcdscopeCommand('damaged')],
       };
 }
@@ -246,7 +271,7 @@ const states: Readonly<Record<Readiness['kind'], string>> = {
   untrusted: 'has a certificate that clients reject',
 };
 
-/** The complaints of a server that was stopped are not the reason why it does not run. */
+/** Finds the log line that explains the present state. Earlier errors do not explain why a stopped server is down. */
 function findFault({ readiness, log }: HostApiServer): LoggedFault | undefined {
   switch (readiness.kind) {
     case 'not-ready':
@@ -278,13 +303,14 @@ function describeReadiness(readiness: Readiness): readonly string[] {
   switch (readiness.kind) {
     case 'not-ready': {
       const { status, checks, reason } = readiness;
-      const failed = checks.length === 0 ? `responds with ${status}` : `fails in ${formatNames(checks)}`;
+      const failed =
+        checks.length === 0 ? `responds with ${status}` : `reports a failure of ${formatNames(checks)}`;
       return [`/readyz ${failed}${reason === '' ? '' : ` (${reason})`}`];
     }
     case 'refused':
       return [`nothing listens on ${readiness.endpoint}`];
     case 'silent':
-      return [`${readiness.endpoint} accepts a connection, and gives no response (${readiness.code})`];
+      return [`${readiness.endpoint} accepts a connection but does not respond (${readiness.code})`];
     case 'untrusted':
       return [`this host’s CA does not verify ${readiness.endpoint} (${readiness.code})`];
     default:
@@ -311,23 +337,29 @@ function suggest(
   const show = showProgram(host, program);
   if (pod !== undefined && pod.state.kind !== 'there') {
     return {
-      next: `first do what the finding about ${program} on this host says, then see whether it starts`,
+      next: `first fix the finding about the manifest of ${program} on this host, then check whether the API server starts`,
       commands: show,
     };
   }
   if (isEtcdOut(evidence) && remedy?.isRoot === undefined) {
-    return { next: 'first repair etcd, then see whether it recovers', commands: show };
+    return { next: 'first repair etcd, then check whether the API server recovers', commands: show };
   }
   if (remedy === undefined && fault !== undefined) {
-    return { next: 'correct what that line names; the lines before it may say more', commands: show };
+    return {
+      next: 'fix the error in the quoted log line. Earlier lines of the log may have more details',
+      commands: show,
+    };
   }
   if (remedy === undefined) {
     return hostApiServer?.readiness.kind === 'refused' && pod !== undefined
       ? {
-          next: 'see whether it is being restarted, and whether the kubelet runs',
+          next: 'check whether the API server is being restarted, and whether the kubelet runs',
           commands: [...show, ...showKubelet(host)],
         }
-      : { next: 'if it was just started, check again in a minute; otherwise read its log', commands: show };
+      : {
+          next: 'if the API server was just started, check again in a minute; otherwise read its log',
+          commands: show,
+        };
   }
   const pattern = remedy.pattern ?? (fault?.flag && `--${fault.flag}`);
   const find = pattern && pod ? [hostCommand('grep', '-n', '-e', pattern, pod.path)] : [];

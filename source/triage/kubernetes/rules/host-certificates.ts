@@ -2,26 +2,32 @@ import { calendarDay, duration, formatCount } from '../../../base/text/quantitie
 import { safeText } from '../../../base/text/safe-text.js';
 import { etcdCommands, type Renewal } from '../../../etcd/distributions/installation.js';
 import { judgeValidity, suggestRenewal } from '../../etcd/rules/validity.js';
-import { reportOk, reportUnknown, type Verdict } from '../../finding.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { HostCertificate, HostEvidence, KubernetesEvidence } from '../evidence.js';
-import { formatNames, type KubernetesVerdict, thisHost } from '../finding.js';
+import { formatNames, type Group, type KubernetesVerdict, listGroups, thisHost } from '../finding.js';
 import { renewKubelet } from '../kubeadm-commands.js';
 
-/** Certificates that live for days only are renewed by themselves shortly before their end. */
+const codes = [
+  'kube-certificate-expired',
+  'kube-certificate-expiring',
+  'kube-certificate-not-yet-valid',
+] as const;
+type Code = (typeof codes)[number];
+
+export const hostCertificatesRule = defineRule('host-certificates', 'TLS', codes, judgeHostCertificates);
+
+/** Short-lived certificates are renewed automatically, so a certificate is reported only in the last tenth of its life. */
 const lastPart = 0.1;
 
 /** Judges the certificates of the control plane and the kubelet in this host's files. */
-export function judgeHostCertificates({
-  host,
-  probedAtMs,
-}: KubernetesEvidence): readonly KubernetesVerdict[] {
+function judgeHostCertificates({ host, probedAtMs }: KubernetesEvidence): readonly KubernetesVerdict<Code>[] {
   if (host === undefined) {
     return [];
   }
-  const groups = Map.groupBy(host.certificates, (certificate) =>
+  const groups = listGroups(host.certificates, (certificate) =>
     [judge(certificate, probedAtMs)?.text, findRole(certificate)].join(' '),
   );
-  const verdicts = [...groups.values()].flatMap((group) => judgeGroup(group, host, probedAtMs));
+  const verdicts = groups.flatMap((group) => judgeGroup(group, host, probedAtMs));
   return [
     ...verdicts,
     ...judgeForbidden(host),
@@ -45,40 +51,51 @@ function findRole({ isAuthority, path }: HostCertificate): Role {
 }
 
 function judgeGroup(
-  group: readonly HostCertificate[],
+  group: Group<HostCertificate>,
   host: HostEvidence,
   nowMs: number,
-): readonly KubernetesVerdict[] {
+): readonly KubernetesVerdict<Code>[] {
   const [first] = group;
-  const judged = first && judge(first, nowMs);
-  if (first === undefined || judged === undefined) {
+  const judged = judge(first, nowMs);
+  if (judged === undefined) {
     return [];
   }
   const users = [...new Set(group.map(({ user }) => user))];
-  const plural = judged.text.replace(/^expires/u, 'expire').replace(/^is /u, 'are ');
+  const [code, plural] = describeDates(first, nowMs);
   const role = findRole(first);
   const isOnlyAdmins = group.every(({ path }) => path.includes('admin'));
   return [
     {
+      code,
       severity: isOnlyAdmins ? 'warning' : judged.severity,
       subject: thisHost,
-      // A certificate that is still valid is the cause of nothing.
-      ...(first.validFromMs <= nowMs && nowMs < first.validToMs && { placeOf: 'certificate-requests' }),
+      // A certificate that is still valid cannot be the cause of another finding.
+      ...(code === 'kube-certificate-expiring' && { placeOf: 'certificate-requests' }),
       title:
         group.length === 1
           ? `${safeText(first.path)} ${judged.text}`
           : `${group.length} certificates of Kubernetes ${plural}`,
-      why: `a certificate is rejected outside its validity period, and this stops working: ${formatNames(users)}`,
+      why: `a certificate is rejected outside its validity period, which breaks ${formatNames(users)}`,
       evidence: `${formatNames(group.map(describe))}; by this machine’s clock`,
       ...(role === 'kubelet' && host.kind === 'kubeadm'
         ? renewKubelet(host.node)
         : suggestRenewal(
             findRenewal(role, host),
             group.length,
-            role === 'usual' ? 'one master at a time: ' : '',
+            role === 'usual' ? 'on one master at a time, ' : '',
           )),
     },
   ];
+}
+
+/** Returns the code, and the end of a title about several certificates. */
+function describeDates({ validFromMs, validToMs }: HostCertificate, nowMs: number): readonly [Code, string] {
+  if (validFromMs > nowMs) {
+    return ['kube-certificate-not-yet-valid', `are not valid before ${calendarDay(validFromMs)}`];
+  }
+  return validToMs <= nowMs
+    ? ['kube-certificate-expired', `expired ${duration(nowMs - validToMs)} ago`]
+    : ['kube-certificate-expiring', `expire in ${duration(validToMs - nowMs)}`];
 }
 
 const describe = ({ path, validToMs }: HostCertificate): string =>
@@ -88,11 +105,11 @@ function findRenewal(role: Role, host: HostEvidence): Renewal {
   switch (role) {
     case 'authority':
       return {
-        text: 'a CA is not renewed but rotated, and then everything that it signed: plan it with the documentation of your installation',
+        text: 'a CA cannot be renewed. It must be rotated, followed by every certificate that it signed. Plan the rotation with the documentation of your installation',
       };
     case 'kubelet':
       return {
-        text: 'the kubelet renews it while the API server and the controller manager work: see why it did not in its log',
+        text: 'the kubelet renews it as long as the API server and the controller manager work. Read the kubelet’s log to find out why the renewal failed',
         command: 'journalctl -u kubelet -n 100',
       };
     case 'usual':
@@ -107,7 +124,7 @@ function findUsualRenewal({ kind }: HostEvidence): Renewal {
       return { text: 'renew it with the tool that created it, then restart the control plane' };
     case 'openshift':
       return {
-        text: 'OpenShift renews it by itself; see why it did not',
+        text: 'OpenShift renews it automatically; find out why the renewal failed',
         command: 'oc get clusteroperator kube-apiserver kube-controller-manager kube-scheduler',
       };
     case 'kubeadm':
@@ -119,7 +136,7 @@ function findUsualRenewal({ kind }: HostEvidence): Renewal {
   }
 }
 
-function judgeForbidden({ forbidden }: HostEvidence): readonly Verdict[] {
+function judgeForbidden({ forbidden }: HostEvidence): readonly Verdict<Code>[] {
   return forbidden.length === 0
     ? []
     : [
@@ -132,7 +149,7 @@ function judgeForbidden({ forbidden }: HostEvidence): readonly Verdict[] {
       ];
 }
 
-function summarise(certificates: readonly HostCertificate[], nowMs: number): readonly Verdict[] {
+function summarise(certificates: readonly HostCertificate[], nowMs: number): readonly Verdict<Code>[] {
   if (certificates.length === 0) {
     return [];
   }

@@ -8,15 +8,15 @@ import type { IgnoredManifest, StaticPodEvidence } from '../evidence.js';
 import { formatNames, thisHost } from '../finding.js';
 import { hasUsualName } from '../host/manifest-files.js';
 
-/** With these flags an API server can be ready, and still read or write other data than was meant. */
+/** With these flags an API server can be ready, and still read or write the wrong data. */
 const storageFlag =
   /^(?:encryption-provider-config|etcd-(?:servers|servers-overrides|prefix|cafile|certfile|keyfile))$/u;
 
-/** Reports several manifests of one pod. `severity` is that of a fault that stops the program. */
+/** Reports several manifests of one pod. `severity` is the severity of a fault that stops the program. */
 export function judgeCopies(
   { program, path, ignored = [] }: StaticPodEvidence,
   severity: Severity,
-): readonly Verdict[] {
+): readonly Verdict<'manifest-duplicate' | 'manifest-shadowed'>[] {
   const usual = ignored.find((each) => hasUsualName(each.path, program));
   const other = usual ?? ignored[0];
   if (other === undefined) {
@@ -29,15 +29,16 @@ export function judgeCopies(
   const worst = other.flags.some((flag) => storageFlag.test(flag)) ? 'critical' : severity;
   return [
     {
+      code: hasUsualName(path, program) ? 'manifest-duplicate' : 'manifest-shadowed',
       // Only a copy that runs in place of a different manifest can be the cause of an outage.
       severity: hasUsualName(path, program) || other.isEqual ? 'warning' : worst,
       subject: thisHost,
       title: hasUsualName(path, program)
         ? `${hidden} is a second manifest of ${program}`
         : `the kubelet runs ${running} in place of ${hidden}`,
-      why: 'the kubelet reads every file whose name does not begin with a dot, and runs the last valid one of each pod: edits and upgrades of the others have no lasting effect',
+      why: 'the kubelet reads every file whose name does not begin with a dot, and runs the last valid manifest of each pod. Edits and upgrades of the other files have no lasting effect',
       evidence: `${formatNames(paths.map(safeText))} describe the same pod; ${describeDifference(other)}`,
-      next: `${other.problem === undefined ? 'see that' : 'correct'} ${usual === undefined ? 'the one that stays' : hidden}${other.problem === undefined ? ' has the right content' : ''}, then move the ${paths.length > 2 ? 'others' : 'other one'} out of the directory`,
+      next: `${other.problem === undefined ? 'make sure that' : 'correct'} ${usual === undefined ? 'the manifest that you keep' : hidden}${other.problem === undefined ? ' has the right content' : ''}, then move the ${paths.length > 2 ? 'other files' : 'other file'} out of the manifest directory`,
       commands: [
         ...(other.isEqual ? [] : [hostCommand('diff', other.path, path)]),
         ...(canMove
@@ -55,7 +56,7 @@ function describeDifference({ path, problem, flags, isEqual }: IgnoredManifest):
     return `the kubelet rejects ${safeText(baseName(path))}: ${safeText(problem)}`;
   }
   if (isEqual) {
-    return 'they are equal so far';
+    return 'they are currently identical';
   }
   const sorted = flags.toSorted((a, b) => Number(storageFlag.test(b)) - Number(storageFlag.test(a)));
   return flags.length === 0

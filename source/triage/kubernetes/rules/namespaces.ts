@@ -1,29 +1,28 @@
 import { duration, formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
-import type { Verdict } from '../../finding.js';
+import { defineRule, type Verdict } from '../../finding.js';
 import { etcdscopeCommand, type TypedCommand } from '../../typed-command.js';
 import { findClusterTime } from '../cluster-time.js';
 import type { KubernetesEvidence, NamespaceEvidence } from '../evidence.js';
-import { formatNames } from '../finding.js';
+import { formatNames, listGroups } from '../finding.js';
 import { isControllerSilent } from './controllers.js';
+
+export const namespacesRule = defineRule('namespaces', 'control', ['namespace-terminating'], judgeNamespaces);
 
 /** The controller manager tries again every few seconds to minutes; a large namespace takes some time. */
 const gracePeriodMs = 300_000;
 
-/** Reports namespaces that hang in Terminating, and what they wait for. */
-export function judgeNamespaces(evidence: KubernetesEvidence): readonly Verdict[] {
+/** Reports namespaces that are stuck in Terminating, and what they wait for. */
+function judgeNamespaces(evidence: KubernetesEvidence): readonly Verdict<'namespace-terminating'>[] {
   const { judgedAtMs } = findClusterTime(evidence);
   const hanging = evidence.namespaces.items.filter(
     ({ deletedAtMs }) => deletedAtMs !== undefined && judgedAtMs - deletedAtMs > gracePeriodMs,
   );
   // Without the controller manager nothing is deleted, and its own finding says so.
   const isManagerAway = isControllerSilent('kube-controller-manager', evidence);
-  const groups = Map.groupBy(hanging, (namespace) => findCause(namespace, isManagerAway).evidence);
-  return [...groups.values()].flatMap((group) => {
-    const [first] = group;
-    return first === undefined ? [] : [report(first, group, findCause(first, isManagerAway), judgedAtMs)];
-  });
+  const groups = listGroups(hanging, (namespace) => findCause(namespace, isManagerAway).evidence);
+  return groups.map((group) => report(group, findCause(group[0], isManagerAway), judgedAtMs));
 }
 
 interface Cause {
@@ -33,22 +32,20 @@ interface Cause {
 }
 
 function report(
-  first: NamespaceEvidence,
   group: readonly NamespaceEvidence[],
   cause: Cause,
   nowMs: number,
-): Verdict {
+): Verdict<'namespace-terminating'> {
   const names = group.map(({ name }) => safeText(name));
   const longest = Math.max(...group.map(({ deletedAtMs }) => nowMs - (deletedAtMs ?? nowMs)));
   const count =
-    group.length === 1
-      ? `namespace ${safeText(first.name)} has`
-      : `${formatCount(group.length, 'namespace')} have`;
+    group.length === 1 ? `namespace ${names[0]} has` : `${formatCount(group.length, 'namespace')} have`;
   return {
+    code: 'namespace-terminating',
     severity: 'warning',
     subject: formatNames(names),
     title: `${count} been Terminating for ${duration(longest)}`,
-    why: 'its name cannot be used again, and what is left in it may continue to run and incur costs',
+    why: 'the name of the namespace cannot be reused, and its remaining objects may continue to run and incur costs',
     ...cause,
   };
 }
@@ -56,7 +53,7 @@ function report(
 function findCause(namespace: NamespaceEvidence, isManagerAway: boolean): Cause {
   if (isManagerAway) {
     return {
-      evidence: 'the controller manager, which deletes what is in a namespace, does not work',
+      evidence: 'the controller manager, which deletes the objects in a namespace, is not running',
       next: 'start the controller manager',
       commands: [],
     };
@@ -73,7 +70,7 @@ function findCause(namespace: NamespaceEvidence, isManagerAway: boolean): Cause 
   if (finalizers !== undefined && isProtectionOnly(finalizers)) {
     return {
       evidence,
-      next: 'delete the pods that still use these objects: Kubernetes then removes its finalizer by itself. Removed by hand, it leaves pods with volumes that are gone',
+      next: 'delete the pods that still use these objects; Kubernetes then removes its finalizer automatically. If you remove the finalizer by hand, those pods lose their volumes',
       commands: [
         etcdscopeCommand('kube', 'get', 'pods', '-n', namespace.name),
         ...showResources(namespace.name, remaining ?? ''),
@@ -83,7 +80,7 @@ function findCause(namespace: NamespaceEvidence, isManagerAway: boolean): Cause 
   if (finalizers !== undefined) {
     return {
       evidence,
-      next: 'start the controller that removes the finalizer of these objects. Only if it is gone permanently, remove the finalizer from each of them, because what it cleans up outside of the cluster stays',
+      next: 'start the controller that removes the finalizer from these objects. Remove the finalizer by hand only if that controller is permanently gone, because the resources that it would clean up outside the cluster are then left behind',
       commands: showResources(namespace.name, remaining ?? ''),
     };
   }
@@ -97,19 +94,19 @@ function findCause(namespace: NamespaceEvidence, isManagerAway: boolean): Cause 
   if (details.length > 0) {
     return {
       evidence,
-      next: 'see what blocks the deletion of these objects',
+      next: 'find out what blocks the deletion of these objects',
       commands: showResources(namespace.name, remaining ?? ''),
     };
   }
   return namespace.finalizers.length > 0
     ? {
-        evidence: `it waits for ${formatNames(namespace.finalizers.map(safeText))}`,
-        next: 'start the controller that removes this finalizer of the namespace',
+        evidence: `the namespace waits for the finalizer ${formatNames(namespace.finalizers.map(safeText))}`,
+        next: 'start the controller that removes this finalizer from the namespace',
         commands: [],
       }
     : {
-        evidence: 'its conditions name no reason',
-        next: 'see the log of the controller manager',
+        evidence: 'the conditions of the namespace give no reason',
+        next: 'read the log of the controller manager',
         commands: [],
       };
 }

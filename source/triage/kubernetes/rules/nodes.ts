@@ -1,17 +1,22 @@
 import { duration, formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { reportOk, type Verdict } from '../../finding.js';
+import { defineRule, reportOk, type Verdict } from '../../finding.js';
 import { etcdscopeCommand, type TypedCommand } from '../../typed-command.js';
 import { findClusterTime, findOldLeases } from '../cluster-time.js';
 import { type KubernetesEvidence, type LeaseEvidence, type NodeEvidence, nodesMax } from '../evidence.js';
-import { formatNames } from '../finding.js';
+import { formatNames, listGroups } from '../finding.js';
 import { showKubelet } from '../host-commands.js';
+
+const codes = ['node-not-reporting', 'all-nodes-not-reporting', 'node-not-ready', 'node-pressure'] as const;
+type Code = (typeof codes)[number];
+
+export const nodesRule = defineRule('nodes', 'nodes', codes, judgeNodes);
 
 /** A node that joins is not ready until its network plugin runs. */
 const startMs = 180_000;
 
 /** Judges whether the kubelets renew their leases, and what they say about their nodes. */
-export function judgeNodes(evidence: KubernetesEvidence): readonly Verdict[] {
+export function judgeNodes(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
   const { nodeLeases } = evidence;
   const silent = findSilentNodes(evidence);
   const verdicts = [...reportSilent(silent, evidence), ...judgeReadiness(silent, evidence)];
@@ -21,7 +26,7 @@ export function judgeNodes(evidence: KubernetesEvidence): readonly Verdict[] {
     : [reportOk(`${formatCount(count, 'node')} ${count === 1 ? 'reports' : 'report'}`)];
 }
 
-/** Leases of nodes that were removed stay for a while, so only those with a node count where nodes were read. */
+/** The lease of a removed node stays for a while. If the nodes were read, only leases that have a node count. */
 export function findSilentNodes(evidence: KubernetesEvidence): readonly LeaseEvidence[] {
   const silent = findOldLeases(evidence.nodeLeases.items, evidence);
   const names = new Set(evidence.nodes.items.map(({ name }) => name));
@@ -29,7 +34,10 @@ export function findSilentNodes(evidence: KubernetesEvidence): readonly LeaseEvi
   return isUnread ? silent : silent.filter(({ name }) => names.has(name));
 }
 
-function reportSilent(silent: readonly LeaseEvidence[], evidence: KubernetesEvidence): readonly Verdict[] {
+function reportSilent(
+  silent: readonly LeaseEvidence[],
+  evidence: KubernetesEvidence,
+): readonly Verdict<Code>[] {
   if (silent.length === 0) {
     return [];
   }
@@ -44,6 +52,7 @@ function reportSilent(silent: readonly LeaseEvidence[], evidence: KubernetesEvid
     halt === undefined ? '' : ` when the API server ${halt === 'stopped' ? 'stopped' : 'was cut off'}`;
   return [
     {
+      code: isAll ? 'all-nodes-not-reporting' : 'node-not-reporting',
       severity:
         isAll || silent.some(({ name }) => masters.has(name)) || 2 * silent.length >= all
           ? 'critical'
@@ -53,12 +62,12 @@ function reportSilent(silent: readonly LeaseEvidence[], evidence: KubernetesEvid
         ? `no node ${verb} reported for ${duration(first)}${before}`
         : `${silent.length === 1 ? `node ${names[0]}` : `${silent.length} of ${all} nodes`} ${verb} not reported for ${duration(first)}${before}`,
       why: isAll
-        ? 'Kubernetes does not know which pods run, and evicts none'
+        ? 'Kubernetes does not know which pods run, and does not evict any'
         : `${silent.length === 1 ? 'its' : 'their'} pods may be gone or cut off; after five minutes they are evicted and replaced on other nodes, if their volumes allow it`,
-      evidence: `no new renewal of the ${silent.length === 1 ? 'lease' : 'leases'} of ${formatNames(names)} is in etcd`,
+      evidence: `etcd has no recent renewal of the ${silent.length === 1 ? 'lease' : 'leases'} of ${formatNames(names)}`,
       next: isAll
-        ? 'when all fail at once, the cause is rarely in the nodes: check the address and the certificate that kubelets use for the API server, then read the log of one'
-        : `on ${silent.length === 1 ? names[0] : 'these hosts'}, see whether the machine and its kubelet run`,
+        ? 'when all nodes fail at once, the cause is rarely on the nodes. Check the address and the certificate that the kubelets use for the API server, then read the log of one kubelet'
+        : `on ${silent.length === 1 ? names[0] : 'these hosts'}, check whether the machine and its kubelet are running`,
       commands: showKubelet(evidence.host),
     },
   ];
@@ -67,7 +76,7 @@ function reportSilent(silent: readonly LeaseEvidence[], evidence: KubernetesEvid
 interface NodeProblem {
   readonly node: NodeEvidence;
   readonly what: string;
-  readonly severity: 'critical' | 'warning';
+  readonly code: 'node-not-ready' | 'node-pressure';
 }
 
 const pressures = {
@@ -76,29 +85,33 @@ const pressures = {
   PIDPressure: 'process ids',
 } as const;
 
-/** Nodes with the same problem are one finding: a missing network plugin concerns all of them. */
-function judgeReadiness(silent: readonly LeaseEvidence[], evidence: KubernetesEvidence): readonly Verdict[] {
+/** Nodes with the same problem are one finding: a missing network plugin, for example, affects all nodes. */
+function judgeReadiness(
+  silent: readonly LeaseEvidence[],
+  evidence: KubernetesEvidence,
+): readonly Verdict<Code>[] {
   const { judgedAtMs } = findClusterTime(evidence);
   const silentNames = new Set(silent.map(({ name }) => name));
   const problems = evidence.nodes.items
     .filter(({ name, createdAtMs }) => !silentNames.has(name) && judgedAtMs - createdAtMs > startMs)
     .flatMap((node) => listProblems(node, judgedAtMs));
-  const groups = Map.groupBy(problems, ({ what }) => what);
-  return [...groups].map(([what, group]): Verdict => {
+  return listGroups(problems, ({ what }) => what).map((group): Verdict<Code> => {
+    const [{ code, what }] = group;
     const names = group.map(({ node }) => safeText(node.name));
-    const isReady = group[0]?.severity === 'warning';
+    const isReady = code === 'node-pressure';
     return {
+      code,
       severity: !isReady && group.length === evidence.nodes.items.length ? 'critical' : 'warning',
       subject: formatNames(names),
       title: `${group.length === 1 ? `node ${names[0]}` : `${group.length} nodes`} ${group.length === 1 ? 'is' : 'are'} ${isReady ? `short of ${what}` : 'not ready'}`,
       why: isReady
-        ? 'pods are evicted from it, and no new ones are scheduled there'
-        : 'no pods are scheduled on it, and Services send no traffic to its pods',
+        ? 'the kubelet evicts pods from such a node, and no new pods are scheduled on it'
+        : 'no pods are scheduled on such a node, and Services send no traffic to its pods',
       evidence: isReady ? `reported by ${formatNames(names)}` : `${formatNames(names)}: ${what}`,
       ...(/network|cni/iu.test(what)
         ? {
-            next: `see whether a pod of the network plugin (CNI) runs on ${names[0]}`,
-            commands: [showPodsOn(group[0]?.node.name ?? '')],
+            next: `check whether a pod of the network plugin (CNI) runs on ${names[0]}`,
+            commands: [showPodsOn(group[0].node.name)],
           }
         : { next: `on ${names[0]}, read the log of the kubelet`, commands: showKubelet(evidence.host) }),
     };
@@ -111,11 +124,11 @@ const showPodsOn = (node: string): TypedCommand =>
 function listProblems(node: NodeEvidence, nowMs: number): readonly NodeProblem[] {
   const ready = node.conditions.find(({ type }) => type === 'Ready');
   if (ready !== undefined && ready.status !== 'True' && nowMs - ready.sinceMs > startMs) {
-    return [{ node, what: safeText(ready.message || ready.reason), severity: 'critical' }];
+    return [{ node, what: safeText(ready.message || ready.reason), code: 'node-not-ready' }];
   }
   return Object.entries(pressures).flatMap(([type, what]) =>
     node.conditions.some((condition) => condition.type === type && condition.status === 'True')
-      ? [{ node, what, severity: 'warning' as const }]
+      ? [{ node, what, code: 'node-pressure' as const }]
       : [],
   );
 }

@@ -1,9 +1,11 @@
 import { formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { reportUnknown, type Verdict } from '../../finding.js';
+import { defineRule, reportUnknown, type Verdict } from '../../finding.js';
 import type { KubernetesEvidence, ReadObjects } from '../evidence.js';
 import { formatNames } from '../finding.js';
 import { judgeEncryption } from './storage/encryption.js';
+
+export const readingRule = defineRule('reading', 'objects', [], judgeReading);
 
 function listReadings(evidence: KubernetesEvidence): Readonly<Record<string, ReadObjects<unknown>>> {
   return {
@@ -23,8 +25,8 @@ function listReadings(evidence: KubernetesEvidence): Readonly<Record<string, Rea
 
 export const readinessTopic = 'whether the API server of this host is ready';
 
-/** Says what could not be read, and of what there was too much to read all. */
-export function judgeReading(evidence: KubernetesEvidence): readonly Verdict[] {
+/** Reports the kinds that could not be read, or that have more objects than triage reads. */
+function judgeReading(evidence: KubernetesEvidence): readonly Verdict<never>[] {
   const readings = Object.entries(listReadings(evidence));
   const isEncryptionReported = judgeEncryption(evidence).some(({ severity }) => severity !== 'ok');
   const failed = Map.groupBy(
@@ -37,7 +39,7 @@ export function judgeReading(evidence: KubernetesEvidence): readonly Verdict[] {
   const readiness = evidence.hostApiServer?.readiness;
   return [
     ...(readiness?.kind === 'unchecked' && !readiness.isDenied
-      ? [reportUnknown(readinessTopic, `/readyz was not asked: ${safeText(readiness.reason)}`)]
+      ? [reportUnknown(readinessTopic, `/readyz was not checked: ${safeText(readiness.reason)}`)]
       : []),
     ...[...failed].map(([problem, group]) =>
       reportUnknown(formatNames(group.map(([what]) => what)), safeText(problem ?? '')),

@@ -1,6 +1,6 @@
 import { safeText } from '../../../base/text/safe-text.js';
 import { findDownMember } from '../../etcd/host-member.js';
-import { reportOk, type Verdict } from '../../finding.js';
+import { defineRule, reportOk, type Verdict } from '../../finding.js';
 import type { Severity } from '../../severity.js';
 import { hostCommand } from '../../typed-command.js';
 import { findClusterTime } from '../cluster-time.js';
@@ -12,16 +12,29 @@ import { isEtcdOut } from './etcd.js';
 import { hasOtherApiServer, isHostApiServerDown } from './host-api-server.js';
 import { judgeCopies } from './manifest-copies.js';
 
+const codes = [
+  'manifest-missing',
+  'manifest-unreadable',
+  'manifest-file-missing',
+  'manifest-file-not-mounted',
+  'manifest-volume-missing',
+  'manifest-shadowed',
+  'manifest-duplicate',
+] as const;
+type Code = (typeof codes)[number];
+
+export const staticPodsRule = defineRule('static-pods', 'API', codes, judgeStaticPods);
+
 /** Judges the manifests of the control plane on this host. */
-export function judgeStaticPods(evidence: KubernetesEvidence): readonly KubernetesVerdict[] {
+function judgeStaticPods(evidence: KubernetesEvidence): readonly KubernetesVerdict<Code>[] {
   const pods = evidence.host?.staticPods ?? [];
   const causes = (evidence.etcd && findDownMember(evidence.etcd))?.causes ?? [];
-  // The triage of etcd has the remedy for its configuration, and a second advice would compete with it.
+  // etcd's triage has the remedy for etcd's configuration, and a second piece of advice would compete with it.
   const judged = causes.some(({ concerns }) => concerns === 'configuration')
     ? pods.filter(({ program }) => program !== 'etcd')
     : pods;
   const verdicts = judged.flatMap((pod) => {
-    // Other masters can do its work.
+    // A fault is only a warning while other masters do the program's work.
     const severity = isProgramMissed(pod.program, evidence) ? 'critical' : 'warning';
     const place = ['etcd', 'kube-apiserver'].includes(pod.program)
       ? {}
@@ -40,7 +53,7 @@ function judgePod(
   pod: StaticPodEvidence,
   severity: Severity,
   evidence: KubernetesEvidence,
-): readonly Verdict[] {
+): readonly Verdict<Code>[] {
   const { program, state } = pod;
   const path = safeText(pod.path);
   const common = {
@@ -48,29 +61,39 @@ function judgePod(
     subject: thisHost,
     why:
       'files' in state
-        ? 'it fails at its next start, if it did not stop already'
-        : `the kubelet runs no ${program} on this host without it`,
+        ? `${program} fails at its next start, if it has not stopped already`
+        : `the kubelet cannot run ${program} on this host without a valid manifest`,
   };
   switch (state.kind) {
     case 'there':
       return [];
     case 'missing':
-      return [{ ...common, ...describeMissing(program, path, state.copies, evidence) }];
+      return [
+        { ...common, code: 'manifest-missing', ...describeMissing(program, path, state.copies, evidence) },
+      ];
     case 'not-understood':
       return [
         {
           ...common,
+          code: 'manifest-unreadable',
           title: `the manifest of ${program} cannot be read`,
           evidence: `${path}: ${safeText(state.problem)}`,
-          next: `correct the file; the kubelet starts ${program} by itself then`,
+          next: `correct the file; the kubelet then starts ${program} automatically`,
         },
       ];
     case 'lacks-files':
-      return [{ ...common, ...describeLackedFiles(program, path, state.files, evidence.host?.node) }];
+      return [
+        {
+          ...common,
+          code: 'manifest-file-missing',
+          ...describeLackedFiles(program, path, state.files, evidence.host?.node),
+        },
+      ];
     case 'lacks-mounts':
       return [
         {
           ...common,
+          code: 'manifest-file-not-mounted',
           title: `${program} cannot start: ${formatNames(state.files.map((file) => safeText(file.path)))} ${state.files.length === 1 ? 'is' : 'are'} not mounted into its pod`,
           evidence: `${describeNaming(path, state.files)}; no volumeMount covers that path`,
           next: 'add a hostPath volume and a volumeMount for the file or its directory, or remove the flag',
@@ -80,10 +103,11 @@ function judgePod(
       return [
         {
           ...common,
+          code: 'manifest-volume-missing',
           title: `the manifest of ${program} is invalid: the mount ${safeText(state.mount.name)} has no volume`,
-          why: `the kubelet rejects the whole manifest, and runs no ${program} on this host`,
+          why: `the kubelet rejects the whole manifest, and does not run ${program} on this host`,
           evidence: `${path}${describeLine(state.mount.line)}: spec.volumes has no entry with this name`,
-          next: `add the volume, or remove the volumeMount; the kubelet starts ${program} by itself then`,
+          next: `add the volume, or remove the volumeMount; the kubelet then starts ${program} automatically`,
         },
       ];
   }
@@ -117,27 +141,23 @@ function describeMissing(
     const isBackup = copy.includes('backup');
     return {
       title,
-      evidence: `${path} does not exist; ${formatNames(copies.map(safeText))} may be the file`,
+      evidence: `${path} does not exist; ${formatNames(copies.map(safeText))} may be the missing file`,
       next: isBackup
-        ? 'this is an older copy: compare it with the manifest of another master, then put it in place'
-        : 'if it was moved away to stop the control plane, move it back',
+        ? 'the file that was found is an older copy. Compare it with the manifest of another master, then copy it into place'
+        : 'if the manifest was moved away to stop the control plane, move it back',
       commands: [hostCommand(...(isBackup ? ['cp', copy] : ['mv', copy]), path)],
     };
   }
-  return host?.kind === 'kubeadm'
-    ? {
-        title,
-        evidence: `${path} does not exist, although other files of ${program} do`,
-        ...rewriteManifest(program.replace('kube-', ''), host.node),
-      }
-    : {
-        title,
-        evidence: `${path} does not exist, although other files of ${program} do`,
-        next: 'copy it from another master, and correct its addresses',
-      };
+  return {
+    title,
+    evidence: `${path} does not exist, although other files of ${program} do`,
+    ...(host?.kind === 'kubeadm'
+      ? rewriteManifest(program.replace('kube-', ''), host.node)
+      : { next: 'copy the manifest from another master, and correct its addresses' }),
+  };
 }
 
-/** Nothing that was signed or encrypted with these can be replaced by new ones. */
+/** CAs and the service account key cannot be regenerated, because existing certificates and tokens depend on them. */
 const authority = /(?:^|\/)(?:[\w-]*ca|sa)\.(?:crt|key|pub|pem)$/u;
 
 function describeLackedFiles(
@@ -157,8 +177,8 @@ function describeLackedFiles(
       ? rewriteKubeconfig(program.replace('kube-', ''), node)
       : {
           next: files.some((file) => authority.test(file.path))
-            ? 'copy it from another master or a backup. Do not create a new CA or key: nothing in the cluster would trust it'
-            : 'copy it from a backup, or regenerate it with the tool that provisioned this host',
+            ? 'copy the file from another master or a backup. Do not create a new CA or key: nothing in the cluster would trust it'
+            : 'copy the file from a backup, or regenerate it with the tool that provisioned this host',
         }),
   };
 }

@@ -1,15 +1,25 @@
-import { InvariantError } from '../../../base/errors/invariant-error.js';
 import { formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { reportOk, type Verdict } from '../../finding.js';
+import { defineRule, reportOk, type Verdict } from '../../finding.js';
 import { etcdscopeCommand, hostCommand } from '../../typed-command.js';
 import type { KubernetesEvidence, PodEvidence } from '../evidence.js';
-import { formatNames } from '../finding.js';
+import { formatNames, type Group, listGroups } from '../finding.js';
 import { findSilentNodes } from './nodes.js';
 import { judgeSystemWorkloads, whySystemPodsMatter } from './system-workloads.js';
 
-/** Reports pods of Kubernetes itself that crash, wait or are missing. Those on silent nodes are reported with their node. */
-export function judgeSystemPods(evidence: KubernetesEvidence): readonly Verdict[] {
+const codes = [
+  'system-pod-failing',
+  'system-pod-pending',
+  'system-pod-not-ready',
+  'system-pod-terminating',
+  'system-pods-missing',
+] as const;
+type Code = (typeof codes)[number];
+
+export const systemPodsRule = defineRule('system-pods', 'nodes', codes, judgeSystemPods);
+
+/** Reports pods of Kubernetes itself that crash, wait or are missing. Pods on a silent node are reported with their node. */
+function judgeSystemPods(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
   const silent = new Set(findSilentNodes(evidence).map(({ name }) => name));
   const pods = evidence.pods.items.filter(({ node }) => !silent.has(node));
   const missing = judgeSystemWorkloads(evidence);
@@ -19,8 +29,8 @@ export function judgeSystemPods(evidence: KubernetesEvidence): readonly Verdict[
     return healthy === 0 ? [] : [reportOk(`${formatCount(healthy, 'system pod')} healthy`)];
   }
   // Pods of one workload have the same problem. A message may name the pod, and so differ.
-  const groups = Map.groupBy(pods, (pod) => `${pod.namespace}/${workloadOf(pod.name)} ${pod.status}`);
-  return [...missing, ...[...groups.values()].map(reportPods)];
+  const groups = listGroups(pods, (pod) => `${pod.namespace}/${workloadOf(pod.name)} ${pod.status}`);
+  return [...missing, ...groups.map(reportPods)];
 }
 
 /** `coredns-7d4b9c8f5b-x2x7k` → `coredns`, `kube-proxy-x2x7k` → `kube-proxy`. */
@@ -28,11 +38,8 @@ export const workloadOf = (name: string): string => name.replace(/(?:-[a-f0-9]{6
 
 const starts = /^(?:Pending|ContainerCreating|PodInitializing|Init:\d+\/\d+|SchedulingGated)$/u;
 
-function reportPods(group: readonly PodEvidence[]): Verdict {
+function reportPods(group: Group<PodEvidence>): Verdict<Code> {
   const [first] = group;
-  if (first === undefined) {
-    throw new InvariantError('a group of pods is empty');
-  }
   const { namespace, name, status, restarts, container, message, lastEnd } = first;
   const names = group.map((pod) => safeText(pod.name));
   const state = safeText(status);
@@ -41,10 +48,12 @@ function reportPods(group: readonly PodEvidence[]): Verdict {
     lastEnd === '' ? '' : `container ${container} terminated: ${lastEnd}`,
     restarts === 0 ? '' : `${formatCount(restarts, 'restart')} so far`,
   ].filter((part) => part !== '');
+  const [code, stateText] = describeState(state, group.length);
   return {
+    code,
     severity: 'warning',
     subject: formatNames(names),
-    title: `${group.length === 1 ? `${safeText(namespace)}/${names[0]}` : `${group.length} pods of ${safeText(namespace)}/${safeText(workloadOf(name))}`} ${describeState(state, group.length)}`,
+    title: `${group.length === 1 ? `${safeText(namespace)}/${names[0]}` : `${group.length} pods of ${safeText(namespace)}/${safeText(workloadOf(name))}`} ${stateText}`,
     why: whySystemPodsMatter,
     evidence: details.length === 0 ? `its status is ${state}` : safeText(details.join('; ')),
     ...advise(first),
@@ -59,13 +68,13 @@ function advise(pod: PodEvidence): Pick<Verdict, 'next' | 'commands'> {
   const showObject = etcdscopeCommand('kube', 'get', 'pod', name, '-n', namespace, '-o', 'yaml');
   if (status === 'Terminating') {
     return {
-      next: 'if the object has finalizers, see why their controller does not remove them; otherwise read the log of its kubelet',
+      next: 'if the pod has finalizers, find out why their controller does not remove them; otherwise read the log of its kubelet',
       commands: [showObject],
     };
   }
   if (node === '') {
     return {
-      next: 'it is not scheduled: fix what the evidence says; its tolerations and requests are in the object',
+      next: 'fix the reason why the pod is not scheduled. The Pod object shows its tolerations and resource requests',
       commands: [showObject],
     };
   }
@@ -74,7 +83,7 @@ function advise(pod: PodEvidence): Pick<Verdict, 'next' | 'commands'> {
   if (hasRun && !imageFaults.test(status)) {
     const logs = `*_${name}_*/${container || '*'}/*.log`;
     return {
-      next: `on ${host}, read its log; the object says how it is started`,
+      next: `on ${host}, read the container’s log. The Pod object shows how the container is started`,
       commands: [
         hostCommand('find', '/var/log/pods', '-path', logs, '-exec', 'tail', '-n', '50', '{}', '+'),
         showObject,
@@ -84,19 +93,21 @@ function advise(pod: PodEvidence): Pick<Verdict, 'next' | 'commands'> {
   const selector = `--field-selector=involvedObject.name=${name}`;
   return {
     next: imageFaults.test(status)
-      ? `see whether the image exists, and whether ${host} can reach its registry and authenticate there; its events say what failed`
-      : `its events say what it waits for, such as a volume, a Secret or the network of ${host}`,
+      ? `check whether the image exists, and whether ${host} can reach the image registry and log in to it. The pod’s events show what failed`
+      : `read the pod’s events to find out what it waits for, such as a volume, a Secret or the network of ${host}`,
     commands: [etcdscopeCommand('kube', 'get', 'events', '-n', namespace, selector), showObject],
   };
 }
 
-function describeState(status: string, count: number): string {
+function describeState(status: string, count: number): readonly [Code, string] {
   const verb = (one: string, many: string): string => (count === 1 ? one : many);
   if (status === 'Running') {
-    return `${verb('runs', 'run')}, but ${verb('is', 'are')} not ready`;
+    return ['system-pod-not-ready', `${verb('is', 'are')} running but not ready`];
   }
   if (status === 'Terminating') {
-    return `${verb('is', 'are')} stuck terminating`;
+    return ['system-pod-terminating', `${verb('is', 'are')} stuck terminating`];
   }
-  return starts.test(status) ? `${verb('waits', 'wait')}: ${status}` : `${verb('fails', 'fail')}: ${status}`;
+  return starts.test(status)
+    ? ['system-pod-pending', `${verb('has', 'have')} not started: ${status}`]
+    : ['system-pod-failing', `${verb('fails', 'fail')}: ${status}`];
 }

@@ -9,11 +9,13 @@ import { isControllerSilent } from './controllers.js';
 import { judgeNodes } from './nodes.js';
 import { judgeWebhooks } from './webhooks.js';
 
+type ShortVerdict = Verdict<'system-pods-missing'>;
+
 export const whySystemPodsMatter =
-  'pods of this namespace do work that the whole cluster needs, such as DNS, networking and storage';
+  'pods in this namespace provide services that the whole cluster needs, such as DNS, networking and storage';
 
 /** Reports workloads of Kubernetes itself that lack pods, unless another finding says why. */
-export function judgeSystemWorkloads(evidence: KubernetesEvidence): readonly Verdict[] {
+export function judgeSystemWorkloads(evidence: KubernetesEvidence): readonly ShortVerdict[] {
   const short = evidence.workloads?.items ?? [];
   if (short.length === 0 || isControllerSilent('kube-controller-manager', evidence)) {
     return [];
@@ -36,11 +38,12 @@ function isExplained({ kind, namespace, name, failure }: WorkloadEvidence, evide
   );
 }
 
-function reportShort(workload: WorkloadEvidence, nowMs: number): Verdict {
+function reportShort(workload: WorkloadEvidence, nowMs: number): ShortVerdict {
   const { kind, namespace, name, existing, desired, sinceMs, failure } = workload;
   const get = (...words: readonly string[]) => etcdscopeCommand('kube', 'get', ...words, '-n', namespace);
-  const lack = `${kind} without ${formatCount(desired - existing, 'pod')} for at least ${duration(nowMs - sinceMs)}`;
+  const lack = `the ${kind} has lacked ${formatCount(desired - existing, 'pod')} for at least ${duration(nowMs - sinceMs)}`;
   return {
+    code: 'system-pods-missing',
     severity: 'warning',
     subject: safeText(name),
     title: `${safeText(`${namespace}/${name}`)} has ${formatNumber(existing)} of ${formatCount(desired, 'pod')}`,
@@ -48,8 +51,8 @@ function reportShort(workload: WorkloadEvidence, nowMs: number): Verdict {
     evidence: failure === undefined ? lack : `${lack}; ${safeText(`${failure.reason}: ${failure.message}`)}`,
     next:
       failure === undefined
-        ? 'no cause was found in etcd: read its status and the events, then the log of the controller manager'
-        : 'correct what rejects its pods, such as a quota, Pod Security or a webhook; its controller retries, after up to 17 minutes',
+        ? 'no cause was found in etcd. Read the workload’s status and events, then the log of the controller manager'
+        : 'fix whatever rejects the pods, such as a quota, Pod Security or a webhook. The controller tries again within 17 minutes',
     commands: [
       ...(failure?.message.includes('quota') ? [get('resourcequotas')] : []),
       get('events', '--unhealthy'),

@@ -1,16 +1,26 @@
 import { formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { reportOk, reportUnknown, type Verdict } from '../../finding.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import { etcdscopeCommand, hostCommand, type TypedCommand } from '../../typed-command.js';
 import { serviceText } from '../backends.js';
 import { findClusterTime } from '../cluster-time.js';
 import type { BackendEvidence, KubernetesEvidence, ServiceName, WebhookEvidence } from '../evidence.js';
-import { formatNames, type KubernetesVerdict } from '../finding.js';
+import { formatNames, type Group, type KubernetesVerdict, listGroups } from '../finding.js';
 import { type Change, matchesRequest } from './admission.js';
 import { type BundleFault, findBundleFault, renewBundle } from './ca-bundle.js';
 
+const codes = [
+  'webhook-unavailable',
+  'webhook-bad-ca-bundle',
+  'conversion-webhook-unavailable',
+  'conversion-webhook-bad-ca-bundle',
+] as const;
+type Code = (typeof codes)[number];
+
+export const webhooksRule = defineRule('webhooks', 'API', codes, judgeWebhooks);
+
 /** Reports webhooks that cannot be called: their service lacks an endpoint or their port, or their caBundle verifies nothing. */
-export function judgeWebhooks(evidence: KubernetesEvidence): readonly KubernetesVerdict[] {
+export function judgeWebhooks(evidence: KubernetesEvidence): readonly KubernetesVerdict<Code>[] {
   const required = evidence.webhooks.items.filter(({ isRequired }) => isRequired);
   const all = [
     ...judgeBundles(evidence),
@@ -29,7 +39,7 @@ export function judgeWebhooks(evidence: KubernetesEvidence): readonly Kubernetes
   ];
 }
 
-const reportUnread = (services: readonly string[]): Verdict =>
+const reportUnread = (services: readonly string[]): Verdict<Code> =>
   reportUnknown(
     `whether the webhooks behind ${formatNames(services.map(safeText))} are available`,
     'their services or endpoints were not read',
@@ -38,7 +48,7 @@ const reportUnread = (services: readonly string[]): Verdict =>
 const findBackend = (service: ServiceName, { backends }: KubernetesEvidence): BackendEvidence | undefined =>
   backends.find((each) => serviceText(each.service) === serviceText(service));
 
-/** Those with a URL are left out: etcd says nothing about their servers. */
+/** Webhooks with a URL are left out, because etcd knows nothing about their servers. */
 function groupByService<T extends { readonly service: ServiceName | undefined }>(
   items: readonly T[],
   evidence: KubernetesEvidence,
@@ -46,10 +56,10 @@ function groupByService<T extends { readonly service: ServiceName | undefined }>
   const served = items.flatMap((item) =>
     item.service === undefined ? [] : [{ ...item, service: item.service }],
   );
-  return [...Map.groupBy(served, ({ service }) => identifyBackend(service, evidence)).values()];
+  return listGroups(served, ({ service }) => identifyBackend(service, evidence));
 }
 
-/** References to one service share a finding, unless the port of some is wrong. */
+/** References to the same service share a finding, except references with a wrong port. */
 export function identifyBackend(service: ServiceName, evidence: KubernetesEvidence): string {
   const backend = findDeadBackend(service, evidence);
   return serviceText(service) + (backend !== undefined && lacksPort(backend) ? `:${service.port}` : '');
@@ -58,7 +68,7 @@ export function identifyBackend(service: ServiceName, evidence: KubernetesEviden
 const lacksPort = ({ service, ports }: BackendEvidence): boolean =>
   ports.length > 0 && !ports.includes(service.port);
 
-/** The service when it certainly lacks the port, or an endpoint that is ready. */
+/** Returns the backend if it is certain that the service is missing, lacks the port, or has no ready endpoint. */
 export function findDeadBackend(
   service: ServiceName,
   evidence: KubernetesEvidence,
@@ -86,11 +96,11 @@ export function correctReference(
   }
   // Unrelated operators use the same names, such as webhook-service.
   const step = lacksPort(backend)
-    ? `add port ${service.port} to the service and see that its pods serve it, or correct ${field}.port`
+    ? `add port ${service.port} to the service and make sure that its pods listen on that port, or correct ${field}.port`
     : `if the service in ${formatNames(otherNamespaces.map(safeText))} belongs to the same program, set ${field}.namespace to its namespace`;
   const namespaces = lacksPort(backend) ? [service.namespace] : otherNamespaces.slice(0, patchesMax);
   return {
-    next: `${step}, also in the chart or manifest that installs it`,
+    next: `${step}. Make the same change in the chart or manifest that installs the program`,
     commands: [...namespaces.map(showPods), hostCommand('kubectl', 'edit', ...new Set(objects))],
   };
 }
@@ -100,7 +110,7 @@ export function describeBackend(backend: BackendEvidence): string {
   const name = safeText(serviceText(service));
   if (state === 'no-service') {
     const others = formatNames(otherNamespaces.map(safeText));
-    return `service ${name} does not exist${otherNamespaces.length === 0 ? '' : `, but there is one of this name in namespace ${others}`}`;
+    return `service ${name} does not exist${otherNamespaces.length === 0 ? '' : `, but a service with this name exists in namespace ${others}`}`;
   }
   if (lacksPort(backend)) {
     return `service ${name} has no port ${service.port}, only ${formatNames(ports.map(String))}`;
@@ -135,10 +145,10 @@ function listEffects(group: readonly WebhookEvidence[], evidence: KubernetesEvid
   return [
     ...(matches(renewLease) ? ['no node can renew its lease, so all nodes become NotReady'] : []),
     ...(namespace !== undefined && matches(createPod(namespace))
-      ? ['its own pods cannot be created without it, so it cannot recover']
+      ? ['the webhook blocks the creation of its own pods, so it cannot recover']
       : []),
     ...(matches(createPod('kube-system')) && namespace !== 'kube-system'
-      ? ['no pod of kube-system can be created']
+      ? ['no pod in kube-system can be created']
       : []),
   ];
 }
@@ -161,7 +171,7 @@ function nameWebhooks(group: readonly WebhookEvidence[]): string {
   return `${names.length === 1 ? 'webhook' : `${names.length} webhooks`} ${formatNames(names)}`;
 }
 
-/** Without a service that responds, the bundle is not the first thing to repair. */
+/** Finds a fault of the caBundle, unless the service is missing, which must be repaired first. */
 function findOwnFault(
   { service, caBundle }: Pick<WebhookEvidence, 'service' | 'caBundle'>,
   evidence: KubernetesEvidence,
@@ -170,8 +180,8 @@ function findOwnFault(
   return isGone ? undefined : findBundleFault(caBundle, evidence.probedAtMs);
 }
 
-function judgeBundles(evidence: KubernetesEvidence): readonly KubernetesVerdict[] {
-  const groups = Map.groupBy(evidence.webhooks.items, (webhook) =>
+function judgeBundles(evidence: KubernetesEvidence): readonly KubernetesVerdict<Code>[] {
+  const groups = listGroups(evidence.webhooks.items, (webhook) =>
     JSON.stringify([
       webhook.kind,
       webhook.configuration,
@@ -179,16 +189,17 @@ function judgeBundles(evidence: KubernetesEvidence): readonly KubernetesVerdict[
       findOwnFault(webhook, evidence),
     ]),
   );
-  return [...groups.values()].flatMap((group): readonly KubernetesVerdict[] => {
+  return groups.flatMap((group): readonly KubernetesVerdict<Code>[] => {
     const [first] = group;
-    const fault = first && findOwnFault(first, evidence);
-    if (first === undefined || fault === undefined) {
+    const fault = findOwnFault(first, evidence);
+    if (fault === undefined) {
       return [];
     }
     const { kind, configuration, service, isRequired } = first;
     const rejects = [`the API server rejects ${describeResources(group)}`, ...listEffects(group, evidence)];
     return [
       {
+        code: 'webhook-bad-ca-bundle',
         severity: isRequired ? 'critical' : 'warning',
         subject: safeText(configuration),
         title: `${nameWebhooks(group)} cannot be called: ${fault.title}`,
@@ -197,7 +208,7 @@ function judgeBundles(evidence: KubernetesEvidence): readonly KubernetesVerdict[
           : `the API server accepts ${describeResources(group)} without the webhook’s checks and edits`,
         evidence: `${kind} ${safeText(configuration)}: ${fault.evidence}; failurePolicy is ${isRequired ? 'Fail' : 'Ignore'}`,
         next: isRequired
-          ? `${renewBundle}. If changes cannot wait, set failurePolicy to Ignore until then (${describeNeed(evidence)})`
+          ? `${renewBundle}. If changes cannot wait, set failurePolicy to Ignore in the meantime (${describeNeed(evidence)})`
           : renewBundle,
         commands: [
           ...(service === undefined ? [] : [showPods(service.namespace)]),
@@ -209,18 +220,19 @@ function judgeBundles(evidence: KubernetesEvidence): readonly KubernetesVerdict[
   });
 }
 
-function judgeConversionBundles(evidence: KubernetesEvidence): readonly Verdict[] {
-  const groups = Map.groupBy(evidence.conversions.items, (conversion) =>
+function judgeConversionBundles(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
+  const groups = listGroups(evidence.conversions.items, (conversion) =>
     JSON.stringify([conversion.service, findOwnFault(conversion, evidence)]),
   );
-  return [...groups.values()].flatMap((group): readonly Verdict[] => {
+  return groups.flatMap((group): readonly Verdict<Code>[] => {
     const [first] = group;
-    const fault = first && findOwnFault(first, evidence);
-    if (first === undefined || fault === undefined) {
+    const fault = findOwnFault(first, evidence);
+    if (fault === undefined) {
       return [];
     }
     return [
       {
+        code: 'conversion-webhook-bad-ca-bundle',
         severity: 'warning',
         subject: safeText(first.definition),
         title: `the conversion webhook of ${formatNames(group.map(({ definition }) => safeText(definition)))} cannot be called: ${fault.title}`,
@@ -234,15 +246,15 @@ function judgeConversionBundles(evidence: KubernetesEvidence): readonly Verdict[
 }
 
 const unconverted =
-  'the API server may fail to read and list the objects; namespaces that hold some cannot be deleted, and garbage collection stops';
+  'the API server may fail to read and list the objects; namespaces that contain such objects cannot be deleted, and garbage collection stops';
 
 function judgeService(
-  group: readonly (WebhookEvidence & { readonly service: ServiceName })[],
+  group: Group<WebhookEvidence & { readonly service: ServiceName }>,
   evidence: KubernetesEvidence,
-): readonly KubernetesVerdict[] {
+): readonly KubernetesVerdict<Code>[] {
   const [first] = group;
-  const backend = first && findDeadBackend(first.service, evidence);
-  if (first === undefined || backend === undefined) {
+  const backend = findDeadBackend(first.service, evidence);
+  if (backend === undefined) {
     return [];
   }
   const { namespace } = first.service;
@@ -250,6 +262,7 @@ function judgeService(
   const objects = group.map(({ kind, configuration }) => `${kind.toLowerCase()}/${configuration}`);
   return [
     {
+      code: 'webhook-unavailable',
       severity: effects.length > 0 ? 'critical' : 'warning',
       subject: safeText(serviceText(first.service)),
       title: `${nameWebhooks(group)} cannot be called: changes are rejected`,
@@ -270,24 +283,24 @@ const patchesMax = 3;
 function describeNext({ state }: BackendEvidence, isDeadlock: boolean, evidence: KubernetesEvidence): string {
   const needsApi = describeNeed(evidence);
   return state === 'no-service'
-    ? `if it was uninstalled, delete its configuration, too; until then set failurePolicy to Ignore (${needsApi})`
-    : `see why its pods are not ready. ${isDeadlock ? 'They may need' : 'If they need'} the webhook itself to start: set failurePolicy to Ignore until they run, then set Fail again (${needsApi})`;
+    ? `if the webhook was uninstalled, delete its configuration too. In the meantime, set failurePolicy to Ignore (${needsApi})`
+    : `find out why the webhook’s pods are not ready. ${isDeadlock ? 'They may need the webhook itself to start, so' : 'If they need the webhook itself to start,'} set failurePolicy to Ignore until they run, then set it back to Fail (${needsApi})`;
 }
 
-/** Said of steps with kubectl. */
+/** Returns the caveat for a next step that uses kubectl. */
 export const describeNeed = (evidence: KubernetesEvidence): string =>
   findClusterTime(evidence).halt === undefined
     ? 'kubectl needs the API server'
-    : 'kubectl needs the API server, so repair that first';
+    : 'kubectl needs the API server, so repair the API server first';
 
 function describeResources(group: readonly WebhookEvidence[]): string {
   const resources = [...new Set(group.flatMap(({ rules }) => rules.flatMap((rule) => rule.resources)))];
   return resources.some((resource) => resource.startsWith('*'))
     ? 'all changes that match the rules of the webhook'
-    : `changes of ${formatNames(resources.map(safeText))}`;
+    : `changes to ${formatNames(resources.map(safeText))}`;
 }
 
-/** Webhooks are never asked about their own configuration, so this always passes. */
+/** The API server never calls webhooks for a webhook configuration, so no webhook can block this patch. */
 function ignoreFailure({ kind, configuration, index }: WebhookEvidence): TypedCommand {
   const patch = [{ op: 'replace', path: `/webhooks/${index}/failurePolicy`, value: 'Ignore' }];
   return hostCommand(
@@ -305,16 +318,17 @@ export const isConversionReported = (resource: string, evidence: KubernetesEvide
         undefined,
   );
 
-function judgeConversions(evidence: KubernetesEvidence): readonly Verdict[] {
-  return groupByService(evidence.conversions.items, evidence).flatMap((group): readonly Verdict[] => {
+function judgeConversions(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
+  return groupByService(evidence.conversions.items, evidence).flatMap((group): readonly Verdict<Code>[] => {
     const [first] = group;
-    const backend = first && findDeadBackend(first.service, evidence);
-    if (first === undefined || backend === undefined) {
+    const backend = findDeadBackend(first.service, evidence);
+    if (backend === undefined) {
       return [];
     }
     const names = group.map(({ definition }) => safeText(definition));
     return [
       {
+        code: 'conversion-webhook-unavailable',
         severity: 'warning',
         subject: safeText(serviceText(first.service)),
         title: `objects of ${formatNames(names)} cannot be converted`,
@@ -322,8 +336,8 @@ function judgeConversions(evidence: KubernetesEvidence): readonly Verdict[] {
         evidence: `${describeBackend(backend)}; it is the conversion webhook of ${group.length === 1 ? 'this kind' : 'these kinds'}`,
         next:
           backend.state === 'no-service'
-            ? 'install its operator again, or correct the service in the CRD. Delete a CRD only if it is left over: that deletes all of its objects and runs their finalizers, which may remove what they stand for, such as nodes or volumes'
-            : 'see why its pods are not ready',
+            ? 'reinstall the operator of this CRD, or correct the service in the CRD. Delete a CRD only if it is no longer used: that deletes all of its objects and runs their finalizers, which may remove the resources that they represent, such as nodes or volumes'
+            : 'find out why the pods of the conversion webhook are not ready',
         commands: [showPods(first.service.namespace)],
         ...correctReference(
           backend,

@@ -1,5 +1,3 @@
-/** Judges whether the cluster can do without one member after the other. */
-
 import { safeText } from '../../../base/text/safe-text.js';
 import type { ClusterEvidence } from '../../etcd/evidence.js';
 import { findMemberOnHost } from '../../etcd/host.js';
@@ -13,12 +11,34 @@ import {
   quorumSize,
 } from '../../etcd/responding-members.js';
 import { omitLeftOverMembers } from '../../etcd/rules/left-over-members.js';
-import { type RuleId, reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
+import {
+  defineRule,
+  type RuleId,
+  reportOk,
+  reportUnknown,
+  type Verdict,
+  wholeCluster,
+} from '../../finding.js';
 import { etcdscopeCommand } from '../../typed-command.js';
 import type { UpgradeEvidence } from '../evidence.js';
 import { findPresentMinor } from './versions.js';
 
-/** The rules of triage whose warnings matter when members restart. Any critical finding does. */
+export const healthRule = defineRule(
+  'health',
+  undefined,
+  ['upgrade-cluster-unhealthy', 'upgrade-member-stopped'],
+  judgeHealth,
+);
+export const authenticationRule = defineRule(
+  'authentication',
+  undefined,
+  ['upgrade-auth-enabled'],
+  judgeAuthentication,
+);
+export const otherHostsRule = defineRule('other-hosts', undefined, [], judgeOtherHosts);
+export const backupRule = defineRule('backup', undefined, ['upgrade-save-snapshot'], remindOfBackup);
+
+/** The triage rules whose warnings matter when members restart. Every critical finding matters. */
 const restartRules: readonly RuleId[] = [
   'quorum',
   'leader',
@@ -31,14 +51,18 @@ const restartRules: readonly RuleId[] = [
   'disk-space',
 ];
 
-export function judgeHealth({ cluster, data }: UpgradeEvidence): readonly Verdict[] {
+function judgeHealth({
+  cluster,
+  data,
+}: UpgradeEvidence): readonly Verdict<'upgrade-cluster-unhealthy' | 'upgrade-member-stopped'>[] {
   if (!cluster.known || findRespondingMembers(cluster.value).length === 0) {
     const reason = cluster.known ? 'no member responds' : safeText(cluster.why.message);
     return data.known && data.value.raftMembers.length === 1
       ? [
           {
             ...reportOk('the only member does not respond'),
-            why: 'its files were checked for the upgrade, but not for damage or other faults: etcdscope triage does that',
+            code: 'upgrade-member-stopped',
+            why: 'its files were checked for the upgrade, but not for damage or other faults. Run etcdscope triage for that',
           },
         ]
       : [reportUnknown('the health of the cluster', reason, 'start the members, then check again')];
@@ -54,12 +78,13 @@ export function judgeHealth({ cluster, data }: UpgradeEvidence): readonly Verdic
   const isCritical = problems.some(({ severity }) => severity === 'critical') || dependsOnHost(cluster.value);
   return [
     {
+      code: 'upgrade-cluster-unhealthy',
       severity: isCritical ? 'critical' : 'warning',
       subject: wholeCluster,
       title: 'the cluster is not healthy',
-      why: 'an upgrade stops each member in turn, and the others must keep the quorum',
+      why: 'an upgrade stops each member in turn, and the other members must keep the quorum',
       evidence: problems.map(({ title }) => title).join('; '),
-      next: 'repair it first',
+      next: 'repair the cluster before you upgrade',
       commands: [etcdscopeCommand('triage')],
     },
   ];
@@ -77,8 +102,8 @@ function dependsOnHost(listed: ClusterEvidence): boolean {
   );
 }
 
-/** etcd 3.5 hashes a password before it enters the log, and 3.4 does not read that form. */
-export function judgeAuthentication(evidence: UpgradeEvidence): readonly Verdict[] {
+/** etcd 3.5 hashes a password before it enters the WAL, and 3.4 cannot read that form. */
+function judgeAuthentication(evidence: UpgradeEvidence): readonly Verdict<'upgrade-auth-enabled'>[] {
   const { data, target } = evidence;
   if (target.minor !== 5 || findPresentMinor(evidence) !== 4) {
     return [];
@@ -89,18 +114,19 @@ export function judgeAuthentication(evidence: UpgradeEvidence): readonly Verdict
   return data.value.database.isAuthEnabled && data.value.raftMembers.length > 1
     ? [
         {
+          code: 'upgrade-auth-enabled',
           severity: 'warning',
           subject: wholeCluster,
           title: 'a rolling upgrade to 3.5 is not supported with authentication',
-          why: '3.5 writes changes of users into the log in another format than 3.4',
+          why: 'etcd 3.5 writes user changes to the WAL in a different format from 3.4',
           evidence: 'authentication is enabled in the database',
           next: 'stop all members, and start them all with 3.5',
         },
       ]
-    : [reportOk('authentication does not matter')];
+    : [reportOk('authentication does not prevent a rolling upgrade')];
 }
 
-export function judgeOtherHosts({ cluster, data, target }: UpgradeEvidence): readonly Verdict[] {
+function judgeOtherHosts({ cluster, data, target }: UpgradeEvidence): readonly Verdict<never>[] {
   const listed =
     cluster.known && cluster.value.membership.known ? omitLeftOverMembers(cluster.value) : undefined;
   const ownId = data.known ? data.value.log.memberId : listed && findMemberOnHost(listed)?.id;
@@ -119,7 +145,7 @@ export function judgeOtherHosts({ cluster, data, target }: UpgradeEvidence): rea
       ];
 }
 
-export function remindOfBackup(evidence: UpgradeEvidence): readonly Verdict[] {
+function remindOfBackup(evidence: UpgradeEvidence): readonly Verdict<'upgrade-save-snapshot'>[] {
   const { cluster, target } = evidence;
   const isRunningOlder =
     cluster.known &&
@@ -129,6 +155,7 @@ export function remindOfBackup(evidence: UpgradeEvidence): readonly Verdict[] {
     ? [
         {
           ...reportOk('save a snapshot just before the upgrade'),
+          code: 'upgrade-save-snapshot',
           why: `once all members run ${target.text}, the older etcd refuses their data`,
           commands: [etcdscopeCommand('snapshot', 'save', `before-${target.text}.db`)],
         },

@@ -5,12 +5,17 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { settingsFromVariables } from '../../../etcd/connect/discovery/settings.js';
 import { findFlagProblem } from '../../../etcd/distributions/etcd-flags.js';
 import { formatList } from '../../etcd/responding-members.js';
-import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
+import { defineRule, reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
 import { parseCommandLine } from '../../host/start/configuration/flags/command-line.js';
 import { isTrue, type Member } from '../../host/start/configuration/member.js';
 import { describeSetting, locateWord, variableName } from '../../host/start/configuration/sources.js';
 import type { Target, UpgradeEvidence } from '../evidence.js';
 import { findPresentMinor } from './versions.js';
+
+const codes = ['upgrade-setting-refused', 'upgrade-setting-ignored'] as const;
+type Code = (typeof codes)[number];
+
+export const flagsRule = defineRule('flags', undefined, codes, judgeFlags);
 
 interface Setting {
   readonly name: string;
@@ -22,6 +27,7 @@ interface Setting {
 interface Objection {
   readonly setting: Setting;
   readonly correction: string;
+  readonly hasSuccessor?: boolean;
 }
 
 /** Values that a version refuses from `minor` on, in these forms. */
@@ -32,14 +38,15 @@ const refusedValues = [
   { minor: 6, name: 'auto-compaction-mode', value: '', forms: ['flag', 'key'] },
 ];
 
-export function judgeFlags(evidence: UpgradeEvidence): readonly Verdict[] {
+function judgeFlags(evidence: UpgradeEvidence): readonly Verdict<Code>[] {
   const { setup, target } = evidence;
   if (!setup.known) {
     return [reportUnknown('flags', safeText(setup.why.message))];
   }
   const member = setup.value;
   if (member.isManaged) {
-    const why = 'it writes those that its own etcd has. Flags that you pass through it were not checked';
+    const why =
+      'the distribution writes only flags that its own etcd supports. Extra flags that you pass through the distribution were not checked';
     return [{ ...reportOk(`${member.etcd.installation.kind} sets the flags of etcd`), why }];
   }
   const settings = listSettings(member);
@@ -53,7 +60,9 @@ export function judgeFlags(evidence: UpgradeEvidence): readonly Verdict[] {
       ? []
       : [reportHiddenFlags(member)]),
   ];
-  return verdicts.length > 0 ? verdicts : [reportOk(`etcd ${target.text} has all flags that this host sets`)];
+  return verdicts.length > 0
+    ? verdicts
+    : [reportOk(`etcd ${target.text} supports all flags that this host sets`)];
 }
 
 /** With a configuration file, etcd still parses its command line, but reads no variables. */
@@ -69,7 +78,7 @@ function listSettings({ launch, settings, sources }: Member): readonly Setting[]
 
 function findRefusal(setting: Setting, target: Target, { sources }: Member): Objection | undefined {
   const { name, value, form } = setting;
-  // The flag's own parser refuses not-yet. The other values are judged only where they count.
+  // The flag's own parser refuses not-yet. With a configuration file, etcd ignores the values of other flags.
   const counts = form !== 'flag' || sources.configFile === undefined || name === 'v2-deprecation';
   const isValueRefused = refusedValues.some(
     (each) =>
@@ -102,17 +111,18 @@ function findCorrection(setting: Setting, target: Target): Objection | undefined
   }
   const old = spell(setting, setting.name);
   if (problem.kind === 'not-yet') {
-    return { setting, correction: `take etcd ${problem.since} or later for ${old}` };
+    return { setting, correction: `use etcd ${problem.since} or later for ${old}` };
   }
   const [, name, value] = /^--([^=]+)(?:=(.*))?$/u.exec(problem.replacement ?? '') ?? [];
   if (name === 'feature-gates') {
     const gate = value?.replace(/true$/u, String(isTrue(setting.value)));
-    return { setting, correction: `replace ${old} with ${spell(setting, name, gate)}` };
+    return { setting, hasSuccessor: true, correction: `replace ${old} with ${spell(setting, name, gate)}` };
   }
-  // --debug=false needs no successor, and the levels of packages have no counterpart.
+  // --debug=false needs no successor, and per-package log levels have no counterpart.
   const isKept = name !== undefined && (value === undefined ? name !== 'log-level' : isTrue(setting.value));
   return {
     setting,
+    hasSuccessor: isKept,
     correction: isKept ? `replace ${old} with ${spell(setting, name, value)}` : `remove ${old}`,
   };
 }
@@ -137,11 +147,13 @@ function describeObjections(
   member: Member,
   objections: readonly Objection[],
 ): Pick<Verdict, 'subject' | 'evidence' | 'next'> {
-  const hasSuccessor = objections.some(({ correction }) => correction.startsWith('replace'));
+  const hasSuccessor = objections.some((objection) => objection.hasSuccessor);
   const hints = [
-    hasSuccessor ? '. Rename in the same step as the upgrade, unless the present etcd has the new name' : '',
+    hasSuccessor
+      ? '. Rename settings at the same time as you upgrade, unless the current etcd already supports the new name'
+      : '',
     member.etcd.installation.kind === 'kubeadm'
-      ? '. kubeadm writes the manifest again at its upgrade, with etcd.local.extraArgs of its ClusterConfiguration: correct those too'
+      ? '. kubeadm upgrade regenerates the manifest from etcd.local.extraArgs in its ClusterConfiguration, so correct those arguments too'
       : '',
   ];
   return {
@@ -157,25 +169,27 @@ function nameObjections([first, ...others]: readonly Objection[]): string {
     : formatCount(others.length + 1, 'setting');
 }
 
-const reportRefused = (member: Member, target: Target, refused: readonly Objection[]): Verdict => ({
+const reportRefused = (member: Member, target: Target, refused: readonly Objection[]): Verdict<Code> => ({
+  code: 'upgrade-setting-refused',
   severity: 'critical',
   title: `etcd ${target.text} does not start with ${nameObjections(refused)}`,
   why: '',
   ...describeObjections(member, refused),
 });
 
-const reportIgnored = (member: Member, target: Target, ignored: readonly Objection[]): Verdict => ({
+const reportIgnored = (member: Member, target: Target, ignored: readonly Objection[]): Verdict<Code> => ({
+  code: 'upgrade-setting-ignored',
   severity: 'warning',
   title: `etcd ${target.text} ignores ${nameObjections(ignored)}`,
   why: ignored.some(({ setting }) => setting.name === 'enable-v2')
-    ? 'clients of the v2 API stop working, and a v2 request to an older member crashes the upgraded ones. Turn it off on all members first'
-    : 'it starts, and continues with the default',
+    ? 'clients of the v2 API stop working, and a v2 request to an older member crashes the upgraded ones. Turn the v2 API off on all members first'
+    : 'etcd starts, but uses the default value instead',
   ...describeObjections(member, ignored),
 });
 
-const reportHiddenFlags = ({ launch }: Member): Verdict =>
+const reportHiddenFlags = ({ launch }: Member): Verdict<Code> =>
   reportUnknown(
-    'flags that no file shows',
+    'flags that this host’s files do not show',
     launch === undefined
       ? "no unit or manifest was found that has etcd's command line"
       : 'a script, or a variable from elsewhere, may add flags',

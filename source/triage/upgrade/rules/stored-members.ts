@@ -1,22 +1,27 @@
-/** Compares the two lists of members. etcd up to 3.5 uses that of the v2 store, and 3.6 that of the database. */
+/** Compares the two lists of members. etcd up to 3.5 uses the list in the v2 store, and 3.6 the list in the database. */
 
 import { formatCount, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { StoredMember } from '../../../etcd/distributions/known-members.js';
 import { formatList } from '../../etcd/responding-members.js';
-import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
+import { defineRule, reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
 import { compareMembers } from '../../host/stored/member-data.js';
 import { etcdscopeCommand } from '../../typed-command.js';
 import type { UpgradeData, UpgradeEvidence } from '../evidence.js';
 import { findPresentMinor } from './versions.js';
 
+const codes = ['upgrade-left-over-members', 'upgrade-members-missing', 'upgrade-promotion-missing'] as const;
+type Code = (typeof codes)[number];
+
+export const storedMembersRule = defineRule('stored-members', undefined, codes, judgeStoredMembers);
+
 const repair =
-  'run every member on 3.5.26 or later, which repairs its database at the start. Then check again';
+  'run every member on 3.5.26 or later, which repairs the database at start-up. Then check again';
 
 const describe = (members: readonly StoredMember[]): string =>
   formatList(members.map(({ name, id }) => `${safeText(name) || 'a member'} (${hexId(id)})`));
 
-export function judgeStoredMembers(evidence: UpgradeEvidence): readonly Verdict[] {
+function judgeStoredMembers(evidence: UpgradeEvidence): readonly Verdict<Code>[] {
   const { data, target } = evidence;
   if (target.minor < 6) {
     return [];
@@ -27,26 +32,32 @@ export function judgeStoredMembers(evidence: UpgradeEvidence): readonly Verdict[
   const { leftOver, missing, unpromoted } = compareMembers(data.value);
   const isUpgraded = (findPresentMinor(evidence) ?? 0) >= 6;
   const remedy = isUpgraded
-    ? { next: 'triage shows what to do', commands: [etcdscopeCommand('triage')] }
+    ? { next: 'run triage, which shows the repair', commands: [etcdscopeCommand('triage')] }
     : { next: repair };
   const common = { severity: 'critical', subject: wholeCluster, ...remedy } as const;
   const verdicts = [
     leftOver.length > 0 && {
       ...common,
+      code: 'upgrade-left-over-members' as const,
       title: `${formatCount(leftOver.length, 'removed member is', 'removed members are')} left over in the database`,
       why:
         target.minor === 6
-          ? 'etcd 3.6 lists them again. It then adds no member, and never finishes the upgrade'
+          ? 'etcd 3.6 lists these members again. It then refuses to add members, and never finishes the upgrade'
           : `etcd ${target.text} counts them as voters that are down, which can cost the quorum`,
       evidence: `the database has ${describe(leftOver)}, and Raft does not`,
     },
     missing.length > 0 && {
       ...common,
+      code: 'upgrade-members-missing' as const,
       title: `the database lacks ${formatCount(missing.length, 'member')}`,
-      why: `etcd ${target.text} knows only the members in the database, and crashes when another one starts`,
+      why: `etcd ${target.text} knows only the members in the database, and crashes when any other member starts`,
       evidence: `Raft has ${describe(missing)}, and the database does not`,
     },
-    unpromoted.length > 0 && { ...common, ...judgePromotions(data.value, unpromoted) },
+    unpromoted.length > 0 && {
+      ...common,
+      code: 'upgrade-promotion-missing' as const,
+      ...judgePromotions(data.value, unpromoted),
+    },
   ].filter((verdict) => verdict !== false);
   return verdicts.length > 0 ? verdicts : [reportOk('the database has the same members as Raft')];
 }
@@ -64,8 +75,8 @@ function judgePromotions(
     title: `the database lacks the promotion of ${formatCount(unpromoted.length, 'learner')}`,
     why:
       learners.length > 1
-        ? 'etcd 3.6 ends with "too many learner members in cluster"'
-        : 'etcd 3.6 may take a voter for a learner, on this member or on one that gets its database',
-    evidence: `the database has ${describe(unpromoted)} as learner, and Raft as voter`,
+        ? 'etcd 3.6 exits with "too many learner members in cluster"'
+        : 'etcd 3.6 may mistake a voter for a learner, on this member or on any member that receives its database',
+    evidence: `${describe(unpromoted)}: learner in the database, but voter in Raft`,
   };
 }

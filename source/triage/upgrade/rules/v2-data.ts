@@ -5,9 +5,14 @@ import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { formatList } from '../../etcd/responding-members.js';
 import { parseVersion } from '../../etcd/version.js';
-import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
+import { defineRule, reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
 import type { UpgradeData, UpgradeEvidence } from '../evidence.js';
 import { findPresentMinor } from './versions.js';
+
+const codes = ['upgrade-v2-data', 'upgrade-v2-requests'] as const;
+type Code = (typeof codes)[number];
+
+export const v2DataRule = defineRule('v2-data', undefined, codes, judgeV2Data);
 
 const keysShown = 3;
 /** The first release of 3.6 with `--v2-deprecation=write-only-skip-check`. */
@@ -15,9 +20,9 @@ const skipCheckPatch = 13;
 
 /** etcd 3.5 writes a snapshot only after `--snapshot-count` changes, and not when it stops. */
 const renewSnapshot =
-  'restart each member once with --snapshot-count=1 and without --enable-v2, so that it writes a new Raft snapshot. Take that count out again';
+  'restart each member once with --snapshot-count=1 and without --enable-v2, so that it writes a new Raft snapshot. Afterwards, remove --snapshot-count=1 again';
 
-export function judgeV2Data(evidence: UpgradeEvidence): readonly Verdict[] {
+function judgeV2Data(evidence: UpgradeEvidence): readonly Verdict<Code>[] {
   const { data, target } = evidence;
   if (target.minor < 6 || (findPresentMinor(evidence) ?? target.minor - 1) >= 6) {
     return [];
@@ -34,7 +39,7 @@ export function judgeV2Data(evidence: UpgradeEvidence): readonly Verdict[] {
 function judgeSnapshot(
   { setup, target }: UpgradeEvidence,
   { snapshot, directory }: UpgradeData,
-): Verdict | undefined {
+): Verdict<Code> | undefined {
   const { keys, hasAuth } = listV2Content(snapshot.v2Store);
   if (keys.length === 0 && !hasAuth) {
     return undefined;
@@ -49,16 +54,17 @@ function judgeSnapshot(
     setup.value.settings.get('v2-deprecation') === 'write-only-skip-check' &&
     (parseVersion(target.text)?.patch ?? Infinity) >= skipCheckPatch;
   return {
+    code: 'upgrade-v2-data',
     severity: isSkipped ? 'warning' : 'critical',
     subject: wholeCluster,
     title: isSkipped ? 'etcd 3.6 drops the v2 data' : 'etcd 3.6 does not start on v2 data',
-    why: 'etcd 3.5 is the last version that serves it, and no v3 snapshot has it',
+    why: 'etcd 3.5 is the last version that serves v2 data, and a v3 snapshot does not include it',
     evidence: `the newest Raft snapshot in ${safeText(directory)} has ${formatList(content)}`,
-    next: `with --enable-v2, copy what you need and delete all of it (ETCDCTL_API=2 etcdctl rm -r KEY). Then ${renewSnapshot}. To give the data up instead, start 3.6.${skipCheckPatch} or later with --v2-deprecation=write-only-skip-check`,
+    next: `with --enable-v2, copy the v2 data that you need, and delete all v2 data (ETCDCTL_API=2 etcdctl rm -r KEY). Then ${renewSnapshot}. To discard the data instead, start 3.6.${skipCheckPatch} or later with --v2-deprecation=write-only-skip-check`,
   };
 }
 
-function judgeLog({ v2Requests, directory }: UpgradeData): Verdict | undefined {
+function judgeLog({ v2Requests, directory }: UpgradeData): Verdict<Code> | undefined {
   if (v2Requests.size === 0) {
     return undefined;
   }
@@ -66,10 +72,13 @@ function judgeLog({ v2Requests, directory }: UpgradeData): Verdict | undefined {
   const methods = [...v2Requests.keys()].slice(0, 5).map((method) => safeText(method.slice(0, 10)));
   const isOnlyReads = methods.every((method) => method === 'QGET');
   return {
+    code: 'upgrade-v2-requests',
     severity: 'critical',
     subject: wholeCluster,
     title: 'etcd 3.6 crashes on the v2 requests in the WAL',
-    why: isOnlyReads ? 'each call of /health writes one on 3.4, and on 3.5 with --enable-v2' : '',
+    why: isOnlyReads
+      ? 'each call of /health writes a v2 request on etcd 3.4, and on 3.5 with --enable-v2'
+      : '',
     evidence: `${formatCount(total, 'request')} (${methods.join(', ')}) after the newest Raft snapshot in ${safeText(directory)}`,
     next: `${isOnlyReads ? '' : 'stop the clients of the v2 API, and delete their keys. Then '}${renewSnapshot}`,
   };

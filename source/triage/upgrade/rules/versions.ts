@@ -3,9 +3,23 @@ import { findDefects, findFixedVersion } from '../../etcd/defects.js';
 import { findRespondingMembers, formatList, memberLabel } from '../../etcd/responding-members.js';
 import { patchBeforeUpgrade } from '../../etcd/rules/versions.js';
 import { parseVersion } from '../../etcd/version.js';
-import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
+import { defineRule, reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
 import { etcdscopeCommand } from '../../typed-command.js';
 import type { UpgradeEvidence } from '../evidence.js';
+
+const codes = [
+  'upgrade-target-older',
+  'upgrade-skips-version',
+  'upgrade-during-downgrade',
+  'upgrade-previous-unfinished',
+  'upgrade-in-progress',
+] as const;
+type Code = (typeof codes)[number];
+const patchCodes = ['upgrade-patch-required', 'upgrade-target-has-bugs'] as const;
+type PatchCode = (typeof patchCodes)[number];
+
+export const versionStepRule = defineRule('version-step', undefined, codes, judgeVersionStep);
+export const patchReleaseRule = defineRule('patch-release', undefined, patchCodes, judgePatchRelease);
 
 interface Release {
   readonly name: string;
@@ -14,7 +28,7 @@ interface Release {
   readonly patch: number | undefined;
 }
 
-/** The versions of the members that respond, or else that of this host's stopped member. */
+/** The versions of the members that respond, or else the version of this host's stopped member. */
 function listReleases({ cluster, data, installedVersion = '' }: UpgradeEvidence): readonly Release[] {
   const running = (cluster.known ? findRespondingMembers(cluster.value) : []).flatMap(
     ({ member, status }) => {
@@ -43,19 +57,22 @@ const describe = (releases: readonly Release[]): string =>
     .map(({ name, minor, patch }) => `${name} has 3.${minor}${patch === undefined ? '' : `.${patch}`}`)
     .join(', ');
 
-export function judgeVersionStep(evidence: UpgradeEvidence): readonly Verdict[] {
+function judgeVersionStep(evidence: UpgradeEvidence): readonly Verdict<Code>[] {
   const { minor, text } = evidence.target;
   const [releases, oldest] = [listReleases(evidence), findPresentMinor(evidence)];
   if (oldest === undefined) {
-    return [reportUnknown('the present version', 'no member responds, and no data shows it')];
+    return [
+      reportUnknown('the current version', 'no member responds, and no data directory shows the version'),
+    ];
   }
   const stop = { severity: 'critical', subject: wholeCluster, evidence: describe(releases) } as const;
   if (releases.some((release) => release.minor > minor)) {
     return [
       {
         ...stop,
+        code: 'upgrade-target-older',
         title: `${text} is older than the cluster`,
-        why: 'an older etcd does not start on the data of a newer one',
+        why: 'an older etcd does not start on the data of a newer version',
         next: 'name a newer version. A downgrade begins with etcdctl downgrade validate, and is not checked here',
       },
     ];
@@ -64,8 +81,9 @@ export function judgeVersionStep(evidence: UpgradeEvidence): readonly Verdict[] 
     return [
       {
         ...stop,
-        title: `${text} cannot follow 3.${oldest}`,
-        why: 'etcd supports upgrades of one minor version only',
+        code: 'upgrade-skips-version',
+        title: `3.${oldest} cannot be upgraded directly to ${text}`,
+        why: 'etcd supports upgrading only one minor version at a time',
         next: `upgrade every member to 3.${oldest + 1} first`,
         commands: [etcdscopeCommand('check', 'upgrade', `3.${oldest + 1}`)],
       },
@@ -74,7 +92,7 @@ export function judgeVersionStep(evidence: UpgradeEvidence): readonly Verdict[] 
   return [judgeDowngrade(evidence) ?? judgeClusterVersion(evidence) ?? judgeProgress(releases, minor)];
 }
 
-function judgeDowngrade({ cluster, data }: UpgradeEvidence): Verdict | undefined {
+function judgeDowngrade({ cluster, data }: UpgradeEvidence): Verdict<Code> | undefined {
   const statuses = cluster.known ? findRespondingMembers(cluster.value).map(({ status }) => status) : [];
   const goal =
     statuses.find(({ downgradeTo }) => downgradeTo !== undefined)?.downgradeTo ??
@@ -84,52 +102,57 @@ function judgeDowngrade({ cluster, data }: UpgradeEvidence): Verdict | undefined
     : {
         severity: 'critical',
         subject: wholeCluster,
+        code: 'upgrade-during-downgrade',
         title: `a downgrade to ${safeText(goal)} is in progress`,
-        why: 'the cluster keeps the older version, and its data the older format, until the downgrade ends',
+        why: 'the cluster keeps the older version, and its data keeps the older format, until the downgrade ends',
         evidence: '',
         next: 'finish the downgrade, or cancel it',
         commands: [{ program: 'etcdctl', words: ['downgrade', 'cancel'] }],
       };
 }
 
-/** The leader raises the cluster's version only when every listed member has told it a newer one. */
-function judgeClusterVersion({ target, data }: UpgradeEvidence): Verdict | undefined {
+/** The leader raises the cluster's version only when every listed member has reported a newer version. */
+function judgeClusterVersion({ target, data }: UpgradeEvidence): Verdict<Code> | undefined {
   const agreed = parseVersion((data.known && data.value.database.clusterVersion) || '')?.minor;
   return agreed === undefined || agreed >= target.minor - 1
     ? undefined
     : {
         severity: 'critical',
         subject: wholeCluster,
+        code: 'upgrade-previous-unfinished',
         title: `the upgrade to 3.${target.minor - 1} is not finished`,
-        why: 'etcd supports upgrades of one minor version only',
+        why: 'etcd supports upgrading only one minor version at a time',
         evidence: `the database has the cluster version 3.${agreed}`,
-        next: `etcd finishes it within seconds once every listed member runs 3.${target.minor - 1}. Start or remove those that do not`,
+        next: `etcd finishes that upgrade within seconds once every listed member runs 3.${target.minor - 1}. Start or remove the members that do not run it`,
         commands: [etcdscopeCommand('triage')],
       };
 }
 
-function judgeProgress(releases: readonly Release[], minor: number): Verdict {
+function judgeProgress(releases: readonly Release[], minor: number): Verdict<Code> {
   const behind = releases.filter((release) => release.minor < minor);
   if (behind.length === 0 || behind.length === releases.length) {
     return reportOk(
-      behind.length === 0 ? `the cluster has 3.${minor} already` : `3.${minor} follows 3.${minor - 1}`,
+      behind.length === 0
+        ? `the cluster has 3.${minor} already`
+        : `3.${minor - 1} can be upgraded directly to 3.${minor}`,
     );
   }
   return {
     severity: 'warning',
     subject: wholeCluster,
+    code: 'upgrade-in-progress',
     title: `the upgrade to 3.${minor} is under way`,
     why: 'a cluster of mixed versions is harder to repair',
     evidence: describe(releases),
-    next: `upgrade ${formatList(behind.map(({ name }) => name))}, one member at a time, each healthy before the next`,
+    next: `upgrade ${formatList(behind.map(({ name }) => name))}. Upgrade one member at a time, and wait until it is healthy before you continue`,
   };
 }
 
-export function judgePatchRelease(evidence: UpgradeEvidence): readonly Verdict[] {
+function judgePatchRelease(evidence: UpgradeEvidence): readonly Verdict<PatchCode>[] {
   return [...judgePresentPatch(evidence), ...judgeTargetPatch(evidence)];
 }
 
-function judgePresentPatch(evidence: UpgradeEvidence): readonly Verdict[] {
+function judgePresentPatch(evidence: UpgradeEvidence): readonly Verdict<PatchCode>[] {
   const minor = evidence.target.minor - 1;
   const first = patchBeforeUpgrade.get(minor);
   const releases = listReleases(evidence).filter((release) => release.minor === minor);
@@ -146,15 +169,16 @@ function judgePresentPatch(evidence: UpgradeEvidence): readonly Verdict[] {
     {
       severity: 'warning',
       subject: wholeCluster,
-      title: `${needed} or a later patch release must come first`,
+      code: 'upgrade-patch-required',
+      title: `upgrade to ${needed} or a later patch release first`,
       why: `etcd's upgrade guide requires it: ${first.why}`,
       evidence: `${describe(early)}${isKnown ? '' : '; its patch release is not known while it is down'}`,
-      next: `${isKnown ? '' : 'unless that is done, '}upgrade every member to it, one at a time. Then check again`,
+      next: `${isKnown ? '' : 'unless you have already done so, '}upgrade every member to ${needed} or later, one at a time. Then check again`,
     },
   ];
 }
 
-function judgeTargetPatch({ target, cluster, data }: UpgradeEvidence): readonly Verdict[] {
+function judgeTargetPatch({ target, cluster, data }: UpgradeEvidence): readonly Verdict<PatchCode>[] {
   const members = data.known ? data.value.raftMembers : cluster.known ? cluster.value.members : [];
   const defects = findDefects(target.text, members);
   return defects.length === 0
@@ -163,10 +187,11 @@ function judgeTargetPatch({ target, cluster, data }: UpgradeEvidence): readonly 
         {
           severity: 'warning',
           subject: wholeCluster,
+          code: 'upgrade-target-has-bugs',
           title: `${target.text} has bugs that can corrupt data`,
           why: defects.map(({ what }) => what).join('; '),
           evidence: '',
-          next: `take ${findFixedVersion(defects)} or a later patch release`,
+          next: `use ${findFixedVersion(defects)} or a later patch release`,
         },
       ];
 }

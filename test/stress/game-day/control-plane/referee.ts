@@ -17,14 +17,15 @@ const pollMs = 500;
 const untypableCodes: readonly unknown[] = [64, 127];
 
 interface Finding {
+  readonly code: string;
   readonly severity: string;
   readonly title: string;
   readonly commands: readonly string[];
 }
 
-function isCause(finding: Finding | undefined, { title, names }: Trouble): boolean {
+function isCause(finding: Finding | undefined, { codes, names }: Trouble): boolean {
   const text = JSON.stringify(finding);
-  return title.test(finding?.title ?? '') && names.every((name) => text.includes(name));
+  return codes.includes(finding?.code ?? '') && names.every((name) => text.includes(name));
 }
 
 export class Referee {
@@ -49,7 +50,7 @@ export class Referee {
     }
     const { code, findings } = await this.#triage();
     const finding = findings.find((each) => each.severity !== 'unknown' && isCause(each, trouble));
-    const wanted = `${trouble.title} with ${trouble.names.join(', ') || 'any names'}`;
+    const wanted = `${trouble.codes.join(' or ')} with ${trouble.names.join(', ') || 'any names'}`;
     if (failure !== undefined && code === 0) {
       this.#violate('honest-health', `triage is healthy, but this fails: ${failure}`);
     }

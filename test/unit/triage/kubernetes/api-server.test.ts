@@ -32,8 +32,8 @@ import { aloneAndDown, staleDatabase, withStartCause } from '../../../support/tr
 const problemsOf = async (kubernetes: FakeKubernetes, atMs = nowMs) =>
   (await judgeFake(kubernetes, atMs)).filter(({ severity }) => severity !== 'ok');
 
-const titlesOf = async (kubernetes: FakeKubernetes, atMs?: number) =>
-  (await problemsOf(kubernetes, atMs)).map(({ title }) => title);
+const codesOf = async (kubernetes: FakeKubernetes, atMs?: number) =>
+  (await problemsOf(kubernetes, atMs)).map(({ code }) => code);
 
 const notReady = (...checks: readonly string[]): Readiness => ({
   kind: 'not-ready',
@@ -58,10 +58,7 @@ const gaveUp =
 
 test('leases that NOSPACE made old are its consequence', async () => {
   const full = { ...stoppedKubernetes, files: masterFiles, etcd: fullEtcd };
-  assert.deepEqual(await titlesOf(full), [
-    'etcd refuses writes: alarm NOSPACE',
-    'no lease has been renewed for 1 h',
-  ]);
+  assert.deepEqual(await codesOf(full), ['kube-etcd-alarm', 'leases-not-renewed']);
 });
 
 test('a cluster is never healthy while /readyz fails, however fresh its leases are', async () => {
@@ -82,37 +79,33 @@ test('a cluster is never healthy while /readyz fails, however fresh its leases a
     );
   }
   const [unasked] = await problemsOf(withLog({ kind: 'unchecked', reason: 'no CA' }));
-  assert.deepEqual([unasked?.severity, unasked?.evidence], ['unknown', '/readyz was not asked: no CA']);
+  assert.equal(unasked?.code, 'reading-unknown');
+  assert.match(unasked.evidence, /\/readyz .*no CA/u);
 });
 
 test('the log names the cause, and only of the present state', async () => {
   const cases: readonly (readonly [FakeKubernetes, string])[] = [
-    [withLog(refused, failed('unrecognized feature gate: Foo')), 'fails: it rejects a flag'],
+    [withLog(refused, failed('unrecognized feature gate: Foo')), 'api-server-bad-flag'],
     [
       withLog(refused, failed('listen tcp 0.0.0.0:6443: bind: address already in use')),
-      'fails: it cannot listen on its port',
+      'api-server-cannot-listen',
     ],
-    [withLog(refused, unconnected, gaveUp), 'fails: it cannot reach etcd'],
-    [
-      withLog(notReady('informer-sync'), unconnected, undecrypted),
-      'is not ready: it cannot decrypt stored objects',
-    ],
-    [withLog(notReady('etcd'), undecrypted), 'is not ready: it cannot reach etcd'],
-    [withLog(notReady('informer-sync'), unconnected), 'is not ready'],
-    [withLog(refused, unconnected), 'does not run'],
+    [withLog(refused, unconnected, gaveUp), 'api-server-etcd-unreachable'],
+    [withLog(notReady('informer-sync'), unconnected, undecrypted), 'api-server-cannot-decrypt'],
+    [withLog(notReady('etcd'), undecrypted), 'api-server-etcd-unreachable'],
+    [withLog(notReady('informer-sync'), unconnected), 'api-server-unhealthy'],
+    [withLog(refused, unconnected), 'api-server-unhealthy'],
   ];
-  for (const [cluster, end] of cases) {
-    assert.deepEqual(await titlesOf(cluster), [`the API server of this host ${end}`]);
+  for (const [cluster, code] of cases) {
+    assert.deepEqual(await codesOf(cluster), [code]);
   }
-  assert.deepEqual(await titlesOf(withLog({ kind: 'ready' }, unconnected, gaveUp)), []);
+  assert.deepEqual(await codesOf(withLog({ kind: 'ready' }, unconnected, gaveUp)), []);
 });
 
 test('a list that keeps failing is reported while /readyz is ok', async () => {
   const failing = withLog({ kind: 'ready' }, undecrypted, undecrypted, undecrypted);
-  assert.deepEqual(await titlesOf(failing, nowMs - 9_000), [
-    'the API server of this host cannot list secrets',
-  ]);
-  assert.deepEqual(await titlesOf(failing), []);
+  assert.deepEqual(await codesOf(failing, nowMs - 9_000), ['api-server-cannot-list']);
+  assert.deepEqual(await codesOf(failing), []);
 });
 
 test('a failing list is no second finding where the stored values name its cause', async () => {
@@ -143,11 +136,11 @@ test('a KMS socket that no mount covers is told from a dead plugin', async () =>
     return (await problemsOf(withLog(notReady('informer-sync', ...checks), line)))[0];
   };
   const unmounted = await judge('/var/lib/kms/kms.sock', 'kms-providers');
-  assert.match(unmounted?.title ?? '', /socket .* is not mounted into its pod/u);
+  assert.equal(unmounted?.code, 'api-server-kms-not-mounted');
   assert.match(unmounted?.next ?? '', /hostPath volume .*\/var\/lib\/kms/u);
-  assert.match((await judge('/etc/kubernetes/pki/kms.sock'))?.next ?? '', /^see whether the plugin runs/u);
+  assert.equal((await judge('/etc/kubernetes/pki/kms.sock'))?.code, 'api-server-kms-failing');
   const [unhealthy] = await problemsOf(withLog(notReady('kms-providers'), undecrypted));
-  assert.match(unhealthy?.next ?? '', /^see whether the plugin runs/u);
+  assert.equal(unhealthy?.code, 'api-server-kms-failing');
 });
 
 test('a restart is the remedy only if the configuration on disk reads the objects', async () => {
@@ -158,9 +151,9 @@ test('a restart is the remedy only if the configuration on disk reads the object
     (await problemsOf({ ...withLog(notReady('informer-sync'), undecrypted), keys, ...more })).find(
       ({ rule }) => rule === 'api-server',
     )?.next ?? '';
-  assert.match(await nextWith({ encryption: { secrets: [other, old] } }), /older one\. Restart/u);
+  assert.match(await nextWith({ encryption: { secrets: [other, old] } }), /older configuration\. Restart/u);
   assert.match(await nextWith({ encryption: { secrets: [other] } }), /finding about encryption/u);
-  assert.match(await nextWith({}), /^see which key/u);
+  assert.match(await nextWith({}), /which key/u);
 });
 
 const converted = (name: string, reference: object) => ({
@@ -183,7 +176,7 @@ test('a reference to the wrong namespace or port is corrected, and nothing is de
     apiService('v1.acme.io', { status: 'True' }),
   ];
   const cases = [
-    [serving('acme', name, 443), /one of this name in namespace acme/u, /service\.namespace/u],
+    [serving('acme', name, 443), /exists in namespace acme/u, /service\.namespace/u],
     [serving('kube-system', name, 8000), /has no port 443, only 8000/u, /service\.port/u],
   ] as const;
   for (const [objects, evidence, next] of cases) {
@@ -195,7 +188,7 @@ test('a reference to the wrong namespace or port is corrected, and nothing is de
       assert.doesNotMatch(JSON.stringify([finding.next, finding.commands]), /delete/iu);
     }
   }
-  assert.deepEqual(await titlesOf(kubernetesWith([...users, ...serving('kube-system', name, 443)])), []);
+  assert.deepEqual(await codesOf(kubernetesWith([...users, ...serving('kube-system', name, 443)])), []);
   const [gone] = await problemsOf(kubernetesWith(users.slice(0, 1)));
   assert.match(gone?.next ?? '', /deletes all of its objects and runs their finalizers/u);
 });
@@ -216,10 +209,10 @@ test('each kind that cannot be listed is named once', async () => {
     nowMs - 9_000,
   );
   assert.deepEqual(
-    findings.map(({ title }) => title),
+    findings.map(({ code, title }) => [code, title.match(/\w\.acme\.io/gu)]),
     [
-      'objects of a.acme.io cannot be converted',
-      'the API server of this host cannot list b.acme.io and c.acme.io',
+      ['conversion-webhook-unavailable', ['a.acme.io']],
+      ['api-server-cannot-list', ['b.acme.io', 'c.acme.io']],
     ],
   );
   assert.doesNotMatch(JSON.stringify(findings), /damaged/u);
@@ -253,8 +246,8 @@ test('the failure of the API server comes before faults that cannot cause it', a
     ...apiServerLog('Error: unknown flag: --x'),
   });
   const keys = { '/registry/pods/kube-system/broken': 'k8s' };
-  const [first] = await titlesOf({ ...stoppedKubernetes, files, keys, readiness: refused });
-  assert.equal(first, 'the API server of this host fails: it rejects a flag');
+  const [first] = await codesOf({ ...stoppedKubernetes, files, keys, readiness: refused });
+  assert.equal(first, 'api-server-bad-flag');
   const unready = { ...withLog(notReady('informer-sync')), keys };
   assert.deepEqual(
     (await problemsOf(unready)).map(({ rule }) => rule),
@@ -264,23 +257,21 @@ test('the failure of the API server comes before faults that cannot cause it', a
 
 test('of several manifests of a pod, the last valid one runs', async () => {
   const good = manifest('etcd');
-  const titlesWith = (files: Readonly<Record<string, string>>) =>
-    titlesOf(
+  const codesWith = (files: Readonly<Record<string, string>>) =>
+    codesOf(
       kubernetesWith([], {
         files: masterWith(
           Object.fromEntries(Object.entries(files).map(([name, text]) => [`${manifests}/${name}`, text])),
         ),
       }),
     );
-  const replaced = 'the kubelet runs etcd.yaml.bak in place of etcd.yaml';
-  assert.deepEqual(await titlesWith({ 'etcd.yaml': good, 'etcd.yaml.bak': good }), [replaced]);
-  assert.deepEqual(await titlesWith({ 'etcd.yaml': '[', 'etcd.yaml.bak': good }), [replaced]);
-  assert.deepEqual(await titlesWith({ 'etcd.yaml': good, 'backup.yaml': good }), [
-    'backup.yaml is a second manifest of etcd',
-  ]);
-  assert.deepEqual(await titlesWith({ 'etcd.yaml': good, '.etcd.yaml.swp': good, 'etcd.yaml~': '[' }), []);
+  const replaced = 'manifest-shadowed';
+  assert.deepEqual(await codesWith({ 'etcd.yaml': good, 'etcd.yaml.bak': good }), [replaced]);
+  assert.deepEqual(await codesWith({ 'etcd.yaml': '[', 'etcd.yaml.bak': good }), [replaced]);
+  assert.deepEqual(await codesWith({ 'etcd.yaml': good, 'backup.yaml': good }), ['manifest-duplicate']);
+  assert.deepEqual(await codesWith({ 'etcd.yaml': good, '.etcd.yaml.swp': good, 'etcd.yaml~': '[' }), []);
   assert.deepEqual(
-    await titlesWith({ 'etcd.yaml': good, 'etcd-events.yaml': good.replace('name: etcd', 'name: events') }),
+    await codesWith({ 'etcd.yaml': good, 'etcd-events.yaml': good.replace('name: etcd', 'name: events') }),
     [],
   );
 });
@@ -288,28 +279,26 @@ test('of several manifests of a pod, the last valid one runs', async () => {
 test('a fault in the configuration of etcd that its own triage names gets no second advice', async () => {
   const key = '/etc/kubernetes/pki/etcd/server.key';
   const files = masterWith({ [`${manifests}/etcd.yaml`]: manifest('etcd', `--key-file=${key}`) });
-  const titlesWith = async (cause: StartCause) =>
+  const codesWith = async (cause: StartCause) =>
     (await judgeFake(kubernetesWith([], { etcd: withStartCause(aloneAndDown, cause), files }), nowMs))
       .filter(({ rule }) => rule === 'static-pods')
-      .map(({ title }) => title);
+      .map(({ code }) => code);
   const title = `${key} does not exist`;
-  assert.deepEqual(await titlesWith(staleDatabase), [`etcd cannot start: ${title}`]);
+  assert.deepEqual(await codesWith(staleDatabase), ['manifest-file-missing']);
   assert.deepEqual(
-    await titlesWith({ id: 'key', concerns: 'configuration', title, evidence: '', next: 'renew it' }),
+    await codesWith({ id: 'key', concerns: 'configuration', title, evidence: '', next: 'renew it' }),
     [],
   );
 });
 
 test('only files that the program reads have to be mounted', async () => {
-  const titlesWith = (flag: string) =>
-    titlesOf(
+  const codesWith = (flag: string) =>
+    codesOf(
       kubernetesWith([], {
         files: masterWith({ [`${manifests}/kube-scheduler.yaml`]: manifest('kube-scheduler', `'${flag}'`) }),
       }),
     );
-  assert.deepEqual(await titlesWith('--config=/etc/kubernetes/pki2/a.yaml'), [
-    'kube-scheduler cannot start: /etc/kubernetes/pki2/a.yaml is not mounted into its pod',
-  ]);
+  assert.deepEqual(await codesWith('--config=/etc/kubernetes/pki2/a.yaml'), ['manifest-file-not-mounted']);
   const harmless = [
     '--log-file=/var/log/scheduler.log',
     '--client-ca-file=/etc/pki/tls/certs/ca-bundle.crt',
@@ -317,18 +306,18 @@ test('only files that the program reads have to be mounted', async () => {
     '--config=/etc/$(NAME)/a.yaml',
   ];
   for (const flag of harmless) {
-    assert.deepEqual(await titlesWith(flag), [], flag);
+    assert.deepEqual(await codesWith(flag), [], flag);
   }
 });
 
 test('a caBundle counts when none of its certificates is valid', async () => {
   const judge = async (pem: string, policy?: string, atMs?: number) =>
     (await problemsOf(kubernetesWith([webhookWithBundle(pem, policy)]), atMs))
-      .filter(({ rule }) => rule === 'webhooks')
-      .map(({ severity, title }) => `${severity}${title.slice(title.indexOf(':'))}`);
-  assert.deepEqual(await judge(expiredCertificate), ['critical: its caBundle has expired']);
-  assert.deepEqual(await judge(expiredCertificate, 'Ignore'), ['warning: its caBundle has expired']);
-  assert.deepEqual(await judge('\n'), ['critical: its caBundle cannot be parsed']);
+      .filter(({ code }) => code === 'webhook-bad-ca-bundle')
+      .map(({ severity, evidence }) => `${severity}: ${/expired|PEM/u.exec(evidence)?.[0]}`);
+  assert.deepEqual(await judge(expiredCertificate), ['critical: expired']);
+  assert.deepEqual(await judge(expiredCertificate, 'Ignore'), ['warning: expired']);
+  assert.deepEqual(await judge('\n'), ['critical: PEM']);
   assert.deepEqual(await judge(''), []);
   const junk = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n';
   assert.deepEqual(await judge(junk + expiredCertificate, 'Fail', nowMs - 10_000 * minuteMs), []);
@@ -347,9 +336,9 @@ test('an expired caBundle stops conversions, and an aggregated API that calls it
       spec: { conversion: { strategy: 'Webhook', webhookClientConfig: { service, caBundle } } },
     },
   ];
-  assert.deepEqual(await titlesOf(kubernetesWith(objects)), [
-    'the conversion webhook of widgets.acme.io cannot be called: its caBundle has expired',
-    'aggregated API v1.acme.io does not respond: its caBundle has expired',
+  assert.deepEqual(await codesOf(kubernetesWith(objects)), [
+    'conversion-webhook-bad-ca-bundle',
+    'api-service-bad-ca-bundle',
   ]);
 });
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { nextText } from '../../../../source/triage/finding.js';
-import type { KubernetesFinding } from '../../../../source/triage/kubernetes/finding.js';
+import type { KubernetesFinding } from '../../../../source/triage/kubernetes/judge.js';
 import { judgeKubernetes, kubernetesExitCode } from '../../../../source/triage/kubernetes/judge.js';
 import { commandText, noCommandFlags } from '../../../../source/triage/typed-command.js';
 import { exampleFaults, masterFiles, stoppedKubernetes } from '../../../support/kubernetes/example-faults.js';
@@ -35,26 +35,32 @@ import {
 const problemsOf = async (kubernetes: FakeKubernetes, atMs = nowMs): Promise<readonly KubernetesFinding[]> =>
   (await judgeFake(kubernetes, atMs)).filter(({ severity }) => severity !== 'ok');
 
-const titlesOf = async (kubernetes: FakeKubernetes, atMs?: number): Promise<readonly string[]> =>
-  (await problemsOf(kubernetes, atMs)).map(({ title }) => title);
+const codesOf = async (kubernetes: FakeKubernetes, atMs?: number): Promise<readonly string[]> =>
+  (await problemsOf(kubernetes, atMs)).map(({ code }) => code);
+
+/** Each problem as its code, followed by the numbers and numbered names in its title. */
+const figuresOf = async (kubernetes: FakeKubernetes): Promise<readonly string[]> =>
+  (await problemsOf(kubernetes)).map(({ code, title }) =>
+    [code, ...(title.match(/[\w-]*\d+(?: [hm]\b)?/gu) ?? [])].join(', '),
+  );
 
 test('a healthy cluster has no finding', async () => {
-  assert.deepEqual(await titlesOf(kubernetesWith([], { files: masterFiles })), []);
+  assert.deepEqual(await codesOf(kubernetesWith([], { files: masterFiles })), []);
   // A worker has the directory of static pods, and nothing in it.
   const worker = { '/var/lib/kubelet/kubeadm-flags.env': '', '/etc/kubernetes/manifests/.keep': '' };
-  assert.deepEqual(await titlesOf(kubernetesWith([], { files: worker })), []);
+  assert.deepEqual(await codesOf(kubernetesWith([], { files: worker })), []);
   // An API server can run without keeping a sign of life, as with --endpoint-reconciler-type=none.
-  assert.deepEqual(await titlesOf(kubernetesWith([], { apiServers: [] })), []);
+  assert.deepEqual(await codesOf(kubernetesWith([], { apiServers: [] })), []);
   // Without leader election the controllers have no lease.
   const alone = healthyObjects.filter(({ metadata }) => !metadata.name.startsWith('kube-'));
-  assert.deepEqual(await titlesOf({ objects: alone, apiServers: ['10.0.0.1'] }), []);
+  assert.deepEqual(await codesOf({ objects: alone, apiServers: ['10.0.0.1'] }), []);
 });
 
 test('each fault is found by its rule, and nothing else is said', async () => {
   for (const [rule, clusters] of Object.entries(exampleFaults)) {
     for (const cluster of clusters) {
       const found = (await problemsOf(cluster)).map((finding) => finding.rule);
-      const expected = rule === 'static-pods' ? [rule, 'api-server'] : [rule];
+      const expected = rule === 'static-pods' && !cluster.apiServers ? [rule, 'api-server'] : [rule];
       assert.deepEqual(found, expected, rule);
     }
   }
@@ -73,7 +79,8 @@ test('a system workload without its pods is a finding, with the cause of this sh
     };
     const short = workload('DaemonSet', 'kube-proxy', { currentNumberScheduled: 1 });
     const [finding] = await problemsOf(kubernetesWith([short, event]));
-    assert.equal(finding?.title, 'kube-system/kube-proxy has 1 of 2 pods');
+    assert.equal(finding?.code, 'system-pods-missing');
+    assert.match(finding.title, /kube-system\/kube-proxy .*1 of 2/u);
     return finding.evidence;
   };
   assert.match(await causeOf(minuteMs), /; FailedCreate: violates PodSecurity$/u);
@@ -104,7 +111,7 @@ test('a shortage is no finding in a rollout, without controllers, or if another 
 test('a system pod that is not ready although its containers are says why', async () => {
   const conditions = [{ type: 'Ready', status: 'False', message: 'readiness gate "lb" is not "True"' }];
   const [finding] = await problemsOf(kubernetesWith([pod('dns-0', { conditions })]));
-  assert.equal(finding?.title, 'kube-system/dns-0 runs, but is not ready');
+  assert.equal(finding?.code, 'system-pod-not-ready');
   assert.match(finding.evidence, /readiness gate "lb"/u);
 });
 
@@ -124,7 +131,7 @@ test('a stopped API server is one cause, however many leases grew old', async ()
     ...stoppedKubernetes.objects,
     ...nodes.flatMap((name) => [node(name), lease('kube-node-lease', name, 60 * minuteMs)]),
   ];
-  assert.deepEqual(await titlesOf({ objects }), ['no API server has run for 1 h']);
+  assert.deepEqual(await figuresOf({ objects }), ['api-server-stopped, 1 h']);
 });
 
 test('what had failed before the API server stopped is still said', async () => {
@@ -134,10 +141,10 @@ test('what had failed before the API server stopped is still said', async () => 
     lease('kube-system', 'kube-scheduler', 70 * minuteMs),
     ...stoppedKubernetes.objects.filter(({ metadata }) => metadata.name !== 'kube-scheduler'),
   ];
-  assert.deepEqual(await titlesOf({ objects }), [
-    'no API server has run for 1 h',
-    'the scheduler had stopped 10 m before the API server did',
-    'node worker-9 had not reported for 20 m when the API server stopped',
+  assert.deepEqual(await figuresOf({ objects }), [
+    'api-server-stopped, 1 h',
+    'scheduler-down, 10 m',
+    'node-not-reporting, worker-9, 20 m',
   ]);
 });
 
@@ -153,9 +160,9 @@ test('the only node that renews its lease shows that the API server is reached',
     lease('kube-node-lease', 'master-1', 4_000),
     apiServerLease('master-1', 2_000),
   ];
-  assert.deepEqual((await titlesOf({ objects, apiServers: ['10.0.0.1'] })).toSorted(), [
-    'no controller manager has worked for 10 m',
-    'no scheduler has worked for 10 m',
+  assert.deepEqual((await figuresOf({ objects, apiServers: ['10.0.0.1'] })).toSorted(), [
+    'controller-manager-down, 10 m',
+    'scheduler-down, 10 m',
   ]);
 });
 
@@ -166,8 +173,8 @@ test('an API server that ran on alone stopped with its own lease', async () => {
     ...writesOfTenMinutes,
     apiServerLease('master-1', 20 * minuteMs),
   ];
-  const [first] = await titlesOf({ objects });
-  assert.equal(first, 'no API server has run for 20 m');
+  const [first] = await figuresOf({ objects });
+  assert.equal(first, 'api-server-stopped, 20 m');
 });
 
 test('wrong clocks do not make a node silent', async () => {
@@ -179,14 +186,14 @@ test('wrong clocks do not make a node silent', async () => {
     apiServers: ['10.0.0.1'],
     objects: [...written, lease('kube-node-lease', worker, ageMs)],
   });
-  assert.deepEqual(await titlesOf(cluster(30 * minuteMs)), [], 'the clock of the node is slow');
-  assert.deepEqual(await titlesOf(cluster(-30 * minuteMs)), [], 'it is fast');
+  assert.deepEqual(await codesOf(cluster(30 * minuteMs)), [], 'the clock of the node is slow');
+  assert.deepEqual(await codesOf(cluster(-30 * minuteMs)), [], 'it is fast');
   assert.deepEqual(
-    await titlesOf(kubernetesWith([]), nowMs + 30 * minuteMs),
+    await codesOf(kubernetesWith([]), nowMs + 30 * minuteMs),
     [],
     'that of this machine is fast',
   );
-  assert.deepEqual(await titlesOf(kubernetesWith([]), nowMs - 30 * minuteMs), [], 'it is slow');
+  assert.deepEqual(await codesOf(kubernetesWith([]), nowMs - 30 * minuteMs), [], 'it is slow');
 });
 
 test('silent nodes of a large cluster are counted, however many they are', async () => {
@@ -195,32 +202,32 @@ test('silent nodes of a large cluster are counted, however many they are', async
     const leases = names.map((name, index) =>
       lease('kube-node-lease', name, index < silent ? 12 * minuteMs : 4_000),
     );
-    return titlesOf(kubernetesWith([...names.map((name) => node(name)), ...leases]));
+    return figuresOf(kubernetesWith([...names.map((name) => node(name)), ...leases]));
   };
-  assert.deepEqual(await cluster(3), ['3 of 502 nodes have not reported for 12 m']);
-  assert.deepEqual(await cluster(300), ['300 of 502 nodes have not reported for 12 m']);
+  assert.deepEqual(await cluster(3), ['node-not-reporting, 3, 502, 12 m']);
+  assert.deepEqual(await cluster(300), ['node-not-reporting, 300, 502, 12 m']);
 });
 
 test('a node that is lost together with its lease is not ready', async () => {
   const lost = node('worker-9', { status: 'Unknown', message: 'Kubelet stopped posting node status.' });
-  assert.deepEqual(await titlesOf(kubernetesWith([lost])), ['node worker-9 is not ready']);
+  assert.deepEqual(await codesOf(kubernetesWith([lost])), ['node-not-ready']);
 });
 
 test('leases of nodes that were removed are not missed', async () => {
-  assert.deepEqual(await titlesOf(kubernetesWith([lease('kube-node-lease', 'gone', 20 * minuteMs)])), []);
+  assert.deepEqual(await codesOf(kubernetesWith([lease('kube-node-lease', 'gone', 20 * minuteMs)])), []);
 });
 
 test('controllers of OpenShift renew their leases rarely', async () => {
   const rare = lease('kube-system', 'kube-scheduler', 2 * minuteMs);
   const spec = { ...(rare['spec'] as object), leaseDurationSeconds: 270 };
-  assert.deepEqual(await titlesOf(kubernetesWith([{ ...rare, spec }])), []);
+  assert.deepEqual(await codesOf(kubernetesWith([{ ...rare, spec }])), []);
 });
 
 test('the command that renews certificates can be copied, and the step says that it restarts', async () => {
   const [expired] = exampleFaults['host-certificates'];
   assert.ok(expired !== undefined);
   const [finding] = await problemsOf(expired);
-  assert.match(finding?.next ?? '', /^one master at a time: renew them and restart/u);
+  assert.match(finding?.next ?? '', /one master at a time.*restart/u);
   const lines = finding?.commands?.map((command) => commandText(command, noCommandFlags));
   assert.match(String(lines), /^kubeadm certs renew all && crictl stop/u);
 });
@@ -248,8 +255,8 @@ const guarded = (more: Parameters<typeof webhook>[2], ready: readonly boolean[] 
 test('a webhook without an endpoint is worst where its own pods need it', async () => {
   const [deadlock] = await guarded({});
   assert.equal(deadlock?.severity, 'critical');
-  assert.match(deadlock.why, /its own pods cannot be created/u);
-  assert.match(deadlock.why, /no pod of kube-system/u);
+  assert.match(deadlock.why, /its own pods/u);
+  assert.match(deadlock.why, /kube-system/u);
 
   const elsewhere = { matchExpressions: [{ key: 'team', operator: 'NotIn', values: ['security'] }] };
   const [spared] = await guarded({ namespaceSelector: elsewhere });
@@ -276,12 +283,12 @@ test('a webhook that responds, or whose failure is ignored, is no finding', asyn
 test('pods of one workload are one finding, and those on a silent node none', async () => {
   const waiting = { phase: 'Pending', containerStatuses: [] };
   const dns = ['x2x7k', 'm4c9d', 'q8r5t'].map((end) => pod(`coredns-7d4b9c8f5b-${end}`, waiting));
-  assert.deepEqual(await titlesOf(kubernetesWith(dns)), ['3 pods of kube-system/coredns wait: Pending']);
+  assert.deepEqual(await figuresOf(kubernetesWith(dns)), ['system-pod-pending, 3']);
   const silent = [
     pod('kube-proxy-9k2lm', waiting, 'worker-1'),
     lease('kube-node-lease', 'worker-1', 9 * minuteMs),
   ];
-  assert.deepEqual(await titlesOf(kubernetesWith(silent)), ['node worker-1 has not reported for 9 m']);
+  assert.deepEqual(await figuresOf(kubernetesWith(silent)), ['node-not-reporting, worker-1, 9 m']);
 });
 
 test('a pod that ran leads to its log, and one that never started to its events', async () => {
@@ -303,7 +310,8 @@ test('a pod that ran leads to its log, and one that never started to its events'
 
 test('an API server that stopped is found while another runs', async () => {
   const [finding] = await problemsOf(kubernetesWith([apiServerLease('master-2', 20 * minuteMs)]));
-  assert.match(finding?.title ?? '', /^the API server on master-2 does not run$/u);
+  assert.equal(finding?.code, 'api-server-instance-down');
+  assert.match(finding.title, /master-2/u);
 });
 
 test('what may not be read is unknown, with the reason', async () => {

@@ -75,6 +75,6 @@ test('return lists each check that passed, and a finding stays open while the ve
     assert.doesNotMatch(screen.frame, /no learners/u);
     await screen.press('down', 'return', 'end', 'up', 'up', 'return');
     await screen.advance(6_000);
-    assert.match(screen.frame, /│ {16}no learners.*its name cannot be used again/su);
+    assert.match(screen.frame, /│ {16}no learners.*cannot be reused/su);
   });
 });

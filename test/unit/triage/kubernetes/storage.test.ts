@@ -95,14 +95,18 @@ function sealKind(objects: readonly FakeObject[], kind: string): FakeKubernetes 
 test('no finding judges an object that stayed encrypted', async () => {
   const hook = [webhook('policy', 'gate'), service('policy', 'gate'), endpoints('policy', 'gate', [true])];
   const cases = [
-    [[pod('coredns-1', crashing('coredns'))], 'Pod', /system pods? healthy/u],
-    [hook, 'EndpointSlice', /webhooks? available|has no endpoints/u],
-    [[node('far'), lease('kube-node-lease', 'far', 9 * minuteMs)], 'Node', /nodes? reports?"/u],
-    [[], 'Lease', /holds no lease|nodes? reports?"/u],
+    [[pod('coredns-1', crashing('coredns'))], 'Pod', ['system-pods-ok', 'system-pod-failing']],
+    [hook, 'EndpointSlice', ['webhooks-ok', 'webhook-unavailable']],
+    [[node('far'), lease('kube-node-lease', 'far', 9 * minuteMs)], 'Node', ['nodes-ok']],
+    [[], 'Lease', ['api-server-stopped', 'nodes-ok']],
   ] as const;
-  for (const [objects, kind, claim] of cases) {
+  for (const [objects, kind, claims] of cases) {
     const findings = await judgeFake(sealKind(objects, kind), nowMs);
-    assert.doesNotMatch(JSON.stringify(findings), claim);
+    assert.deepEqual(
+      claims.filter((claim) => findings.some(({ code }) => code === claim)),
+      [],
+    );
+    assert.doesNotMatch(JSON.stringify(findings), /holds no lease/u);
     const check = { kind: 'judged', findings } as const;
     assert.notEqual(summarizeSubject({ name: 'Kubernetes', check })?.severity, 'ok');
     const reasons = findings.filter(({ evidence }) => evidence.includes('aescbc'));
@@ -134,7 +138,8 @@ test('a KMS plugin is called dead only on a master of the cluster', async () => 
   const kms = { apiVersion: 'v2', name: 'vault', endpoint: 'unix:///kms.sock', timeout: '3s' } as const;
   const cluster = { keys: { [secretKey]: 'k8s:enc:kms:v2:vault:…' }, encryption: { secrets: [{ kms }] } };
   const [onMaster] = await listProblems(kubernetesWith([], { ...cluster, files: masterFiles }));
-  assert.match(onMaster?.title ?? '', /^secrets cannot be decrypted: the KMS plugin vault/u);
+  assert.equal(onMaster?.code, 'kms-plugin-failing');
+  assert.match(onMaster.title, /secrets .*vault/u);
   const [elsewhere] = await listProblems(kubernetesWith([], cluster));
   assert.equal(elsewhere?.severity, 'unknown');
 });

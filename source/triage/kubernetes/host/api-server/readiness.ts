@@ -27,7 +27,7 @@ export async function probeReadiness(
   const { address, port, advertised } = access;
   const foreign = [address, advertised].find((each) => each !== undefined && !isLocal(each));
   if (foreign === address || (foreign !== undefined && !isOwnRoot)) {
-    return { kind: 'unchecked', reason: `${foreign} is no address of this machine` };
+    return { kind: 'unchecked', reason: `${foreign} is not an address of this machine` };
   }
   const endpoint = `${isIP(address) === 6 ? `[${address}]` : address}:${port}`;
   const signal = AbortSignal.any([cancel, AbortSignal.timeout(timeoutMs)]);
@@ -42,7 +42,7 @@ export async function probeReadiness(
       ? failure
       : {
           kind: 'unchecked',
-          reason: `nothing listens on ${endpoint}, but this may not be its host’s network`,
+          reason: `nothing listens on ${endpoint}, but etcdscope may be running outside the host’s network`,
         };
   }
 }

@@ -1,16 +1,18 @@
 import { duration, formatCount, formatNumber } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { isReadWhole, sumCounts } from '../../../../keyspace/storage/kind-storage.js';
-import { reportUnknown, type Verdict } from '../../../finding.js';
+import { defineRule, reportUnknown, type Verdict } from '../../../finding.js';
 import { etcdscopeCommand } from '../../../typed-command.js';
 import type { KubernetesEvidence } from '../../evidence.js';
 import { formatNames } from '../../finding.js';
 import { formatResource } from './name-objects.js';
 
+export const coverageRule = defineRule('coverage', 'objects', [], judgeCoverage);
+
 const title = 'encryption, versions, damage and sizes';
 
-/** Says which stored values the other rules have not seen. */
-export function judgeCoverage({ storage }: KubernetesEvidence): readonly Verdict[] {
+/** Reports the stored values that the other rules have not checked. */
+function judgeCoverage({ storage }: KubernetesEvidence): readonly Verdict<never>[] {
   const { survey, problem, ageMs } = storage;
   if (survey === undefined) {
     return [reportUnknown(`${title} of stored objects`, safeText(problem ?? ''))];
@@ -30,7 +32,7 @@ export function judgeCoverage({ storage }: KubernetesEvidence): readonly Verdict
     return {
       ...reportUnknown(
         `${title} of ${formatCount(left, 'object')}`,
-        `triage reads a bounded amount, and has read ${formatNames(parts)}`,
+        `triage reads only a limited amount of data, and has read ${formatNames(parts)}`,
         'check all objects',
       ),
       commands: [etcdscopeCommand('kube', 'storage')],
@@ -40,6 +42,10 @@ export function judgeCoverage({ storage }: KubernetesEvidence): readonly Verdict
     return unread;
   }
   const since = `${title} of objects written in the last ${duration(ageMs)}`;
-  const outdated = reportUnknown(since, 'stored values are not read at each refresh', 'check them now');
+  const outdated = reportUnknown(
+    since,
+    'a refresh does not read the stored values again',
+    'check the stored values now',
+  );
   return [...unread, { ...outdated, commands: [etcdscopeCommand('kube', 'triage')] }];
 }

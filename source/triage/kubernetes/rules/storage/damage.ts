@@ -1,14 +1,16 @@
 import { formatCount } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { countChecked, sumCounts } from '../../../../keyspace/storage/kind-storage.js';
-import { reportOk, type Verdict } from '../../../finding.js';
+import { defineRule, reportOk, type Verdict } from '../../../finding.js';
 import { etcdscopeCommand } from '../../../typed-command.js';
 import type { KubernetesEvidence } from '../../evidence.js';
 import { listLiveKinds } from './live-kinds.js';
 import { formatKeys, wholeListFails } from './name-objects.js';
 
+export const valuesRule = defineRule('values', 'objects', ['damaged-value'], judgeValues);
+
 /** Reports values that no API server can decode. */
-export function judgeValues({ damaged, storage }: KubernetesEvidence): readonly Verdict[] {
+export function judgeValues({ damaged, storage }: KubernetesEvidence): readonly Verdict<'damaged-value'>[] {
   const kinds = listLiveKinds(storage);
   const surveyed = kinds.flatMap(({ damage }) => damage);
   // The other rules read objects that may lie beyond the survey's budget.
@@ -23,12 +25,13 @@ export function judgeValues({ damaged, storage }: KubernetesEvidence): readonly 
   const count = Math.max(keys.length, sumCounts(surveyed));
   return [
     {
+      code: 'damaged-value',
       severity: 'critical',
       subject: 'cluster',
       title: `${formatCount(count, 'value')} cannot be decoded`,
       why: wholeListFails,
       evidence: `${formatKeys(keys, count)}: ${safeText(first.problem)}`,
-      next: 'find all of them; the output says how to repair each',
+      next: 'list all damaged values. The list says how to repair each value',
       commands: [etcdscopeCommand('damaged')],
     },
   ];

@@ -14,12 +14,24 @@ import {
   type KeyringOrigin,
   pluginForbidden,
 } from '../../../../kubernetes/encryption/keyring.js';
-import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../../finding.js';
+import { defineRule, reportOk, reportUnknown, type Verdict, wholeCluster } from '../../../finding.js';
 import { etcdscopeCommand } from '../../../typed-command.js';
 import type { KubernetesEvidence } from '../../evidence.js';
 import { formatNames, thisHost } from '../../finding.js';
 import { listLiveKinds } from './live-kinds.js';
 import { formatAtLeast, formatKeys, formatResource } from './name-objects.js';
+
+const codes = [
+  'encryption-key-missing',
+  'encryption-key-wrong',
+  'encryption-key-other-resource',
+  'encryption-identity-missing',
+  'encryption-config-missing',
+  'kms-plugin-failing',
+] as const;
+type Code = (typeof codes)[number];
+
+export const encryptionRule = defineRule('encryption', 'objects', codes, judgeEncryption);
 
 type Group = Counted<Protection> & { readonly kind: KindStorage };
 
@@ -38,7 +50,7 @@ const refusals: Partial<Record<Obstacle, string>> = {
 export function describeObstacles(kinds: readonly KindStorage[]): readonly string[] {
   return kinds.flatMap((kind) =>
     kind.protections.flatMap(({ obstacle, count, explanation, ...key }) => {
-      const form = isPlain(key) ? 'in plain' : `with ${formatKey(key)}`;
+      const form = isPlain(key) ? 'in plaintext' : `with ${formatKey(key)}`;
       return obstacle === undefined
         ? []
         : [
@@ -49,7 +61,7 @@ export function describeObstacles(kinds: readonly KindStorage[]): readonly strin
 }
 
 /** Judges whether an API server with the known configuration can read each value. */
-export function judgeEncryption({ storage, host }: KubernetesEvidence): readonly Verdict[] {
+export function judgeEncryption({ storage, host }: KubernetesEvidence): readonly Verdict<Code>[] {
   const origin = storage.survey?.keyring.origin ?? { kind: 'none' };
   const groups = listLiveKinds(storage).flatMap((kind) =>
     kind.protections.map((each) => ({ ...each, kind })),
@@ -67,7 +79,7 @@ export function judgeEncryption({ storage, host }: KubernetesEvidence): readonly
   if (!isOfCluster) {
     return [reportUnchecked(blocked)];
   }
-  // A plugin that is on another host, or that this user may not call, is not a dead one.
+  // A plugin that is on another host, or that this user may not call, may still work.
   const isOutOfReach = ({ obstacle, explanation }: Group): boolean =>
     obstacle === 'plugin-failed' && (host === undefined || explanation.includes(pluginForbidden));
   return [...Map.groupBy(blocked, (each) => (isOutOfReach(each) ? undefined : each.obstacle))].map(
@@ -76,12 +88,12 @@ export function judgeEncryption({ storage, host }: KubernetesEvidence): readonly
   );
 }
 
-function reportUnchecked(groups: readonly Group[]): Verdict {
+function reportUnchecked(groups: readonly Group[]): Verdict<Code> {
   const resources = formatDistinct(groups.map(({ kind }) => formatResource(kind)));
   return reportUnknown(
     `whether the API server can decrypt ${resources}`,
-    `${formatCount(sumCounts(groups), 'object')} with ${formatDistinct(groups.map(formatKey))}: ${safeText(groups[0]?.explanation ?? '')}. No other check has seen their content`,
-    'run this as root on a master, or give it the configuration of the API server',
+    `${formatCount(sumCounts(groups), 'object')} with ${formatDistinct(groups.map(formatKey))}: ${safeText(groups[0]?.explanation ?? '')}. The other checks could not read these objects either`,
+    'run etcdscope as root on a master, or pass the API server’s encryption configuration with --encryption-provider-config',
   );
 }
 
@@ -90,10 +102,10 @@ function reportObstacle(
   groups: readonly Group[],
   origin: KeyringOrigin,
   subject: string,
-): Verdict {
+): Verdict<Code> {
   const count = sumCounts(groups);
   const kinds = groups.map(({ kind }) => kind);
-  const { title, evidence, next } = describeObstacle(obstacle, {
+  const { code, title, evidence, next } = describeObstacle(obstacle, {
     resources: formatDistinct(kinds.map(formatResource)),
     keys: formatDistinct(groups.map(formatKey)),
     file: safeText(describeOrigin(origin)),
@@ -101,15 +113,16 @@ function reportObstacle(
   });
   const keys = groups.flatMap((group) => group.keys);
   return {
+    code,
     severity: 'critical',
     subject,
     title,
     why:
       obstacle === 'plugin-failed'
-        ? 'the API server reads only what it has cached, and after a restart nothing of these kinds; most controllers stop then'
-        : 'an API server that has loaded this configuration fails the whole list for one such object: kubectl fails for the kind, and most controllers stop',
+        ? 'the API server can read only the objects that it has cached. After a restart it cannot read these kinds at all, and most controllers stop'
+        : 'once the API server has loaded this configuration, a single such object makes every list of its kind fail. kubectl then fails for the kind, and most controllers stop',
     evidence: `${formatAtLeast(kinds)}${formatCount(count, 'object')}: ${formatKeys(keys, count)}; ${evidence}`,
-    next: `${next}. Do not delete the objects. Afterwards, check all of them`,
+    next: `${next}. Do not delete the objects. Afterwards, check that all objects can be decrypted`,
     commands: [etcdscopeCommand('kube', 'storage')],
   };
 }
@@ -128,43 +141,49 @@ const restart = 'and restart the API server';
 function describeObstacle(
   obstacle: Obstacle,
   { resources, keys, file, explanation }: Names,
-): Pick<Verdict, 'title' | 'evidence' | 'next'> {
+): Pick<Verdict, 'title' | 'evidence' | 'next'> & { readonly code: Code } {
   switch (obstacle) {
     case 'no-such-key':
       return {
+        code: 'encryption-key-missing',
         title: `${resources} are encrypted with a key that the API server lacks: ${keys}`,
         evidence: `${file} does not have the key`,
-        next: `copy the key from the configuration of another master or a backup, put it after the present keys, ${restart}. Never generate a new key with the same name`,
+        next: `copy the key from the configuration of another master or a backup, add it after the current keys, ${restart}. Never generate a new key with the same name`,
       };
     case 'wrong-key':
       return {
+        code: 'encryption-key-wrong',
         title: `${resources} cannot be decrypted: ${keys} is not the key that encrypted them`,
-        evidence: `${file} has other bytes under this name, or the values are damaged`,
-        next: `copy the earlier key from another master or a backup, add it under the same name as a further provider, ${restart}. Keep the present key: newer objects need it`,
+        evidence: `${file} has a different key with this name, or the values are damaged`,
+        next: `copy the earlier key from another master or a backup, add it under the same name as an additional provider, ${restart}. Keep the current key, because newer objects need it`,
       };
     case 'other-resource':
       return {
+        code: 'encryption-key-other-resource',
         title: `${resources} are encrypted with a key that the API server does not use for them: ${keys}`,
         evidence: `${file} has the key only for other resources`,
-        next: `list ${resources} under resources again, with this key among the providers, ${restart}`,
+        next: `list ${resources} under "resources" in the encryption configuration again, with this key among the providers, ${restart}`,
       };
     case 'no-identity':
       return {
+        code: 'encryption-identity-missing',
         title: `${resources} are stored unencrypted, and the API server lacks the identity provider`,
-        evidence: `${file} has no identity for them`,
-        next: `add "- identity: {}" as their last provider, ${restart}. Remove it only when all objects were written again`,
+        evidence: `${file} has no identity provider for them`,
+        next: `add "- identity: {}" as the last provider for ${resources}, ${restart}. Remove that provider only after all objects have been rewritten`,
       };
     case 'no-configuration':
       return {
+        code: 'encryption-config-missing',
         title: `${resources} are encrypted, and the API server runs without --encryption-provider-config`,
         evidence: `they need ${keys}, and ${file} does not have the flag`,
-        next: 'give the API server the flag and the volume with its file again, as on another master; kubeadm upgrade drops both unless its ClusterConfiguration has them',
+        next: 'add the flag and the volume for its file to the API server again, as on another master. kubeadm upgrade drops both unless they are in the ClusterConfiguration',
       };
     case 'plugin-failed':
       return {
+        code: 'kms-plugin-failing',
         title: `${resources} cannot be decrypted: the KMS plugin ${keys} fails`,
         evidence: explanation,
-        next: 'start the plugin, and see in its log whether it reaches its KMS and may use the key. Keep the provider in the configuration',
+        next: 'start the plugin, and check in its log whether it reaches its KMS and is allowed to use the key. Keep the provider in the configuration',
       };
   }
 }

@@ -1,18 +1,23 @@
 import { byteSize, formatNumber, percent } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { isReadWhole, type KindStorage, sumCounts } from '../../../../keyspace/storage/kind-storage.js';
-import { reportOk, type Verdict } from '../../../finding.js';
+import { defineRule, reportOk, type Verdict } from '../../../finding.js';
 import { etcdscopeCommand } from '../../../typed-command.js';
 import type { KubernetesEvidence } from '../../evidence.js';
 import { formatNames } from '../../finding.js';
 import { formatResource } from './name-objects.js';
+
+const codes = ['event-flood', 'object-flood'] as const;
+type Code = (typeof codes)[number];
+
+export const floodsRule = defineRule('floods', 'objects', codes, judgeFloods);
 
 /** A kind floods the database when it has this share of all objects or bytes, and more than a small cluster has. */
 const floodShare = 2 / 3;
 const floodCount = 2_000;
 const floodBytes = 16_000_000;
 
-/** These are the largest kinds of healthy clusters. They count from a quarter of etcd's default quota on. */
+/** These are the largest kinds of healthy clusters. They are a flood only above a quarter of etcd's default quota. */
 const usuallyLargest: readonly string[] = ['pods', 'nodes', 'customresourcedefinitions.apiextensions.k8s.io'];
 const quarterOfQuota = 2 ** 29;
 
@@ -20,7 +25,7 @@ const estimateBytes = ({ bytes, read, count }: KindStorage): number =>
   read === 0 ? 0 : (bytes * count) / read;
 
 /** Warns of a storm of events, and of any other kind that fills the database. */
-export function judgeFloods({ storage: { survey } }: KubernetesEvidence): readonly Verdict[] {
+function judgeFloods({ storage: { survey } }: KubernetesEvidence): readonly Verdict<Code>[] {
   if (survey === undefined) {
     return [];
   }
@@ -38,11 +43,12 @@ export function judgeFloods({ storage: { survey } }: KubernetesEvidence): readon
   return verdicts.length > 0 || !isSampled ? verdicts : [reportOk('no kind floods the database')];
 }
 
-function reportFlood(kind: KindStorage, shares: string): Verdict {
+function reportFlood(kind: KindStorage, shares: string): Verdict<Code> {
   const size = `${isReadWhole(kind) ? '' : 'about '}${byteSize(estimateBytes(kind))}`;
   const amount = `${formatNumber(kind.count)} objects, ${size}`;
   const isEvents = kind.resource === 'events';
   return {
+    code: isEvents ? 'event-flood' : 'object-flood',
     severity: 'warning',
     subject: 'cluster',
     title: isEvents
@@ -51,8 +57,8 @@ function reportFlood(kind: KindStorage, shares: string): Verdict {
     why: 'etcd refuses all writes when its database reaches the quota, and long lists slow down the API server',
     evidence: `${shares}; ${describeWriters(kind)}`,
     next: isEvents
-      ? 'repair what the events report, or stop their source; they expire by themselves, after an hour by default. See which namespaces have them'
-      : 'stop the writer or shorten its retention, then delete with kubectl what is not needed, or with etcdscope del --prefix if kubectl fails. See which namespaces have them',
+      ? 'fix the problem that the events report, or stop their source. Events expire automatically, after an hour by default. Check which namespaces have them'
+      : 'stop the writer or shorten its retention, then delete unneeded objects with kubectl, or with etcdscope del --prefix if kubectl fails. Check which namespaces have the objects',
     commands: [etcdscopeCommand('du', '--by', 'namespace', '--kind', kind.resource)],
   };
 }

@@ -2,11 +2,18 @@ import { toBytes } from '../../../../base/bytes/byte-string.js';
 import { byteSize, formatCount } from '../../../../base/text/quantities.js';
 import { keyText, safeText } from '../../../../base/text/safe-text.js';
 import type { LargeObject } from '../../../../keyspace/storage/kind-storage.js';
-import { reportOk, type Verdict } from '../../../finding.js';
+import { defineRule, reportOk, type Verdict } from '../../../finding.js';
 import { etcdscopeCommand } from '../../../typed-command.js';
 import type { KubernetesEvidence } from '../../evidence.js';
 import { formatNames } from '../../finding.js';
 import { listLiveKinds } from './live-kinds.js';
+
+export const largeObjectsRule = defineRule(
+  'large-objects',
+  'objects',
+  ['object-near-size-limit'],
+  judgeLargeObjects,
+);
 
 const mebibyte = 1_048_576;
 
@@ -23,14 +30,16 @@ const describeLargeObject = ({ key, bytes, writer }: LargeObject): string =>
   `${keyText(toBytes(key))} (${byteSize(bytes)}${writer === '' ? '' : `, written by ${safeText(writer)}`})`;
 
 /** Warns of objects that will soon be too large to be written. */
-export function judgeLargeObjects({ storage }: KubernetesEvidence): readonly Verdict[] {
+function judgeLargeObjects({ storage }: KubernetesEvidence): readonly Verdict<'object-near-size-limit'>[] {
   const objects = listLiveKinds(storage)
     .flatMap(({ resource, largest }) => largest.map((object) => ({ ...object, resource })))
     .toSorted((one, other) => other.bytes - one.bytes);
   const large = objects.filter(({ resource, bytes }) => bytes >= findWarningBytes(resource));
   const [first, second] = large;
   if (first === undefined) {
-    return objects.slice(0, 1).map(({ bytes }) => reportOk(`the largest object read has ${byteSize(bytes)}`));
+    return objects
+      .slice(0, 1)
+      .map(({ bytes }) => reportOk(`the largest object that was read is ${byteSize(bytes)}`));
   }
   const subject =
     second === undefined
@@ -38,12 +47,13 @@ export function judgeLargeObjects({ storage }: KubernetesEvidence): readonly Ver
       : `${formatCount(large.length, 'object')} or more are`;
   return [
     {
+      code: 'object-near-size-limit',
       severity: 'warning',
       subject: 'cluster',
       title: `${subject} near the request limit`,
-      why: `an object that grows beyond it cannot be updated: etcd refuses more than ${byteSize(requestLimit)} by default, and the API server more than ${byteSize(mebibyte)} of data in a ConfigMap or Secret. Each update stores a whole copy`,
+      why: `an object that grows beyond the limit cannot be updated: etcd refuses requests above ${byteSize(requestLimit)} by default, and the API server refuses more than ${byteSize(mebibyte)} of data in a ConfigMap or Secret. Each update also stores a full copy of the object`,
       evidence: formatNames(large.map(describeLargeObject)),
-      next: 'make its writer split the object, or keep the data outside of etcd; see the largest objects',
+      next: 'change the program that writes the object so that it splits the data, or keeps it outside etcd. List the largest objects',
       commands: [etcdscopeCommand('kube', 'storage')],
     },
   ];

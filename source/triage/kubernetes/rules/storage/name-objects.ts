@@ -19,4 +19,4 @@ export const formatAtLeast = (kinds: readonly KindStorage[]): string =>
   kinds.every(isReadWhole) ? '' : 'at least ';
 
 export const wholeListFails =
-  'one such value makes the API server fail the whole list: kubectl fails for all objects of the kind, and so do the controllers that need them';
+  'a single such value makes every list of its kind fail in the API server, so kubectl fails for that kind, and so do the controllers that need it';

@@ -3,38 +3,46 @@ import { formatCount } from '../../../../base/text/quantities.js';
 import { keyText, safeText } from '../../../../base/text/safe-text.js';
 import { sumCounts } from '../../../../keyspace/storage/kind-storage.js';
 import type { TypeFault } from '../../../../kubernetes/objects/versions/readable-types.js';
-import { reportOk, type Verdict } from '../../../finding.js';
+import { defineRule, reportOk, type Verdict } from '../../../finding.js';
 import { type EtcdscopeCommand, etcdscopeCommand, hostCommand } from '../../../typed-command.js';
 import type { KubernetesEvidence } from '../../evidence.js';
 import { listLiveKinds } from './live-kinds.js';
 import { formatAtLeast, formatKeys, formatResource, wholeListFails } from './name-objects.js';
 
+const codes = ['stored-type-unreadable', 'crd-version-removed'] as const;
+type Code = (typeof codes)[number];
+
+export const storedVersionsRule = defineRule('stored-versions', 'objects', codes, judgeStoredVersions);
+
 /** Reports objects that are stored in a version that their API server cannot decode. */
-export function judgeStoredVersions({ storage }: KubernetesEvidence): readonly Verdict[] {
+export function judgeStoredVersions({ storage }: KubernetesEvidence): readonly Verdict<Code>[] {
   const { survey } = storage;
   const kinds = listLiveKinds(storage);
   const verdicts = kinds.flatMap((kind) =>
-    kind.types.flatMap(({ count, keys, ...type }): readonly Verdict[] => {
+    kind.types.flatMap(({ count, keys, ...type }): readonly Verdict<Code>[] => {
       const fault = survey?.types.findFault(kind.directory, type);
       if (survey === undefined || fault === undefined) {
         return [];
       }
       const [key = ''] = keys;
       const path = key.slice(survey.root.length + kind.directory.length);
-      const { next, commands } = adviseOnType(fault, { resource: kind.resource, key, path }, survey.revision);
-      const hasMore = count > 1 && fault.cause !== 'custom-version';
+      const advice = adviseOnType(fault, { resource: kind.resource, key, path }, survey.revision);
+      const code = fault.cause === 'custom-version' ? 'crd-version-removed' : 'stored-type-unreadable';
       const stored = fault.cause === 'other-kind' ? `${type.apiVersion} ${type.kind}` : type.apiVersion;
       return [
         {
+          code,
           severity: fault.isCertain ? 'critical' : 'warning',
           subject: 'cluster',
           title: `${formatResource(kind)} are stored as ${safeText(stored)}, which the API server ${fault.isCertain ? 'cannot' : 'may not'} read`,
           why: wholeListFails,
           evidence: `${formatAtLeast([kind])}${formatCount(count, 'object')}: ${formatKeys(keys, count)}; ${safeText(fault.problem)}`,
-          next: hasMore ? `${next}. The last command lists the others` : next,
-          commands: hasMore
-            ? [...commands, etcdscopeCommand('damaged', survey.root + kind.directory)]
-            : commands,
+          ...advice,
+          ...(count > 1 &&
+            code === 'stored-type-unreadable' && {
+              next: `${advice.next}. etcdscope damaged lists the other affected objects`,
+              commands: [...advice.commands, etcdscopeCommand('damaged', survey.root + kind.directory)],
+            }),
         },
       ];
     }),
@@ -42,7 +50,7 @@ export function judgeStoredVersions({ storage }: KubernetesEvidence): readonly V
   const checked = formatCount(sumCounts(kinds.flatMap(({ types }) => types)), 'object');
   return verdicts.length > 0 || kinds.length === 0
     ? verdicts
-    : [reportOk(`no version that is gone among ${checked}`)];
+    : [reportOk(`no removed API version among ${checked}`)];
 }
 
 interface ObjectPlace {
@@ -68,7 +76,7 @@ export function adviseOnType(
     const value = { name, served: false, storage: false, schema };
     const patch = JSON.stringify([{ op: 'add', path: '/spec/versions/-', value }]);
     return {
-      next: 'save a snapshot, and keep it: whoever writes these objects again drops the fields that the new version lacks. Then put the version back into the definition; it need not be served, but a conversion webhook has to know it. Remove it only when all objects were written again',
+      next: 'save a snapshot and keep it, because rewriting these objects drops the fields that the new version lacks. Then add the version back to the CRD. The version need not be served, but a conversion webhook must support it. Remove the version only after all objects have been rewritten',
       commands: [
         saveBefore(resource, stamp),
         hostCommand('kubectl', 'patch', 'crd', resource, '--type=json', `-p=${patch}`),
@@ -83,8 +91,8 @@ export function adviseOnType(
   return {
     next:
       cause === 'other-kind'
-        ? 'save a snapshot and the YAML that kube get prints, delete the key, and create the object again'
-        : 'save a snapshot and the YAML that kube get prints, delete the key, and kubectl apply the saved object with a current apiVersion. After an upgrade you can instead start the previous API server, and write all objects again with it',
+        ? 'save a snapshot and the object’s YAML from etcdscope kube get, delete the key, and create the object again'
+        : 'save a snapshot and the object’s YAML from etcdscope kube get, delete the key, and kubectl apply the saved object with a current apiVersion. If an upgrade caused this, you can instead start the previous API server version and rewrite all objects with it',
     commands: [
       saveBefore(resource, stamp),
       etcdscopeCommand('kube', 'get', resource, name, ...place, '-o', 'yaml'),

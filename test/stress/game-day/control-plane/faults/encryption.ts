@@ -57,7 +57,7 @@ export const keyRemoved: ControlPlaneFault = {
     await rewriteObjects(stage, name);
     encryption.write([newKey]);
     return {
-      title: /key .*lacks/u,
+      codes: ['encryption-key-missing'],
       names: [oldKey.name, `${plan.namespace}/${name}`],
       surface: () => restartUntilUnreadable(stage, /no matching key was found|no matching prefix found/u),
       async undo() {
@@ -76,7 +76,7 @@ export const keyReplaced: ControlPlaneFault = {
     const [{ name }] = encryption.keys;
     encryption.write([{ ...encryption.createKey(), name }]);
     return {
-      title: /is not the key/u,
+      codes: ['encryption-key-wrong'],
       names: [name],
       // The reason differs by cipher, and a wrong key passes the padding check of aescbc once in 256 times.
       surface: () => restartUntilUnreadable(stage, /unexpected ListAndWatch error/u),
@@ -95,7 +95,7 @@ export const identityMissing: ControlPlaneFault = {
     await writeStored(master, key, JSON.stringify(buildEncrypted(plan, name)));
     master.encryption.write(master.encryption.keys, []);
     return {
-      title: /identity/u,
+      codes: ['encryption-identity-missing'],
       names: [`${plan.namespace}/${name}`],
       surface: () => restartUntilUnreadable(stage, /no matching prefix found/u),
       async undo() {
@@ -114,7 +114,7 @@ export const flagMissing: ControlPlaneFault = {
     stage.master.writeManifest(removeEncryptionFlag);
     await restartUntilUnreadable(stage, /identity transformer tried to read encrypted data/u);
     return {
-      title: new RegExp(`without ${encryptionFlag}`, 'u'),
+      codes: ['encryption-config-missing'],
       names: [stage.plan.encrypted],
       async undo() {
         stage.master.writeManifest();
@@ -138,6 +138,10 @@ export const kmsPluginDown: ControlPlaneFault = {
     master.encryption.write(master.encryption.keys, [{ kms }, { identity: {} }]);
     await master.restart();
     await master.awaitReady(/kms-provider/u);
-    return { title: /KMS/u, names: [], undo: () => restoreFile(master) };
+    return {
+      codes: ['api-server-kms-failing', 'kms-plugin-failing'],
+      names: [],
+      undo: () => restoreFile(master),
+    };
   },
 };

@@ -16,8 +16,8 @@ export interface ControlPlaneFault {
 
 /** The truth about a fault. */
 export interface Trouble {
-  /** Matches the title of its finding. A finding about a consequence may quote the cause, but not in its title. */
-  readonly title: RegExp;
+  /** Its finding has one of these codes. */
+  readonly codes: readonly string[];
   /** The finding has each of these somewhere. */
   readonly names: readonly string[];
   /** For a fault that a running API server hides: makes it show. Triage must find it before and after. */

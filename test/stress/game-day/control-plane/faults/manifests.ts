@@ -21,8 +21,8 @@ export const manifestBackup: ControlPlaneFault = {
     master.writeManifest(removeEncryptionFlag, path);
     await restartUntilUnreadable(stage, /identity transformer tried to read encrypted data/u);
     return {
-      title: new RegExp(basename(path), 'u'),
-      names: [manifestPath],
+      codes: ['manifest-shadowed'],
+      names: [manifestPath, basename(path)],
       hasRemedyCommand: true,
       undo: () => master.host.run(`rm -f ${path}`),
     };
@@ -53,7 +53,7 @@ export const unmountedFile: ControlPlaneFault = {
     });
     await master.restart();
     await master.awaitLog(new RegExp(`${path}: no such file`, 'u'));
-    return { title: /not mounted/u, names: [path], undo: () => restoreManifest(master) };
+    return { codes: ['manifest-file-not-mounted'], names: [path], undo: () => restoreManifest(master) };
   },
 };
 
@@ -67,6 +67,6 @@ export const mountWithoutVolume: ControlPlaneFault = {
       spec.containers[0].volumeMounts.push({ name, mountPath: `/etc/${name}` }),
     );
     await master.waitFor('the end of the API server', () => !master.apiServer.isRunning);
-    return { title: /no volume/u, names: [name], undo: () => restoreManifest(master) };
+    return { codes: ['manifest-volume-missing'], names: [name], undo: () => restoreManifest(master) };
   },
 };

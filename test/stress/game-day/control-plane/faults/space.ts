@@ -57,7 +57,7 @@ export const noSpace: ControlPlaneFault = {
       return (await probeWrite(master)).body.includes('database space exceeded');
     });
     return {
-      title: /refuses writes/u,
+      codes: ['kube-etcd-alarm'],
       names: ['NOSPACE'],
       // The API server cannot renew its lease, and then looks as if it had stopped.
       surface: () =>
@@ -81,7 +81,7 @@ export const largeObject: ControlPlaneFault = {
     const workflow = { apiVersion: 'acme.io/v1', kind: 'Workflow', metadata: { name: 'nightly' }, spec };
     await master.api.call('POST', `/apis/acme.io/v1/namespaces/${namespace}/workflows`, workflow, writer);
     return {
-      title: /limit|large/u,
+      codes: ['object-near-size-limit'],
       names: [`${namespace}/nightly`, writer],
       undo: () => deleteStored(master, '/registry/acme.io/workflows/'),
     };
@@ -106,7 +106,7 @@ export const eventStorm: ControlPlaneFault = {
     await master.api.call('POST', `/api/v1/namespaces/${namespace}/events`, event, writer);
     const prefix = `/registry/events/${namespace}/`;
     await multiply(master, prefix, stormEvents);
-    return { title: /events/u, names: [writer], undo: () => reclaim(master, prefix) };
+    return { codes: ['event-flood'], names: [writer], undo: () => reclaim(master, prefix) };
   },
 };
 
@@ -125,6 +125,6 @@ export const floodingKind: ControlPlaneFault = {
     await master.api.call('POST', `/apis/acme.io/v1/namespaces/${namespace}/reports`, report, writer);
     const prefix = `/registry/acme.io/reports/${namespace}/`;
     await multiply(master, prefix, (0.4 * quotaBytes) / reportBytes);
-    return { title: /reports/u, names: [writer], undo: () => reclaim(master, prefix) };
+    return { codes: ['object-flood'], names: ['reports', writer], undo: () => reclaim(master, prefix) };
   },
 };

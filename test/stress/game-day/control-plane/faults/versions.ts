@@ -52,7 +52,7 @@ export const builtInVersionGone: ControlPlaneFault = {
     await master.api.call('POST', path, { metadata: { name }, spec });
     await writeStored(master, key, replaceVersion(await readStored(master, key), gone));
     return {
-      title: /stored as/u,
+      codes: ['stored-type-unreadable'],
       hasRemedyCommand: true,
       names: [name, gone],
       async surface() {
@@ -84,7 +84,7 @@ export const customVersionGone: ControlPlaneFault = {
       async () => !isSuccess(await api.send('GET', '/apis/acme.io/v1/gadgets?limit=500')),
     );
     return {
-      title: /stored as/u,
+      codes: ['crd-version-removed'],
       hasRemedyCommand: true,
       names: [`${namespace}/${name}`, gone],
       undo: () => deleteStored(master, '/registry/acme.io/gadgets/'),

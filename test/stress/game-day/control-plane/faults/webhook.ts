@@ -60,7 +60,7 @@ export const caBundleExpired: ControlPlaneFault = {
       (await probeWrite(master)).body.includes('certificate has expired'),
     );
     return {
-      title: /caBundle .*expired/u,
+      codes: ['webhook-bad-ca-bundle'],
       names: [webhook.name],
       hasRemedyCommand: true,
       async undo() {

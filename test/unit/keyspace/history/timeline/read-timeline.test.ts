@@ -13,7 +13,8 @@ import {
 import { countChanges, cutSlices, findAxis } from '../../../../../source/keyspace/history/timeline/slices.js';
 import { boundRevisions } from '../../../../../source/keyspace/history/timeline/time-bounds.js';
 import type { MarkKind, Timeline } from '../../../../../source/keyspace/history/timeline/timeline.js';
-import { judgeBypass } from '../../../../../source/triage/kubernetes/rules/bypass.js';
+import { runRule } from '../../../../../source/triage/finding.js';
+import { bypassRule } from '../../../../../source/triage/kubernetes/rules/bypass.js';
 import { noCommandFlags } from '../../../../../source/triage/typed-command.js';
 import { batchPortsOf } from '../../../../support/etcd/fake-range.js';
 import {
@@ -239,7 +240,7 @@ describe('the marks of a timeline', () => {
     history.renew('kube-node-lease/n1', minuteMs);
     history.run(4);
     const timeline = { ...(await read(history, { kind: 'revision', revision: 10 })), unplacedWrites: 2 };
-    const findings = judgeBypass(timeline).map((verdict) => ({ rule: 'bypass', code: 'bypass', ...verdict }));
+    const findings = runRule(bypassRule, timeline);
     const reference = new JsonReference();
     reference.validate(
       'timeline',
@@ -391,8 +392,8 @@ describe('the marks of a timeline', () => {
 
 describe('writes past the API server', () => {
   const judge = async (history: ScriptedHistory, ports?: Partial<TimelinePorts>) =>
-    judgeBypass(await read(history, undefined, ports)).map(({ severity, title, evidence }) =>
-      severity === 'unknown' ? evidence : `${severity}: ${title}`,
+    runRule(bypassRule, await read(history, undefined, ports)).map(({ severity, code, title, evidence }) =>
+      severity === 'unknown' ? evidence : `${code}: ${title.replace(/ wrote .*|.*user, /u, '')}`,
     );
 
   test('are not those of other API servers, of other programs’ keys, or of leases that end', async () => {
@@ -416,9 +417,7 @@ describe('writes past the API server', () => {
     history.delete('/registry/events/a/b', { user: '', isLeaseEnd: true });
     history.delete('/registry/masterleases/10.0.0.2', { user: 'root', isLeaseEnd: true });
     const onPart = (part: Timeline): void => assert.deepEqual(listTexts(part, 'bypass'), []);
-    assert.deepEqual(await judge(history, { onPart }), [
-      'ok: writes to the registry have only the API server’s name, node-master1 and node-master2',
-    ]);
+    assert.deepEqual(await judge(history, { onPart }), ['bypass-ok: node-master1 and node-master2']);
   });
 
   test('include one put of a Lease, a request without a name, and the deletion of everything', async () => {
@@ -431,9 +430,7 @@ describe('writes past the API server', () => {
     );
     assert.deepEqual(
       await judge(history),
-      ['ann', 'a client without a name', 'bob'].map(
-        (user) => `warning: ${user} wrote to the registry past the API server`,
-      ),
+      ['ann', 'a client without a name', 'bob'].map((user) => `api-server-bypassed: ${user}`),
     );
   });
 
@@ -465,8 +462,6 @@ describe('writes past the API server', () => {
     assert.deepEqual(await judge(history), [
       'this part of the log does not show which names are those of API servers',
     ]);
-    assert.deepEqual(await judge(history, { apiServerName: apiServer }), [
-      'warning: ann wrote to the registry past the API server',
-    ]);
+    assert.deepEqual(await judge(history, { apiServerName: apiServer }), ['api-server-bypassed: ann']);
   });
 });
