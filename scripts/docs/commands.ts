@@ -1,18 +1,21 @@
 import { nodeCommand } from '../../source/commands/local/node.js';
+import { groupCommands } from '../../source/commands/program/command-groups.js';
 import { listExitCodes } from '../../source/commands/program/exit-codes.js';
 import { loadCommands, loadInspector } from '../../source/commands/registry.js';
 import type { Command } from '../../source/commands/shared/command.js';
-import { connectionFlags } from '../../source/commands/shared/connection-flags.js';
+import { connectionFlags, connectionOrder } from '../../source/commands/shared/connection-flags.js';
 import { informationFlags } from '../../source/commands/shared/information-flags.js';
 import { cell, code, exampleLines, flagTable, sentence, shellLines, table } from './markdown.js';
 
-/** A table of all commands, for the top of the page. */
+/** A table for each group of commands, for the top of the page. */
 export async function commandTable(): Promise<string> {
-  const rows = (await loadCommands()).map(({ name, aliases = [], summary }) => [
+  const formatRow = ({ name, aliases = [], summary }: Command) => [
     [`[${code(name)}](#${name})`, ...aliases.map(code)].join(' '),
     cell(summary),
-  ]);
-  return table(['command', 'does'], rows);
+  ];
+  return groupCommands(await loadCommands())
+    .map(({ title, all }) => `**${title}**\n\n${table(['command', 'purpose'], all.map(formatRow))}`)
+    .join('\n\n');
 }
 
 /** The reference of all commands, with the same content as their `--help`. */
@@ -20,20 +23,23 @@ export async function commandSections(): Promise<string> {
   const inspector = { ...(await loadInspector()), name: '' };
   const sections = [
     `## The inspector\n\n${describeCommand(inspector)}`,
-    ...(await loadCommands()).map((command) => `## ${command.name}\n\n${describeCommand(command)}`),
-    `## Connection flags\n\nEvery command that connects to a cluster takes these flags.\n\n${flagTable(connectionFlags)}`,
+    ...groupCommands(await loadCommands())
+      .flatMap(({ all }) => all)
+      .map((command) => `## ${command.name}\n\n${describeCommand(command)}`),
+    `## Connection flags\n\n${connectionOrder}\n\n${flagTable(connectionFlags)}`,
     `## Flags of every command\n\n${flagTable(informationFlags)}`,
   ];
   return sections.join('\n\n');
 }
 
 function describeCommand(command: Command): string {
-  const { name, summary, operands, flags, connects, raw, exitCodes, examples } = command;
+  const { name, summary, description = '', operands, flags, connects, raw, exitCodes, examples } = command;
   const usage = ['etcdscope', name, operands, raw === true ? '' : '[FLAGS]']
     .filter((word) => word !== '')
     .join(' ');
   const parts = [
     sentence(summary),
+    description,
     shellLines([usage]),
     flags.length === 0 ? '' : flagTable(flags),
     raw === true ? 'Its flags are listed with [the bundled server](server.md#flags).' : '',

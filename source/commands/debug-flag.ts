@@ -6,7 +6,7 @@ import { type DebugFields, setDebugLog } from '../base/debug/debug-log.js';
 import { errorCode } from '../base/files/error-code.js';
 import { safeText } from '../base/text/safe-text.js';
 import { etcdctlNames } from './aliases/global-flags.js';
-import { v2Successors } from './aliases/v2-successors.js';
+import { guesses } from './aliases/guesses.js';
 import { findCommand } from './registry.js';
 import {
   type Command,
@@ -66,7 +66,7 @@ function takeFlag(argv: readonly string[]): { readonly file?: string; readonly r
     return { rest: argv };
   }
   const isCommand = (argument: string): boolean =>
-    findCommand(argument) !== undefined || v2Successors.has(argument);
+    findCommand(argument) !== undefined || guesses.has(argument);
   const isBeforeCommand =
     isCommand(next) && !argv.slice(0, at).some(isCommand) && !isCommand(argv[at + 2] ?? '');
   const isSwitch = isJoined ? switchValue.test(file) : file === '' || file.startsWith('-') || isBeforeCommand;

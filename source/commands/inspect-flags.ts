@@ -11,7 +11,11 @@ export const inspectFlags: readonly FlagSpec[] = [
     description: 'allow actions that change the cluster; without this flag the inspector only reads',
   },
   fileFlag,
-  { ...backupsFlag, description: 'a snapshot, or a directory of them, for the past and for damaged data' },
+  {
+    ...backupsFlag,
+    description:
+      'a snapshot, or a directory of snapshots, to use for viewing the past and for recovering damaged data',
+  },
   identityFlag,
   ...keyringFlags,
 ];

@@ -17,8 +17,6 @@ export const inspectCommand: Command = {
   name: '',
   summary: 'open the inspector',
   operands: '',
-  minOperands: 0,
-  maxOperands: 0,
   connects: true,
   flags: inspectFlags,
   examples: [

@@ -24,7 +24,8 @@ export function parseArguments(
   specs: readonly FlagSpec[],
   usage?: Usage,
 ): ParsedArguments {
-  const typed = readTokens(argv, specs);
+  // In `lock NAME kubectl get pods -o json`, the flag is meant for the other program.
+  const typed = readTokens(argv, specs, usage?.operands.endsWith('[COMMAND...]') !== true);
   const parsed = runMeow(
     spellOut(usage === undefined ? typed : resolveSwitchWords(typed, usage), specs),
     specs,
@@ -59,8 +60,15 @@ const listFlag: FlagName = 'endpoints';
 const takesAnyText = ({ placeholder = '' }: FlagSpec): boolean =>
   /^(?:PASSWORD|PREFIX|PATTERN|TEXT|TERMS|KEY)$/u.test(placeholder);
 
-/** Beyond pflag's syntax, this accepts `--keysOnly`, `--no-SWITCH`, `--SWITCH false`, and operands such as `-5`. */
-function readTokens(argv: readonly string[], specs: readonly FlagSpec[]): readonly Token<FlagSpec>[] {
+/**
+ * Beyond pflag's syntax, this accepts `--keysOnly`, `--no-SWITCH`, `--SWITCH false`, and operands such as `-5`.
+ * @param hasFormatAliases true to accept `-o FORMAT`, `--output FORMAT` and `--json` for the output format
+ */
+function readTokens(
+  argv: readonly string[],
+  specs: readonly FlagSpec[],
+  hasFormatAliases = true,
+): readonly Token<FlagSpec>[] {
   const findShort = (letter: string) => specs.findLast(({ short }) => short === letter);
   const findLong = (typed: string) => {
     const wanted = kebabCase(typed);
@@ -84,7 +92,22 @@ function readTokens(argv: readonly string[], specs: readonly FlagSpec[]): readon
   };
   const isSwitch = ({ type }: FlagSpec) => type === 'boolean';
   const dashedOperand = /^(?:-(?:\d+|\d*\.\d+)$|---+(?:=|$))/u;
-  return [...tokenize(argv, { findLong, findShort, isSwitch, takesNext, dashedOperand })];
+  const format = specs.findLast(
+    ({ name }) => hasFormatAliases && (name === 'write-out' || name === 'output'),
+  );
+  const json: FlagSpec | undefined = format && { ...format, type: 'boolean' };
+  const tokens = tokenize(argv, {
+    findLong: (name) => findLong(name) ?? (name === 'json' ? json : name === 'output' ? format : undefined),
+    findShort: (letter) => findShort(letter) ?? (letter === 'o' ? format : undefined),
+    isSwitch,
+    takesNext: (flag, next) => (json === undefined || flag !== json) && takesNext(flag, next),
+    dashedOperand,
+  });
+  return [...tokens].map((token) =>
+    token.kind === 'flag' && token.name === 'json' && token.flag === json
+      ? { ...token, flag: token.value === undefined ? format : undefined, value: 'json' }
+      : token,
+  );
 }
 
 /** Returns `--name=value … -- operands`, a form that leaves meow nothing to guess. */

@@ -1,6 +1,6 @@
 /** In `--dry-run false`, etcdctl reads `false` as an operand, and released versions read it as the switch's value. */
 
-import { type Command, type FlagSpec, UsageError } from './shared/command.js';
+import { type Command, countOperands, type FlagSpec, UsageError } from './shared/command.js';
 import type { FlagName } from './shared/flag-name.js';
 import type { Token } from './shared/tokenize.js';
 
@@ -37,7 +37,7 @@ export function resolveSwitchWords(
   const operands = tokens.filter((token) => token.kind === 'operand');
   const forms = usage.operands.split(' | ').map((form) => form.split(' '));
   const next = (forms.find(([action]) => action === operands[0]?.value) ?? forms[0])?.[operands.length] ?? '';
-  const isNeeded = operands.length < usage.minOperands || requiredTexts.includes(next);
+  const isNeeded = operands.length < countOperands(usage).min || requiredTexts.includes(next);
   const isChange = usage.flags.some(({ name }) => name === 'dry-run');
   // `--yes false` must never turn into a yes.
   const isDenial = word.value === 'false' && (isChange || word.flag?.name === 'yes');

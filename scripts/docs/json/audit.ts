@@ -9,7 +9,7 @@ const ifNewMember = `a step about a new member; ${ifReplacement}`;
 export const auditShape: Shape = {
   title: 'Audit log',
   about:
-    'The [audit log](safety.md#audit-log) is JSON Lines: one line for each confirmation, and one line for each step. The [etcdctl drop-in](etcdctl.md#audit-lines) writes shorter lines.',
+    'The [audit log](safety.md#audit-log) is JSON Lines: one line for each confirmation, and one line for each step. The [etcdctl drop-in](etcdctl.md#audit-lines) writes shorter lines. `etcdscope undo -w json` without operands prints the last lines about the connected cluster.',
   fields: [
     ['time', 'time', 'when the line was written'],
     ['user', 'string', 'the user of the process'],
@@ -50,6 +50,12 @@ export const auditShape: Shape = {
     ['message', 'prose', 'the outcome as a sentence', ifStep],
     ['plan', 'prose', 'title of the plan', '`confirm`'],
     ['steps', 'number', 'number of steps in the plan', '`confirm`'],
+    [
+      'undo',
+      'prose',
+      'the commands that undo the change, one per line, without connection flags',
+      '`confirm` and the last step, if the plan has such commands',
+    ],
     ['key', 'string', 'the key, with unprintable bytes escaped', '`put`, `delete`'],
     ['expected_revision', 'number', "the key's revision in the plan; 0 for a new key", '`put`, `delete`'],
     [

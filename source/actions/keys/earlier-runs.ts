@@ -107,6 +107,20 @@ export function listResumedRuns(runs: readonly LoggedRun[], revision: number): r
     .toReversed();
 }
 
+/** Returns the lines of the steps that changed a cluster, or may have, oldest first. */
+export function listLoggedChanges(log: string, clusterId: bigint): readonly Entry[] {
+  const entries = log
+    .split('\n')
+    .map(parseEntry)
+    .filter(({ cluster }) => cluster === hexId(clusterId));
+  // A run that was killed has left only its confirmation.
+  return entries.filter(({ action, outcome, count, pid }, index) =>
+    action === 'confirm'
+      ? !entries.slice(index + 1).some((later) => later['pid'] === pid)
+      : outcome !== 'failed' || Number(count) > 0,
+  );
+}
+
 /** A line that was cut has no fields. */
 function parseEntry(line: string): Entry {
   try {

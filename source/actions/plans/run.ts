@@ -9,6 +9,7 @@ import { byteSize, formatCount } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import { UnknownOutcomeError } from '../../etcd/client/errors.js';
+import { commandText, noCommandFlags } from '../../triage/typed-command.js';
 import { type Actor, type AuditEntry, AuditError, type AuditLog, auditLine } from './audit.js';
 import { canResume, restartAdvice } from './interruption.js';
 import { joinSizes } from './join-sizes.js';
@@ -186,10 +187,16 @@ function confirmationEntry(plan: MaintenancePlan, atMs: number): AuditEntry {
       steps: plan.steps.length,
       // A run that is killed leaves only this line, and its undo needs the revision.
       ...plan.steps.find((step) => step.kind === 'change-keys')?.details,
+      ...undoField(plan),
       ...(plan.replacement === undefined ? {} : replacementDetails(plan.replacement)),
     },
   };
 }
+
+const undoField = ({ undoCommands = [] }: MaintenancePlan) =>
+  undoCommands.length > 0 && {
+    undo: undoCommands.map((command) => commandText(command, noCommandFlags)).join('\n'),
+  };
 
 async function performAndRecord(
   plan: MaintenancePlan,
@@ -239,6 +246,7 @@ function stepEntry(plan: MaintenancePlan, step: PlanStep, result: StepOutcome, a
     outcome: mayBeApplied === true ? 'unknown' : outcome,
     details: {
       ...auditDetails(step, result),
+      ...(step === plan.steps.at(-1) && undoField(plan)),
       ...leaseField(response?.id ?? 0n),
       ...(keys && { count: keys.changed }),
       ...(keys?.end && { applied: keys.end.applied, last_revision: keys.end.revision }),

@@ -12,10 +12,11 @@ import { createActionCommand, planAndRunChange, runChange, showResult } from './
 export const authCommand = createActionCommand(
   {
     name: 'auth',
-    summary: 'show whether authentication is on; turn it on without locking yourself out, or off',
+    summary: 'show, enable or disable authentication',
+    description: 'Before it enables authentication, etcdscope checks that you can still log in.',
     flags: [],
     examples: [
-      { line: 'etcdscope auth status', does: 'show whether etcd asks for a login' },
+      { line: 'etcdscope auth status', does: 'show whether etcd requires a login' },
       {
         line: 'etcdscope auth enable --user root --dry-run',
         does: "check root's password, and show who would be locked out",
@@ -32,13 +33,13 @@ export const authCommand = createActionCommand(
     },
     enable: {
       operands: '',
-      summary: 'turn authentication on, if you can log in afterwards',
+      summary: 'enable authentication, after checking that you can still log in',
       isChange: true,
       run: enable,
     },
     disable: {
       operands: '',
-      summary: 'turn authentication off',
+      summary: 'disable authentication',
       isChange: true,
       run: (invocation) => runChange({ kind: 'disable-auth' }, invocation),
     },

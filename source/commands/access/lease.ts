@@ -37,9 +37,14 @@ const listedByDefault = 200;
 export const leaseCommand = createActionCommand(
   {
     name: 'lease',
-    summary: "list etcd's leases with their time left and keys; grant, keep alive or revoke one",
+    summary: 'list, grant, renew or revoke leases',
     flags: [
-      { name: 'keys', type: 'boolean', actions: ['timetolive'], description: 'list all keys of the lease' },
+      {
+        name: 'keys',
+        type: 'boolean',
+        actions: ['timetolive'],
+        description: 'list all keys that are attached to the lease',
+      },
       {
         name: 'limit',
         type: 'string',
@@ -51,21 +56,27 @@ export const leaseCommand = createActionCommand(
         name: 'once',
         type: 'boolean',
         actions: ['keep-alive'],
-        description: 'renew the lease once, and end',
+        description: 'renew the lease once, and exit',
       },
       {
         name: 'bypass-kubernetes',
         type: 'boolean',
         actions: ['revoke'],
-        description: 'allow a lease with keys that belong to Kubernetes; the API server is bypassed',
+        description: 'allow a lease that has Kubernetes keys; this bypasses the API server',
       },
     ],
     examples: [
       { line: 'etcdscope lease list', does: 'show the leases with TTL, time left and keys' },
       { line: 'etcdscope lease grant 60', does: 'create a lease of 60 seconds, for put --lease' },
       { line: 'etcdscope lease timetolive 694d8e1f2a3b4c05 --keys', does: 'show a lease and all its keys' },
-      { line: 'etcdscope lease keep-alive 694d8e1f2a3b4c05 --once', does: 'reset its time left to its TTL' },
-      { line: 'etcdscope lease revoke 694d8e1f2a3b4c05 --dry-run', does: 'show which keys would go with it' },
+      {
+        line: 'etcdscope lease keep-alive 694d8e1f2a3b4c05 --once',
+        does: "reset the lease's remaining time to its TTL",
+      },
+      {
+        line: 'etcdscope lease revoke 694d8e1f2a3b4c05 --dry-run',
+        does: 'show which keys would be deleted with the lease',
+      },
     ],
   },
   {
@@ -78,7 +89,7 @@ export const leaseCommand = createActionCommand(
     timetolive: { operands: 'LEASE', summary: 'show one lease', isChange: false, run: show },
     grant: {
       operands: 'TTL',
-      summary: 'create a lease; TTL is seconds, or a time such as 10m',
+      summary: 'create a lease; TTL is in seconds, or a duration such as 10m',
       isChange: true,
       run: grant,
     },
@@ -88,7 +99,12 @@ export const leaseCommand = createActionCommand(
       isChange: true,
       run: keepAlive,
     },
-    revoke: { operands: 'LEASE', summary: 'end a lease, and delete its keys', isChange: true, run: revoke },
+    revoke: {
+      operands: 'LEASE',
+      summary: 'revoke a lease, which deletes its keys',
+      isChange: true,
+      run: revoke,
+    },
   },
 );
 

@@ -24,15 +24,20 @@ const permissionActions = ['grant-permission', 'revoke-permission'];
 export const roleCommand = createActionCommand(
   {
     name: 'role',
-    summary: 'list the roles with their permissions; add or delete one, grant or revoke a permission',
+    summary: 'manage roles and their permissions',
     flags: [
       {
         name: 'prefix',
         type: 'boolean',
         actions: permissionActions,
-        description: 'all keys that begin with KEY',
+        description: 'select all keys that begin with KEY',
       },
-      { name: 'from-key', type: 'boolean', actions: permissionActions, description: 'all keys from KEY on' },
+      {
+        name: 'from-key',
+        type: 'boolean',
+        actions: permissionActions,
+        description: 'select KEY and all later keys',
+      },
       {
         name: 'limit',
         type: 'string',
@@ -45,15 +50,15 @@ export const roleCommand = createActionCommand(
       { line: 'etcdscope role add app', does: 'add a role without permissions' },
       {
         line: 'etcdscope role grant-permission app readwrite /app/ --prefix',
-        does: 'let its users read and write all keys below /app/',
+        does: 'let users with this role read and write all keys below /app/',
       },
       { line: 'etcdscope role list', does: 'list the roles with their permissions' },
       { line: 'etcdscope role get app', does: 'show the permissions of one role' },
       {
         line: 'etcdscope role revoke-permission app /app/ --prefix --dry-run',
-        does: 'show who would lose these keys',
+        does: 'show who would lose access to these keys',
       },
-      { line: 'etcdscope role delete app --dry-run', does: 'show who would lose which keys' },
+      { line: 'etcdscope role delete app --dry-run', does: 'show who would lose access to which keys' },
     ],
   },
   {
@@ -67,13 +72,13 @@ export const roleCommand = createActionCommand(
     },
     delete: {
       operands: 'ROLE',
-      summary: 'delete a role, and take it from its users',
+      summary: 'delete a role, and remove it from its users',
       isChange: true,
       run: (invocation) => runChange({ kind: 'delete-role', role: parseRole(invocation) }, invocation),
     },
     'grant-permission': {
       operands: 'ROLE TYPE KEY [RANGE_END]',
-      summary: 'allow a key or a range; TYPE is read, write or readwrite',
+      summary: 'grant access to a key or a range; TYPE is read, write or readwrite',
       isChange: true,
       run: grant,
     },

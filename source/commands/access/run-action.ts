@@ -31,7 +31,7 @@ const etcdctlFormats = ['fields', 'protobuf'];
 
 /** Creates a command whose first operand names one of these actions. */
 export function createActionCommand(
-  own: Pick<Command, 'name' | 'summary' | 'flags' | 'examples'>,
+  own: Pick<Command, 'name' | 'summary' | 'description' | 'flags' | 'examples'>,
   actions: Readonly<Record<string, Action>>,
 ): Command {
   const entries = Object.entries(actions);
@@ -43,7 +43,7 @@ export function createActionCommand(
             ...flag,
             choices: ['table', 'json', 'simple', ...etcdctlFormats],
             description:
-              'output format: table, json (stable field names), simple, or fields and protobuf as in etcdctl',
+              "output format: table, json (stable field names), simple, or etcdctl's fields and protobuf; -o and --json also work",
           }
         : { ...flag, actions: changes },
   );
@@ -51,7 +51,6 @@ export function createActionCommand(
     ...own,
     operands: entries.map(([name, { operands }]) => `${name} ${operands}`.trim()).join(' | '),
     actionSummaries: Object.fromEntries(entries.map(([name, { summary }]) => [name, summary])),
-    minOperands: 1,
     // The action counts its operands, and never repeats one in a message: it may be a password.
     maxOperands: Number.POSITIVE_INFINITY,
     connects: true,

@@ -21,7 +21,7 @@ import {
 export const userCommand = createActionCommand(
   {
     name: 'user',
-    summary: 'list the users, and show what one may do; add or delete one, change its password or roles',
+    summary: 'manage users, their passwords and their roles',
     flags: [
       {
         name: 'detail',
@@ -41,7 +41,7 @@ export const userCommand = createActionCommand(
         type: 'boolean',
         actions: ['add', 'passwd'],
         description:
-          'accepted as in etcdctl: the password is asked for on a terminal, and read from stdin otherwise',
+          'accepted for compatibility with etcdctl; a terminal always prompts for the password, and otherwise it is read from stdin',
       },
       {
         name: 'new-user-password',
@@ -54,7 +54,8 @@ export const userCommand = createActionCommand(
         name: 'no-password',
         type: 'boolean',
         actions: ['add'],
-        description: 'the user logs in only with a certificate that has its name as common name',
+        description:
+          "create a user who can log in only with a client certificate whose common name is the user's name",
       },
     ],
     examples: [
@@ -72,7 +73,7 @@ export const userCommand = createActionCommand(
     get: { operands: 'USER', summary: 'show what a user may do', isChange: false, run: show },
     add: {
       operands: 'USER',
-      summary: 'add a user; USER:PASSWORD also gives the password',
+      summary: 'add a user; USER:PASSWORD also sets the password',
       isChange: true,
       run: add,
     },
@@ -90,13 +91,13 @@ export const userCommand = createActionCommand(
     },
     'grant-role': {
       operands: 'USER ROLE',
-      summary: 'give a role to a user',
+      summary: 'grant a role to a user',
       isChange: true,
       run: (invocation) => changeRole('grant-role', invocation),
     },
     'revoke-role': {
       operands: 'USER ROLE',
-      summary: 'take a role from a user',
+      summary: 'revoke a role from a user',
       isChange: true,
       run: (invocation) => changeRole('revoke-role', invocation),
     },

@@ -25,14 +25,14 @@ const endpoint = describeEntry('endpoint');
 
 export const endpointCommand: Command = {
   ...endpoint,
-  summary: 'show the status, health or hash of each endpoint, as etcdctl prints them',
+  summary: "show each endpoint's status, health or hash, as etcdctl does",
   flags: [...endpoint.flags, etcdctlFormatFlag],
   examples: [
     {
       line: 'etcdscope endpoint status --cluster -w table',
-      does: "etcdctl's table; etcdscope status shows more",
+      does: "print etcdctl's table; etcdscope status shows more",
     },
-    { line: 'etcdscope endpoint health', does: 'exit with 1 unless each endpoint is healthy' },
+    { line: 'etcdscope endpoint health', does: 'exit with code 1 unless every endpoint is healthy' },
     { line: 'etcdscope endpoint hashkv --cluster', does: 'print the hash of each member' },
   ],
   run: (invocation) => runAsEtcdctl('endpoint', invocation),
@@ -40,10 +40,11 @@ export const endpointCommand: Command = {
 
 export const alarmCommand: Command = {
   ...describeEntry('alarm'),
-  summary: 'list the alarms, or disarm all of them, with a plan for each kind',
+  summary: 'list the alarms, or disarm them',
+  description: 'Disarming shows a plan for each kind of alarm.',
   flags: gatesOf('disarm'),
   examples: [
-    { line: 'etcdscope alarm list', does: 'print nothing if no alarm is raised' },
+    { line: 'etcdscope alarm list', does: 'list the alarms; prints nothing if no alarm is raised' },
     { line: 'etcdscope alarm disarm --dry-run', does: 'check whether the alarms can be cleared' },
   ],
   run: (invocation) =>
@@ -66,10 +67,10 @@ export const downgradeCommand: Command = {
   maxOperands: 2,
   flags: gatesOf('enable', 'cancel'),
   examples: [
-    { line: 'etcdscope downgrade validate 3.5', does: 'check that a cluster of 3.6 can go back to 3.5' },
+    { line: 'etcdscope downgrade validate 3.5', does: 'check that a 3.6 cluster can be downgraded to 3.5' },
     {
       line: 'etcdscope downgrade enable 3.5',
-      does: 'lower its storage version; then replace the members one by one',
+      does: "lower the cluster's storage version; afterwards, replace the members one by one",
     },
     { line: 'etcdscope downgrade cancel', does: 'return to the newer version' },
   ],
@@ -117,7 +118,10 @@ export const hashKvCommand: Command = {
   connects: false,
   flags: [...hashKv.flags, etcdctlFormatFlag],
   examples: [
-    { line: 'etcdscope hashkv backup.db', does: 'the hash that endpoint hashkv prints for that revision' },
+    {
+      line: 'etcdscope hashkv backup.db',
+      does: 'print the same hash that endpoint hashkv prints for that revision',
+    },
   ],
   run: (invocation) => runAsEtcdctl('hashkv', invocation, undefined, etcdutlTable),
 };
@@ -126,11 +130,14 @@ export const versionCommand: Command = {
   name: 'version',
   summary: "print the versions of this program and of etcd's API",
   operands: '',
-  minOperands: 0,
-  maxOperands: 0,
   connects: false,
   isListing: () => true,
   flags: [],
-  examples: [{ line: 'etcdscope version', does: "etcdscope status shows the members' versions" }],
+  examples: [
+    {
+      line: 'etcdscope version',
+      does: "print these versions; for the members' versions, use etcdscope status",
+    },
+  ],
   run: ({ io }) => write(io.stdout, `etcdscope version: ${programVersion}\nAPI version: 3.6\n`).then(() => 0),
 };

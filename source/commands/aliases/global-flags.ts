@@ -13,8 +13,8 @@ export const etcdctlNames: ReadonlySet<string> = new Set([
 const globalFlags: readonly FlagSpec[] = [
   formatFlag,
   { name: 'hex', type: 'boolean', description: 'print bytes and ids in hexadecimal' },
-  { name: 'max-request-bytes', type: 'string', placeholder: 'N', description: 'largest request' },
-  { name: 'max-recv-bytes', type: 'string', placeholder: 'N', description: 'largest response' },
+  { name: 'max-request-bytes', type: 'string', placeholder: 'N', description: 'maximum size of a request' },
+  { name: 'max-recv-bytes', type: 'string', placeholder: 'N', description: 'maximum size of a response' },
 ];
 
 /** Returns the flags that a command accepts: its own, and with a name of etcdctl's also all global ones of that. */

@@ -12,7 +12,7 @@ const ownFlags: readonly FlagSpec[] = [
     canBeEmpty: true,
     description: 'copy the keys below this prefix (default: all keys)',
   },
-  { name: 'no-dest-prefix', type: 'boolean', description: 'write the keys without --prefix' },
+  { name: 'no-dest-prefix', type: 'boolean', description: 'remove the --prefix from the keys on the target' },
   {
     name: 'dest-password',
     type: 'string',
@@ -29,14 +29,15 @@ const ownFlags: readonly FlagSpec[] = [
     name: 'rev',
     type: 'string',
     placeholder: 'REVISION',
-    description: 'only repeat the changes from this revision on; copy no older key, and compare nothing',
+    description:
+      'replicate only the changes from this revision on; older keys are not copied, and nothing is compared',
   },
 ];
 
 export const makeMirrorCommand: Command = {
   ...copyCommand,
   name: 'make-mirror',
-  summary: "copy, in etcdctl's spelling",
+  summary: "run etcdscope copy with etcdctl's arguments",
   operands: 'DESTINATION',
   flags: [
     ...ownFlags,

@@ -21,11 +21,13 @@ export const lockCommand: Command = {
   ...lock,
   maxOperands: Number.POSITIVE_INFINITY,
   flags: [...lock.flags, ...sharedFlags],
-  exitCodes: [{ code: 0, meaning: "the lock was released; with COMMAND, the exit code is that command's" }],
+  exitCodes: [
+    { code: 0, meaning: 'the lock was released; with COMMAND, etcdscope exits with the code of COMMAND' },
+  ],
   examples: [
     {
       line: 'etcdscope lock /locks/backup --yes -- echo mine',
-      does: 'run a command while no other client has the lock',
+      does: 'run a command while holding the lock',
     },
   ],
   run: async (invocation) => {
@@ -49,7 +51,10 @@ export const electCommand: Command = {
   flags: [...elect.flags, ...sharedFlags],
   examples: [
     { line: 'etcdscope elect /election/app host-1 --dry-run', does: 'show the plan of a campaign' },
-    { line: 'etcdscope elect /election/app --listen', does: 'print each leader, and change nothing' },
+    {
+      line: 'etcdscope elect /election/app --listen',
+      does: 'print each new leader, without changing anything',
+    },
   ],
   run: (invocation) => {
     const isListening = invocation.flags.has('listen');

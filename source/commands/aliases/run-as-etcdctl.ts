@@ -17,6 +17,7 @@ import {
 import { type ConnectionTarget, findCluster } from '../shared/connection.js';
 import { findDashes } from '../shared/find-dashes.js';
 import type { FlagName } from '../shared/flag-name.js';
+import { ungroupDigits } from '../shared/numbers.js';
 
 function findEntry({ commands = [], name: parent }: CommandTable, name = ''): CommandTable {
   const entry = commands.find((each) => each.name === name);
@@ -47,7 +48,6 @@ export function describeEntry(name: string, program = etcdctlTable) {
     ...(commands && {
       actionSummaries: Object.fromEntries(commands.map((each) => [each.name, each.summary])),
     }),
-    minOperands: 1,
     maxOperands: 1,
     connects: true,
     flags: [
@@ -62,7 +62,8 @@ export function convertFlags(values: FlagValues, tables: readonly CommandTable[]
   const given = new Map(values);
   const flags = new Flags(listFlags(tables));
   for (const spec of flags.specs.filter(({ name }) => given.has(name))) {
-    flags.set(spec, String(given.get(spec.name)));
+    const value = String(given.get(spec.name));
+    flags.set(spec, spec.type.includes('int') ? ungroupDigits(value) : value);
   }
   return flags;
 }

@@ -19,11 +19,10 @@ const couldNotTest = 3;
 
 export const checkCommand: Command = {
   name: 'check',
-  summary:
-    'test write throughput and latency, and find the bottleneck; test memory use; or find what would stop an upgrade of etcd',
+  summary: 'test write speed or memory use, or check before an upgrade',
+  description:
+    'perf measures write throughput and latency, and finds the bottleneck. datascale measures memory use. upgrade finds what would stop an upgrade of etcd.',
   operands: 'perf | datascale | upgrade VERSION',
-  minOperands: 1,
-  maxOperands: 2,
   connects: true,
   flags: [
     {
@@ -33,7 +32,7 @@ export const checkCommand: Command = {
       choices: loadNames,
       synonyms: { small: 's', medium: 'm', large: 'l', xlarge: 'xl' },
       description:
-        'writes per second: s 150 (default), m 1000, l 8000, xl 15000; for a Kubernetes of about 50, 250, 1000 or 3000 nodes. datascale writes 10,000, 100,000, 1 or 3 million keys',
+        'writes per second: s 150 (default), m 1000, l 8000, xl 15000, which suit Kubernetes clusters of about 50, 250, 1000 and 3000 nodes; datascale writes 10,000, 100,000, 1 million or 3 million keys',
     },
     {
       name: 'duration',
@@ -54,13 +53,13 @@ export const checkCommand: Command = {
       name: 'auto-compact',
       type: 'boolean',
       actions: ['perf', 'datascale'],
-      description: 'afterwards, run compact --keep 1, with its plan',
+      description: 'after the test, run compact --keep 1, which shows its own plan',
     },
     {
       name: 'auto-defrag',
       type: 'boolean',
       actions: ['perf', 'datascale'],
-      description: 'afterwards, run defrag, with its plan',
+      description: 'after the test, run defrag, which shows its own plan',
     },
     {
       name: 'all',
@@ -73,14 +72,14 @@ export const checkCommand: Command = {
       type: 'string',
       placeholder: 'DIR',
       actions: ['upgrade'],
-      description: "the member's data directory (default: the one in this host's unit or manifest)",
+      description: "the member's data directory (default: from this host's systemd unit or manifest)",
     },
     {
       name: 'wal-dir',
       type: 'string',
       placeholder: 'DIR',
       actions: ['upgrade'],
-      description: 'the WAL of --data-dir, if it is elsewhere',
+      description: "the member's WAL directory, if it is outside --data-dir",
     },
     ...gateFlags.map((flag) =>
       flag.type === 'boolean' ? { ...flag, actions: ['perf', 'datascale'] } : flag,
@@ -89,16 +88,17 @@ export const checkCommand: Command = {
   exitCodes: [
     {
       code: 0,
-      meaning: 'perf: the cluster is fast enough, or a dry run; upgrade: nothing on this host stops it',
+      meaning:
+        'perf: the cluster is fast enough, or this was a dry run; upgrade: nothing on this host blocks the upgrade',
     },
-    { code: 1, meaning: 'perf: the cluster is too slow; upgrade: warnings' },
-    { code: 2, action: 'upgrade', meaning: 'something stops the new version' },
+    { code: 1, meaning: 'perf: the cluster is too slow; upgrade: there are warnings' },
+    { code: 2, action: 'upgrade', meaning: 'something blocks the new version' },
     { code: couldNotTest, meaning: 'the check could not run, was incomplete, or was refused' },
   ],
   examples: [
     {
       line: 'etcdscope check perf --dry-run',
-      does: 'show what it writes, and whether the cluster is healthy enough',
+      does: 'show what the test would write, and whether the cluster is healthy enough for it',
     },
     {
       line: 'etcdscope check perf --duration 10s',
@@ -106,7 +106,7 @@ export const checkCommand: Command = {
     },
     {
       line: 'etcdscope check upgrade 3.6',
-      does: "as root on each member's host: find removed flags, v2 data and left-over members; only reads",
+      does: "find removed flags, v2 data and leftover members, without changing anything; run it as root on each member's host",
     },
   ],
   run: (invocation) => findAction(checkCommand, actions, invocation)(invocation),

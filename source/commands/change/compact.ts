@@ -9,10 +9,9 @@ import { confirmAndRunPlan, gateFlags } from './run-maintenance.js';
 export const compactCommand: Command = {
   name: 'compact',
   aliases: ['compaction'],
-  summary: 'remove history up to a revision; shows a plan and asks first',
+  summary: 'remove the history before a revision',
+  description: 'Shows a plan and asks for confirmation.',
   operands: '[REVISION]',
-  minOperands: 0,
-  maxOperands: 1,
   connects: true,
   flags: [
     {
@@ -20,14 +19,19 @@ export const compactCommand: Command = {
       type: 'string',
       placeholder: 'N|AGE',
       description:
-        'keep the newest N revisions, or those of the last 1h or 2d; a time is estimated from the Leases and Events of Kubernetes; replaces REVISION',
+        'instead of REVISION: keep the newest N revisions, or a period such as 1h or 2d; times are estimated from Kubernetes Leases and Events',
     },
-    { name: 'physical', type: 'boolean', description: 'wait until the history is removed; always on' },
+    {
+      name: 'physical',
+      type: 'boolean',
+      description:
+        'wait until the history is removed; accepted for compatibility with etcdctl, and always on',
+    },
     ...gateFlags,
   ],
   examples: [
     { line: 'etcdscope compact --keep 10000 --dry-run', does: 'show what would be removed' },
-    { line: 'etcdscope compact --keep 1h', does: 'remove what is older than an hour' },
+    { line: 'etcdscope compact --keep 1h', does: 'remove the history that is older than an hour' },
     { line: 'etcdscope compact 29253000', does: 'remove the history before revision 29,253,000' },
   ],
   run: (invocation) => {

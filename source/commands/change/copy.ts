@@ -51,7 +51,7 @@ const targetFlags: readonly (FlagSpec & { readonly of: ConnectionFlagName })[] =
     of: 'key',
     type: 'string',
     placeholder: 'FILE',
-    description: 'private key of that certificate',
+    description: 'private key of --to-cert',
   },
   {
     name: 'to-user',
@@ -65,17 +65,16 @@ const targetFlags: readonly (FlagSpec & { readonly of: ConnectionFlagName })[] =
     of: 'password-file',
     type: 'string',
     placeholder: 'FILE',
-    description: "file whose first line is that user's password",
+    description: 'file whose first line is the password of --to-user',
   },
 ];
 
 export const copyCommand: Command = {
   name: 'copy',
-  summary:
-    'copy keys to another cluster, replicate changes until you switch over, and verify that both are equal',
+  summary: 'copy keys to another cluster, and keep them in sync',
+  description:
+    'Replicates changes until you switch over, and then verifies that both clusters have the same keys. To copy keys inside one cluster, use cp.',
   operands: 'PREFIX',
-  minOperands: 1,
-  maxOperands: 1,
   connects: true,
   flags: [
     {
@@ -89,7 +88,7 @@ export const copyCommand: Command = {
       type: 'string',
       placeholder: 'PREFIX',
       canBeEmpty: true,
-      description: 'write the keys below this prefix instead of PREFIX; "" for none',
+      description: 'write the keys below this prefix instead of PREFIX; "" removes the prefix',
     },
     {
       name: 'once',
@@ -100,27 +99,27 @@ export const copyCommand: Command = {
       name: 'replace',
       type: 'boolean',
       description:
-        'make the target equal, also where it has keys: other values are replaced, and keys that the source lacks are deleted',
+        'make the target equal to the source even if it already has keys: replace different values, and delete keys that the source lacks',
     },
     {
       name: 'max-txn-ops',
       type: 'string',
       placeholder: 'N',
-      description: 'operations per transaction, as the --max-txn-ops of the target allows (default 128)',
+      description: "operations per transaction; must not exceed the target's --max-txn-ops (default 128)",
     },
     ...targetFlags.map(({ of: _, ...flag }) => flag),
     { name: 'hex', type: 'boolean', description: 'PREFIX and --to-prefix are hexadecimal' },
     ...gateFlags,
   ],
   exitCodes: [
-    { code: allEqual, meaning: 'every key has the same value on both sides, or a dry run' },
+    { code: allEqual, meaning: 'every key has the same value on both sides, or this was a dry run' },
     { code: different, meaning: 'some keys differ' },
     { code: couldNotCopy, meaning: 'the copy failed, or was refused' },
   ],
   examples: [
     {
       line: 'etcdscope copy /config/ --to https://10.0.0.9:2379 --dry-run',
-      does: 'show what would be copied, and what the target has there',
+      does: 'show what would be copied, and which keys the target already has there',
     },
     {
       line: 'etcdscope copy /config/ --to https://10.0.0.9:2379',
@@ -128,7 +127,7 @@ export const copyCommand: Command = {
     },
     {
       line: 'etcdscope copy "" --to new --once',
-      does: 'copy all keys to the saved context new, compare both sides and exit',
+      does: 'copy all keys to the saved context named new, compare both sides and exit',
     },
   ],
   run: runCopy,

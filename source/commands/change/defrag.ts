@@ -11,13 +11,16 @@ import { confirmAndRunPlan, gateFlags } from './run-maintenance.js';
 export const defragCommand: Command = {
   name: 'defrag',
   aliases: ['defragment'],
-  summary: 'shrink the database files: one member at a time, followers first, the leader last',
+  summary: "shrink the members' database files",
+  description: 'Defragments one member at a time: the followers first, and the leader last.',
   operands: '[MEMBER...]',
-  minOperands: 0,
-  maxOperands: Number.POSITIVE_INFINITY,
   connects: true,
   flags: [
-    { name: 'cluster', type: 'boolean', description: 'all members; the default without MEMBER' },
+    {
+      name: 'cluster',
+      type: 'boolean',
+      description: 'defragment all members; this is the default without MEMBER',
+    },
     {
       name: 'data-dir',
       type: 'string',
@@ -27,7 +30,10 @@ export const defragCommand: Command = {
     ...gateFlags,
   ],
   examples: [
-    { line: 'etcdscope defrag --dry-run', does: 'show the order, the pauses and the space to gain' },
+    {
+      line: 'etcdscope defrag --dry-run',
+      does: 'show the order of the members, how long each member pauses, and how much space is freed',
+    },
     { line: 'etcdscope defrag m1', does: 'defragment one member, by name or id' },
   ],
   run: async (invocation) => {

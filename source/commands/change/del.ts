@@ -23,19 +23,23 @@ const prevKeysMax = 10_000;
 
 export const delCommand: Command = {
   name: 'del',
-  summary:
-    'delete a key, a prefix or a range; counts, shows a plan, asks first, and keeps what changes meanwhile',
+  summary: 'delete a key, a prefix or a range',
+  description:
+    'Counts the keys, shows a plan and asks for confirmation. Keys that change after the plan was made are not deleted.',
   operands: 'KEY [RANGE_END]',
-  minOperands: 1,
-  maxOperands: 2,
   connects: true,
   flags: [
-    { name: 'prefix', type: 'boolean', description: 'all keys that begin with KEY; "" for all keys' },
-    { name: 'from-key', type: 'boolean', description: 'all keys from KEY on, in byte order' },
+    {
+      name: 'prefix',
+      type: 'boolean',
+      description: 'delete all keys that begin with KEY; "" selects all keys',
+    },
+    { name: 'from-key', type: 'boolean', description: 'delete KEY and all later keys, in byte order' },
     {
       name: 'range',
       type: 'boolean',
-      description: 'accepted as in etcdctl; RANGE_END alone selects the keys from KEY to before it',
+      description:
+        'accepted for compatibility with etcdctl; giving RANGE_END is enough to select the keys from KEY up to, but excluding, RANGE_END',
     },
     {
       name: 'prev-kv',
@@ -47,21 +51,21 @@ export const delCommand: Command = {
       type: 'string',
       placeholder: 'FILE',
       description:
-        'save a snapshot in this new file first; one that an interrupted run saved less than an hour ago is kept',
+        'first save a snapshot in this new file; if an interrupted run saved the file less than an hour ago, it is kept',
     },
     {
       name: 'no-snapshot',
       type: 'boolean',
-      description: `do not offer a snapshot, as is done on a terminal from ${formatNumber(manyKeys)} keys on`,
+      description: `do not offer to save a snapshot; a terminal offers one for ${formatNumber(manyKeys)} keys or more`,
     },
     ...changeFlags,
   ],
   examples: [
     { line: 'etcdscope del /config/limits --dry-run', does: 'show what would be deleted' },
-    { line: 'etcdscope del /config/limits', does: 'delete it after a confirmation' },
+    { line: 'etcdscope del /config/limits', does: 'delete the key after a confirmation' },
     {
       line: 'etcdscope del /config/limits --if-revision 41 --yes',
-      does: 'delete it only if its last change was at revision 41',
+      does: 'delete the key only if its last change was at revision 41',
     },
     {
       line: 'etcdscope del /jobs/done/ --prefix',
@@ -69,7 +73,7 @@ export const delCommand: Command = {
     },
     {
       line: 'etcdscope del /registry/events/ --prefix --bypass-kubernetes --snapshot events.db',
-      does: 'remove a flood from a full database, when kubectl cannot',
+      does: 'remove a flood of events from a full database, when kubectl cannot',
     },
   ],
   run: (invocation) => {

@@ -7,14 +7,16 @@ import { confirmAndRunPlan, gateFlags } from './run-maintenance.js';
 
 export const disarmCommand: Command = {
   name: 'disarm',
-  summary: 'clear an alarm once its cause is gone, so that writes are accepted again',
+  summary: 'clear an alarm, so that etcd accepts writes again',
+  description: 'The alarm is cleared only if its cause is gone.',
   operands: '[NOSPACE|CORRUPT]',
-  minOperands: 0,
-  maxOperands: 1,
   connects: true,
   flags: gateFlags,
   examples: [
-    { line: 'etcdscope disarm --dry-run', does: 'check whether NOSPACE, the default, can be cleared' },
+    {
+      line: 'etcdscope disarm --dry-run',
+      does: 'check whether the NOSPACE alarm, which is the default, can be cleared',
+    },
     {
       line: 'etcdscope disarm CORRUPT',
       does: 'compare the data of all members, and clear the alarm if it is the same',

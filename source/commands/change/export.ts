@@ -13,20 +13,23 @@ import { withKeysPorts } from './many-keys.js';
 
 export const exportCommand: Command = {
   name: 'export',
-  summary: 'write the keys of a prefix to a file that only you can read, byte for byte and of one revision',
+  summary: 'write the keys below a prefix to a file',
+  description: 'The file has the exact bytes of all keys at one revision. Only you can read the file.',
   operands: 'PREFIX FILE',
-  minOperands: 2,
-  maxOperands: 2,
   connects: true,
   flags: [
     {
       name: 'rev',
       type: 'string',
       placeholder: 'REVISION',
-      description: 'the keys as they were at this revision',
+      description: 'export the keys as they were at this revision',
     },
     { name: 'overwrite', type: 'boolean', description: 'replace FILE if it exists' },
-    { name: 'prefix', type: 'boolean', description: 'accepted as in get; PREFIX is always a prefix' },
+    {
+      name: 'prefix',
+      type: 'boolean',
+      description: 'accepted for consistency with get; PREFIX is always a prefix',
+    },
     { name: 'hex', type: 'boolean', description: 'PREFIX is hexadecimal' },
     fileFlag,
     backupsFlag,
@@ -37,7 +40,7 @@ export const exportCommand: Command = {
     { line: 'etcdscope export /app/ app.json', does: 'save a directory, for etcdscope import' },
     {
       line: 'etcdscope export /config/ config.json --file backup.db',
-      does: 'take a directory out of a snapshot',
+      does: 'export a directory from a snapshot',
     },
   ],
   run: (invocation) => {

@@ -11,30 +11,32 @@ import { confirmAndRunPlan, gateFlags } from './run-maintenance.js';
 
 export const importCommand: Command = {
   name: 'import',
-  summary:
-    'write the keys of a file from export or get -w json, also that of etcdctl; shows what would change',
+  summary: 'write the keys from a file to the cluster',
+  description:
+    'Reads a file from etcdscope export, or from get -w json of etcdscope or etcdctl. Shows what would change, and asks for confirmation.',
   operands: 'FILE',
-  minOperands: 1,
-  maxOperands: 1,
   connects: true,
   flags: [
     {
       name: 'drop-leases',
       type: 'boolean',
       description:
-        'write all keys without a lease; by default a key is left out if the cluster lacks its lease',
+        'write all keys without a lease; by default a key is skipped if its lease does not exist in the cluster',
     },
     {
       name: 'empty-values',
       type: 'boolean',
-      description: 'accept a file without any value, and write empty values',
+      description: 'accept a file that has no values at all, and write empty values',
     },
     bypassFlag,
     ...gateFlags,
   ],
   examples: [
-    { line: 'etcdscope import app.json --dry-run', does: 'show the new keys, and the changes of the others' },
-    { line: 'etcdscope import - --yes < app.json', does: 'in a script: import standard input' },
+    {
+      line: 'etcdscope import app.json --dry-run',
+      does: 'show which keys are new, and how the existing keys would change',
+    },
+    { line: 'etcdscope import - --yes < app.json', does: 'import from standard input, for a script' },
   ],
   run: async (invocation) => {
     const { operands, flags, io } = invocation;

@@ -12,7 +12,7 @@ import { withProgress } from '../shared/progress.js';
 export const bypassFlag: FlagSpec = {
   name: 'bypass-kubernetes',
   type: 'boolean',
-  description: 'allow keys that belong to Kubernetes; the API server and its checks are bypassed',
+  description: 'allow changing keys that belong to Kubernetes; this bypasses the API server and its checks',
 };
 
 /** Runs the reading for an action on many keys, and shows its progress. */

@@ -54,11 +54,10 @@ const actions: Readonly<Record<string, Action>> = {
 
 export const memberCommand: Command = {
   name: 'member',
-  summary: 'replace a lost member; add, promote, remove or update one; shows a plan and asks first',
+  summary: 'replace, add, promote, remove or update a member',
+  description: 'Every change shows a plan and asks for confirmation. Use replace for a lost member.',
   operands:
     'list | replace MEMBER [NAME PEER_URL] | add NAME PEER_URL | promote MEMBER | remove MEMBER | update MEMBER PEER_URL',
-  minOperands: 1,
-  maxOperands: 4,
   connects: true,
   flags: [
     {
@@ -72,9 +71,14 @@ export const memberCommand: Command = {
       type: 'string',
       placeholder: 'URL,…',
       actions: ['add', 'update'],
-      description: "PEER_URL, in etcdctl's spelling; both take several, separated by commas",
+      description: "etcdctl's way to give PEER_URL; both accept several URLs, separated by commas",
     },
-    { name: 'learner', type: 'boolean', actions: ['add'], description: 'add it as a learner; always on' },
+    {
+      name: 'learner',
+      type: 'boolean',
+      actions: ['add'],
+      description: 'add the member as a learner; accepted for compatibility with etcdctl, and always on',
+    },
     {
       name: 'consistency',
       type: 'string',
@@ -85,20 +89,26 @@ export const memberCommand: Command = {
     ...gateFlags,
   ],
   examples: [
-    { line: 'etcdscope member list -w table', does: 'list the members as etcdctl does, in each format' },
+    {
+      line: 'etcdscope member list -w table',
+      does: 'list the members as etcdctl does; all its output formats work',
+    },
     {
       line: 'etcdscope member replace m3',
-      does: 'remove the lost m3, add it again, show how to start it, wait until it has caught up, promote it; run it again to resume after an interruption',
+      does: 'remove the lost m3, add it again, show how to start it, and promote it once it has caught up; if interrupted, run the command again',
     },
     {
       line: 'etcdscope member remove m3 --dry-run',
-      does: 'show whether the cluster keeps its quorum without it',
+      does: 'show whether the cluster keeps its quorum without m3',
     },
     {
       line: 'etcdscope member add m4 https://10.0.0.4:2380',
       does: 'add m4 as a learner, and show how to start it',
     },
-    { line: 'etcdscope member promote m4', does: 'make a learner that has caught up a voting member' },
+    {
+      line: 'etcdscope member promote m4',
+      does: 'make the learner m4 a voting member, once it has caught up',
+    },
     {
       line: 'etcdscope member update m2 https://10.0.0.12:2380',
       does: 'change the URL at which the other members reach m2',

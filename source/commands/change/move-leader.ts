@@ -6,10 +6,9 @@ import { gateFlags } from './run-maintenance.js';
 
 export const moveLeaderCommand: Command = {
   name: 'move-leader',
-  summary: 'make another member the leader; shows a plan and asks first',
+  summary: 'make another member the leader',
+  description: 'Shows a plan and asks for confirmation.',
   operands: 'MEMBER',
-  minOperands: 1,
-  maxOperands: 1,
   connects: true,
   flags: gateFlags,
   examples: [

@@ -10,10 +10,10 @@ import { changeFlags } from './run-maintenance.js';
 
 export const putCommand: Command = {
   name: 'put',
-  summary: 'write a key; shows a plan, asks first, and refuses if the key changes meanwhile',
+  summary: 'write a key',
+  description:
+    'Shows a plan and asks for confirmation. Refuses to write if the key changes after the plan was made.',
   operands: 'KEY [VALUE]',
-  minOperands: 1,
-  maxOperands: 2,
   connects: true,
   flags: [
     {
@@ -21,19 +21,21 @@ export const putCommand: Command = {
       type: 'string',
       placeholder: 'FILE',
       description:
-        'read the value from FILE, byte for byte; - is standard input (also without VALUE), which needs --yes',
+        'read the value from FILE, byte for byte; with - or without VALUE, it is read from standard input, which requires --yes',
     },
     {
       name: 'from-revision',
       type: 'string',
       placeholder: 'REVISION',
-      description: 'restore the value that the key had at this revision; etcdscope history lists them',
+      description:
+        'restore the value that the key had at this revision; etcdscope history lists the revisions',
     },
     {
       name: 'lease',
       type: 'string',
       placeholder: 'LEASE',
-      description: 'attach this lease (hexadecimal), or none for 0; by default the key keeps its lease',
+      description:
+        'attach this lease (hexadecimal), or 0 to detach the lease; by default the key keeps its lease',
     },
     {
       name: 'ttl',
@@ -41,21 +43,27 @@ export const putCommand: Command = {
       placeholder: 'SECONDS|AGE',
       description: 'attach a new lease, so that the key is deleted after this time, such as 60 or 10m',
     },
-    { name: 'ignore-lease', type: 'boolean', description: 'the key must exist, and keeps its lease' },
-    { name: 'ignore-value', type: 'boolean', description: 'the key must exist, and keeps its value' },
+    { name: 'ignore-lease', type: 'boolean', description: "keep the key's lease; the key must exist" },
+    { name: 'ignore-value', type: 'boolean', description: "keep the key's value; the key must exist" },
     { name: 'prev-kv', type: 'boolean', description: 'print the key as it was before' },
     ...changeFlags,
   ],
   examples: [
-    { line: `etcdscope put /config/limits '{"rate":200}'`, does: 'show the change, ask, then write' },
-    { line: 'etcdscope put /maintenance on --ttl 30m', does: 'a key that is deleted after half an hour' },
+    {
+      line: `etcdscope put /config/limits '{"rate":200}'`,
+      does: 'show the change, ask for confirmation, then write',
+    },
+    {
+      line: 'etcdscope put /maintenance on --ttl 30m',
+      does: 'write a key that is deleted after half an hour',
+    },
     {
       line: 'etcdscope put /config/limits --file limits.json --dry-run',
       does: 'only show what would change',
     },
     {
       line: 'etcdscope put /config/limits --file - --if-revision 41 --yes < limits.json',
-      does: 'in a script: write only if its last change was at revision 41',
+      does: "write only if the key's last change was at revision 41, for a script",
     },
   ],
   run: async (invocation) => {

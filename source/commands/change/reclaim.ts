@@ -6,10 +6,10 @@ import { confirmAndRunPlan, gateFlags } from './run-maintenance.js';
 
 export const reclaimCommand: Command = {
   name: 'reclaim',
-  summary: 'free space in the safe order: snapshot, compact, defragment, disarm NOSPACE; only what is needed',
+  summary: 'free space in a full or bloated database',
+  description:
+    'Saves a snapshot, compacts, defragments and disarms the NOSPACE alarm, in this safe order. Skips the steps that are not needed.',
   operands: '',
-  minOperands: 0,
-  maxOperands: 0,
   connects: true,
   flags: [
     {
@@ -17,15 +17,15 @@ export const reclaimCommand: Command = {
       type: 'string',
       placeholder: 'FILE',
       description:
-        'save a snapshot in this new file first; one that an interrupted run saved less than an hour ago is kept',
+        'first save a snapshot in this new file; if an interrupted run saved the file less than an hour ago, it is kept',
     },
-    { name: 'no-snapshot', type: 'boolean', description: 'save no snapshot' },
+    { name: 'no-snapshot', type: 'boolean', description: 'do not save a snapshot' },
     {
       name: 'keep',
       type: 'string',
       placeholder: 'N|AGE',
       description:
-        'keep the newest N revisions, or those of the last 1h or 2d (default 10000, or a tenth of a short or large history)',
+        'keep the newest N revisions, or a period such as 1h or 2d (default: 10000 revisions, or a tenth of the history if it is short or takes much space)',
     },
     ...gateFlags,
   ],

@@ -14,7 +14,7 @@ const ownFlags: readonly FlagSpec[] = [
     name: 'accept-loss',
     type: 'boolean',
     description:
-      'join although this member has writes that the cluster lacks, as after a split brain; they stay only in the old data',
+      'join even if this member has writes that the cluster lacks, as after a split brain; these writes then remain only in the old data directory',
   },
   {
     ...otherClusterFlag,
@@ -24,22 +24,23 @@ const ownFlags: readonly FlagSpec[] = [
 
 export const rejoinCommand: Command = {
   name: 'rejoin',
-  summary:
-    "join this host's stopped member to the running cluster, as after a rescue; shows a plan and asks first",
+  summary: "join this host's stopped member to the running cluster",
+  description: 'Use it on the other hosts after a rescue. Shows a plan and asks for confirmation.',
   operands: '[PEER_URL]',
-  minOperands: 0,
-  maxOperands: 1,
   connects: true,
   flags: [...ownFlags, ...gateFlags],
   examples: [
-    { line: 'etcdscope rejoin --dry-run', does: 'show which cluster it would join, and what each side has' },
+    {
+      line: 'etcdscope rejoin --dry-run',
+      does: 'show which cluster the member would join, and what data each side has',
+    },
     {
       line: 'etcdscope rejoin',
-      does: 'add it as a learner, and give it a data directory with which its unchanged unit or manifest joins; keep the old data',
+      does: 'add the member as a learner, and create a data directory that joins without changes to its unit or manifest; the old data is kept',
     },
     {
       line: 'etcdscope rejoin https://10.0.0.1:2380',
-      does: 'join the cluster of that member: on a host that knows none, or to choose a side of a split brain',
+      does: 'join the cluster of the member at this peer URL: use it if this host knows no cluster, or to choose a side after a split brain',
     },
   ],
   run: runRejoin,

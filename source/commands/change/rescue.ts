@@ -22,9 +22,14 @@ const ownFlags: readonly FlagSpec[] = [
     type: 'string',
     placeholder: 'TIME',
     description:
-      'go back to this time, with a backup and the WAL, and throw away all later writes: 10m (ago), 02:58 or 2026-11-21T02:58:00Z',
+      'go back to this time, using a backup and the WAL, and discard all later writes: 10m (ago), 02:58 or 2026-11-21T02:58:00Z',
   },
-  { name: 'rev', type: 'string', placeholder: 'REVISION', description: 'the same for a revision' },
+  {
+    name: 'rev',
+    type: 'string',
+    placeholder: 'REVISION',
+    description: 'like --at, but go back to this revision',
+  },
   {
     ...backupsFlag,
     description: backupsFlag.description.replace('for damaged data', 'for damaged data, --at and --rev'),
@@ -36,19 +41,19 @@ const ownFlags: readonly FlagSpec[] = [
   {
     name: 'list-keys',
     type: 'boolean',
-    description: 'for damaged data: name each key that is not proven in the plan',
+    description: 'for damaged data: list in the plan every key whose value is not proven',
   },
   {
     name: 'bump-revision',
     type: 'string',
     placeholder: 'N',
     description:
-      'raise the revision by N and drop the history; 0: do not (default: 1000000000 for Kubernetes if writes may be missing)',
+      'raise the revision by N and drop the history, or 0 to keep both (default: 1000000000 for Kubernetes if writes may be missing)',
   },
   {
     name: 'skip-hash-check',
     type: 'boolean',
-    description: 'accept a SNAPSHOT that was copied from a data directory, because it has no SHA-256',
+    description: 'accept a SNAPSHOT without a SHA-256, such as a database copied from a data directory',
   },
   {
     name: 'etcd',
@@ -59,27 +64,26 @@ const ownFlags: readonly FlagSpec[] = [
 
 export const rescueCommand: Command = {
   name: 'rescue',
-  summary:
-    "when the quorum is lost permanently, or the only data is damaged: make this host's stopped member a new cluster; shows a plan and asks first",
+  summary: "turn this host's stopped member into a new cluster",
+  description:
+    'Use it when the quorum is lost permanently, or when the only copy of the data is damaged. Shows a plan and asks for confirmation.',
   operands: '[SNAPSHOT]',
-  minOperands: 0,
-  maxOperands: 1,
   connects: true,
   flags: [...ownFlags, ...gateFlags],
   examples: [
     {
       line: 'etcdscope rescue --dry-run',
-      does: 'probe all members, and show what a rescue would do; fails while a quorum is possible',
+      does: 'probe all members, and show what a rescue would do; fails if a quorum is still possible',
     },
     {
       line: 'etcdscope rescue',
-      does: "build a cluster of one from this member's data, verify it, swap it in, and keep the old data",
+      does: "build a single-member cluster from this member's data, verify it and swap it in; the old data is kept",
     },
     {
       line: 'etcdscope rescue --backups backup.db',
-      does: 'for a damaged database: apply the WAL to this backup, which brings back the later writes, too',
+      does: 'for a damaged database: apply the WAL to this backup, which also recovers the later writes',
     },
-    { line: 'etcdscope rescue backup.db', does: 'go back to a snapshot, without the writes after it' },
+    { line: 'etcdscope rescue backup.db', does: 'go back to a snapshot, and lose the writes after it' },
     { line: 'etcdscope rescue --at 02:58', does: 'go back to the moment before an accident' },
   ],
   run: runRescue,

@@ -38,12 +38,14 @@ export const changeFlags: readonly FlagSpec[] = [
     name: 'if-revision',
     type: 'string',
     placeholder: 'REVISION',
-    description: 'only if the last change of the key was at this revision; 0: only if it does not exist',
+    description:
+      'change the key only if its last change was at this revision; 0 means only if the key does not exist',
   },
   {
     name: 'bypass-kubernetes',
     type: 'boolean',
-    description: 'allow a key that belongs to Kubernetes; the API server and its checks are bypassed',
+    description:
+      'allow changing a key that belongs to Kubernetes; this bypasses the API server and its checks',
   },
   {
     name: 'show-secrets',

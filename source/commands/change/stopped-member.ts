@@ -18,25 +18,25 @@ export const memberFlags: readonly FlagSpec[] = [
     name: 'data-dir',
     type: 'string',
     placeholder: 'DIR',
-    description: "the member's data directory (default: that of this host's etcd)",
+    description: "the member's data directory (default: from this host's etcd configuration)",
   },
   {
     name: 'wal-dir',
     type: 'string',
     placeholder: 'DIR',
-    description: "its WAL directory (default: that of this host's etcd)",
+    description: "the member's WAL directory (default: from this host's etcd configuration)",
   },
   {
     name: 'name',
     type: 'string',
     placeholder: 'NAME',
-    description: "its name (default: from this host's files, or its data)",
+    description: "the member's name (default: from this host's files, or from the member's data)",
   },
   {
     name: 'initial-advertise-peer-urls',
     type: 'string',
     placeholder: 'URLS',
-    description: "its peer URLs (default: from this host's files, or its data)",
+    description: "the member's peer URLs (default: from this host's files, or from the member's data)",
   },
 ];
 

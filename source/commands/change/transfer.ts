@@ -9,16 +9,14 @@ import { confirmAndRunPlan, gateFlags } from './run-maintenance.js';
 
 const shared = {
   operands: 'KEY NEW_KEY',
-  minOperands: 2,
-  maxOperands: 2,
   connects: true,
   flags: [
     {
       name: 'prefix',
       type: 'boolean',
-      description: 'all keys that begin with KEY; NEW_KEY replaces that beginning',
+      description: 'select all keys that begin with KEY, and replace that prefix with NEW_KEY',
     },
-    { name: 'overwrite', type: 'boolean', description: 'replace keys that exist with another value' },
+    { name: 'overwrite', type: 'boolean', description: 'replace existing keys that have a different value' },
     bypassFlag,
     { name: 'hex', type: 'boolean', description: 'KEY and NEW_KEY are hexadecimal' },
     ...gateFlags,
@@ -28,10 +26,14 @@ const shared = {
 export const cpCommand: Command = {
   ...shared,
   name: 'cp',
-  summary: 'copy a key or a prefix inside the cluster; copy is for another cluster',
+  summary: 'copy a key or a prefix inside the cluster',
+  description: 'To copy keys to another cluster, use copy.',
   examples: [
     { line: 'etcdscope cp /app/one/two /app/one/three', does: 'copy a key, after a confirmation' },
-    { line: 'etcdscope cp /app/ /staging/app/ --prefix', does: 'copy a directory as it is at one revision' },
+    {
+      line: 'etcdscope cp /app/ /staging/app/ --prefix',
+      does: 'copy a directory as it is at a single revision',
+    },
   ],
   run: (invocation) => transfer('copy', invocation),
 };
@@ -40,7 +42,8 @@ export const mvCommand: Command = {
   ...shared,
   name: 'mv',
   aliases: ['rename'],
-  summary: 'rename or move a key or a prefix inside the cluster; each key moves in one transaction',
+  summary: 'rename or move a key or a prefix inside the cluster',
+  description: 'Each key is moved in a single transaction.',
   examples: [
     { line: 'etcdscope mv /app/one/three /app/one/four', does: 'rename a key, after a confirmation' },
     {

@@ -20,10 +20,9 @@ import { gateFlags } from './run-maintenance.js';
 
 export const txnCommand: Command = {
   name: 'txn',
-  summary: "run a transaction in etcdctl's text; shows a plan and asks first if it can write",
+  summary: "run a transaction written in etcdctl's syntax",
+  description: 'If the transaction can write, etcdscope shows a plan and asks for confirmation.',
   operands: '',
-  minOperands: 0,
-  maxOperands: 0,
   connects: true,
   flags: [
     {
@@ -45,7 +44,7 @@ export const txnCommand: Command = {
   examples: [
     {
       line: 'etcdscope txn --yes < swap.txt',
-      does: 'the file has lines such as mod("k") = "7", an empty line, lines such as put k v, and two empty lines',
+      does: 'run a file that has comparisons such as mod("k") = "7", an empty line, requests such as put k v, and two empty lines',
     },
   ],
   run: (invocation) =>

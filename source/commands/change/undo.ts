@@ -1,12 +1,22 @@
+import { shellWord } from '../../../node-core/shared/shell-word.js';
 import { recallDeletion } from '../../actions/keys/delete-plan.js';
+import { listLoggedChanges } from '../../actions/keys/earlier-runs.js';
 import { recallImport } from '../../actions/keys/import-plan.js';
 import { selectKey } from '../../actions/keys/selection.js';
 import { recallTransfer } from '../../actions/keys/transfer-plan.js';
 import { type PlannedChange, prepareUndo } from '../../actions/keys/undo-plan.js';
+import { auditPath, readAuditLog } from '../../actions/plans/audit-file.js';
 import { fromBytes } from '../../base/bytes/byte-string.js';
+import { userHome } from '../../base/files/user-home.js';
+import type { Json } from '../../base/text/json-output.js';
+import { safeText } from '../../base/text/safe-text.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
-import { withClient } from '../shared/connection.js';
+import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { parseKeyOperand } from '../shared/key-range.js';
+import { parseCount } from '../shared/numbers.js';
+import { createPrinter } from '../shared/output/printer.js';
+import { linesText } from '../shared/output/write.js';
 import { parseSelection } from './del.js';
 import { readKeyFile } from './import.js';
 import { bypassFlag, withKeysPorts } from './many-keys.js';
@@ -15,40 +25,42 @@ import { parseTransfer } from './transfer.js';
 
 export const undoCommand: Command = {
   name: 'undo',
-  summary: 'take back a del, cp, mv or import, as its plan prints it; leaves keys that have changed since',
-  operands: 'REVISION COMMAND ARGUMENT...',
-  minOperands: 3,
+  summary: 'list your last changes, or undo a del, cp, mv or import',
+  description:
+    'The plan of each change prints its undo command. Keys that have changed since then are left as they are.',
+  operands: '[REVISION COMMAND ARGUMENT...]',
   maxOperands: 4,
   connects: true,
   flags: [
-    { name: 'prefix', type: 'boolean', description: 'as in the del, cp or mv' },
-    { name: 'from-key', type: 'boolean', description: 'as in the del' },
+    { name: 'prefix', type: 'boolean', description: 'the del, cp or mv was run with --prefix' },
+    { name: 'from-key', type: 'boolean', description: 'the del was run with --from-key' },
     { name: 'hex', type: 'boolean', description: 'the keys are hexadecimal' },
     bypassFlag,
     {
       name: 'allow-other-cluster',
       type: 'boolean',
-      description: 'undo here although the audit log has the change on another cluster',
+      description: 'undo on this cluster even if the audit log shows the change on another cluster',
     },
     ...gateFlags,
   ],
   examples: [
+    { line: 'etcdscope undo', does: 'list the last changes, each with the command that undoes it' },
     {
       line: 'etcdscope undo 340 del /jobs/done/ --prefix --dry-run',
-      does: 'show what comes back of the deletion that was planned at revision 340',
+      does: 'show which keys would be restored from the deletion that was planned at revision 340',
     },
     {
       line: 'etcdscope undo 340 cp /app/ /staging/app/ --prefix',
-      does: 'delete the keys that this copy created, and set back those that it replaced',
+      does: 'delete the keys that this copy created, and restore the values that it replaced',
     },
   ],
   run: async (invocation) => {
     const { flags, io } = invocation;
-    const [number = '', name = '', ...operands] = invocation.operands;
-    if (!/^[1-9]\d{0,14}$/u.test(number)) {
-      throw new UsageError('REVISION must be the number in the Undo section of the plan');
+    const [number, name = '', ...operands] = invocation.operands;
+    if (number === undefined) {
+      return withClient(invocation, (client, target) => listChanges(client, target, invocation));
     }
-    const revision = Number(number);
+    const revision = parseCount(number, 'REVISION, the number in the Undo section of the plan,', 1);
     const change = await recallChange(name, revision, { ...invocation, operands });
     const request = {
       ...change,
@@ -65,10 +77,48 @@ export const undoCommand: Command = {
   },
 };
 
+const listedChangesMax = 10;
+
+/** Lists only the changes of the connected cluster, because an undo command must not run on another cluster. */
+async function listChanges(
+  client: EtcdClient,
+  { commandFlags }: ConnectionTarget,
+  invocation: Invocation,
+): Promise<number> {
+  const { signal, env } = invocation.io;
+  const { header } = await client.maintenance.status({ signal });
+  const path = auditPath(env, userHome());
+  const changes = listLoggedChanges(await readAuditLog(path), header?.clusterId ?? 0n).slice(
+    -listedChangesMax,
+  );
+  const connection = commandFlags.etcdscope.map((flag) => ` ${shellWord(flag)}`).join('');
+  const printer = createPrinter(invocation);
+  await printer.printRecords(
+    changes.map((entry) => {
+      const { time, action, message, plan, undo } = entry;
+      const title = `${time}  ${message ?? (plan === undefined ? action : `${plan} (did not finish)`)}`;
+      const commands =
+        typeof undo === 'string' ? undo.split('\n').map((line) => `    ${line}${connection}`) : [];
+      return {
+        json: () => entry as Json,
+        text: () => linesText([title, ...commands].map((line) => safeText(line))),
+      };
+    }),
+  );
+  const found =
+    changes.length === 0
+      ? 'No changes to this cluster were found'
+      : 'These are the last changes to this cluster';
+  await printer.hint(
+    `${found} in ${safeText(path)}.\nFor changes without an undo command, see etcdscope history and etcdscope undelete.\n`,
+  );
+  return 0;
+}
+
 async function recallChange(name: string, revision: number, invocation: Invocation): Promise<PlannedChange> {
   const { operands, flags, io } = invocation;
   const [first = ''] = operands;
-  if (name === 'del') {
+  if (name === 'del' && operands.length > 0) {
     const selection =
       parseSelection(invocation) ?? selectKey(fromBytes(parseKeyOperand(first, flags.has('hex'))));
     return recallDeletion(selection, revision);

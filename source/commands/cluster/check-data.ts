@@ -12,7 +12,7 @@ import { confirmCost } from '../shared/read-cost.js';
 export const dataFlag: FlagSpec = {
   name: 'data',
   type: 'boolean',
-  description: 'also compare the data of all members; each reads its whole database for this',
+  description: 'also compare the data of all members; each member reads its whole database to do so',
 };
 
 /** Compares the data of the members that respond. undefined when fewer than two do. */

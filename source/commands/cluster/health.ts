@@ -13,10 +13,8 @@ import { write } from '../shared/output/write.js';
 
 export const healthCommand: Command = {
   name: 'health',
-  summary: 'check that each endpoint can commit a read; exit code 1 if one cannot',
+  summary: 'check that each endpoint can serve a linearizable read',
   operands: '',
-  minOperands: 0,
-  maxOperands: 0,
   connects: true,
   flags: [formatFlag],
   exitCodes: [
@@ -25,7 +23,7 @@ export const healthCommand: Command = {
   ],
   examples: [
     { line: 'etcdscope health', does: 'check every endpoint, and its alarms' },
-    { line: 'etcdscope health -w json', does: 'the same for a monitoring check' },
+    { line: 'etcdscope health -w json', does: 'print the result as JSON, for monitoring' },
   ],
   run: (invocation) => withClient(invocation, (client) => showHealth(client, invocation)),
 };

@@ -12,14 +12,14 @@ import { linesText } from '../shared/output/write.js';
 
 export const membersCommand: Command = {
   name: 'members',
-  summary: 'list the members: ids, names, URLs, learners',
+  summary: 'list the members with their ids, names, URLs and learner status',
   operands: '',
-  minOperands: 0,
-  maxOperands: 0,
   connects: true,
   isListing: () => true,
   flags: [formatFlag],
-  examples: [{ line: 'etcdscope members', does: 'the member list of the endpoint that responds' }],
+  examples: [
+    { line: 'etcdscope members', does: 'print the member list as the responding endpoint knows it' },
+  ],
   run: (invocation) => withClient(invocation, (client) => showMembers(client, invocation)),
 };
 

@@ -30,20 +30,20 @@ import { checkData, dataFlag } from './check-data.js';
 
 export const recoverCommand: Command = {
   name: 'recover',
-  summary: 'when the quorum is lost or members differ: report what each has, and print the recovery commands',
+  summary: 'compare the members, and print the commands to recover',
+  description:
+    'Use it when the quorum is lost, or when members have different data. It reports what each member has, and changes nothing.',
   operands: '',
-  minOperands: 0,
-  maxOperands: 0,
   connects: true,
   flags: [
     dataFlag,
-    { name: 'yes', type: 'boolean', description: 'with --data: do not ask first' },
+    { name: 'yes', type: 'boolean', description: 'with --data: do not ask for confirmation' },
     formatFlag,
   ],
   examples: [
     {
       line: 'etcdscope recover',
-      does: 'show which member has the newest data, and how to bring the cluster back with it; changes nothing',
+      does: 'show which member has the newest data, and how to recover the cluster from that member',
     },
   ],
   run: async (invocation) => {

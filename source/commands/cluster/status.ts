@@ -20,14 +20,15 @@ import { linesText, write } from '../shared/output/write.js';
 
 export const statusCommand: Command = {
   name: 'status',
-  summary: 'show every member: role, version, database size, quota, Raft index and lag',
+  summary: "show each member's role, version, size, quota, index and lag",
   operands: '',
-  minOperands: 0,
-  maxOperands: 0,
   connects: true,
   flags: [formatFlag],
   exitCodes: [
-    { code: 0, meaning: 'every member responds, or is out of reach and connected to one that responds' },
+    {
+      code: 0,
+      meaning: 'every member responds, or is unreachable from here but connected to a member that responds',
+    },
     {
       code: 1,
       meaning:
@@ -35,8 +36,8 @@ export const statusCommand: Command = {
     },
   ],
   examples: [
-    { line: 'etcdscope status', does: 'the whole cluster in one table' },
-    { line: 'etcdscope status -w json', does: 'the same for a program; ids are hexadecimal text' },
+    { line: 'etcdscope status', does: 'show the whole cluster in one table' },
+    { line: 'etcdscope status -w json', does: 'print the status as JSON; ids are hexadecimal strings' },
   ],
   run: (invocation) =>
     withClient(invocation, (client, { readHost }) => showStatus(client, invocation, readHost)),

@@ -30,8 +30,6 @@ export const triageCommand: Command = {
   name: 'triage',
   summary: 'diagnose the cluster: findings by severity, each with the next step',
   operands: '',
-  minOperands: 0,
-  maxOperands: 0,
   connects: true,
   flags: [
     { name: 'all', type: 'boolean', description: 'list each check that passed, in place of their summary' },

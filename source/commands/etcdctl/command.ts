@@ -4,10 +4,9 @@ import { etcdctlTable } from './table.js';
 
 export const ctlCommand: Command = {
   name: 'ctl',
-  summary: 'run a line of etcdctl 3.6, with its output and exit codes, and without plans: for scripts',
+  summary: "run an etcdctl 3.6 command, with etcdctl's output and exit codes",
+  description: 'Meant for scripts: it acts at once, without a plan or a confirmation.',
   operands: "[etcdctl's arguments]",
-  minOperands: 0,
-  maxOperands: Number.POSITIVE_INFINITY,
   flags: [],
   connects: false,
   raw: true,

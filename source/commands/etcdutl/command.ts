@@ -4,10 +4,9 @@ import { etcdutlTable } from './table.js';
 
 export const utlCommand: Command = {
   name: 'utl',
-  summary: 'run a line of etcdutl 3.6, with its output and exit codes, and without plans: for scripts',
+  summary: "run an etcdutl 3.6 command, with etcdutl's output and exit codes",
+  description: 'Meant for scripts: it acts at once, without a plan or a confirmation.',
   operands: "[etcdutl's arguments]",
-  minOperands: 0,
-  maxOperands: Number.POSITIVE_INFINITY,
   flags: [],
   connects: false,
   raw: true,

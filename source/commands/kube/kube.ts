@@ -43,7 +43,7 @@ const getFlags: readonly FlagSpec[] = [
     type: 'string',
     placeholder: 'FORM',
     description:
-      'output format: wide, yaml, json, name, jsonpath=TEMPLATE or custom-columns=TITLE:PATH,…; for triage json or table; for storage and watch json',
+      'output format: wide, yaml, json, name, jsonpath=TEMPLATE or custom-columns=TITLE:PATH,…; triage takes json or table; storage and watch take json',
     actionDescriptions: { watch: 'json prints one JSON object per line' },
     actions: ['get', 'triage', 'storage', 'watch'],
   },
@@ -51,7 +51,8 @@ const getFlags: readonly FlagSpec[] = [
     name: 'watch',
     short: 'w',
     type: 'boolean',
-    description: 'then follow the changes, and print each changed object; elsewhere -w json means -o json',
+    description:
+      'after the list, follow the changes and print each changed object; for the other actions, -w json means -o json',
     actionDescriptions: { watch: '-w json means -o json' },
     actions: ['get', 'triage', 'storage', 'watch'],
   },
@@ -92,7 +93,7 @@ const watchFlags: readonly FlagSpec[] = [
     type: 'boolean',
     actions: ['watch'],
     description:
-      'print a line for each change of pods and workloads, as for other kinds; --rev starts it in the past',
+      'print one line for each change of pods and workloads, as for other kinds; --rev starts this log in the past',
   },
   {
     name: 'once',
@@ -105,14 +106,14 @@ const watchFlags: readonly FlagSpec[] = [
     type: 'string',
     placeholder: 'N',
     actions: ['watch'],
-    description: 'exit after N lines of the log',
+    description: 'exit after N lines of the change log',
   },
 ];
 
 /** A file or a past time does not change. A revision can be the start of a log. */
 const adaptToWatch = (flag: FlagSpec): FlagSpec =>
   flag.name === 'rev'
-    ? { ...flag, actionDescriptions: { watch: 'print the log from this revision on' } }
+    ? { ...flag, actionDescriptions: { watch: 'print the change log from this revision on' } }
     : { ...flag, actions: ['get', 'describe', 'triage', 'storage', 'serve'] };
 
 const serveFlags: readonly FlagSpec[] = [
@@ -128,25 +129,24 @@ const serveFlags: readonly FlagSpec[] = [
     type: 'string',
     placeholder: 'FILE',
     actions: ['serve'],
-    description: 'new file for the kubeconfig, which is deleted when the command ends',
+    description: 'write the kubeconfig to this new file, which is deleted when the command exits',
   },
 ];
 
 export const kubeCommand: Command = {
   name: 'kube',
-  summary: 'show Kubernetes objects as kubectl does, without an API server',
+  summary: 'get, describe and watch Kubernetes objects without an API server',
   operands:
     'get KIND [NAME...] | describe KIND [NAME...] | watch [KIND] [NAME...] | triage | storage | serve',
   actionSummaries: {
     get: 'list objects, or print them as YAML or JSON, as kubectl get does',
-    describe: 'show objects in words, with their conditions and events',
-    watch: 'follow pods by workload: rollouts, and why pods die or wait; other kinds as a log',
+    describe: 'describe objects, with their conditions and events',
+    watch:
+      'follow pods by workload, with rollouts and why pods fail or wait; other kinds are shown as a change log',
     triage: "diagnose the control plane from etcd and this host's files",
     storage: 'show how each kind is stored: sizes, API versions and encryption keys',
     serve: 'serve the objects as a read-only Kubernetes API, for kubectl, k9s and helm',
   },
-  minOperands: 1,
-  maxOperands: Number.POSITIVE_INFINITY,
   connects: true,
   isListing: ([action]) => action === 'get' || action === 'describe' || action === 'watch',
   flags: [
@@ -155,7 +155,7 @@ export const kubeCommand: Command = {
       short: 'n',
       type: 'string',
       placeholder: 'NAMESPACE',
-      description: 'the namespace of the objects (default "default"; watch follows all)',
+      description: 'the namespace of the objects (default "default"; watch follows all namespaces)',
       actionDescriptions: { watch: 'follow only this namespace (default: all)' },
     },
     ...getFlags,
@@ -178,13 +178,14 @@ export const kubeCommand: Command = {
       type: 'string',
       placeholder: 'TIME',
       description:
-        'also check who wrote past the API server since this time or revision, such as 6h; it reads the member’s log',
+        "also check who bypassed the API server since this time or revision, such as 6h; this reads the member's WAL",
       actions: ['triage'],
     },
     {
       ...pastBackupsFlag,
       actionDescriptions: {
-        storage: 'also read which keys these backups need; the directory of snapshot save --dir is known',
+        storage:
+          'also check which encryption keys these backups need; the directory of snapshot save --dir is found automatically',
       },
     },
     adaptToWatch(fileFlag),
@@ -199,18 +200,22 @@ export const kubeCommand: Command = {
     {
       code: 2,
       action: 'get',
-      meaning: 'a selector or the output needs values that cannot be read, or that the write-ahead log lacks',
+      meaning:
+        'a selector or the output needs values that cannot be read, or that are not in the write-ahead log',
     },
     { code: 2, action: 'watch', meaning: 'with --once: not all objects were read' },
     { code: 2, action: 'describe', meaning: 'an object or an event cannot be read' },
   ],
   examples: [
-    { line: 'etcdscope kube get pods -A -o wide', does: 'all pods, with their nodes' },
-    { line: 'etcdscope kube get pods -A --unhealthy', does: 'the pods with problems' },
-    { line: 'etcdscope kube get deploy,svc -n shop -l app=web', does: 'deployments and services of one app' },
+    { line: 'etcdscope kube get pods -A -o wide', does: 'list all pods, with their nodes' },
+    { line: 'etcdscope kube get pods -A --unhealthy', does: 'list the pods that have problems' },
+    {
+      line: 'etcdscope kube get deploy,svc -n shop -l app=web',
+      does: 'list the deployments and services of one app',
+    },
     {
       line: "etcdscope kube get svc web -n shop -o jsonpath='{.spec.clusterIP}'",
-      does: 'one field, for a script',
+      does: 'print one field, for a script',
     },
     {
       line: 'etcdscope kube describe pod web-1 -n shop',
@@ -223,27 +228,30 @@ export const kubeCommand: Command = {
     { line: 'etcdscope kube watch deploy/web -n shop', does: 'follow the rollout of one Deployment' },
     {
       line: 'etcdscope kube watch pods -n shop -l app=web --log',
-      does: 'a line for each change of these pods',
+      does: 'print one line for each change of these pods',
     },
-    { line: 'etcdscope kube watch nodes -o json', does: 'the changes of nodes, one JSON object per line' },
-    { line: 'etcdscope kube get helm -A', does: "Helm's releases, with their status and chart" },
+    {
+      line: 'etcdscope kube watch nodes -o json',
+      does: 'print the changes of nodes, one JSON object per line',
+    },
+    { line: 'etcdscope kube get helm -A', does: 'list the Helm releases, with their status and chart' },
     {
       line: 'etcdscope kube get network',
-      does: 'pools, blocks, subnets and nodes that Calico, flannel and Cilium keep in etcd themselves',
+      does: 'list the pools, blocks, subnets and nodes that Calico, flannel and Cilium store directly in etcd',
     },
-    { line: 'etcdscope kube get nodes --at 10m', does: 'the nodes as they were ten minutes ago' },
+    { line: 'etcdscope kube get nodes --at 10m', does: 'list the nodes as they were ten minutes ago' },
     { line: 'etcdscope kube serve', does: 'let kubectl and k9s read from etcd, without the API server' },
     {
       line: 'etcdscope kube triage',
-      does: 'diagnose Kubernetes, also without an API server',
+      does: 'diagnose Kubernetes, even if its API server is down',
     },
     {
       line: 'etcdscope kube storage',
-      does: 'see whether all Secrets are encrypted, and what an upgrade will not read',
+      does: 'see whether all Secrets are encrypted, and which objects a newer Kubernetes cannot read',
     },
     {
       line: 'etcdscope kube storage --backups /var/backups/etcd',
-      does: 'see whether an old key may be removed',
+      does: 'see whether an old encryption key can be removed',
     },
   ],
   run: runKube,

@@ -13,7 +13,7 @@ export const registryFlag: FlagSpec = {
   name: 'etcd-prefix',
   type: 'string',
   placeholder: 'PREFIX',
-  description: 'the --etcd-prefix of the API server, under which it keeps its objects; detected by default',
+  description: "the API server's --etcd-prefix, below which it stores its objects; detected by default",
 };
 
 export interface OpenObjects {

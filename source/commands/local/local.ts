@@ -17,33 +17,32 @@ import { createKeyringOpener } from '../shared/keyring.js';
 
 export const localCommand: Command = {
   name: 'local',
-  summary: 'start local etcd members and open the inspector on them',
+  summary: 'start a local etcd cluster, and open the inspector on it',
   operands: '',
-  minOperands: 0,
-  maxOperands: 0,
   connects: false,
   flags: [
     {
       name: 'demo',
       type: 'boolean',
-      description: 'fill it with a simulated Kubernetes: a rollout, a crashing pod and one finding',
+      description:
+        'fill the cluster with simulated Kubernetes data: a rollout, a crashing pod and one finding',
     },
     {
       name: 'data-dir',
       type: 'string',
       placeholder: 'DIR',
-      description: 'keep the data in DIR; by default it is deleted when the inspector ends',
+      description: 'keep the data in DIR; by default the data is deleted when the inspector exits',
     },
     {
       name: 'members',
       type: 'string',
       placeholder: 'N',
-      description: '1, 3 or 5 members, each in its own process; several are experimental',
+      description: 'run 1, 3 or 5 members, each in its own process; more than one member is experimental',
     },
-    { name: 'read-only', type: 'boolean', description: 'open the inspector without its --write' },
+    { name: 'read-only', type: 'boolean', description: 'open the inspector read-only, as without --write' },
   ],
   examples: [
-    { line: 'etcdscope local --demo', does: 'try everything on a cluster that may break' },
+    { line: 'etcdscope local --demo', does: 'try everything on a throwaway cluster' },
     {
       line: 'etcdscope local --members 3',
       does: 'practise an outage: lose the leader, the quorum or the network',

@@ -17,10 +17,9 @@ import { createConfirm } from './confirm-new-data.js';
 /** `etcdscope node`: a member in the foreground, with etcd's own flags. */
 export const nodeCommand: Command = {
   name: 'node',
-  summary: "run one etcd-compatible member in the foreground, with etcd's flags",
+  summary: 'run an etcd-compatible member in the foreground',
+  description: "It takes etcd's flags.",
   operands: "[etcd's flags]",
-  minOperands: 0,
-  maxOperands: Number.POSITIVE_INFINITY,
   flags: [],
   connects: false,
   raw: true,

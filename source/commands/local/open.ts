@@ -23,10 +23,9 @@ import { backupsFlag, guessesFlag } from '../shared/salvage-flags.js';
 
 export const openCommand: Command = {
   name: 'open',
-  summary: 'inspect a snapshot, or the data directory of a stopped member, read-only',
+  summary: "inspect a snapshot or a stopped member's data directory",
+  description: 'The files are only read.',
   operands: 'FILE...',
-  minOperands: 1,
-  maxOperands: Number.POSITIVE_INFINITY,
   connects: false,
   flags: [
     { ...formatFlag, description: `with several directories: ${formatFlag.description}` },
@@ -47,7 +46,7 @@ export const openCommand: Command = {
     },
     {
       line: 'etcdscope tree --file backup.db /registry/',
-      does: 'the same without the inspector; most commands that read take --file',
+      does: 'read a backup without the inspector; most commands that read accept --file',
     },
   ],
   run: runOpen,

@@ -24,17 +24,16 @@ import { write } from '../shared/output/write.js';
 export const contextCommand: Command = {
   name: 'context',
   aliases: ['ctx'],
-  summary: 'save connections under names: list, show, save, use, remove',
+  summary: 'list, show, save, use or remove named connections',
   operands: '[list | show [CONTEXT] | save NAME | use CONTEXT | remove CONTEXT]',
   minOperands: 0,
-  maxOperands: 2,
   connects: true,
   flags: [
     {
       name: 'none',
       type: 'boolean',
       actions: ['use'],
-      description: 'connect to no saved context by default',
+      description: 'stop using a saved context by default',
     },
     formatFlag,
   ],
@@ -47,7 +46,7 @@ export const contextCommand: Command = {
       line: 'etcdscope context use prod',
       does: 'connect to prod by default, unless a flag or a variable names another cluster',
     },
-    { line: 'etcdscope context use --none', does: 'find the etcd of this host again by default' },
+    { line: 'etcdscope context use --none', does: "go back to finding this host's etcd by default" },
   ],
   run: runContext,
 };

@@ -4,7 +4,7 @@ export type ExitCodeRow = readonly [code: string, meaning: string];
 
 const defaultCodes: readonly ExitCode[] = [
   { code: 0, meaning: 'success' },
-  { code: 1, meaning: 'failure; stderr has the reason' },
+  { code: 1, meaning: 'failure; the reason is on stderr' },
 ];
 
 /** Every exit code of a command, in ascending order. */

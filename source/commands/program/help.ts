@@ -1,27 +1,28 @@
 import { cellWidth, wrap } from '../../base/text/cells.js';
 import type { Command, Example, FlagSpec } from '../shared/command.js';
+import { connectionFlags, connectionOrder } from '../shared/connection-flags.js';
 import { informationFlags } from '../shared/information-flags.js';
 import { tableText } from '../shared/output/table.js';
+import { groupCommands } from './command-groups.js';
 import { listExitCodes } from './exit-codes.js';
 
-/** `etcdscope COMMAND --help`. `connectionFlags` are shown when the command connects. */
-export function commandHelp(
-  command: Command,
-  connectionFlags: readonly FlagSpec[],
-  columns: number | undefined,
-): string {
+/** `etcdscope COMMAND --help`. */
+export function commandHelp(command: Command, columns: number | undefined): string {
   const usage = ['etcdscope', command.name, command.operands, '[FLAGS]'].filter((word) => word !== '');
   const aliases = command.aliases ?? [];
   return joinSections([
-    wrap(command.summary, columns ?? Number.POSITIVE_INFINITY).join('\n'),
+    wrapText(command.summary, columns),
+    wrapText(command.description ?? '', columns),
     `Usage\n  ${usage.join(' ')}${aliases.length > 0 ? `\n  also: ${aliases.join(', ')}` : ''}`,
     actionSection(command, columns),
     flagSection('Flags', [...command.flags, ...informationFlags], columns),
-    command.connects ? flagSection('Connection', connectionFlags, columns) : '',
+    command.connects ? 'For --endpoints and the other connection flags, see etcdscope help connection.' : '',
     exitCodeSection(command, columns),
     exampleSection(command.examples),
   ]);
 }
+
+const wrapText = (text: string, columns = Number.POSITIVE_INFINITY): string => wrap(text, columns).join('\n');
 
 function actionSection({ name, actionSummaries = {} }: Command, columns: number | undefined): string {
   const rows = Object.entries(actionSummaries);
@@ -30,7 +31,7 @@ function actionSection({ name, actionSummaries = {} }: Command, columns: number 
     : `Actions; see etcdscope ${name} ACTION --help\n${formatTable(rows, columns)}`;
 }
 
-/** Returns what a command has for one action, such as `kube get`. Returns the command if that is none of its actions. */
+/** Narrows a command to one action, such as `kube get`. Returns the whole command if it has no such action. */
 export function narrowToAction(command: Command, action = ''): Command {
   const summary = new Map(Object.entries(command.actionSummaries ?? {})).get(action);
   if (summary === undefined) {
@@ -42,6 +43,7 @@ export function narrowToAction(command: Command, action = ''): Command {
     ...command,
     name,
     summary,
+    description: '',
     operands: usage.slice(action.length + 1),
     actionSummaries: {},
     flags: command.flags.flatMap(({ actions, ...flag }) =>
@@ -56,26 +58,58 @@ export function narrowToAction(command: Command, action = ''): Command {
   };
 }
 
-/** `etcdscope --help`. */
+const jobs = [
+  ['etcdscope', 'open the inspector; --write allows changes'],
+  ['etcdscope kube watch pods', 'tail the pods of Kubernetes, grouped by workload'],
+  ['etcdscope triage', 'find out what is wrong, and what to do next'],
+] as const;
+
+/** The three jobs are named again, because the top of the help scrolls off a terminal of 24 rows. */
+const footer = `Start with etcdscope, etcdscope kube watch pods, or etcdscope triage.
+To try them without a cluster, run etcdscope local --demo.
+For more, run etcdscope help COMMAND, or help inspector|connection|commands.`;
+
+/** `etcdscope --help` and `etcdscope help TOPIC`. */
 export function programHelp(
   commands: readonly Command[],
   inspector: Command,
-  connectionFlags: readonly FlagSpec[],
+  topic: string | undefined,
   columns: number | undefined,
 ): string {
-  const list = formatTable(
-    commands.map(({ name, summary }) => [name, summary]),
-    columns,
-  );
-  return joinSections([
-    'See into an etcd cluster from the terminal: browse, tail, triage and repair.',
-    'Usage\n  etcdscope [FLAGS]            opens the inspector\n  etcdscope COMMAND [FLAGS]    see etcdscope COMMAND --help',
-    `Commands\n${list}`,
-    flagSection('Flags', [...inspector.flags, ...informationFlags], columns),
-    flagSection('Connection', connectionFlags, columns),
-    exitCodeSection(inspector, columns),
-    exampleSection(inspector.examples),
-  ]);
+  const groups = groupCommands(commands);
+  const summarize = (list: readonly Command[]) =>
+    list.map(({ name, summary }) => [name.padEnd(8), summary] as const);
+  const names = (list: readonly Command[]) => list.map(({ name }) => name).join(' ');
+  switch (topic) {
+    case 'inspector':
+      return commandHelp(inspector, columns);
+    case 'connection':
+      return joinSections([
+        wrapText(connectionOrder, columns),
+        flagSection('Connection flags', connectionFlags, columns),
+      ]);
+    case 'commands':
+      return joinSections(
+        groups.map(({ title, all }) => `${title}\n${formatTable(summarize(all), columns)}`),
+      );
+    default: {
+      const sections = groups
+        .filter(({ main }) => main.length > 0)
+        .map(({ title, main, others }) => {
+          const also = others.length === 0 ? [] : [['also:', names(others)] as const];
+          return `${title}\n${formatTable([...summarize(main), ...also], columns)}`;
+        });
+      const rest = groups
+        .filter(({ main }) => main.length === 0)
+        .map(({ title, all }) => [`${title}:`, names(all)] as const);
+      return joinSections([
+        `Inspect, tail, diagnose and repair etcd. Usage: etcdscope [COMMAND] [FLAGS]\n${formatTable(jobs, columns)}`,
+        ...sections,
+        `More commands\n${formatTable(rest, columns)}`,
+        footer,
+      ]);
+    }
+  }
 }
 
 function joinSections(parts: readonly string[]): string {

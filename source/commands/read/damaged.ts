@@ -44,17 +44,16 @@ const damagedExitCode = 1;
 
 export const damagedCommand: Command = {
   name: 'damaged',
-  summary: 'find values that an API server cannot read, each of which makes kubectl fail for its whole kind',
+  summary: 'find values that the Kubernetes API server cannot read',
+  description: 'A single damaged value makes kubectl fail for all objects of its kind.',
   operands: '[PREFIX]',
-  minOperands: 0,
-  maxOperands: 1,
   connects: true,
   flags: [
     {
       name: 'limit',
       type: 'string',
       placeholder: 'N',
-      description: `show at most N keys (default ${limitDefault}); all are counted`,
+      description: `show at most N keys (default ${limitDefault}); the count includes all keys`,
     },
     { name: 'yes', type: 'boolean', description: 'accept the cost of reading all values without asking' },
     { name: 'hex', type: 'boolean', description: 'PREFIX is hexadecimal' },
@@ -69,7 +68,7 @@ export const damagedCommand: Command = {
     { code: damagedExitCode, meaning: 'a value is damaged, or the search could not start' },
     {
       code: unfinishedExitCode,
-      meaning: 'not all keys were searched, or values could not be decrypted and no other is damaged',
+      meaning: 'not all keys were searched, or no value is damaged but some values could not be decrypted',
     },
   ],
   examples: [

@@ -11,7 +11,7 @@ export const etcdKeyFlag: FlagSpec = {
   name: 'etcd-key',
   type: 'string',
   placeholder: 'KEY',
-  description: 'the key of a value that comes without it; aesgcm and KMS need it to decrypt',
+  description: 'the etcd key of the value, if the input lacks it; aesgcm and KMS need it to decrypt',
 };
 
 export type DecryptPieces = (pieces: readonly Piece[]) => Promise<readonly Piece[]>;

@@ -22,11 +22,9 @@ import { type Piece, splitPieces } from './decode-pieces.js';
 
 export const decodeCommand: Command = {
   name: 'decode',
-  summary:
-    'print a stored value: a Kubernetes object as kubectl would, or gzip, protobuf and more; needs no cluster',
+  summary: 'decode a stored value, without a cluster',
+  description: 'Prints a Kubernetes object as kubectl does. Also decodes gzip, protobuf and other formats.',
   operands: '[FILE|-]...',
-  minOperands: 0,
-  maxOperands: Number.POSITIVE_INFINITY,
   connects: false,
   isListing: () => true,
   flags: [
@@ -41,7 +39,7 @@ export const decodeCommand: Command = {
       name: 'show-secrets',
       type: 'boolean',
       description:
-        'also print the contents of Secrets on a terminal, and of encrypted ones; a pipe or a file always gets the others',
+        'print the contents of Secrets on a terminal, and of encrypted Secrets anywhere; unencrypted Secrets are always printed into a pipe or a file',
     },
     managedFieldsFlag,
     configurationFlag,
@@ -54,13 +52,13 @@ export const decodeCommand: Command = {
   examples: [
     {
       line: 'etcdctl get --print-value-only /registry/pods/default/web-1 | etcdscope decode',
-      does: 'a pod as YAML',
+      does: 'print a pod as YAML',
     },
     {
       line: 'etcdctl get --prefix /registry/pods/shop/ -w json | etcdscope decode',
-      does: 'every pod of a namespace as YAML',
+      does: 'print every pod of a namespace as YAML',
     },
-    { line: 'etcdscope decode -o json pod.bin service.bin', does: 'two saved values as JSON' },
+    { line: 'etcdscope decode -o json pod.bin service.bin', does: 'print two saved values as JSON' },
   ],
   run: decodeInputs,
 };

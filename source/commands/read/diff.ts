@@ -37,11 +37,9 @@ const failed = 2;
 
 export const diffCommand: Command = {
   name: 'diff',
-  summary:
-    'show what changed in a key or below a prefix, between two revisions, two backups, or a backup and now',
+  summary: 'show what changed in a key or below a prefix',
+  description: 'Compares two revisions, two backups, or a backup and the live cluster.',
   operands: 'KEY',
-  minOperands: 1,
-  maxOperands: 1,
   connects: true,
   flags: [
     {
@@ -49,7 +47,7 @@ export const diffCommand: Command = {
       type: 'string',
       placeholder: 'REVISION',
       description:
-        'the older revision, or a time such as 2h or 03:00 (default for one key: before its last change)',
+        'the older revision, or a time such as 2h or 03:00 (default for a single key: before its last change)',
     },
     {
       name: 'to',
@@ -66,7 +64,7 @@ export const diffCommand: Command = {
       name: 'limit',
       type: 'string',
       placeholder: 'N',
-      description: 'with --prefix: compare at most N keys, or all for 0 (required above 100,000 keys)',
+      description: 'with --prefix: compare at most N keys, or 0 for all keys (required above 100,000 keys)',
     },
     { name: 'show-secrets', type: 'boolean', description: 'also show values that may be secret' },
     { name: 'hex', type: 'boolean', description: 'KEY is hexadecimal' },
@@ -77,7 +75,7 @@ export const diffCommand: Command = {
     {
       ...fileFlag,
       isRepeatable: true,
-      description: `${fileFlag.description}; twice: compare the first with the second`,
+      description: `${fileFlag.description}; give it twice to compare two files`,
     },
     {
       name: 'live',
@@ -86,24 +84,24 @@ export const diffCommand: Command = {
     },
   ],
   exitCodes: [
-    { code: same, meaning: 'no difference' },
-    { code: different, meaning: 'differences' },
-    { code: failed, meaning: 'could not compare, or not all keys' },
+    { code: same, meaning: 'there are no differences' },
+    { code: different, meaning: 'there are differences' },
+    { code: failed, meaning: 'the comparison failed, or did not cover all keys' },
   ],
   examples: [
-    { line: 'etcdscope diff /registry/configmaps/kube-system/coredns', does: 'show its last change' },
+    { line: 'etcdscope diff /registry/configmaps/kube-system/coredns', does: "show the key's last change" },
     { line: 'etcdscope diff /config/limits --from 120 --to 340', does: 'compare two revisions of one key' },
     {
       line: 'etcdscope diff --prefix /registry/ --from 29253440',
-      does: 'list the keys that changed since then',
+      does: 'list the keys that changed since that revision',
     },
     {
       line: 'etcdscope diff --prefix /registry/ --file old.db --file new.db',
-      does: 'list the keys whose values differ between two backups, with the fields',
+      does: 'list the keys whose values differ between two backups, with the changed fields',
     },
     {
       line: 'etcdscope diff --prefix /registry/ --file backup.db --live',
-      does: 'the same between a backup and the cluster',
+      does: 'list the keys whose values differ between a backup and the cluster',
     },
   ],
   run: runDiff,

@@ -31,6 +31,7 @@ import type { ConnectionTarget } from '../shared/connection.js';
 import { fileFlag, identityFlag } from '../shared/file-flag.js';
 import { parseKeyOperand } from '../shared/key-range.js';
 import { momentFlags, withMoment } from '../shared/moment-flags.js';
+import { explainNoKeys } from '../shared/no-keys.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag } from '../shared/output/format.js';
 import { createPrinter, type Result } from '../shared/output/printer.js';
@@ -48,10 +49,8 @@ import { describeStoredHistory } from './du-history.js';
 
 export const duCommand: Command = {
   name: 'du',
-  summary: 'count keys and bytes by prefix, or by Kubernetes kind or namespace',
+  summary: 'show what takes the space, by prefix, kind or namespace',
   operands: '[PREFIX]',
-  minOperands: 0,
-  maxOperands: 1,
   connects: true,
   isListing: () => true,
   flags: [
@@ -59,7 +58,7 @@ export const duCommand: Command = {
       name: 'by',
       type: 'string',
       choices: ['prefix', 'kind', 'namespace'],
-      description: 'group by prefix (default), kind or namespace; the last two need a Kubernetes registry',
+      description: 'group by prefix (default), kind or namespace; kind and namespace need Kubernetes data',
     },
     {
       name: 'depth',
@@ -71,7 +70,7 @@ export const duCommand: Command = {
       name: 'kind',
       type: 'string',
       placeholder: 'KIND',
-      description: 'group the objects of this kind by namespace: pods, widgets.acme.io',
+      description: 'group the objects of this kind by namespace, such as pods or widgets.acme.io',
     },
     {
       name: 'namespace',
@@ -83,7 +82,7 @@ export const duCommand: Command = {
     {
       name: 'exact',
       type: 'boolean',
-      description: 'read every value, and name damaged ones; shows the cost and asks first',
+      description: 'read every value, and list the damaged values; shows the cost and asks for confirmation',
     },
     { name: 'yes', type: 'boolean', description: 'accept the cost of --exact without asking' },
     {
@@ -173,8 +172,9 @@ async function showUsage(
   past: CommandPast,
   query: UsageQuery,
   target: ConnectionTarget,
-  { flags, io }: Invocation,
+  invocation: Invocation,
 ): Promise<number> {
+  const { flags, io } = invocation;
   const registryRoots = likelyRoots(target.registryRoot);
   const { client } = past;
   const startMs = io.now();
@@ -197,6 +197,10 @@ async function showUsage(
     await createPrinter({ flags, io }, 'table').print(
       describeUsage(query.by, survey, sortRows(rows, flags), damage, await past.readJsonFields()),
     );
+    if (survey.keys === 0) {
+      const empty = { key: toBytes(query.prefix), revision: query.revision, forKind: ['du', '--by', 'kind'] };
+      await explainNoKeys(past.probes, target, empty, invocation);
+    }
     const { hasRaft } = await client.readCapabilities({ signal: io.signal });
     const used = query.isPast === true ? undefined : await readBytesInUse(client, hasRaft);
     await write(io.stderr, notesText(survey, rows, used, io.now() - startMs) + (damage?.formatNote() ?? ''));

@@ -17,6 +17,7 @@ import { ResponseSize } from '../../etcd/client/response-size.js';
 import { KeyScan, type ScannedKey, type ScanStart } from '../../keyspace/search/key-scan.js';
 import { unaskedKeysMax } from '../../keyspace/tree/budget.js';
 import { type Command, type CommandIo, type Invocation, UsageError } from '../shared/command.js';
+import type { ConnectionTarget } from '../shared/connection.js';
 import { fileFlag, identityFlag } from '../shared/file-flag.js';
 import { parseKeyRange } from '../shared/key-range.js';
 import { keyringFlags } from '../shared/keyring-flags.js';
@@ -44,18 +45,16 @@ export const getCommand: Command = {
   name: 'get',
   summary: 'read a key, or the keys of a prefix or range',
   operands: 'KEY [RANGE_END]',
-  minOperands: 1,
-  maxOperands: 2,
   connects: true,
   isListing: () => true,
   flags: [
     { name: 'prefix', type: 'boolean', description: 'read every key that begins with KEY; "" for all keys' },
-    { name: 'from-key', type: 'boolean', description: 'read every key from KEY on' },
+    { name: 'from-key', type: 'boolean', description: 'read KEY and all later keys' },
     {
       name: 'limit',
       type: 'string',
       placeholder: 'N',
-      description: `read at most N keys, or all for 0 (required above ${formatNumber(unaskedKeysMax)} keys)`,
+      description: `read at most N keys, or 0 for all keys (required above ${formatNumber(unaskedKeysMax)} keys)`,
     },
     ...momentFlags,
     pastBackupsFlag,
@@ -64,7 +63,7 @@ export const getCommand: Command = {
     {
       name: 'print-value-only',
       type: 'boolean',
-      description: 'print values without keys; into a pipe or a file byte for byte',
+      description: 'print values without keys; a pipe or a file gets the exact bytes',
     },
     { name: 'order', type: 'string', choices: ['ASCEND', 'DESCEND'], description: 'sort order' },
     {
@@ -77,7 +76,7 @@ export const getCommand: Command = {
       name,
       type: 'string' as const,
       placeholder: 'REVISION',
-      description: `only keys ${words} this revision; counts still include the others, as in etcd`,
+      description: `only keys ${words} this revision; as in etcd, counts still include the other keys`,
     })),
     {
       name: 'consistency',
@@ -94,13 +93,13 @@ export const getCommand: Command = {
       name: 'show-secrets',
       type: 'boolean',
       description:
-        'also print the contents of Secrets on a terminal and with -w yaml; other output into a pipe always has them',
+        'print the contents of Secrets on a terminal and with -w yaml; other formats always print them into a pipe',
     },
     managedFieldsFlag,
     {
       ...formatFlag,
       choices: ['table', 'json', 'simple', 'yaml'],
-      description: `${formatFlag.description}; yaml: Kubernetes objects as kubectl prints them, which simple also does on a terminal`,
+      description: `${formatFlag.description}. yaml prints Kubernetes objects as kubectl does, and so does simple on a terminal`,
     },
     fileFlag,
     identityFlag,
@@ -109,23 +108,26 @@ export const getCommand: Command = {
   exitCodes: [incompletePast],
   examples: [
     { line: 'etcdscope get /registry/pods/default/web-1', does: 'read one key' },
-    { line: 'etcdscope get --prefix /registry/pods/ --keys-only --limit 50', does: 'the first 50 pods' },
+    {
+      line: 'etcdscope get --prefix /registry/pods/ --keys-only --limit 50',
+      does: 'list the keys of the first 50 pods',
+    },
     {
       line: 'etcdscope get /registry/pods/default/web-1 --at 10m',
-      does: 'the pod as it was ten minutes ago',
+      does: 'show the pod as it was ten minutes ago',
     },
     {
       line: 'etcdscope get -w yaml /registry/deployments/default/web > web.yaml',
-      does: 'the object as kubectl prints it',
+      does: 'save the object as kubectl prints it',
     },
-    { line: 'etcdscope get --hex 00', does: 'the key that is one zero byte' },
+    { line: 'etcdscope get --hex 00', does: 'read the key that consists of one zero byte' },
   ],
   run: (invocation) => {
     const request = parseRangeRequest(invocation);
     const limit = parseCountFlag(invocation.flags, 'limit', Number.NaN);
     return withMoment(
       invocation,
-      ({ revision, past }) => printKeys(past, { ...request, revision }, limit, invocation),
+      ({ revision, past, target }) => printKeys(past, target, { ...request, revision }, limit, invocation),
       { withUnplaced: true },
     );
   },
@@ -134,10 +136,12 @@ export const getCommand: Command = {
 /** `limit` is NaN when it was not given. */
 async function printKeys(
   past: CommandPast,
+  target: ConnectionTarget,
   request: Partial<RangeRequest>,
   limit: number,
-  { flags, io }: Invocation,
+  invocation: Invocation,
 ): Promise<number> {
+  const { operands, flags, io } = invocation;
   const client = decodesValues({ flags, io }) ? past.decrypt() : past.client;
   const printer = new KeyPrinter({ flags, io }, past);
   if (flags.has('count-only')) {
@@ -145,11 +149,29 @@ async function printKeys(
     return 0;
   }
   const print = isSorted(request) || isFiltered(request) ? printSorted : printPages;
-  const code = await print(client, request, limit, printer, io);
+  if ((await print(client, request, limit, printer, io)) === 0 && printer.isComplete) {
+    // stdout stays empty, as with etcdctl, because programs may rely on that.
+    const { key = new Uint8Array(), rangeEnd = [], revision } = request;
+    const isSingle = rangeEnd.length === 0;
+    await write(
+      io.stderr,
+      `${isSingle ? `${keyText(key)} does not exist` : 'no keys found'}${suggestHex(key)}\n`,
+    );
+    if (!flags.has('from-key')) {
+      const forKind = [
+        'kube',
+        'get',
+        ...operands,
+        ...(operands.join().includes('/') || operands.length > 1 ? [] : ['-A']),
+      ];
+      const { explainNoKeys } = await import('../shared/no-keys.js');
+      await explainNoKeys(past.probes, target, { key, revision, isSingle, forKind }, invocation);
+    }
+  }
   for (const remark of printer.remarks) {
     await write(io.stderr, `etcdscope: ${remark}\n`);
   }
-  return code;
+  return 0;
 }
 
 function parseRangeRequest({ operands, flags }: Invocation): Partial<RangeRequest> {
@@ -197,7 +219,7 @@ function passesFilters({ createRevision, modRevision }: KeyValue, request: Parti
   );
 }
 
-/** Reads a sorted or filtered range in one request, because it cannot be paged by key. Refuses one that is too large. */
+/** Reads a sorted or filtered range in one request, because it cannot be paged. @returns the number of keys in the range */
 async function printSorted(
   client: EtcdClient,
   request: Partial<RangeRequest>,
@@ -214,10 +236,10 @@ async function printSorted(
   const response = limited.more && !limited.kvs.every(passes) ? await read(0) : limited;
   await printer.printPage(response.kvs.filter(passes).slice(0, limit || undefined));
   await printer.end(response);
-  return 0;
+  return count;
 }
 
-/** The first request has the chosen consistency, and its response has the count and fixes the revision. */
+/** The first request has the chosen consistency and fixes the revision. @returns the number of keys in the range */
 async function printPages(
   client: EtcdClient,
   request: Partial<RangeRequest>,
@@ -242,10 +264,7 @@ async function printPages(
     remaining -= page.length;
   }
   await printer.end(first);
-  if (first.kvs.length === 0 && first.count === 0 && printer.isComplete) {
-    await write(io.stderr, describeNothingFound(request));
-  }
-  return 0;
+  return Math.max(first.kvs.length, first.count);
 }
 
 function explainCompaction(error: unknown): never {
@@ -277,14 +296,6 @@ function describeRest(request: Partial<RangeRequest>, { kvs, count, header }: Ra
 
 function toKeyValue({ key, value = new Uint8Array(), createRevision = 0, ...facts }: ScannedKey): KeyValue {
   return { ...facts, createRevision, key: toBytes(key), value };
-}
-
-/** A message for stderr. stdout stays empty, as with etcdctl, because programs may rely on that. */
-function describeNothingFound({
-  key = new Uint8Array(),
-  rangeEnd = new Uint8Array(),
-}: Partial<RangeRequest>): string {
-  return `${rangeEnd.length === 0 ? `${keyText(key)} does not exist` : 'no keys found'}${suggestHex(key)}\n`;
 }
 
 function refuseLargeRange(count: number, limit: number): void {

@@ -43,11 +43,9 @@ const searchRequests = 300;
 
 export const historyCommand: Command = {
   name: 'history',
-  summary:
-    'list the earlier revisions of a key, newest first, as far back as etcd or its write-ahead log has them',
+  summary: 'list the earlier revisions of a key, newest first',
+  description: 'The list reaches as far back as etcd or its write-ahead log (WAL) has the revisions.',
   operands: 'KEY',
-  minOperands: 1,
-  maxOperands: 1,
   connects: true,
   isListing: () => true,
   flags: [
@@ -55,7 +53,7 @@ export const historyCommand: Command = {
       name: 'limit',
       type: 'string',
       placeholder: 'N',
-      description: `show at most N revisions, one request each (default ${stepsMaxDefault})`,
+      description: `show at most N revisions; each revision takes one request (default ${stepsMaxDefault})`,
     },
     {
       name: 'show-secrets',
@@ -76,7 +74,7 @@ export const historyCommand: Command = {
     },
     {
       line: 'etcdscope history /config/limits --limit 5 -w json',
-      does: 'the last five revisions, for a script',
+      does: 'print the last five revisions, for a script',
     },
   ],
   run: (invocation) =>

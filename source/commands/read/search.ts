@@ -40,9 +40,7 @@ const notFoundExitCode = 1;
 export const searchCommand: Command = {
   name: 'search',
   summary: 'find keys by a pattern, or by text in their values',
-  operands: 'PATTERN [PREFIX]',
-  minOperands: 1,
-  maxOperands: 2,
+  operands: '[PATTERN [PREFIX]]',
   connects: true,
   isListing: () => true,
   flags: [
@@ -50,7 +48,7 @@ export const searchCommand: Command = {
       name: 'exact',
       type: 'boolean',
       description:
-        'find keys that contain PATTERN literally; by default its words match in any order, each fuzzily',
+        'find keys that contain PATTERN literally; by default its words match fuzzily, in any order',
     },
     {
       name: 'regex',
@@ -62,13 +60,13 @@ export const searchCommand: Command = {
       type: 'string',
       placeholder: 'TEXT',
       description:
-        'the value must also contain TEXT, in its stored encoding (Kubernetes: protobuf); reads all values',
+        'find only keys whose stored value (protobuf for Kubernetes) contains TEXT; reads all values',
     },
     {
       name: 'limit',
       type: 'string',
       placeholder: 'N',
-      description: `show at most N keys (default ${limitDefault}); all are counted`,
+      description: `show at most N keys (default ${limitDefault}); the count includes all keys`,
     },
     { name: 'yes', type: 'boolean', description: 'accept the cost of a large search without asking' },
     ...momentFlags,
@@ -84,7 +82,7 @@ export const searchCommand: Command = {
     { code: notFoundExitCode, meaning: 'no key matches, or the search could not start' },
     {
       code: unfinishedExitCode,
-      meaning: 'not all keys were searched, or --value met values that cannot be read',
+      meaning: 'not all keys were searched, or --value could not read some values',
     },
   ],
   examples: [

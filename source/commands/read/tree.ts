@@ -18,9 +18,11 @@ import { RangeBatch } from '../../keyspace/tree/range-batch.js';
 import { defaultSeparator, guessSeparator } from '../../keyspace/tree/separator.js';
 import { registryLayout } from '../../kubernetes/codec/registry-children.js';
 import type { Command, CommandIo, Invocation } from '../shared/command.js';
+import type { ConnectionTarget } from '../shared/connection.js';
 import { fileFlag, identityFlag } from '../shared/file-flag.js';
 import { parseKeyOperand } from '../shared/key-range.js';
 import { momentFlags, withMoment } from '../shared/moment-flags.js';
+import { explainNoKeys } from '../shared/no-keys.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag } from '../shared/output/format.js';
 import { createPrinter } from '../shared/output/printer.js';
@@ -30,10 +32,9 @@ import { createSeparatorFlag, parseSeparatorFlag } from '../shared/separator-fla
 
 export const treeCommand: Command = {
   name: 'tree',
-  summary: 'show the keys below a prefix as directories with counts, without reading every key',
+  summary: 'list the keys below a prefix as directories, with counts',
+  description: 'It does not need to read every key.',
   operands: '[PREFIX]',
-  minOperands: 0,
-  maxOperands: 1,
   connects: true,
   isListing: () => true,
   flags: [
@@ -61,8 +62,8 @@ export const treeCommand: Command = {
   ],
   run: (invocation) => {
     const options = parseTreeFlags(invocation);
-    return withMoment(invocation, ({ revision, past }) =>
-      showTree(past, { ...options, revision }, invocation),
+    return withMoment(invocation, ({ revision, past, target }) =>
+      showTree(past, target, { ...options, revision }, invocation),
     );
   },
 };
@@ -79,7 +80,13 @@ function parseTreeFlags({ operands, flags }: Invocation): Omit<TreeOptions, 'rev
   };
 }
 
-async function showTree(past: CommandPast, options: TreeOptions, { flags, io }: Invocation): Promise<number> {
+async function showTree(
+  past: CommandPast,
+  target: ConnectionTarget,
+  options: TreeOptions,
+  invocation: Invocation,
+): Promise<number> {
+  const { operands, flags, io } = invocation;
   const reader = new TreeReader(past.client, io, options);
   let entries = await reader.read(options.root, 1);
   const found = options.separator === undefined ? guessOtherSeparator(entries, options.root) : undefined;
@@ -99,6 +106,14 @@ async function showTree(past: CommandPast, options: TreeOptions, { flags, io }: 
   });
   if (reader.denial !== undefined) {
     throw reader.denial;
+  }
+  if (entries.entries.length === 0) {
+    const query = {
+      key: toBytes(options.root),
+      revision: options.revision,
+      forKind: ['kube', 'get', ...operands, '-A'],
+    };
+    await explainNoKeys(past.probes, target, query, invocation);
   }
   await write(io.stderr, costText(reader.cost));
   return 0;

@@ -53,6 +53,8 @@ export interface CommandIo {
 }
 
 export interface Invocation {
+  /** The command's name; empty for the inspector. */
+  readonly name?: string;
   readonly operands: readonly string[];
   readonly flags: FlagValues;
   /** All values of the repeatable flags, by name. `flags` has only the first of each. */
@@ -77,14 +79,17 @@ export interface ExitCode {
 export interface Command {
   readonly name: string;
   readonly aliases?: readonly string[];
-  /** One line for the list of commands. */
+  /** One line for the list of commands, of at most 65 characters. */
   readonly summary: string;
+  /** Sentences that follow the summary in the command's own help. */
+  readonly description?: string;
   /** `KEY [RANGE_END]`; empty when it takes none. */
   readonly operands: string;
   /** One line for each action, such as `get` of `kube`. Each of them then has a help page of its own. */
   readonly actionSummaries?: Readonly<Record<string, string>>;
-  readonly minOperands: number;
-  readonly maxOperands: number;
+  /** Set these only if they differ from what `operands` shows. They do not apply to a raw command. */
+  readonly minOperands?: number;
+  readonly maxOperands?: number;
   /** Its own flags; those of the connection are added when it connects. */
   readonly flags: readonly FlagSpec[];
   readonly connects: boolean;
@@ -99,6 +104,18 @@ export interface Command {
   readonly isListing?: (operands: readonly string[]) => boolean;
   /** @returns the exit code. Failures that end the command are thrown. */
   run(invocation: Invocation): Promise<number>;
+}
+
+/** Returns the smallest and the largest number of operands that a command takes. */
+export function countOperands(command: Pick<Command, 'operands' | 'minOperands' | 'maxOperands'>) {
+  const forms = command.operands.split(' | ');
+  const count = (form: string): number => form.match(/\S+/gu)?.length ?? 0;
+  return {
+    min: command.minOperands ?? Math.min(...forms.map((form) => count(form.replace(/\[.*\]\S*/u, '')))),
+    max:
+      command.maxOperands ??
+      (command.operands.includes('...') ? Number.POSITIVE_INFINITY : Math.max(...forms.map(count))),
+  };
 }
 
 /** The command line is wrong. `message` says what to write instead. Exit code 64. */

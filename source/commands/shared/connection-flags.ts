@@ -1,6 +1,10 @@
 import { connectionFlags as flagTable } from '../../etcd/connect/flags.js';
 import type { FlagSpec } from './command.js';
 
+export const connectionOrder =
+  'Commands that connect to a cluster take these flags. Without them, etcdscope uses the first of these that it finds: ' +
+  "ETCDCTL_ENDPOINTS, the saved context in use, the etcd that this host's files describe, and 127.0.0.1:2379.";
+
 /** The flags of every command that connects. */
 export const connectionFlags: readonly FlagSpec[] = [
   ...flagTable,

@@ -1,5 +1,6 @@
 import type { FileContents } from '../../../node-core/offline/open/file-contents.js';
 import { readBoundedFile, smallFileBytesMax } from '../../../node-core/shared/bounded-read.js';
+import { shellWord } from '../../../node-core/shared/shell-word.js';
 import { userHome } from '../../base/files/user-home.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { MergeReport } from '../../etcd/backup-store/local-backup.js';
@@ -245,17 +246,14 @@ async function resolveTarget(given: ConnectionRequest): Promise<ConnectionTarget
   };
 }
 
-function resolveInvocation({
-  flags,
-  io,
-  isDiagnosis,
-  ignoresCurrentContext,
-}: ConnectionRequest): Promise<Resolved> {
+function resolveInvocation(request: ConnectionRequest): Promise<Resolved> {
+  const { flags, io, isDiagnosis, ignoresCurrentContext } = request;
   const context = flags.get('context');
   return resolveConnection({
     flags,
     env: io.env,
     contextName: typeof context === 'string' ? context : undefined,
+    sudoCommand: process.geteuid?.() === 0 ? undefined : formatSudoCommand(request),
     nowMs: io.now(),
     openHost: () => openHost(io),
     readContexts: () => readContexts(contextsPath(io.env, userHome())),
@@ -265,6 +263,21 @@ function resolveInvocation({
     hasStartFault:
       isDiagnosis === true ? (etcd, isListening) => hasStartFault(etcd, isListening, io) : undefined,
   });
+}
+
+/** sudo has its own PATH and drops variables, so the command names the program's files and repeats ETCDSCOPE_ROOT. */
+function formatSudoCommand({ name = '', rest, flags, io }: Invocation): string {
+  const [, script = ''] = process.argv;
+  const isInPath = /^(?:\/usr(?:\/local)?)?\/s?bin\/etcdscope$/u.test(script);
+  const program = isInPath
+    ? ['etcdscope']
+    : script.includes('/')
+      ? new Set([process.execPath, script])
+      : [process.execPath];
+  const root = io.env['ETCDSCOPE_ROOT'] ? [`ETCDSCOPE_ROOT=${io.env['ETCDSCOPE_ROOT']}`] : [];
+  const mayHaveSecret = name === 'put' || name === 'user' || flags.has('user') || flags.has('password');
+  const words = ['sudo', ...root, ...program, ...(name === '' ? [] : [name]), ...(mayHaveSecret ? [] : rest)];
+  return `${words.map(shellWord).join(' ')}${mayHaveSecret ? ', with the same arguments' : ''}`;
 }
 
 const printNotes = ({ notes }: Pick<Resolved, 'notes'>, invocation: Invocation): Promise<void> =>

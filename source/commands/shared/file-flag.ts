@@ -6,7 +6,7 @@ export const fileFlag: FlagSpec = {
   type: 'string',
   placeholder: 'FILE',
   description:
-    'read this snapshot (also s3://BUCKET/KEY), or data directory of a stopped member, instead of a cluster',
+    "read this snapshot (a path or s3://BUCKET/KEY) or a stopped member's data directory, instead of a cluster",
 };
 
 /** The flag of all commands that read backups. */
@@ -14,5 +14,5 @@ export const identityFlag: FlagSpec = {
   name: 'identity',
   type: 'string',
   placeholder: 'FILE',
-  description: 'decrypt backups with the private key of age in this file',
+  description: 'decrypt backups with the age private key in this file',
 };

@@ -4,7 +4,8 @@ export const debugFlag: FlagSpec = {
   name: 'debug',
   type: 'string',
   placeholder: 'FILE',
-  description: 'append requests, durations, errors and stack traces to FILE; never values or secrets',
+  description:
+    'append requests, durations, errors and stack traces to FILE; values and secrets are never logged',
   environment: 'ETCDSCOPE_DEBUG',
 };
 

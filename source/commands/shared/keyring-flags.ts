@@ -5,14 +5,16 @@ export const configurationFlag: FlagSpec = {
   name: 'encryption-provider-config',
   type: 'string',
   placeholder: 'FILE',
-  description: "decrypt Kubernetes' values with this EncryptionConfiguration; default: this host's",
+  description:
+    'decrypt Kubernetes values with this EncryptionConfiguration (default: the configuration on this host)',
 };
 
 export const tokenFlag: FlagSpec = {
   name: 'token-file',
   type: 'string',
   placeholder: 'FILE',
-  description: 'decrypt with the keys that k3s or RKE2 keeps in etcd; the file has the server token',
+  description:
+    'read the k3s or RKE2 server token from this file, and decrypt with the keys that they store in etcd',
 };
 
 /** The flags of the commands that read values. */

@@ -22,7 +22,7 @@ export const momentFlags: readonly FlagSpec[] = [
     type: 'string',
     placeholder: 'TIME',
     description:
-      'read the state at this time: 10m (ago), 10:32 or 2026-11-21T10:32:00Z; estimated from the Leases and Events of Kubernetes',
+      'read the state at this time: 10m (ago), 10:32 or 2026-11-21T10:32:00Z; times are estimated from Kubernetes Leases and Events',
   },
 ];
 

@@ -23,13 +23,13 @@ import { backupsFlag } from './salvage-flags.js';
 /** As for a search that did not see all keys. */
 export const incompletePast: ExitCode = {
   code: 2,
-  meaning: 'the output is incomplete, because the write-ahead log lacks a part of that past',
+  meaning: 'the output is incomplete, because the write-ahead log lacks part of the requested past',
 };
 
 export const pastBackupsFlag: FlagSpec = {
   ...backupsFlag,
   description:
-    'a snapshot, or a directory of them (also s3://), for values that are older than the write-ahead log; those of snapshot save --dir are found without it',
+    'a snapshot, or a directory of snapshots (also s3://), for values that are older than the write-ahead log; backups from snapshot save --dir are found automatically',
 };
 
 type PastTarget = Pick<ConnectionTarget, 'openHistory' | 'openKeyring' | 'registryRoot' | 'file'>;

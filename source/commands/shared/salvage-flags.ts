@@ -5,12 +5,12 @@ export const backupsFlag: FlagSpec = {
   type: 'string',
   placeholder: 'PATH',
   description:
-    'for damaged data: a snapshot, or a directory of them (also s3://), to which the WAL is applied; those of snapshot save --dir are found without it',
+    'for damaged data: a snapshot, or a directory of snapshots (also s3://), to which the WAL is applied; backups from snapshot save --dir are found automatically',
 };
 
 export const guessesFlag: FlagSpec = {
   name: 'include-guessed',
   type: 'boolean',
   description:
-    'for damaged data: add the keys that only unreachable pages have; they may have been deleted long ago',
+    'for damaged data: include keys that are found only in unreachable pages; they may have been deleted long ago',
 };

@@ -8,18 +8,16 @@ import { backupsFlag } from '../shared/salvage-flags.js';
 
 export const snapshotCommand: Command = {
   name: 'snapshot',
-  summary: 'save a snapshot or keep backups, show what they contain, verify them, or restore one for etcd',
+  summary: 'save, list, verify, test and restore backups',
   operands: 'save [FILE] | list DIR | status FILE | verify FILE | drill FILE | restore FILE',
   actionSummaries: {
     save: 'save a snapshot to a file, or keep backups in a directory',
     list: 'list the backups in a directory, with their age and revision',
     status: "show a snapshot's hash, revision, keys and size",
-    verify: "check a snapshot's SHA-256, and read every page of it",
+    verify: "check a snapshot's SHA-256, and read all its pages",
     drill: 'test a restore of a snapshot, without touching the cluster',
     restore: "create a member's data directory from a snapshot",
   },
-  minOperands: 1,
-  maxOperands: 2,
   connects: true,
   isListing: ([action]) => action === 'list',
   flags: [
@@ -29,7 +27,7 @@ export const snapshotCommand: Command = {
       placeholder: 'DIR',
       actions: ['save'],
       description:
-        'save a backup in this directory or under s3://BUCKET/PREFIX, named after its time and revision, and verify it',
+        'save a backup in this directory or under s3://BUCKET/PREFIX, name it after its time and revision, and verify it',
     },
     {
       name: 'keep',
@@ -37,7 +35,7 @@ export const snapshotCommand: Command = {
       placeholder: 'N|AGE',
       actions: ['save'],
       description:
-        'once the new backup in --dir is verified, remove the backups of this cluster except the newest N, or those of the last 36h, 7d, 3mo or 1y',
+        "once the new backup in --dir is verified, remove this cluster's older backups; keep the newest N, or a period such as 36h, 7d, 3mo or 1y",
     },
     {
       name: 'encrypt-to',
@@ -45,7 +43,8 @@ export const snapshotCommand: Command = {
       placeholder: 'RECIPIENT',
       actions: ['save'],
       isRepeatable: true,
-      description: 'encrypt with age, to this public key (age1...) or to those in this file; can be repeated',
+      description:
+        'encrypt with age, to this public key (age1...) or to the public keys in this file; can be repeated',
     },
     {
       name: 'at',
@@ -53,20 +52,20 @@ export const snapshotCommand: Command = {
       placeholder: 'TIME',
       actions: ['save'],
       description:
-        'save the data as it was at this time, from a backup and the WAL: 10m (ago), 02:58 or 2026-11-21T02:58:00Z',
+        'save the data as it was at this time, using a backup and the WAL: 10m (ago), 02:58 or 2026-11-21T02:58:00Z',
     },
     {
       name: 'rev',
       type: 'string',
       placeholder: 'REVISION',
       actions: ['save'],
-      description: 'the same for a revision',
+      description: 'like --at, but save the data as it was at this revision',
     },
     {
       ...backupsFlag,
       actions: ['save'],
       description:
-        'for --at and --rev: a snapshot, or a directory of them (also s3://), to which the WAL is applied; those of --dir are found without it',
+        'for --at and --rev: a snapshot, or a directory of snapshots (also s3://), to which the WAL is applied; backups from --dir are found automatically',
     },
     {
       name: 'data-dir',
@@ -74,7 +73,7 @@ export const snapshotCommand: Command = {
       placeholder: 'DIR',
       actions: ['restore'],
       description:
-        "data directory to create (default NAME.etcd); must be empty if it exists. That of this host's etcd gets its name, peer URLs, --wal-dir and owner",
+        "data directory to create (default NAME.etcd); must be empty if it exists. If it is the directory of this host's etcd, that member's name, peer URLs, --wal-dir and owner are used",
     },
     {
       name: 'wal-dir',
@@ -102,7 +101,8 @@ export const snapshotCommand: Command = {
       type: 'string',
       placeholder: 'NAME=URL,...',
       actions: ['restore'],
-      description: 'all members of the new cluster (default: only this one); run the restore for each',
+      description:
+        'all members of the new cluster (default: only this member); run the restore for each member',
     },
     {
       name: 'initial-cluster-token',
@@ -110,13 +110,13 @@ export const snapshotCommand: Command = {
       placeholder: 'TOKEN',
       actions: ['restore'],
       description:
-        'token from which the ids are derived (default etcd-cluster); a new one keeps out members of the old cluster',
+        'token from which the ids are derived (default etcd-cluster); a new token keeps out members of the old cluster',
     },
     {
       name: 'skip-hash-check',
       type: 'boolean',
       actions: ['restore', 'verify', 'drill'],
-      description: 'accept a database that was copied from a data directory, because it has no SHA-256',
+      description: 'accept a file without a SHA-256, such as a database copied from a data directory',
     },
     {
       name: 'etcd',
@@ -129,7 +129,8 @@ export const snapshotCommand: Command = {
       type: 'string',
       placeholder: 'N',
       actions: ['restore'],
-      description: 'raise the revision by N, above all that clients have seen; needs --mark-compacted',
+      description:
+        'raise the revision by N, so that it is above every revision that clients have seen; needs --mark-compacted',
     },
     {
       ...otherClusterFlag,
@@ -147,34 +148,39 @@ export const snapshotCommand: Command = {
       type: 'string',
       placeholder: 'BYTES',
       actions: ['restore'],
-      description: "etcdutl's flag; has no effect, because this restore maps no memory",
+      description:
+        'accepted for compatibility with etcdutl; has no effect, because this restore maps no memory',
     },
     {
       name: 'yes',
       type: 'boolean',
       actions: ['restore'],
-      description: 'do not ask when this host has later data than the snapshot',
+      description: 'do not ask for confirmation when this host has newer data than the snapshot',
     },
     {
       ...fileFlag,
       actions: ['save'],
       description:
-        'save the data of a stopped member from its data directory, including entries that only its WAL has',
+        "save a stopped member's data from this data directory, including entries that are only in its WAL",
     },
     { ...identityFlag, actions: ['save', 'status', 'verify', 'drill', 'restore'] },
     ...keyringFlags.map((flag) => ({ ...flag, actions: ['save', 'drill'] })),
     formatFlag,
   ],
   exitCodes: [
-    { code: 1, action: 'drill', meaning: 'the backup does not restore the cluster' },
+    { code: 1, action: 'drill', meaning: 'the cluster cannot be restored from this backup' },
     { code: 2, action: 'save', meaning: 'with --dir or S3: the snapshot is saved, but there is a warning' },
-    { code: 3, action: 'drill', meaning: 'could not start or finish, which says nothing about the backup' },
+    {
+      code: 3,
+      action: 'drill',
+      meaning: "the drill could not start or finish, so the backup's state is unknown",
+    },
   ],
   examples: [
     { line: 'etcdscope snapshot save backup.db', does: 'stream a snapshot of the cluster into backup.db' },
     {
       line: 'etcdscope snapshot save rescued.db --file /var/lib/etcd',
-      does: 'save what a dead member has; then restore it',
+      does: "save a dead member's data, so that you can restore it",
     },
     {
       line: 'etcdscope snapshot save before.db --at 02:58',
@@ -182,17 +188,23 @@ export const snapshotCommand: Command = {
     },
     {
       line: 'etcdscope snapshot save --dir . --keep 7d',
-      does: 'for cron: save a backup under a new name, check it, and remove those older than a week',
+      does: 'for cron: save a backup under a new name, verify it, and remove backups older than a week',
     },
     {
       line: 'etcdscope snapshot list .',
       does: 'show the age and revision of the backups in a directory, and whether they were verified',
     },
-    { line: 'etcdscope snapshot status backup.db -w json', does: 'show its hash, revision, keys and size' },
-    { line: 'etcdscope snapshot verify backup.db', does: 'check its SHA-256 and read every page of it' },
+    {
+      line: 'etcdscope snapshot status backup.db -w json',
+      does: "show the snapshot's hash, revision, keys and size",
+    },
+    {
+      line: 'etcdscope snapshot verify backup.db',
+      does: "check the snapshot's SHA-256, and read all its pages",
+    },
     {
       line: 'etcdscope snapshot drill backup.db',
-      does: 'test a restore: restore it, start a member on it, compare, and clean up',
+      does: 'restore the snapshot, start a member on it, compare the data, and clean up',
     },
     {
       line: 'etcdscope snapshot restore backup.db --data-dir ./restored',
@@ -204,7 +216,7 @@ export const snapshotCommand: Command = {
     },
     {
       line: 'etcdscope snapshot restore backup.db --bump-revision 1000000000 --mark-compacted',
-      does: 'for a Kubernetes cluster: clients that still watch old revisions relist',
+      does: 'restore a Kubernetes cluster so that clients that still watch old revisions list again',
     },
   ],
   run: runSnapshot,

@@ -22,6 +22,7 @@ import { fileFlag, identityFlag } from '../shared/file-flag.js';
 import { parseKeyOperand, prefixRange } from '../shared/key-range.js';
 import { keyringFlags } from '../shared/keyring-flags.js';
 import { type PastMoment, parseTimeFlag } from '../shared/moment-flags.js';
+import { explainNoKeys } from '../shared/no-keys.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag } from '../shared/output/format.js';
 import { createPrinter } from '../shared/output/printer.js';
@@ -34,10 +35,9 @@ import { showTopSince } from './top-since.js';
 
 export const topCommand: Command = {
   name: 'top',
-  summary: 'show what changes most: events and bytes per second by kind, prefix or writer',
+  summary: 'show what changes most, by kind, prefix or writer',
+  description: 'Shows the events and bytes per second.',
   operands: '[PREFIX]',
-  minOperands: 0,
-  maxOperands: 1,
   connects: true,
   isListing: () => true,
   flags: [
@@ -92,14 +92,19 @@ export const topCommand: Command = {
     const options = parseTopFlags(invocation.flags);
     const key = parseKeyOperand(invocation.operands[0] ?? '', invocation.flags.has('hex'));
     const since = parseSince(invocation);
-    if (since !== undefined) {
-      return withClient({ ...invocation, canReadFile: true }, (client, target) =>
-        showTopSince(since, key, options, { client, target }, invocation),
-      );
-    }
-    // Only the writer is inside of a value.
-    const connect = options.by === 'writer' ? withDecryptingClient : withClient;
-    return connect(invocation, (client) => showTop(client, key, options, invocation));
+    // Only the writer is read from the values.
+    const connect = options.by === 'writer' && since === undefined ? withDecryptingClient : withClient;
+    const request = { ...invocation, canReadFile: since !== undefined };
+    return connect(request, async (client, target) => {
+      const ended = new AbortController();
+      const showing =
+        since === undefined
+          ? showTop(client, key, options, invocation)
+          : showTopSince(since, key, options, { client, target }, invocation);
+      const query = { key, forKind: ['top', '--by', 'kind'] };
+      const hinting = explainNoKeys(client, target, query, invocation, ended.signal);
+      return (await Promise.all([showing.finally(() => ended.abort()), hinting]))[0];
+    });
   },
 };
 

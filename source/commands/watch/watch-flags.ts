@@ -10,7 +10,7 @@ const words: readonly (readonly [flag: FlagSpec, word: string])[] = [
       name: 'kind',
       type: 'string',
       placeholder: 'KIND[,KIND]',
-      description: 'only these kinds, named as kubectl does: pods, deploy, widgets.acme.io',
+      description: 'only these kinds, named as in kubectl: pods, deploy, widgets.acme.io',
     },
     'kind:',
   ],
@@ -38,7 +38,8 @@ const words: readonly (readonly [flag: FlagSpec, word: string])[] = [
       name: 'by',
       type: 'string',
       placeholder: 'WRITER[,WRITER]',
-      description: 'only changes by these writers, from managedFields; "nobody" for changes without one',
+      description:
+        'only changes by these writers, from managedFields; "nobody" selects changes without a writer',
     },
     'by:',
   ],
@@ -64,7 +65,7 @@ export const filterFlags: readonly FlagSpec[] = [
   {
     name: 'fold',
     type: 'boolean',
-    description: 'count leases, events and other noise instead of printing it',
+    description: 'count leases, events and other routine changes instead of printing them',
   },
 ];
 

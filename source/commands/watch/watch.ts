@@ -11,7 +11,6 @@ import type { LoggedChange } from '../../keyspace/watch/log-entry.js';
 import { markReplayed, toLoggedChange } from '../../keyspace/watch/logged-change.js';
 import { noiseRules } from '../../kubernetes/codec/noise-rules.js';
 import { UnreadableTally } from '../../kubernetes/codec/unreadable-tally.js';
-import { createDecryptingClient } from '../../kubernetes/encryption/decrypting-client.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { fileFlag, identityFlag } from '../shared/file-flag.js';
@@ -20,6 +19,7 @@ import { type KeyRange, parseKeyOperand, prefixRange } from '../shared/key-range
 import { keyringFlags } from '../shared/keyring-flags.js';
 import { queueMessages } from '../shared/message-queue.js';
 import { findStart, type PastMoment, parseTimeFlag } from '../shared/moment-flags.js';
+import { explainNoKeys, warnOfUnknownKinds } from '../shared/no-keys.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag, hasEtcdctlFormat } from '../shared/output/format.js';
 import { createPrinter, type Printer } from '../shared/output/printer.js';
@@ -28,7 +28,6 @@ import { CommandPast, pastBackupsFlag } from '../shared/past.js';
 import { eventLine } from './event-line.js';
 import { findFatalError } from './fatal-error.js';
 import { describeHole } from './hole-text.js';
-import { pointToKubeWatch } from './kube-hint.js';
 import { hasReached } from './replay-changes.js';
 import { formatResumeCommand } from './resume-command.js';
 import { filterFlags, parseFilterFlags } from './watch-flags.js';
@@ -36,22 +35,24 @@ import { filterFlags, parseFilterFlags } from './watch-flags.js';
 export const watchCommand: Command = {
   name: 'watch',
   aliases: ['tail'],
-  summary: 'stream the changes below a prefix, with a summary of each',
+  summary: 'stream the changes below a prefix, with a summary of each change',
   operands: '[PREFIX] [RANGE_END] [-- COMMAND...]',
-  minOperands: 0,
-  maxOperands: Number.POSITIVE_INFINITY,
   connects: true,
   isListing: () => true,
   flags: [
     ...filterFlags,
-    { name: 'prefix', type: 'boolean', description: 'follow every key that begins with PREFIX; the default' },
+    {
+      name: 'prefix',
+      type: 'boolean',
+      description: 'follow every key that begins with PREFIX; this is the default',
+    },
     { name: 'exact', type: 'boolean', description: 'follow only the key PREFIX itself' },
     {
       name: 'rev',
       type: 'string',
       placeholder: 'REVISION',
       description:
-        'start with the changes at this revision, and mark past ones as earlier (default: start with the next change)',
+        'start with the changes at this revision, and mark past changes as "earlier" (default: start with the next change)',
     },
     {
       name: 'since',
@@ -62,12 +63,12 @@ export const watchCommand: Command = {
     {
       name: 'prev-kv',
       type: 'boolean',
-      description: 'also show the value before each change; JSON always has it',
+      description: 'also show the value before each change; JSON always includes it',
     },
     {
       name: 'progress-notify',
       type: 'boolean',
-      description: 'say now and then up to which revision nothing is missing',
+      description: 'periodically print the revision up to which all changes have been shown',
     },
     {
       name: 'interactive',
@@ -102,7 +103,7 @@ export const watchCommand: Command = {
     },
     {
       line: 'etcdscope watch --since 03:00 --fold /registry/',
-      does: 'show what has happened since then, and follow',
+      does: 'show what has happened since 03:00, and keep following',
     },
     {
       line: 'etcdscope tail --rev 29253440 -w json /registry/ >changes.jsonl',
@@ -126,15 +127,13 @@ export const watchCommand: Command = {
         since === undefined
           ? options.startRevision
           : (await findSince(since, client, target, invocation)) + 1;
+      const key = parseKeyOperand(operands[0] ?? '', flags.has('hex'));
+      const query = { key, forKind: ['kube', 'watch', ...operands] };
       const ended = new AbortController();
       const [code] = await Promise.all([
         printChanges(client, target, invocation, { ...options, startRevision }).finally(() => ended.abort()),
-        pointToKubeWatch(
-          createDecryptingClient(client, target.openKeyring),
-          target,
-          invocation,
-          ended.signal,
-        ),
+        operands.length === 1 && explainNoKeys(client, target, query, invocation, ended.signal),
+        warnOfUnknownKinds(client, target, invocation, ended.signal),
       ]);
       return code;
     });

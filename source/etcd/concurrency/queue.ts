@@ -43,6 +43,7 @@ export async function campaign(
   name: Uint8Array,
   value: Uint8Array,
   stop: AbortSignal,
+  onWait?: (holder: Uint8Array) => void,
 ): Promise<Holding> {
   const signal = AbortSignal.any([stop, expired]);
   const key = toBytes(`${fromBytes(name)}/${lease.toString(16)}`);
@@ -53,7 +54,7 @@ export async function campaign(
     const success = [RequestOp.create({ requestPut: PutRequest.create({ key, value, lease }) })];
     const { header } = await client.kv.txn({ compare: isCreatedAt(0), success }, { signal });
     const created = header?.revision ?? 0;
-    await awaitDeletions(client, name, created - 1, signal);
+    await awaitDeletions(client, name, created - 1, signal, onWait);
     const response = await client.kv.range({ key }, { signal });
     const [own] = response.kvs;
     if (own?.createRevision !== created) {
@@ -117,12 +118,17 @@ async function awaitDeletions(
   name: Uint8Array,
   maxCreateRevision: number,
   signal: AbortSignal,
+  onWait: ((holder: Uint8Array) => void) | undefined,
 ): Promise<void> {
   const last = { ...readOneOf(name, RangeRequest_SortOrder.DESCEND), maxCreateRevision, keysOnly: true };
   for (;;) {
     const { kvs, header } = await client.kv.range(last, { signal });
     if (kvs[0] === undefined) {
       return;
+    }
+    if (onWait !== undefined) {
+      const first = await client.kv.range({ ...last, sortOrder: RangeRequest_SortOrder.ASCEND }, { signal });
+      onWait((first.kvs[0] ?? kvs[0]).key);
     }
     const watched = { key: kvs[0].key, startRevision: (header?.revision ?? 0) + 1 };
     await awaitEvent(client, watched, ({ type }) => type === Event_EventType.DELETE, signal);

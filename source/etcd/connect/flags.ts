@@ -22,7 +22,7 @@ export const connectionFlags = [
     name: 'cacert',
     type: 'string',
     placeholder: 'FILE',
-    description: 'CA file: trust servers whose certificate one of its authorities signed',
+    description: 'CA file; servers are trusted if one of its authorities signed their certificate',
     environment: 'ETCDCTL_CACERT',
   },
   {
@@ -98,7 +98,7 @@ export const connectionFlags = [
     type: 'string',
     placeholder: 'DURATION',
     description:
-      'interval of keepalive pings (default 2s; at least 10s is used, because servers forbid less)',
+      'interval of keepalive pings (default 2s; at least 10s is used, because servers forbid shorter intervals)',
     environment: 'ETCDCTL_KEEPALIVE_TIME',
   },
   {

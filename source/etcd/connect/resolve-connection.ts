@@ -28,6 +28,8 @@ export interface ResolveInputs {
   /** `--context` */
   readonly contextName: string | undefined;
   readonly ignoresCurrentContext?: boolean | undefined;
+  /** The same command with sudo, for a user who may not read etcd's files. Undefined for root. */
+  readonly sudoCommand?: string | undefined;
   /** Wall time, to recognize expired certificates. */
   readonly nowMs: number;
   /** Opens this host's files. Each result shows them as they are at that time. */
@@ -190,8 +192,11 @@ async function searchHost(inputs: ResolveInputs): Promise<Resolved> {
     return { ...found, ownMember: discovery.etcd, ...unusable };
   }
   if (state !== (wantsTls ? 'tls' : 'plain')) {
+    const forbidden = discovery.attempts.find(({ isForbidden }) => isForbidden);
     throw new ConnectionError(
-      describeNothingFound(discovery, describeLoopbackProblem(state), await describeRoot(host)),
+      forbidden !== undefined && inputs.sudoCommand !== undefined
+        ? `this user may not read etcd's files on this host (${forbidden.source}), so run with sudo: ${inputs.sudoCommand}`
+        : describeNothingFound(discovery, describeLoopbackProblem(state), await describeRoot(host)),
     );
   }
   const endpoint = `${wantsTls ? 'https' : 'http'}://${loopback}`;

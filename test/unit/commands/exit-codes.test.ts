@@ -22,7 +22,7 @@ const ownCodes: Readonly<Record<string, readonly string[]>> = {
 
 test('the help of every command lists all its exit codes', async () => {
   for (const command of (await loadCommands()).filter(({ raw }) => raw !== true)) {
-    const [, section = ''] = /\nExit codes\n(.*?)\n\n/su.exec(commandHelp(command, [], undefined)) ?? [];
+    const [, section = ''] = /\nExit codes\n(.*?)\n\n/su.exec(commandHelp(command, undefined)) ?? [];
     const listed = new Set(section.split('\n').map((line) => line.trim().split(' ')[0]));
     assert.deepEqual(
       [...listed],

@@ -11,7 +11,7 @@ test('each action has a page with its usage, an example, and only the flags that
   for (const command of commands) {
     for (const usage of command.operands.split(' | ')) {
       const [action = ''] = usage.split(' ');
-      const page = commandHelp(narrowToAction(command, action), [], undefined);
+      const page = commandHelp(narrowToAction(command, action), undefined);
       assert.ok(page.includes(`Usage\n  etcdscope ${command.name} ${usage} [FLAGS]\n`), usage);
       assert.ok(page.includes(`Examples\n  etcdscope ${command.name} ${action}`), usage);
       for (const { name, actions = [action] } of command.flags) {

@@ -41,25 +41,31 @@ const momentTexts: Readonly<Record<string, string>> = {
 };
 
 const undeleteFlags: readonly FlagSpec[] = [
-  { name: 'prefix', type: 'boolean', description: 'all that was deleted below KEY; "" for all keys' },
+  {
+    name: 'prefix',
+    type: 'boolean',
+    description: 'restore all keys that were deleted below KEY; "" selects all keys',
+  },
   {
     name: 'namespace',
     short: 'n',
     type: 'string',
     placeholder: 'NAMESPACE',
-    description: 'a namespace of Kubernetes with all that was deleted in it',
+    description: 'restore this Kubernetes namespace and all objects that were deleted in it',
   },
   {
     name: 'deleted-at',
     type: 'string',
     placeholder: 'REVISION',
-    description: 'only what this revision deleted, below KEY with --prefix, or anywhere',
+    description:
+      'restore only the keys that this revision deleted: below KEY with --prefix, otherwise anywhere',
   },
   {
     ...fileFlag,
-    description: 'what this snapshot, or data directory of a stopped member, has and the cluster lacks',
+    description:
+      'restore the keys that the cluster lacks from this snapshot, or from the data directory of a stopped member',
   },
-  { ...otherClusterFlag, description: 'accept a --file of another cluster' },
+  { ...otherClusterFlag, description: 'accept a --file that comes from another cluster' },
   pastBackupsFlag,
   identityFlag,
   ...keyringFlags,
@@ -74,25 +80,25 @@ const undeleteFlags: readonly FlagSpec[] = [
     name: 'keys',
     type: 'boolean',
     description:
-      'write the keys of Kubernetes objects directly to etcd, bypassing the API server; other keys are always written, after a confirmation',
+      'write Kubernetes objects directly to etcd, bypassing the API server; other keys are always written directly, after a confirmation',
   },
   {
     name: 'all',
     type: 'boolean',
     description:
-      'also objects that Kubernetes recreates, such as the pods of a Deployment, and finished jobs',
+      'include finished jobs, and objects that Kubernetes recreates, such as the pods of a Deployment',
   },
   {
     name: 'drop-leases',
     type: 'boolean',
     description:
-      'write all keys without leases, so that they never expire; otherwise keys whose lease has ended, and released locks, are left out',
+      'write all keys without leases, so that they never expire; by default, released locks and keys with an expired lease are skipped',
   },
   {
     name: 'show-secrets',
     type: 'boolean',
     description:
-      'also print the contents of Secrets on a terminal, and those of encrypted Secrets into a pipe; the file of --save always has them',
+      'print the contents of Secrets on a terminal, and of encrypted Secrets into a pipe; the file of --save always has the contents',
   },
   { name: 'hex', type: 'boolean', description: 'KEY is hexadecimal' },
   registryFlag,
@@ -106,22 +112,22 @@ const undeleteFlags: readonly FlagSpec[] = [
     ...formatFlag,
     choices: ['yaml', 'json', 'simple'],
     description:
-      'output format: yaml or json, both for kubectl apply; json also for plans, lists and results',
+      'output format: yaml or json, which kubectl apply both accepts; json also applies to plans, lists and results',
   },
 ];
 
 export const undeleteCommand: Command = {
   name: 'undelete',
-  summary: 'restore deleted keys: Kubernetes objects as YAML for kubectl apply, other keys directly',
+  summary: 'restore deleted keys or Kubernetes objects',
+  description:
+    'Kubernetes objects are printed as YAML for kubectl apply. Other keys are written directly to etcd.',
   operands: '[KEY]',
-  minOperands: 0,
-  maxOperands: 1,
   connects: true,
   flags: undeleteFlags,
   examples: [
     {
       line: 'etcdscope undelete -n shop --save shop.yaml',
-      does: 'a deleted namespace with all that was in it, for kubectl apply -f shop.yaml',
+      does: 'save a deleted namespace and all its objects, for kubectl apply -f shop.yaml',
     },
     {
       line: 'etcdscope undelete /registry/configmaps/shop/settings | kubectl apply -f -',
@@ -130,11 +136,11 @@ export const undeleteCommand: Command = {
     { line: 'etcdscope undelete --prefix /app/ --dry-run', does: 'list what was deleted below /app/' },
     {
       line: 'etcdscope undelete -n shop --file backup.db --save shop.yaml',
-      does: 'what the backup has of a namespace, and the cluster lacks',
+      does: "save the namespace's objects that are in the backup but not in the cluster",
     },
     {
       line: 'etcdscope undelete --prefix /app/ --at 10m',
-      does: 'write back what existed ten minutes ago and is gone, after a confirmation',
+      does: 'restore the keys that existed ten minutes ago and are gone now, after a confirmation',
     },
   ],
   run: (invocation) => {

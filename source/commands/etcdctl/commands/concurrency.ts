@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { keyText } from '../../../base/text/safe-text.js';
+import { keyText, safeText } from '../../../base/text/safe-text.js';
 import { campaign, type Holding, observe } from '../../../etcd/concurrency/queue.js';
 import { openSession, SessionExpiredError } from '../../../etcd/concurrency/session.js';
 import { argumentBytes } from '../../shared/argument-bytes.js';
@@ -76,12 +76,18 @@ async function holdFirstPlace(
   const session = await cluster
     .request((client) => openSession(client, place.ttl, signal), 'half-minute')
     .catch(failWaiting);
+  const nameHolder = (key: Uint8Array) =>
+    void context
+      .warn(`waiting for ${keyText(key)}, which holds ${safeText(place.name)}`)
+      .catch(() => undefined);
   try {
     const holding = await campaign(
       session,
       argumentBytes(place.name),
       argumentBytes(place.value),
       signal,
+      // The drop-in, which is given no connection, waits silently as etcdctl does.
+      context.connection === undefined ? undefined : nameHolder,
     ).catch(failWaiting);
     await cluster.record('done', { key: keyText(holding.key) }, holding.response.header?.clusterId ?? 0n);
     if (work !== undefined) {

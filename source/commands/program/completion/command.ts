@@ -9,19 +9,24 @@ import { openVocabulary } from './vocabulary.js';
 /** `etcdscope completion SHELL` prints the shell's script, which runs the same command again at each Tab. */
 export const createCompletionCommand = (commands: ProgramCommands): Command => ({
   name: 'completion',
-  summary: 'print the script that completes commands, flags and names in your shell',
+  summary: 'print the shell completion script',
+  description: 'The script completes commands, flags and names.',
   operands: 'bash | zsh | fish',
-  minOperands: 1,
-  maxOperands: 1,
   connects: false,
   isListing: () => true,
   flags: [],
   examples: [
-    { line: 'source <(etcdscope completion bash)', does: 'for bash, in ~/.bashrc' },
-    { line: 'source <(etcdscope completion zsh)', does: 'for zsh, in ~/.zshrc after compinit' },
+    {
+      line: 'source <(etcdscope completion bash)',
+      does: 'enable completion in bash; add this line to ~/.bashrc',
+    },
+    {
+      line: 'source <(etcdscope completion zsh)',
+      does: 'enable completion in zsh; add this line to ~/.zshrc, after compinit',
+    },
     {
       line: 'etcdscope completion fish > ~/.config/fish/completions/etcdscope.fish',
-      does: 'for fish, which loads it from there',
+      does: 'install completion for fish',
     },
   ],
   run: (invocation) => runCompletion(invocation, commands),

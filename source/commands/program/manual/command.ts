@@ -9,12 +9,12 @@ export const createManualCommand = (commands: ProgramCommands): Command => ({
   name: 'manual',
   summary: 'print the manual page',
   operands: '',
-  minOperands: 0,
-  maxOperands: 0,
   connects: false,
   isListing: () => true,
   flags: [],
-  examples: [{ line: 'etcdscope manual > etcdscope.1', does: 'save it, to read with man ./etcdscope.1' }],
+  examples: [
+    { line: 'etcdscope manual > etcdscope.1', does: 'save the page; read it with man ./etcdscope.1' },
+  ],
   run: (invocation) => printManual(invocation, commands),
 });
 

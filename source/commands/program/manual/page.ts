@@ -1,4 +1,6 @@
 import type { Command, FlagSpec } from '../../shared/command.js';
+import { connectionOrder } from '../../shared/connection-flags.js';
+import { groupCommands } from '../command-groups.js';
 import { listExitCodes } from '../exit-codes.js';
 import {
   commandLine,
@@ -34,14 +36,18 @@ interface KeySection {
 export function manualPage(contents: ManualContents): string {
   const { version, date, inspector, commands, connectionFlags, informationFlags, keys } = contents;
   const day = new Date(date).toLocaleDateString('en-US', { dateStyle: 'long', timeZone: 'UTC' });
+  const groups = groupCommands(commands);
+  const overview = groups.map(
+    ({ title, all }) => [title, paragraph(all.map(({ name }) => name).join(', '))] as const,
+  );
   const sections = [
     `.Dd ${day}\n.Dt ETCDSCOPE 1\n.Os`,
     '.Sh NAME\n.Nm etcdscope\n.Nd see into an etcd cluster from the terminal',
     '.Sh SYNOPSIS\n.Nm\n.Op Ar flags\n.Nm\n.Ar command\n.Op Ar operands\n.Op Ar flags',
     `.Sh DESCRIPTION\n${introduction(version)}\n${flagList([...inspector.flags, ...informationFlags])}`,
-    `.Sh KEYS\nThe inspector has these keys.\n${keys.map(keySection).join('\n')}`,
-    `.Sh COMMANDS\n${commands.map(commandSection).join('\n')}`,
-    `.Sh CONNECTION\n${connection}\n${flagList(connectionFlags)}`,
+    `.Sh KEYS\nThe inspector has these shortcuts.\n${keys.map(keySection).join('\n')}`,
+    `.Sh COMMANDS\n${definitions(overview)}\n${groups.flatMap(({ all }) => all.map(commandSection)).join('\n')}`,
+    `.Sh CONNECTION\n${paragraph(connectionOrder)}\n${flagList(connectionFlags)}`,
     `.Sh ENVIRONMENT\n${definitions(variables)}`,
     `.Sh FILES\n${definitions(files)}`,
     `.Sh EXIT STATUS\n${exitCodeList({})}\n.Pp\nCommands with other exit codes list them in\n.Sx COMMANDS .`,
@@ -60,26 +66,19 @@ Every command takes
 .Fl \\-help .
 A command refuses flags that it does not know.`;
 
-const connection = `Commands that connect to a cluster take these flags.
-Without them
-.Nm
-connects to the first of these that it finds:
-.Ev ETCDCTL_ENDPOINTS ,
-the saved context in use, the etcd that the files of this host describe, and
-127.0.0.1:2379.`;
-
 const keySection = ({ title, lines }: KeySection): string => {
   const list = lines.map(({ keys, description }) => [commandWord(keys), paragraph(description)] as const);
   return `.Ss ${title}\n${definitions(list, '-width "PgUp ctrl+u" -compact')}`;
 };
 
 function commandSection(command: Command): string {
-  const { name, aliases = [], summary, operands, flags, connects } = command;
+  const { name, aliases = [], summary, description, operands, flags, connects } = command;
   const line = ['etcdscope', name, operands].filter((word) => word !== '').join(' ');
   return [
     `.Ss ${name}`,
     commandLine(line),
     sentence(summary),
+    ...(description === undefined ? [] : [paragraph(description)]),
     ...(aliases.length === 0 ? [] : [paragraph(`Also called ${aliases.join(', ')}.`)]),
     ...(connects ? ['It also takes the flags in', '.Sx CONNECTION .'] : []),
     ...(flags.length === 0 ? [] : [flagList(flags)]),
@@ -97,7 +96,7 @@ const variables = [
   ],
   [
     variable('ETCDSCOPE_FIRST_PANE'),
-    paragraph('the pane that the inspector starts with, such as keys; it wins over the setting'),
+    paragraph('the pane that the inspector starts with, such as keys; it overrides the setting'),
   ],
   [variable('VISUAL'), paragraph('the editor for values; without it, EDITOR is used')],
   [variable('NO_COLOR'), paragraph('draws without colours')],

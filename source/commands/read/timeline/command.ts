@@ -18,11 +18,10 @@ const marksMaxDefault = 40;
 
 export const timelineCommand: Command = {
   name: 'timeline',
-  summary:
-    'tell what happened: changes per minute, elections, restarts, mass deletions, rollouts, direct writes',
+  summary: 'show what happened in the cluster, and when',
+  description:
+    'Shows the changes per minute, elections, restarts, mass deletions, rollouts, and writes that bypassed the API server.',
   operands: '',
-  minOperands: 0,
-  maxOperands: 0,
   connects: true,
   isListing: () => true,
   flags: [
@@ -37,7 +36,7 @@ export const timelineCommand: Command = {
       name: 'limit',
       type: 'string',
       placeholder: 'N',
-      description: `tell only the N most important events, or all for 0 (default ${marksMaxDefault}); JSON has all`,
+      description: `show only the N most important events, or 0 for all events (default ${marksMaxDefault}); JSON always has all events`,
     },
     formatFlag,
     fileFlag,
@@ -48,11 +47,11 @@ export const timelineCommand: Command = {
   examples: [
     {
       line: 'etcdscope timeline --since 6h',
-      does: 'on a member’s host: the last six hours, for a post-mortem',
+      does: "show the last six hours, for a post-mortem; run it on a member's host",
     },
     {
       line: 'etcdscope timeline --file ./etcd-data -w json',
-      does: 'all that the log in a copy of a data directory shows, with the changes of each minute',
+      does: 'print all that the WAL in a copied data directory shows, with the changes of each minute',
     },
   ],
   async run(invocation) {

@@ -5,7 +5,8 @@ export const formatFlag: FlagSpec = {
   short: 'w',
   type: 'string',
   choices: ['table', 'json', 'simple'],
-  description: 'output format: table, json (stable field names, 64-bit ids as text) or simple',
+  description:
+    'output format: table, json (stable field names, 64-bit ids as text) or simple; -o and --json also work',
 };
 
 /** The formats that etcdctl's printers make. Only the commands that etcdctl has, too, accept them. */

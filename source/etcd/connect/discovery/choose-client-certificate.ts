@@ -10,8 +10,8 @@ import type { HostFiles } from './host-files.js';
 export interface ClientChoice {
   /** The first usable pair; undefined when there is none. */
   readonly pair: (ClientPair & { readonly validToMs: number }) | undefined;
-  /** Sentences that say why each pair before it cannot be used. */
-  readonly passedOver: readonly string[];
+  /** Why each pair before it cannot be used. */
+  readonly passedOver: readonly ConnectionError[];
 }
 
 /** Chooses the least privileged pair that is readable, valid now, and whose certificate and key match. */
@@ -21,7 +21,7 @@ export async function chooseClient(
   nowMs: number,
 ): Promise<ClientChoice> {
   const authorities = await readReadableCertificates(host, clientAuthority);
-  const passedOver: string[] = [];
+  const passedOver: ConnectionError[] = [];
   for (const pair of clients) {
     try {
       const chain = await readPair(pair, source, host, nowMs);
@@ -31,7 +31,7 @@ export async function chooseClient(
       if (!(error instanceof ConnectionError)) {
         throw error;
       }
-      passedOver.push(error.message);
+      passedOver.push(error);
     }
   }
   return { pair: undefined, passedOver };

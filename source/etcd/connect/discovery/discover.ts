@@ -45,6 +45,8 @@ export interface Attempt {
   /** False when the host has no files of it. */
   readonly isThere: boolean;
   readonly problems: readonly string[];
+  /** True if this user may not read a file that the connection needs. */
+  readonly isForbidden?: boolean;
 }
 
 export interface Discovery {
@@ -117,7 +119,8 @@ export async function discover(inputs: DiscoveryInputs): Promise<Discovery> {
       if (!(error instanceof ConnectionError)) {
         throw error;
       }
-      attempts.push({ source: place.source, isThere: true, problems: [error.message] });
+      const isForbidden = error.fault === 'forbidden';
+      attempts.push({ source: place.source, isThere: true, problems: [error.message], isForbidden });
     }
   }
   // An etcd that gives no connection needs its diagnosis.
@@ -187,12 +190,18 @@ async function chooseConnection(candidate: Candidate, inputs: DiscoveryInputs): 
   const wantsClient = isSecure(server) && candidate.clients !== undefined && !inputs.clientIsGiven;
   const client = wantsClient ? await chooseClient(candidate, host, nowMs) : undefined;
   if (client !== undefined && client.pair === undefined) {
-    return { source: candidate.source, isThere: true, problems: listProblems(candidate, client) };
+    const isForbidden = client.passedOver.some(({ fault }) => fault === 'forbidden');
+    return {
+      source: candidate.source,
+      isThere: true,
+      problems: listProblems(candidate, client),
+      isForbidden,
+    };
   }
   return {
     source: candidate.source,
     sentence: `found ${candidate.evidence}, ${usedText(server, client, inputs)}`,
-    passedOver: client?.passedOver ?? [],
+    passedOver: client?.passedOver.map(({ message }) => message) ?? [],
     endpoints: server.endpoints,
     // A server name belongs to one member, so no other member can be verified with it.
     otherEndpoints: server.serverName === undefined ? candidate.otherEndpoints : [],
@@ -204,7 +213,7 @@ const isSecure = ({ endpoints }: ServerChoice): boolean => endpoints[0]?.startsW
 
 function listProblems({ evidence }: Candidate, { passedOver }: ClientChoice): readonly string[] {
   return passedOver.length > 0
-    ? [`found ${evidence}, but no usable client certificate:`, ...passedOver]
+    ? [`found ${evidence}, but no usable client certificate:`, ...passedOver.map(({ message }) => message)]
     : [`found ${evidence}, which requires a client certificate but names none: give --cert and --key.`];
 }
 

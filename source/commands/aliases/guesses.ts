@@ -1,0 +1,52 @@
+/** What newcomers type first. The table is consulted only for a command line that would otherwise be refused. */
+
+/** Either the arguments to run instead, which must never change anything, or advice to add to the error. */
+export type Guess = readonly string[] | string;
+
+const restoreChoices = `choose by what was lost:
+  deleted keys or Kubernetes objects   etcdscope undelete KEY
+  a change made with etcdscope         etcdscope undo
+  all data, and you have a backup      etcdscope snapshot restore FILE
+  the quorum                           etcdscope recover
+  one member                           etcdscope member replace MEMBER
+  free space in the database           etcdscope reclaim`;
+
+/**
+ * `NAME` matches an unknown command, or a command without operands. `NAME WORD` matches a command with that argument,
+ * and `NAME …` a command with any operands.
+ */
+export const guesses: ReadonlyMap<string, Guess> = new Map<string, Guess>([
+  ['ls', ['tree']],
+  ['cat', ['get']],
+  ['find', ['search']],
+  ['grep', ['search', '', '--value']],
+  ['doctor', ['triage']],
+  ['cluster-health', ['health']],
+  ['leader', ['status']],
+  ['pods', ['kube', 'get', 'pods']],
+  ['describe', ['kube', 'describe']],
+  ['tail -f', ['watch']],
+  ['member', ['members']],
+  ['members list', ['members']],
+  ['lease', ['lease', 'list']],
+  ['user', ['user', 'list']],
+  ['role', ['role', 'list']],
+  ['alarm', ['alarm', 'list']],
+  ['restore', restoreChoices],
+  ['backup', 'to save a backup, use etcdscope snapshot save FILE'],
+  ['report', 'to write a report, use etcdscope triage --report FILE'],
+  ['certs', 'etcdscope triage checks the certificates and shows when they expire'],
+  ['deleted', 'etcdscope undelete PREFIX --prefix --dry-run lists the deleted keys'],
+  ['check', 'to check the health of the cluster, use etcdscope triage'],
+  ['copy …', 'to copy keys inside one cluster, use etcdscope cp KEY NEW_KEY'],
+  ['members …', 'to add, remove or replace a member, use etcdscope member'],
+  ['get -A', 'for Kubernetes objects, use etcdscope kube get'],
+  ['get -n', 'for Kubernetes objects, use etcdscope kube get'],
+  ['edit', 'to edit a value, run etcdscope --write and press e in the Value pane'],
+  ['set', 'use etcdscope put KEY VALUE'],
+  ['update', 'use etcdscope put KEY VALUE'],
+  ['mk', 'use etcdscope put KEY VALUE --if-revision 0'],
+  ['rm', 'use etcdscope del KEY'],
+  ['delete', 'use etcdscope del KEY'],
+  ['rmdir', 'use etcdscope del PREFIX --prefix'],
+]);
