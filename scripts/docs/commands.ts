@@ -33,7 +33,17 @@ export async function commandSections(): Promise<string> {
 }
 
 function describeCommand(command: Command): string {
-  const { name, summary, description = '', operands, flags, connects, raw, exitCodes, examples } = command;
+  const {
+    name,
+    summary,
+    description = '',
+    operands,
+    flags,
+    connects = true,
+    raw,
+    exitCodes,
+    examples,
+  } = command;
   const usage = ['etcdscope', name, operands, raw === true ? '' : '[FLAGS]']
     .filter((word) => word !== '')
     .join(' ');

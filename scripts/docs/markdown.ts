@@ -1,6 +1,6 @@
 import { capitalize, dropPeriod } from '../../source/base/text/sentence.js';
 import { describeFlag } from '../../source/commands/program/help.js';
-import type { Example, FlagSpec } from '../../source/commands/shared/command.js';
+import type { Examples, FlagSpec } from '../../source/commands/shared/command.js';
 
 /** Escapes running text, so that Markdown finds no markup in it. */
 export const plain = (text: string): string => text.replace(/[*<]/gu, String.raw`\$&`);
@@ -36,8 +36,8 @@ export function shellLines(lines: readonly string[]): string {
   return ['```sh', ...lines, '```'].join('\n');
 }
 
-export function exampleLines(examples: readonly Example[]): string {
-  return shellLines(examples.flatMap(({ line, does }) => [`# ${does}`, line]));
+export function exampleLines(examples: Examples): string {
+  return shellLines(Object.entries(examples).flatMap(([line, does]) => [`# ${does}`, line]));
 }
 
 /** Turns a line of the help into a sentence. Names of members and programs keep their case. */

@@ -17,17 +17,14 @@ export const inspectCommand: Command = {
   name: '',
   summary: 'open the inspector',
   operands: '',
-  connects: true,
   flags: inspectFlags,
-  examples: [
-    { line: 'etcdscope', does: "on a control-plane node: find this host's etcd and its certificates" },
-    { line: 'etcdscope --endpoints 127.0.0.1:2379', does: 'inspect this endpoint' },
-    {
-      line: 'etcdscope --endpoints https://10.0.0.1:2379 --cacert ca.crt --cert client.crt --key client.key',
-      does: 'connect over TLS with a client certificate',
-    },
-    { line: 'etcdscope local --demo', does: 'try it out on a demo cluster' },
-  ],
+  examples: {
+    etcdscope: "on a control-plane node: find this host's etcd and its certificates",
+    'etcdscope --endpoints 127.0.0.1:2379': 'inspect this endpoint',
+    'etcdscope --endpoints https://10.0.0.1:2379 --cacert ca.crt --cert client.crt --key client.key':
+      'connect over TLS with a client certificate',
+    'etcdscope local --demo': 'try it out on a demo cluster',
+  },
   run: findAndInspect,
 };
 

@@ -194,10 +194,7 @@ const isElsewhere = (line: string): boolean =>
 const mayEndWithOne = /^etcdscope (?:diff|triage|check)\b/u;
 
 const namesOf = (help: string): readonly string[] =>
-  Array.from(
-    /^Commands\n(?<list>(?: {2}.*\n)+)/mu.exec(help)?.groups?.['list']?.matchAll(/^ {2}([\w-]+)/gmu) ?? [],
-    ([, name = '']) => name,
-  );
+  Array.from(help.matchAll(/^ {2}([\w-]+)/gmu), ([, name = '']) => name);
 
 const examplesOf = (help: string): readonly string[] =>
   Array.from(help.split(/^Examples\n/mu)[1]?.matchAll(/^ {2}(etcd\S.*)$/gmu) ?? [], ([, line = '']) => line);
@@ -229,13 +226,13 @@ test('the examples in every --help work when they are pasted', async (t) => {
   const targetUrl = await startTarget(t);
   const run = (line: string) => paste(line, { directory, etcd });
   assert.equal((await run(`etcdscope context save new --endpoints ${targetUrl}`)).code, 0);
-  const names = namesOf((await run('etcdscope --help')).stdout);
+  const names = namesOf((await run('etcdscope help commands')).stdout);
   assert.ok(names.length >= 20, names.join());
   for (const name of names) {
     const help = (await run(`etcdscope ${name} --help`)).stdout;
     // The help of a drop-in has the sections of etcdctl's, and so its examples are only in the manual.
     const dropIn = [ctlCommand, utlCommand].find((command) => command.name === name);
-    const examples = dropIn?.examples.map(({ line }) => line) ?? examplesOf(help);
+    const examples = dropIn === undefined ? examplesOf(help) : Object.keys(dropIn.examples);
     assert.notEqual(examples.length, 0, `${name} has no example`);
     for (const example of examples.filter((line) => !isElsewhere(line))) {
       await undoEarlierExamples(example, { directory, etcd });

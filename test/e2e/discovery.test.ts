@@ -263,11 +263,17 @@ test('files that only root may read: it says so, and to run with sudo', async (t
   }
   const withoutKeys = await runUnprivileged(['status'], env);
   assert.equal(withoutKeys.code, 1);
-  assert.match(withoutKeys.stderr, /healthcheck-client\.key .*may not be read by this user: run with sudo/u);
+  const sudo = /^etcdscope: [^\n]* \(kubeadm\), so run with sudo: sudo ([^\n]*)\n$/u;
+  const [, command = ''] = sudo.exec(withoutKeys.stderr) ?? assert.fail(withoutKeys.stderr);
+  assert.ok(command.startsWith(`ETCDSCOPE_ROOT=${host.root} `) && command.endsWith(' status'), command);
+  const withPassword = await runUnprivileged(['status', '--user', 'root:hunter2'], env);
+  assert.match(withPassword.stderr, sudo);
+  assert.ok(!withPassword.stderr.includes('hunter2'));
   await chmod(path.join(host.root, manifestPath), 0);
-  const withoutManifest = await runUnprivileged(['triage'], env);
+  const withoutManifest = await runUnprivileged(['triage', '-w', 'json'], env);
   assert.equal(withoutManifest.code, 3);
-  assert.match(withoutManifest.stderr, /etcd\.yaml \(kubeadm\) may not be read by this user: run with sudo/u);
+  assert.match(withoutManifest.stderr, sudo);
+  assert.ok(withoutManifest.stderr.endsWith(' triage -w json\n'));
 });
 
 test('an etcd that made its own certificate (--auto-tls) is known by it', async (t) => {

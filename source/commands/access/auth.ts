@@ -15,14 +15,12 @@ export const authCommand = createActionCommand(
     summary: 'show, enable or disable authentication',
     description: 'Before it enables authentication, etcdscope checks that you can still log in.',
     flags: [],
-    examples: [
-      { line: 'etcdscope auth status', does: 'show whether etcd requires a login' },
-      {
-        line: 'etcdscope auth enable --user root --dry-run',
-        does: "check root's password, and show who would be locked out",
-      },
-      { line: 'etcdscope auth disable --user root', does: 'let every client use every key again' },
-    ],
+    examples: {
+      'etcdscope auth status': 'show whether etcd requires a login',
+      'etcdscope auth enable --user root --dry-run':
+        "check root's password, and show who would be locked out",
+      'etcdscope auth disable --user root': 'let every client use every key again',
+    },
   },
   {
     status: {

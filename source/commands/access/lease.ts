@@ -65,19 +65,13 @@ export const leaseCommand = createActionCommand(
         description: 'allow a lease that has Kubernetes keys; this bypasses the API server',
       },
     ],
-    examples: [
-      { line: 'etcdscope lease list', does: 'show the leases with TTL, time left and keys' },
-      { line: 'etcdscope lease grant 60', does: 'create a lease of 60 seconds, for put --lease' },
-      { line: 'etcdscope lease timetolive 694d8e1f2a3b4c05 --keys', does: 'show a lease and all its keys' },
-      {
-        line: 'etcdscope lease keep-alive 694d8e1f2a3b4c05 --once',
-        does: "reset the lease's remaining time to its TTL",
-      },
-      {
-        line: 'etcdscope lease revoke 694d8e1f2a3b4c05 --dry-run',
-        does: 'show which keys would be deleted with the lease',
-      },
-    ],
+    examples: {
+      'etcdscope lease list': 'show the leases with TTL, time left and keys',
+      'etcdscope lease grant 60': 'create a lease of 60 seconds, for put --lease',
+      'etcdscope lease timetolive 694d8e1f2a3b4c05 --keys': 'show a lease and all its keys',
+      'etcdscope lease keep-alive 694d8e1f2a3b4c05 --once': "reset the lease's remaining time to its TTL",
+      'etcdscope lease revoke 694d8e1f2a3b4c05 --dry-run': 'show which keys would be deleted with the lease',
+    },
   },
   {
     list: {

@@ -46,20 +46,16 @@ export const roleCommand = createActionCommand(
         description: `read at most N roles (default ${accountsMax})`,
       },
     ],
-    examples: [
-      { line: 'etcdscope role add app', does: 'add a role without permissions' },
-      {
-        line: 'etcdscope role grant-permission app readwrite /app/ --prefix',
-        does: 'let users with this role read and write all keys below /app/',
-      },
-      { line: 'etcdscope role list', does: 'list the roles with their permissions' },
-      { line: 'etcdscope role get app', does: 'show the permissions of one role' },
-      {
-        line: 'etcdscope role revoke-permission app /app/ --prefix --dry-run',
-        does: 'show who would lose access to these keys',
-      },
-      { line: 'etcdscope role delete app --dry-run', does: 'show who would lose access to which keys' },
-    ],
+    examples: {
+      'etcdscope role add app': 'add a role without permissions',
+      'etcdscope role grant-permission app readwrite /app/ --prefix':
+        'let users with this role read and write all keys below /app/',
+      'etcdscope role list': 'list the roles with their permissions',
+      'etcdscope role get app': 'show the permissions of one role',
+      'etcdscope role revoke-permission app /app/ --prefix --dry-run':
+        'show who would lose access to these keys',
+      'etcdscope role delete app --dry-run': 'show who would lose access to which keys',
+    },
   },
   {
     list: { operands: '', summary: 'list the roles with their permissions', isChange: false, run: list },

@@ -53,7 +53,6 @@ export function createActionCommand(
     actionSummaries: Object.fromEntries(entries.map(([name, { summary }]) => [name, summary])),
     // The action counts its operands, and never repeats one in a message: it may be a password.
     maxOperands: Number.POSITIVE_INFINITY,
-    connects: true,
     isListing: ([name = '']) => !changes.includes(name),
     flags: [...own.flags, ...sharedFlags],
     run: (invocation) => {

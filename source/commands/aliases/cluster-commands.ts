@@ -27,14 +27,11 @@ export const endpointCommand: Command = {
   ...endpoint,
   summary: "show each endpoint's status, health or hash, as etcdctl does",
   flags: [...endpoint.flags, etcdctlFormatFlag],
-  examples: [
-    {
-      line: 'etcdscope endpoint status --cluster -w table',
-      does: "print etcdctl's table; etcdscope status shows more",
-    },
-    { line: 'etcdscope endpoint health', does: 'exit with code 1 unless every endpoint is healthy' },
-    { line: 'etcdscope endpoint hashkv --cluster', does: 'print the hash of each member' },
-  ],
+  examples: {
+    'etcdscope endpoint status --cluster -w table': "print etcdctl's table; etcdscope status shows more",
+    'etcdscope endpoint health': 'exit with code 1 unless every endpoint is healthy',
+    'etcdscope endpoint hashkv --cluster': 'print the hash of each member',
+  },
   run: (invocation) => runAsEtcdctl('endpoint', invocation),
 };
 
@@ -43,10 +40,10 @@ export const alarmCommand: Command = {
   summary: 'list the alarms, or disarm them',
   description: 'Disarming shows a plan for each kind of alarm.',
   flags: gatesOf('disarm'),
-  examples: [
-    { line: 'etcdscope alarm list', does: 'list the alarms; prints nothing if no alarm is raised' },
-    { line: 'etcdscope alarm disarm --dry-run', does: 'check whether the alarms can be cleared' },
-  ],
+  examples: {
+    'etcdscope alarm list': 'list the alarms; prints nothing if no alarm is raised',
+    'etcdscope alarm disarm --dry-run': 'check whether the alarms can be cleared',
+  },
   run: (invocation) =>
     invocation.operands[0] !== 'disarm'
       ? runAsEtcdctl('alarm', invocation)
@@ -66,14 +63,12 @@ export const downgradeCommand: Command = {
   ...describeEntry('downgrade'),
   maxOperands: 2,
   flags: gatesOf('enable', 'cancel'),
-  examples: [
-    { line: 'etcdscope downgrade validate 3.5', does: 'check that a 3.6 cluster can be downgraded to 3.5' },
-    {
-      line: 'etcdscope downgrade enable 3.5',
-      does: "lower the cluster's storage version; afterwards, replace the members one by one",
-    },
-    { line: 'etcdscope downgrade cancel', does: 'return to the newer version' },
-  ],
+  examples: {
+    'etcdscope downgrade validate 3.5': 'check that a 3.6 cluster can be downgraded to 3.5',
+    'etcdscope downgrade enable 3.5':
+      "lower the cluster's storage version; afterwards, replace the members one by one",
+    'etcdscope downgrade cancel': 'return to the newer version',
+  },
   run: (invocation) => {
     const [action, version] = invocation.operands;
     if ((action === 'cancel') !== (version === undefined)) {
@@ -117,12 +112,9 @@ export const hashKvCommand: Command = {
   ...hashKv,
   connects: false,
   flags: [...hashKv.flags, etcdctlFormatFlag],
-  examples: [
-    {
-      line: 'etcdscope hashkv backup.db',
-      does: 'print the same hash that endpoint hashkv prints for that revision',
-    },
-  ],
+  examples: {
+    'etcdscope hashkv backup.db': 'print the same hash that endpoint hashkv prints for that revision',
+  },
   run: (invocation) => runAsEtcdctl('hashkv', invocation, undefined, etcdutlTable),
 };
 
@@ -133,11 +125,6 @@ export const versionCommand: Command = {
   connects: false,
   isListing: () => true,
   flags: [],
-  examples: [
-    {
-      line: 'etcdscope version',
-      does: "print these versions; for the members' versions, use etcdscope status",
-    },
-  ],
+  examples: { 'etcdscope version': "print these versions; for the members' versions, use etcdscope status" },
   run: ({ io }) => write(io.stdout, `etcdscope version: ${programVersion}\nAPI version: 3.6\n`).then(() => 0),
 };

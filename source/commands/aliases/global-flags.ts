@@ -17,8 +17,8 @@ const globalFlags: readonly FlagSpec[] = [
   { name: 'max-recv-bytes', type: 'string', placeholder: 'N', description: 'maximum size of a response' },
 ];
 
-/** Returns the flags that a command accepts: its own, and with a name of etcdctl's also all global ones of that. */
-export function listAcceptedFlags({ name, flags, connects }: Command): readonly FlagSpec[] {
+/** Returns the flags that a command accepts: its own, and etcdctl's global flags if etcdctl has the command. */
+export function listAcceptedFlags({ name, flags, connects = true }: Command): readonly FlagSpec[] {
   if (!etcdctlNames.has(name)) {
     return [...flags, ...(connects ? connectionFlags : [])];
   }

@@ -49,12 +49,10 @@ export const makeMirrorCommand: Command = {
         description: flag.description.replace('--to-', '--dest-'),
       })),
   ],
-  examples: [
-    {
-      line: 'etcdscope make-mirror --prefix /app/ https://10.0.0.9:2379 --dry-run',
-      does: 'the same as etcdscope copy /app/ --to https://10.0.0.9:2379 --dry-run',
-    },
-  ],
+  examples: {
+    'etcdscope make-mirror --prefix /app/ https://10.0.0.9:2379 --dry-run':
+      'the same as etcdscope copy /app/ --to https://10.0.0.9:2379 --dry-run',
+  },
   run: (invocation) => copyCommand.run(toCopy(invocation)),
 };
 

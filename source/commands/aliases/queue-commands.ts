@@ -24,12 +24,7 @@ export const lockCommand: Command = {
   exitCodes: [
     { code: 0, meaning: 'the lock was released; with COMMAND, etcdscope exits with the code of COMMAND' },
   ],
-  examples: [
-    {
-      line: 'etcdscope lock /locks/backup --yes -- echo mine',
-      does: 'run a command while holding the lock',
-    },
-  ],
+  examples: { 'etcdscope lock /locks/backup --yes -- echo mine': 'run a command while holding the lock' },
   run: async (invocation) => {
     const [, program] = invocation.operands;
     const ttl = parseCountFlag(invocation.flags, 'ttl', 10, 1);
@@ -49,13 +44,10 @@ export const electCommand: Command = {
   ...elect,
   maxOperands: 2,
   flags: [...elect.flags, ...sharedFlags],
-  examples: [
-    { line: 'etcdscope elect /election/app host-1 --dry-run', does: 'show the plan of a campaign' },
-    {
-      line: 'etcdscope elect /election/app --listen',
-      does: 'print each new leader, without changing anything',
-    },
-  ],
+  examples: {
+    'etcdscope elect /election/app host-1 --dry-run': 'show the plan of a campaign',
+    'etcdscope elect /election/app --listen': 'print each new leader, without changing anything',
+  },
   run: (invocation) => {
     const isListening = invocation.flags.has('listen');
     if (isListening === invocation.operands.length > 1) {

@@ -49,7 +49,6 @@ export function describeEntry(name: string, program = etcdctlTable) {
       actionSummaries: Object.fromEntries(commands.map((each) => [each.name, each.summary])),
     }),
     maxOperands: 1,
-    connects: true,
     flags: [
       ...toSpecs(entry, {}),
       ...(commands ?? []).flatMap((each) => toSpecs(each, { actions: [each.name] })),

@@ -23,7 +23,6 @@ export const checkCommand: Command = {
   description:
     'perf measures write throughput and latency, and finds the bottleneck. datascale measures memory use. upgrade finds what would stop an upgrade of etcd.',
   operands: 'perf | datascale | upgrade VERSION',
-  connects: true,
   flags: [
     {
       name: 'load',
@@ -95,20 +94,13 @@ export const checkCommand: Command = {
     { code: 2, action: 'upgrade', meaning: 'something blocks the new version' },
     { code: couldNotTest, meaning: 'the check could not run, was incomplete, or was refused' },
   ],
-  examples: [
-    {
-      line: 'etcdscope check perf --dry-run',
-      does: 'show what the test would write, and whether the cluster is healthy enough for it',
-    },
-    {
-      line: 'etcdscope check perf --duration 10s',
-      does: 'run a short test',
-    },
-    {
-      line: 'etcdscope check upgrade 3.6',
-      does: "find removed flags, v2 data and leftover members, without changing anything; run it as root on each member's host",
-    },
-  ],
+  examples: {
+    'etcdscope check perf --dry-run':
+      'show what the test would write, and whether the cluster is healthy enough for it',
+    'etcdscope check perf --duration 10s': 'run a short test',
+    'etcdscope check upgrade 3.6':
+      "find removed flags, v2 data and leftover members, without changing anything; run it as root on each member's host",
+  },
   run: (invocation) => findAction(checkCommand, actions, invocation)(invocation),
 };
 

@@ -12,7 +12,6 @@ export const compactCommand: Command = {
   summary: 'remove the history before a revision',
   description: 'Shows a plan and asks for confirmation.',
   operands: '[REVISION]',
-  connects: true,
   flags: [
     {
       name: 'keep',
@@ -29,11 +28,11 @@ export const compactCommand: Command = {
     },
     ...gateFlags,
   ],
-  examples: [
-    { line: 'etcdscope compact --keep 10000 --dry-run', does: 'show what would be removed' },
-    { line: 'etcdscope compact --keep 1h', does: 'remove the history that is older than an hour' },
-    { line: 'etcdscope compact 29253000', does: 'remove the history before revision 29,253,000' },
-  ],
+  examples: {
+    'etcdscope compact --keep 10000 --dry-run': 'show what would be removed',
+    'etcdscope compact --keep 1h': 'remove the history that is older than an hour',
+    'etcdscope compact 29253000': 'remove the history before revision 29,253,000',
+  },
   run: (invocation) => {
     const target = parseTarget(invocation);
     return withClient(invocation, (client, cluster) => compactCluster(client, cluster, target, invocation));

@@ -75,7 +75,6 @@ export const copyCommand: Command = {
   description:
     'Replicates changes until you switch over, and then verifies that both clusters have the same keys. To copy keys inside one cluster, use cp.',
   operands: 'PREFIX',
-  connects: true,
   flags: [
     {
       name: 'to',
@@ -116,20 +115,14 @@ export const copyCommand: Command = {
     { code: different, meaning: 'some keys differ' },
     { code: couldNotCopy, meaning: 'the copy failed, or was refused' },
   ],
-  examples: [
-    {
-      line: 'etcdscope copy /config/ --to https://10.0.0.9:2379 --dry-run',
-      does: 'show what would be copied, and which keys the target already has there',
-    },
-    {
-      line: 'etcdscope copy /config/ --to https://10.0.0.9:2379',
-      does: 'copy and replicate changes; ctrl+c compares both sides and exits',
-    },
-    {
-      line: 'etcdscope copy "" --to new --once',
-      does: 'copy all keys to the saved context named new, compare both sides and exit',
-    },
-  ],
+  examples: {
+    'etcdscope copy /config/ --to https://10.0.0.9:2379 --dry-run':
+      'show what would be copied, and which keys the target already has there',
+    'etcdscope copy /config/ --to https://10.0.0.9:2379':
+      'copy and replicate changes; ctrl+c compares both sides and exits',
+    'etcdscope copy "" --to new --once':
+      'copy all keys to the saved context named new, compare both sides and exit',
+  },
   run: runCopy,
 };
 

@@ -14,7 +14,6 @@ export const defragCommand: Command = {
   summary: "shrink the members' database files",
   description: 'Defragments one member at a time: the followers first, and the leader last.',
   operands: '[MEMBER...]',
-  connects: true,
   flags: [
     {
       name: 'cluster',
@@ -29,13 +28,11 @@ export const defragCommand: Command = {
     },
     ...gateFlags,
   ],
-  examples: [
-    {
-      line: 'etcdscope defrag --dry-run',
-      does: 'show the order of the members, how long each member pauses, and how much space is freed',
-    },
-    { line: 'etcdscope defrag m1', does: 'defragment one member, by name or id' },
-  ],
+  examples: {
+    'etcdscope defrag --dry-run':
+      'show the order of the members, how long each member pauses, and how much space is freed',
+    'etcdscope defrag m1': 'defragment one member, by name or id',
+  },
   run: async (invocation) => {
     const { operands, flags } = invocation;
     const directory = parseTextFlag(flags, 'data-dir');

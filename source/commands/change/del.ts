@@ -27,7 +27,6 @@ export const delCommand: Command = {
   description:
     'Counts the keys, shows a plan and asks for confirmation. Keys that change after the plan was made are not deleted.',
   operands: 'KEY [RANGE_END]',
-  connects: true,
   flags: [
     {
       name: 'prefix',
@@ -60,22 +59,15 @@ export const delCommand: Command = {
     },
     ...changeFlags,
   ],
-  examples: [
-    { line: 'etcdscope del /config/limits --dry-run', does: 'show what would be deleted' },
-    { line: 'etcdscope del /config/limits', does: 'delete the key after a confirmation' },
-    {
-      line: 'etcdscope del /config/limits --if-revision 41 --yes',
-      does: 'delete the key only if its last change was at revision 41',
-    },
-    {
-      line: 'etcdscope del /jobs/done/ --prefix',
-      does: 'delete a directory; run it again to resume after an interruption',
-    },
-    {
-      line: 'etcdscope del /registry/events/ --prefix --bypass-kubernetes --snapshot events.db',
-      does: 'remove a flood of events from a full database, when kubectl cannot',
-    },
-  ],
+  examples: {
+    'etcdscope del /config/limits --dry-run': 'show what would be deleted',
+    'etcdscope del /config/limits': 'delete the key after a confirmation',
+    'etcdscope del /config/limits --if-revision 41 --yes':
+      'delete the key only if its last change was at revision 41',
+    'etcdscope del /jobs/done/ --prefix': 'delete a directory; run it again to resume after an interruption',
+    'etcdscope del /registry/events/ --prefix --bypass-kubernetes --snapshot events.db':
+      'remove a flood of events from a full database, when kubectl cannot',
+  },
   run: (invocation) => {
     const selection = parseSelection(invocation);
     if (selection !== undefined) {

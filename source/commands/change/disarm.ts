@@ -10,18 +10,11 @@ export const disarmCommand: Command = {
   summary: 'clear an alarm, so that etcd accepts writes again',
   description: 'The alarm is cleared only if its cause is gone.',
   operands: '[NOSPACE|CORRUPT]',
-  connects: true,
   flags: gateFlags,
-  examples: [
-    {
-      line: 'etcdscope disarm --dry-run',
-      does: 'check whether the NOSPACE alarm, which is the default, can be cleared',
-    },
-    {
-      line: 'etcdscope disarm CORRUPT',
-      does: 'compare the data of all members, and clear the alarm if it is the same',
-    },
-  ],
+  examples: {
+    'etcdscope disarm --dry-run': 'check whether the NOSPACE alarm, which is the default, can be cleared',
+    'etcdscope disarm CORRUPT': 'compare the data of all members, and clear the alarm if it is the same',
+  },
   run: (invocation) => {
     const alarm = parseAlarmKind(invocation.operands[0] ?? 'NOSPACE');
     return withClient(invocation, (client, target) => disarmAlarm(client, target, alarm, invocation));

@@ -16,7 +16,6 @@ export const exportCommand: Command = {
   summary: 'write the keys below a prefix to a file',
   description: 'The file has the exact bytes of all keys at one revision. Only you can read the file.',
   operands: 'PREFIX FILE',
-  connects: true,
   flags: [
     {
       name: 'rev',
@@ -36,13 +35,10 @@ export const exportCommand: Command = {
     identityFlag,
     formatFlag,
   ],
-  examples: [
-    { line: 'etcdscope export /app/ app.json', does: 'save a directory, for etcdscope import' },
-    {
-      line: 'etcdscope export /config/ config.json --file backup.db',
-      does: 'export a directory from a snapshot',
-    },
-  ],
+  examples: {
+    'etcdscope export /app/ app.json': 'save a directory, for etcdscope import',
+    'etcdscope export /config/ config.json --file backup.db': 'export a directory from a snapshot',
+  },
   run: (invocation) => {
     const { operands, flags, io } = invocation;
     const [prefix = '', path = ''] = operands;

@@ -15,7 +15,6 @@ export const importCommand: Command = {
   description:
     'Reads a file from etcdscope export, or from get -w json of etcdscope or etcdctl. Shows what would change, and asks for confirmation.',
   operands: 'FILE',
-  connects: true,
   flags: [
     {
       name: 'drop-leases',
@@ -31,13 +30,10 @@ export const importCommand: Command = {
     bypassFlag,
     ...gateFlags,
   ],
-  examples: [
-    {
-      line: 'etcdscope import app.json --dry-run',
-      does: 'show which keys are new, and how the existing keys would change',
-    },
-    { line: 'etcdscope import - --yes < app.json', does: 'import from standard input, for a script' },
-  ],
+  examples: {
+    'etcdscope import app.json --dry-run': 'show which keys are new, and how the existing keys would change',
+    'etcdscope import - --yes < app.json': 'import from standard input, for a script',
+  },
   run: async (invocation) => {
     const { operands, flags, io } = invocation;
     const [operand = ''] = operands;

@@ -58,7 +58,6 @@ export const memberCommand: Command = {
   description: 'Every change shows a plan and asks for confirmation. Use replace for a lost member.',
   operands:
     'list | replace MEMBER [NAME PEER_URL] | add NAME PEER_URL | promote MEMBER | remove MEMBER | update MEMBER PEER_URL',
-  connects: true,
   flags: [
     {
       name: 'wait',
@@ -88,32 +87,15 @@ export const memberCommand: Command = {
     },
     ...gateFlags,
   ],
-  examples: [
-    {
-      line: 'etcdscope member list -w table',
-      does: 'list the members as etcdctl does; all its output formats work',
-    },
-    {
-      line: 'etcdscope member replace m3',
-      does: 'remove the lost m3, add it again, show how to start it, and promote it once it has caught up; if interrupted, run the command again',
-    },
-    {
-      line: 'etcdscope member remove m3 --dry-run',
-      does: 'show whether the cluster keeps its quorum without m3',
-    },
-    {
-      line: 'etcdscope member add m4 https://10.0.0.4:2380',
-      does: 'add m4 as a learner, and show how to start it',
-    },
-    {
-      line: 'etcdscope member promote m4',
-      does: 'make the learner m4 a voting member, once it has caught up',
-    },
-    {
-      line: 'etcdscope member update m2 https://10.0.0.12:2380',
-      does: 'change the URL at which the other members reach m2',
-    },
-  ],
+  examples: {
+    'etcdscope member list -w table': 'list the members as etcdctl does; all its output formats work',
+    'etcdscope member replace m3':
+      'remove the lost m3, add it again, show how to start it, and promote it once it has caught up; if interrupted, run the command again',
+    'etcdscope member remove m3 --dry-run': 'show whether the cluster keeps its quorum without m3',
+    'etcdscope member add m4 https://10.0.0.4:2380': 'add m4 as a learner, and show how to start it',
+    'etcdscope member promote m4': 'make the learner m4 a voting member, once it has caught up',
+    'etcdscope member update m2 https://10.0.0.12:2380': 'change the URL at which the other members reach m2',
+  },
   run: (invocation) => {
     const { flags } = invocation;
     const [name = '', ...operands] = invocation.operands;

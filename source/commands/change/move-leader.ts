@@ -9,14 +9,10 @@ export const moveLeaderCommand: Command = {
   summary: 'make another member the leader',
   description: 'Shows a plan and asks for confirmation.',
   operands: 'MEMBER',
-  connects: true,
   flags: gateFlags,
-  examples: [
-    {
-      line: 'etcdscope move-leader m2',
-      does: 'transfer the leadership to m2, for example before a restart of m1',
-    },
-  ],
+  examples: {
+    'etcdscope move-leader m2': 'transfer the leadership to m2, for example before a restart of m1',
+  },
   run: (invocation) => {
     const [member = ''] = invocation.operands;
     return changeMembers((facts) => planLeaderMove(facts, findMember(facts.evidence, member)), invocation);

@@ -14,7 +14,6 @@ export const putCommand: Command = {
   description:
     'Shows a plan and asks for confirmation. Refuses to write if the key changes after the plan was made.',
   operands: 'KEY [VALUE]',
-  connects: true,
   flags: [
     {
       name: 'file',
@@ -48,24 +47,13 @@ export const putCommand: Command = {
     { name: 'prev-kv', type: 'boolean', description: 'print the key as it was before' },
     ...changeFlags,
   ],
-  examples: [
-    {
-      line: `etcdscope put /config/limits '{"rate":200}'`,
-      does: 'show the change, ask for confirmation, then write',
-    },
-    {
-      line: 'etcdscope put /maintenance on --ttl 30m',
-      does: 'write a key that is deleted after half an hour',
-    },
-    {
-      line: 'etcdscope put /config/limits --file limits.json --dry-run',
-      does: 'only show what would change',
-    },
-    {
-      line: 'etcdscope put /config/limits --file - --if-revision 41 --yes < limits.json',
-      does: "write only if the key's last change was at revision 41, for a script",
-    },
-  ],
+  examples: {
+    'etcdscope put /config/limits \'{"rate":200}\'': 'show the change, ask for confirmation, then write',
+    'etcdscope put /maintenance on --ttl 30m': 'write a key that is deleted after half an hour',
+    'etcdscope put /config/limits --file limits.json --dry-run': 'only show what would change',
+    'etcdscope put /config/limits --file - --if-revision 41 --yes < limits.json':
+      "write only if the key's last change was at revision 41, for a script",
+  },
   run: async (invocation) => {
     const { operands, flags } = invocation;
     const requested = { ...parseWriteFlags(operands[0], flags), ttlSeconds: parseTtlFlag(invocation) };

@@ -10,7 +10,6 @@ export const reclaimCommand: Command = {
   description:
     'Saves a snapshot, compacts, defragments and disarms the NOSPACE alarm, in this safe order. Skips the steps that are not needed.',
   operands: '',
-  connects: true,
   flags: [
     {
       name: 'snapshot',
@@ -29,13 +28,11 @@ export const reclaimCommand: Command = {
     },
     ...gateFlags,
   ],
-  examples: [
-    { line: 'etcdscope reclaim --dry-run', does: 'show what fills the database, and what would be done' },
-    {
-      line: 'etcdscope reclaim --snapshot before.db',
-      does: 'make a full cluster accept writes again; run it again to resume after an interruption',
-    },
-  ],
+  examples: {
+    'etcdscope reclaim --dry-run': 'show what fills the database, and what would be done',
+    'etcdscope reclaim --snapshot before.db':
+      'make a full cluster accept writes again; run it again to resume after an interruption',
+  },
   run: (invocation) => {
     const options = parseRequest(invocation);
     return withClient(invocation, async (client, target) => {

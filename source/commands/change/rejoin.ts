@@ -27,22 +27,14 @@ export const rejoinCommand: Command = {
   summary: "join this host's stopped member to the running cluster",
   description: 'Use it on the other hosts after a rescue. Shows a plan and asks for confirmation.',
   operands: '[PEER_URL]',
-  connects: true,
   flags: [...ownFlags, ...gateFlags],
-  examples: [
-    {
-      line: 'etcdscope rejoin --dry-run',
-      does: 'show which cluster the member would join, and what data each side has',
-    },
-    {
-      line: 'etcdscope rejoin',
-      does: 'add the member as a learner, and create a data directory that joins without changes to its unit or manifest; the old data is kept',
-    },
-    {
-      line: 'etcdscope rejoin https://10.0.0.1:2380',
-      does: 'join the cluster of the member at this peer URL: use it if this host knows no cluster, or to choose a side after a split brain',
-    },
-  ],
+  examples: {
+    'etcdscope rejoin --dry-run': 'show which cluster the member would join, and what data each side has',
+    'etcdscope rejoin':
+      'add the member as a learner, and create a data directory that joins without changes to its unit or manifest; the old data is kept',
+    'etcdscope rejoin https://10.0.0.1:2380':
+      'join the cluster of the member at this peer URL: use it if this host knows no cluster, or to choose a side after a split brain',
+  },
   run: runRejoin,
 };
 

@@ -68,24 +68,17 @@ export const rescueCommand: Command = {
   description:
     'Use it when the quorum is lost permanently, or when the only copy of the data is damaged. Shows a plan and asks for confirmation.',
   operands: '[SNAPSHOT]',
-  connects: true,
   flags: [...ownFlags, ...gateFlags],
-  examples: [
-    {
-      line: 'etcdscope rescue --dry-run',
-      does: 'probe all members, and show what a rescue would do; fails if a quorum is still possible',
-    },
-    {
-      line: 'etcdscope rescue',
-      does: "build a single-member cluster from this member's data, verify it and swap it in; the old data is kept",
-    },
-    {
-      line: 'etcdscope rescue --backups backup.db',
-      does: 'for a damaged database: apply the WAL to this backup, which also recovers the later writes',
-    },
-    { line: 'etcdscope rescue backup.db', does: 'go back to a snapshot, and lose the writes after it' },
-    { line: 'etcdscope rescue --at 02:58', does: 'go back to the moment before an accident' },
-  ],
+  examples: {
+    'etcdscope rescue --dry-run':
+      'probe all members, and show what a rescue would do; fails if a quorum is still possible',
+    'etcdscope rescue':
+      "build a single-member cluster from this member's data, verify it and swap it in; the old data is kept",
+    'etcdscope rescue --backups backup.db':
+      'for a damaged database: apply the WAL to this backup, which also recovers the later writes',
+    'etcdscope rescue backup.db': 'go back to a snapshot, and lose the writes after it',
+    'etcdscope rescue --at 02:58': 'go back to the moment before an accident',
+  },
   run: runRescue,
 };
 

@@ -9,7 +9,6 @@ import { confirmAndRunPlan, gateFlags } from './run-maintenance.js';
 
 const shared = {
   operands: 'KEY NEW_KEY',
-  connects: true,
   flags: [
     {
       name: 'prefix',
@@ -28,13 +27,10 @@ export const cpCommand: Command = {
   name: 'cp',
   summary: 'copy a key or a prefix inside the cluster',
   description: 'To copy keys to another cluster, use copy.',
-  examples: [
-    { line: 'etcdscope cp /app/one/two /app/one/three', does: 'copy a key, after a confirmation' },
-    {
-      line: 'etcdscope cp /app/ /staging/app/ --prefix',
-      does: 'copy a directory as it is at a single revision',
-    },
-  ],
+  examples: {
+    'etcdscope cp /app/one/two /app/one/three': 'copy a key, after a confirmation',
+    'etcdscope cp /app/ /staging/app/ --prefix': 'copy a directory as it is at a single revision',
+  },
   run: (invocation) => transfer('copy', invocation),
 };
 
@@ -44,13 +40,11 @@ export const mvCommand: Command = {
   aliases: ['rename'],
   summary: 'rename or move a key or a prefix inside the cluster',
   description: 'Each key is moved in a single transaction.',
-  examples: [
-    { line: 'etcdscope mv /app/one/three /app/one/four', does: 'rename a key, after a confirmation' },
-    {
-      line: 'etcdscope mv /staging/ /test/ --prefix',
-      does: 'move a directory; run it again to resume after an interruption',
-    },
-  ],
+  examples: {
+    'etcdscope mv /app/one/three /app/one/four': 'rename a key, after a confirmation',
+    'etcdscope mv /staging/ /test/ --prefix':
+      'move a directory; run it again to resume after an interruption',
+  },
   run: (invocation) => transfer('move', invocation),
 };
 

@@ -23,7 +23,6 @@ export const txnCommand: Command = {
   summary: "run a transaction written in etcdctl's syntax",
   description: 'If the transaction can write, etcdscope shows a plan and asks for confirmation.',
   operands: '',
-  connects: true,
   flags: [
     {
       name: 'interactive',
@@ -41,12 +40,10 @@ export const txnCommand: Command = {
     ...gateFlags.filter(({ type }) => type === 'boolean'),
     { ...etcdctlFormatFlag, choices: ['simple', 'json', ...etcdctlFormats] },
   ],
-  examples: [
-    {
-      line: 'etcdscope txn --yes < swap.txt',
-      does: 'run a file that has comparisons such as mod("k") = "7", an empty line, requests such as put k v, and two empty lines',
-    },
-  ],
+  examples: {
+    'etcdscope txn --yes < swap.txt':
+      'run a file that has comparisons such as mod("k") = "7", an empty line, requests such as put k v, and two empty lines',
+  },
   run: (invocation) =>
     withClient(invocation, async (client, target) => {
       const { flags, io } = invocation;

@@ -30,7 +30,6 @@ export const undoCommand: Command = {
     'The plan of each change prints its undo command. Keys that have changed since then are left as they are.',
   operands: '[REVISION COMMAND ARGUMENT...]',
   maxOperands: 4,
-  connects: true,
   flags: [
     { name: 'prefix', type: 'boolean', description: 'the del, cp or mv was run with --prefix' },
     { name: 'from-key', type: 'boolean', description: 'the del was run with --from-key' },
@@ -43,17 +42,13 @@ export const undoCommand: Command = {
     },
     ...gateFlags,
   ],
-  examples: [
-    { line: 'etcdscope undo', does: 'list the last changes, each with the command that undoes it' },
-    {
-      line: 'etcdscope undo 340 del /jobs/done/ --prefix --dry-run',
-      does: 'show which keys would be restored from the deletion that was planned at revision 340',
-    },
-    {
-      line: 'etcdscope undo 340 cp /app/ /staging/app/ --prefix',
-      does: 'delete the keys that this copy created, and restore the values that it replaced',
-    },
-  ],
+  examples: {
+    'etcdscope undo': 'list the last changes, each with the command that undoes it',
+    'etcdscope undo 340 del /jobs/done/ --prefix --dry-run':
+      'show which keys would be restored from the deletion that was planned at revision 340',
+    'etcdscope undo 340 cp /app/ /staging/app/ --prefix':
+      'delete the keys that this copy created, and restore the values that it replaced',
+  },
   run: async (invocation) => {
     const { flags, io } = invocation;
     const [number, name = '', ...operands] = invocation.operands;

@@ -15,16 +15,15 @@ export const healthCommand: Command = {
   name: 'health',
   summary: 'check that each endpoint can serve a linearizable read',
   operands: '',
-  connects: true,
   flags: [formatFlag],
   exitCodes: [
     { code: 0, meaning: 'every endpoint is healthy' },
     { code: 1, meaning: 'an endpoint is unhealthy, or the check failed' },
   ],
-  examples: [
-    { line: 'etcdscope health', does: 'check every endpoint, and its alarms' },
-    { line: 'etcdscope health -w json', does: 'print the result as JSON, for monitoring' },
-  ],
+  examples: {
+    'etcdscope health': 'check every endpoint, and its alarms',
+    'etcdscope health -w json': 'print the result as JSON, for monitoring',
+  },
   run: (invocation) => withClient(invocation, (client) => showHealth(client, invocation)),
 };
 

@@ -14,12 +14,9 @@ export const membersCommand: Command = {
   name: 'members',
   summary: 'list the members with their ids, names, URLs and learner status',
   operands: '',
-  connects: true,
   isListing: () => true,
   flags: [formatFlag],
-  examples: [
-    { line: 'etcdscope members', does: 'print the member list as the responding endpoint knows it' },
-  ],
+  examples: { 'etcdscope members': 'print the member list as the responding endpoint knows it' },
   run: (invocation) => withClient(invocation, (client) => showMembers(client, invocation)),
 };
 

@@ -34,18 +34,15 @@ export const recoverCommand: Command = {
   description:
     'Use it when the quorum is lost, or when members have different data. It reports what each member has, and changes nothing.',
   operands: '',
-  connects: true,
   flags: [
     dataFlag,
     { name: 'yes', type: 'boolean', description: 'with --data: do not ask for confirmation' },
     formatFlag,
   ],
-  examples: [
-    {
-      line: 'etcdscope recover',
-      does: 'show which member has the newest data, and how to recover the cluster from that member',
-    },
-  ],
+  examples: {
+    'etcdscope recover':
+      'show which member has the newest data, and how to recover the cluster from that member',
+  },
   run: async (invocation) => {
     const guide = await chooseGuide(invocation);
     await createPrinter(invocation).print({

@@ -22,7 +22,6 @@ export const statusCommand: Command = {
   name: 'status',
   summary: "show each member's role, version, size, quota, index and lag",
   operands: '',
-  connects: true,
   flags: [formatFlag],
   exitCodes: [
     {
@@ -35,10 +34,10 @@ export const statusCommand: Command = {
         'a member does not respond, an endpoint is not a member, the cluster was replaced, or the command failed',
     },
   ],
-  examples: [
-    { line: 'etcdscope status', does: 'show the whole cluster in one table' },
-    { line: 'etcdscope status -w json', does: 'print the status as JSON; ids are hexadecimal strings' },
-  ],
+  examples: {
+    'etcdscope status': 'show the whole cluster in one table',
+    'etcdscope status -w json': 'print the status as JSON; ids are hexadecimal strings',
+  },
   run: (invocation) =>
     withClient(invocation, (client, { readHost }) => showStatus(client, invocation, readHost)),
 };

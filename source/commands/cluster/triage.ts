@@ -30,7 +30,6 @@ export const triageCommand: Command = {
   name: 'triage',
   summary: 'diagnose the cluster: findings by severity, each with the next step',
   operands: '',
-  connects: true,
   flags: [
     { name: 'all', type: 'boolean', description: 'list each check that passed, in place of their summary' },
     dataFlag,
@@ -76,22 +75,13 @@ export const triageCommand: Command = {
     formatFlag,
   ],
   exitCodes: triageExitCodes,
-  examples: [
-    {
-      line: 'etcdscope triage',
-      does: 'list the findings; exit code 0 healthy, 1 warnings, 2 critical, 3 could not check',
-    },
-    { line: 'etcdscope triage -w json || page-somebody', does: 'as a monitoring check' },
-    {
-      line: 'etcdscope triage --kubernetes',
-      does: 'all findings about etcd and Kubernetes, with one exit code',
-    },
-    {
-      line: 'etcdscope triage --data',
-      does: 'check that all members hold the same data; shows the cost and asks first',
-    },
-    { line: 'etcdscope triage --report help', does: 'write the support report help.md and help.json' },
-  ],
+  examples: {
+    'etcdscope triage': 'list the findings; exit code 0 healthy, 1 warnings, 2 critical, 3 could not check',
+    'etcdscope triage -w json || page-somebody': 'as a monitoring check',
+    'etcdscope triage --kubernetes': 'all findings about etcd and Kubernetes, with one exit code',
+    'etcdscope triage --data': 'check that all members hold the same data; shows the cost and asks first',
+    'etcdscope triage --report help': 'write the support report help.md and help.json',
+  },
   run: runTriage,
 };
 

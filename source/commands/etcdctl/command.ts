@@ -10,9 +10,9 @@ export const ctlCommand: Command = {
   flags: [],
   connects: false,
   raw: true,
-  examples: [
-    { line: 'etcdscope ctl endpoint status -w table', does: "print etcdctl's table" },
-    { line: 'etcdscope ctl get / --prefix --keys-only --limit 10', does: 'list the first ten keys' },
-  ],
+  examples: {
+    'etcdscope ctl endpoint status -w table': "print etcdctl's table",
+    'etcdscope ctl get / --prefix --keys-only --limit 10': 'list the first ten keys',
+  },
   run: ({ rest, io }) => runTable(etcdctlTable, rest, io, 'ETCDCTL'),
 };

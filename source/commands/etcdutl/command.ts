@@ -10,9 +10,9 @@ export const utlCommand: Command = {
   flags: [],
   connects: false,
   raw: true,
-  examples: [
-    { line: 'etcdscope utl snapshot status backup.db -w table', does: "print etcdutl's table" },
-    { line: 'etcdscope utl hashkv backup.db', does: 'hash the history in a snapshot' },
-  ],
+  examples: {
+    'etcdscope utl snapshot status backup.db -w table': "print etcdutl's table",
+    'etcdscope utl hashkv backup.db': 'hash the history in a snapshot',
+  },
   run: ({ rest, io }) => runTable(etcdutlTable, rest, io),
 };

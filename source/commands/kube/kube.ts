@@ -147,7 +147,6 @@ export const kubeCommand: Command = {
     storage: 'show how each kind is stored: sizes, API versions and encryption keys',
     serve: 'serve the objects as a read-only Kubernetes API, for kubectl, k9s and helm',
   },
-  connects: true,
   isListing: ([action]) => action === 'get' || action === 'describe' || action === 'watch',
   flags: [
     {
@@ -206,54 +205,26 @@ export const kubeCommand: Command = {
     { code: 2, action: 'watch', meaning: 'with --once: not all objects were read' },
     { code: 2, action: 'describe', meaning: 'an object or an event cannot be read' },
   ],
-  examples: [
-    { line: 'etcdscope kube get pods -A -o wide', does: 'list all pods, with their nodes' },
-    { line: 'etcdscope kube get pods -A --unhealthy', does: 'list the pods that have problems' },
-    {
-      line: 'etcdscope kube get deploy,svc -n shop -l app=web',
-      does: 'list the deployments and services of one app',
-    },
-    {
-      line: "etcdscope kube get svc web -n shop -o jsonpath='{.spec.clusterIP}'",
-      does: 'print one field, for a script',
-    },
-    {
-      line: 'etcdscope kube describe pod web-1 -n shop',
-      does: 'describe a pod: its containers, conditions and events',
-    },
-    {
-      line: 'etcdscope kube watch pods',
-      does: 'follow the pods of all namespaces, troubled workloads first',
-    },
-    { line: 'etcdscope kube watch deploy/web -n shop', does: 'follow the rollout of one Deployment' },
-    {
-      line: 'etcdscope kube watch pods -n shop -l app=web --log',
-      does: 'print one line for each change of these pods',
-    },
-    {
-      line: 'etcdscope kube watch nodes -o json',
-      does: 'print the changes of nodes, one JSON object per line',
-    },
-    { line: 'etcdscope kube get helm -A', does: 'list the Helm releases, with their status and chart' },
-    {
-      line: 'etcdscope kube get network',
-      does: 'list the pools, blocks, subnets and nodes that Calico, flannel and Cilium store directly in etcd',
-    },
-    { line: 'etcdscope kube get nodes --at 10m', does: 'list the nodes as they were ten minutes ago' },
-    { line: 'etcdscope kube serve', does: 'let kubectl and k9s read from etcd, without the API server' },
-    {
-      line: 'etcdscope kube triage',
-      does: 'diagnose Kubernetes, even if its API server is down',
-    },
-    {
-      line: 'etcdscope kube storage',
-      does: 'see whether all Secrets are encrypted, and which objects a newer Kubernetes cannot read',
-    },
-    {
-      line: 'etcdscope kube storage --backups /var/backups/etcd',
-      does: 'see whether an old encryption key can be removed',
-    },
-  ],
+  examples: {
+    'etcdscope kube get pods -A -o wide': 'list all pods, with their nodes',
+    'etcdscope kube get pods -A --unhealthy': 'list the pods that have problems',
+    'etcdscope kube get deploy,svc -n shop -l app=web': 'list the deployments and services of one app',
+    "etcdscope kube get svc web -n shop -o jsonpath='{.spec.clusterIP}'": 'print one field, for a script',
+    'etcdscope kube describe pod web-1 -n shop': 'describe a pod: its containers, conditions and events',
+    'etcdscope kube watch pods': 'follow the pods of all namespaces, troubled workloads first',
+    'etcdscope kube watch deploy/web -n shop': 'follow the rollout of one Deployment',
+    'etcdscope kube watch pods -n shop -l app=web --log': 'print one line for each change of these pods',
+    'etcdscope kube watch nodes -o json': 'print the changes of nodes, one JSON object per line',
+    'etcdscope kube get helm -A': 'list the Helm releases, with their status and chart',
+    'etcdscope kube get network':
+      'list the pools, blocks, subnets and nodes that Calico, flannel and Cilium store directly in etcd',
+    'etcdscope kube get nodes --at 10m': 'list the nodes as they were ten minutes ago',
+    'etcdscope kube serve': 'let kubectl and k9s read from etcd, without the API server',
+    'etcdscope kube triage': 'diagnose Kubernetes, even if its API server is down',
+    'etcdscope kube storage':
+      'see whether all Secrets are encrypted, and which objects a newer Kubernetes cannot read',
+    'etcdscope kube storage --backups /var/backups/etcd': 'see whether an old encryption key can be removed',
+  },
   run: runKube,
 };
 

@@ -41,17 +41,11 @@ export const localCommand: Command = {
     },
     { name: 'read-only', type: 'boolean', description: 'open the inspector read-only, as without --write' },
   ],
-  examples: [
-    { line: 'etcdscope local --demo', does: 'try everything on a throwaway cluster' },
-    {
-      line: 'etcdscope local --members 3',
-      does: 'practise an outage: lose the leader, the quorum or the network',
-    },
-    {
-      line: 'etcdscope local --data-dir ./dev.etcd',
-      does: 'run an etcd for development that keeps its data',
-    },
-  ],
+  examples: {
+    'etcdscope local --demo': 'try everything on a throwaway cluster',
+    'etcdscope local --members 3': 'practise an outage: lose the leader, the quorum or the network',
+    'etcdscope local --data-dir ./dev.etcd': 'run an etcd for development that keeps its data',
+  },
   run: runLocal,
 };
 

@@ -24,16 +24,11 @@ export const nodeCommand: Command = {
   connects: false,
   raw: true,
   loadRawFlags,
-  examples: [
-    {
-      line: 'etcdscope node --data-dir ./default.etcd',
-      does: 'serve on 127.0.0.1:2379 and keep the data in ./default.etcd',
-    },
-    {
-      line: 'etcdscope node --listen-client-urls http://127.0.0.1:12379 --advertise-client-urls http://127.0.0.1:12379',
-      does: 'serve on another port',
-    },
-  ],
+  examples: {
+    'etcdscope node --data-dir ./default.etcd': 'serve on 127.0.0.1:2379 and keep the data in ./default.etcd',
+    'etcdscope node --listen-client-urls http://127.0.0.1:12379 --advertise-client-urls http://127.0.0.1:12379':
+      'serve on another port',
+  },
   run: runNodeCommand,
 };
 

@@ -34,21 +34,14 @@ export const openCommand: Command = {
     ...keyringFlags,
     guessesFlag,
   ],
-  examples: [
-    { line: 'etcdscope open backup.db', does: 'browse a backup like a live cluster' },
-    {
-      line: 'etcdscope open /var/lib/etcd',
-      does: "see a dead member's data, with its WAL replayed; damaged files are salvaged",
-    },
-    {
-      line: 'etcdscope open m1.etcd m2.etcd m3.etcd',
-      does: 'find which of several dead members has the newest data',
-    },
-    {
-      line: 'etcdscope tree --file backup.db /registry/',
-      does: 'read a backup without the inspector; most commands that read accept --file',
-    },
-  ],
+  examples: {
+    'etcdscope open backup.db': 'browse a backup like a live cluster',
+    'etcdscope open /var/lib/etcd':
+      "see a dead member's data, with its WAL replayed; damaged files are salvaged",
+    'etcdscope open m1.etcd m2.etcd m3.etcd': 'find which of several dead members has the newest data',
+    'etcdscope tree --file backup.db /registry/':
+      'read a backup without the inspector; most commands that read accept --file',
+  },
   run: runOpen,
 };
 

@@ -27,7 +27,6 @@ export const contextCommand: Command = {
   summary: 'list, show, save, use or remove named connections',
   operands: '[list | show [CONTEXT] | save NAME | use CONTEXT | remove CONTEXT]',
   minOperands: 0,
-  connects: true,
   flags: [
     {
       name: 'none',
@@ -37,17 +36,13 @@ export const contextCommand: Command = {
     },
     formatFlag,
   ],
-  examples: [
-    {
-      line: 'etcdscope context save prod --endpoints https://10.0.0.1:2379 --cacert ca.crt --cert client.crt --key client.key',
-      does: 'save this connection as prod; etcdscope --context prod connects to it',
-    },
-    {
-      line: 'etcdscope context use prod',
-      does: 'connect to prod by default, unless a flag or a variable names another cluster',
-    },
-    { line: 'etcdscope context use --none', does: "go back to finding this host's etcd by default" },
-  ],
+  examples: {
+    'etcdscope context save prod --endpoints https://10.0.0.1:2379 --cacert ca.crt --cert client.crt --key client.key':
+      'save this connection as prod; etcdscope --context prod connects to it',
+    'etcdscope context use prod':
+      'connect to prod by default, unless a flag or a variable names another cluster',
+    'etcdscope context use --none': "go back to finding this host's etcd by default",
+  },
   run: runContext,
 };
 

@@ -1,5 +1,5 @@
 import { cellWidth, wrap } from '../../base/text/cells.js';
-import type { Command, Example, FlagSpec } from '../shared/command.js';
+import type { Command, Examples, FlagSpec } from '../shared/command.js';
 import { connectionFlags, connectionOrder } from '../shared/connection-flags.js';
 import { informationFlags } from '../shared/information-flags.js';
 import { tableText } from '../shared/output/table.js';
@@ -16,7 +16,9 @@ export function commandHelp(command: Command, columns: number | undefined): stri
     `Usage\n  ${usage.join(' ')}${aliases.length > 0 ? `\n  also: ${aliases.join(', ')}` : ''}`,
     actionSection(command, columns),
     flagSection('Flags', [...command.flags, ...informationFlags], columns),
-    command.connects ? 'For --endpoints and the other connection flags, see etcdscope help connection.' : '',
+    command.connects !== false
+      ? 'For --endpoints and the other connection flags, see etcdscope help connection.'
+      : '',
     exitCodeSection(command, columns),
     exampleSection(command.examples),
   ]);
@@ -54,7 +56,9 @@ export function narrowToAction(command: Command, action = ''): Command {
     exitCodes: (command.exitCodes ?? []).flatMap(({ action: own = action, ...code }) =>
       own === action ? [code] : [],
     ),
-    examples: command.examples.filter(({ line }) => line.includes(` ${name}`)),
+    examples: Object.fromEntries(
+      Object.entries(command.examples).filter(([line]) => line.includes(` ${name}`)),
+    ),
   };
 }
 
@@ -168,7 +172,7 @@ export const describeFlag = ({ actions, description }: FlagSpec): string =>
 export const exitCodeSection = (command: Command, columns: number | undefined): string =>
   `Exit codes\n${formatTable(listExitCodes(command), columns)}`;
 
-export function exampleSection(examples: readonly Example[]): string {
-  const lines = examples.map((example) => `  ${example.line}\n      ${example.does}`);
-  return examples.length === 0 ? '' : `Examples\n${lines.join('\n')}`;
+export function exampleSection(examples: Examples): string {
+  const lines = Object.entries(examples).map(([line, does]) => `  ${line}\n      ${does}`);
+  return lines.length === 0 ? '' : `Examples\n${lines.join('\n')}`;
 }

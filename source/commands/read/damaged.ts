@@ -47,7 +47,6 @@ export const damagedCommand: Command = {
   summary: 'find values that the Kubernetes API server cannot read',
   description: 'A single damaged value makes kubectl fail for all objects of its kind.',
   operands: '[PREFIX]',
-  connects: true,
   flags: [
     {
       name: 'limit',
@@ -71,10 +70,10 @@ export const damagedCommand: Command = {
       meaning: 'not all keys were searched, or no value is damaged but some values could not be decrypted',
     },
   ],
-  examples: [
-    { line: 'etcdscope damaged /registry/secrets/', does: 'find out why "kubectl get secrets -A" fails' },
-    { line: 'etcdscope damaged --yes -w json', does: 'check every value, for a script' },
-  ],
+  examples: {
+    'etcdscope damaged /registry/secrets/': 'find out why "kubectl get secrets -A" fails',
+    'etcdscope damaged --yes -w json': 'check every value, for a script',
+  },
   run: (invocation) =>
     withDecryptingClient({ ...invocation, canReadFile: true }, (client, target) =>
       findDamaged(client, target, invocation),

@@ -49,17 +49,12 @@ export const decodeCommand: Command = {
     { code: 0, meaning: 'every value was decoded' },
     { code: 1, meaning: 'a value is damaged, or cannot be read' },
   ],
-  examples: [
-    {
-      line: 'etcdctl get --print-value-only /registry/pods/default/web-1 | etcdscope decode',
-      does: 'print a pod as YAML',
-    },
-    {
-      line: 'etcdctl get --prefix /registry/pods/shop/ -w json | etcdscope decode',
-      does: 'print every pod of a namespace as YAML',
-    },
-    { line: 'etcdscope decode -o json pod.bin service.bin', does: 'print two saved values as JSON' },
-  ],
+  examples: {
+    'etcdctl get --print-value-only /registry/pods/default/web-1 | etcdscope decode': 'print a pod as YAML',
+    'etcdctl get --prefix /registry/pods/shop/ -w json | etcdscope decode':
+      'print every pod of a namespace as YAML',
+    'etcdscope decode -o json pod.bin service.bin': 'print two saved values as JSON',
+  },
   run: decodeInputs,
 };
 

@@ -40,7 +40,6 @@ export const diffCommand: Command = {
   summary: 'show what changed in a key or below a prefix',
   description: 'Compares two revisions, two backups, or a backup and the live cluster.',
   operands: 'KEY',
-  connects: true,
   flags: [
     {
       name: 'from',
@@ -88,22 +87,15 @@ export const diffCommand: Command = {
     { code: different, meaning: 'there are differences' },
     { code: failed, meaning: 'the comparison failed, or did not cover all keys' },
   ],
-  examples: [
-    { line: 'etcdscope diff /registry/configmaps/kube-system/coredns', does: "show the key's last change" },
-    { line: 'etcdscope diff /config/limits --from 120 --to 340', does: 'compare two revisions of one key' },
-    {
-      line: 'etcdscope diff --prefix /registry/ --from 29253440',
-      does: 'list the keys that changed since that revision',
-    },
-    {
-      line: 'etcdscope diff --prefix /registry/ --file old.db --file new.db',
-      does: 'list the keys whose values differ between two backups, with the changed fields',
-    },
-    {
-      line: 'etcdscope diff --prefix /registry/ --file backup.db --live',
-      does: 'list the keys whose values differ between a backup and the cluster',
-    },
-  ],
+  examples: {
+    'etcdscope diff /registry/configmaps/kube-system/coredns': "show the key's last change",
+    'etcdscope diff /config/limits --from 120 --to 340': 'compare two revisions of one key',
+    'etcdscope diff --prefix /registry/ --from 29253440': 'list the keys that changed since that revision',
+    'etcdscope diff --prefix /registry/ --file old.db --file new.db':
+      'list the keys whose values differ between two backups, with the changed fields',
+    'etcdscope diff --prefix /registry/ --file backup.db --live':
+      'list the keys whose values differ between a backup and the cluster',
+  },
   run: runDiff,
 };
 

@@ -51,7 +51,6 @@ export const duCommand: Command = {
   name: 'du',
   summary: 'show what takes the space, by prefix, kind or namespace',
   operands: '[PREFIX]',
-  connects: true,
   isListing: () => true,
   flags: [
     {
@@ -100,18 +99,12 @@ export const duCommand: Command = {
     identityFlag,
   ],
   exitCodes: [incompletePast],
-  examples: [
-    { line: 'etcdscope du --by kind', does: 'find the kind that fills the database' },
-    {
-      line: 'etcdscope du --by namespace --kind events',
-      does: 'find the namespaces that have the most events',
-    },
-    {
-      line: 'etcdscope du --by kind --namespace shop --count-only',
-      does: 'count the objects of each kind in a namespace',
-    },
-    { line: 'etcdscope du /app/ --depth 2 --exact --yes', does: 'read every value, for exact sizes' },
-  ],
+  examples: {
+    'etcdscope du --by kind': 'find the kind that fills the database',
+    'etcdscope du --by namespace --kind events': 'find the namespaces that have the most events',
+    'etcdscope du --by kind --namespace shop --count-only': 'count the objects of each kind in a namespace',
+    'etcdscope du /app/ --depth 2 --exact --yes': 'read every value, for exact sizes',
+  },
   run: (invocation) => {
     const query = parseUsageFlags(invocation);
     return withMoment(invocation, ({ revision, past, target }) => {

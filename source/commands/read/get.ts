@@ -45,7 +45,6 @@ export const getCommand: Command = {
   name: 'get',
   summary: 'read a key, or the keys of a prefix or range',
   operands: 'KEY [RANGE_END]',
-  connects: true,
   isListing: () => true,
   flags: [
     { name: 'prefix', type: 'boolean', description: 'read every key that begins with KEY; "" for all keys' },
@@ -106,22 +105,14 @@ export const getCommand: Command = {
     ...keyringFlags,
   ],
   exitCodes: [incompletePast],
-  examples: [
-    { line: 'etcdscope get /registry/pods/default/web-1', does: 'read one key' },
-    {
-      line: 'etcdscope get --prefix /registry/pods/ --keys-only --limit 50',
-      does: 'list the keys of the first 50 pods',
-    },
-    {
-      line: 'etcdscope get /registry/pods/default/web-1 --at 10m',
-      does: 'show the pod as it was ten minutes ago',
-    },
-    {
-      line: 'etcdscope get -w yaml /registry/deployments/default/web > web.yaml',
-      does: 'save the object as kubectl prints it',
-    },
-    { line: 'etcdscope get --hex 00', does: 'read the key that consists of one zero byte' },
-  ],
+  examples: {
+    'etcdscope get /registry/pods/default/web-1': 'read one key',
+    'etcdscope get --prefix /registry/pods/ --keys-only --limit 50': 'list the keys of the first 50 pods',
+    'etcdscope get /registry/pods/default/web-1 --at 10m': 'show the pod as it was ten minutes ago',
+    'etcdscope get -w yaml /registry/deployments/default/web > web.yaml':
+      'save the object as kubectl prints it',
+    'etcdscope get --hex 00': 'read the key that consists of one zero byte',
+  },
   run: (invocation) => {
     const request = parseRangeRequest(invocation);
     const limit = parseCountFlag(invocation.flags, 'limit', Number.NaN);

@@ -46,7 +46,6 @@ export const historyCommand: Command = {
   summary: 'list the earlier revisions of a key, newest first',
   description: 'The list reaches as far back as etcd or its write-ahead log (WAL) has the revisions.',
   operands: 'KEY',
-  connects: true,
   isListing: () => true,
   flags: [
     {
@@ -67,16 +66,10 @@ export const historyCommand: Command = {
     identityFlag,
     ...keyringFlags,
   ],
-  examples: [
-    {
-      line: 'etcdscope history /registry/configmaps/kube-system/coredns',
-      does: 'show each revision and what it changed',
-    },
-    {
-      line: 'etcdscope history /config/limits --limit 5 -w json',
-      does: 'print the last five revisions, for a script',
-    },
-  ],
+  examples: {
+    'etcdscope history /registry/configmaps/kube-system/coredns': 'show each revision and what it changed',
+    'etcdscope history /config/limits --limit 5 -w json': 'print the last five revisions, for a script',
+  },
   run: (invocation) =>
     withClient({ ...invocation, canReadFile: true }, async (client, target) => {
       const past = new CommandPast(client, target, invocation.io);

@@ -40,8 +40,7 @@ const notFoundExitCode = 1;
 export const searchCommand: Command = {
   name: 'search',
   summary: 'find keys by a pattern, or by text in their values',
-  operands: '[PATTERN [PREFIX]]',
-  connects: true,
+  operands: 'PATTERN [PREFIX]',
   isListing: () => true,
   flags: [
     {
@@ -85,17 +84,13 @@ export const searchCommand: Command = {
       meaning: 'not all keys were searched, or --value could not read some values',
     },
   ],
-  examples: [
-    { line: 'etcdscope search coredns', does: 'list the best matches first' },
-    {
-      line: 'etcdscope search --exact shop/cart- /registry/pods/',
-      does: 'list the keys that contain this text, in byte order',
-    },
-    {
-      line: "etcdscope search '' /registry/configmaps/ --value 10.96.0.10 --yes",
-      does: 'list the ConfigMaps that contain this address',
-    },
-  ],
+  examples: {
+    'etcdscope search coredns': 'list the best matches first',
+    'etcdscope search --exact shop/cart- /registry/pods/':
+      'list the keys that contain this text, in byte order',
+    "etcdscope search '' /registry/configmaps/ --value 10.96.0.10 --yes":
+      'list the ConfigMaps that contain this address',
+  },
   run: (invocation) => {
     const options = parseSearchFlags(invocation);
     return withMoment(invocation, ({ revision, past }) =>

@@ -35,7 +35,6 @@ export const treeCommand: Command = {
   summary: 'list the keys below a prefix as directories, with counts',
   description: 'It does not need to read every key.',
   operands: '[PREFIX]',
-  connects: true,
   isListing: () => true,
   flags: [
     { name: 'depth', type: 'string', placeholder: 'N', description: 'number of levels to show (default 1)' },
@@ -54,12 +53,12 @@ export const treeCommand: Command = {
     identityFlag,
   ],
   exitCodes: [incompletePast],
-  examples: [
-    { line: 'etcdscope tree /registry/', does: 'show the kinds, and how many objects each has' },
-    { line: 'etcdscope tree /registry/pods/ --depth 2', does: 'show the namespaces and their pods' },
-    { line: 'etcdscope tree --separator none --limit 50', does: 'list the first keys without directories' },
-    { line: 'etcdscope tree /registry/ --rev 28900112', does: 'show the kinds at an earlier revision' },
-  ],
+  examples: {
+    'etcdscope tree /registry/': 'show the kinds, and how many objects each has',
+    'etcdscope tree /registry/pods/ --depth 2': 'show the namespaces and their pods',
+    'etcdscope tree --separator none --limit 50': 'list the first keys without directories',
+    'etcdscope tree /registry/ --rev 28900112': 'show the kinds at an earlier revision',
+  },
   run: (invocation) => {
     const options = parseTreeFlags(invocation);
     return withMoment(invocation, ({ revision, past, target }) =>

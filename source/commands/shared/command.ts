@@ -64,10 +64,8 @@ export interface Invocation {
   readonly io: CommandIo;
 }
 
-export interface Example {
-  readonly line: string;
-  readonly does: string;
-}
+/** Command lines, each with what it does. */
+export type Examples = Readonly<Record<string, string>>;
 
 export interface ExitCode {
   readonly code: number;
@@ -90,14 +88,14 @@ export interface Command {
   /** Set these only if they differ from what `operands` shows. They do not apply to a raw command. */
   readonly minOperands?: number;
   readonly maxOperands?: number;
-  /** Its own flags; those of the connection are added when it connects. */
+  /** The command's own flags. The connection flags are added unless `connects` is false. */
   readonly flags: readonly FlagSpec[];
-  readonly connects: boolean;
+  readonly connects?: boolean;
   /** True when the command parses its own arguments, from `rest`. */
   readonly raw?: boolean;
   /** The flags of a raw command, which parses them itself: for the shell's completion and the manual. */
   readonly loadRawFlags?: () => Promise<readonly FlagSpec[]>;
-  readonly examples: readonly Example[];
+  readonly examples: Examples;
   /** Exit codes that mean more than success (0) and failure (1). */
   readonly exitCodes?: readonly ExitCode[];
   /** True when the command only prints a list, so that a reader such as `head` may stop it with exit code 0. */

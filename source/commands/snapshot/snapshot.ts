@@ -18,7 +18,6 @@ export const snapshotCommand: Command = {
     drill: 'test a restore of a snapshot, without touching the cluster',
     restore: "create a member's data directory from a snapshot",
   },
-  connects: true,
   isListing: ([action]) => action === 'list',
   flags: [
     {
@@ -176,49 +175,27 @@ export const snapshotCommand: Command = {
       meaning: "the drill could not start or finish, so the backup's state is unknown",
     },
   ],
-  examples: [
-    { line: 'etcdscope snapshot save backup.db', does: 'stream a snapshot of the cluster into backup.db' },
-    {
-      line: 'etcdscope snapshot save rescued.db --file /var/lib/etcd',
-      does: "save a dead member's data, so that you can restore it",
-    },
-    {
-      line: 'etcdscope snapshot save before.db --at 02:58',
-      does: "on a member's host: save the data as it was before an accident",
-    },
-    {
-      line: 'etcdscope snapshot save --dir . --keep 7d',
-      does: 'for cron: save a backup under a new name, verify it, and remove backups older than a week',
-    },
-    {
-      line: 'etcdscope snapshot list .',
-      does: 'show the age and revision of the backups in a directory, and whether they were verified',
-    },
-    {
-      line: 'etcdscope snapshot status backup.db -w json',
-      does: "show the snapshot's hash, revision, keys and size",
-    },
-    {
-      line: 'etcdscope snapshot verify backup.db',
-      does: "check the snapshot's SHA-256, and read all its pages",
-    },
-    {
-      line: 'etcdscope snapshot drill backup.db',
-      does: 'restore the snapshot, start a member on it, compare the data, and clean up',
-    },
-    {
-      line: 'etcdscope snapshot restore backup.db --data-dir ./restored',
-      does: 'create a data directory; then start etcd with --data-dir ./restored',
-    },
-    {
-      line: 'etcdscope snapshot restore backup.db --name m1 --initial-cluster m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380',
-      does: 'restore the first of two members; do the same for m2 on its machine',
-    },
-    {
-      line: 'etcdscope snapshot restore backup.db --bump-revision 1000000000 --mark-compacted',
-      does: 'restore a Kubernetes cluster so that clients that still watch old revisions list again',
-    },
-  ],
+  examples: {
+    'etcdscope snapshot save backup.db': 'stream a snapshot of the cluster into backup.db',
+    'etcdscope snapshot save rescued.db --file /var/lib/etcd':
+      "save a dead member's data, so that you can restore it",
+    'etcdscope snapshot save before.db --at 02:58':
+      "on a member's host: save the data as it was before an accident",
+    'etcdscope snapshot save --dir . --keep 7d':
+      'for cron: save a backup under a new name, verify it, and remove backups older than a week',
+    'etcdscope snapshot list .':
+      'show the age and revision of the backups in a directory, and whether they were verified',
+    'etcdscope snapshot status backup.db -w json': "show the snapshot's hash, revision, keys and size",
+    'etcdscope snapshot verify backup.db': "check the snapshot's SHA-256, and read all its pages",
+    'etcdscope snapshot drill backup.db':
+      'restore the snapshot, start a member on it, compare the data, and clean up',
+    'etcdscope snapshot restore backup.db --data-dir ./restored':
+      'create a data directory; then start etcd with --data-dir ./restored',
+    'etcdscope snapshot restore backup.db --name m1 --initial-cluster m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380':
+      'restore the first of two members; do the same for m2 on its machine',
+    'etcdscope snapshot restore backup.db --bump-revision 1000000000 --mark-compacted':
+      'restore a Kubernetes cluster so that clients that still watch old revisions list again',
+  },
   run: runSnapshot,
 };
 

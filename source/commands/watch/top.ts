@@ -38,7 +38,6 @@ export const topCommand: Command = {
   summary: 'show what changes most, by kind, prefix or writer',
   description: 'Shows the events and bytes per second.',
   operands: '[PREFIX]',
-  connects: true,
   isListing: () => true,
   flags: [
     {
@@ -76,18 +75,12 @@ export const topCommand: Command = {
     ...keyringFlags,
   ],
   exitCodes: [incompletePast],
-  examples: [
-    { line: 'etcdscope top', does: 'show what changes most, every ten seconds' },
-    {
-      line: 'etcdscope top --by writer --once --interval 30s /registry/',
-      does: 'show who wrote most in half a minute',
-    },
-    { line: 'etcdscope top --since 6h', does: 'show what has changed most in the last six hours' },
-    {
-      line: 'etcdscope top -w json --interval 5s',
-      does: 'print one JSON object per line, every five seconds',
-    },
-  ],
+  examples: {
+    'etcdscope top': 'show what changes most, every ten seconds',
+    'etcdscope top --by writer --once --interval 30s /registry/': 'show who wrote most in half a minute',
+    'etcdscope top --since 6h': 'show what has changed most in the last six hours',
+    'etcdscope top -w json --interval 5s': 'print one JSON object per line, every five seconds',
+  },
   run: (invocation) => {
     const options = parseTopFlags(invocation.flags);
     const key = parseKeyOperand(invocation.operands[0] ?? '', invocation.flags.has('hex'));

@@ -37,7 +37,6 @@ export const watchCommand: Command = {
   aliases: ['tail'],
   summary: 'stream the changes below a prefix, with a summary of each change',
   operands: '[PREFIX] [RANGE_END] [-- COMMAND...]',
-  connects: true,
   isListing: () => true,
   flags: [
     ...filterFlags,
@@ -92,24 +91,15 @@ export const watchCommand: Command = {
     identityFlag,
     ...keyringFlags,
   ],
-  examples: [
-    {
-      line: 'etcdscope watch /registry/pods/',
-      does: 'print each change of a pod; kube watch pods groups them by workload',
-    },
-    {
-      line: 'etcdscope tail --fold --kind pods,deploy --by kubelet /registry/',
-      does: 'follow what kubelets change in pods and deployments',
-    },
-    {
-      line: 'etcdscope watch --since 03:00 --fold /registry/',
-      does: 'show what has happened since 03:00, and keep following',
-    },
-    {
-      line: 'etcdscope tail --rev 29253440 -w json /registry/ >changes.jsonl',
-      does: 'save all changes since a revision, one JSON object per line',
-    },
-  ],
+  examples: {
+    'etcdscope watch /registry/pods/': 'print each change of a pod; kube watch pods groups them by workload',
+    'etcdscope tail --fold --kind pods,deploy --by kubelet /registry/':
+      'follow what kubelets change in pods and deployments',
+    'etcdscope watch --since 03:00 --fold /registry/':
+      'show what has happened since 03:00, and keep following',
+    'etcdscope tail --rev 29253440 -w json /registry/ >changes.jsonl':
+      'save all changes since a revision, one JSON object per line',
+  },
   run: async (invocation) => {
     const { operands, flags } = invocation;
     const dashAt = findDashes(invocation) ?? 0;

@@ -45,7 +45,7 @@ test('words that cannot be followed', async () => {
     /unknown flag --endpoint; did you mean --endpoints\?/u,
   );
   refusedWith(await runProgram(['frobnicate']), 64, /unknown command "frobnicate"; see etcdscope --help/u);
-  refusedWith(await runProgram(['ls', '/']), 64, /v2 API, use etcdscope tree/u);
+  refusedWith(await runProgram(['rm', '/']), 64, /use etcdscope del KEY/u);
   refusedWith(await runProgram(['traige']), 64, /unknown command "traige"; did you mean triage\?/u);
   refusedWith(await runProgram(['diff', 'a', '--rev', '7']), 64, /unknown flag --rev; see --help/u);
   refusedWith(await runProgram(['get']), 64, /etcdscope get KEY/u);

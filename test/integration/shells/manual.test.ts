@@ -31,7 +31,7 @@ test('the manual page is valid, and shows every command and flag as it is typed'
     for (const flag of (await loadRawFlags?.()) ?? flags) {
       assert.match(section, new RegExp(`^ .*--${flag.name}\\b`, 'mu'), name);
     }
-    for (const { line } of examples) {
+    for (const line of Object.keys(examples)) {
       assert.ok(section.includes(line), line);
     }
   }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { inspectCommand } from '../../../source/commands/inspect.js';
-import { commandHelp, narrowToAction } from '../../../source/commands/program/help.js';
+import { commandHelp, narrowToAction, programHelp } from '../../../source/commands/program/help.js';
 import { loadCommands } from '../../../source/commands/registry.js';
 import { fileFlag } from '../../../source/commands/shared/file-flag.js';
 
@@ -30,4 +30,32 @@ test('each command that reads a data directory takes --backups, which the warnin
     lacking.map(({ name }) => name),
     [],
   );
+});
+
+test('--help names every command once, fits in 48 lines of 80 columns, and begins and ends with the three jobs', async () => {
+  const commands = await loadCommands();
+  const lines = programHelp(commands, inspectCommand, undefined, undefined).trimEnd().split('\n');
+  const listed = lines
+    .filter((line) => line.startsWith('  ') && !line.startsWith('  etcdscope'))
+    .flatMap((line) => /^ {2}[\w ]+: {2,}(.*)/u.exec(line)?.[1]?.split(' ') ?? line.trim().split(' ', 1));
+  assert.deepEqual(listed.toSorted(), commands.map(({ name }) => name).toSorted());
+  assert.ok(lines.length <= 48, `${lines.length} lines`);
+  const all = programHelp(commands, inspectCommand, 'commands', undefined).split('\n');
+  assert.deepEqual(
+    [...lines, ...all].filter((line) => line.length > 80),
+    [],
+  );
+  for (const screen of [lines.slice(0, 5), lines.slice(-5)]) {
+    assert.match(screen.join('\n'), /etcdscope[ ,].*etcdscope kube watch pods.*etcdscope triage/su);
+  }
+});
+
+test('the connection flags are a topic, to which each command that takes them points', async () => {
+  const commands = await loadCommands();
+  assert.match(programHelp(commands, inspectCommand, 'connection', 80), /^ +--cacert FILE /mu);
+  for (const command of [inspectCommand, ...commands]) {
+    const page = commandHelp(command, 80);
+    assert.equal(page.includes('etcdscope help connection'), command.connects !== false, command.name);
+    assert.doesNotMatch(page, /^ +--cacert FILE /mu, command.name);
+  }
 });

@@ -78,7 +78,7 @@ test('numbers stay text, so that a key 007 is not 7', () => {
 
 test('bad flags get one sentence that says what to write', () => {
   refused(['--endpoint', 'x'], /unknown flag --endpoint; did you mean --endpoints\?/);
-  refused(['--output', 'json'], /unknown flag --output; see --help/);
+  refused(['--format', 'json'], /unknown flag --format; see --help/);
   refused(['--nonsense-flag'], /unknown flag --nonsense-flag; see --help/);
   refused(['-z'], /unknown flag -z/);
   refused(['-W', 'json'], /unknown flag -W;/);

@@ -122,27 +122,17 @@ export const undeleteCommand: Command = {
   description:
     'Kubernetes objects are printed as YAML for kubectl apply. Other keys are written directly to etcd.',
   operands: '[KEY]',
-  connects: true,
   flags: undeleteFlags,
-  examples: [
-    {
-      line: 'etcdscope undelete -n shop --save shop.yaml',
-      does: 'save a deleted namespace and all its objects, for kubectl apply -f shop.yaml',
-    },
-    {
-      line: 'etcdscope undelete /registry/configmaps/shop/settings | kubectl apply -f -',
-      does: 'recreate one object',
-    },
-    { line: 'etcdscope undelete --prefix /app/ --dry-run', does: 'list what was deleted below /app/' },
-    {
-      line: 'etcdscope undelete -n shop --file backup.db --save shop.yaml',
-      does: "save the namespace's objects that are in the backup but not in the cluster",
-    },
-    {
-      line: 'etcdscope undelete --prefix /app/ --at 10m',
-      does: 'restore the keys that existed ten minutes ago and are gone now, after a confirmation',
-    },
-  ],
+  examples: {
+    'etcdscope undelete -n shop --save shop.yaml':
+      'save a deleted namespace and all its objects, for kubectl apply -f shop.yaml',
+    'etcdscope undelete /registry/configmaps/shop/settings | kubectl apply -f -': 'recreate one object',
+    'etcdscope undelete --prefix /app/ --dry-run': 'list what was deleted below /app/',
+    'etcdscope undelete -n shop --file backup.db --save shop.yaml':
+      "save the namespace's objects that are in the backup but not in the cluster",
+    'etcdscope undelete --prefix /app/ --at 10m':
+      'restore the keys that existed ten minutes ago and are gone now, after a confirmation',
+  },
   run: (invocation) => {
     validateArguments(invocation);
     // Only the old values come from the file, and a token opens its keys. All other flags are about the cluster.

@@ -15,20 +15,12 @@ export const createCompletionCommand = (commands: ProgramCommands): Command => (
   connects: false,
   isListing: () => true,
   flags: [],
-  examples: [
-    {
-      line: 'source <(etcdscope completion bash)',
-      does: 'enable completion in bash; add this line to ~/.bashrc',
-    },
-    {
-      line: 'source <(etcdscope completion zsh)',
-      does: 'enable completion in zsh; add this line to ~/.zshrc, after compinit',
-    },
-    {
-      line: 'etcdscope completion fish > ~/.config/fish/completions/etcdscope.fish',
-      does: 'install completion for fish',
-    },
-  ],
+  examples: {
+    'source <(etcdscope completion bash)': 'enable completion in bash; add this line to ~/.bashrc',
+    'source <(etcdscope completion zsh)':
+      'enable completion in zsh; add this line to ~/.zshrc, after compinit',
+    'etcdscope completion fish > ~/.config/fish/completions/etcdscope.fish': 'install completion for fish',
+  },
   run: (invocation) => runCompletion(invocation, commands),
 });
 

@@ -45,7 +45,7 @@ async function describeCommand(name: string, commands: ProgramCommands): Promise
   const others = command.raw === true ? [debugFlag] : informationFlags;
   return {
     operands: command.raw === true ? '' : command.operands,
-    flags: [...flags, ...(command.connects ? connectionFlags : []), ...others],
+    flags: [...flags, ...(command.connects === false ? [] : connectionFlags), ...others],
   };
 }
 

@@ -12,9 +12,7 @@ export const createManualCommand = (commands: ProgramCommands): Command => ({
   connects: false,
   isListing: () => true,
   flags: [],
-  examples: [
-    { line: 'etcdscope manual > etcdscope.1', does: 'save the page; read it with man ./etcdscope.1' },
-  ],
+  examples: { 'etcdscope manual > etcdscope.1': 'save the page; read it with man ./etcdscope.1' },
   run: (invocation) => printManual(invocation, commands),
 });
 

@@ -1,7 +1,7 @@
 /** Writes text in mdoc, the language of manual pages. */
 
 import { capitalize } from '../../../base/text/sentence.js';
-import type { Example, FlagSpec } from '../../shared/command.js';
+import type { Examples, FlagSpec } from '../../shared/command.js';
 import { describeFlag } from '../help.js';
 
 /** ASCII for characters that a terminal without UTF-8 shows as `<?>`. Many masters have such terminals. */
@@ -70,8 +70,10 @@ export const sentence = (text: string): string => paragraph(`${capitalize(text)}
 /** Formats a command line on a line of its own. */
 export const commandLine = (line: string): string => `.Dl ${asArguments(line)}`;
 
-export const examples = (list: readonly Example[]): string =>
-  list.map(({ line, does }) => `.Pp\n${sentence(does)}\n${commandLine(line)}`).join('\n');
+export const examples = (list: Examples): string =>
+  Object.entries(list)
+    .map(([line, does]) => `.Pp\n${sentence(does)}\n${commandLine(line)}`)
+    .join('\n');
 
 /** A list of terms, each with its definition. */
 export const definitions = (

@@ -72,7 +72,7 @@ const keySection = ({ title, lines }: KeySection): string => {
 };
 
 function commandSection(command: Command): string {
-  const { name, aliases = [], summary, description, operands, flags, connects } = command;
+  const { name, aliases = [], summary, description, operands, flags, connects = true } = command;
   const line = ['etcdscope', name, operands].filter((word) => word !== '').join(' ');
   return [
     `.Ss ${name}`,

@@ -22,7 +22,6 @@ export const timelineCommand: Command = {
   description:
     'Shows the changes per minute, elections, restarts, mass deletions, rollouts, and writes that bypassed the API server.',
   operands: '',
-  connects: true,
   isListing: () => true,
   flags: [
     {
@@ -44,16 +43,11 @@ export const timelineCommand: Command = {
     pastBackupsFlag,
     ...keyringFlags,
   ],
-  examples: [
-    {
-      line: 'etcdscope timeline --since 6h',
-      does: "show the last six hours, for a post-mortem; run it on a member's host",
-    },
-    {
-      line: 'etcdscope timeline --file ./etcd-data -w json',
-      does: 'print all that the WAL in a copied data directory shows, with the changes of each minute',
-    },
-  ],
+  examples: {
+    'etcdscope timeline --since 6h': "show the last six hours, for a post-mortem; run it on a member's host",
+    'etcdscope timeline --file ./etcd-data -w json':
+      'print all that the WAL in a copied data directory shows, with the changes of each minute',
+  },
   async run(invocation) {
     const { flags, io } = invocation;
     const since = parseTimeFlag(flags, 'since', io.now());
