@@ -1,7 +1,7 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { KeysDiff } from '../../keyspace/history/keys-diff.js';
+import type { KeyRanges } from '../../keyspace/history/replay-revisions.js';
 import type { PastKeys, StoredKey } from './past-keys.js';
-import type { KeyRanges } from './ports.js';
 
 /** Finds the keys of one moment that were deleted by a later one, even if they exist again. Rejects with an EtcdError. */
 export async function compareMoments(

@@ -3,6 +3,7 @@ import { byteSize, formatNumber } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
 import { findOldestReadableRevision } from '../../etcd/client/history-edge.js';
 import { findProbeKey } from '../../etcd/client/probe-key.js';
+import type { KeyRanges } from '../../keyspace/history/replay-revisions.js';
 import { unaskedKeysMax } from '../../keyspace/tree/budget.js';
 import { compareMoments } from './deletions.js';
 import { findLastDeletion } from './last-deletion.js';
@@ -15,7 +16,7 @@ import {
   readRanges,
   type StoredKey,
 } from './past-keys.js';
-import type { KeyRanges, UndeletePorts } from './ports.js';
+import type { UndeletePorts } from './ports.js';
 import { describeReplayCost, replayDeletions } from './replay-deletions.js';
 import { findTerminating } from './terminating.js';
 

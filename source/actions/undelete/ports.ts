@@ -1,5 +1,6 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import type { KeyRanges } from '../../keyspace/history/replay-revisions.js';
 import type { ListingPorts } from '../../keyspace/tree/listing.js';
 import { RangeBatch } from '../../keyspace/tree/range-batch.js';
 import { createDecryptingClient } from '../../kubernetes/encryption/decrypting-client.js';
@@ -26,12 +27,6 @@ export interface LoggedDeletions {
     readonly deletions: ReadonlyMap<ByteString, number>;
     readonly since: number;
   }>;
-}
-
-/** Everything that begins with one of the prefixes, and single keys. */
-export interface KeyRanges {
-  readonly prefixes: readonly ByteString[];
-  readonly keys: readonly ByteString[];
 }
 
 /** Makes `client` and `reads` decrypt. The reads keep their budget. */

@@ -21,11 +21,12 @@ export async function describeStoredHistory(
   const oldest = await findOldestReadableRevision(client, newest, signal);
   const after = Math.max(oldest, newest - sampledRevisions);
   const request = { prefix: new Uint8Array(), after, newest, by: 'kind', sortBy: 'bytes' } as const;
-  const { rows, bytesPerSecond: bytes } = (await countChanges(client, request, signal)).totals;
+  const { totals, isComplete } = await countChanges(client, request, signal);
+  const { rows, bytesPerSecond: bytes } = totals;
   const kinds = rows
     .slice(0, namedKindsMax)
     .map((row) => `${percent(row.bytesPerSecond / bytes)} ${safeText(nameBytes(row, 'kind'))}`);
-  return bytes === 0
+  return bytes === 0 || !isComplete
     ? ''
     : `The store keeps ${formatCount(newest - oldest, 'revision')} of history, each with its new and its previous value. The last ${formatNumber(newest - after)} wrote ${byteSize(bytes)} of new values: ${kinds.join(', ')}.\n`;
 }

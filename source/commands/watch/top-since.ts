@@ -51,7 +51,7 @@ export function showTopSince(
     const span = { since, newest, endMs };
     // Only the writer is inside of a value.
     const reader = options.by === 'writer' ? past.decrypt() : past.client;
-    const { totals, missing } = await countSpan(reader, prefix, span, options, invocation);
+    const { totals, missing, isComplete } = await countSpan(reader, prefix, span, options, invocation);
     const history = await past.readJsonFields();
     await createPrinter(invocation).printRecords([
       {
@@ -59,7 +59,7 @@ export function showTopSince(
         text: () => totalsText(totals, span, options, io.now()),
       },
     ]);
-    return missing > 0 || isCut ? incompletePast.code : 0;
+    return missing > 0 || isCut || !isComplete ? incompletePast.code : 0;
   });
 }
 
@@ -70,16 +70,20 @@ async function countSpan(
   { since, newest }: Span,
   { by, sortBy }: TopOptions,
   { io }: Invocation,
-): Promise<{ readonly totals: RateTable; readonly missing: number }> {
+): Promise<{ readonly totals: RateTable; readonly missing: number; readonly isComplete: boolean }> {
   const request = { prefix, after: since.revision, newest, by, sortBy };
-  const { totals, holes } = await withProgress(io, ({ onProgress }) =>
+  const { totals, holes, isComplete } = await withProgress(io, ({ onProgress }) =>
     countChanges(client, request, io.signal, onProgress),
   );
   const more =
     holes.length > holesShown ? [`and ${formatCount(holes.length - holesShown, 'more span')}`] : [];
-  await write(io.stderr, linesText([...holes.slice(0, holesShown).map(describeHole), ...more]));
+  const doubt = isComplete
+    ? []
+    : ['etcd did not confirm that it has sent all changes, so the counts may be too low.'];
+  await write(io.stderr, linesText([...holes.slice(0, holesShown).map(describeHole), ...more, ...doubt]));
   return {
     totals,
+    isComplete,
     missing: holes.reduce((sum, { fromRevision, toRevision }) => sum + toRevision - fromRevision + 1, 0),
   };
 }

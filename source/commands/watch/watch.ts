@@ -4,6 +4,7 @@ import type { Json } from '../../base/text/json-output.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient, WatchMessage } from '../../etcd/client/api.js';
+import { findReachedRevision } from '../../keyspace/history/replay-revisions.js';
 import { changeJson } from '../../keyspace/watch/change-json.js';
 import { explainUnreadChange, judgeEntry, type WatchFilter } from '../../keyspace/watch/filter.js';
 import { readChange } from '../../keyspace/watch/incremental-filter.js';
@@ -28,7 +29,6 @@ import { CommandPast, pastBackupsFlag } from '../shared/past.js';
 import { eventLine } from './event-line.js';
 import { findFatalError } from './fatal-error.js';
 import { describeHole } from './hole-text.js';
-import { hasReached } from './replay-changes.js';
 import { formatResumeCommand } from './resume-command.js';
 import { filterFlags, parseFilterFlags } from './watch-flags.js';
 
@@ -287,7 +287,7 @@ class Tail {
       await this.#print(message);
       await write(this.#invocation.io.stderr, wasChecked ? linesText(this.#describeUnchecked()) : '');
       this.#nextRevision = nextRevisionAfter(message) ?? this.#nextRevision;
-      if (this.#left <= 0 || (isFile && hasReached(message, this.#replayedTo))) {
+      if (this.#left <= 0 || (isFile && findReachedRevision(message) >= this.#replayedTo)) {
         break;
       }
     }

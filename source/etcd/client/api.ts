@@ -41,6 +41,8 @@ export interface WatchOptions {
   readonly isReplay?: boolean;
   /** Awaited before each page of the changes that come from the write-ahead log, faster than a reader may take them. */
   readonly pace?: () => Promise<void>;
+  /** Gets local work that delays the next message: reading the write-ahead log, or decrypting. */
+  readonly onDelay?: (work: Promise<unknown>) => void;
   /** Asks for `writtenAfterMs` of the changes that come from the write-ahead log. */
   readonly withTimes?: boolean;
   /**

@@ -1,7 +1,7 @@
 import type * as etcd from '../../../proto/generated/etcdserverpb.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { InvariantError } from '../../base/errors/invariant-error.js';
-import type { EtcdClient, KvApi, WatchMessage } from '../../etcd/client/api.js';
+import type { EtcdClient, KvApi, WatchMessage, WatchOptions } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { recordFailure, recordStoredForm } from '../codec/decryption-record.js';
 import { isEncrypted } from '../codec/envelope.js';
@@ -25,7 +25,7 @@ export function createDecryptingClient(client: EtcdClient, openKeyring: OpenKeyr
     watch: (options, listener) => {
       const ended = new AbortController();
       const signal = AbortSignal.any([ended.signal, ...(options.signal ? [options.signal] : [])]);
-      const subscription = client.watch(options, decryptInOrder(listener, open, signal));
+      const subscription = client.watch(options, decryptInOrder(listener, open, signal, options));
       return {
         cancel() {
           ended.abort();
@@ -148,7 +148,12 @@ function deliver(kv: KeyValue, decryption: Decryption): void {
 type Listener = (message: WatchMessage) => void;
 
 /** A message without encrypted values is passed on at once, unless an earlier one still waits. */
-function decryptInOrder(listener: Listener, open: Open, signal: AbortSignal): Listener {
+function decryptInOrder(
+  listener: Listener,
+  open: Open,
+  signal: AbortSignal,
+  { onDelay }: WatchOptions,
+): Listener {
   let [last, waiting] = [Promise.resolve(), 0];
   return (message) => {
     if (waiting === 0 && !needsDecryption(message)) {
@@ -163,6 +168,7 @@ function decryptInOrder(listener: Listener, open: Open, signal: AbortSignal): Li
         listener(decrypted);
       }
     });
+    onDelay?.(last);
   };
 }
 

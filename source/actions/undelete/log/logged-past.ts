@@ -15,9 +15,10 @@ import type { EtcdClient } from '../../../etcd/client/api.js';
 import type { OpenHistory } from '../../../keyspace/history/log/open-history.js';
 import { describeProgress, type Past } from '../../../keyspace/history/log/past.js';
 import { createPastClient } from '../../../keyspace/history/log/past-client.js';
+import type { KeyRanges } from '../../../keyspace/history/replay-revisions.js';
 import { RangeBatch, type RangeCalls } from '../../../keyspace/tree/range-batch.js';
 import type { OpenKeyring } from '../../../kubernetes/encryption/keyring.js';
-import { createUndeletePorts, type KeyRanges, type LoggedDeletions, type UndeletePorts } from '../ports.js';
+import { createUndeletePorts, type LoggedDeletions, type UndeletePorts } from '../ports.js';
 import { ChangeTally } from './change-tally.js';
 
 /** The sources that know what etcd has compacted. */

@@ -8,6 +8,7 @@ import { WatchCreateRequest_FilterType as Filter } from '../../../../proto/gener
 import { type Event, Event_EventType } from '../../../../proto/generated/mvccpb.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import type { WatchMessage, WatchOptions, WatchSubscription } from '../../../etcd/client/api.js';
+import type { Hole } from '../replay-revisions.js';
 import { BypassCheck } from '../timeline/bypass-check.js';
 import { dateRevisions } from './date-revisions.js';
 import type { LogTicks } from './log-clock.js';
@@ -20,8 +21,6 @@ interface PastWatchOptions extends WatchOptions {
   readonly openTicks: ((signal: AbortSignal | undefined) => Promise<LogTicks>) | undefined;
   readonly onPartial: (() => void) | undefined;
 }
-
-type Hole = Extract<WatchMessage, { kind: 'hole' }>;
 
 /** Watches etcd, and fills each hole from the log. etcd's watch is closed meanwhile, so that no changes queue up. */
 export function watchPast(past: Past, options: PastWatchOptions, listener: Listener): WatchSubscription {
@@ -38,7 +37,9 @@ export function watchPast(past: Past, options: PastWatchOptions, listener: Liste
     subscription = past.storedClient.watch({ ...options, startRevision }, (message) => {
       if (message.kind === 'hole') {
         subscription.cancel();
-        void replay.fill(message).then(() => signal.aborted || subscribe(message.toRevision + 1, true));
+        const filling = replay.fill(message);
+        options.onDelay?.(filling);
+        void filling.then(() => signal.aborted || subscribe(message.toRevision + 1, true));
       } else if (message.kind !== 'created' || !isRepeat) {
         listener(message);
       }

@@ -5,19 +5,14 @@ import type {
   LoggedChange,
   LoggedRevision,
 } from '../../../../node-core/offline/history/log-history.js';
+import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import { type Event, Event_EventType, type KeyValue } from '../../../../proto/generated/mvccpb.js';
-import {
-  type ByteString,
-  endOfKeys,
-  fromBytes,
-  isInRange,
-  rangeEnd,
-  rangeStart,
-} from '../../../base/bytes/byte-string.js';
+import { type ByteString, fromBytes, isInRange } from '../../../base/bytes/byte-string.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { findOldestReadableRevision } from '../../../etcd/client/history-edge.js';
 import { readNewestRevision } from '../find-moment.js';
 import { isCreation } from '../is-creation.js';
+import { type Hole, type ReplayCollector, replayRevisions } from '../replay-revisions.js';
 import type { ChangeSource } from './change-reader.js';
 
 /** etcd reads all revisions of a replay for each thousand that it sends, which delays writes. */
@@ -27,73 +22,64 @@ const valueBytesMax = 16_000_000;
 
 const noValue = new Uint8Array();
 
-/** Replays the newest revisions with a watch. `isCut` is true if there are older ones. Rejects as the client does. */
+/** Replays the newest revisions with a watch. `isCut` is true if etcd has older revisions. Rejects as the client does. */
 export async function replayHistory(
-  client: Pick<EtcdClient, 'kv' | 'watch'>,
+  client: EtcdClient,
   needsValue: (key: ByteString) => boolean,
   signal: AbortSignal,
 ): Promise<{ readonly source: ChangeSource; readonly isCut: boolean }> {
   const newestRevision = await readNewestRevision({ client, signal });
   const readable = await findOldestReadableRevision(client, newestRevision, signal);
-  const replay = new Replay(Math.max(readable, newestRevision - replayedRevisionsMax), needsValue);
-  const isCut = replay.oldestRevision > readable;
-  if (replay.oldestRevision < newestRevision) {
-    await replay.run(client, newestRevision, signal);
+  const after = Math.max(readable, newestRevision - replayedRevisionsMax);
+  const request = { after, newest: newestRevision, ranges: { prefixes: [''], keys: [] } };
+  const { collector, isComplete } = await replayRevisions(
+    request,
+    { client, signal },
+    () => new ChangeCollector(needsValue),
+  );
+  if (!isComplete) {
+    throw new ExpectedError(`etcd stopped sending its history before revision ${newestRevision}: try again`);
   }
-  const { oldestRevision } = replay;
+  // A salvage raises its revision without a change.
+  const oldestRevision = collector.isEmpty
+    ? newestRevision
+    : Math.min(newestRevision, Math.max(after, collector.compactedRevision));
   const source: ChangeSource = {
     reach: async () => ({ oldestRevision, newestRevision, isWhole: true, base: undefined, logBytes: 0 }),
-    changes: async (request) => ({ revisions: replay.select(request), holes: [], nextRevision: undefined }),
+    changes: async (request) => ({
+      revisions: collector.select(request),
+      holes: [],
+      nextRevision: undefined,
+    }),
     marks: async () => [],
   };
-  return { source, isCut };
+  return { source, isCut: after > readable };
 }
 
-class Replay {
-  /** The replay has the changes after it. A compaction during the replay moves it. */
-  oldestRevision: number;
+class ChangeCollector implements ReplayCollector {
+  /** Set by a compaction during the replay. */
+  compactedRevision = 0;
   readonly #needsValue: (key: ByteString) => boolean;
   readonly #revisions = new Map<number, LoggedChange[]>();
   readonly #latest = new Map<ByteString, KeyValue>();
   #valueBytes = 0;
 
-  constructor(oldestRevision: number, needsValue: (key: ByteString) => boolean) {
-    this.oldestRevision = oldestRevision;
+  constructor(needsValue: (key: ByteString) => boolean) {
     this.#needsValue = needsValue;
   }
 
-  /** Each revision has a change, so the newest marks the end. */
-  async run(client: Pick<EtcdClient, 'watch'>, newest: number, signal: AbortSignal): Promise<void> {
-    signal.throwIfAborted();
-    const end = Promise.withResolvers<void>();
-    const cancel = (): void => end.reject(signal.reason);
-    signal.addEventListener('abort', cancel);
-    const all = { key: rangeStart(''), rangeEnd: rangeEnd(endOfKeys) };
-    const options = { ...all, startRevision: this.oldestRevision + 1, isReplay: true };
-    const subscription = client.watch(options, (message) => {
-      if (message.kind === 'refused' || message.kind === 'interrupted') {
-        end.reject(message.error);
-      } else if (message.kind === 'hole') {
-        this.oldestRevision = Math.min(newest, message.toRevision);
-        this.#latest.clear();
-      } else if (message.kind === 'events') {
-        for (const event of message.events) {
-          this.#record(event);
-        }
-      }
-      const isThere =
-        (message.kind === 'events' || message.kind === 'progress') && message.revision >= newest;
-      if (isThere || this.oldestRevision === newest) {
-        end.resolve();
-      }
-    });
-    try {
-      await end.promise;
-      // A salvage raises its revision without a change.
-      this.oldestRevision = this.#revisions.size === 0 ? newest : this.oldestRevision;
-    } finally {
-      signal.removeEventListener('abort', cancel);
-      subscription.cancel();
+  get isEmpty(): boolean {
+    return this.#revisions.size === 0;
+  }
+
+  addHole({ toRevision }: Hole): void {
+    this.compactedRevision = toRevision;
+    this.#latest.clear();
+  }
+
+  addEvents(events: readonly Event[]): void {
+    for (const event of events) {
+      this.#record(event);
     }
   }
 
