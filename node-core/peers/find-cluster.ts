@@ -2,15 +2,9 @@
 
 import { type ClusterMember, decodeMemberJson } from '../formats/membership/member-json.js';
 import { errorMessage } from '../shared/error-message.js';
+import { compareVersions } from '../shared/etcd-version.js';
 import { ExpectedError } from '../shared/expected-error.js';
-import {
-  clusterIdHeader,
-  compareVersions,
-  oldestVersion,
-  originHeader,
-  parseId,
-  textHeader,
-} from './identification.js';
+import { clusterIdHeader, oldestVersion, originHeader, parseId, textHeader } from './identification.js';
 import { parseMemberVersions } from './member-versions.js';
 import { exchange, type PeerClient } from './peer-client.js';
 

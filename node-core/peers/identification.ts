@@ -1,4 +1,5 @@
 import type { IncomingHttpHeaders } from 'node:http';
+import { compareVersions } from '../shared/etcd-version.js';
 
 /** How a member introduces itself to the others. */
 export interface PeerIdentity {
@@ -82,12 +83,4 @@ export function textHeader(headers: IncomingHttpHeaders, name: string): string |
 /** @returns the id, or undefined if the text is not the hexadecimal form of one */
 export function parseId(text: string): bigint | undefined {
   return /^[0-9a-f]{1,16}$/i.test(text) ? BigInt(`0x${text}`) : undefined;
-}
-
-/** Compares major and minor version, then the patch. @returns a negative number if `a` is older */
-export function compareVersions(a: string, b: string): number {
-  const numbers = (text: string) => text.split('.').map((part) => Number.parseInt(part, 10) || 0);
-  const [left, right] = [numbers(a), numbers(b)];
-  const differing = [0, 1, 2].find((part) => (left[part] ?? 0) !== (right[part] ?? 0)) ?? 0;
-  return (left[differing] ?? 0) - (right[differing] ?? 0);
 }

@@ -1,3 +1,5 @@
+import { compareVersions, parseVersion } from '../../shared/etcd-version.js';
+
 /** The newest storage format that this program knows. It is the same as that of etcd 3.6. */
 export const newestStorageVersion = '3.7.0';
 
@@ -6,9 +8,8 @@ export const unstatedStorageVersion = '3.5.0';
 
 /** @param version the value in the `meta` bucket, such as `3.6.0` */
 export function isKnownStorageVersion(version: string): boolean {
-  const [, major, minor] = /^(\d+)\.(\d+)\.\d+$/.exec(version) ?? [];
-  const [knownMajor, knownMinor] = newestStorageVersion.split('.').map(Number);
-  return Number(major) === knownMajor && Number(minor) <= (knownMinor ?? 0);
+  const { major, minor } = parseVersion(version) ?? {};
+  return major === 3 && /^[\d.]+$/u.test(version) && compareVersions(`3.${minor}`, newestStorageVersion) <= 0;
 }
 
 /** Returns whether a cluster of this version stores the version of its storage, as etcd does since 3.6. */

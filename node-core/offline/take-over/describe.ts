@@ -4,6 +4,7 @@ import type { Database } from '../../formats/bbolt/reader.js';
 import { decodeMemberJson } from '../../formats/membership/member-json.js';
 import { decodeCompactRevision, metaKeys } from '../../formats/schema/meta.js';
 import { decodeRevisionKey } from '../../formats/schema/revision-key.js';
+import { toMinorVersion } from '../../shared/etcd-version.js';
 import { findEtcdDatabase } from '../../storage/import/import-database.js';
 import { formatId } from '../../storage/membership/member-id.js';
 import { findLastWrite } from '../open/data-files.js';
@@ -24,7 +25,7 @@ export interface DescribedData {
  */
 export async function describeData(data: DescribedData): Promise<string> {
   const { member, wal, database, log } = data;
-  const [minor] = /^\d+\.\d+/u.exec(await readClusterVersion(database, log.entries)) ?? [];
+  const minor = toMinorVersion(await readClusterVersion(database, log.entries));
   const others = log.voters.size + log.learners.size - 1;
   const cluster = others > 0 ? `of a cluster of ${others + 1}` : 'the only one of its cluster';
   const writtenMs = await findLastWrite({ database: findEtcdDatabase(member), log: wal });

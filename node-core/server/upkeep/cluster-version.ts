@@ -1,10 +1,10 @@
 /** The leader's check of the versions that the members run. */
 
-import { compareVersions } from '../../peers/identification.js';
 import { parseMemberVersions } from '../../peers/member-versions.js';
 import type { PeerTransport } from '../../peers/types.js';
 import type { Clock } from '../../ports/clock.js';
 import { errorMessage } from '../../shared/error-message.js';
+import { compareVersions } from '../../shared/etcd-version.js';
 import type { Cluster } from '../../storage/membership/cluster.js';
 import type { Logger } from '../logger.js';
 import type { OwnProposals } from './own-proposals.js';

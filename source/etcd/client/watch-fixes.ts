@@ -1,3 +1,4 @@
+import { compareVersions } from '../../../node-core/shared/etcd-version.js';
 import type { EtcdClient } from './api.js';
 import { isDenied } from './read-failure.js';
 
@@ -27,9 +28,6 @@ export async function sendsProgressReliably(
 export const keepsLastDeletions = (version: string): boolean => hasFix(version, 34, 16);
 
 function hasFix(version: string, patchOf34: number, patchOf35: number): boolean {
-  const [major = 0, minor = 0, patch = 0] = version.split('.').map((part) => Number.parseInt(part, 10));
-  if (major !== 3 || minor > 5) {
-    return major >= 3;
-  }
-  return minor === 5 ? patch >= patchOf35 : minor === 4 && patch >= patchOf34;
+  const firstFixed = compareVersions(version, '3.5') < 0 ? `3.4.${patchOf34}` : `3.5.${patchOf35}`;
+  return compareVersions(version, firstFixed) >= 0;
 }

@@ -1,5 +1,7 @@
 /** The flags of etcd 3.4 to 3.7, also the hidden ones and those that etcd accepts and ignores. */
 
+import { parseLooseVersion, type Version } from '../../../node-core/shared/etcd-version.js';
+
 export interface FlagProblem {
   readonly kind: 'removed' | 'not-yet' | 'unknown';
   /** The version that removed the flag, such as `3.7`, or that added it, such as `3.6` or `3.5.8`. */
@@ -132,11 +134,6 @@ const successors = new Map([
   ['experimental-txn-mode-write-with-shared-buffer', 'feature-gates=TxnModeWriteWithSharedBuffer=true'],
 ]);
 
-interface Release {
-  readonly minor: number;
-  readonly patch: number;
-}
-
 /**
  * Returns why this version of etcd refuses a flag on its command line. etcd ignores such a name as an `ETCD_*`
  * variable, and as a key of its configuration file.
@@ -145,9 +142,11 @@ interface Release {
  * @returns undefined if etcd accepts the flag, and if the version is too old or too new to tell
  */
 export function findFlagProblem(name: string, version: string): FlagProblem | undefined {
-  const [, minor, patch] = /^v?3\.(\d+)(?:\.(\d+))?/u.exec(version) ?? [];
-  const release = { minor: Number(minor), patch: Number(patch ?? Infinity) };
-  const problem = release.minor >= oldestMinor ? judgeFlag(name, release) : undefined;
+  const release = parseLooseVersion(version, Infinity);
+  if (release?.major !== 3 || release.minor < oldestMinor) {
+    return undefined;
+  }
+  const problem = judgeFlag(name, release);
   if (problem === undefined || (problem.kind === 'unknown' && release.minor > newestMinor)) {
     return undefined;
   }
@@ -155,7 +154,7 @@ export function findFlagProblem(name: string, version: string): FlagProblem | un
   return replacement === undefined ? problem : { ...problem, replacement };
 }
 
-function judgeFlag(name: string, { minor, patch }: Release): FlagProblem | undefined {
+function judgeFlag(name: string, { minor, patch }: Version): FlagProblem | undefined {
   const lifetime = lifetimes.get(name);
   if (lifetime === undefined) {
     return { kind: 'unknown' };
@@ -174,7 +173,7 @@ function judgeFlag(name: string, { minor, patch }: Release): FlagProblem | undef
   };
 }
 
-function findReplacement(name: string, release: Release): string | undefined {
+function findReplacement(name: string, release: Version): string | undefined {
   const candidates = [successors.get(name), name.replace(/^experimental-/u, ''), `experimental-${name}`];
   const found = candidates.find(
     (flag) => flag !== undefined && !judgeFlag(flag.replace(/=.*/u, ''), release),

@@ -1,4 +1,5 @@
 import { totalmem } from 'node:os';
+import { parseVersion } from '../../../node-core/shared/etcd-version.js';
 import { kineCapabilities } from '../../etcd/client/capabilities.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import { findRescuedRevision } from '../../etcd/identity/rescued-cluster.js';
@@ -14,7 +15,6 @@ import type { LogEvidence } from '../etcd/log-evidence.js';
 import { isRunning, isSilent, isUnstarted } from '../etcd/responding-members.js';
 import type { SplitEvidence } from '../etcd/split-evidence.js';
 import type { StartEvidence } from '../etcd/start/cause.js';
-import { parseVersion } from '../etcd/version.js';
 import { addOwnFailure } from './peer-contact.js';
 
 /** The etcd and the certificates that this host's files describe. */

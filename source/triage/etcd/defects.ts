@@ -1,4 +1,4 @@
-import { parseVersion } from './version.js';
+import { parseVersion } from '../../../node-core/shared/etcd-version.js';
 
 /**
  * A bug in some releases of etcd 3 that can lose or corrupt data. Source: etcd's changelogs and postmortems.

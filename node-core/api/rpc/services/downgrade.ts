@@ -5,12 +5,8 @@ import {
   type DowngradeRequest,
 } from '../../../../proto/generated/etcdserverpb.js';
 import type { Member } from '../../../server/member.js';
+import { parseLooseVersion, type Version } from '../../../shared/etcd-version.js';
 import { rpcError, unimplemented } from '../errors.js';
-
-interface MinorVersion {
-  readonly major: number;
-  readonly minor: number;
-}
 
 type DowngradedMember = Pick<
   Member,
@@ -52,7 +48,7 @@ export async function downgrade(
   return describe(current);
 }
 
-function currentVersion(member: DowngradedMember): MinorVersion {
+function currentVersion(member: DowngradedMember): Version {
   const version = member.clusterVersion();
   if (version === undefined) {
     throw rpcError('cluster-version-unavailable');
@@ -60,15 +56,15 @@ function currentVersion(member: DowngradedMember): MinorVersion {
   return parseVersion(version);
 }
 
-function describe({ major, minor }: MinorVersion): string {
+function describe({ major, minor }: Version): string {
   return `${major}.${minor}`;
 }
 
-/** Reads `3.5` or `3.5.0`, and ignores everything after the minor version. */
-function parseVersion(text: string): MinorVersion {
-  const [, major, minor] = /^(\d+)\.(\d+)(?:\.\d+)?(?:[-+].*)?$/.exec(text) ?? [];
-  if (major === undefined || minor === undefined) {
+/** Accepts `3.5`, `3.5.0` and `3.5.0-rc.0`, as etcd does. */
+function parseVersion(text: string): Version {
+  const version = /^\d+(?:\.\d+){1,2}(?:[-+].*)?$/u.test(text) ? parseLooseVersion(text) : undefined;
+  if (version === undefined) {
     throw rpcError('downgrade-version-format');
   }
-  return { major: Number(major), minor: Number(minor) };
+  return version;
 }

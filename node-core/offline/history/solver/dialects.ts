@@ -1,3 +1,5 @@
+import { parseVersion } from '../../../shared/etcd-version.js';
+
 /** The ways in which releases of etcd refuse different requests. */
 export interface Dialect {
   /** From 3.6 on, both alarm types and the checks of users apply together. Before, a new alarm replaces the others. */
@@ -28,7 +30,8 @@ const firstDeepPatches = new Map([
 
 /** Lists the dialects that a release may have. */
 export function listDialects(version: string): readonly Dialect[] {
-  const [, minor = Number.NaN, patch = 0] = /^3\.(\d+)\.(\d+)/.exec(version)?.map(Number) ?? [];
+  const release = parseVersion(version);
+  const { minor, patch } = release?.major === 3 ? release : { minor: Number.NaN, patch: 0 };
   const isShallow = patch <= (lastShallowPatches.get(minor) ?? -1);
   const isDeep = patch >= (firstDeepPatches.get(minor) ?? Number.POSITIVE_INFINITY);
   return allDialects.filter(

@@ -1,9 +1,9 @@
 /** Refuses requests that damage a cluster on some releases of etcd. The numbers are those of etcd's pull requests. */
 
+import { parseVersion, type Version } from '../../../../node-core/shared/etcd-version.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
 import { memberLabel } from '../../../triage/etcd/responding-members.js';
-import { parseVersion, type Version } from '../../../triage/etcd/version.js';
 import type { PlanCheck, PlanMember } from '../plan.js';
 import { failCheck } from '../plan-checks.js';
 

@@ -1,3 +1,4 @@
+import { toMinorVersion } from '../../../../node-core/shared/etcd-version.js';
 import { byteSize, duration, formatCount, formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
@@ -109,7 +110,7 @@ function describeIncomparable(members: readonly HashedMember[]): string | undefi
   if (compactions.size > 1) {
     return 'the members were compacted at different revisions: compare again';
   }
-  const versions = new Set(members.map(({ version }) => /^\d+\.\d+/u.exec(version)?.[0] ?? version));
+  const versions = new Set(members.map(({ version }) => toMinorVersion(version) ?? version));
   return versions.size > 1
     ? `etcd ${formatList([...versions].map((version) => safeText(version)))} hash differently: compare again when all members run the same version`
     : undefined;

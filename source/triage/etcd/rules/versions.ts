@@ -1,3 +1,4 @@
+import { parseVersion, type Version } from '../../../../node-core/shared/etcd-version.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { buildSubject, reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
 import type { TypedCommand } from '../../typed-command.js';
@@ -9,7 +10,6 @@ import {
   memberLabel,
   type RespondingMember,
 } from '../responding-members.js';
-import { parseVersion, type Version } from '../version.js';
 
 /** The newest minor version of etcd 3 that gets no more fixes. */
 const endOfLifeMinor = 4;

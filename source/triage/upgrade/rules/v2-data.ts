@@ -1,10 +1,10 @@
 /** Judges the v2 store, which etcd 3.5 is the last version to serve. */
 
 import { listV2Content } from '../../../../node-core/formats/v2-store.js';
+import { parseVersion } from '../../../../node-core/shared/etcd-version.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { formatList } from '../../etcd/responding-members.js';
-import { parseVersion } from '../../etcd/version.js';
 import { defineRule, reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
 import type { UpgradeData, UpgradeEvidence } from '../evidence.js';
 import { findPresentMinor } from './versions.js';

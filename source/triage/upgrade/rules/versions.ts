@@ -1,8 +1,8 @@
+import { parseVersion } from '../../../../node-core/shared/etcd-version.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { findDefects, findFixedVersion } from '../../etcd/defects.js';
 import { findRespondingMembers, formatList, memberLabel } from '../../etcd/responding-members.js';
 import { patchBeforeUpgrade } from '../../etcd/rules/versions.js';
-import { parseVersion } from '../../etcd/version.js';
 import { defineRule, reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
 import { etcdscopeCommand } from '../../typed-command.js';
 import type { UpgradeEvidence } from '../evidence.js';

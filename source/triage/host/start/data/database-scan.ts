@@ -2,6 +2,7 @@ import { checkFreelist, checkPages } from '../../../../../node-core/formats/bbol
 import { CorruptDatabaseError } from '../../../../../node-core/formats/bbolt/errors.js';
 import { type Database, openDatabase } from '../../../../../node-core/formats/bbolt/reader.js';
 import { decodeCounter, metaKeys } from '../../../../../node-core/formats/schema/meta.js';
+import { parseVersion } from '../../../../../node-core/shared/etcd-version.js';
 import { errorCode } from '../../../../base/files/error-code.js';
 import { quickBytesMax, type ReadOptions, readMemberFile } from './file-access.js';
 import type { MemberFile } from './member-files.js';
@@ -53,7 +54,6 @@ export async function scanDatabase(file: MemberFile, options: ReadOptions): Prom
 async function readState(database: Database): Promise<DatabaseState> {
   const read = async (bucket: string, key: Uint8Array) => (await database.findBucket(bucket))?.get(key);
   const version = Buffer.from((await read('cluster', Buffer.from('clusterVersion'))) ?? []).toString();
-  const minor = /^3\.(\d+)\./u.exec(version)?.[1];
   const removedIds: string[] = [];
   for await (const batch of (await database.findBucket('members_removed'))?.entries() ?? []) {
     for (const { key } of batch) {
@@ -65,7 +65,7 @@ async function readState(database: Database): Promise<DatabaseState> {
   }
   return {
     index: decodeCounter(await read('meta', metaKeys.consistentIndex)),
-    minorVersion: minor === undefined ? undefined : Number(minor),
+    minorVersion: parseVersion(version)?.minor,
     removedIds,
   };
 }
