@@ -1,12 +1,11 @@
+import { parseGoBoolean } from '../shared/go-boolean.js';
 import { ConfigError } from './errors.js';
 
 /** Reads a boolean in one of Go's spellings. @throws ConfigError */
 export function parseBoolean(source: string, text: string): boolean {
-  if (['1', 't', 'true', 'T', 'TRUE', 'True'].includes(text)) {
-    return true;
+  const value = parseGoBoolean(text);
+  if (value === undefined) {
+    throw new ConfigError(`${source} must be true or false, not "${text}"`);
   }
-  if (['0', 'f', 'false', 'F', 'FALSE', 'False'].includes(text)) {
-    return false;
-  }
-  throw new ConfigError(`${source} must be true or false, not "${text}"`);
+  return value;
 }

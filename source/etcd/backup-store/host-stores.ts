@@ -1,6 +1,7 @@
 /** Finds the stores to which k3s, RKE2 and kops' etcd-manager upload the backups of this host. */
 
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
+import { isTrue } from '../../../node-core/shared/go-boolean.js';
 import { shellWord } from '../../../node-core/shared/shell-word.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { HostFiles } from '../connect/discovery/host-files.js';
@@ -87,8 +88,6 @@ export async function describeSecretSettings(host: HostFiles): Promise<string | 
 
 /** Returns a setting by the end of its name: `bucket` for `etcd-s3-bucket`. An empty one is not set. */
 type ReadSetting = (name: string) => string | undefined;
-
-const isTrue = (text = ''): boolean => /^(?:1|t|true|y|yes|on)$/iu.test(text);
 
 const rancherVariables: Readonly<Record<string, string>> = {
   'access-key': 'AWS_ACCESS_KEY_ID',

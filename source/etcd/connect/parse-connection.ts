@@ -1,6 +1,7 @@
 /** Turns flags and `ETCDCTL_*` variables into the settings of a connection. */
 
 import { parseGoDuration } from '../../../node-core/shared/duration.js';
+import { parseGoBoolean } from '../../../node-core/shared/go-boolean.js';
 import { ConnectionError } from './connection-error.js';
 import { formatEndpointUrl, parseEndpointUrl, parseSocketUrl } from './endpoint.js';
 import {
@@ -250,18 +251,11 @@ function parseDuration(given: Setting | undefined, defaultMs: number): number {
   return ms;
 }
 
-/**
- * Parses the spellings of Go's strconv.ParseBool. undefined when no value is given. @throws ConnectionError
- */
+/** Returns undefined when no value is given. @throws ConnectionError */
 export function parseBoolean(given: Setting | undefined): boolean | undefined {
-  if (given === undefined) {
-    return undefined;
+  const value = given && parseGoBoolean(given.value);
+  if (given !== undefined && value === undefined) {
+    throw new ConnectionError(`${given.source}: "${given.value}" is neither true nor false.`);
   }
-  if (/^(1|t|T|TRUE|true|True)$/u.test(given.value)) {
-    return true;
-  }
-  if (/^(0|f|F|FALSE|false|False)$/u.test(given.value)) {
-    return false;
-  }
-  throw new ConnectionError(`${given.source}: "${given.value}" is neither true nor false.`);
+  return value;
 }

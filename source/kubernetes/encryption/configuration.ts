@@ -1,5 +1,6 @@
 /** Parses an EncryptionConfiguration, and refuses what an API server refuses. No message quotes a secret. */
 
+import { parseGoDuration } from '../../../node-core/shared/duration.js';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { parseYaml, YamlError } from '../../etcd/connect/discovery/yaml/read-yaml.js';
 import {
@@ -129,27 +130,9 @@ function readKms(settings: YamlValue, path: string): KmsProvider {
     /^unix:(?:\/\/[^/]*)?(\/[^\0]+)$/u.exec(readText(settings, 'endpoint', path))?.[1] ??
     refuse(`${path}.endpoint is not of the form unix:///PATH`);
   const timeoutMs =
-    parseDuration(textOf(findYamlValue(settings, 'timeout')) ?? '3s') ||
+    Math.max(0, parseGoDuration(textOf(findYamlValue(settings, 'timeout')) ?? '3s') ?? 0) ||
     refuse(`${path}.timeout is not a positive duration, such as 3s`);
   return { provider: `kms ${version}`, name, socket: socket.replace(/^\/@/u, '@'), timeoutMs };
-}
-
-const unitsMs: Readonly<Record<string, number>> = {
-  ns: 1e-6,
-  us: 1e-3,
-  µs: 1e-3,
-  ms: 1,
-  s: 1e3,
-  m: 6e4,
-  h: 36e5,
-};
-
-/** Parses a duration of Go, such as `1m30s`, into milliseconds. 0 for other texts. */
-function parseDuration(text: string): number {
-  const parts = [...text.matchAll(/(\d+(?:\.\d*)?|\.\d+)(ns|us|µs|ms|s|m|h)/guy)];
-  return parts.map(([part]) => part).join('') === text
-    ? parts.reduce((sum, [, number, unit = '']) => sum + Number(number) * (unitsMs[unit] ?? 0), 0)
-    : 0;
 }
 
 function checkResources(entries: readonly ConfigurationEntry[]): void {

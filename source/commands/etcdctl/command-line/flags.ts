@@ -1,4 +1,5 @@
 import { parseGoDuration } from '../../../../node-core/shared/duration.js';
+import { parseGoBoolean } from '../../../../node-core/shared/go-boolean.js';
 import { InvariantError } from '../../../base/errors/invariant-error.js';
 import { ExitError, exitCodes } from '../exit-error.js';
 import { quote } from '../go/format.js';
@@ -15,9 +16,6 @@ export interface Flag {
 }
 
 export const flagError = (message: string): ExitError => new ExitError(exitCodes.error, message);
-
-const spellingsOfTrue = /^(?:1|t|T|true|True|TRUE)$/u;
-const spellingsOfFalse = /^(?:0|f|F|false|False|FALSE)$/u;
 
 /** The values of a command's flags. A flag that was not given has its default. */
 export class Flags {
@@ -55,7 +53,7 @@ export class Flags {
   }
 
   bool(name: string): boolean {
-    return spellingsOfTrue.test(this.string(name));
+    return parseGoBoolean(this.string(name)) === true;
   }
 
   int(name: string): number {
@@ -80,7 +78,7 @@ export class Flags {
 function checkValue({ type }: Flag, value: string, refuse: (reason: string) => Error): void {
   if (type === 'int' || type === 'uint') {
     parseInteger(value, type === 'int' ? 'Int' : 'Uint', 0, refuse);
-  } else if (type === 'bool' && !spellingsOfTrue.test(value) && !spellingsOfFalse.test(value)) {
+  } else if (type === 'bool' && parseGoBoolean(value) === undefined) {
     throw refuse(`strconv.ParseBool: parsing ${quote(value)}: invalid syntax`);
   } else if (type === 'duration' && parseGoDuration(value) === undefined) {
     const problem = /^[\d.]+$/u.test(value) ? 'missing unit in' : 'invalid';

@@ -3,7 +3,7 @@ import { readNamedText } from '../pem-files.js';
 import { parseEnvironmentFile } from './environment-file.js';
 import { type HostFiles, listNames } from './host-files.js';
 import { ignoreMissing } from './optional-files.js';
-import { readYamlFile } from './settings.js';
+import { listFlags, readYamlFile } from './settings.js';
 import { baseName, type Variables } from './shell-words.js';
 import { findService } from './system-service.js';
 import { selectUnitFlags } from './unit-flags.js';
@@ -109,13 +109,7 @@ function mergeFile(values: Map<string, readonly string[]>, file: YamlValue | und
 
 function parseFlags(args: readonly string[]): ReadonlyMap<string, readonly string[]> {
   const flags = new Map<string, readonly string[]>();
-  for (const [index, argument] of args.entries()) {
-    const [, name, value] = /^--?([a-z][a-z0-9-]*)(?:=(.*))?$/su.exec(argument) ?? [];
-    if (name === undefined) {
-      continue;
-    }
-    const next = args[index + 1];
-    const given = value ?? (next === undefined || next.startsWith('-') ? 'true' : next);
+  for (const [name, given] of listFlags(args)) {
     const long = name === 'd' ? 'data-dir' : name === 'c' ? 'config' : name;
     flags.set(long, [...(flags.get(long) ?? []), given]);
   }

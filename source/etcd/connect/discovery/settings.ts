@@ -8,18 +8,17 @@ import { findYamlValue, textOf, type YamlValue } from './yaml/yaml-value.js';
 /** The settings of a server: values by the names of flags, without dashes. */
 export type Settings = ReadonlyMap<string, string>;
 
-/** Parses flags as Go's flag package does: `--name=value`, `--name value`, and `--name` alone for `true`. */
-export function settingsFromArguments(words: readonly string[]): Settings {
-  const settings = new Map<string, string>();
-  words.forEach((word, index) => {
-    const [, name, value] = /^--?([a-z][a-z0-9-]*)(?:=(.*))?$/su.exec(word) ?? [];
-    if (name !== undefined) {
-      const next = words[index + 1];
-      settings.set(name, value ?? (next === undefined || next.startsWith('-') ? 'true' : next));
-    }
+/** Reads `--name=value`, `--name value`, and `--name` alone for `true`, without knowing which flags take a value. */
+export function listFlags(args: readonly string[]): (readonly [name: string, value: string])[] {
+  return args.flatMap((argument, index) => {
+    const [, name, value] = /^--?([a-z][a-z0-9-]*)(?:=(.*))?$/su.exec(argument) ?? [];
+    const next = args[index + 1] ?? '-';
+    return name === undefined ? [] : [[name, value ?? (next.startsWith('-') ? 'true' : next)] as const];
   });
-  return settings;
 }
+
+/** The last value of a flag counts. */
+export const settingsFromArguments = (args: readonly string[]): Settings => new Map(listFlags(args));
 
 /** Reads etcd's variables as flags: `ETCD_CERT_FILE` is `--cert-file`. */
 export function settingsFromVariables(variables: Variables): Settings {

@@ -1,5 +1,6 @@
 /** Judges the settings of this host's member. etcd refuses a flag that it lacks, and ignores such a variable or key. */
 
+import { isTrue } from '../../../../node-core/shared/go-boolean.js';
 import { formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { settingsFromVariables } from '../../../etcd/connect/discovery/settings.js';
@@ -7,7 +8,7 @@ import { findFlagProblem } from '../../../etcd/distributions/etcd-flags.js';
 import { formatList } from '../../etcd/responding-members.js';
 import { defineRule, reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
 import { parseCommandLine } from '../../host/start/configuration/flags/command-line.js';
-import { isTrue, type Member } from '../../host/start/configuration/member.js';
+import type { Member } from '../../host/start/configuration/member.js';
 import { describeSetting, locateWord, variableName } from '../../host/start/configuration/sources.js';
 import type { Target, UpgradeEvidence } from '../evidence.js';
 import { findPresentMinor } from './versions.js';

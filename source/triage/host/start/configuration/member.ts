@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { ExpectedError } from '../../../../../node-core/shared/expected-error.js';
+import { isTrue } from '../../../../../node-core/shared/go-boolean.js';
 import { errorCode } from '../../../../base/files/error-code.js';
 import { findMemberSetup } from '../../../../etcd/connect/discovery/discover.js';
 import type { HostFiles } from '../../../../etcd/connect/discovery/host-files.js';
@@ -102,7 +103,4 @@ export async function hasPeers({ readStored, settings }: Member): Promise<boolea
   return ((await readStored())?.members.length || new Set(names).size) > 1;
 }
 
-/** Reads a boolean in the spellings of Go's flags and of YAML 1.1. */
-export const isEnabled = ({ settings }: Member, flag: string): boolean => isTrue(settings.get(flag) ?? '');
-
-export const isTrue = (value: string): boolean => /^(?:1|t|true|y|yes|on)$/iu.test(value);
+export const isEnabled = ({ settings }: Member, flag: string): boolean => isTrue(settings.get(flag));

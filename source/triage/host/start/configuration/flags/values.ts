@@ -2,6 +2,7 @@
 
 import { isIP } from 'node:net';
 import { parseGoDuration } from '../../../../../../node-core/shared/duration.js';
+import { parseGoBoolean } from '../../../../../../node-core/shared/go-boolean.js';
 import type { Member } from '../member.js';
 import { configurationCause, type Result } from '../result.js';
 import { describeSetting } from '../sources.js';
@@ -25,7 +26,7 @@ const isYamlNumber = (value: string): boolean => !Number.isNaN(Number(value.repl
 const formats: readonly Format[] = [
   {
     flags: { test: isBooleanFlag },
-    isValid: (value, isInFile) => isInFile || /^(?:[01tTfF]|true|True|TRUE|false|False|FALSE)$/u.test(value),
+    isValid: (value, isInFile) => isInFile || parseGoBoolean(value) !== undefined,
     expected: 'true or false',
   },
   {
