@@ -7,7 +7,7 @@ import {
   type RequestOp,
   type TxnRequest,
 } from '../../../../proto/generated/etcdserverpb.js';
-import { type Entry, EntryType } from '../../../../proto/generated/raftpb.js';
+import type { Entry } from '../../../../proto/generated/raftpb.js';
 import { emptyBytes } from '../../../../proto/wire.js';
 import { findFirst } from '../../../formats/number-table.js';
 import type { Steps } from '../../../ports/turns.js';
@@ -18,7 +18,6 @@ import { decodeRequest, type Request } from '../../salvage/log/requests.js';
 import type { Names } from '../../salvage/names.js';
 import type { CommittedLog } from '../committed-log.js';
 import { ByteColumn, type Column, FloatColumn, IntColumn } from './column.js';
-import { GuardedPutReader } from './guarded-put.js';
 
 /** A `rule` changes users, roles or alarms. A `read` is a range at a named revision, which can fail its transaction. */
 export const Op = {
@@ -77,9 +76,6 @@ export class Program {
   readonly #caller: Column;
   readonly #callers: Caller[] = [anonymous];
   readonly #callerIds = new Map<string, number>();
-  readonly #guardedPut = new GuardedPutReader();
-  /** The caller of the last guarded put that was decoded in full. */
-  #usualCaller: { readonly bytes: Uint8Array; readonly id: number } | undefined;
   /** By step, for large transactions: decoding one for each of its values would take quadratic time. */
   readonly #valueSpans = new Map<number, Uint32Array>();
   #opCount = 0;
@@ -159,10 +155,6 @@ export class Program {
   /** Returns a copy of the value of a put or a comparison. */
   readValue(step: number, op: number): Uint8Array {
     const entry = this.readEntry(step);
-    const put = this.#guardedPut;
-    if (this.kind.get(op) === Op.put && put.read(entry.data)) {
-      return copyValue(entry.data.subarray(put.valueStart, put.valueEnd));
-    }
     const spans = this.#valueSpans.get(step) ?? this.#findValueSpans(step, entry);
     const at = 2 * (op - this.firstOp.get(step));
     return copyValue(entry.data.subarray(spans[at], spans[at + 1]));
@@ -190,36 +182,17 @@ export class Program {
   }
 
   #addEntry(entry: Entry): void {
-    const put = this.#guardedPut;
-    const isGuardedPut = entry.type === EntryType.EntryNormal && put.read(entry.data);
-    if (isGuardedPut && this.#usualCaller !== undefined && put.hasCaller(this.#usualCaller.bytes)) {
-      this.#addGuardedPut(this.names.keys.idOf(entry.data, put.keyStart, put.keyEnd), put.guard);
-      this.#endStep(entry, put.guard, this.#usualCaller.id);
-      return;
-    }
     const request = decodeRequest(entry);
     this.#addRequest(request, entry);
-    const firstOp = this.firstOp.get(this.stepCount);
-    if (this.#opCount > firstOp) {
-      const caller = 'caller' in request ? this.#idOf(request.caller, this.stepCount) : 0;
-      this.#usualCaller = isGuardedPut ? { bytes: put.copyCaller(), id: caller } : this.#usualCaller;
-      this.#endStep(entry, this.#findGuard(firstOp), caller);
-    }
-  }
-
-  #endStep({ index }: Entry, guard: number, caller: number): void {
     const step = this.stepCount;
-    this.index.set(step, index);
-    this.guard.set(step, guard);
-    this.#caller.set(step, caller);
-    this.firstOp.set(step + 1, this.#opCount);
-    this.stepCount += 1;
-  }
-
-  #addGuardedPut(key: number, guard: number): void {
-    const txn = this.#add(Op.txn, noParent, 0, 0);
-    this.key.set(this.#add(Op.compare, txn, guardFlags, guard), key);
-    this.key.set(this.#add(Op.put, txn, 0, 0), key);
+    const firstOp = this.firstOp.get(step);
+    if (this.#opCount > firstOp) {
+      this.index.set(step, entry.index);
+      this.guard.set(step, this.#findGuard(firstOp));
+      this.#caller.set(step, 'caller' in request ? this.#idOf(request.caller, step) : 0);
+      this.firstOp.set(step + 1, this.#opCount);
+      this.stepCount += 1;
+    }
   }
 
   #addRequest(request: Request, { data }: Entry): void {
