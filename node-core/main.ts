@@ -29,7 +29,7 @@ import { hasWal } from './formats/wal/read.js';
 import { chooseFoundation, openPeerSettings, requireFirstStart } from './peer-settings.js';
 import type { PeerLinks } from './peers/peer-links.js';
 import { hostNames, type NameService } from './ports/host-names.js';
-import { describeListenError } from './ports/listen-error.js';
+import { ListenError } from './ports/listen-error.js';
 import { realClock } from './ports/real-clock.js';
 import { realDisk } from './ports/real-disk.js';
 import { realEntropy } from './ports/real-entropy.js';
@@ -59,6 +59,8 @@ export interface NodeIo {
   readonly confirm?: Confirm | undefined;
   /** Makes the sentence about the error that ends the member. The default is the error's message. */
   readonly explain?: (error: unknown) => string;
+  /** The exit code when a port cannot be opened. The default is 1, as in etcd. */
+  readonly listenFailureCode?: number | undefined;
 }
 
 /** Time for open calls to finish when the member stops. */
@@ -99,6 +101,9 @@ export async function runNode(
       return 0;
     }
     io.stderr.write(`etcdscope node: ${(io.explain ?? errorMessage)(error)}\n`);
+    if (error instanceof ListenError) {
+      return io.listenFailureCode ?? 1;
+    }
     // As in etcd. A service manager would restart a member that fails, and a removed one can never run again.
     return error instanceof MemberRemovedError ? 0 : 1;
   }
@@ -330,7 +335,7 @@ async function listen(
       ...handlers,
     });
   } catch (error) {
-    throw new ConfigError(`cannot listen on ${url}: ${describeListenError(error)}`);
+    throw new ListenError(url, error);
   }
 }
 

@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import type { ConnectionOptions } from 'node:tls';
 import { removeUnusedSocket } from './api/rpc/transport/unix-socket.js';
 import { discoverCluster } from './config/dns-discovery.js';
-import { ConfigError } from './config/errors.js';
 import { readInitialCluster } from './config/initial-cluster.js';
 import type { NodeConfig, PeerConfig } from './config/node-config.js';
 import { openTls } from './config/open-tls.js';
@@ -16,7 +15,7 @@ import type { PeerLinks } from './peers/peer-links.js';
 import { peerRoutes } from './peers/routes.js';
 import { Transport } from './peers/transport.js';
 import type { NameService } from './ports/host-names.js';
-import { describeListenError } from './ports/listen-error.js';
+import { ListenError } from './ports/listen-error.js';
 import { realClock } from './ports/real-clock.js';
 import type { TlsSource } from './ports/tls-source.js';
 import type { PeerSettings } from './server/cluster/peer-network.js';
@@ -196,7 +195,7 @@ async function listenAtAll(
       );
     } catch (error) {
       await close();
-      throw new ConfigError(`cannot listen on ${url} for peers: ${describeListenError(error)}`);
+      throw new ListenError(`${url} for peers`, error);
     }
   }
   return { close };

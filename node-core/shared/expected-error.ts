@@ -5,6 +5,18 @@
  * what to do next. Any other error that does not come from the system is reported as a defect.
  */
 export class ExpectedError extends Error {
+  readonly #problem: string;
+
+  /** @param options `advice` follows the problem in the message, for a caller that may replace it with its own */
+  constructor(problem = '', options?: ErrorOptions & { readonly advice?: string }) {
+    super(options?.advice === undefined ? problem : `${problem}; ${options.advice}`, options);
+    this.#problem = problem;
+  }
+
+  get messageWithoutAdvice(): string {
+    return this.#problem;
+  }
+
   /**
    * Checked instead of `instanceof`: the built program's loader has its own copy of this class, and `proto/`
    * does not import it.

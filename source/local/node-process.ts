@@ -9,6 +9,8 @@ export interface NodeProcess {
   readonly stdin: Writable;
   /** Resolves when the process has ended, with its exit code or signal and its last log line. */
   readonly ended: Promise<string>;
+  /** Null while the process runs, and after a signal has ended it. */
+  exitCode(): number | null;
   /** Calls back once the log has a text. */
   onceLogged(text: string, act: () => void): void;
   /** The last log line, as the end of a sentence about a failure. */
@@ -52,6 +54,7 @@ export function spawnNode(flags: NodeFlags, variables: Readonly<Record<string, s
     pid: child.pid,
     stdin: child.stdin,
     ended,
+    exitCode: () => child.exitCode,
     onceLogged: (text, act) => log.onceLogged(text, act),
     describeLastLine: () => log.describeLastLine(),
     signal: (name) => {

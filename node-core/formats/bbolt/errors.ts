@@ -8,7 +8,7 @@ export class CorruptDatabaseError extends ExpectedError {
   readonly damage: string;
 
   constructor(page: number, damage: string) {
-    super(`the database file is damaged at page ${page}: ${damage}; use another copy of it`);
+    super(`the database file is damaged at page ${page}: ${damage}`, { advice: 'use another copy of it' });
     this.page = page;
     this.damage = damage;
   }

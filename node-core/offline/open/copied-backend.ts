@@ -31,7 +31,7 @@ export async function openCopiedBackend(
   const { size } = await stat(path);
   const { bavail, bsize } = await statfs(temporaryDirectory);
   if (size === 0) {
-    throw new OfflineError(`${path} is empty: use another member's directory, or a backup`);
+    throw new OfflineError(`${path} is empty`, { advice: "use another member's directory, or a backup" });
   }
   if (bavail * bsize < size + spareBytes) {
     throw new OfflineError(

@@ -89,9 +89,9 @@ async function openOwnFiles(files: OwnFiles, options: OfflineStateOptions): Prom
 /** Only LMDB's errors have a number as their code. */
 function explainLmdbError(error: unknown): never {
   if (error instanceof Error && 'code' in error && typeof error.code === 'number') {
-    throw new OfflineError(
-      `the database in member/backend is probably damaged (${error.message}): use another member's data, or a backup`,
-    );
+    throw new OfflineError(`the database in member/backend is probably damaged (${error.message})`, {
+      advice: "use another member's data, or a backup",
+    });
   }
   throw error;
 }
@@ -128,9 +128,9 @@ async function replayOrExplain(
       (kind) => error instanceof kind,
     );
     if (error instanceof Error && isOfLog) {
-      throw new OfflineError(
-        `${error.message}; what the database has without the log is shown by etcdscope open ${shellWord(database)}`,
-      );
+      throw new OfflineError(error.message, {
+        advice: `what the database has without the log is shown by etcdscope open ${shellWord(database)}`,
+      });
     }
     throw error;
   }

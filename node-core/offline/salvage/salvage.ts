@@ -2,7 +2,6 @@
 
 import { checkHash, type HashVerdict, wrongHash } from '../../formats/checksum/snapshot-hash.js';
 import { errorCode } from '../../shared/disk-error.js';
-import { errorMessage } from '../../shared/error-message.js';
 import { ExpectedError } from '../../shared/expected-error.js';
 import { OfflineError } from '../open/errors.js';
 import { FileBackend } from '../open/file-backend.js';
@@ -61,10 +60,9 @@ export async function openOrSalvage(options: SalvageStateOptions): Promise<Offli
     return salvaged ?? { ...(await openSound()), isVerified: hash === 'right' };
   } catch (error) {
     // The strict readers refuse a few things that the examination passes over, such as a missing `.snap` file.
-    const refusal = `${errorMessage(error).replace(/[;:] (?:what|use) .*/, '')}.`;
     const second =
       error instanceof ExpectedError
-        ? await salvage(places, options, progress, [refusal]).catch(ignoreDenial)
+        ? await salvage(places, options, progress, [`${error.messageWithoutAdvice}.`]).catch(ignoreDenial)
         : undefined;
     if (second === undefined) {
       throw error;

@@ -27,7 +27,8 @@ export class BackendDamagedError extends ExpectedError {
 
   constructor(bucket: BucketName, found: number, stated: number) {
     super(
-      `the database in member/backend is damaged, because bucket ${bucket} has ${found} entries instead of ${stated}: use another member's data, or a backup`,
+      `the database in member/backend is damaged, because bucket ${bucket} has ${found} entries instead of ${stated}`,
+      { advice: "use another member's data, or a backup" },
     );
   }
 }

@@ -97,11 +97,12 @@ export async function findBackups(
     const fitting = listed.filter((file) => mayBeBase(file, stored?.clusterId));
     const usable = fitting.filter(({ kind }) => kind !== 'encrypted' || hasIdentity(ports));
     if (usable.length < fitting.length) {
-      const problem = `the encrypted backups in ${safeText(directory)} were not used: add --identity FILE to the command`;
+      const explain = (outcome: string) =>
+        `the encrypted backups in ${safeText(directory)} ${outcome}: add --identity FILE to the command`;
       if (isGiven && usable.length === 0) {
-        throw new RescueError(problem.replace('were not used', 'cannot be read'));
+        throw new RescueError(explain('cannot be read'));
       }
-      problems.push(problem);
+      problems.push(explain('were not used'));
       locked.push(...fitting.filter(({ kind }) => kind === 'encrypted'));
     }
     restorable.push(...usable.filter(isBackup));

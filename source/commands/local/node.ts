@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline';
 import type { Flag, FlagKind } from '../../../node-core/config/flags.js';
 import { PeerLinks } from '../../../node-core/peers/peer-links.js';
 import { explainError } from '../../base/errors/explain-error.js';
-import { cutWord } from '../../local/cluster/member-process.js';
+import { cutWord, listenFailureCode } from '../../local/cluster/member-process.js';
 import { removeTemporaryData } from '../../local/temporary-data.js';
 import { exampleSection, exitCodeSection, flagSection } from '../program/help.js';
 import type { Command, CommandIo, FlagSpec, Invocation } from '../shared/command.js';
@@ -102,6 +102,7 @@ async function runBundledServer(
   const { runNode } = await import('../../../node-core/main.js');
   const code = await runNode(rest, io.env, {
     stderr: io.stderr,
+    listenFailureCode: io.env['ETCDSCOPE_NODE_LIFETIME'] === 'stdin' ? listenFailureCode : undefined,
     stdout: io.stdout,
     signal,
     links,

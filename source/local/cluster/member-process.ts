@@ -27,6 +27,12 @@ export interface MemberProcess {
 /** The member did not become ready. `message` says why, with its last log line. */
 export class MemberStartError extends ExpectedError {
   override readonly name = 'MemberStartError';
+  readonly isListenFailure: boolean;
+
+  constructor(message: string, isListenFailure: boolean) {
+    super(message);
+    this.isListenFailure = isListenFailure;
+  }
 }
 
 export interface MemberOptions {
@@ -44,6 +50,9 @@ export interface MemberOptions {
 
 /** Begins the line on a member's stdin that names the peer URLs to which its network is cut. */
 export const cutWord = 'cut';
+
+/** The exit code by which a member tells this program that it cannot open a port. It is EX_TEMPFAIL. */
+export const listenFailureCode = 75;
 
 const readyLine = 'ready to serve client requests';
 const readyTimeoutMs = 15_000;
@@ -117,7 +126,8 @@ function guardPaused(pid: number) {
 
 function waitUntilReady(node: NodeProcess, name: string): Promise<void> {
   return new Promise((resolve, reject) => {
-    const fail = (why: string) => reject(new MemberStartError(`the local member ${name} ${why}`));
+    const fail = (why: string) =>
+      reject(new MemberStartError(`the local member ${name} ${why}`, node.exitCode() === listenFailureCode));
     const timer = setTimeout(() => {
       fail(`was not ready after ${readyTimeoutMs / 1_000} s${node.describeLastLine()}`);
       node.signal('SIGKILL');

@@ -38,8 +38,8 @@ export async function startLocalCluster({ count, directory }: LocalClusterOption
       }
       return cluster;
     } catch (error) {
-      const mayBePort = error instanceof MemberStartError && error.message.includes('cannot listen on');
-      // A cluster that was founded keeps its ports forever, so only a temporary one can have others.
+      const mayBePort = error instanceof MemberStartError && error.isListenFailure;
+      // A cluster that was founded keeps its ports forever, so only a temporary cluster can try other ports.
       const canRetry = count === 1 || directory === undefined;
       if (!mayBePort || !canRetry || attempt === startAttempts) {
         throw error;

@@ -65,7 +65,7 @@ test('a user who may not watch all keys of an old etcd gets the changes, which a
 });
 
 test('an interruption fails the replay only if the watch does not resume', async () => {
-  const error = new EtcdError('unavailable', 'the stream broke', '');
+  const error = new EtcdError('unreachable', 'the stream broke', '');
   const interrupted = { kind: 'interrupted', error, nextRevision: 2 } as const;
   await assert.rejects(
     replay('3.6.0', (send) => send(interrupted)),
