@@ -1,8 +1,8 @@
 /** Turns the text of settings into a checked, typed configuration. */
 
 import { isIP } from 'node:net';
+import { parseGoDuration } from '../shared/duration.js';
 import { largestBcryptCost, smallestBcryptCost } from '../storage/auth/password-hash.js';
-import { type AutoCompaction, parseAutoCompaction } from './auto-compaction.js';
 import { ConfigError } from './errors.js';
 import { type FeatureGates, parseFeatureGates } from './feature-gates.js';
 import { flags } from './flags.js';
@@ -321,4 +321,36 @@ function logConfig(values: Values): LogConfig {
     format: values.choice('log-format'),
     outputs,
   };
+}
+
+/** The history that automatic compaction keeps. */
+export type AutoCompaction =
+  | { readonly mode: 'periodic'; readonly periodMs: number }
+  | { readonly mode: 'revision'; readonly revisions: number };
+
+const hourMs = 3_600_000;
+
+/**
+ * Reads the mode and the retention as etcd does. A plain number means hours or revisions. In revision mode,
+ * etcd reads a duration as a number of nanoseconds. That is never intended, so it is refused here.
+ * @returns undefined if automatic compaction is off
+ * @throws ConfigError
+ */
+function parseAutoCompaction(values: Values): AutoCompaction | undefined {
+  const mode = values.choice('auto-compaction-mode');
+  const { source, text } = values.setting('auto-compaction-retention');
+  const plain = /^\+?\d+$/.test(text) ? Number(text) : undefined;
+  if (mode === 'revision') {
+    if (plain === undefined || !Number.isSafeInteger(plain)) {
+      throw new ConfigError(`${source} must be a number of revisions such as 1000, not "${text}"`);
+    }
+    return plain === 0 ? undefined : { mode, revisions: plain };
+  }
+  const periodMs = plain === undefined ? parseGoDuration(text) : plain * hourMs;
+  if (periodMs === undefined || periodMs < 0 || !Number.isFinite(periodMs)) {
+    throw new ConfigError(
+      `${source} must be a duration such as 5m or 1h, or a number of hours, not "${text}"`,
+    );
+  }
+  return periodMs === 0 ? undefined : { mode, periodMs };
 }

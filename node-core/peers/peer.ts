@@ -1,5 +1,3 @@
-/** Chooses the way of each message to one peer, and notices when that peer is lost. */
-
 import type { ServerResponse } from 'node:http';
 import { type Message, MessageType } from '../../proto/generated/raftpb.js';
 import type { Clock, Timer } from '../ports/clock.js';
@@ -9,7 +7,6 @@ import { IncomingStream } from './incoming-stream.js';
 import { OutgoingStream } from './outgoing-stream.js';
 import type { PeerClient } from './peer-client.js';
 import { Pipeline } from './pipeline.js';
-import { measureRoundTrip } from './round-trip.js';
 
 export interface PeerEvents {
   readonly onMessage: (message: Message) => void;
@@ -226,4 +223,23 @@ export class Peer {
   #reportLoss(): void {
     this.#options.onUnreachable(this.#options.id);
   }
+}
+
+/** Measures how long a peer takes to respond, without the time to connect. @throws the connection's error */
+function measureRoundTrip(client: PeerClient, url: string, clock: Clock): Promise<number> {
+  return new Promise((resolve, reject) => {
+    const request = client.request(url, '/raft/probing');
+    let sentAtMs = clock.monotonicMs();
+    request.once('socket', (socket) => {
+      socket.once(url.startsWith('https:') ? 'secureConnect' : 'connect', () => {
+        sentAtMs = clock.monotonicMs();
+      });
+    });
+    request.once('response', (response) => {
+      response.resume();
+      resolve(clock.monotonicMs() - sentAtMs);
+    });
+    request.once('error', reject);
+    request.end();
+  });
 }

@@ -18,22 +18,22 @@
  * peer, `propose`, `readIndex`. The transport calls `reportUnreachable` when it lost messages to a peer, and
  * `reportSnapshot` after each MsgSnap, whether the peer took it or not: the leader sends nothing until then.
  */
+
 import { Entry, EntryType, Message, MessageType } from '../../proto/generated/raftpb.js';
-import { Applying } from './applying.js';
 import { encodeConfChange } from './conf-change.js';
-import { campaign, succeedStopped } from './election.js';
+import { isVoter } from './configuration.js';
+import { campaign, isPromotable, succeedStopped } from './election.js';
 import { invariant } from './invariant.js';
-import { handleSnapshotReport, handleUnreachable } from './leader.js';
+import { handleSnapshotReport, handleUnreachable, tickLeader } from './leader.js';
 import { applyConfChange } from './membership.js';
-import { forwardToLeader, propose } from './proposal.js';
+import { forwardToLeader, propose, releaseUncommitted, tryLeaveJoint } from './proposal.js';
 import { Raft } from './raft.js';
 import { requestRead } from './read-index.js';
 import { ReadyTracker } from './ready.js';
 import { becomeFollower } from './roles.js';
-import { statusOf } from './status.js';
 import { stepFromPeer } from './step.js';
-import { tick } from './tick.js';
 import { startTransfer } from './transfer.js';
+import type { PeerProgress, RaftStatus } from './types.js';
 import { type NodeId, noNode, type RaftConfig, type RaftNode } from './types.js';
 
 /** Creates a member from the content of its storage. It begins as a follower that knows no leader. */
@@ -85,5 +85,75 @@ function transferLeadership(raft: Raft, to: NodeId): void {
     startTransfer(raft, raft.leadership, to);
   } else if (raft.leader !== noNode) {
     forwardToLeader(raft, { type: MessageType.MsgTransferLeader, from: to });
+  }
+}
+
+/** Returns committed entries to the state machine, one batch at a time. */
+class Applying {
+  readonly #raft: Raft;
+  #unfinished: readonly Entry[] = [];
+
+  constructor(raft: Raft) {
+    this.#raft = raft;
+  }
+
+  takeCommitted(): readonly Entry[] {
+    const { log, config } = this.#raft;
+    if (this.#unfinished.length > 0) {
+      return [];
+    }
+    this.#unfinished = log.entriesToApply(config.maxMessageBytes);
+    return this.#unfinished;
+  }
+
+  markApplied(): void {
+    const raft = this.#raft;
+    const applied = this.#unfinished;
+    const last = applied.at(-1);
+    invariant(last !== undefined, 'entries are taken before they are applied', { id: raft.id });
+    this.#unfinished = [];
+    raft.log.appliedTo(last.index);
+    if (raft.leadership !== undefined) {
+      releaseUncommitted(raft.leadership, applied);
+    }
+    tryLeaveJoint(raft);
+  }
+}
+
+function statusOf(raft: Raft): RaftStatus {
+  const { id, term, vote, log, leader, role } = raft;
+  return {
+    id,
+    term,
+    vote,
+    commit: log.committed,
+    applied: log.applied,
+    lastIndex: log.lastIndex(),
+    leader,
+    role,
+    progress: new Map(progressOf(raft)),
+  };
+}
+
+function* progressOf({ leadership, configuration }: Raft): Generator<[bigint, PeerProgress]> {
+  for (const [id, { match, next, state, recentlyActive }] of leadership?.progress ?? []) {
+    yield [id, { match, next, state, recentlyActive, learner: !isVoter(configuration, id) }];
+  }
+}
+
+/** Advances the time by one tick. */
+function tick(raft: Raft): void {
+  if (raft.leadership !== undefined) {
+    tickLeader(raft, raft.leadership);
+    return;
+  }
+  raft.electionElapsed += 1;
+  if (isPromotable(raft) && raft.electionElapsed >= raft.electionTimeout) {
+    raft.electionElapsed = 0;
+    if (raft.electionTimeout < raft.config.electionTicks) {
+      // The timeout is short after the leader's process has ended. Without a response it grows to the usual one.
+      raft.electionTimeout *= 2;
+    }
+    campaign(raft);
   }
 }

@@ -1,7 +1,8 @@
+import { performance } from 'node:perf_hooks';
 import type { Member } from '../../server/member.js';
 import type { PeerCounts } from '../../server/metrics/peer-activity.js';
 import { counter, gauge, histogram, info, type Metric } from './exposition.js';
-import { processMetrics } from './process-metrics.js';
+import { countOpenFiles, processFileLimit, virtualMemoryBytes } from './process-files.js';
 
 /** A member's metrics. Names and help texts are etcd's, so that dashboards and alerts for etcd work. */
 export function memberMetrics(member: Member): Metric[] {
@@ -353,4 +354,31 @@ function peerMetrics(member: Member): Metric[] {
       series: peers.map(({ counts, id }) => ({ labels: { To: id }, histogram: counts.roundTrips })),
     },
   ];
+}
+
+/** The process metrics of Prometheus's client libraries, and etcd's own metrics of open files. */
+function processMetrics(): Metric[] {
+  const { user, system } = process.cpuUsage();
+  return [
+    counter(
+      'process_cpu_seconds_total',
+      'Total user and system CPU time spent in seconds.',
+      (user + system) / 1e6,
+    ),
+    gauge('process_resident_memory_bytes', 'Resident memory size in bytes.', process.memoryUsage.rss()),
+    gauge(
+      'process_start_time_seconds',
+      'Start time of the process since unix epoch in seconds.',
+      performance.timeOrigin / 1_000,
+    ),
+    ...gaugeIfKnown('process_open_fds', 'Number of open file descriptors.', countOpenFiles()),
+    ...gaugeIfKnown('process_max_fds', 'Maximum number of open file descriptors.', processFileLimit()),
+    ...gaugeIfKnown('process_virtual_memory_bytes', 'Virtual memory size in bytes.', virtualMemoryBytes()),
+    ...gaugeIfKnown('os_fd_used', 'The number of used file descriptors.', countOpenFiles()),
+    ...gaugeIfKnown('os_fd_limit', 'The file descriptor limit.', processFileLimit()),
+  ];
+}
+
+function gaugeIfKnown(name: string, help: string, value: number | undefined): Metric[] {
+  return value === undefined ? [] : [gauge(name, help, value)];
 }

@@ -1,10 +1,10 @@
 /** Maps HTTP paths to health checks, metrics and the JSON gateway. */
 
 import type { Member } from '../../server/member.js';
-import { debugVariables } from './debug-variables.js';
 import { formatMetrics, type Metric } from './exposition.js';
 import { Health } from './health.js';
 import { memberMetrics } from './metrics.js';
+import { processFileLimit } from './process-files.js';
 import { onlyGet, pageNotFound, textError } from './replies.js';
 import type { HttpHandler, HttpReply, HttpRequest } from './request.js';
 
@@ -101,4 +101,34 @@ function versionJson(member: Member): string {
     etcdcluster: member.clusterVersion() ?? 'not_decided',
     storage: member.storageVersion() ?? 'unknown',
   });
+}
+
+/**
+ * `/debug/vars` in the format of Go's expvar: the command line, the limit for open files, and memory. Memory
+ * has the names of Go's runtime where Node measures the same thing.
+ */
+function debugVariables(): HttpReply {
+  const variables: [string, unknown][] = [
+    ['cmdline', [process.argv0, ...process.execArgv, ...process.argv.slice(1)]],
+    ['file_descriptor_limit', processFileLimit() ?? 0],
+    ['memstats', readMemoryUsage()],
+  ];
+  const lines = variables.map(([name, value]) => `${JSON.stringify(name)}: ${JSON.stringify(value)}`);
+  return {
+    status: 200,
+    headers: { 'content-type': 'application/json; charset=utf-8' },
+    body: `{\n${lines.join(',\n')}\n}\n`,
+  };
+}
+
+function readMemoryUsage(): Readonly<Record<string, number>> {
+  const { rss, heapTotal, heapUsed, external } = process.memoryUsage();
+  return {
+    Alloc: heapUsed,
+    Sys: rss,
+    HeapAlloc: heapUsed,
+    HeapSys: heapTotal,
+    HeapInuse: heapUsed,
+    OtherSys: external,
+  };
 }

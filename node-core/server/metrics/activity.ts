@@ -1,7 +1,12 @@
+import type { CompactionObserver } from '../../storage/mvcc/compaction.js';
 import type { OperationResult, ProposalResults, TxnResult } from '../apply/results.js';
-import { CompactionActivity } from './compaction-activity.js';
-import { Histogram, leaseBoundsSeconds } from './histogram.js';
-import { OutcomeDurations } from './outcome-durations.js';
+import {
+  compactionBoundsMs,
+  compactionStepBoundsMs,
+  Histogram,
+  leaseBoundsSeconds,
+  operationBoundsSeconds,
+} from './histogram.js';
 
 /** Counts a member's operations since its start, in the same way as etcd. */
 export class Activity {
@@ -70,5 +75,53 @@ export class Activity {
       case 'txn':
         return this.#countOperations(response.txn);
     }
+  }
+}
+
+/** Counts the compactions of the history since the member's start. */
+export class CompactionActivity implements CompactionObserver {
+  /** Number of removed revisions. */
+  keys = 0;
+  /** Unix time at which the last compaction ended, in seconds; 0 before the first. */
+  lastSeconds = 0;
+  readonly stepsMs: Histogram = new Histogram(compactionStepBoundsMs);
+  readonly durationsMs: Histogram = new Histogram(compactionBoundsMs);
+  readonly #wallMs: () => number;
+
+  constructor(wallMs: () => number) {
+    this.#wallMs = wallMs;
+  }
+
+  recordBatch(durationMs: number, revisions: number): void {
+    this.keys += revisions;
+    this.stepsMs.observe(durationMs);
+  }
+
+  recordCompaction(durationMs: number): void {
+    this.durationsMs.observe(durationMs);
+    this.lastSeconds = Math.floor(this.#wallMs() / 1_000);
+  }
+}
+
+/** Durations of operations, by kind and success. A kind appears after its first operation. */
+export class OutcomeDurations {
+  readonly #succeeded = new Map<string, Histogram>();
+  readonly #failed = new Map<string, Histogram>();
+
+  observeMs(operation: string, success: boolean, durationMs: number): void {
+    const histograms = success ? this.#succeeded : this.#failed;
+    let histogram = histograms.get(operation);
+    if (histogram === undefined) {
+      histogram = new Histogram(operationBoundsSeconds);
+      histograms.set(operation, histogram);
+    }
+    histogram.observeMs(durationMs);
+  }
+
+  all(): { readonly operation: string; readonly success: boolean; readonly histogram: Histogram }[] {
+    return [
+      ...Array.from(this.#succeeded, ([operation, histogram]) => ({ operation, success: true, histogram })),
+      ...Array.from(this.#failed, ([operation, histogram]) => ({ operation, success: false, histogram })),
+    ];
   }
 }

@@ -13,9 +13,9 @@ import { isKnownStorageVersion, newestStorageVersion } from '../../formats/schem
 import { hasWal, readWal } from '../../formats/wal/read.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Disk } from '../../ports/disk.js';
+import { ExpectedError } from '../../shared/expected-error.js';
 import { Cluster } from '../membership/cluster.js';
 import { OriginHash, saveOrigin } from './data-origin.js';
-import { ImportError } from './errors.js';
 import { backendName, buildBackend, readImportedTransaction } from './new-backend.js';
 
 export interface EtcdPlaces {
@@ -215,4 +215,9 @@ async function readRestoredCluster(
     decodeMemberJson(Buffer.from(ConfChange.decode(data).context).toString()),
   );
   return { id: clusterID, memberId: nodeID, members };
+}
+
+/** A data directory of etcd that this server must not use. */
+export class ImportError extends ExpectedError {
+  override readonly name = 'ImportError';
 }

@@ -1,6 +1,7 @@
 /** Speaks gRPC over HTTP/2: headers, messages and the final status. */
 
 import type { Socket } from 'node:net';
+import { goQuote, headerText } from '../../../formats/go-quote.js';
 import type { Clock } from '../../../ports/clock.js';
 import { encodeFields } from '../../http2/hpack-encoder.js';
 import type { ServerStream, StreamListener } from '../../http2/stream.js';
@@ -11,7 +12,6 @@ import { verifiedCommonName } from './client-certificate.js';
 import { FrameReader, frameParts } from './frame.js';
 import { type Message, sizeOfMessage } from './message.js';
 import { encodeStatusMessage, parseTimeoutMs, RpcError, StatusCode } from './status.js';
-import { unknownMethod } from './unknown-method.js';
 
 export interface GrpcOptions {
   readonly services: ServiceTable;
@@ -289,4 +289,23 @@ function statusTrailers(error: RpcError): Buffer {
     ['grpc-status', String(error.code)],
     ['grpc-message', encodeStatusMessage(error.message)],
   ]);
+}
+
+/** The error for an unknown path. The texts are grpc-go's, which clients of etcd recognize. */
+function unknownMethod(path: string, services: ServiceTable): RpcError {
+  const parts = /^\/(.*)\/([^/]*)$/s.exec(path);
+  const [, service, method] = parts ?? [];
+  if (service === undefined) {
+    return new RpcError(StatusCode.UNIMPLEMENTED, `malformed method name: ${goQuote(path)}`);
+  }
+  const prefix = `/${service}/`;
+  for (const known of services.keys()) {
+    if (known.startsWith(prefix)) {
+      return new RpcError(
+        StatusCode.UNIMPLEMENTED,
+        `unknown method ${headerText(method ?? '')} for service ${headerText(service)}`,
+      );
+    }
+  }
+  return new RpcError(StatusCode.UNIMPLEMENTED, `unknown service ${headerText(service)}`);
 }

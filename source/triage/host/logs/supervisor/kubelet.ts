@@ -1,6 +1,9 @@
 /** Finds why the kubelet does not start the static pod of etcd. */
 
+import { lstat } from 'node:fs/promises';
+import { errorCode } from '../../../../base/files/error-code.js';
 import { safeText } from '../../../../base/text/safe-text.js';
+import type { HostFiles } from '../../../../etcd/connect/discovery/host-files.js';
 import type { Installation } from '../../../../etcd/distributions/installation.js';
 import type { Examination, StartCause } from '../../../etcd/start/cause.js';
 import { fatalMessages, waitingMessages } from '../../../etcd/start/messages/etcd.js';
@@ -13,7 +16,6 @@ import { findFailedRun, findRuns, type Run } from '../runs.js';
 import { findKubeletFileCauses, findRuntimeUnit } from './kubelet-files.js';
 import { findPodComplaint } from './pod-complaints.js';
 import type { Situation } from './situation.js';
-import { isUnitActive } from './unit-state.js';
 
 /** A service, as systemd's state and its journal show it. */
 interface Service {
@@ -120,4 +122,22 @@ function reportDown({ unit, failed }: Service, id: string, name: string): StartC
         commands: [hostCommand('systemctl', 'start', unit)],
       }
     : { ...cause, evidence: citeLine(failed.source, failed.fatal), next: 'correct what its message names' };
+}
+
+const unitDirectories = ['/etc', '/usr/local/lib', '/usr/lib', '/lib'].map((at) => `${at}/systemd/system`);
+const stateDirectory = '/run/systemd/units';
+
+/**
+ * Says whether a service runs, without asking systemd: it keeps a link for each unit that does. Undefined when
+ * the host has no such unit, or its `/run` is not that of a running systemd.
+ */
+async function isUnitActive(host: HostFiles, unit: string): Promise<boolean | undefined> {
+  const files = await Promise.all(unitDirectories.map((at) => host.exists(`${at}/${unit}.service`)));
+  if (!files.includes(true) || !(await host.exists(stateDirectory))) {
+    return undefined;
+  }
+  return lstat(`${await host.actualPath(stateDirectory)}/invocation:${unit}.service`).then(
+    () => true,
+    (error) => (errorCode(error) === 'ENOENT' ? false : undefined),
+  );
 }
