@@ -41,18 +41,3 @@ export class NumberTable {
     this.#length = Math.min(this.#length, length);
   }
 }
-
-/** Returns the first position below `length` that is not before the wanted one, or `length`. */
-export function findFirst(length: number, isBefore: (position: number) => boolean): number {
-  let low = 0;
-  let high = length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (isBefore(middle)) {
-      low = middle + 1;
-    } else {
-      high = middle;
-    }
-  }
-  return low;
-}

@@ -1,5 +1,6 @@
 /** Decodes the elements of a bbolt page. */
 
+import { findFirst } from '../../shared/binary-search.js';
 import { CorruptDatabaseError } from './errors.js';
 import {
   bucketElementFlag,
@@ -125,17 +126,7 @@ export class Page {
 
   /** Returns the index of the first element whose key is `key` or greater, or `count` if there is none. */
   lowerBound(key: Uint8Array): number {
-    let low = 0;
-    let high = this.count;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.#compareWith(middle, key) < 0) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
-    }
-    return low;
+    return findFirst(this.count, (index) => this.#compareWith(index, key) < 0);
   }
 
   /**

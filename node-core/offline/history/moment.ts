@@ -2,7 +2,7 @@
 
 import { RangeRequest, type RangeResponse, ResponseHeader } from '../../../proto/generated/etcdserverpb.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
-import { findFirst } from '../../formats/number-table.js';
+import { findFirst } from '../../shared/binary-search.js';
 import { type KeyRange, keyRange } from '../../storage/mvcc/key-range.js';
 import type { Gaps } from './log-history.js';
 import { Row } from './solver/facts.js';

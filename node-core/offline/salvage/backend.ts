@@ -3,10 +3,11 @@
 import { closeSync, openSync, unlinkSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SyncDatabase } from '../../formats/bbolt/sync-reader.js';
-import { findFirst, NumberTable } from '../../formats/number-table.js';
+import { NumberTable } from '../../formats/number-table.js';
 import type { BucketName } from '../../formats/schema/buckets.js';
 import { decodeRevisionKey, encodeRevisionKey, type RevisionKey } from '../../formats/schema/revision-key.js';
 import type { GrowthCheck } from '../../ports/disk.js';
+import { findFirst } from '../../shared/binary-search.js';
 import type { BackendEntry, BucketRange } from '../../storage/backend/types.js';
 import { readBytes } from '../open/database-file.js';
 import { FileBackend } from '../open/file-backend.js';

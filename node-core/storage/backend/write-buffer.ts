@@ -1,5 +1,6 @@
 import { type BucketName, bucketNames } from '../../formats/schema/buckets.js';
 import type { ByteString } from '../../formats/schema/byte-string.js';
+import { findFirst } from '../../shared/binary-search.js';
 
 /** `undefined` marks a deletion. */
 export type BufferedValue = Uint8Array | undefined;
@@ -111,16 +112,5 @@ function compareStrings(left: ByteString, right: ByteString): number {
 
 /** Returns the index of the first key that is not below `wanted`. */
 function lowerBound(keys: readonly ByteString[], wanted: ByteString): number {
-  let low = 0;
-  let high = keys.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    const key = keys[middle];
-    if (key !== undefined && key < wanted) {
-      low = middle + 1;
-    } else {
-      high = middle;
-    }
-  }
-  return low;
+  return findFirst(keys.length, (at) => (keys[at] ?? wanted) < wanted);
 }

@@ -1,3 +1,5 @@
+import { findFirst } from '../../shared/binary-search.js';
+
 /** Position of a change in the store. */
 export interface Revision {
   readonly main: number;
@@ -157,17 +159,7 @@ export class KeyRecord implements Revision {
 
 /** Returns the index of the last pair whose main revision is at most `revision`; −2 when there is none. */
 function lastUpTo(older: readonly number[], revision: number): number {
-  let low = 0;
-  let high = older.length / 2;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((older[middle * 2] ?? 0) <= revision) {
-      low = middle + 1;
-    } else {
-      high = middle;
-    }
-  }
-  return low * 2 - 2;
+  return findFirst(older.length / 2, (pair) => (older[pair * 2] ?? 0) <= revision) * 2 - 2;
 }
 
 function isTombstone(mark: number): boolean {

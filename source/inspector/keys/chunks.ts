@@ -1,5 +1,6 @@
 // A sorted list for hundreds of thousands of names: a change copies one chunk, not the whole list.
 
+import { findFirst } from '../../../node-core/shared/binary-search.js';
 import type { ByteString } from '../../base/bytes/byte-string.js';
 
 /** A few hundred items in order of their names. */
@@ -252,43 +253,14 @@ function* itemsOf<Item>(chunk: Chunk<Item>): Generator<Item> {
 }
 
 function findChunkIndex<Item>(chunks: readonly Chunk<Item>[], name: ByteString): number {
-  return findLastIndex(chunks.length, (at) => (chunks[at]?.first ?? '') <= name);
-}
-
-/**
- * Binary search: the last index for which `holds` is true, or 0. It must be true for all indices before that
- * one.
- */
-function findLastIndex(count: number, holds: (at: number) => boolean): number {
-  let low = 0;
-  let high = count;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (holds(middle)) {
-      low = middle + 1;
-    } else {
-      high = middle;
-    }
-  }
-  return Math.max(0, low - 1);
+  return Math.max(0, findFirst(chunks.length, (at) => (chunks[at]?.first ?? '') <= name) - 1);
 }
 
 function indexIn<Item>(chunk: Chunk<Item> | undefined, name: ByteString): number {
-  let low = 0;
-  let high = chunk?.length ?? 0;
+  const length = chunk?.length ?? 0;
+  const isBefore = (at: number): boolean => (chunk?.nameAt(at) ?? '') < name;
   // A listing appends in order, so the end is the most likely place.
-  if (high > 0 && (chunk?.nameAt(high - 1) ?? '') < name) {
-    return high;
-  }
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((chunk?.nameAt(middle) ?? '') < name) {
-      low = middle + 1;
-    } else {
-      high = middle;
-    }
-  }
-  return low;
+  return length > 0 && isBefore(length - 1) ? length : findFirst(length, isBefore);
 }
 
 function findItem<Item>(chunk: Chunk<Item> | undefined, name: ByteString): Item | undefined {

@@ -1,5 +1,6 @@
 /** The rows of a table: made from stored objects, and changed with them. */
 
+import { findFirst } from '../../../node-core/shared/binary-search.js';
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { mergeSelections, selectFields } from '../../kubernetes/codec/field-selection.js';
 import type { KubeMap } from '../../kubernetes/codec/tree.js';
@@ -105,16 +106,7 @@ export function mergeSorted<Item>(
 }
 
 export function findRow(rows: readonly ObjectRow[], key: ByteString): ObjectRow | undefined {
-  let [low, high] = [0, rows.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((rows[middle]?.key ?? '') < key) {
-      low = middle + 1;
-    } else {
-      high = middle;
-    }
-  }
-  const found = rows[low];
+  const found = rows[findFirst(rows.length, (at) => (rows[at]?.key ?? '') < key)];
   return found?.key === key ? found : undefined;
 }
 

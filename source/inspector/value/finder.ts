@@ -1,5 +1,6 @@
 // Text and byte search in one document, in steps short enough for key presses in between.
 
+import { findFirst } from '../../../node-core/shared/binary-search.js';
 import type { ValueDocument } from '../../keyspace/values/document.js';
 
 /** The hits of a search. */
@@ -145,15 +146,5 @@ export class Finder {
 
 /** Counts the numbers up to and including `limit` in an ascending array. */
 export function countUpTo(numbers: Uint32Array, limit: number): number {
-  let low = 0;
-  let high = numbers.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((numbers[middle] ?? 0) <= limit) {
-      low = middle + 1;
-    } else {
-      high = middle;
-    }
-  }
-  return low;
+  return findFirst(numbers.length, (at) => (numbers[at] ?? 0) <= limit);
 }

@@ -1,3 +1,4 @@
+import { findFirst } from '../../../node-core/shared/binary-search.js';
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { Span } from '../tree/partition.js';
 
@@ -84,17 +85,8 @@ export class GroupFinder {
   }
 
   find(key: ByteString): UsageGroup {
-    let low = 0;
-    let high = this.#spans.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((this.#spans[middle]?.span.from ?? '') <= key) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
-    }
-    const before = this.#spans[low - 1];
+    const spans = this.#spans;
+    const before = spans[findFirst(spans.length, (at) => (spans[at]?.span.from ?? '') <= key) - 1];
     return before !== undefined && key < before.span.to ? before.group : this.#rest;
   }
 }

@@ -1,4 +1,5 @@
-import { findFirst, NumberTable } from '../../number-table.js';
+import { findFirst } from '../../../shared/binary-search.js';
+import { NumberTable } from '../../number-table.js';
 
 /** The place of an entry's record data in the files of a log. */
 export interface EntryPlace {

@@ -1,6 +1,6 @@
 /** All that is known of a program's run. Facts are only added, and each wakes the steps that can draw on it. */
 
-import { findFirst } from '../../../formats/number-table.js';
+import { findFirst } from '../../../shared/binary-search.js';
 import { ByteColumn, type Column, FloatColumn, IntColumn } from './column.js';
 import type { Program } from './program.js';
 import { ContradictionError, no, type Truth, unknown, yes } from './truth.js';

@@ -1,5 +1,5 @@
-import { findFirst } from '../../../formats/number-table.js';
 import { toBytes } from '../../../formats/schema/byte-string.js';
+import { findFirst } from '../../../shared/binary-search.js';
 import type { KeyRange } from '../../../storage/mvcc/key-range.js';
 import { keyRange } from '../../../storage/mvcc/key-range.js';
 import type { KeyNames } from '../../salvage/key-names.js';

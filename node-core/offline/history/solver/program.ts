@@ -9,9 +9,9 @@ import {
 } from '../../../../proto/generated/etcdserverpb.js';
 import type { Entry } from '../../../../proto/generated/raftpb.js';
 import { emptyBytes } from '../../../../proto/wire.js';
-import { findFirst } from '../../../formats/number-table.js';
 import type { Steps } from '../../../ports/turns.js';
 import { decodeProposal } from '../../../server/proposals/proposal-codec.js';
+import { findFirst } from '../../../shared/binary-search.js';
 import { ExpectedError } from '../../../shared/expected-error.js';
 import { anonymous, type Caller } from '../../../storage/auth/types.js';
 import { decodeRequest, type Request } from '../../salvage/log/requests.js';

@@ -2,10 +2,11 @@
 
 import { bucketHeaderBytes, readUint64 } from '../../../formats/bbolt/format.js';
 import { type KeyBounds, walkTree } from '../../../formats/bbolt/tolerant-tree.js';
-import { findFirst, NumberTable } from '../../../formats/number-table.js';
+import { NumberTable } from '../../../formats/number-table.js';
 import { bucketNames } from '../../../formats/schema/buckets.js';
 import { decodeCompactRevision, decodeCounter, metaKeys } from '../../../formats/schema/meta.js';
 import { decodeRevisionKey, isRevisionKey } from '../../../formats/schema/revision-key.js';
+import { findFirst } from '../../../shared/binary-search.js';
 import type { SourceFile } from '../files.js';
 import { column } from './change-rows.js';
 import type { Leaf, PageCensus } from './page-census.js';

@@ -1,6 +1,6 @@
 /** The log has no revisions. A put that is once in the log and once in the database gives its entry one. */
 
-import { findFirst } from '../../../formats/number-table.js';
+import { findFirst } from '../../../shared/binary-search.js';
 import { column } from '../database/change-rows.js';
 import { cellAt, revisionOf, type StoredState } from '../database/stored-state.js';
 import type { LogOutline } from '../log/outline.js';

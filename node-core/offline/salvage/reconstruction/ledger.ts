@@ -6,8 +6,8 @@
  * replaces the claim. Where it has a hole, the claim stays.
  */
 
-import { findFirst } from '../../../formats/number-table.js';
 import { toBytes } from '../../../formats/schema/byte-string.js';
+import { findFirst } from '../../../shared/binary-search.js';
 import type { KeyRange } from '../../../storage/mvcc/key-range.js';
 import { column } from '../database/change-rows.js';
 import { cellAt, findHoleEnd, type StoredState } from '../database/stored-state.js';

@@ -1,6 +1,6 @@
 /** Finds older values for uncertain keys: in damaged leaves, in other copies of the data, and in unreachable pages. */
 
-import { findFirst } from '../../../formats/number-table.js';
+import { findFirst } from '../../../shared/binary-search.js';
 import { column } from '../database/change-rows.js';
 import { cellAt, type StoredState } from '../database/stored-state.js';
 import type { Names } from '../names.js';

@@ -1,18 +1,13 @@
 /** Reads the times of revisions from a timeline's clock, and formats them no finer than they are known. */
 
+import { findFirst } from '../../../../node-core/shared/binary-search.js';
 import { calendarDay, clockTime, duration, minuteMs, secondMs } from '../../../base/text/quantities.js';
 import type { RevisionClock, RevisionSample } from '../revision-clock.js';
 import type { TimeBounds, TimelineClock } from './timeline.js';
 
 /** Returns the number of leading samples that pass the test. No later sample may pass it. */
 export function countLeading(samples: RevisionClock, test: (sample: RevisionSample) => boolean): number {
-  let [low, high] = [0, samples.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    const sample = samples[middle];
-    [low, high] = sample !== undefined && test(sample) ? [middle + 1, high] : [low, middle];
-  }
-  return low;
+  return findFirst(samples.length, (at) => samples[at] !== undefined && test(samples[at]));
 }
 
 /** Kubernetes gives up a renewal after this time. */
