@@ -2,6 +2,7 @@ import { type ClientRequest, type IncomingMessage, request as requestHttp } from
 import { request as requestHttps } from 'node:https';
 import type { ConnectionOptions } from 'node:tls';
 import { ExpectedError } from '../shared/expected-error.js';
+import { readStream } from '../shared/read-stream.js';
 import type { PeerLinks } from './peer-links.js';
 
 /** Creates the requests to the peer URLs of other members. */
@@ -78,17 +79,9 @@ const maxReplyBytes = 16 << 20;
 /** Ends a request with `body` and reads the response. @throws the connection's error */
 export async function exchange(request: ClientRequest, body?: Uint8Array): Promise<PeerReply> {
   const response = await openResponse(request, body);
-  const chunks: Buffer[] = [];
-  let length = 0;
-  for await (const chunk of response) {
-    chunks.push(chunk);
-    length += chunk.length;
-    if (length > maxReplyBytes) {
-      request.destroy();
-      throw new ExpectedError(`the response is longer than ${maxReplyBytes} bytes`);
-    }
-  }
-  return { status: response.statusCode ?? 0, headers: response.headers, body: Buffer.concat(chunks) };
+  const tooLong = () => new ExpectedError(`the response is longer than ${maxReplyBytes} bytes`);
+  const bytes = await readStream(response, maxReplyBytes, tooLong);
+  return { status: response.statusCode ?? 0, headers: response.headers, body: bytes };
 }
 
 /** Ends a request with `body` and waits for the head of the response. @throws the connection's error */

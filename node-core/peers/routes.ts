@@ -5,6 +5,7 @@ import { crc32 } from 'node:zlib';
 import { Message, MessageType } from '../../proto/generated/raftpb.js';
 import { errorMessage } from '../shared/error-message.js';
 import { ExpectedError } from '../shared/expected-error.js';
+import { readStream } from '../shared/read-stream.js';
 import { ByteQueue } from './byte-queue.js';
 import { readLength, type StreamKind } from './frames.js';
 import { clusterIdHeader, findMismatch, parseId, replyHeaders, textHeader } from './identification.js';
@@ -189,15 +190,6 @@ function requireMethod(request: IncomingMessage, method: 'GET' | 'POST'): void {
   }
 }
 
-async function readBody(request: IncomingMessage, maxBytes: number): Promise<Uint8Array> {
-  const chunks: Buffer[] = [];
-  let length = 0;
-  for await (const chunk of request) {
-    length += chunk.length;
-    if (length > maxBytes) {
-      throw new Refusal(413, 'error reading raft message');
-    }
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks);
+function readBody(request: IncomingMessage, maxBytes: number): Promise<Uint8Array> {
+  return readStream(request, maxBytes, () => new Refusal(413, 'error reading raft message'));
 }

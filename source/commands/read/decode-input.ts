@@ -1,6 +1,7 @@
-import { addAbortSignal, type Readable } from 'node:stream';
+import { addAbortSignal } from 'node:stream';
 import { readBoundedFile } from '../../../node-core/shared/bounded-read.js';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
+import { readStream } from '../../../node-core/shared/read-stream.js';
 import { errorCode } from '../../base/files/error-code.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { CommandIo } from '../shared/command.js';
@@ -15,20 +16,6 @@ const valueLimit: InputLimit = {
 interface InputLimit {
   readonly bytes: number;
   readonly tooLarge: string;
-}
-
-async function readAll(stream: Readable, limit: InputLimit): Promise<Buffer> {
-  const chunks: Buffer[] = [];
-  let length = 0;
-  for await (const chunk of stream) {
-    const bytes = Buffer.from(chunk);
-    length += bytes.length;
-    if (length > limit.bytes) {
-      throw new ExpectedError(limit.tooLarge);
-    }
-    chunks.push(bytes);
-  }
-  return Buffer.concat(chunks);
 }
 
 const reasons: Readonly<Record<string, string>> = {
@@ -60,7 +47,7 @@ export async function readInput(
 ): Promise<Buffer> {
   try {
     return await (operand === '-'
-      ? readAll(addAbortSignal(signal, stdin), limit)
+      ? readStream(addAbortSignal(signal, stdin), limit.bytes, () => new ExpectedError(limit.tooLarge))
       : readBoundedFile(operand, limit.bytes, signal));
   } catch (error) {
     signal.throwIfAborted();

@@ -5,6 +5,7 @@ import { pipeline } from 'node:stream';
 import { checkServerIdentity, connect as connectTls } from 'node:tls';
 import { createGunzip } from 'node:zlib';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
+import { readStream } from '../../../node-core/shared/read-stream.js';
 import { debugLog, msSince } from '../../base/debug/debug-log.js';
 import { dialOptions, type EndpointAddress } from './endpoint-address.js';
 import { EtcdError, type EtcdErrorKind } from './errors.js';
@@ -84,18 +85,10 @@ async function readText(response: IncomingMessage): Promise<string> {
         );
   }
   const isPacked = response.headers['content-encoding'] === 'gzip';
-  // Errors of the response reach the loop through the stream that it reads.
+  // Errors of the response reach the reader through the unpacked stream.
   const body = isPacked ? pipeline(response, createGunzip(), () => {}) : response;
-  const chunks: Buffer[] = [];
-  let length = 0;
-  for await (const chunk of body as AsyncIterable<Buffer>) {
-    length += chunk.length;
-    if (length > mebibytesMax * 1024 ** 2) {
-      throw new PageFailure('too-large', `sends more than ${mebibytesMax} MiB`);
-    }
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks).toString('utf8');
+  const tooLarge = () => new PageFailure('too-large', `sends more than ${mebibytesMax} MiB`);
+  return String(await readStream(body, mebibytesMax * 1024 ** 2, tooLarge));
 }
 
 /** The text continues a sentence that begins with the URL. */

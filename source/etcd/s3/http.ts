@@ -2,6 +2,7 @@ import { type Agent, type IncomingMessage, request as requestHttp } from 'node:h
 import { request as requestHttps } from 'node:https';
 import { urlToHttpOptions } from 'node:url';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
+import { readStream } from '../../../node-core/shared/read-stream.js';
 
 export interface HttpRequest {
   /** Only its scheme, host and port count. */
@@ -44,14 +45,6 @@ const textBytesMax = 16_000_000;
 
 /** Reads a response that is a document. @throws the errors of the network */
 export async function readText(response: IncomingMessage): Promise<string> {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  for await (const chunk of response) {
-    chunks.push(chunk);
-    bytes += chunk.length;
-    if (bytes > textBytesMax) {
-      throw createError('EMSGSIZE', 'the response is too large');
-    }
-  }
-  return Buffer.concat(chunks).toString();
+  const tooLarge = () => createError('EMSGSIZE', 'the response is too large');
+  return String(await readStream(response, textBytesMax, tooLarge));
 }

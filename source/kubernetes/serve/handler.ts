@@ -1,4 +1,5 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
+import { readStream } from '../../../node-core/shared/read-stream.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { selectFields } from '../codec/field-selection.js';
@@ -119,7 +120,11 @@ export class ApiHandler {
     }
     if (isReview) {
       const warn = (text: string) => addWarning(response, text);
-      const body = await readBody(request);
+      const body = await readStream(
+        request,
+        bodyBytesMax,
+        () => new ApiError(413, 'RequestEntityTooLarge', readOnly),
+      );
       sendJson(response, await review({ source, plural: route.plural, body, identity, warn, signal }), {
         status: 201,
       });
@@ -389,19 +394,6 @@ function sendJson(
 ): void {
   response.writeHead(status, { 'Content-Type': contentType });
   response.end(JSON.stringify(body));
-}
-
-async function readBody(request: IncomingMessage): Promise<Uint8Array> {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  for await (const chunk of request) {
-    bytes += chunk.length;
-    if (bytes > bodyBytesMax) {
-      throw new ApiError(413, 'RequestEntityTooLarge', readOnly);
-    }
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks);
 }
 
 /** kubectl and k9s print it as the log. k9s cuts off the first word, which is a time, and wraps no line. */
