@@ -42,6 +42,7 @@ import { startMember } from './server/start-member.js';
 import { etcdVersion } from './server/version.js';
 import { type ServiceManager, serviceManager } from './service-manager.js';
 import { errorMessage } from './shared/error-message.js';
+import { waitForAbort } from './shared/wait-for-abort.js';
 import { saveOrigin } from './storage/import/data-origin.js';
 
 /** Output streams of a member, and the signal that stops it. */
@@ -342,16 +343,6 @@ async function listen(
 async function closeListeners(listeners: readonly Listener[]): Promise<void> {
   await Promise.all(listeners.map((listener) => listener.drain(rpcError('stopped'), drainMs)));
   await Promise.all(listeners.map((listener) => listener.close()));
-}
-
-function waitForAbort(signal: AbortSignal): Promise<void> {
-  return new Promise((done) => {
-    if (signal.aborted) {
-      done();
-    } else {
-      signal.addEventListener('abort', () => done(), { once: true });
-    }
-  });
 }
 
 /**

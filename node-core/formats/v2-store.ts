@@ -2,6 +2,7 @@
 
 import { InternalRaftRequest, Request } from '../../proto/generated/etcdserverpb.js';
 import { type Entry, EntryType } from '../../proto/generated/raftpb.js';
+import { parseHexId } from '../shared/hex-id.js';
 import { type ClusterMember, decodeMemberJson } from './membership/member-json.js';
 
 interface StoreNode {
@@ -56,7 +57,8 @@ type Fields = Readonly<Record<string, unknown>>;
 
 const toFields = (value: unknown): Fields => (typeof value === 'object' ? { ...value } : {});
 
-function parseFields(json: unknown): Fields {
+/** Parses a JSON object. Any other text gives no fields. */
+export function parseFields(json: unknown): Fields {
   try {
     return toFields(JSON.parse(String(json)));
   } catch {
@@ -72,9 +74,7 @@ const findNode = (root: unknown, path: readonly string[]): Fields =>
   toFields(path.reduce((node, name) => toFields(toFields(node)['Children'])[name], root));
 
 export const listV2MemberIds = (root: unknown): readonly bigint[] =>
-  listChildren(root, ['0', 'members']).flatMap((id) =>
-    /^[0-9a-f]{1,16}$/u.test(id) ? BigInt(`0x${id}`) : [],
-  );
+  listChildren(root, ['0', 'members']).flatMap((id) => parseHexId(id) ?? []);
 
 /** A member that the store lacks has no name and no URLs. */
 export function readV2Member(root: unknown, id: bigint): ClusterMember {

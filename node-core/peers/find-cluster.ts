@@ -4,7 +4,8 @@ import { type ClusterMember, decodeMemberJson } from '../formats/membership/memb
 import { errorMessage } from '../shared/error-message.js';
 import { compareVersions } from '../shared/etcd-version.js';
 import { ExpectedError } from '../shared/expected-error.js';
-import { clusterIdHeader, oldestVersion, originHeader, parseId, textHeader } from './identification.js';
+import { parseHexId } from '../shared/hex-id.js';
+import { clusterIdHeader, oldestVersion, originHeader, textHeader } from './identification.js';
 import { parseMemberVersions } from './member-versions.js';
 import { exchange, type PeerClient } from './peer-client.js';
 
@@ -33,7 +34,7 @@ export async function findCluster(
   for (const url of urls) {
     try {
       const { status, headers, body } = await get(client, url, '/members');
-      const id = parseId(textHeader(headers, clusterIdHeader) ?? '');
+      const id = parseHexId(textHeader(headers, clusterIdHeader) ?? '');
       if (status === 200 && id !== undefined) {
         const versions = parseMemberVersions((await get(client, url, '/version')).body);
         const members = parseMembers(body.toString());

@@ -79,8 +79,3 @@ export function textHeader(headers: IncomingHttpHeaders, name: string): string |
   const value = headers[name.toLowerCase()];
   return typeof value === 'string' ? value : undefined;
 }
-
-/** @returns the id, or undefined if the text is not the hexadecimal form of one */
-export function parseId(text: string): bigint | undefined {
-  return /^[0-9a-f]{1,16}$/i.test(text) ? BigInt(`0x${text}`) : undefined;
-}

@@ -5,10 +5,11 @@ import { crc32 } from 'node:zlib';
 import { Message, MessageType } from '../../proto/generated/raftpb.js';
 import { errorMessage } from '../shared/error-message.js';
 import { ExpectedError } from '../shared/expected-error.js';
+import { parseHexId } from '../shared/hex-id.js';
 import { readStream } from '../shared/read-stream.js';
 import { ByteQueue } from './byte-queue.js';
 import { readLength, type StreamKind } from './frames.js';
-import { clusterIdHeader, findMismatch, parseId, replyHeaders, textHeader } from './identification.js';
+import { clusterIdHeader, findMismatch, replyHeaders, textHeader } from './identification.js';
 import { checksumTrailer, formatHeader } from './snapshot-sender.js';
 import type { Transport } from './transport.js';
 import type { PeerService } from './types.js';
@@ -102,7 +103,7 @@ function openStream(
   request: IncomingMessage,
   response: ServerResponse,
 ): void {
-  const from = parseId(sender);
+  const from = parseHexId(sender);
   if (from === undefined) {
     throw new Refusal(404, 'invalid from');
   }

@@ -37,7 +37,7 @@ export async function makeDirectory(path: string): Promise<string | undefined> {
   return topmost ?? path;
 }
 
-async function isDirectory(path: string): Promise<boolean> {
+export function isDirectory(path: string): Promise<boolean> {
   return stat(path).then(
     (found) => found.isDirectory(),
     () => false,

@@ -10,7 +10,7 @@ import {
   largestStreamId,
   SettingId,
 } from '../../formats/http2.js';
-import { FieldReader } from './field-reader.js';
+import { FieldReader, protocolError } from './field-reader.js';
 import { FrameParser } from './frame-parser.js';
 import { withoutPadding } from './frame-payload.js';
 import { checkFrame } from './frame-rules.js';
@@ -506,10 +506,6 @@ export class Connection implements StreamHost {
       throw new ConnectionError(ErrorCode.ENHANCE_YOUR_CALM, 'too many control frames');
     }
   }
-}
-
-function protocolError(message: string): ConnectionError {
-  return new ConnectionError(ErrorCode.PROTOCOL_ERROR, message);
 }
 
 function frameSizeError(frame: string, payload: Buffer): ConnectionError {

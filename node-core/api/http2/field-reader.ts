@@ -75,6 +75,6 @@ export class FieldReader {
   }
 }
 
-function protocolError(message: string): ConnectionError {
+export function protocolError(message: string): ConnectionError {
   return new ConnectionError(ErrorCode.PROTOCOL_ERROR, message);
 }

@@ -1,3 +1,5 @@
+import { parseFields } from '../v2-store.js';
+
 /** Encodes a downgrade as etcd's JSON. */
 export function encodeDowngradeJson(isEnabled: boolean, targetVersion: string): string {
   return JSON.stringify({ 'target-version': targetVersion, enabled: isEnabled });
@@ -9,16 +11,8 @@ export function encodeDowngradeJson(isEnabled: boolean, targetVersion: string): 
  */
 export function decodeDowngradeTarget(text: string): string | undefined {
   const fields = new Map(
-    Object.entries(parseObject(text)).map(([name, value]) => [name.toLowerCase(), value]),
+    Object.entries(parseFields(text)).map(([name, value]) => [name.toLowerCase(), value]),
   );
   const target = fields.get('target-version');
   return fields.get('enabled') === true && typeof target === 'string' && target !== '' ? target : undefined;
-}
-
-function parseObject(text: string): object {
-  try {
-    return Object(JSON.parse(text));
-  } catch {
-    return {};
-  }
 }

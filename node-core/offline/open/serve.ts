@@ -8,6 +8,7 @@ import type { Disk } from '../../ports/disk.js';
 import { realClock } from '../../ports/real-clock.js';
 import { realDisk } from '../../ports/real-disk.js';
 import { Turns } from '../../ports/turns.js';
+import { waitForAbort } from '../../shared/wait-for-abort.js';
 import type { ChecksumRequest, FileContents, LogOptions } from './file-contents.js';
 import { createOfflineMember } from './member.js';
 import { type OfflineStateOptions, openOfflineState } from './open-state.js';
@@ -119,20 +120,10 @@ export async function serveOffline(
         ? readChecksum(state.backend, onBytes)
         : saveDatabase(realDisk, state.backend, saveTo, onBytes),
     );
-    await untilAborted(signal);
+    await waitForAbort(signal);
     await listener.drain(rpcError('stopped'), drainMs);
     await listener.close();
   } finally {
     await close();
   }
-}
-
-function untilAborted(signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    if (signal.aborted) {
-      resolve();
-    } else {
-      signal.addEventListener('abort', () => resolve(), { once: true });
-    }
-  });
 }

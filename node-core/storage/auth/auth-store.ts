@@ -15,7 +15,7 @@ import type {
 import { emptyBytes } from '../../../proto/wire.js';
 import type { Backend } from '../backend/types.js';
 import { AuthRecords } from './auth-records.js';
-import { compareBytes, compareNames } from './byte-order.js';
+import { compareNames } from './byte-order.js';
 import { AuthDirectory, hasRole, nameOf, rootName } from './directory.js';
 import { AuthError } from './errors.js';
 import { isOpenEnd } from './key-ranges.js';
@@ -107,7 +107,7 @@ export class AuthStore {
     }
     for (const user of earlier.#directory.users()) {
       const password = this.#directory.user(nameOf(user))?.password;
-      if (password === undefined || compareBytes(password, user.password) !== 0) {
+      if (password === undefined || Buffer.compare(password, user.password) !== 0) {
         this.#tokens.forgetUser(nameOf(user));
       }
     }
@@ -245,7 +245,7 @@ export class AuthStore {
     const role = this.#requireRole(name);
     const kept = role.keyPermission.filter(
       (permission) =>
-        compareBytes(permission.key, key) !== 0 || compareBytes(permission.rangeEnd, rangeEnd) !== 0,
+        Buffer.compare(permission.key, key) !== 0 || Buffer.compare(permission.rangeEnd, rangeEnd) !== 0,
     );
     if (kept.length === role.keyPermission.length) {
       throw new AuthError('permission-not-granted');
@@ -349,7 +349,9 @@ function nameBytes(name: string): Uint8Array {
 }
 
 function isPermissionRange({ key, rangeEnd }: Permission): boolean {
-  return key.length > 0 && (rangeEnd.length === 0 || isOpenEnd(rangeEnd) || compareBytes(key, rangeEnd) < 0);
+  return (
+    key.length > 0 && (rangeEnd.length === 0 || isOpenEnd(rangeEnd) || Buffer.compare(key, rangeEnd) < 0)
+  );
 }
 
 /**
@@ -357,14 +359,14 @@ function isPermissionRange({ key, rangeEnd }: Permission): boolean {
  * one with its key.
  */
 function withPermission(permissions: readonly Permission[], granted: Permission): Permission[] {
-  const place = permissions.findIndex(({ key }) => compareBytes(key, granted.key) >= 0);
+  const place = permissions.findIndex(({ key }) => Buffer.compare(key, granted.key) >= 0);
   const there = permissions[place];
   if (
     there !== undefined &&
-    compareBytes(there.key, granted.key) === 0 &&
-    compareBytes(there.rangeEnd, granted.rangeEnd) === 0
+    Buffer.compare(there.key, granted.key) === 0 &&
+    Buffer.compare(there.rangeEnd, granted.rangeEnd) === 0
   ) {
     return permissions.with(place, granted);
   }
-  return [...permissions, granted].sort((a, b) => compareBytes(a.key, b.key));
+  return [...permissions, granted].sort((a, b) => Buffer.compare(a.key, b.key));
 }

@@ -1,5 +1,3 @@
-import { compareBytes } from './byte-order.js';
-
 /**
  * The keys in `[begin, end)`. An undefined end means all keys from `begin`. Ranges are compared as in etcd's
  * interval tree, even invalid ones whose end is before their begin.
@@ -29,7 +27,7 @@ export function isOpenEnd(rangeEnd: Uint8Array): boolean {
 /** Sorts ranges, and joins those that overlap or touch: `[a, b)` and `[b, c)` become `[a, c)`. */
 export function mergeRanges(ranges: readonly KeyRange[]): readonly KeyRange[] {
   const merged: KeyRange[] = [];
-  for (const range of ranges.toSorted((a, b) => compareBytes(a.begin, b.begin))) {
+  for (const range of ranges.toSorted((a, b) => Buffer.compare(a.begin, b.begin))) {
     const last = merged.at(-1);
     if (last !== undefined && compareToEnd(range.begin, last.end) <= 0) {
       merged[merged.length - 1] = { begin: last.begin, end: laterEnd(last.end, range.end) };
@@ -44,14 +42,14 @@ export function mergeRanges(ranges: readonly KeyRange[]): readonly KeyRange[] {
 export function covers(merged: readonly KeyRange[], requested: KeyRange): boolean {
   return merged.some(
     ({ begin, end }) =>
-      compareBytes(begin, requested.begin) <= 0 &&
+      Buffer.compare(begin, requested.begin) <= 0 &&
       compareToEnd(requested.begin, end) < 0 &&
       compareEnds(requested.end, end) <= 0,
   );
 }
 
 function compareToEnd(key: Uint8Array, end: Uint8Array | undefined): number {
-  return end === undefined ? -1 : compareBytes(key, end);
+  return end === undefined ? -1 : Buffer.compare(key, end);
 }
 
 function compareEnds(a: Uint8Array | undefined, b: Uint8Array | undefined): number {

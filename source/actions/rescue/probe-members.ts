@@ -9,7 +9,7 @@ import type { EtcdClient } from '../../etcd/client/api.js';
 import { isLoopbackUrl } from '../../etcd/connect/endpoint.js';
 import type { KnownMember } from '../../etcd/distributions/known-members.js';
 import { requestStatus, responseTimeoutMs } from '../../triage/collect/status.js';
-import { sharesUrl } from '../../triage/host/merge-members.js';
+import { createMember, sharesUrl } from '../../triage/host/merge-members.js';
 import {
   type PeerTls,
   type PortState,
@@ -40,13 +40,7 @@ export interface ProbedMember {
 export const isRunning = ({ port }: ProbedMember): boolean => port === 'open';
 
 /** A member of which only this URL is known. Its peer port tells the rest. */
-export const memberAt = (peerUrl: string): KnownMember => ({
-  id: undefined,
-  name: '',
-  peerUrls: [peerUrl],
-  clientUrls: [],
-  isLearner: false,
-});
+export const memberAt = (peerUrl: string): KnownMember => createMember({ peerUrls: [peerUrl] });
 
 /** Loopback client URLs say nothing, because all members may advertise the same. */
 export function isSameMember(one: KnownMember, other: KnownMember): boolean {

@@ -3,7 +3,7 @@ import { explainError } from '../../base/errors/explain-error.js';
 import { duration } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import { EtcdError } from '../../etcd/client/errors.js';
+import { ignoreDenied } from '../../etcd/client/read-failure.js';
 import type { Command, Invocation } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { formatFlag } from '../shared/output/format.js';
@@ -64,11 +64,11 @@ async function checkEndpoint(
   try {
     await client.kv
       .range({ key: Buffer.from('health') }, { endpoint, signal: io.signal })
-      .catch(ignoreRefusal);
+      .catch(ignoreDenied);
     if (!(await client.readCapabilities({ endpoint, signal: io.signal })).hasRaft) {
       return createResult('');
     }
-    const listed = await client.maintenance.alarm({}, { endpoint, signal: io.signal }).catch(ignoreRefusal);
+    const listed = await client.maintenance.alarm({}, { endpoint, signal: io.signal }).catch(ignoreDenied);
     if (listed === undefined) {
       return { ...createResult(''), areAlarmsUnchecked: true };
     }
@@ -76,12 +76,6 @@ async function checkEndpoint(
     return createResult(raised.length === 0 ? '' : `alarm raised: ${[...new Set(raised)].join(', ')}`);
   } catch (error) {
     return createResult(explainError(error));
-  }
-}
-
-function ignoreRefusal(error: unknown): undefined {
-  if (!(error instanceof EtcdError && error.kind === 'permission-denied')) {
-    throw error;
   }
 }
 

@@ -1,6 +1,6 @@
-import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
 import type { FileContents, LogOptions } from '../../../node-core/offline/open/file-contents.js';
+import { isDirectory } from '../../../node-core/shared/make-directory.js';
 import { formatCount, formatProgress } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { resolveBackup } from '../../etcd/backup-store/backup-fetcher.js';
@@ -14,12 +14,6 @@ import type { Invocation } from './command.js';
 import { ProgressLine } from './progress.js';
 import { backupsFlag, guessesFlag } from './salvage-flags.js';
 import { parseTextFlag } from './text-flag.js';
-
-const isDirectory = (path: string): Promise<boolean> =>
-  stat(path).then(
-    (stats) => stats.isDirectory(),
-    () => false,
-  );
 
 /** A file with the server that shows it. */
 export interface ServedFile extends FileServer {

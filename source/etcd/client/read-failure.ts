@@ -41,6 +41,13 @@ export function isNoSpace(error: unknown): boolean {
   return kindOf(error) === 'no-space';
 }
 
+/** For `catch`: rethrows every error, except when the user's roles do not allow the call. */
+export function ignoreDenied(error: unknown): undefined {
+  if (!isDenied(error)) {
+    throw error;
+  }
+}
+
 /** Returns true when the user's roles do not allow the call. */
 export function isDenied(error: unknown): boolean {
   return kindOf(error) === 'permission-denied';

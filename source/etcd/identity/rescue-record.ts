@@ -3,6 +3,7 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { readBoundedFile, smallFileBytesMax } from '../../../node-core/shared/bounded-read.js';
+import { parseHexId } from '../../../node-core/shared/hex-id.js';
 import { makeDirectory } from '../../../node-core/shared/make-directory.js';
 import { stateDirectory } from '../../base/files/state-directory.js';
 import { userHome } from '../../base/files/user-home.js';
@@ -44,22 +45,19 @@ const parseFields = (value: unknown): Readonly<Record<string, unknown>> =>
 
 const parseList = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
 
-const parseId = (value: unknown): bigint | undefined =>
-  typeof value === 'string' && /^[0-9a-f]{1,16}$/u.test(value) ? BigInt(`0x${value}`) : undefined;
-
 function parseRescue(value: unknown): Rescue | undefined {
   const fields = parseFields(value);
   const { revision, atMs } = fields;
-  const clusterId = parseId(fields['clusterId']);
+  const clusterId = parseHexId(fields['clusterId']);
   const previous = parseFields(fields['previous']);
   const members = parseList(previous['members'])
     .map(parseFields)
     .map(({ id, name = '', peerUrls }) => ({
-      id: parseId(id),
+      id: parseHexId(id),
       name: String(name),
       peerUrls: parseList(peerUrls).map(String),
     }));
   return clusterId === undefined || typeof revision !== 'number' || typeof atMs !== 'number'
     ? undefined
-    : { clusterId, revision, atMs, previous: { clusterId: parseId(previous['clusterId']), members } };
+    : { clusterId, revision, atMs, previous: { clusterId: parseHexId(previous['clusterId']), members } };
 }

@@ -1,3 +1,4 @@
+import { parseHexId } from '../../../node-core/shared/hex-id.js';
 import type { Histogram } from './histogram.js';
 import { createSeriesParser, parseValue, type Series } from './parse-series.js';
 
@@ -93,7 +94,7 @@ export function readMetricsPage(page: string, atMs: number): MetricsReading | un
   const startedAt = single(startTime);
   return {
     atMs,
-    memberId: parseId(byName.get(serverId)?.[0]?.labels.get('server_id')),
+    memberId: parseHexId(byName.get(serverId)?.[0]?.labels.get('server_id')),
     startedAtMs: startedAt === undefined ? undefined : startedAt * 1000,
     walFsync: readHistogram(byName.get(walFsync)),
     backendCommit: readHistogram(byName.get(backendCommit)),
@@ -122,17 +123,12 @@ export function readMetricsPage(page: string, atMs: number): MetricsReading | un
 const finite = (value: number | undefined): number | undefined =>
   value !== undefined && Number.isFinite(value) ? value : undefined;
 
-/** Parses an id as etcd prints it: hexadecimal, without leading zeros. */
-function parseId(text: string | undefined): bigint | undefined {
-  return text !== undefined && /^[0-9a-f]{1,16}$/u.test(text) ? BigInt(`0x${text}`) : undefined;
-}
-
 /** More members than any cluster has, with those that were removed since the start. */
 const peersMax = 100;
 
 function readPeers(byName: ReadonlyMap<string, readonly Series[]>): readonly PeerReading[] {
   const groupById = (name: string, label: string) =>
-    Map.groupBy(byName.get(name) ?? [], ({ labels }) => parseId(labels.get(label)));
+    Map.groupBy(byName.get(name) ?? [], ({ labels }) => parseHexId(labels.get(label)));
   const trips = groupById(roundTrip, 'To');
   const active = groupById(activePeers, 'Remote');
   const received = groupById(receivedBytes, 'From');

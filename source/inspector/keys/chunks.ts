@@ -104,7 +104,7 @@ export class ChunkList<Item> implements Iterable<Item> {
     if (index < 0 || index >= this.length) {
       return undefined;
     }
-    const chunk = findLastIndex(this.#starts.length, (at) => (this.#starts[at] ?? 0) <= index);
+    const chunk = Math.max(0, findFirst(this.#starts.length, (at) => (this.#starts[at] ?? 0) <= index) - 1);
     return this.#chunks[chunk]?.at(index - (this.#starts[chunk] ?? 0));
   }
 

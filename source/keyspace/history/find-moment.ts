@@ -4,10 +4,9 @@ import type { ByteString } from '../../base/bytes/byte-string.js';
 import { calendarDay, clockTime, formatNumber } from '../../base/text/quantities.js';
 import { unixTimeMs } from '../../base/text/unix-time.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import { EtcdError } from '../../etcd/client/errors.js';
 import { findOldestReadableRevision } from '../../etcd/client/history-edge.js';
 import { findProbeKey } from '../../etcd/client/probe-key.js';
-import { isCompacted } from '../../etcd/client/read-failure.js';
+import { ignoreDenied, isCompacted } from '../../etcd/client/read-failure.js';
 import { usualRoots } from '../../kubernetes/codec/resources.js';
 import { findRegistry } from '../search/find-registry.js';
 import type { ListingPorts } from '../tree/listing.js';
@@ -156,18 +155,12 @@ async function findLeaseAnywhere(ports: MomentPorts): Promise<ByteString | undef
   if (lease !== undefined || ports.reads === undefined) {
     return lease;
   }
+  // A user who may not read all keys still gets times from the other sources.
   const root = await findRegistry(undefined, ports.reads, ports.signal).catch(ignoreDenied);
   if (root === undefined || roots.includes(root)) {
     return undefined;
   }
   return findLeaseClock(ports.client, [root], { signal: ports.signal });
-}
-
-/** A user who may not read all keys still gets times from the other sources. */
-function ignoreDenied(error: unknown): undefined {
-  if (!(error instanceof EtcdError) || error.kind !== 'permission-denied') {
-    throw error;
-  }
 }
 
 async function findAtTime(atMs: number, newest: number, ports: SearchPorts): Promise<MomentResult> {

@@ -1,6 +1,6 @@
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { normalizeUrl } from '../../etcd/client/cluster-vote.js';
-import { EtcdError } from '../../etcd/client/errors.js';
+import { ignoreDenied } from '../../etcd/client/read-failure.js';
 import type {
   CertificateEvidence,
   ClusterEvidence,
@@ -131,14 +131,8 @@ async function readWithQuorum(context: ProbeContext, at = {}): Promise<QuorumRea
   const { client, nowMs } = context;
   const sentMs = nowMs();
   const options = { ...callOptions(context), unexplained: true, ...at };
-  const response = await client.kv.range({ key: healthKey, countOnly: true }, options).catch(ignoreRefusal);
+  const response = await client.kv.range({ key: healthKey, countOnly: true }, options).catch(ignoreDenied);
   return { latencyMs: nowMs() - sentMs, revision: response?.header?.revision };
-}
-
-function ignoreRefusal(error: unknown): undefined {
-  if (!(error instanceof EtcdError) || error.kind !== 'permission-denied') {
-    throw error;
-  }
 }
 
 /** A member, and the responses at the URLs that it advertises. */

@@ -1,8 +1,8 @@
 /** Reads the members of a cluster from one member's data directory, also while etcd runs there. */
 
-import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { findSegments } from '../../../node-core/formats/wal/segment-name.js';
+import { realDisk } from '../../../node-core/ports/real-disk.js';
 import { errorMessage } from '../../../node-core/shared/error-message.js';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { errorCode } from '../../base/files/error-code.js';
@@ -68,16 +68,8 @@ function addPublished(
   };
 }
 
-async function listFiles(directory: string): Promise<readonly string[]> {
-  try {
-    return await readdir(directory);
-  } catch (error) {
-    if (errorCode(error) === 'ENOENT') {
-      return [];
-    }
-    throw describeUnreadable(directory, error);
-  }
-}
+const listFiles = (directory: string): Promise<readonly string[]> =>
+  realDisk.list(directory).catch((error) => Promise.reject(describeUnreadable(directory, error)));
 
 function describeUnreadable(path: string, error: unknown): Error {
   const reason = errorMessage(error);

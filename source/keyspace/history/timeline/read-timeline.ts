@@ -4,7 +4,7 @@ import type { Reach, ReadOptions } from '../../../../node-core/offline/history/l
 import { type ByteString, prefixEnd, rangeEnd, rangeStart } from '../../../base/bytes/byte-string.js';
 import { minuteMs } from '../../../base/text/quantities.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
-import { isDenied } from '../../../etcd/client/read-failure.js';
+import { ignoreDenied } from '../../../etcd/client/read-failure.js';
 import { knownRoots, likelyRoots } from '../../../kubernetes/codec/resources.js';
 import type { OpenKeyring } from '../../../kubernetes/encryption/keyring.js';
 import { searchRegistry } from '../../search/find-registry.js';
@@ -216,10 +216,4 @@ async function replaySource(
   const { source, isCut } = await replayHistory(client, needsValue, signal);
   const reach = await source.reach(Number.MAX_SAFE_INTEGER, { signal });
   return { source, origin: { kind: 'cluster', reason, isCut }, reach };
-}
-
-function ignoreDenied(error: unknown): undefined {
-  if (!isDenied(error)) {
-    throw error;
-  }
 }
