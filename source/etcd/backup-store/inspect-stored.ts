@@ -48,7 +48,6 @@ const packersBySuffix: Readonly<Record<string, string>> = {
 
 export interface StoredSnapshots {
   readonly files: readonly ListedSnapshot[];
-  /** The URLs of the directories below. */
   readonly directories: readonly string[];
   /** True if the URL names the only file, and no directory. */
   readonly isObject: boolean;

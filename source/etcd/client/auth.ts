@@ -3,7 +3,6 @@ import type { AuthApi } from './api.js';
 import { quorumReadPolicy, writePolicy } from './call-policy.js';
 import type { Caller } from './caller.js';
 
-/** The calls of etcd's Auth service. */
 export function authApi(caller: Caller): AuthApi {
   return {
     status: (options) =>

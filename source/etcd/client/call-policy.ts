@@ -19,7 +19,6 @@ export interface CallPolicy {
   readonly onlyDeletes?: boolean;
 }
 
-/** The policy of reads that need a quorum. */
 export const quorumReadPolicy = (verb: string): CallPolicy => ({
   verb,
   isIdempotent: true,

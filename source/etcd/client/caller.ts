@@ -40,7 +40,6 @@ export interface CallerParts {
   readonly closed: AbortSignal;
 }
 
-/** The state of one call during all its attempts. */
 interface CallState {
   readonly policy: CallPolicy;
   readonly options: CallOptions;

@@ -2,11 +2,9 @@ import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 
 /** What the server behind a connection supports. Code asks for a capability, and never tests the name. */
 export interface Capabilities {
-  /** For messages. */
   readonly name: string;
   /** False for a store that only has keys: no members, quota, alarms, WAL, snapshots, leases or users. It is only read. */
   readonly hasRaft: boolean;
-  /** True if the member list has the members of the cluster. */
   readonly listsMembers: boolean;
   /** False if a serializable read is refused, or comes from a cache. */
   readonly servesLocalReads: boolean;

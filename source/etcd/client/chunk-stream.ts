@@ -6,7 +6,6 @@ import type { CallPolicy } from './call-policy.js';
 import type { Caller } from './caller.js';
 import { EtcdError } from './errors.js';
 
-/** A stream whose first chunk has arrived. */
 export interface OpenChunks<Chunk> {
   readonly endpoint: Endpoint;
   readonly first: IteratorResult<Chunk, void>;

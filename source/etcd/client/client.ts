@@ -1,19 +1,23 @@
 import { setMaxListeners } from 'node:events';
 import { type ChannelOptions, Client as GrpcClient, logVerbosity, setLogVerbosity } from '@grpc/grpc-js';
 import {
+  AlarmRequest_AlarmAction,
   ClusterService,
+  KVService,
   LeaseService,
   MaintenanceService,
   type SnapshotResponse,
+  type StatusResponse,
 } from '../../../proto/generated/etcdserverpb.js';
+import { toBytes } from '../../base/bytes/byte-string.js';
 import { debugLog } from '../../base/debug/debug-log.js';
 import type { ConnectOptions } from '../connect/options.js';
-import type { CallOptions, ClusterApi, Endpoint, EtcdClient, LeaseApi } from './api.js';
-import { attemptExchange } from './attempt.js';
+import type { CallOptions, ClusterApi, Endpoint, EtcdClient, LeaseApi, MaintenanceApi } from './api.js';
+import { type Attempt, attemptExchange, attemptUnaryCall } from './attempt.js';
 import { authApi } from './auth.js';
 import { openBulkConnection } from './bulk-connection.js';
 import { logCalls } from './call-log.js';
-import { localReadPolicy, quorumReadPolicy, writePolicy } from './call-policy.js';
+import { localReadPolicy, localWritePolicy, quorumReadPolicy, writePolicy } from './call-policy.js';
 import { Caller, type CallerParts } from './caller.js';
 import { etcdCapabilities } from './capabilities.js';
 import { CapabilityProbe } from './capability-probe.js';
@@ -28,7 +32,6 @@ import { EtcdError } from './errors.js';
 import { Identities } from './identities.js';
 import { kvApi } from './kv.js';
 import { Link } from './link.js';
-import { maintenanceApi } from './maintenance.js';
 import { MemberProbes, type MemberProbesParts } from './member-probes.js';
 import { readMetricsPage } from './metrics-page.js';
 import { Pool } from './pool.js';
@@ -329,4 +332,44 @@ function streamSnapshot(
   return streamChunks(caller, policy, options, (attempt) =>
     openChunks(MaintenanceService.snapshot, {}, attempt, options),
   );
+}
+
+function maintenanceApi(
+  caller: Caller,
+  snapshot: (options?: CallOptions) => AsyncIterable<SnapshotResponse>,
+): MaintenanceApi {
+  return {
+    alarm: (request, options) => {
+      const action = request.action ?? AlarmRequest_AlarmAction.GET;
+      const policy =
+        action === AlarmRequest_AlarmAction.GET ? quorumReadPolicy('alarm list') : writePolicy('alarm');
+      return caller.callUnary(MaintenanceService.alarm, request, policy, options);
+    },
+    status: (options = {}) =>
+      caller.call(
+        { ...localReadPolicy('status'), inEveryEtcd: true, needsNoRaft: true },
+        options,
+        (attempt) => readStatus(caller, attempt),
+      ),
+    defragment: (options) =>
+      caller.callUnary(MaintenanceService.defragment, {}, localWritePolicy('defragment'), options),
+    hash: (options) => caller.callUnary(MaintenanceService.hash, {}, localReadPolicy('hash'), options),
+    hashKv: (revision, options) =>
+      caller.callUnary(MaintenanceService.hashKV, { revision }, localReadPolicy('hashkv'), options),
+    moveLeader: (targetID, options) =>
+      caller.callUnary(MaintenanceService.moveLeader, { targetID }, writePolicy('move-leader'), options),
+    downgrade: (request, options) =>
+      caller.callUnary(MaintenanceService.downgrade, request, writePolicy('downgrade'), options),
+    snapshot,
+  };
+}
+
+/** A store without Raft sends an empty header, so its revision takes a read. */
+async function readStatus(caller: Caller, attempt: Attempt): Promise<StatusResponse> {
+  const status = await attemptUnaryCall(MaintenanceService.status, {}, attempt);
+  if (status.header?.revision !== 0 || (await caller.readCapabilities(attempt)).hasRaft) {
+    return status;
+  }
+  const { header } = await attemptUnaryCall(KVService.range, { key: toBytes('health') }, attempt);
+  return { ...status, header };
 }

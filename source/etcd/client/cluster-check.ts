@@ -1,5 +1,3 @@
-/** Compares cluster ids around each call. */
-
 import type { CallOptions } from './api.js';
 import type { CallPolicy } from './call-policy.js';
 import { strayError } from './cluster-choice.js';

@@ -1,6 +1,5 @@
 import type { Endpoint } from './api.js';
 
-/** A cluster that responds at one or more of the endpoints in question. */
 export interface RespondingCluster {
   readonly clusterId: bigint;
   /** The cluster's own member list; empty when it could not be read. */

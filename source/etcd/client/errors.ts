@@ -47,7 +47,6 @@ export interface Limits {
 export class EtcdError extends ExpectedError {
   override readonly name = 'EtcdError';
   readonly kind: EtcdErrorKind;
-  /** The endpoint of the call, when it had one. */
   readonly endpoint: string | undefined;
   /** etcd's own text, such as `etcdserver: no leader`; hostile text, escape it before showing. */
   readonly detail: string;

@@ -1,5 +1,3 @@
-/** Finds out which keys the logged-in user may read and write. */
-
 import { AuthService } from '../../../proto/generated/etcdserverpb.js';
 import type { MethodDefinition } from '../../../proto/wire.js';
 import type { CallOptions } from './api.js';
@@ -7,7 +5,6 @@ import { type CallPolicy, quorumReadPolicy } from './call-policy.js';
 import { EtcdError, type Grant } from './errors.js';
 import { toGrant } from './granted-keys.js';
 
-/** Sends one request to etcd. */
 type CallUnary = <Request, Response>(
   definition: MethodDefinition<Request, Response>,
   request: Partial<Request>,

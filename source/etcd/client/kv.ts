@@ -12,7 +12,6 @@ import type { Caller } from './caller.js';
 import { readInDirectory } from './directory-range.js';
 import { RangeStreams } from './range-stream.js';
 
-/** The calls of etcd's KV service. */
 export function kvApi(caller: Caller): KvApi {
   const streams = new RangeStreams(caller);
   return {

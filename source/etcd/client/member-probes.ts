@@ -14,7 +14,6 @@ export interface MemberProbesParts {
   /** Returns undefined when no user is configured. */
   tokens(): TokenSource | undefined;
   readonly environment: ClientEnvironment;
-  /** Timeout of each request, in milliseconds. */
   readonly timeoutMs: number;
   /** Aborted when the client is closed. */
   readonly closed: AbortSignal;

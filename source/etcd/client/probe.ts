@@ -1,5 +1,3 @@
-/** Explains a failed connection. */
-
 import { connect as connectTcp, type Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { loadTls } from '../../base/lazy-builtins.js';

@@ -67,7 +67,6 @@ export class WatchCourse {
     };
   }
 
-  /** Gives a start to a watch that has none. */
   startAfter(revision: number): void {
     this.#nextRevision ||= revision + 1;
   }

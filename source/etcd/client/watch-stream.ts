@@ -1,5 +1,3 @@
-/** Speaks the watch protocol with one member. */
-
 import type { ClientDuplexStream } from '@grpc/grpc-js';
 import {
   WatchCreateRequest,
@@ -59,7 +57,6 @@ export interface WatchStreamParts {
   onEnd(error: unknown): void;
 }
 
-/** A watch that the server has created. */
 interface Live {
   readonly watch: Watch;
   /** Number of progress requests that had been sent when the watch was created. */
@@ -84,7 +81,6 @@ export class WatchStream {
   #confirmsProgress = false;
   #newestRevision: number;
   #closed = false;
-  /** True once a watch was created on this stream. */
   productive = false;
 
   constructor(parts: WatchStreamParts) {

@@ -72,7 +72,6 @@ export interface Destination {
    * @returns a sentence for each problem
    */
   removeAbandoned(nowMs: number, isOwn: (name: string) => boolean): Promise<readonly string[]>;
-  /** Lists the backups of all clusters. */
   listBackups(): Promise<readonly Backup[]>;
   readIdentity(backup: Backup, reading: ReadDepth): Promise<StoredIdentity>;
   /** Missing where it would take a download. Returns undefined for a backup that is encrypted, damaged or gone. */

@@ -96,7 +96,6 @@ const lifetimes = new Map(
   flagGroups.flatMap(([first, last, names]) => names.map((name) => [name, { first, last }])),
 );
 
-/** The names of all flags that some version of etcd has. */
 export const etcdFlagNames: readonly string[] = [...lifetimes.keys()];
 
 /** Flags that a patch release added: the first patch that has the flag, by minor version. */

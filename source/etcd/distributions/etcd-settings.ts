@@ -11,7 +11,6 @@ export interface MemberAddress {
   readonly name: string;
   /** The URLs that the member advertises to the other members. */
   readonly peerUrls: readonly string[];
-  /** The URLs that the member advertises to clients. */
   readonly clientUrls: readonly string[];
   /** The quota that running members report, or -1 for none. Undefined for etcd's default, and when it is not known. */
   readonly quotaBytes?: number | undefined;

@@ -46,7 +46,6 @@ export interface RespondingCluster {
   readonly clusterId: bigint;
   readonly revision: number;
   readonly hasLeader: boolean;
-  /** The peer URLs in its member list. */
   readonly peerUrls: readonly string[];
 }
 

@@ -1,5 +1,3 @@
-/** The shell commands that stop and start the member on this host. */
-
 import { shellWord } from '../../../node-core/shared/shell-word.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { HostEtcd } from './installation.js';

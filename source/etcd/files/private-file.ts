@@ -10,7 +10,6 @@ import { describeTemporary, guardTemporary } from './write-guard.js';
 export interface PrivateFile extends GuardedFile {
   /** Opens the file until `close`, also in this user's other processes. It means nothing to a person. */
   readonly path: string;
-  /** Removes the file. */
   close(): Promise<void>;
 }
 

@@ -11,7 +11,6 @@ export const inodesMin = 16;
 /** A file up to this size, such as a report about the full disk, hardly changes whether a WAL segment fits. */
 const smallFileBytes = 1024 ** 2;
 
-/** How etcd uses a disk. */
 export interface DiskUse {
   readonly holdsWal: boolean;
   /** True if etcd may use the blocks that are reserved for root. */
@@ -19,7 +18,6 @@ export interface DiskUse {
 }
 
 export interface SpaceRequest {
-  /** The bytes that are about to be written. */
   readonly bytes: number;
   /** The size of the file afterwards. */
   readonly fileBytes: number;

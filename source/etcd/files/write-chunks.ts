@@ -4,7 +4,6 @@ import type { GuardedFile } from './guarded-file.js';
 /** Each write waits for a thread, so small ones take longer. */
 const batchBytes = 1 << 20;
 
-/** Writes chunks into a file, from an offset on. */
 export async function writeChunks(
   chunks: AsyncIterable<Uint8Array>,
   target: GuardedFile,

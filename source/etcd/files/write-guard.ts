@@ -1,5 +1,3 @@
-/** The checks that every user-named file and every large temporary file gets. */
-
 import { type Stats, statfsSync } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { freemem, tmpdir } from 'node:os';

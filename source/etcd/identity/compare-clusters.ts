@@ -23,7 +23,6 @@ export interface ClusterIdentity extends Membership {
 }
 
 export interface Rescue {
-  /** The id of the cluster that the rescue created. */
   readonly clusterId: bigint;
   /** The revision of its source, before any bump. */
   readonly revision: number;

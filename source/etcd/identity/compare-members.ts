@@ -19,7 +19,6 @@ export interface MemberOverlap {
   readonly sharesPeerUrl: boolean;
   /** True if a side has only loopback peer URLs. Any host can have those, and the ids that etcd derives from them. */
   readonly isGeneric: boolean;
-  /** True if both have etcd's default peer URL. */
   readonly hasDefaultUrl: boolean;
 }
 

@@ -56,7 +56,6 @@ export interface Timing {
 
 export interface TimingFigures {
   readonly count: number;
-  /** The p99, in milliseconds. */
   readonly p99Ms: number;
   readonly histogram: Histogram;
 }
@@ -67,7 +66,6 @@ export interface EventCount {
   readonly recent: number | undefined;
 }
 
-/** The connection from a member to another one. */
 export interface PeerMetrics {
   readonly id: bigint;
   readonly roundTrip: Timing | undefined;

@@ -17,7 +17,6 @@ export interface FailureContext {
   readonly server: string;
   readonly bucket: string;
   readonly proxy: string | undefined;
-  /** The origin of the credentials. */
   readonly origin: string;
   /** The IAM action that the request needs. */
   readonly permission: string;

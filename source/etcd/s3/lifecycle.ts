@@ -3,7 +3,6 @@ import type { LifecycleRule } from './bucket.js';
 import type { DocumentResponse } from './requester.js';
 import { findAll, findChild, textOf } from './xml.js';
 
-/** Parses the response to GetBucketLifecycleConfiguration. */
 export function parseLifecycle({ document, headers }: DocumentResponse): readonly LifecycleRule[] {
   const sparesSmall = headers['x-amz-transition-default-minimum-object-size'] === 'all_storage_classes_128K';
   return findAll(document, 'Rule').map((rule) => parseRule(rule, sparesSmall));

@@ -31,5 +31,4 @@ export function parseS3Url(url: string): S3Location {
 
 export const formatS3Url = ({ bucket, key }: S3Location): string => `s3://${bucket}/${key}`;
 
-/** The prefix of the objects in the directory that a key names. */
 export const toDirectoryPrefix = (key: string): string => (key === '' || key.endsWith('/') ? key : `${key}/`);

@@ -1,5 +1,3 @@
-/** Reads `~/.aws/config` and `~/.aws/credentials`. */
-
 import { join } from 'node:path';
 import { userHome } from '../../base/files/user-home.js';
 import { safeText } from '../../base/text/safe-text.js';

@@ -1,5 +1,3 @@
-/** Uploads an object: a small one in one request, a large one in parts. */
-
 import { createHash } from 'node:crypto';
 import { dropPeriod } from '../../base/text/sentence.js';
 import type { Upload } from './bucket.js';

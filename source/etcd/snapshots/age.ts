@@ -28,7 +28,6 @@ export const isAgeFile = (beginning: Uint8Array): boolean =>
 export interface SnapshotLabel {
   readonly keys: number;
   readonly revision: number;
-  /** Set if the snapshot has the mark of a past moment. */
   readonly isPastMoment?: true;
 }
 

@@ -1,5 +1,3 @@
-/** Rewrites the database of a stopped member without its free pages. */
-
 import { randomUUID } from 'node:crypto';
 import { type BigIntStats, readdirSync, statSync } from 'node:fs';
 import { chmod, chown, open, readdir, rename, rm, stat } from 'node:fs/promises';

@@ -7,10 +7,8 @@ import { guardDisk } from '../files/guarded-file.js';
 import { guardPath } from '../files/write-guard.js';
 import type { SnapshotFile } from './snapshot-file.js';
 
-/** The member that a snapshot is restored for, and its cluster. */
 export interface RestoredMember {
   readonly name: string;
-  /** Peer URLs of every member, by its name. */
   readonly peerUrls: ReadonlyMap<string, readonly string[]>;
   readonly clusterToken: string;
 }

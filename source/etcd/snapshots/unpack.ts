@@ -92,7 +92,6 @@ export async function openUnpacked(
 
 interface Unpacking extends NamedFile {
   readonly unpacker: Unpacker;
-  /** The directory of the copy. */
   readonly directory: string;
   readonly signal: AbortSignal;
   readonly onProgress: OnProgress;

@@ -46,7 +46,6 @@ function findQuotedEnd(line: ByteString, start: number): number | undefined {
   return undefined;
 }
 
-/** Returns the bytes of a quoted string. */
 export function unquote(quoted: ByteString): ByteString {
   const inner = quoted.slice(1, -1);
   return quoted.startsWith('"')
@@ -71,7 +70,6 @@ function decodeEscape(code: string): ByteString {
     : String.fromCharCode(number);
 }
 
-/** The text of a line for a message. */
 export const showLine = (line: ByteString): string =>
   hasPrivateKey(line)
     ? '(a line with a private key; write -- before a value that begins with -)'

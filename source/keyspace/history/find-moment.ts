@@ -99,7 +99,6 @@ async function findRequested(wanted: PastRequest, newest: number, ports: SearchP
 
 const rootsOf = ({ registryRoots = usualRoots }: MomentPorts): readonly ByteString[] => registryRoots;
 
-/** Reads the newest revision of the member that responds. */
 export async function readNewestRevision(ports: Pick<MomentPorts, 'client' | 'signal'>): Promise<number> {
   return (await findProbeKey(ports.client, ports.signal)).revision;
 }

@@ -9,12 +9,10 @@ import { findLifeEnd } from './log/find-life-end.js';
 import type { Past } from './log/past.js';
 import { BeyondReachError, UnknownPastError } from './log/past-errors.js';
 
-/** One write or deletion of a key. */
 export type HistoryStep =
   | { readonly kind: 'written'; readonly kv: KeyValue }
   | {
       readonly kind: 'deleted';
-      /** The revision of the deletion. */
       readonly revision: number;
       /** The number of revisions after it that were not checked, until the key existed again or until now. */
       readonly unseen: number;

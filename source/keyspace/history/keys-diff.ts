@@ -33,7 +33,6 @@ export interface SortedKeys {
   advance(): void;
 }
 
-/** Reads the keys of a prefix at one revision. */
 export class KeysAt implements SortedKeys {
   readonly #scan: KeyScan;
   #page: readonly ScannedKey[] = [];

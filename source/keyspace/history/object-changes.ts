@@ -37,7 +37,6 @@ type Path = readonly PathPart[];
 
 /** How paths and leaves are written. `diff -w json` prints both notations, so they must not change. */
 interface Notation {
-  /** True for a list that counts as one leaf. */
   isWholeList(list: readonly KubeTree[]): boolean;
   pathText(path: Path): string;
   leafText(leaf: KubeTree): string;

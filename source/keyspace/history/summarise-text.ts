@@ -61,7 +61,6 @@ function findDifference({ before, after }: Sides): Difference {
 const isEndAt = (text: string, at: number, wordEnd: RegExp): boolean =>
   wordEnd.test(text.charAt(at)) && !isSecondHalf(text, at);
 
-/** Widens a difference to whole words. */
 function widenToWords(text: string, { start, end }: Difference, wordEnd: RegExp): Difference {
   let from = start;
   while (from > 0 && !wordEnd.test(text.charAt(from - 1))) {

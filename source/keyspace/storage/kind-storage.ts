@@ -62,7 +62,6 @@ export type Obstacle = FailureReason | 'no-identity' | 'other-resource';
 
 /** The provider of plain values is `identity`. */
 export interface Protection extends ConfiguredKey {
-  /** The id of the key inside a KMS v2. */
   readonly keyId: string | undefined;
   readonly obstacle: Obstacle | undefined;
   /** The keyring's clause about a failed decryption. */

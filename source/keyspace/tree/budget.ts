@@ -74,7 +74,6 @@ export class Budget {
     return Math.max(0, requestsMs, keysMs);
   }
 
-  /** Waits until a request is allowed, and counts it. */
   async waitForRequest(signal: AbortSignal | undefined): Promise<void> {
     for (let waitMs = this.waitMs; waitMs > 0; waitMs = this.waitMs) {
       await this.#clock.sleep(Math.ceil(waitMs), signal);

@@ -16,7 +16,6 @@ const smallChild = 6;
  * page.
  */
 const pagedMax = 2_000;
-/** Cost of a query, in key visits. */
 const queryVisits = 25;
 /** Cost of probing a directory that may not exist, in key visits. Includes its share of the request. */
 const numberVisits = 35;
@@ -56,7 +55,6 @@ export class Estimates {
       : Math.exp(this.#countedKeysLog / this.#countedChildren);
   }
 
-  /** Takes the count of a child. */
   addChildCount(count: number): void {
     this.#countedChildren = this.#countedChildren * 0.9 + 1;
     this.#countedKeysLog = this.#countedKeysLog * 0.9 + Math.log(Math.max(1, count));

@@ -23,7 +23,6 @@ import {
 } from './part.js';
 import { findNumberedSpans, isHash, partition, type Span, type Stretch, startSpans } from './partition.js';
 
-/** The directory to list. */
 export interface Region {
   /** The directory's path; empty for the root. */
   readonly prefix: ByteString;
@@ -55,7 +54,6 @@ export interface RangeResult {
   readonly count: number;
 }
 
-/** A query, and the stretch that it is about. */
 export interface RangeQuery {
   readonly range: RangeSpec;
   /** undefined for the query that checks the layout. */
@@ -414,7 +412,6 @@ export class ListingPlan {
 
 /** The rest of a part after a response: unsent keys of the last child, and everything after it. */
 interface Leftover {
-  /** The path of the last child. */
   readonly path: ByteString;
   /** The last child, when it is a directory that may have more keys. */
   readonly open: FoundDirectory | undefined;

@@ -1,8 +1,7 @@
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import type { RangeRequest, RangeResponse } from '../../../proto/generated/etcdserverpb.js';
 import { type ByteString, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
-import type { Grant } from '../../etcd/client/errors.js';
-import { EtcdError } from '../../etcd/client/errors.js';
+import { EtcdError, type Grant } from '../../etcd/client/errors.js';
 import { joinGrants, spanOf } from '../../etcd/client/granted-keys.js';
 import { isRevisionGone } from '../../etcd/client/read-failure.js';
 import type { Budget } from './budget.js';
@@ -28,7 +27,6 @@ export type RangeStreamFunction = (
   options: { readonly signal?: AbortSignal | undefined },
 ) => AsyncIterable<RangeResponse>;
 
-/** The ports of all code that reads keys. */
 export interface ListingPorts {
   readonly range: RangeFunction;
   /** Reads large ranges faster, where the server supports it. */
@@ -45,9 +43,7 @@ export interface ListingPorts {
 /** The cost of reading so far. */
 export interface ListingCost {
   readonly requests: number;
-  /** Keys that the server visited for its responses. */
   readonly keysVisited: number;
-  /** Keys that were sent. */
   readonly keysRead: number;
   /** Time spent waiting for responses. Parallel requests count once. */
   readonly ms: number;
@@ -88,7 +84,6 @@ type Outcome =
   | { readonly kind: 'responded'; readonly responses: readonly RangeResponse[] }
   | { readonly kind: 'failed'; readonly error: unknown };
 
-/** A request in flight, and its queries. */
 interface PendingRequest {
   readonly queries: readonly RangeQuery[];
   readonly signal: AbortSignal | undefined;

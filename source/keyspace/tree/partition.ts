@@ -7,7 +7,6 @@ export interface Span {
   readonly to: ByteString;
 }
 
-/** A span of a listing. */
 export interface Stretch extends Span {
   /** The path, when the span is exactly one directory. That may not exist. */
   readonly known?: ByteString;

@@ -1,5 +1,3 @@
-/** The content of the Value pane: a value that is being read, decoded or shown, or is missing. */
-
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import {
   buildDocument,
@@ -12,7 +10,6 @@ import {
   type ValueNature,
 } from './document.js';
 
-/** A key's value, and the facts that etcd stores with it. */
 export interface StoredValue {
   readonly value: Uint8Array;
   readonly createRevision: number;
@@ -44,7 +41,6 @@ export interface ValuePair {
 export interface Comparison extends ValuePair {
   /** Undefined if the values are too large to compare. */
   readonly document: TextDocument | undefined;
-  /** True if one of the values may be a secret. */
   readonly isSecret: boolean;
 }
 

@@ -68,7 +68,6 @@ export interface ValueNature {
   readonly helm?: { readonly summary: string; readonly release?: KubeObject } | undefined;
   /** The owners of the object. They are not known for large JSON. */
   readonly owners: Owners;
-  /** True if the value may be a secret. */
   readonly isSecret: boolean;
   /**
    * All text formats of a large value, made outside the main thread. `text`, `json` and the object's tree are

@@ -1,5 +1,3 @@
-/** Finds stored values that an API server cannot read. */
-
 import { bufferOf } from '../../base/bytes/buffer-of.js';
 import { plainText } from '../../base/text/plain-text.js';
 import { isCbor } from './cbor.js';
@@ -69,7 +67,6 @@ function jsonDamage(bytes: Buffer): string | undefined {
   }
 }
 
-/** Matches the beginning of a JSON object, or of a list. */
 const jsonBeginning = /^[ \n\r\t]*(?:\{[ \n\r\t]*["}]|\[[ \n\r\t]*["{[\]])/;
 
 const isBinary = (bytes: Buffer): boolean => plainText(bytes) === undefined;

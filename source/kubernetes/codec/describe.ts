@@ -33,7 +33,6 @@ export interface KubeObject {
   readonly problems: readonly string[];
 }
 
-/** The content of a value in etcd. */
 export type KubeValue =
   | KubeObject
   /** Encrypted by the API server. Only a holder of the key can read it. */

@@ -151,7 +151,6 @@ export function readTypeMeta(head: Uint8Array): ObjectType | undefined {
   return typeof envelope === 'string' ? undefined : envelope;
 }
 
-/** The prefix of a value that the API server encrypted. */
 export interface EncryptedValue {
   /** `aescbc`, `aesgcm`, `secretbox`, `kms v1`, `kms v2`. */
   readonly provider: string;

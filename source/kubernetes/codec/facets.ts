@@ -18,7 +18,6 @@ export interface Facet {
 const text = (value: KubeTree | undefined): string =>
   value === undefined || value === null || isMap(value) || isList(value) ? '' : String(value);
 
-/** The scalar at a path. */
 function scalarFacet(label: string, ...path: readonly string[]): Facet {
   return { label, of: (object) => text(valueAt(object, ...path)), covers: [path.join('.')] };
 }

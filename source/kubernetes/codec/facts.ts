@@ -55,7 +55,6 @@ export const groupPackages: Readonly<Record<string, string>> = {
   'storagemigration.k8s.io': 'storagemigration',
 };
 
-/** The messages of each package. */
 export const packageFacts: Readonly<Record<string, string>> = {
   'admission.v1': `
 AdmissionRequest uid s,kind meta.v1/GroupVersionKind,resource meta.v1/GroupVersionResource,subResource s?,name s?,namespace s?,operation s,userInfo authentication.v1/UserInfo,object runtime/RawExtension?,oldObject runtime/RawExtension?,dryRun b*?,options runtime/RawExtension?,requestKind meta.v1/GroupVersionKind*?,requestResource meta.v1/GroupVersionResource*?,requestSubResource s?

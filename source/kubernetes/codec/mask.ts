@@ -21,7 +21,6 @@ const secretKinds = [
   helmReleaseKind,
 ] as const;
 const secretKind = new RegExp(`^(?:${secretKinds.join('|')})(?:List)?$`, 'u');
-/** Matches these kinds in JSON text. */
 export const secretKindInJson = new RegExp(`"kind"\\s*:\\s*"(?:${secretKinds.join('|')})(?:List)?"`, 'u');
 
 /** Top-level members that hold secrets, besides `data`. */
@@ -51,7 +50,6 @@ function maskValue(value: KubeTree, size: (text: string) => number): KubeTree {
 /** Masks a value of `data`, which is base64. */
 export const maskBase64 = (value: KubeTree): KubeTree => maskValue(value, base64Size);
 
-/** Masks any other text. */
 export const maskText = (value: KubeTree): KubeTree => maskValue(value, textSize);
 
 /** Masks each member of a map or list, or the value itself. */
@@ -105,10 +103,8 @@ export function hasSecret(tree: KubeTree): boolean {
   );
 }
 
-/** True for kinds whose objects hold secrets. */
 export const isSecretKind = (kind: string): boolean => secretKind.test(kind);
 
-/** True for objects that hold secrets. */
 export function isSecret({ objectKind }: Pick<KubeObject, 'objectKind'>): boolean {
   return isSecretKind(objectKind);
 }

@@ -112,7 +112,6 @@ const triggerTime = Buffer.from('endpoints.kubernetes.io/last-change-trigger-tim
 interface Exclusions {
   /** Fields of the object to leave out. */
   readonly fields: readonly number[];
-  /** True for annotations to leave out. */
   readonly isExcludedAnnotation: (annotation: Buffer) => boolean;
 }
 

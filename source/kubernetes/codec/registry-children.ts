@@ -26,13 +26,11 @@ export const isInternalDirectory = (name: string): boolean => internalDirectorie
 
 const known: ReadonlySet<string> = new Set(kindDirectories);
 
-/** True for the directory of a built-in kind below a registry's root. */
 export const isKindDirectory = (name: string): boolean => known.has(name);
 
 /** The number of kinds next to each other, with `namespaces` among them, that cannot be a coincidence. */
 const kindsToBeSure = 3;
 
-/** True when a directory with these children is a registry's root. */
 export function isRegistry(has: (name: string) => boolean): boolean {
   if (!has('namespaces')) {
     return false;
@@ -44,7 +42,6 @@ export function isRegistry(has: (name: string) => boolean): boolean {
   });
 }
 
-/** The probable children of a registry's root. */
 export interface RegistryLayout {
   /** Names of directories, with the separator at their end. */
   readonly children: readonly string[];

@@ -4,7 +4,6 @@ import { isInternalDirectory, isKindDirectory } from './registry-children.js';
 import { defaultRoot, knownRoots } from './resources.js';
 import { type StoredType, storedType } from './stored-type.js';
 
-/** The Kubernetes object that a key is for. */
 export interface RegistryKey {
   /** The registry's root, with the separator at its end: `/registry/`. */
   readonly root: string;

@@ -45,7 +45,6 @@ export const defaultRoot = '/registry/';
 /** The default root of an API server, and that of OpenShift. Any other prefix can be configured. */
 export const usualRoots: readonly string[] = [defaultRoot, openShiftKubernetesRoot];
 
-/** Roots that need no configuration to be known. */
 export const knownRoots: readonly string[] = [...usualRoots, openShiftRoot];
 
 /**

@@ -9,7 +9,6 @@ export interface SpecialContext {
   readonly bytes: Buffer;
   /** Reports a problem at the decoder's current path. */
   addProblem(text: string): void;
-  /** Decodes a message by its name. */
   decodeMessage(name: string, pieces: readonly Range[]): KubeTree;
 }
 

@@ -1,5 +1,3 @@
-/** Times and durations as Go prints them. */
-
 /** The seconds of 0001-01-01T00:00:00Z, which Go treats as no time at all. */
 const zeroTimeSeconds = -62_135_596_800;
 /** The largest time that a Date holds, in seconds. */

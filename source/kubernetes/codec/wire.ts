@@ -17,7 +17,6 @@ export interface Range {
   readonly end: number;
 }
 
-/** The highest field number that protobuf has. */
 export const fieldNumberMax = 2 ** 29 - 1;
 
 /** 64 bits take at most this many bytes. */

@@ -8,7 +8,6 @@ import { findLatestManager, findWriter, type ManagerEntry } from './writer.js';
 
 /** Finds the writer of an object without decoding all of it. */
 
-/** Numbers of the fields in ObjectMeta, ManagedFieldsEntry and Time. */
 const fieldNumbers = {
   metadata: 1,
   managedFields: 17,

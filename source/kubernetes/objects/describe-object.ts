@@ -72,7 +72,6 @@ function describeDeletion(deleted: string, metadata: KubeMap, nowMs: number): st
   return finalizers === '' ? due : `${due}; it waits for the finalizers ${finalizers}`;
 }
 
-/** One row for each member. */
 const describeTexts = (map: KubeMap): DescribedPart['rows'] =>
   [...map].map(([name, value]) => ['', `${name}=${String(value)}`] as const);
 

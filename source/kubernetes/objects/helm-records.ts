@@ -12,7 +12,6 @@ export const recordDirectories = ['configmaps/', 'secrets/'] as const;
 interface HelmRecord {
   readonly key: ByteString;
   readonly namespace: string;
-  /** The name of the release. */
   readonly name: string;
   /** Helm's revision, not etcd's. */
   readonly number: number;

@@ -34,7 +34,6 @@ export interface WriterOptions {
 export interface ObjectWriter {
   /** Fields that a filter needs are decoded as well. */
   read(object: StoredObject | LiveObject): KubeMap;
-  /** One item of a list. */
   item(object: KubeMap): string;
   /** Before and after the items of a list; `rest` says that more objects follow after a token. */
   head(resourceVersion: string, rest?: { readonly token: string; readonly count: number }): string;

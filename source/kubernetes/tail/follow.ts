@@ -40,7 +40,6 @@ export class TailFollower {
   /** Undefined until the first read is complete. */
   model: TailModel | undefined;
   stream: TailStream = { kind: 'reading', objects: 0, isAgain: false };
-  /** The cost of the last complete read. */
   cost: ReadCost = { objects: 0, bytes: 0, ms: 0 };
   /** How often all objects were read again after a compaction. */
   rereads = 0;

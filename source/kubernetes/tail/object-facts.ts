@@ -1,6 +1,5 @@
 import { type KubeMap, type KubeTree, listAt, textAt, valueAt } from '../codec/tree.js';
 
-/** Names an object in the namespace of the one that refers to it. */
 export interface ObjectName {
   /** `Deployment` */
   readonly kind: string;
@@ -14,7 +13,6 @@ export interface ObjectFacts {
   readonly name: string;
   readonly uid: string;
   readonly createdMs: number | undefined;
-  /** The controller among its owners. */
   readonly owner: ObjectName | undefined;
   /** False if the label selector excludes it. */
   readonly isSelected: boolean;

@@ -84,7 +84,6 @@ export class TailModel {
     return this.#labels === undefined;
   }
 
-  /** The kinds that have more objects than are kept. */
   get incompleteKinds(): readonly ObjectKind[] {
     return [...this.#incomplete];
   }

@@ -1,5 +1,3 @@
-/** Groups the pods of the model by workload, and judges both. */
-
 import { secondMs } from '../../base/text/quantities.js';
 import { objectId } from './event-facts.js';
 import type { Images, ObjectName } from './object-facts.js';

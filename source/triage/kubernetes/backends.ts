@@ -1,5 +1,3 @@
-/** Reads the endpoints behind webhooks and aggregated APIs. */
-
 import { listAt, textAt, valueAt } from '../../kubernetes/codec/tree.js';
 import { KindCatalog } from '../../kubernetes/objects/catalog.js';
 import type { BackendEvidence, ReadObjects, ServiceName } from './evidence.js';

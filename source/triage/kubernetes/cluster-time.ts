@@ -1,6 +1,5 @@
 import type { KubernetesEvidence, LeaseEvidence } from './evidence.js';
 
-/** The time by which the objects are judged. */
 export interface ClusterTime {
   /** Now by the cluster's clocks, or the time of the last write if objects are not written any more. */
   readonly judgedAtMs: number;

@@ -78,7 +78,7 @@ const openShiftNamespaces = [
 export interface ProbePorts {
   /** Pods that are read at most of each namespace of Kubernetes itself. Large clusters have thousands. */
   readonly podsMax: number;
-  /** It decrypts. */
+  /** Decrypts the objects that it reads. */
   readonly source: ObjectSource;
   readonly probeStorage: ProbeStorage;
   /** Undefined for a backup: what this host has now says nothing about the time of the backup. */
@@ -257,17 +257,13 @@ const listSystemNamespaces = ({ root }: ObjectReader): readonly string[] => [
 ];
 
 /** OpenShift's scheduler keeps its lease in a namespace of its own. */
-const readSystemLeases = async (reader: ObjectReader) =>
-  joinReadings(
-    await Promise.all(
-      ['kube-system', ...(isOpenShift(reader.root) ? ['openshift-kube-scheduler'] : [])].map((namespace) =>
-        readLeases(reader, namespace),
-      ),
-    ),
+const readSystemLeases = (reader: ObjectReader) =>
+  readEach(['kube-system', ...(isOpenShift(reader.root) ? ['openshift-kube-scheduler'] : [])], (namespace) =>
+    readLeases(reader, namespace),
   );
 
-/** Nodes are large, so in a large cluster only those are read whose lease is old. */
-async function readNodes(
+/** Nodes are large, so in a large cluster only the nodes with an old lease are read. */
+function readNodes(
   reader: ObjectReader,
   count: number,
   silent: readonly string[],
@@ -279,11 +275,11 @@ async function readNodes(
     return read();
   }
   const names = silent.length <= nodesMax ? silent : [];
-  return joinReadings(await Promise.all(names.map((name) => read(name))));
+  return readEach(names, read);
 }
 
 /** Reads the pods of Kubernetes itself, and returns those that are unhealthy, or will be if they stay as they are. */
-async function readPods(reader: ObjectReader, podsMax: number) {
+function readPods(reader: ObjectReader, podsMax: number) {
   const fields = [
     'metadata.creationTimestamp',
     'metadata.deletionTimestamp',
@@ -293,32 +289,22 @@ async function readPods(reader: ObjectReader, podsMax: number) {
     'spec.nodeName',
     'status',
   ];
-  return joinReadings(
-    await Promise.all(
-      listSystemNamespaces(reader).map((namespace) =>
-        reader.read(rangeOf('pods', fields, podsMax, namespace), (object, stored) =>
-          // A pod that failed permanently was replaced, and only its record is left.
-          textAt(object, 'status', 'phase') === 'Failed' ||
-          podTable.isHealthy(object, Number.POSITIVE_INFINITY)
-            ? []
-            : [{ object, pod: readPod(object, stored) }],
-        ),
-      ),
+  return readEach(listSystemNamespaces(reader), (namespace) =>
+    reader.read(rangeOf('pods', fields, podsMax, namespace), (object, stored) =>
+      // A pod that failed permanently was replaced, and only its record is left.
+      textAt(object, 'status', 'phase') === 'Failed' || podTable.isHealthy(object, Number.POSITIVE_INFINITY)
+        ? []
+        : [{ object, pod: readPod(object, stored) }],
     ),
   );
 }
 
-/** Reads the workloads of one namespace or of all, and returns those that lack pods. */
-export const readShortWorkloads = async (reader: ObjectReader, namespace?: string) =>
-  joinReadings(
-    await Promise.all(
-      workloadKinds.map((kind) =>
-        reader.read(rangeOf(kind, workloadFields, readMax.workloads, namespace), readShortWorkload(kind)),
-      ),
-    ),
+export const readShortWorkloads = (reader: ObjectReader, namespace?: string) =>
+  readEach(workloadKinds, (kind) =>
+    reader.read(rangeOf(kind, workloadFields, readMax.workloads, namespace), readShortWorkload(kind)),
   );
 
-/** As long as a pod may take to start. */
+/** The time that a pod may take to start. */
 const shortageGraceMs = 120_000;
 
 /** Events are many, so they are read only for a workload that has lacked pods for a while and does not say why. */
@@ -331,7 +317,7 @@ export async function readSystemWorkloads(
   const namespaces = listSystemNamespaces(reader).filter(
     (namespace) => !isListed || known.some(({ name }) => name === namespace),
   );
-  const reading = joinReadings(await Promise.all(namespaces.map((each) => readShortWorkloads(reader, each))));
+  const reading = await readEach(namespaces, (each) => readShortWorkloads(reader, each));
   const { judgedAtMs } = findClusterTime(objects);
   const explain = async (workload: WorkloadEvidence): Promise<WorkloadEvidence> => {
     const range = rangeOf('events', failedCreateFields, readMax.events, workload.namespace);
@@ -343,18 +329,19 @@ export async function readSystemWorkloads(
   return { ...reading, items: await Promise.all(overdue.map(explain)) };
 }
 
-async function readAllWebhooks(reader: ObjectReader): Promise<ReadObjects<WebhookEvidence>> {
+function readAllWebhooks(reader: ObjectReader): Promise<ReadObjects<WebhookEvidence>> {
   const kinds = ['ValidatingWebhookConfiguration', 'MutatingWebhookConfiguration'] as const;
-  return joinReadings(
-    await Promise.all(
-      kinds.map((kind) =>
-        reader.read(rangeOf(kind, webhookFields, readMax.configurations), readWebhooks(kind)),
-      ),
-    ),
+  return readEach(kinds, (kind) =>
+    reader.read(rangeOf(kind, webhookFields, readMax.configurations), readWebhooks(kind)),
   );
 }
 
-function joinReadings<T>(readings: readonly ReadObjects<T>[]): ReadObjects<T> {
+/** Reads a range for each name at the same time, and joins the results. */
+async function readEach<Name, T>(
+  names: readonly Name[],
+  read: (name: Name) => Promise<ReadObjects<T>>,
+): Promise<ReadObjects<T>> {
+  const readings = await Promise.all(names.map((name) => read(name)));
   const problems = readings.filter(({ problem }) => problem !== undefined);
   const failed = problems.find(({ isEncrypted }) => isEncrypted !== true) ?? problems[0];
   return {

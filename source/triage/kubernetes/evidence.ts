@@ -18,15 +18,15 @@ export interface KubernetesEvidence {
    * when it is not renewed, so this does not depend on a clock.
    */
   readonly aliveApiServers: ReadObjects<string>;
-  /** True if such a key was seen earlier, so that the lack of one means that no API server runs. */
+  /** True if such a key was seen earlier, so that its absence means that no API server runs. */
   readonly keepsMasterLeases?: boolean;
-  /** Leases of `kube-system`: one for each API server, and those of the controllers. */
+  /** Leases of `kube-system`: one for each API server, and one for each controller. */
   readonly systemLeases: ReadObjects<LeaseEvidence>;
   /** One for each node. */
   readonly nodeLeases: ReadObjects<LeaseEvidence>;
   /**
-   * In a cluster of more than `nodesMax` only the nodes whose lease is old, and none when there are more of
-   * those.
+   * In a cluster of more than `nodesMax` nodes, only the nodes whose lease is old. Empty if more than
+   * `nodesMax` leases are old.
    */
   readonly nodes: ReadObjects<NodeEvidence>;
   /** Pods of `kube-system` and of the namespaces of network plugins that are unhealthy. */
@@ -53,7 +53,7 @@ export interface KubernetesEvidence {
   readonly etcd?: ClusterEvidence | undefined;
   /** Missing for a file and for the past, and when this host runs no API server of the cluster. */
   readonly hostApiServer?: HostApiServer | undefined;
-  /** From a member's log. Missing unless somebody has asked for the past. */
+  /** From a member's WAL. Missing unless the WAL was read, as with `--since`. */
   readonly writers?: WritersCheck | undefined;
 }
 
@@ -67,10 +67,10 @@ export interface HostApiServer {
   readonly unmountedSocket?: string | undefined;
 }
 
-/** The response to `/readyz`. `code` is that of Node's error. */
+/** The response to `/readyz`. `code` is Node's error code. */
 export type Readiness =
   | { readonly kind: 'ready' }
-  /** `checks` are those that failed. `reason` is that of the first one, as safe text; it may be empty. */
+  /** `checks` are the failed checks. `reason` explains the first failure, as safe text; it may be empty. */
   | {
       readonly kind: 'not-ready';
       readonly status: number;
@@ -139,7 +139,7 @@ export interface LeaseEvidence {
   /** Empty when the holder gave it back. */
   readonly holder: string;
   readonly renewedAtMs: number;
-  /** The time without a renewal after which another one may take it. */
+  /** The time without a renewal after which another instance may take the lease. */
   readonly durationMs: number;
   /** The revision of the last renewal. */
   readonly revision: number;
@@ -160,7 +160,6 @@ export interface ConditionEvidence {
 export interface NodeEvidence {
   readonly name: string;
   readonly createdAtMs: number;
-  readonly isUnschedulable: boolean;
   readonly isMaster: boolean;
   readonly conditions: readonly ConditionEvidence[];
 }
@@ -222,7 +221,6 @@ export interface WebhookRule {
 /** The certificates of a `caBundle` that can be parsed. */
 export type CaBundle = readonly { readonly validFromMs: number; readonly validToMs: number }[];
 
-/** An admission webhook. */
 export interface WebhookEvidence {
   readonly kind: 'ValidatingWebhookConfiguration' | 'MutatingWebhookConfiguration';
   readonly configuration: string;
@@ -312,7 +310,6 @@ export interface HostEvidence {
   readonly certificates: readonly HostCertificate[];
   /** Files that may not be read by this user. */
   readonly forbidden: readonly string[];
-  /** The image of the API server in its manifest. */
   readonly apiServerImage?: string | undefined;
   /** Missing unless kubeadm has set up this host. */
   readonly node?: KubeadmNode | undefined;
@@ -328,7 +325,6 @@ export interface ApiEndpoint {
 export interface KubeadmNode {
   /** The node's name in the kubelet's certificate. */
   readonly name: string | undefined;
-  /** The endpoint of the API server on this host. */
   readonly apiEndpoint: ApiEndpoint | undefined;
   /** The URL at which the kubelet reaches the API. */
   readonly kubeletServer: string | undefined;
@@ -365,7 +361,7 @@ export interface IgnoredManifest {
   readonly path: string;
   /** The reason why the kubelet rejects it; undefined when it only comes earlier in the directory. */
   readonly problem: string | undefined;
-  /** Flags that differ from those of the manifest that runs, without dashes. */
+  /** The flags that differ from the manifest that runs, without dashes. */
   readonly flags: readonly string[];
   readonly isEqual: boolean;
 }
@@ -374,7 +370,6 @@ export interface MissingFile {
   readonly path: string;
   /** The flag or field that names it, such as `--client-ca-file`. */
   readonly namedBy: string;
-  /** Its line in the manifest. */
   readonly line?: number | undefined;
 }
 

@@ -53,7 +53,7 @@ export const readConditions = (object: KubeMap): readonly ConditionEvidence[] =>
 export const nodeFields = [
   'metadata.creationTimestamp',
   'metadata.labels',
-  'spec.unschedulable',
+
   'status.conditions',
 ];
 
@@ -62,7 +62,6 @@ export function readNode(object: KubeMap, { name }: StoredObject): NodeEvidence 
   return {
     name,
     createdAtMs: timeAt(object, 'metadata', 'creationTimestamp'),
-    isUnschedulable: valueAt(object, 'spec', 'unschedulable') === true,
     isMaster: ['control-plane', 'master'].some((role) => labels.has(`node-role.kubernetes.io/${role}`)),
     conditions: readConditions(object),
   };
@@ -74,7 +73,6 @@ export function summarizeUnhealthyPod(object: KubeMap): Pick<PodEvidence, 'statu
   return { status: isBeingDeleted(object) ? 'Terminating' : status, restarts };
 }
 
-/** Describes a pod that is unhealthy. */
 export function readPod(object: KubeMap, { namespace, name }: StoredObject): PodEvidence {
   const { status, restarts } = summarizeUnhealthyPod(object);
   const container = findTroubledContainer(object);

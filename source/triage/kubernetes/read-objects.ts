@@ -22,7 +22,6 @@ export interface ReadRange extends ObjectRange {
   readonly fields: readonly string[];
   /** Replaces `fields`, and does not look for damage in the rest of an object, which is faster. */
   readonly selection?: FieldSelection | undefined;
-  /** No more objects than this are read. */
   readonly limit: number;
   /** Objects without this word do not matter, and are not decoded. */
   readonly word?: string;

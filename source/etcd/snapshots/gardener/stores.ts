@@ -8,7 +8,6 @@ import { readNames } from '../keep-backups.js';
 import { reasonOf } from '../snapshot-file.js';
 import { isLayoutName, type PartName, parsePartName } from './part-name.js';
 
-/** A full snapshot or a delta. */
 export interface BackupPart extends PartName {
   /** A path or an S3 URL. Hostile text. */
   readonly path: string;

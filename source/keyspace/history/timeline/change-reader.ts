@@ -19,7 +19,6 @@ import type { KubeMap } from '../../../kubernetes/codec/tree.js';
 import type { Keyring } from '../../../kubernetes/encryption/keyring.js';
 import type { RevisionRange } from './timeline.js';
 
-/** The part of a history that a timeline needs. */
 export type ChangeSource = Pick<LogHistory, 'reach' | 'changes' | 'marks'>;
 
 export type KeySelection = { readonly key: ByteString } | { readonly prefix: ByteString };

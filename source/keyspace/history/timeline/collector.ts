@@ -61,7 +61,6 @@ export class TimelineCollector {
     this.#writes = new RegistryWrites(this.#servers);
   }
 
-  /** The oldest revision that was read. */
   get fromRevision(): number {
     return this.#blocks[0]?.fromRevision ?? this.#ports.newestRevision + 1;
   }

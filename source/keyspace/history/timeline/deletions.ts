@@ -22,7 +22,6 @@ import type { MarkFacts, RevisionRange, TimelineClock, UntimedMark } from './tim
 
 export interface DeletionsView {
   readonly clock: TimelineClock;
-  /** The revisions that were read. */
   readonly range: RevisionRange;
   readonly holes: readonly RevisionRange[];
   /** False for a file, to which nothing is restored. */

@@ -1,7 +1,6 @@
 import type { ByteString } from '../../../base/bytes/byte-string.js';
 import { findKindDirectory, resourceName } from '../../../kubernetes/codec/registry-key.js';
 
-/** The place of a key in a registry, from its name alone. */
 export interface RegistryPlace {
   readonly root: ByteString;
   /** The name that `kubectl` uses. */

@@ -1,5 +1,3 @@
-/** Finds the writes that gave a workload another pod template. */
-
 import type { LoggedChange } from '../../../../node-core/offline/history/log-history.js';
 import type { KeyValue } from '../../../../proto/generated/mvccpb.js';
 import { type ByteString, fromBytes } from '../../../base/bytes/byte-string.js';

@@ -132,7 +132,6 @@ export const cutSlices = (
     cutSlice(timeline, axis, (Math.floor(from / step) + index) * step, step),
   );
 
-/** Returns the position of a mark's beginning. */
 export function placeMark(axis: Axis, { fromRevision, time }: TimelineMark): number {
   const { earliestMs = axis.first, latestMs = axis.last } = time;
   const position = axis.unit === 'time' ? (earliestMs + latestMs) / 2 : fromRevision;

@@ -1,5 +1,3 @@
-/** The columns of custom resources, from `additionalPrinterColumns`. */
-
 import { goJson } from '../../codec/print-json.js';
 import { isList, isMap, type KubeMap, type KubeTree, listAt, mapAt, textAt } from '../../codec/tree.js';
 import { needsConversion } from '../conversion.js';

@@ -28,7 +28,6 @@ export function eventSource(event: KubeMap): string {
   return instance === '' ? component : `${component}, ${instance}`;
 }
 
-/** The object that an event can be about. */
 export interface EventSubject {
   readonly kind: string;
   readonly name: string;

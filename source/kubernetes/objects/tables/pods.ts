@@ -164,7 +164,6 @@ function podReason(pod: KubeMap): string {
   return isGated ? 'SchedulingGated' : textAt(pod, 'status', 'reason') || textAt(pod, 'status', 'phase');
 }
 
-/** The status of a pod that is being deleted. */
 function endingStatus(pod: KubeMap): string | undefined {
   if (!isBeingDeleted(pod)) {
     return undefined;

@@ -1,6 +1,5 @@
 /** Made by scripts/generate-kube.ts from the kinds that Kubernetes' Go packages register; do not edit. */
 
-/** The newest minor version of Kubernetes that the table covers. */
 export const newestMinor = 37;
 
 /**

@@ -1,6 +1,5 @@
 import { kindReleases, newestMinor } from './kind-releases.js';
 
-/** The type that a stored value names. */
 export interface ValueType {
   readonly apiVersion: string;
   readonly kind: string;
@@ -24,7 +23,6 @@ export const lifetimes: readonly Lifetime[] = kindReleases
 
 const byKind = Map.groupBy(lifetimes, ({ kind }) => kind);
 
-/** Lists all versions that a built-in kind ever had. */
 export const listLifetimes = (kind: string): readonly Lifetime[] => byKind.get(kind) ?? [];
 
 /** Undefined for a type that no known Kubernetes has. */

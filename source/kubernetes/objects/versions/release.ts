@@ -2,7 +2,6 @@ import { describeValue } from '../../codec/describe.js';
 import { listAt, textAt } from '../../codec/tree.js';
 import { findLifetime } from './lifetime.js';
 
-/** The version of a cluster's Kubernetes. */
 export interface Release {
   readonly minor: number;
   /** False when the API server may be newer. */
@@ -16,7 +15,6 @@ export type ReadFirstValues = (prefix: string, limit: number) => Promise<readonl
 const tellingPrefixes = ['pods/kube-system/kube-apiserver-', 'minions/', 'flowschemas/', 'servicecidrs/'];
 const valuesEach = 5;
 
-/** The oldest Kubernetes whose types are known. */
 const oldestMinor = 16;
 
 /** Reads the minor version from `v1.34.3+k3s1`, or from the tag of an image. */

@@ -1,5 +1,3 @@
-/** Authorizes the requests of `kubectl --as`. */
-
 import type { ObjectSource } from '../../objects/object-source.js';
 import type { Route } from '../route.js';
 import { ApiError } from '../status.js';

@@ -34,11 +34,10 @@ export interface HostCertificates {
   readonly certificates: readonly HostCertificate[];
   /** Fingerprints of the CAs that sign for the API server. They show which cluster this host belongs to. */
   readonly authorities: readonly string[];
-  /** The name of this node, from the kubelet's certificate. */
   readonly nodeName: string | undefined;
 }
 
-/** Reads the certificates of the control plane and the kubelet. Those of etcd are judged by etcd's own triage. */
+/** Reads the certificates of the control plane and the kubelet. etcd's own triage judges the certificates of etcd. */
 export async function readHostCertificates(
   host: HostReader,
   kind: HostKind,
@@ -111,17 +110,10 @@ async function readCertificateFile(host: HostReader, path: string): Promise<read
   return file.kind === 'text' ? parseFirst(path, Buffer.from(file.text)) : [];
 }
 
-function parseFirst(path: string, pem: Buffer): readonly FoundCertificate[] {
-  try {
-    const [certificate] = parseCertificates(pem, { value: path, source: 'host' }, 'certificate');
-    return certificate === undefined ? [] : [{ path, certificate }];
-  } catch (error) {
-    if (error instanceof ConnectionError) {
-      return [];
-    }
-    throw error;
-  }
-}
+const parseFirst = (path: string, pem: Buffer): readonly FoundCertificate[] =>
+  parseOrSkip(pem)
+    .slice(0, 1)
+    .map((certificate) => ({ path, certificate }));
 
 /** A kubeconfig has the certificate in it, or names a file that is read anyway. */
 async function readKubeconfig(host: HostReader, path: string): Promise<readonly FoundCertificate[]> {
@@ -133,14 +125,13 @@ async function readKubeconfig(host: HostReader, path: string): Promise<readonly 
   return data === undefined ? [] : parseFirst(path, Buffer.from(data, 'base64'));
 }
 
-/** Returns the fingerprints of the certificates in a PEM text. */
-export function findFingerprints(pem: string): readonly string[] {
+export const findFingerprints = (pem: string): readonly string[] =>
+  parseOrSkip(Buffer.from(pem)).map(({ fingerprint256 }) => fingerprint256);
+
+/** Returns no certificate for a text that cannot be parsed. */
+function parseOrSkip(pem: Buffer): readonly X509Certificate[] {
   try {
-    return parseCertificates(
-      Buffer.from(pem),
-      { value: 'kube-root-ca.crt', source: 'cluster' },
-      'certificate',
-    ).map(({ fingerprint256 }) => fingerprint256);
+    return parseCertificates(pem, { value: 'a PEM text', source: 'host' }, 'certificate');
   } catch (error) {
     if (error instanceof ConnectionError) {
       return [];

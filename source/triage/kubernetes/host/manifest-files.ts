@@ -1,5 +1,3 @@
-/** Finds the manifest that the kubelet runs for a program, and those that it ignores. */
-
 import { findMountWithoutVolume, identifyPod } from '../../../etcd/connect/discovery/pod-manifest.js';
 import { baseName } from '../../../etcd/connect/discovery/shell-words.js';
 import { findYamlValue, itemsOf, type YamlValue } from '../../../etcd/connect/discovery/yaml/yaml-value.js';
@@ -66,7 +64,6 @@ export function selectManifest(
   return { ...winner, ignored: ignored.map((each) => compare(each, winner)) };
 }
 
-/** True for the name that the installer gave the manifest. */
 export const hasUsualName = (path: string, program: string): boolean =>
   ['.yaml', '-pod.yaml', '.manifest'].some((ending) => baseName(path) === program + ending);
 

@@ -12,7 +12,6 @@ const programs = ['etcd', apiServer, 'kube-controller-manager', 'kube-scheduler'
 
 export interface StaticPods {
   readonly pods: readonly StaticPodEvidence[];
-  /** The API server's manifest, when it could be read. */
   readonly apiServer: ManifestProgram | undefined;
 }
 

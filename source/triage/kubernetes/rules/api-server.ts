@@ -47,16 +47,10 @@ function reportUnasked({ etcd, hostApiServer }: KubernetesEvidence): readonly Ku
       'an API server can renew its lease and still fail requests; run kube triage on a master to check /readyz';
     return etcd === undefined ? [] : [{ ...reportOk(title), code: 'readyz-not-checked', why }];
   }
+  const next = 'run with sudo, or check whether the kubeconfigs of this host have expired';
   // A server that denies every client may be broken, so the cluster is not called healthy.
   return readiness.kind === 'unchecked' && readiness.isDenied
-    ? [
-        reportUnknown(
-          readinessTopic,
-          safeText(readiness.reason),
-          'run with sudo, or check whether the kubeconfigs of this host have expired',
-          thisHost,
-        ),
-      ]
+    ? [reportUnknown(readinessTopic, safeText(readiness.reason), next, thisHost)]
     : [];
 }
 
@@ -79,14 +73,8 @@ function judgeLeases(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
     const why = aliveApiServers.problem ?? 'etcd holds no lease of an API server';
     return [reportUnknown('whether an API server runs', safeText(why))];
   }
-  const silent = judgeSilentServers(evidence);
-  return silent.length > 0
-    ? silent
-    : [
-        reportOk(
-          `${alive > 1 ? `${alive} API servers` : 'API server'}${kind === 'ready' ? ', ready on this host' : ''}, last write ${describeLastWrite(evidence)}`,
-        ),
-      ];
+  const servers = `${alive > 1 ? `${alive} API servers` : 'API server'}${kind === 'ready' ? ', ready on this host' : ''}`;
+  return [judgeSilentServers(evidence) ?? reportOk(`${servers}, last write ${describeLastWrite(evidence)}`)];
 }
 
 function describeLastWrite({ systemLeases, nodeLeases, probedAtMs }: KubernetesEvidence): string {
@@ -167,22 +155,20 @@ function reportCutOff(evidence: KubernetesEvidence, cutOffAtMs: number): Verdict
 }
 
 /** Reports API servers that stopped while others run. The lease of a stopped server stays for an hour. */
-function judgeSilentServers(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
+function judgeSilentServers(evidence: KubernetesEvidence): Verdict<Code> | undefined {
   const leases = evidence.systemLeases.items.filter(({ isApiServer }) => isApiServer);
   const hosts = findOldLeases(leases, evidence).map(({ hostname, name }) => safeText(hostname || name));
   return hosts.length === 0
-    ? []
-    : [
-        {
-          code: 'api-server-instance-down',
-          severity: 'warning',
-          subject: wholeCluster,
-          title: `the API server on ${formatNames(hosts)} does not run`,
-          why: 'requests that are routed to this API server fail, and one more failure may stop the control plane',
-          evidence:
-            'it stopped renewing its lease within the last hour, while other API servers still renew their leases',
-          next: 'on that host, find out why the API server does not run. If it was removed on purpose, this finding disappears within an hour',
-          commands: showProgram(evidence.host, program),
-        },
-      ];
+    ? undefined
+    : {
+        code: 'api-server-instance-down',
+        severity: 'warning',
+        subject: wholeCluster,
+        title: `the API server on ${formatNames(hosts)} does not run`,
+        why: 'requests that are routed to this API server fail, and one more failure may stop the control plane',
+        evidence:
+          'it stopped renewing its lease within the last hour, while other API servers still renew their leases',
+        next: 'on that host, find out why the API server does not run. If it was removed on purpose, this finding disappears within an hour',
+        commands: showProgram(evidence.host, program),
+      };
 }

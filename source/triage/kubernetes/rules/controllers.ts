@@ -44,7 +44,7 @@ const controllers: Readonly<Record<string, Controller>> = {
 /** Judges the leases of the scheduler and the controllers. Without leader election they have no leases. */
 function judgeControllers(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
   const leases = evidence.systemLeases.items.filter(({ name }) => Object.hasOwn(controllers, name));
-  const verdicts = findOldLeases(leases, evidence).flatMap((lease) => reportSilent(lease, evidence));
+  const verdicts = findOldLeases(leases, evidence).flatMap((lease) => reportSilent(lease, evidence) ?? []);
   if (verdicts.length > 0 || leases.length === 0) {
     return verdicts;
   }
@@ -60,32 +60,30 @@ export const isControllerSilent = (program: string, evidence: KubernetesEvidence
     evidence,
   ).length > 0;
 
-function reportSilent(lease: LeaseEvidence, evidence: KubernetesEvidence): readonly Verdict<Code>[] {
+function reportSilent(lease: LeaseEvidence, evidence: KubernetesEvidence): Verdict<Code> | undefined {
   const controller = controllers[lease.name];
   if (controller === undefined) {
-    return [];
+    return undefined;
   }
   const { judgedAtMs, halt } = findClusterTime(evidence);
   const { code, severity, what, why } = controller;
   // The holder has the form `HOST_UUID`.
   const holder = safeText(lease.holder.replace(/_[^_]*$/u, ''));
   const silence = duration(judgedAtMs - lease.renewedAtMs);
-  return [
-    {
-      code,
-      severity,
-      subject: lease.name,
-      title:
-        halt === undefined
-          ? `no ${what} has worked for ${silence}`
-          : `the ${what} had stopped ${silence} before ${halt === 'stopped' ? 'the API server did' : 'the other components lost contact with the API server'}`,
-      why,
-      evidence: [
-        holder === '' ? 'its lease has no holder' : `the last active instance ran on ${holder}`,
-        ...describeLastLogLine(evidence.host, lease.name),
-      ].join('; '),
-      next: `on ${holder === '' ? 'each master' : holder}, find out why the ${what} does not run`,
-      commands: showProgram(evidence.host, lease.name),
-    },
-  ];
+  return {
+    code,
+    severity,
+    subject: lease.name,
+    title:
+      halt === undefined
+        ? `no ${what} has worked for ${silence}`
+        : `the ${what} had stopped ${silence} before ${halt === 'stopped' ? 'the API server did' : 'the other components lost contact with the API server'}`,
+    why,
+    evidence: [
+      holder === '' ? 'its lease has no holder' : `the last active instance ran on ${holder}`,
+      ...describeLastLogLine(evidence.host, lease.name),
+    ].join('; '),
+    next: `on ${holder === '' ? 'each master' : holder}, find out why the ${what} does not run`,
+    commands: showProgram(evidence.host, lease.name),
+  };
 }

@@ -1,5 +1,3 @@
-/** Judges the API server of this host by its `/readyz` and its log. */
-
 import { clockTime } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { isPlain, isReadWhole } from '../../../keyspace/storage/kind-storage.js';
@@ -12,7 +10,7 @@ import { showKubelet, showProgram } from '../host-commands.js';
 import { isEtcdOut } from './etcd.js';
 import { judgeValues } from './storage/damage.js';
 import { judgeEncryption } from './storage/encryption.js';
-import { listLiveKinds } from './storage/live-kinds.js';
+import { listLiveKinds } from './storage/kinds.js';
 import { judgeStoredVersions } from './storage/versions.js';
 import { isConversionReported } from './webhooks.js';
 

@@ -137,16 +137,9 @@ function findUsualRenewal({ kind }: HostEvidence): Renewal {
 }
 
 function judgeForbidden({ forbidden }: HostEvidence): readonly Verdict<Code>[] {
-  return forbidden.length === 0
-    ? []
-    : [
-        reportUnknown(
-          `${formatCount(forbidden.length, 'file')} of Kubernetes on this host`,
-          `this user may not read ${formatNames(forbidden.map(safeText))}`,
-          'run etcdscope with sudo',
-          thisHost,
-        ),
-      ];
+  const title = `${formatCount(forbidden.length, 'file')} of Kubernetes on this host`;
+  const reason = `this user may not read ${formatNames(forbidden.map(safeText))}`;
+  return forbidden.length === 0 ? [] : [reportUnknown(title, reason, 'run etcdscope with sudo', thisHost)];
 }
 
 function summarise(certificates: readonly HostCertificate[], nowMs: number): readonly Verdict<Code>[] {

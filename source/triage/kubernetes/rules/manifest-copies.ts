@@ -16,39 +16,37 @@ const storageFlag =
 export function judgeCopies(
   { program, path, ignored = [] }: StaticPodEvidence,
   severity: Severity,
-): readonly Verdict<'manifest-duplicate' | 'manifest-shadowed'>[] {
+): Verdict<'manifest-duplicate' | 'manifest-shadowed'> | undefined {
   const usual = ignored.find((each) => hasUsualName(each.path, program));
   const other = usual ?? ignored[0];
   if (other === undefined) {
-    return [];
+    return undefined;
   }
   const paths = [...ignored.map((each) => each.path), path];
   const copies = paths.filter((each) => !hasUsualName(each, program));
   const [running, hidden] = [path, other.path].map((each) => safeText(baseName(each)));
   const canMove = copies.length < paths.length && other.problem === undefined;
   const worst = other.flags.some((flag) => storageFlag.test(flag)) ? 'critical' : severity;
-  return [
-    {
-      code: hasUsualName(path, program) ? 'manifest-duplicate' : 'manifest-shadowed',
-      // Only a copy that runs in place of a different manifest can be the cause of an outage.
-      severity: hasUsualName(path, program) || other.isEqual ? 'warning' : worst,
-      subject: thisHost,
-      title: hasUsualName(path, program)
-        ? `${hidden} is a second manifest of ${program}`
-        : `the kubelet runs ${running} in place of ${hidden}`,
-      why: 'the kubelet reads every file whose name does not begin with a dot, and runs the last valid manifest of each pod. Edits and upgrades of the other files have no lasting effect',
-      evidence: `${formatNames(paths.map(safeText))} describe the same pod; ${describeDifference(other)}`,
-      next: `${other.problem === undefined ? 'make sure that' : 'correct'} ${usual === undefined ? 'the manifest that you keep' : hidden}${other.problem === undefined ? ' has the right content' : ''}, then move the ${paths.length > 2 ? 'other files' : 'other file'} out of the manifest directory`,
-      commands: [
-        ...(other.isEqual ? [] : [hostCommand('diff', other.path, path)]),
-        ...(canMove
-          ? copies.map((copy) =>
-              hostCommand('mv', '--backup=numbered', copy, `${parking.directory}/${baseName(copy)}.copy`),
-            )
-          : []),
-      ],
-    },
-  ];
+  return {
+    code: hasUsualName(path, program) ? 'manifest-duplicate' : 'manifest-shadowed',
+    // Only a copy that runs in place of a different manifest can be the cause of an outage.
+    severity: hasUsualName(path, program) || other.isEqual ? 'warning' : worst,
+    subject: thisHost,
+    title: hasUsualName(path, program)
+      ? `${hidden} is a second manifest of ${program}`
+      : `the kubelet runs ${running} in place of ${hidden}`,
+    why: 'the kubelet reads every file whose name does not begin with a dot, and runs the last valid manifest of each pod. Edits and upgrades of the other files have no lasting effect',
+    evidence: `${formatNames(paths.map(safeText))} describe the same pod; ${describeDifference(other)}`,
+    next: `${other.problem === undefined ? 'make sure that' : 'correct'} ${usual === undefined ? 'the manifest that you keep' : hidden}${other.problem === undefined ? ' has the right content' : ''}, then move the ${paths.length > 2 ? 'other files' : 'other file'} out of the manifest directory`,
+    commands: [
+      ...(other.isEqual ? [] : [hostCommand('diff', other.path, path)]),
+      ...(canMove
+        ? copies.map((copy) =>
+            hostCommand('mv', '--backup=numbered', copy, `${parking.directory}/${baseName(copy)}.copy`),
+          )
+        : []),
+    ],
+  };
 }
 
 function describeDifference({ path, problem, flags, isEqual }: IgnoredManifest): string {

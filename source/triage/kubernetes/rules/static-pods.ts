@@ -39,10 +39,8 @@ function judgeStaticPods(evidence: KubernetesEvidence): readonly KubernetesVerdi
     const place = ['etcd', 'kube-apiserver'].includes(pod.program)
       ? {}
       : ({ placeOf: 'controllers' } as const);
-    return [...judgeCopies(pod, severity), ...judgePod(pod, severity, evidence)].map((each) => ({
-      ...each,
-      ...place,
-    }));
+    const found = [judgeCopies(pod, severity), judgePod(pod, severity, evidence)];
+    return found.flatMap((each) => (each === undefined ? [] : { ...each, ...place }));
   });
   return verdicts.length === 0 && pods.length > 0 && judged.length === pods.length
     ? [reportOk('the manifests of this host are complete', thisHost)]
@@ -53,7 +51,7 @@ function judgePod(
   pod: StaticPodEvidence,
   severity: Severity,
   evidence: KubernetesEvidence,
-): readonly Verdict<Code>[] {
+): Verdict<Code> | undefined {
   const { program, state } = pod;
   const path = safeText(pod.path);
   const common = {
@@ -66,50 +64,44 @@ function judgePod(
   };
   switch (state.kind) {
     case 'there':
-      return [];
+      return undefined;
     case 'missing':
-      return [
-        { ...common, code: 'manifest-missing', ...describeMissing(program, path, state.copies, evidence) },
-      ];
+      return {
+        ...common,
+        code: 'manifest-missing',
+        ...describeMissing(program, path, state.copies, evidence),
+      };
     case 'not-understood':
-      return [
-        {
-          ...common,
-          code: 'manifest-unreadable',
-          title: `the manifest of ${program} cannot be read`,
-          evidence: `${path}: ${safeText(state.problem)}`,
-          next: `correct the file; the kubelet then starts ${program} automatically`,
-        },
-      ];
+      return {
+        ...common,
+        code: 'manifest-unreadable',
+        title: `the manifest of ${program} cannot be read`,
+        evidence: `${path}: ${safeText(state.problem)}`,
+        next: `correct the file; the kubelet then starts ${program} automatically`,
+      };
     case 'lacks-files':
-      return [
-        {
-          ...common,
-          code: 'manifest-file-missing',
-          ...describeLackedFiles(program, path, state.files, evidence.host?.node),
-        },
-      ];
+      return {
+        ...common,
+        code: 'manifest-file-missing',
+        ...describeLackedFiles(program, path, state.files, evidence.host?.node),
+      };
     case 'lacks-mounts':
-      return [
-        {
-          ...common,
-          code: 'manifest-file-not-mounted',
-          title: `${program} cannot start: ${formatNames(state.files.map((file) => safeText(file.path)))} ${state.files.length === 1 ? 'is' : 'are'} not mounted into its pod`,
-          evidence: `${describeNaming(path, state.files)}; no volumeMount covers that path`,
-          next: 'add a hostPath volume and a volumeMount for the file or its directory, or remove the flag',
-        },
-      ];
+      return {
+        ...common,
+        code: 'manifest-file-not-mounted',
+        title: `${program} cannot start: ${formatNames(state.files.map((file) => safeText(file.path)))} ${state.files.length === 1 ? 'is' : 'are'} not mounted into its pod`,
+        evidence: `${describeNaming(path, state.files)}; no volumeMount covers that path`,
+        next: 'add a hostPath volume and a volumeMount for the file or its directory, or remove the flag',
+      };
     case 'lacks-volume':
-      return [
-        {
-          ...common,
-          code: 'manifest-volume-missing',
-          title: `the manifest of ${program} is invalid: the mount ${safeText(state.mount.name)} has no volume`,
-          why: `the kubelet rejects the whole manifest, and does not run ${program} on this host`,
-          evidence: `${path}${describeLine(state.mount.line)}: spec.volumes has no entry with this name`,
-          next: `add the volume, or remove the volumeMount; the kubelet then starts ${program} automatically`,
-        },
-      ];
+      return {
+        ...common,
+        code: 'manifest-volume-missing',
+        title: `the manifest of ${program} is invalid: the mount ${safeText(state.mount.name)} has no volume`,
+        why: `the kubelet rejects the whole manifest, and does not run ${program} on this host`,
+        evidence: `${path}${describeLine(state.mount.line)}: spec.volumes has no entry with this name`,
+        next: `add the volume, or remove the volumeMount; the kubelet then starts ${program} automatically`,
+      };
   }
 }
 

@@ -4,7 +4,13 @@ import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding
 import { etcdscopeCommand, hostCommand, type TypedCommand } from '../../typed-command.js';
 import { serviceText } from '../backends.js';
 import { findClusterTime } from '../cluster-time.js';
-import type { BackendEvidence, KubernetesEvidence, ServiceName, WebhookEvidence } from '../evidence.js';
+import type {
+  BackendEvidence,
+  ConversionEvidence,
+  KubernetesEvidence,
+  ServiceName,
+  WebhookEvidence,
+} from '../evidence.js';
 import { formatNames, type Group, type KubernetesVerdict, listGroups } from '../finding.js';
 import { type Change, matchesRequest } from './admission.js';
 import { type BundleFault, findBundleFault, renewBundle } from './ca-bundle.js';
@@ -16,19 +22,28 @@ const codes = [
   'conversion-webhook-bad-ca-bundle',
 ] as const;
 type Code = (typeof codes)[number];
+type Result = KubernetesVerdict<Code> | undefined;
+type Served<Item> = Item & { readonly service: ServiceName };
 
 export const webhooksRule = defineRule('webhooks', 'API', codes, judgeWebhooks);
 
 /** Reports webhooks that cannot be called: their service lacks an endpoint or their port, or their caBundle verifies nothing. */
 export function judgeWebhooks(evidence: KubernetesEvidence): readonly KubernetesVerdict<Code>[] {
   const required = evidence.webhooks.items.filter(({ isRequired }) => isRequired);
+  const byConfiguration = listGroups(evidence.webhooks.items, (each) =>
+    JSON.stringify([each.kind, each.configuration, each.isRequired, findOwnFault(each, evidence)]),
+  );
+  const conversions = evidence.conversions.items;
+  const byBundle = listGroups(conversions, (each) =>
+    JSON.stringify([each.service, findOwnFault(each, evidence)]),
+  );
   const all = [
-    ...judgeBundles(evidence),
-    ...groupByService(required, evidence).flatMap((group) => judgeService(group, evidence)),
-    ...judgeConversionBundles(evidence),
-    ...judgeConversions(evidence),
-  ];
-  const services = [...required, ...evidence.conversions.items].flatMap(({ service }) => service ?? []);
+    ...byConfiguration.map((group) => judgeBundle(group, evidence)),
+    ...groupByService(required, evidence).map((group) => judgeService(group, evidence)),
+    ...byBundle.map((group) => judgeConversionBundle(group, evidence)),
+    ...groupByService(conversions, evidence).map((group) => judgeConversion(group, evidence)),
+  ].filter((verdict) => verdict !== undefined);
+  const services = [...required, ...conversions].flatMap(({ service }) => service ?? []);
   const states = services.map((service) => findBackend(service, evidence)?.state ?? 'unknown');
   const unknown = services.filter((_, index) => states[index] === 'unknown').map(serviceText);
   const ready = states.filter((state) => state === 'ready').length;
@@ -180,102 +195,78 @@ function findOwnFault(
   return isGone ? undefined : findBundleFault(caBundle, evidence.probedAtMs);
 }
 
-function judgeBundles(evidence: KubernetesEvidence): readonly KubernetesVerdict<Code>[] {
-  const groups = listGroups(evidence.webhooks.items, (webhook) =>
-    JSON.stringify([
-      webhook.kind,
-      webhook.configuration,
-      webhook.isRequired,
-      findOwnFault(webhook, evidence),
-    ]),
-  );
-  return groups.flatMap((group): readonly KubernetesVerdict<Code>[] => {
-    const [first] = group;
-    const fault = findOwnFault(first, evidence);
-    if (fault === undefined) {
-      return [];
-    }
-    const { kind, configuration, service, isRequired } = first;
-    const rejects = [`the API server rejects ${describeResources(group)}`, ...listEffects(group, evidence)];
-    return [
-      {
-        code: 'webhook-bad-ca-bundle',
-        severity: isRequired ? 'critical' : 'warning',
-        subject: safeText(configuration),
-        title: `${nameWebhooks(group)} cannot be called: ${fault.title}`,
-        why: isRequired
-          ? rejects.join('; ')
-          : `the API server accepts ${describeResources(group)} without the webhook’s checks and edits`,
-        evidence: `${kind} ${safeText(configuration)}: ${fault.evidence}; failurePolicy is ${isRequired ? 'Fail' : 'Ignore'}`,
-        next: isRequired
-          ? `${renewBundle}. If changes cannot wait, set failurePolicy to Ignore in the meantime (${describeNeed(evidence)})`
-          : renewBundle,
-        commands: [
-          ...(service === undefined ? [] : [showPods(service.namespace)]),
-          ...(isRequired ? group.slice(0, patchesMax).map(ignoreFailure) : []),
-        ],
-        ...placeWebhooks(group, evidence),
-      },
-    ];
-  });
+function judgeBundle(group: Group<WebhookEvidence>, evidence: KubernetesEvidence): Result {
+  const [first] = group;
+  const fault = findOwnFault(first, evidence);
+  if (fault === undefined) {
+    return undefined;
+  }
+  const { kind, configuration, service, isRequired } = first;
+  const rejects = [`the API server rejects ${describeResources(group)}`, ...listEffects(group, evidence)];
+  return {
+    code: 'webhook-bad-ca-bundle',
+    severity: isRequired ? 'critical' : 'warning',
+    subject: safeText(configuration),
+    title: `${nameWebhooks(group)} cannot be called: ${fault.title}`,
+    why: isRequired
+      ? rejects.join('; ')
+      : `the API server accepts ${describeResources(group)} without the webhook’s checks and edits`,
+    evidence: `${kind} ${safeText(configuration)}: ${fault.evidence}; failurePolicy is ${isRequired ? 'Fail' : 'Ignore'}`,
+    next: isRequired
+      ? `${renewBundle}. If changes cannot wait, set failurePolicy to Ignore in the meantime (${describeNeed(evidence)})`
+      : renewBundle,
+    commands: [
+      ...(service === undefined ? [] : [showPods(service.namespace)]),
+      ...(isRequired ? group.slice(0, patchesMax).map(ignoreFailure) : []),
+    ],
+    ...placeWebhooks(group, evidence),
+  };
 }
 
-function judgeConversionBundles(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
-  const groups = listGroups(evidence.conversions.items, (conversion) =>
-    JSON.stringify([conversion.service, findOwnFault(conversion, evidence)]),
-  );
-  return groups.flatMap((group): readonly Verdict<Code>[] => {
-    const [first] = group;
-    const fault = findOwnFault(first, evidence);
-    if (fault === undefined) {
-      return [];
-    }
-    return [
-      {
-        code: 'conversion-webhook-bad-ca-bundle',
-        severity: 'warning',
-        subject: safeText(first.definition),
-        title: `the conversion webhook of ${formatNames(group.map(({ definition }) => safeText(definition)))} cannot be called: ${fault.title}`,
-        why: unconverted,
-        evidence: fault.evidence,
-        next: renewBundle,
-        commands: first.service === undefined ? [] : [showPods(first.service.namespace)],
-      },
-    ];
-  });
+function judgeConversionBundle(group: Group<ConversionEvidence>, evidence: KubernetesEvidence): Result {
+  const [first] = group;
+  const fault = findOwnFault(first, evidence);
+  if (fault === undefined) {
+    return undefined;
+  }
+  return {
+    code: 'conversion-webhook-bad-ca-bundle',
+    severity: 'warning',
+    subject: safeText(first.definition),
+    title: `the conversion webhook of ${formatNames(group.map(({ definition }) => safeText(definition)))} cannot be called: ${fault.title}`,
+    why: unconverted,
+    evidence: fault.evidence,
+    next: renewBundle,
+    commands: first.service === undefined ? [] : [showPods(first.service.namespace)],
+  };
 }
 
 const unconverted =
   'the API server may fail to read and list the objects; namespaces that contain such objects cannot be deleted, and garbage collection stops';
 
-function judgeService(
-  group: Group<WebhookEvidence & { readonly service: ServiceName }>,
-  evidence: KubernetesEvidence,
-): readonly KubernetesVerdict<Code>[] {
+function judgeService(group: Group<Served<WebhookEvidence>>, evidence: KubernetesEvidence): Result {
   const [first] = group;
   const backend = findDeadBackend(first.service, evidence);
   if (backend === undefined) {
-    return [];
+    return undefined;
   }
   const { namespace } = first.service;
   const effects = listEffects(group, evidence);
   const objects = group.map(({ kind, configuration }) => `${kind.toLowerCase()}/${configuration}`);
-  return [
-    {
-      code: 'webhook-unavailable',
-      severity: effects.length > 0 ? 'critical' : 'warning',
-      subject: safeText(serviceText(first.service)),
-      title: `${nameWebhooks(group)} cannot be called: changes are rejected`,
-      why: [`the API server rejects ${describeResources(group)} until the webhook responds`, ...effects].join(
-        '; ',
-      ),
-      evidence: `${describeBackend(backend)}; failurePolicy is Fail`,
-      next: describeNext(backend, effects.length > 0, evidence),
-      commands: [showPods(namespace), ...group.slice(0, patchesMax).map(ignoreFailure)],
-      ...correctReference(backend, 'clientConfig.service', objects),
-      ...placeWebhooks(group, evidence),
-    },
-  ];
+  return {
+    code: 'webhook-unavailable',
+    severity: effects.length > 0 ? 'critical' : 'warning',
+    subject: safeText(serviceText(first.service)),
+    title: `${nameWebhooks(group)} cannot be called: changes are rejected`,
+    why: [`the API server rejects ${describeResources(group)} until the webhook responds`, ...effects].join(
+      '; ',
+    ),
+    evidence: `${describeBackend(backend)}; failurePolicy is Fail`,
+    next: describeNext(backend, effects.length > 0, evidence),
+    commands: [showPods(namespace), ...group.slice(0, patchesMax).map(ignoreFailure)],
+    ...correctReference(backend, 'clientConfig.service', objects),
+    ...placeWebhooks(group, evidence),
+  };
 }
 
 const patchesMax = 3;
@@ -318,33 +309,29 @@ export const isConversionReported = (resource: string, evidence: KubernetesEvide
         undefined,
   );
 
-function judgeConversions(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
-  return groupByService(evidence.conversions.items, evidence).flatMap((group): readonly Verdict<Code>[] => {
-    const [first] = group;
-    const backend = findDeadBackend(first.service, evidence);
-    if (backend === undefined) {
-      return [];
-    }
-    const names = group.map(({ definition }) => safeText(definition));
-    return [
-      {
-        code: 'conversion-webhook-unavailable',
-        severity: 'warning',
-        subject: safeText(serviceText(first.service)),
-        title: `objects of ${formatNames(names)} cannot be converted`,
-        why: unconverted,
-        evidence: `${describeBackend(backend)}; it is the conversion webhook of ${group.length === 1 ? 'this kind' : 'these kinds'}`,
-        next:
-          backend.state === 'no-service'
-            ? 'reinstall the operator of this CRD, or correct the service in the CRD. Delete a CRD only if it is no longer used: that deletes all of its objects and runs their finalizers, which may remove the resources that they represent, such as nodes or volumes'
-            : 'find out why the pods of the conversion webhook are not ready',
-        commands: [showPods(first.service.namespace)],
-        ...correctReference(
-          backend,
-          'spec.conversion.webhook.clientConfig.service',
-          group.map(({ definition }) => `crd/${definition}`),
-        ),
-      },
-    ];
-  });
+function judgeConversion(group: Group<Served<ConversionEvidence>>, evidence: KubernetesEvidence): Result {
+  const [first] = group;
+  const backend = findDeadBackend(first.service, evidence);
+  if (backend === undefined) {
+    return undefined;
+  }
+  const names = group.map(({ definition }) => safeText(definition));
+  return {
+    code: 'conversion-webhook-unavailable',
+    severity: 'warning',
+    subject: safeText(serviceText(first.service)),
+    title: `objects of ${formatNames(names)} cannot be converted`,
+    why: unconverted,
+    evidence: `${describeBackend(backend)}; it is the conversion webhook of ${group.length === 1 ? 'this kind' : 'these kinds'}`,
+    next:
+      backend.state === 'no-service'
+        ? 'reinstall the operator of this CRD, or correct the service in the CRD. Delete a CRD only if it is no longer used: that deletes all of its objects and runs their finalizers, which may remove the resources that they represent, such as nodes or volumes'
+        : 'find out why the pods of the conversion webhook are not ready',
+    commands: [showPods(first.service.namespace)],
+    ...correctReference(
+      backend,
+      'spec.conversion.webhook.clientConfig.service',
+      group.map(({ definition }) => `crd/${definition}`),
+    ),
+  };
 }

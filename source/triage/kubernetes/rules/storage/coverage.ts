@@ -5,7 +5,7 @@ import { defineRule, reportUnknown, type Verdict } from '../../../finding.js';
 import { etcdscopeCommand } from '../../../typed-command.js';
 import type { KubernetesEvidence } from '../../evidence.js';
 import { formatNames } from '../../finding.js';
-import { formatResource } from './name-objects.js';
+import { formatResource } from './kinds.js';
 
 export const coverageRule = defineRule('coverage', 'objects', [], judgeCoverage);
 

@@ -4,8 +4,7 @@ import { countChecked, sumCounts } from '../../../../keyspace/storage/kind-stora
 import { defineRule, reportOk, type Verdict } from '../../../finding.js';
 import { etcdscopeCommand } from '../../../typed-command.js';
 import type { KubernetesEvidence } from '../../evidence.js';
-import { listLiveKinds } from './live-kinds.js';
-import { formatKeys, wholeListFails } from './name-objects.js';
+import { formatKeys, listLiveKinds, wholeListFails } from './kinds.js';
 
 export const valuesRule = defineRule('values', 'objects', ['damaged-value'], judgeValues);
 

@@ -18,8 +18,7 @@ import { defineRule, reportOk, reportUnknown, type Verdict, wholeCluster } from 
 import { etcdscopeCommand } from '../../../typed-command.js';
 import type { KubernetesEvidence } from '../../evidence.js';
 import { formatNames, thisHost } from '../../finding.js';
-import { listLiveKinds } from './live-kinds.js';
-import { formatAtLeast, formatKeys, formatResource } from './name-objects.js';
+import { formatAtLeast, formatKeys, formatResource, listLiveKinds } from './kinds.js';
 
 const codes = [
   'encryption-key-missing',

@@ -6,7 +6,7 @@ import { defineRule, reportOk, type Verdict } from '../../../finding.js';
 import { etcdscopeCommand } from '../../../typed-command.js';
 import type { KubernetesEvidence } from '../../evidence.js';
 import { formatNames } from '../../finding.js';
-import { listLiveKinds } from './live-kinds.js';
+import { listLiveKinds } from './kinds.js';
 
 export const largeObjectsRule = defineRule(
   'large-objects',

@@ -6,8 +6,7 @@ import type { TypeFault } from '../../../../kubernetes/objects/versions/readable
 import { defineRule, reportOk, type Verdict } from '../../../finding.js';
 import { type EtcdscopeCommand, etcdscopeCommand, hostCommand } from '../../../typed-command.js';
 import type { KubernetesEvidence } from '../../evidence.js';
-import { listLiveKinds } from './live-kinds.js';
-import { formatAtLeast, formatKeys, formatResource, wholeListFails } from './name-objects.js';
+import { formatAtLeast, formatKeys, formatResource, listLiveKinds, wholeListFails } from './kinds.js';
 
 const codes = ['stored-type-unreadable', 'crd-version-removed'] as const;
 type Code = (typeof codes)[number];
