@@ -4,7 +4,7 @@ import { readBoundedFile, smallFileBytesMax } from '../../../node-core/shared/bo
 import { explainError } from '../../base/errors/explain-error.js';
 import { userHome } from '../../base/files/user-home.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import { EtcdError } from '../../etcd/client/errors.js';
+import { ignoreDenied } from '../../etcd/client/read-failure.js';
 import { contextsPath, readContexts } from '../../etcd/connect/contexts/contexts-file.js';
 import { noContexts, type SavedContexts } from '../../etcd/connect/contexts/saved-context.js';
 import { type ConnectionFlagName, type Environment, findSetting } from '../../etcd/connect/flags.js';
@@ -177,11 +177,5 @@ async function openCluster(
 /** Reads one key. The read is serializable, so it needs no leader. "Permission denied" is a response, too. */
 async function probeCluster({ kv }: EtcdClient, signal: AbortSignal): Promise<void> {
   const request = { key: probeKey, countOnly: true, serializable: true };
-  try {
-    await kv.range(request, { signal });
-  } catch (error) {
-    if (!(error instanceof EtcdError) || error.kind !== 'permission-denied') {
-      throw error;
-    }
-  }
+  await kv.range(request, { signal }).catch(ignoreDenied);
 }

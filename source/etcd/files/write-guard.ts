@@ -1,15 +1,16 @@
-import { type Stats, statfsSync } from 'node:fs';
+import { existsSync, type Stats, statfsSync } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { freemem, tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { findSegments } from '../../../node-core/formats/wal/segment-name.js';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { measureFreeSpace } from '../../base/files/free-space.js';
 import { identify, listAncestors, resolveLinks } from '../../base/files/real-path.js';
 import { safeText } from '../../base/text/safe-text.js';
-import { findHostMembers, type HostMember } from './host-members.js';
+import { type HostFiles, machineHostFiles } from '../connect/discovery/host-files.js';
 import { type DiskUse, findShortage } from './reserve.js';
-import type { MemberDirectories } from './running-members.js';
+import { findRunningMembers, locateMemberFiles, type MemberDirectories } from './running-members.js';
 
 /** A file is not written. `message` is a sentence of safe text, and `reason` the clause in it that says why. */
 export class WriteError extends ExpectedError {
@@ -161,4 +162,51 @@ async function looksLikeMemberFile(path: string): Promise<boolean> {
     segments.some(({ file }) => file === basename(path)) ||
     (segments.length > 0 && names.every((name) => /\.(?:wal|tmp|broken)$|^lost\+found$/u.test(name)))
   );
+}
+
+interface HostMember extends MemberDirectories {
+  /** False if no process was seen. The member may still run, for example outside this container. */
+  readonly isRunning: boolean;
+}
+
+/**
+ * Finds the members that a write to a path could harm: those that run on this host, the one that the host's files
+ * configure, and one whose data directory contains the path. No connection flag or context has a say in this.
+ */
+async function findHostMembers(...realPaths: readonly string[]): Promise<readonly HostMember[]> {
+  const host = machineHostFiles(process.env['ETCDSCOPE_ROOT'] || '/');
+  const procs = new Set(['/proc', await host.actualPath('/proc')]);
+  const [configured, ...running] = await Promise.all([
+    unlessHanging(findConfigured(host)),
+    ...[...procs].map((proc) => unlessHanging(findRunningMembers(proc))),
+  ]);
+  const enclosing = [...new Set(realPaths.flatMap(listAncestors))]
+    .map((directory) => locateMemberFiles(directory))
+    .filter(({ database, wal }) => existsSync(database) || existsSync(wal));
+  return [
+    ...running.flat().map((member) => ({ ...member, isRunning: true })),
+    ...[...configured, ...enclosing].map((member) => ({ ...member, isRunning: false })),
+  ];
+}
+
+const hangingMs = 20_000;
+
+/** A member whose disk hangs must not stop a report or a snapshot on another disk. A write to that disk hangs by itself. */
+function unlessHanging(search: Promise<readonly MemberDirectories[]>): Promise<readonly MemberDirectories[]> {
+  const responding = search.then(async (members) => {
+    await Promise.allSettled(members.map(({ wal }) => readdir(wal)));
+    return members;
+  });
+  return Promise.race([responding, setTimeout(hangingMs, [], { ref: false })]);
+}
+
+async function findConfigured(host: HostFiles): Promise<readonly MemberDirectories[]> {
+  // Most readers of a snapshot write no file, and should not load the discovery.
+  const { findMember } = await import('../connect/discovery/discover.js');
+  const { dataDirectory, walDirectory } = (await findMember(host)) ?? {};
+  if (dataDirectory === undefined || !(await host.exists(dataDirectory))) {
+    return [];
+  }
+  const { database, wal } = locateMemberFiles(dataDirectory, walDirectory);
+  return [{ database: await host.actualPath(database), wal: await host.actualPath(wal) }];
 }

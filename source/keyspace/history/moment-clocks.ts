@@ -11,7 +11,7 @@ import {
 } from '../../base/bytes/byte-string.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { CallOptions, EtcdClient } from '../../etcd/client/api.js';
-import { EtcdError } from '../../etcd/client/errors.js';
+import { ignoreDenied } from '../../etcd/client/read-failure.js';
 import { describeValue } from '../../kubernetes/codec/describe.js';
 import { explainEncryption } from '../../kubernetes/codec/explain-unreadable.js';
 import { selectFields } from '../../kubernetes/codec/field-selection.js';
@@ -45,14 +45,7 @@ async function readFirstKeys(
     limit,
     serializable: true,
   };
-  try {
-    return (await kv.range(request, options)).kvs;
-  } catch (error) {
-    if (error instanceof EtcdError && error.kind === 'permission-denied') {
-      return [];
-    }
-    throw error;
-  }
+  return (await kv.range(request, options).catch(ignoreDenied))?.kvs ?? [];
 }
 
 const timeFields = selectFields(['spec.renewTime', 'metadata.creationTimestamp']);

@@ -10,6 +10,7 @@ import {
   type KubeTree,
   listAt,
   textAt,
+  textsAt,
   valueAt,
 } from '../../kubernetes/codec/tree.js';
 import { findWriter } from '../../kubernetes/codec/writer.js';
@@ -242,16 +243,13 @@ export function summariseObject(before: KubeObject | undefined, after: KubeObjec
   };
 }
 
-/** Describes the parts that all kinds of objects have in common: deletion, finalizers and conditions. */
-
 /** The paths that `describeLifecycle` describes completely. */
 const lifecyclePaths = /^metadata\.(?:deletionTimestamp|deletionGracePeriodSeconds|finalizers)$/;
 
 const readGracePeriod = (object: KubeMap): number =>
   Number(valueAt(object, 'metadata', 'deletionGracePeriodSeconds')) || 0;
 
-const readFinalizers = (object: KubeMap): readonly string[] =>
-  listAt(object, 'metadata', 'finalizers').filter((each) => typeof each === 'string');
+const readFinalizers = (object: KubeMap): readonly string[] => textsAt(object, 'metadata', 'finalizers');
 
 function describeStartOfDeletion(object: KubeMap): readonly string[] {
   const [seconds, finalizers] = [readGracePeriod(object), readFinalizers(object)];

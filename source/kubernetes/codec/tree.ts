@@ -50,3 +50,6 @@ export function mapAt(tree: KubeTree | undefined, ...path: readonly string[]): K
 }
 
 const emptyMap: KubeMap = new Map();
+
+export const textsAt = (tree: KubeTree | undefined, ...path: readonly string[]): readonly string[] =>
+  listAt(tree, ...path).filter((each) => typeof each === 'string');

@@ -120,9 +120,7 @@ function eventSource(tree: KubeMap): string {
   return textAt(tree, 'reportingComponent') || textAt(tree, 'source', 'component');
 }
 
-/** Reads `fieldsV1`, the set of fields that an entry of `managedFields` owns. */
-
-/** Returns the member `f:NAME`, or the item `k:{"KEY":VALUE}`. Items of sets are not looked up. */
+/** Follows a step of `fieldsV1`: the member `f:NAME`, or the item `k:{"KEY":VALUE}`. Items of sets are not looked up. */
 function selectChild(value: KubeTree | undefined, step: string): KubeTree | undefined {
   if (step.startsWith('f:')) {
     return isMap(value) ? value.get(step.slice(2)) : undefined;

@@ -1,4 +1,4 @@
-import { type KubeMap, listAt, mapAt, textAt, valueAt } from '../codec/tree.js';
+import { type KubeMap, listAt, mapAt, textAt, textsAt, valueAt } from '../codec/tree.js';
 import type { UnreadableTally } from '../codec/unreadable-tally.js';
 import { builtInKinds } from './built-in-kinds.js';
 import { hasConversionWebhook } from './conversion.js';
@@ -83,7 +83,6 @@ function readDefinition(definition: KubeMap): readonly ObjectKind[] {
   if (group === '' || kind === '' || plural === '' || preferred === '') {
     return [];
   }
-  const texts = (name: string) => listAt(names, name).filter((each) => typeof each === 'string');
   return [
     {
       group,
@@ -92,8 +91,8 @@ function readDefinition(definition: KubeMap): readonly ObjectKind[] {
       kind,
       plural,
       singular: textAt(names, 'singular') || kind.toLowerCase(),
-      shortNames: texts('shortNames'),
-      categories: texts('categories'),
+      shortNames: textsAt(names, 'shortNames'),
+      categories: textsAt(names, 'categories'),
       isNamespaced: textAt(definition, 'spec', 'scope') !== 'Cluster',
       directory: `${group}/${plural}/`,
       definition,

@@ -1,4 +1,4 @@
-import { type KubeMap, type KubeTree, listAt, textAt, valueAt } from '../codec/tree.js';
+import { type KubeMap, type KubeTree, listAt, textAt, textsAt, valueAt } from '../codec/tree.js';
 import { findCondition, isConditionTrue, isSet, numberAt } from '../objects/tables/read-fields.js';
 import { messageAt, type ObjectFacts, type ObjectName, readOwner, timeAt } from './object-facts.js';
 
@@ -97,7 +97,7 @@ export function readPod(base: ObjectFacts, pod: KubeMap): PodFacts {
     },
     unreadyMs: readTransition(ready, 'False'),
     deadlineMs,
-    finalizers: listAt(pod, 'metadata', 'finalizers').filter((each) => typeof each === 'string'),
+    finalizers: textsAt(pod, 'metadata', 'finalizers'),
     initializing: initializing === undefined ? undefined : textAt(initializing, 'name'),
     containers: [
       ...inits.flatMap((each) => readContainer(each, 'init container')),

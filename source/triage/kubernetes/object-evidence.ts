@@ -1,6 +1,14 @@
 import { X509Certificate } from 'node:crypto';
 import { isBeingDeleted } from '../../kubernetes/codec/deletion.js';
-import { type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from '../../kubernetes/codec/tree.js';
+import {
+  type KubeMap,
+  type KubeTree,
+  listAt,
+  mapAt,
+  textAt,
+  textsAt,
+  valueAt,
+} from '../../kubernetes/codec/tree.js';
 import type { StoredObject } from '../../kubernetes/objects/object-source.js';
 import { summarizePod } from '../../kubernetes/objects/tables/pods.js';
 import type {
@@ -37,9 +45,6 @@ export function readLease(object: KubeMap, { namespace, name, revision }: Stored
 /** NaN when there is no time. */
 export const timeAt = (tree: KubeTree | undefined, ...path: readonly string[]): number =>
   Date.parse(textAt(tree, ...path));
-
-const textsAt = (tree: KubeTree | undefined, ...path: readonly string[]): readonly string[] =>
-  listAt(tree, ...path).filter((each) => typeof each === 'string');
 
 export const readConditions = (object: KubeMap): readonly ConditionEvidence[] =>
   listAt(object, 'status', 'conditions').map((condition) => ({

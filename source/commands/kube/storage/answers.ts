@@ -3,12 +3,19 @@ import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
 import type { KeyUse } from '../../../keyspace/storage/key-use.js';
-import { countChecked, isPlain, isReadWhole, isSameKey, type KindStorage, sumCounts } from '../../../keyspace/storage/kind-storage.js';
+import {
+  countChecked,
+  isPlain,
+  isReadWhole,
+  isSameKey,
+  type KindStorage,
+  sumCounts,
+} from '../../../keyspace/storage/kind-storage.js';
 import type { KeyringOrigin } from '../../../kubernetes/encryption/keyring.js';
 import { newestMinor } from '../../../kubernetes/objects/versions/kind-releases.js';
 import { formatNames } from '../../../triage/kubernetes/finding.js';
 import { describeObstacles, formatKey } from '../../../triage/kubernetes/rules/storage/encryption.js';
-import { listLiveKinds, formatKeys, formatResource } from '../../../triage/kubernetes/rules/storage/kinds.js';
+import { formatKeys, formatResource, listLiveKinds } from '../../../triage/kubernetes/rules/storage/kinds.js';
 import { saveBefore } from '../../../triage/kubernetes/rules/storage/versions.js';
 import { commandText } from '../../../triage/typed-command.js';
 import { countPlain, isMeantEncrypted, type StorageReport } from './report.js';

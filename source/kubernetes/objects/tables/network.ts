@@ -1,11 +1,8 @@
-import { type KubeMap, type KubeTree, listAt, textAt, valueAt } from '../../codec/tree.js';
+import { type KubeMap, listAt, textAt, textsAt, valueAt } from '../../codec/tree.js';
 import { ageOf } from './age.js';
 import { defineTable, nameOf, type ObjectTable } from './object-table.js';
 import { ageMsOf, isSet, joinSome, numberAt } from './read-fields.js';
 import { formatLabels, formatSelector } from './selector-text.js';
-
-const listTexts = (tree: KubeTree | undefined, ...path: readonly string[]): readonly string[] =>
-  listAt(tree, ...path).filter((each) => typeof each === 'string');
 
 /** Lists the addresses of a load balancer, and its name where it has no address. */
 function balancerAddresses(object: KubeMap): readonly string[] {
@@ -29,7 +26,7 @@ const services = defineTable({
     return [
       nameOf(service),
       textAt(service, 'spec', 'type'),
-      listTexts(service, 'spec', 'clusterIPs')[0] ?? '<none>',
+      textsAt(service, 'spec', 'clusterIPs')[0] ?? '<none>',
       externalAddress(service),
       ports.join(',') || '<none>',
       ageOf(service, nowMs),
@@ -41,7 +38,7 @@ const services = defineTable({
 });
 
 function externalAddress(service: KubeMap): string {
-  const external = listTexts(service, 'spec', 'externalIPs');
+  const external = textsAt(service, 'spec', 'externalIPs');
   switch (textAt(service, 'spec', 'type')) {
     case 'ClusterIP':
     case 'NodePort':
@@ -81,7 +78,7 @@ const endpointSlices = defineTable({
       const [number, name] = [valueAt(port, 'port'), valueAt(port, 'name')];
       return isSet(number) ? String(number) : isSet(name) ? String(name) : '*';
     });
-    const addresses = listAt(slice, 'endpoints').flatMap((endpoint) => listTexts(endpoint, 'addresses'));
+    const addresses = listAt(slice, 'endpoints').flatMap((endpoint) => textsAt(endpoint, 'addresses'));
     return [
       nameOf(slice),
       textAt(slice, 'addressType'),
@@ -150,7 +147,7 @@ const serviceCidrs = defineTable({
   reads: ['spec.cidrs'],
   cells: (object, nowMs) => [
     nameOf(object),
-    listTexts(object, 'spec', 'cidrs').join(','),
+    textsAt(object, 'spec', 'cidrs').join(','),
     ageOf(object, nowMs),
   ],
 });

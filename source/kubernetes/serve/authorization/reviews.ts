@@ -1,11 +1,11 @@
 /** Responds to the reviews of `authorization.k8s.io`, which `kubectl auth can-i` and k9s send. */
 
 import { describeValue } from '../../codec/describe.js';
-import { type KubeMap, mapAt, textAt } from '../../codec/tree.js';
+import { type KubeMap, mapAt, textAt, textsAt } from '../../codec/tree.js';
 import type { ObjectSource } from '../../objects/object-source.js';
 import { ApiError, notFound } from '../status.js';
 import type { Identity } from './identity.js';
-import { type Access, textsAt } from './rules.js';
+import type { Access } from './rules.js';
 import { type Decision, decideAccess, readGrants } from './stored-roles.js';
 
 export interface ReviewRequest {

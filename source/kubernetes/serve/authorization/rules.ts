@@ -1,6 +1,6 @@
 /** Matches RBAC's subjects and rules, as Kubernetes' RBAC authorizer does. */
 
-import { type KubeTree, listAt, textAt } from '../../codec/tree.js';
+import { type KubeTree, textAt, textsAt } from '../../codec/tree.js';
 import type { Identity } from './identity.js';
 
 export interface ResourceAccess {
@@ -20,10 +20,7 @@ export type Access = ResourceAccess | { readonly verb: string; readonly path: st
 export const resourcePath = ({ resource, subresource }: ResourceAccess): string =>
   subresource === '' ? resource : `${resource}/${subresource}`;
 
-export const textsAt = (tree: KubeTree | undefined, ...path: readonly string[]): readonly string[] =>
-  listAt(tree, ...path).filter((each) => typeof each === 'string');
-
-/** @param namespace that of the binding; empty for a ClusterRoleBinding */
+/** @param namespace the binding's namespace; empty for a ClusterRoleBinding */
 export function isSubject(subject: KubeTree, namespace: string, { user, groups }: Identity): boolean {
   const name = textAt(subject, 'name');
   switch (textAt(subject, 'kind')) {

@@ -69,7 +69,6 @@ export async function readKubernetesHost(files: HostFiles): Promise<ReadHost | u
 }
 
 /** Reads the names and addresses that kubeadm needs to write a file of this node again. */
-
 async function readKubeadmNode(
   host: HostReader,
   apiServer: ManifestProgram | undefined,
