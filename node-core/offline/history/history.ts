@@ -1,4 +1,4 @@
-/** Turns a member's log and the live cluster into history. docs/history.md explains the method. */
+/** Turns a member's log and the live cluster into history. docs/internals/history-solver.md explains the method. */
 
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import { emptyBytes } from '../../../proto/wire.js';

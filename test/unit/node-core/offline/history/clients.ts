@@ -104,7 +104,7 @@ export class Clients {
 
   /**
    * Draws the first index of a log without a beginning. Nothing can tell a log that begins with a long, failed rerun
-   * from one that begins with the first run, so docs/history.md states that as an assumption. That also holds if
+   * from one that begins with the first run, so docs/internals/history-solver.md assumes so. That also holds if
    * the log has the last writes of the first run: they would have failed before the others.
    */
   drawCut(): number {
