@@ -57,14 +57,10 @@ function judgeHealth({
 }: UpgradeEvidence): readonly Verdict<'upgrade-cluster-unhealthy' | 'upgrade-member-stopped'>[] {
   if (!cluster.known || findRespondingMembers(cluster.value).length === 0) {
     const reason = cluster.known ? 'no member responds' : safeText(cluster.why.message);
+    const why =
+      'its files were checked for the upgrade, but not for damage or other faults. Run etcdscope triage for that';
     return data.known && data.value.raftMembers.length === 1
-      ? [
-          {
-            ...reportOk('the only member does not respond'),
-            code: 'upgrade-member-stopped',
-            why: 'its files were checked for the upgrade, but not for damage or other faults. Run etcdscope triage for that',
-          },
-        ]
+      ? [{ ...reportOk('the only member does not respond'), code: 'upgrade-member-stopped', why }]
       : [reportUnknown('the health of the cluster', reason, 'start the members, then check again')];
   }
   const problems = judgeCluster(cluster.value).filter(
@@ -134,15 +130,9 @@ function judgeOtherHosts({ cluster, data, target }: UpgradeEvidence): readonly V
   const names =
     listed?.members.filter(({ id }) => id !== ownId).map(memberLabel) ??
     stored.filter(({ id }) => id !== ownId).map(({ name, id }) => safeText(name) || id.toString(16));
-  return names.length === 0
-    ? []
-    : [
-        reportUnknown(
-          `the flags and the data of ${formatList(names)}`,
-          'only the files of this host can be read',
-          `run etcdscope check upgrade ${target.text} as root on ${names.length === 1 ? 'its host' : 'each of their hosts'}`,
-        ),
-      ];
+  const title = `the flags and the data of ${formatList(names)}`;
+  const next = `run etcdscope check upgrade ${target.text} as root on ${names.length === 1 ? 'its host' : 'each of their hosts'}`;
+  return names.length === 0 ? [] : [reportUnknown(title, 'only the files of this host can be read', next)];
 }
 
 function remindOfBackup(evidence: UpgradeEvidence): readonly Verdict<'upgrade-save-snapshot'>[] {

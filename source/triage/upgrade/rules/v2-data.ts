@@ -1,5 +1,3 @@
-/** Judges the v2 store, which etcd 3.5 is the last version to serve. */
-
 import { listV2Content } from '../../../../node-core/formats/v2-store.js';
 import { parseVersion } from '../../../../node-core/shared/etcd-version.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';

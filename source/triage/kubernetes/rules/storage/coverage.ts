@@ -29,14 +29,13 @@ function judgeCoverage({ storage }: KubernetesEvidence): readonly Verdict<never>
     const parts = kinds.map(
       (kind) => `${formatNumber(kind.read)} of ${formatNumber(kind.count)} ${formatResource(kind)}`,
     );
-    return {
-      ...reportUnknown(
-        `${title} of ${formatCount(left, 'object')}`,
-        `triage reads only a limited amount of data, and has read ${formatNames(parts)}`,
-        'check all objects',
-      ),
-      commands: [etcdscopeCommand('kube', 'storage')],
-    };
+    const evidence = `triage reads only a limited amount of data, and has read ${formatNames(parts)}`;
+    const verdict = reportUnknown(
+      `${title} of ${formatCount(left, 'object')}`,
+      evidence,
+      'check all objects',
+    );
+    return { ...verdict, commands: [etcdscopeCommand('kube', 'storage')] };
   });
   if (ageMs === undefined) {
     return unread;
