@@ -104,8 +104,8 @@ export class Clients {
 
   /**
    * Draws the first index of a log without a beginning. Nothing can tell a log that begins with a long, failed rerun
-   * from one that begins with the first run, so docs/internals/history-solver.md assumes so. That also holds if
-   * the log has the last writes of the first run: they would have failed before the others.
+   * from one that begins with the first run, so docs/internals/history-solver.md states that as an assumption.
+   * That also holds if the log has the last writes of the first run: they would have failed before the others.
    */
   drawCut(): number {
     const { entries, revisionAfter } = this.#cluster;
