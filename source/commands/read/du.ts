@@ -1,11 +1,21 @@
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
+import { createKeysCommand, nameKey } from '../../actions/keys/selection.js';
+import type { ByteString } from '../../base/bytes/byte-string.js';
 import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { bytesField, type Json } from '../../base/text/json-output.js';
-import { byteSize, duration, formatCount, formatNumber, unknownText } from '../../base/text/quantities.js';
-import { keyText } from '../../base/text/safe-text.js';
+import {
+  byteSize,
+  duration,
+  formatCount,
+  formatNumber,
+  percent,
+  unknownText,
+} from '../../base/text/quantities.js';
+import { keyText, safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { findBytesInUse } from '../../etcd/client/capabilities.js';
 import { EtcdError } from '../../etcd/client/errors.js';
+import { findOldestReadableRevision } from '../../etcd/client/history-edge.js';
 import {
   bytesText,
   describeReadingCost,
@@ -26,6 +36,7 @@ import type { UsageBy, UsageSurvey } from '../../keyspace/search/usage-groups.js
 import type { UsageQuery } from '../../keyspace/search/usage-survey.js';
 import { defaultSeparator } from '../../keyspace/tree/separator.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
+import { type CommandFlags, commandText, etcdscopeCommand } from '../../triage/typed-command.js';
 import { type Command, type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';
 import { fileFlag, identityFlag } from '../shared/file-flag.js';
@@ -43,9 +54,9 @@ import { ProgressLine } from '../shared/progress.js';
 import { confirmCost } from '../shared/read-cost.js';
 import { createSeparatorFlag, parseSeparatorFlag } from '../shared/separator-flag.js';
 import { parseTextFlag } from '../shared/text-flag.js';
+import { countChanges } from '../watch/count-changes.js';
+import { nameBytes } from '../watch/top-options.js';
 import { DamageTally } from './damage-tally.js';
-import { describeFlood } from './du-flood.js';
-import { describeStoredHistory } from './du-history.js';
 
 export const duCommand: Command = {
   name: 'du',
@@ -366,4 +377,63 @@ function notesText(
     );
   }
   return `${notes.join('\n')}\n`;
+}
+
+/** kine keeps at least this many revisions. */
+const sampledRevisions = 1_000;
+const namedKindsMax = 3;
+
+/**
+ * Describes the history of a SQL store, which is what usually fills it. Reads the newest revisions, to name the kinds
+ * that write most. @throws EtcdError
+ */
+async function describeStoredHistory(
+  client: EtcdClient,
+  newest: number,
+  signal: AbortSignal,
+): Promise<string> {
+  const oldest = await findOldestReadableRevision(client, newest, signal);
+  const after = Math.max(oldest, newest - sampledRevisions);
+  const request = { prefix: new Uint8Array(), after, newest, by: 'kind', sortBy: 'bytes' } as const;
+  const { totals, isComplete } = await countChanges(client, request, signal);
+  const { rows, bytesPerSecond: bytes } = totals;
+  const kinds = rows
+    .slice(0, namedKindsMax)
+    .map((row) => `${percent(row.bytesPerSecond / bytes)} ${safeText(nameBytes(row, 'kind'))}`);
+  return bytes === 0 || !isComplete
+    ? ''
+    : `The store keeps ${formatCount(newest - oldest, 'revision')} of history, each with its new and its previous value. The last ${formatNumber(newest - after)} wrote ${byteSize(bytes)} of new values: ${kinds.join(', ')}.\n`;
+}
+
+const floodShare = 2 / 3;
+const floodKeys = 10_000;
+const floodBytes = 100_000_000;
+
+/** Leads to the deletion of a directory that has most of the data. Empty if there is none. */
+function describeFlood(
+  rows: readonly UsageRow[],
+  registryRoots: readonly ByteString[],
+  flags: CommandFlags,
+  canDelete: boolean,
+): string {
+  const { keys, bytes = 0 } = sumOfRows(rows);
+  const path = rows.find(
+    ({ group, estimate }) =>
+      group.keys >= Math.max(floodKeys, floodShare * keys) ||
+      (estimate?.bytes ?? 0) >= Math.max(floodBytes, floodShare * bytes),
+  )?.group.path;
+  if (path === undefined || path === '') {
+    return '';
+  }
+  const isAboveKinds = registryRoots.some((root) => root.startsWith(path));
+  if (!(isAboveKinds || canDelete)) {
+    return `Most of this is below ${nameKey(path)}. If it is a flood, delete these objects with kubectl.\n`;
+  }
+  const [advice, command] = isAboveKinds
+    ? ['See which kind of Kubernetes it is', etcdscopeCommand('du', '--by', 'kind')]
+    : [
+        'If it is a flood, see what a deletion would do',
+        createKeysCommand('del', [path], '--prefix', '--dry-run'),
+      ];
+  return `Most of this is below ${nameKey(path)}. ${advice}:\n  ${commandText(command, flags)}\n`;
 }

@@ -3,10 +3,12 @@ import { readBoundedFile, smallFileBytesMax } from '../../../node-core/shared/bo
 import { shellWord } from '../../../node-core/shared/shell-word.js';
 import { userHome } from '../../base/files/user-home.js';
 import { safeText } from '../../base/text/safe-text.js';
+import { dropPeriod } from '../../base/text/sentence.js';
 import type { MergeReport } from '../../etcd/backup-store/local-backup.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { checkOptions } from '../../etcd/client/check-options.js';
 import { systemEnvironment } from '../../etcd/client/environment.js';
+import { EtcdError } from '../../etcd/client/errors.js';
 import { ConnectionError } from '../../etcd/connect/connection-error.js';
 import { contextsPath, readContexts } from '../../etcd/connect/contexts/contexts-file.js';
 import { type ConnectOptions, localConnection } from '../../etcd/connect/options.js';
@@ -15,6 +17,7 @@ import { type Resolved, resolveConnection } from '../../etcd/connect/resolve-con
 import type { OpenHistory } from '../../keyspace/history/log/open-history.js';
 import type { OpenKeyring } from '../../kubernetes/encryption/keyring.js';
 import type { OwnMembers } from '../../local/cluster/own-members.js';
+import { findOwnProgram } from '../../local/own-program.js';
 import type { ReadHost } from '../../triage/collect/host-report.js';
 import type { CommandFlags } from '../../triage/typed-command.js';
 import { askPassword } from './ask-password.js';
@@ -105,7 +108,6 @@ export async function withClient<T>(
       client.close();
     }
   } catch (error) {
-    const { suggestOwnData } = await import('./suggest-own-data.js');
     throw invocation.canReadFile === true
       ? await suggestOwnData(error, target.dataDirectory, invocation)
       : error;
@@ -267,13 +269,10 @@ function resolveInvocation(request: ConnectionRequest): Promise<Resolved> {
 
 /** sudo has its own PATH and drops variables, so the command names the program's files and repeats ETCDSCOPE_ROOT. */
 function formatSudoCommand({ name = '', rest, flags, io }: Invocation): string {
-  const [, script = ''] = process.argv;
-  const isInPath = /^(?:\/usr(?:\/local)?)?\/s?bin\/etcdscope$/u.test(script);
-  const program = isInPath
-    ? ['etcdscope']
-    : script.includes('/')
-      ? new Set([process.execPath, script])
-      : [process.execPath];
+  const isInPath = /^(?:\/usr(?:\/local)?)?\/s?bin\/etcdscope$/u.test(
+    findOwnProgram().at(-1) ?? process.execPath,
+  );
+  const program = isInPath ? ['etcdscope'] : [process.execPath, ...findOwnProgram()];
   const root = io.env['ETCDSCOPE_ROOT'] ? [`ETCDSCOPE_ROOT=${io.env['ETCDSCOPE_ROOT']}`] : [];
   const mayHaveSecret = name === 'put' || name === 'user' || flags.has('user') || flags.has('password');
   const words = ['sudo', ...root, ...program, ...(name === '' ? [] : [name]), ...(mayHaveSecret ? [] : rest)];
@@ -289,4 +288,19 @@ function rethrowSafely(error: unknown): never {
     throw new ConnectionError(error.message.split('\n').map(safeText).join('\n'), error.fault);
   }
   throw error;
+}
+
+/** Adds `--file` to the error of an unreachable cluster. Returns any other error as it is. */
+async function suggestOwnData(
+  error: unknown,
+  dataDirectory: string | undefined,
+  { io }: Invocation,
+): Promise<unknown> {
+  const isDown = error instanceof EtcdError && error.kind === 'unreachable';
+  if (!isDown || dataDirectory === undefined) {
+    return error;
+  }
+  const path = safeText(shellWord(await openHost(io).actualPath(dataDirectory)));
+  const message = `${dropPeriod(error.message)}. While this host's etcd is stopped, add --file ${path} to read its data.`;
+  return new EtcdError(error.kind, message, error.detail, error.endpoint);
 }

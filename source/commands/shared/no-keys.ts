@@ -14,6 +14,7 @@ import { commandText, etcdscopeCommand } from '../../triage/typed-command.js';
 import type { Invocation } from './command.js';
 import type { ConnectionTarget } from './connection.js';
 import { prefixRange } from './key-range.js';
+import { createPrinter } from './output/printer.js';
 import { write } from './output/write.js';
 
 export interface KeyQuery {
@@ -30,9 +31,10 @@ export async function explainNoKeys(
   client: EtcdClient,
   target: ConnectionTarget,
   { key, revision = 0, isSingle = false, forKind }: KeyQuery,
-  { io }: Invocation,
-  signal = io.signal,
+  invocation: Invocation,
+  signal = invocation.io.signal,
 ): Promise<void> {
+  const { io } = invocation;
   await ignoreFailure(signal, async () => {
     const range = { ...prefixRange(key), revision, countOnly: true, serializable: true };
     const { count } = key.length === 0 ? { count: 1 } : await client.kv.range(range, { signal });
@@ -50,7 +52,9 @@ export async function explainNoKeys(
     }
     return isSingle
       ? undefined
-      : write(io.stderr, `no key begins with "${keyText(key)}"; etcdscope tree lists the keys\n`);
+      : createPrinter(invocation).hint(
+          `no key begins with "${keyText(key)}"; etcdscope tree lists the keys\n`,
+        );
   });
 }
 
