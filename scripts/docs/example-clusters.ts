@@ -1,13 +1,16 @@
 import type { StoredCluster } from '../../source/etcd/distributions/known-members.js';
+import { createRescuedClusterId } from '../../source/etcd/identity/rescued-cluster.js';
 import type {
   ClusterEvidence,
+  KeptHistory,
   MemberEvidence,
   MemberStatus,
+  ProbeResult,
   SeenCluster,
 } from '../../source/triage/etcd/evidence.js';
+import type { RuleId } from '../../source/triage/etcd/judge.js';
 import type { LogEvidence } from '../../source/triage/etcd/log-evidence.js';
 import type { StoreContents, StoreEvidence } from '../../source/triage/etcd/store-evidence.js';
-import type { RuleId } from '../../source/triage/finding.js';
 import {
   calmHistory,
   clusterId,
@@ -39,11 +42,23 @@ const storeUrl = 's3://state/prod/backups/etcd/main/';
 
 /** Example clusters with faults: one for each finding that docs/reference/findings.md explains. */
 export const exampleClusters: Readonly<Record<RuleId, readonly ClusterEvidence[]>> = {
-  'split-brain': [splitOf(), splitOf({ hasQuorum: false })].map((split) =>
+  'split-brain': [splitOf(), splitOf({ wiped: 'rival' }), splitOf({ hasQuorum: false })].map((split) =>
     clusterOf([memberOf(1)], { split }),
   ),
-  'sql-store': [{ ...kineOf({}), members: [silentMember(1)] }],
-  'sql-disk': [kineOf({ freeBytes: 90e6 }), kineOf({ freeBytes: 300e6, usedBytes: 900e6 })],
+  'sql-store': [
+    { ...kineOf({}), members: [silentMember(1)] },
+    { ...kineOf({}), members: [...kineOf({}).members, silentMember(2)] },
+    withKineHistory({ known: false, why: { reason: 'failed', message: 'database disk image is malformed' } }),
+    withKineHistory({
+      known: true,
+      value: { revisions: 68, backlogAgeMs: undefined, idleMs: fiveMinutesMs },
+    }),
+  ],
+  'sql-disk': [
+    kineOf({ freeInodes: 3 }),
+    kineOf({ freeBytes: 90e6 }),
+    kineOf({ freeBytes: 300e6, usedBytes: 900e6 }),
+  ],
   'sql-compaction': [kineOf({ revisions: 4_210_000, backlogAgeMs: 19 * dayMs })],
   'sql-size': [kineOf({ usedBytes: 6.2e9 }), kineOf({ walBytes: 3.1e9 })],
   'same-cluster': [
@@ -65,8 +80,13 @@ export const exampleClusters: Readonly<Record<RuleId, readonly ClusterEvidence[]
         seenBefore: seenBefore(clusterId, []),
       },
     ),
+    {
+      ...clusterOf(membersOf(3), { seenBefore: seenBefore(clusterId, []) }),
+      clusterId: createRescuedClusterId(29_250_112, 1),
+    },
   ],
   'host-configuration': [
+    clusterOf([memberOf(1)], { host: { ...hostOf(), membersBeforeRescue: membersOf(3) } }),
     clusterOf(membersOf(3), { host: hostOf({ forceNewClusterIn: ['/etc/default/etcd'] }) }),
     clusterOf([memberOf(1, { peerUrls: ['http://localhost:2380'] })], { host: hostOf() }),
   ],
@@ -87,6 +107,7 @@ export const exampleClusters: Readonly<Record<RuleId, readonly ClusterEvidence[]
     withAlarm('NOSPACE', 2, { dbSize: 2 * 1024 ** 3 }),
     withAlarm('NOSPACE', 2),
     withAlarm('CORRUPT', 3),
+    withAlarm('7', 3),
   ],
   data: [withHashes([1, 1, 2])],
   'member-answers': [
@@ -97,6 +118,9 @@ export const exampleClusters: Readonly<Record<RuleId, readonly ClusterEvidence[]
     clusterOf([memberOf(1), memberOf(2), silentMember(3)]),
     withDownMember({ clusterId, memberId: memberId(1), members: [] }),
     withDownMember(undefined),
+    withDownMember({ clusterId, memberId: memberId(1), members: [], revision: 30_000_000 }, false),
+    withMemberOutOfReach({ host: hostOf() }),
+    withMemberOutOfReach({}),
     withDownMember({ clusterId: clusterId - 1n, memberId: memberId(1), members: [] }),
     withDownMember({ clusterId, memberId: memberId(9), members: [] }),
     {
@@ -137,7 +161,13 @@ export const exampleClusters: Readonly<Record<RuleId, readonly ClusterEvidence[]
   ],
   'response-times': [withSlowMember()],
   'disk-speed': [clusterOf([withMetrics(1), withMetrics(2), withSlowDisk(3)])],
-  'disk-space': [withFreeDisk(1e6), withFreeDisk(130e6), withFreeDisk(1e10, 3)],
+  'disk-space': [
+    withFreeDisk(1e6),
+    withFreeDisk(130e6),
+    withFreeDisk(1e10, 3),
+    withFreeDisk(1e10, 20_000),
+    withFreeDisk(0, 1e6, 5e9),
+  ],
   'open-files': [
     clusterOf([withMetrics(1, { values: { process_open_fds: 60_000 } }), withMetrics(2), withMetrics(3)]),
   ],
@@ -145,8 +175,13 @@ export const exampleClusters: Readonly<Record<RuleId, readonly ClusterEvidence[]
     clusterOf([1, 2, 3].map((ordinal) => withStatus(ordinal, { dbSize: 1.8 * 1024 ** 3 }))),
     withGrowth(),
   ],
-  certificates: [withCertificate(20), withCertificate(-2)],
-  'certificate-files': [withCertificateFile(), withProblem('it holds no PEM certificate')],
+  certificates: [withCertificate(20), withCertificate(-2), withCertificate(400)],
+  'certificate-files': [
+    withCertificateFile(5),
+    withCertificateFile(-2),
+    withCertificateFile(400),
+    withProblem('it holds no PEM certificate'),
+  ],
   'leader-stability': [withElections(3)],
   'peer-speed': [clusterOf([withMetrics(1), withMetrics(2), withSlowNetwork(3, 1)])],
   proposals: [clusterOf([withFailedWrites(1), withMetrics(2), withMetrics(3)])],
@@ -162,7 +197,7 @@ export const exampleClusters: Readonly<Record<RuleId, readonly ClusterEvidence[]
     withVersions('3.5.5', '3.5.5', '3.5.5'),
     withVersions('3.6.4', '3.6.4', '3.6.4'),
   ],
-  backups: [withBackup(4, 3_600_000), withBackup(undefined, undefined), withBackup(0.04, 3_600_000)],
+  backups: [withBackup(4, 3_600_000), withBackup(undefined, undefined), withFutureBackup()],
   'backup-store': [
     withStore({}, { kind: 'not-asked' }),
     withStore({
@@ -171,7 +206,19 @@ export const exampleClusters: Readonly<Record<RuleId, readonly ClusterEvidence[]
       ],
     }),
     withStore({ lostFiles: ['etcd-cluster-created', 'etcd-cluster-spec'] }),
+    withStore({ lostFiles: ['etcd-cluster-created'], emptyFiles: ['etcd-cluster-created'] }),
     withStore({ lostFiles: ['etcd-cluster-spec'] }),
+    withStore({ newest: [] }),
+    withStore({
+      broken: {
+        path: `${storeUrl}2026-11-21T10:00:00Z-001362/etcd.backup.gz`,
+        savedAtMs: probedAtMs,
+        reason: 'it is empty',
+      },
+    }),
+    withStore({ gap: 'the delta after revision 29,250,112 is missing' }),
+    withStore({}, { kind: 'unusable', reason: 'the bucket does not exist' }),
+    withMissingUpload(),
     withStore({ threats: [{ ruleId: 'tidy', target: 'control', days: 90, atMs: probedAtMs + 12 * dayMs }] }),
     withStore({ threats: [{ ruleId: 'tidy', target: 'backups', atMs: probedAtMs + 12 * dayMs }] }),
   ],
@@ -256,6 +303,29 @@ function withStore(
   });
 }
 
+function withFutureBackup(): ClusterEvidence {
+  const { backups = [], ...evidence } = withBackup(undefined, undefined);
+  return {
+    ...evidence,
+    backups: backups.map((each) => ({ ...each, futureDated: `${each.path}/tomorrow.db` })),
+  };
+}
+
+/** The local backups are hourly, and the last upload is two days old. */
+function withMissingUpload(): ClusterEvidence {
+  const { stores = [] } = withStore({
+    newest: [{ path: `${storeUrl}old.db`, savedAtMs: probedAtMs - 2 * dayMs }],
+  });
+  return {
+    ...withBackup(0.04, 3_600_000),
+    stores: stores.map((store) => ({ ...store, uploader: 'operator' })),
+  };
+}
+
+function withKineHistory(history: ProbeResult<KeptHistory>): ClusterEvidence {
+  return { ...kineOf({}), sqlStore: { name: 'kine', history: { ...history, readAtMs: probedAtMs } } };
+}
+
 function withSlowDisk(ordinal: number): MemberEvidence {
   const walFsync = [
     [0.0015, 900_000],
@@ -286,10 +356,15 @@ function withLittleMemory(): ClusterEvidence {
   return clusterOf([member, withMetrics(2), withMetrics(3)], { host: { ...hostOf(), memoryBytes: 16e9 } });
 }
 
-function withDownMember(value: StoredCluster | undefined): ClusterEvidence {
+function withDownMember(value: StoredCluster | undefined, isListening?: boolean): ClusterEvidence {
   return clusterOf([silentMember(1), memberOf(2), memberOf(3)], {
-    host: { ...hostOf(), stored: { known: true, value } },
+    host: { ...hostOf(), stored: { known: true, value }, isListening },
   });
+}
+
+function withMemberOutOfReach(change: Partial<ClusterEvidence>): ClusterEvidence {
+  const contact = { isConnected: true, witness: 'm1', atMs: probedAtMs };
+  return clusterOf([memberOf(1), memberOf(2), { ...silentMember(3, 'out-of-reach'), contact }], change);
 }
 
 function withLeftOverMember(): ClusterEvidence {
@@ -297,7 +372,7 @@ function withLeftOverMember(): ClusterEvidence {
   return clusterOf([withStatus(1, {}), silentMember(2)], { host: { ...hostOf(), leftOver } });
 }
 
-function withFreeDisk(freeBytes: number, freeInodes = 1e6): ClusterEvidence {
+function withFreeDisk(freeBytes: number, freeInodes = 1e6, reservedBytes = 0): ClusterEvidence {
   const { host, ...evidence } = withLittleMemory();
   const etcd = host?.etcd && { ...host.etcd, dataDirectory: '/var/lib/etcd' };
   const inodes = { free: freeInodes, total: 1e6 };
@@ -306,7 +381,7 @@ function withFreeDisk(freeBytes: number, freeInodes = 1e6): ClusterEvidence {
     holds: 'both',
     device: 1,
     freeBytes,
-    reservedBytes: 0,
+    reservedBytes,
     inodes,
   } as const;
   return { ...evidence, host: host && { ...host, etcd, disks: { known: true, value: [disk] } } };
@@ -370,17 +445,20 @@ function withSlowMember(): ClusterEvidence {
 }
 
 function withCertificate(daysLeft: number): ClusterEvidence {
-  const dates = { validFromMs: probedAtMs - 300 * dayMs, validToMs: probedAtMs + daysLeft * dayMs };
+  const dates = {
+    validFromMs: probedAtMs + (daysLeft - 365) * dayMs,
+    validToMs: probedAtMs + daysLeft * dayMs,
+  };
   const certificate = { known: true, value: { subject: 'CN=m3', ...dates } } as const;
   return clusterOf([memberOf(1), memberOf(2), memberOf(3, { certificate })]);
 }
 
-function withCertificateFile(): ClusterEvidence {
+function withCertificateFile(daysLeft: number): ClusterEvidence {
   const certificate = {
     path: '/etc/kubernetes/pki/etcd/server.crt',
     subject: 'CN=m1',
-    validFromMs: probedAtMs - 360 * dayMs,
-    validToMs: probedAtMs + 5 * dayMs,
+    validFromMs: probedAtMs + (daysLeft - 365) * dayMs,
+    validToMs: probedAtMs + daysLeft * dayMs,
     renewal: 'kubeadm certs renew etcd-server',
   };
   const certificateFiles = { certificates: [certificate], problems: [], readAtMs: probedAtMs };

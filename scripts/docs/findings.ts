@@ -1,9 +1,9 @@
 import type { ClusterEvidence } from '../../source/triage/etcd/evidence.js';
-import { judgeCluster } from '../../source/triage/etcd/judge.js';
-import { type Finding, isRemark, type RuleId, type Verdict } from '../../source/triage/finding.js';
+import { judgeCluster, type RuleId } from '../../source/triage/etcd/judge.js';
+import { type Finding, isRemark } from '../../source/triage/finding.js';
 import { commandText, noCommandFlags } from '../../source/triage/typed-command.js';
 import { exampleClusters } from './example-clusters.js';
-import { plain, sentence, shellLines } from './markdown.js';
+import { anchor, plain, sentence, shellLines } from './markdown.js';
 
 export interface Topic {
   readonly title: string;
@@ -20,17 +20,17 @@ const topics: Readonly<Record<RuleId, Topic>> = {
   'same-cluster': {
     title: 'A cluster that was re-initialized',
     about:
-      'An etcd that starts empty is healthy by all other checks. So etcdscope remembers the id and the newest revision of each cluster that you connect to, by its endpoints and the peer URLs of its members, in `~/.local/state/etcdscope/clusters/`. Members with loopback peer URLs are remembered only if this host’s files give them another one. As root on the host of a member, it also looks for older data directories: in the trash of kops’ etcd-manager, in kubeadm’s copies, next to those of k3s and RKE2, and in `/var/lib/etcd*`. If you never connected to the cluster before, such a directory alone gives the finding: it must have the same members, be more than 1,000 revisions ahead, and have been written within a week. A rescue or a rejoin is no re-initialization: the backups from before a rescue still count, and a rescue that left out revisions which you have seen is a warning.',
+      'An etcd that starts empty is healthy by all other checks. So etcdscope remembers the id and the newest revision of each cluster that you connect to, by its endpoints and the peer URLs of its members, in `~/.local/state/etcdscope/clusters/`. Members with loopback peer URLs are remembered only if this host’s files give them another peer URL. As root on the host of a member, it also looks for older data directories: in the trash of kops’ etcd-manager, in kubeadm’s copies, next to those of k3s and RKE2, and in `/var/lib/etcd*`. If you never connected to the cluster before, such a directory alone gives the finding: it must have the same members, be more than 1,000 revisions ahead, and have been written within a week. A rescue or a rejoin does not count as a re-initialization: the backups from before a rescue still count, and a rescue that left out revisions which you have seen is a warning.',
   },
   'host-configuration': {
     title: 'Settings of this host',
     about:
-      'From the files that start etcd on this host: manifest, unit, drop-ins, environment files, `--config-file`, `etcd-arg` of k3s and RKE2. A variable that was set with `systemctl set-environment` is in no file: see `systemctl show-environment`. While `force-new-cluster` is set, no finding prints a command that starts etcd.',
+      'This rule reads the files that start etcd on this host: manifest, unit, drop-ins, environment files, `--config-file`, `etcd-arg` of k3s and RKE2. A variable that was set with `systemctl set-environment` is in no file: see `systemctl show-environment`. While `force-new-cluster` is set, no finding prints a command that starts etcd.',
   },
   'start-failure': {
     title: 'When this host’s member does not start',
     about:
-      'While the member of this host does not serve, triage examines its log, its data directory, [its configuration](#causes-in-the-configuration), and the kubelet or systemd below it. That needs no connection, and changes nothing. The inspector then shows the cause on its first screen, and `triage` ends with 2 if it knows the cause. Each cause has one remedy: correct the configuration and leave the data alone; join the member again, if the others have a quorum; or [rescue the data](damaged-data.md). All pages of the database are read only if nothing else shows a cause. [etcd does not start](start-failures.md) lists etcd’s messages.',
+      'While the member of this host does not serve, triage examines its log, its data directory, [its configuration](start-failures.md#causes-in-the-configuration), and the kubelet or systemd that starts it. This needs no connection, and changes nothing. The inspector then shows the cause on its first screen, and `triage` exits with code 2 if it knows the cause. Each cause has one remedy: correct the configuration and leave the data alone; join the member again, if the others have a quorum; or [rescue the data](damaged-data.md). All pages of the database are read only if nothing else shows a cause. The code of the finding is the id of the cause; [When etcd does not start](start-failures.md) lists all causes. Three examples follow.',
   },
   quorum: {
     title: 'Quorum',
@@ -60,11 +60,11 @@ const topics: Readonly<Record<RuleId, Topic>> = {
   'left-over-members': {
     title: 'Left-over members',
     about:
-      'Members that the database has and Raft does not, also called zombie members. A restore by etcd 3.4 leaves them, 3.5 hides them, and 3.6 lists them again. They are found in the data directory, so only on the host of a member. `etcdctl member remove` crashes etcd 3.6 with "failed to delete member from store", unless it has started from a Raft snapshot that 3.6 wrote. [`check upgrade`](upgrading-etcd.md) finds them beforehand.',
+      'Left-over members, also called zombie members, are in the database but not in Raft. A restore by etcd 3.4 leaves them, 3.5 hides them, and 3.6 lists them again. They are found in the data directory, so only on the host of a member. `etcdctl member remove` crashes etcd 3.6 with "failed to delete member from store", unless it has started from a Raft snapshot that 3.6 wrote. [`check upgrade`](upgrading-etcd.md) finds them beforehand.',
   },
   'peer-connections': {
     title: 'Connections between members',
-    about: 'From the metrics. Each voting member should be connected to all others.',
+    about: 'This rule reads the members’ metrics. Each voting member should be connected to all others.',
   },
   'raft-lag': {
     title: 'Members behind the leader',
@@ -83,26 +83,26 @@ const topics: Readonly<Record<RuleId, Topic>> = {
   'disk-speed': {
     title: 'Slow disks',
     about:
-      'From the metrics. Warning if the p99 of WAL fsyncs (`etcd_disk_wal_fsync_duration_seconds`) is above 500 ms, or that of backend commits (`etcd_disk_backend_commit_duration_seconds`) above 250 ms. Critical if the p99 of fsyncs is above a second for at least four minutes. The last five minutes count; `etcdscope triage` sees only the time since the member was started, and watches for ten seconds when a write was slow just then.',
+      'This rule reads the members’ metrics. Warning if the p99 of WAL fsyncs (`etcd_disk_wal_fsync_duration_seconds`) is above 500 ms, or the p99 of backend commits (`etcd_disk_backend_commit_duration_seconds`) above 250 ms. Critical if the p99 of fsyncs is above a second for at least four minutes. The last five minutes count; `etcdscope triage` sees only the time since the member was started, and watches for ten seconds when a write was slow just then.',
   },
   'slow-requests': {
     title: 'Slow requests',
     about:
-      'From the last 10 minutes of the log of the member on this host, as far as they are in its last megabyte, or in the last 2,000 lines of its journal. A remark from 5 requests that etcd logged as slow, or from one of 500 ms. Warning from 20 requests of 500 ms in at least three different minutes, or from 200. The inspector reads the log once a minute. Without a log, nothing is said. [Slow requests](start-failures.md#slow-requests) says how the time is attributed.',
+      'This rule reads the last 10 minutes of the log of the member on this host, but at most the last megabyte of a file or the last 2,000 lines of a journal. Five slow requests, or one request of 500 ms, are a remark. It is a warning if 20 requests took 500 ms in at least three different minutes, or if 200 requests took 500 ms. The inspector reads the log once a minute. Without a log, this rule reports nothing. [Slow requests](start-failures.md#slow-requests) says how the time is attributed.',
   },
   'crash-loop': {
     title: 'Crash loops',
     about:
-      'From the log of the member on this host, while it serves. A run has failed if it ends with a fatal line, or without having been asked to stop. Warning after three failures within an hour of runs that had served. Two failures within 24 hours, also of starts, are a remark. The kubelet keeps the log of only one earlier run: if that run failed within an hour of its start, the count is the kubelet’s count of all restarts, and a run that was stopped within 10 minutes gives a remark. Without a log, nothing is said.',
+      'This rule reads the log of the member on this host, while the member serves. A run has failed if it ends with a fatal line, or without having been asked to stop. It is a warning if three runs that had served requests fail within an hour. Two failures within 24 hours, including failed starts, are a remark. The kubelet keeps the log of only one earlier run: if that run failed within an hour of its start, the count is the kubelet’s count of all restarts, and a run that was stopped within 10 minutes gives a remark. Without a log, this rule reports nothing.',
   },
   'open-files': {
     title: 'Open files',
-    about: 'From the metrics. Warning from 80 % of the limit, critical from 95 %.',
+    about: 'This rule reads the members’ metrics. Warning from 80 % of the limit, critical from 95 %.',
   },
   'disk-space': {
     title: 'Disk space',
     about:
-      'Only for the member on this host, because etcd does not report it. Critical below 128 MB, which are two WAL segments, or below 16 free inodes. Warning when there is no room for a copy of the database, when less than 5 % of the inodes are free, and when an etcd that runs as root has only the blocks left that are reserved for root. A `--wal-dir` on another file system is judged too; the disk of the database is then critical below 34 MB.',
+      'This rule checks only the member on this host, because etcd does not report free disk space. Critical below 128 MB, which are two WAL segments, or below 16 free inodes. Warning when there is no room for a copy of the database, when less than 5 % of the inodes are free, and when an etcd that runs as root has only the blocks left that are reserved for root. A `--wal-dir` on another file system is judged too; the disk of the database is then critical below 34 MB.',
   },
   quota: {
     title: 'Quota',
@@ -127,16 +127,17 @@ const topics: Readonly<Record<RuleId, Topic>> = {
   'peer-speed': {
     title: 'Slow network between members',
     about:
-      'From the metrics. Warning if the p99 of the round-trip time between two members (`etcd_network_peer_round_trip_time_seconds`) is above 200 ms. Members measure this twice a minute.',
+      'This rule reads the members’ metrics. Warning if the p99 of the round-trip time between two members (`etcd_network_peer_round_trip_time_seconds`) is above 200 ms. Members measure this twice a minute.',
   },
   proposals: {
     title: 'Failed proposals',
-    about: 'From `etcd_server_proposals_failed_total`. Warning above five a second, for at least a minute.',
+    about:
+      'This rule reads `etcd_server_proposals_failed_total`. Warning above five failures a second, for at least a minute.',
   },
   memory: {
     title: 'Memory',
     about:
-      'From the metrics. Warning if the member on this host uses 70 % of the memory, without the database file.',
+      'This rule reads the members’ metrics. Warning if the member on this host uses 70 % of the memory, without the database file.',
   },
   'member-errors': {
     title: 'Errors that members report',
@@ -149,17 +150,18 @@ const topics: Readonly<Record<RuleId, Topic>> = {
   },
   versions: {
     title: 'Versions',
-    about: 'Unfinished upgrades and downgrades, and releases with bugs that can lose or corrupt data.',
+    about:
+      'This rule reports unfinished upgrades and downgrades, and releases with bugs that can lose or corrupt data.',
   },
   backups: {
     title: 'Backups',
     about:
-      'The directory of backups on this host is that of `--backups DIR`, of an earlier `snapshot save --dir` by this user, or of k3s, RKE2 or kops’ etcd-manager. Without one, nothing is said. Warning when there is no good backup, when three in a row are missing, or when the last one is older than eight days and it does not show how often there should be one. A backup that is dated in the future is a warning, and does not count. `snapshot list` shows the files.',
+      'This rule checks the directory that `--backups DIR` names, the directory of an earlier `snapshot save --dir` by this user, or the backup directory of k3s, RKE2 or kops’ etcd-manager. If no directory is known, this rule reports nothing. Warning when there is no good backup, when three backups in a row are missing, or when the last backup is older than eight days and the usual interval is not known. A backup that is dated in the future is a warning, and does not count. `snapshot list` shows the files.',
   },
   'backup-store': {
     title: 'Backups off the host',
     about:
-      'The [S3 store](s3.md#triage) of k3s, RKE2, kops’ etcd-manager, `snapshot save --dir` or `--backups`. Its last backup is too old by the same limits. A store that was not asked, or does not respond, is unknown, which does not change the exit code.',
+      'This rule checks the [S3 store](s3.md#triage) of k3s, RKE2, kops’ etcd-manager, `snapshot save --dir` or `--backups`. The age limits for local backups also apply to the store. A store that was not asked, or does not respond, is unknown, which does not change the exit code.',
   },
   fragmentation: {
     title: 'Fragmentation',
@@ -169,7 +171,7 @@ const topics: Readonly<Record<RuleId, Topic>> = {
   metrics: {
     title: 'Metrics that cannot be read',
     about:
-      'Said once, and does not change the exit code. [Connecting](connecting.md#metrics) says where metrics are read.',
+      'Missing metrics are reported once, and do not change the exit code. [Connecting](connecting.md#metrics) says where metrics are read.',
   },
   'sql-store': {
     title: 'kine does not respond',
@@ -179,7 +181,7 @@ const topics: Readonly<Record<RuleId, Topic>> = {
   'sql-disk': {
     title: 'Disk space of kine',
     about:
-      'Only for SQLite on this host. Critical below 128 MB or 16 free inodes. Warning when there is no room for a copy of the database.',
+      'This rule checks only a SQLite database on this host. Critical below 128 MB or 16 free inodes. Warning when there is no room for a copy of the database.',
   },
   'sql-compaction': {
     title: 'Compaction of kine',
@@ -199,10 +201,23 @@ export function findingSections(): string {
     .map((rule) => {
       const { title, about } = topics[rule];
       const findings = exampleClusters[rule].map((evidence) => findingOf(evidence, rule));
-      return [`## ${title}`, about, ...findings.map(describeFinding)].join('\n\n');
+      // start-failures.md has the anchors of the causes.
+      const parts =
+        rule === 'start-failure'
+          ? findings.map(describeExample)
+          : [...Map.groupBy(findings, ({ code }) => code).values()].flatMap((alike) =>
+              alike.map((finding, index) =>
+                index === 0 ? describeFinding(finding) : describeExample(finding),
+              ),
+            );
+      return [`## ${title}`, describeRule(rule), about, ...parts].join('\n\n');
     })
     .join('\n\n');
 }
+
+/** Names a rule, with the anchors of the codes that its ok and unknown findings have by default. */
+export const describeRule = (rule: string): string =>
+  `${anchor(`${rule}-ok`)}${anchor(`${rule}-unknown`)}Rule: \`${rule}\`.`;
 
 function findingOf(evidence: ClusterEvidence, rule: RuleId): Finding {
   const finding = judgeCluster(evidence).find(
@@ -216,11 +231,15 @@ function findingOf(evidence: ClusterEvidence, rule: RuleId): Finding {
 
 const severityNames = { critical: 'critical', warning: 'warning', unknown: 'unknown', ok: 'remark' } as const;
 
-export function describeFinding({ severity, title, why, evidence, next, commands = [] }: Verdict): string {
+/** The heading is the code, so that `#code` leads to it. */
+export const describeFinding = (finding: Finding): string =>
+  `### ${finding.code}\n\n${describeExample(finding)}`;
+
+function describeExample({ severity, title, why, evidence, next, commands = [] }: Finding): string {
   const lines = commands.map((command) => commandText(command, noCommandFlags)).map(withoutTime);
   return [
-    `### ${plain(title)}`,
-    `**${severityNames[severity]}** · ${sentence(plain(why || evidence))}`,
+    `**${plain(title)}** (${severityNames[severity]})`,
+    sentence(plain(why || evidence)),
     next === '' ? '' : `Next: ${plain(next)}${lines.length === 0 ? '.' : ':'}`,
     lines.length === 0 ? '' : shellLines(lines),
   ]

@@ -10,6 +10,8 @@ export const cell = (text: string): string => plain(text).replaceAll('|', String
 
 export const code = (text: string): string => `\`${text.replaceAll('|', String.raw`\|`)}\``;
 
+export const anchor = (id: string): string => `<a id="${id}"></a>`;
+
 export function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
   const line = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
   return [line(head), line(head.map(() => '---')), ...rows.map(line)].join('\n');

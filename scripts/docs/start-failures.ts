@@ -8,7 +8,7 @@ import {
   systemdMessages,
 } from '../../source/triage/etcd/start/messages/host.js';
 import type { Catalogue, KnownMessage } from '../../source/triage/etcd/start/messages/message.js';
-import { code, sentence, table } from './markdown.js';
+import { anchor, code, sentence, table } from './markdown.js';
 import { chineseTexts } from './start-failures.zh-CN.js';
 
 const catalogues = {
@@ -33,12 +33,12 @@ interface Language {
 /** Quoted commands and flags become code. */
 const prose = (text: string): string =>
   text.replace(
-    /"((?:ss|swapoff|systemctl|kubeadm|etcdutl) [^"]*)"|--[a-z][a-z-]*\*?|ETCD_\*/gu,
+    /"((?:ss|swapoff|systemctl|kubeadm|etcdutl|etcdscope) [^"]*)"|--[a-z][a-z\d-]*\*?|ETCD_\*/gu,
     (whole, command?: string) => code(command ?? whole),
   );
 
 const english: Language = {
-  head: ['message', 'cause', 'what to do'],
+  head: ['code', 'message', 'cause', 'what to do'],
   describe: (_, known) => [
     prose(sentence(known.title)),
     'next' in known ? prose(sentence(known.next)) : remedies[known.concerns],
@@ -46,8 +46,9 @@ const english: Language = {
 };
 
 const remedies = {
-  data: 'With a quorum elsewhere `etcdscope rejoin`, otherwise `etcdscope rescue`.',
-  membership: 'Check that the right disk is mounted. Then, with a quorum elsewhere, `etcdscope rejoin`.',
+  data: 'If the other members have a quorum, run `etcdscope rejoin`. Otherwise run `etcdscope rescue`.',
+  membership:
+    'Check that the right disk is mounted. Then, if the other members have a quorum, run `etcdscope rejoin`.',
 };
 
 const chineseRemedies = {
@@ -56,7 +57,7 @@ const chineseRemedies = {
 };
 
 const chinese: Language = {
-  head: ['日志消息', '原因', '处理方法'],
+  head: ['代码', '日志消息', '原因', '处理方法'],
   describe(id, known) {
     const [cause = '', remedy] = new Map(Object.entries(translations)).get(id) ?? [];
     if ('next' in known !== (remedy !== undefined)) {
@@ -68,6 +69,7 @@ const chinese: Language = {
 
 function listTables({ head, describe }: Language): Readonly<Record<string, () => string>> {
   const row = ([id, known]: [string, KnownMessage]) => [
+    anchor(id) + code(id),
     known.texts.map(code).join('<br>'),
     ...describe(id, known),
   ];

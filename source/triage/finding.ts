@@ -2,51 +2,11 @@ import { formatList } from './etcd/responding-members.js';
 import type { Severity } from './severity.js';
 import { type CommandFlags, commandText, type TypedCommand } from './typed-command.js';
 
-export type RuleId =
-  | 'split-brain'
-  | 'same-cluster'
-  | 'host-configuration'
-  | 'start-failure'
-  | 'leader'
-  | 'leader-stability'
-  | 'quorum'
-  | 'member-count'
-  | 'left-over-members'
-  | 'member-answers'
-  | 'member-errors'
-  | 'endpoints'
-  | 'alarms'
-  | 'data'
-  | 'quota'
-  | 'backups'
-  | 'backup-store'
-  | 'fragmentation'
-  | 'raft-lag'
-  | 'apply-lag'
-  | 'response-times'
-  | 'slow-requests'
-  | 'crash-loop'
-  | 'disk-space'
-  | 'disk-speed'
-  | 'peer-speed'
-  | 'peer-connections'
-  | 'proposals'
-  | 'open-files'
-  | 'memory'
-  | 'metrics'
-  | 'learner'
-  | 'versions'
-  | 'certificates'
-  | 'certificate-files'
-  | SqlStoreRuleId;
-
-export type SqlStoreRuleId = 'sql-store' | 'sql-disk' | 'sql-compaction' | 'sql-size';
-
 /**
  * One result of a triage rule: what is wrong, why it matters and what to do next. All text is safe for a
- * terminal. `Rule` is the set of rules: those about etcd, unless another one is given.
+ * terminal.
  */
-export interface Finding<Rule extends string = RuleId> {
+export interface Finding<Rule extends string = string> {
   readonly rule: Rule;
   /** Names the kind of finding. It never changes, is unique among all rules, and is the anchor in the manual. */
   readonly code: string;

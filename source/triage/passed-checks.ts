@@ -1,67 +1,27 @@
 import { cellWidth, wrap } from '../base/text/cells.js';
-import { type Finding, isRemark, type RuleId } from './finding.js';
-import type { KubernetesRule } from './kubernetes/judge.js';
+import { type Finding, isRemark, type RuleSubject } from './finding.js';
 
-/** The subject of each rule. Subjects are listed in this order, and so are their checks: the most telling first. */
-const subjects: Readonly<Record<RuleId | KubernetesRule, string>> = {
-  'sql-store': 'store',
-  'sql-compaction': 'store',
-  'sql-size': 'storage',
-  'sql-disk': 'storage',
-  quorum: 'members',
-  'start-failure': 'members',
-  'member-answers': 'members',
-  'peer-connections': 'members',
-  'member-errors': 'members',
-  'member-count': 'members',
-  learner: 'members',
-  endpoints: 'members',
-  'left-over-members': 'members',
-  'split-brain': 'members',
-  'same-cluster': 'members',
-  'host-configuration': 'members',
-  leader: 'Raft',
-  'leader-stability': 'Raft',
-  'raft-lag': 'Raft',
-  'apply-lag': 'Raft',
-  proposals: 'Raft',
-  data: 'storage',
-  quota: 'storage',
-  alarms: 'storage',
-  fragmentation: 'storage',
-  'disk-space': 'storage',
-  backups: 'storage',
-  'backup-store': 'storage',
-  'disk-speed': 'latency',
-  'peer-speed': 'latency',
-  'response-times': 'latency',
-  'slow-requests': 'latency',
-  versions: 'processes',
-  memory: 'processes',
-  'open-files': 'processes',
-  'crash-loop': 'processes',
-  metrics: 'processes',
-  'api-server': 'API',
-  etcd: 'API',
-  webhooks: 'API',
-  'api-services': 'API',
-  'static-pods': 'API',
-  controllers: 'control',
-  namespaces: 'control',
-  'certificate-requests': 'control',
-  nodes: 'nodes',
-  'system-pods': 'nodes',
-  values: 'objects',
-  bypass: 'objects',
-  encryption: 'objects',
-  'stored-versions': 'objects',
-  floods: 'objects',
-  'large-objects': 'objects',
-  coverage: 'objects',
-  reading: 'objects',
-  certificates: 'TLS',
-  'certificate-files': 'TLS',
-  'host-certificates': 'TLS',
+/** The subjects in order. In each subject, the checks of these rules come first, because they say the most. */
+const firstRules: Readonly<Record<RuleSubject, readonly string[]>> = {
+  store: [],
+  members: [
+    'quorum',
+    'start-failure',
+    'member-answers',
+    'peer-connections',
+    'member-errors',
+    'member-count',
+    'learner',
+  ],
+  Raft: ['leader', 'leader-stability'],
+  storage: ['sql-size', 'data', 'quota', 'alarms', 'fragmentation'],
+  latency: ['disk-speed', 'peer-speed'],
+  processes: ['versions', 'memory', 'open-files'],
+  API: ['api-server', 'etcd', 'webhooks', 'api-services'],
+  control: [],
+  nodes: [],
+  objects: ['values', 'bypass', 'encryption', 'stored-versions'],
+  TLS: ['certificates', 'certificate-files'],
 };
 
 const subjectWidth = 11;
@@ -87,14 +47,14 @@ export function listPassedChecks(
   width: number,
   isAll = false,
 ): readonly PassedLine[] {
-  const byRule = Map.groupBy(findings.filter(isPassed), ({ rule }) => rule);
-  const checks = Object.entries(subjects).flatMap(([rule, subject]) =>
-    (byRule.get(rule) ?? []).map(({ title }) => ({ subject, title })),
-  );
   const room = Math.max(10, width - subjectWidth);
-  return [...Map.groupBy(checks, ({ subject }) => subject)].flatMap(([subject, group]) => {
-    const titles = group.map(({ title }) => title);
-    return (isAll ? titles : [joinFirst(titles, room)])
+  return Object.entries(firstRules).flatMap(([subject, first]) => {
+    const rank = ({ rule }: Finding): number => (first.includes(rule) ? first.indexOf(rule) : first.length);
+    const titles = findings
+      .filter((finding) => finding.group === subject && isPassed(finding))
+      .toSorted((a, b) => rank(a) - rank(b))
+      .map(({ title }) => title);
+    return (isAll || titles.length === 0 ? titles : [joinFirst(titles, room)])
       .flatMap((text) => wrap(text, room))
       .map((text, index) => ({ subject: (index === 0 ? subject : '').padEnd(subjectWidth), text }));
   });

@@ -10,6 +10,7 @@ import { judgeEndpoints } from '../../triage/etcd/rules/members.js';
 import { judgeSameCluster } from '../../triage/etcd/rules/same-cluster.js';
 import { judgeSplitBrain } from '../../triage/etcd/rules/split-brain.js';
 import { omitOtherSides } from '../../triage/etcd/split-brain.js';
+import type { Verdict } from '../../triage/finding.js';
 import { LocalEvidence } from '../../triage/host/local-evidence.js';
 import { listStatusColumns, memberJson, statusRow } from '../../triage/report/member-status.js';
 import type { Command, Invocation } from '../shared/command.js';
@@ -62,7 +63,7 @@ export async function showStatus(
   const evidence = await metrics.addMetrics(recalled);
   await createPrinter({ flags, io }, 'table').print(describeStatus(evidence));
   const stray = (evidence.sqlStore === undefined ? [judgeSplitBrain, judgeSameCluster, judgeEndpoints] : [])
-    .flatMap((judge) => judge(omitOtherSides(evidence)))
+    .flatMap((judge): readonly Verdict[] => judge(omitOtherSides(evidence)))
     .filter(({ severity }) => severity !== 'ok' && severity !== 'unknown');
   await write(io.stderr, stray.map(({ title, evidence: seen }) => `${title}: ${seen}\n`).join(''));
   return evidence.members.every(isRunning) && stray.length === 0 ? 0 : 1;

@@ -97,15 +97,15 @@ export function describeData(
     case 'intact':
       return `this host has its data in ${directory}`;
     case 'ahead':
-      return `${directory} on this host has revision ${formatNumber(stored?.revision ?? 0)}, so its data and that of the cluster have diverged`;
+      return `${directory} on this host has revision ${formatNumber(stored?.revision ?? 0)}, so its data has diverged from the data of the cluster`;
     case 'unreadable':
       return (host?.stored && describeMissingResponse(host.stored)) ?? '';
     case 'empty':
       return `${directory} on this host is empty or missing`;
     case 'other-cluster':
-      return `${directory} on this host is of cluster ${hexId(stored?.clusterId ?? 0n)}, and cluster ${hexId(clusterId)} responds`;
+      return `${directory} on this host belongs to cluster ${hexId(stored?.clusterId ?? 0n)}, and cluster ${hexId(clusterId)} responds`;
     case 'unlisted':
-      return `${directory} on this host is of ${stored?.memberId === undefined ? 'a member' : `member ${hexId(stored.memberId)}`}, which the cluster does not list`;
+      return `${directory} on this host belongs to ${stored?.memberId === undefined ? 'a member' : `member ${hexId(stored.memberId)}`}, which the cluster does not list`;
   }
 }
 
@@ -141,7 +141,7 @@ export function describeDoubt({ host, clusterId }: ClusterEvidence): string | un
   }
   const [own, theirs] = [findRescuedRevision(stored.clusterId), findRescuedRevision(clusterId)];
   if (own !== undefined && own > (theirs ?? 0)) {
-    return `This host’s member was rescued at revision ${formatNumber(own)}, and that cluster lacks its writes since. To keep them, save a snapshot of that cluster, stop it, start the member of this host, and rejoin the others.`;
+    return `This host’s member was rescued at revision ${formatNumber(own)}, and that cluster lacks the writes that were made here since the rescue. To keep them, save a snapshot of that cluster, stop it, start the member of this host, and rejoin the others.`;
   }
   return theirs === undefined
     ? 'If nobody has restored that cluster on purpose, it was bootstrapped by accident: stop it, and start the member of this host.'

@@ -1,7 +1,9 @@
 import type { ClusterEvidence } from '../../../source/triage/etcd/evidence.js';
 import { clusterOf, probedAtMs, withStatus } from './cluster-evidence.js';
 
-type Figures = Partial<Record<'usedBytes' | 'walBytes' | 'freeBytes' | 'revisions' | 'backlogAgeMs', number>>;
+type Figures = Partial<
+  Record<'usedBytes' | 'walBytes' | 'freeBytes' | 'freeInodes' | 'revisions' | 'backlogAgeMs', number>
+>;
 
 const directory = '/var/lib/rancher/k3s/server/db';
 
@@ -13,7 +15,7 @@ export function kineOf(figures: Figures): ClusterEvidence {
     holds: 'both',
     freeBytes,
     reservedBytes: 0,
-    inodes: undefined,
+    inodes: figures.freeInodes === undefined ? undefined : { free: figures.freeInodes, total: 1e6 },
     device: 1,
   } as const;
   return clusterOf([withStatus(1, { dbSize: usedBytes })], {

@@ -7,9 +7,9 @@ import { noCommandFlags } from '../../../source/triage/typed-command.js';
 
 const bare = { subject: 'cluster', why: '', evidence: '', next: '' };
 const passed: readonly Finding[] = [
-  { ...bare, rule: 'alarms', code: 'alarms-ok', severity: 'ok', title: 'no alarms' },
-  { ...bare, rule: 'quorum', code: 'quorum-ok', severity: 'ok', title: 'quorum 3/3' },
-  { ...bare, rule: 'quota', code: 'quota-ok', severity: 'ok', title: 'quota 1 %' },
+  { ...bare, rule: 'alarms', code: 'alarms-ok', group: 'storage', severity: 'ok', title: 'no alarms' },
+  { ...bare, rule: 'quorum', code: 'quorum-ok', group: 'members', severity: 'ok', title: 'quorum 3/3' },
+  { ...bare, rule: 'quota', code: 'quota-ok', group: 'storage', severity: 'ok', title: 'quota 1 %' },
 ];
 
 function listLines(findings: readonly Finding[]) {

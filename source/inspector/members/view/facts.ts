@@ -18,6 +18,7 @@ import type { MemberMetrics, Timing } from '../../../etcd/metrics/member-metrics
 import type { MetricsReading } from '../../../etcd/metrics/reading.js';
 import { joinTrends, measureTrend } from '../../../etcd/metrics/trend.js';
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
+import type { RuleId } from '../../../triage/etcd/judge.js';
 import { chooseFigures, findMeasuredMembers } from '../../../triage/etcd/measured-members.js';
 import {
   describeMissingResponse,
@@ -25,7 +26,7 @@ import {
   isInconclusive,
   labelOf,
 } from '../../../triage/etcd/responding-members.js';
-import type { Finding, RuleId } from '../../../triage/finding.js';
+import type { Finding } from '../../../triage/finding.js';
 import { changeTexts, type MembersState, revisionRates } from '../reduce.js';
 
 const sparklineWidth = 16;

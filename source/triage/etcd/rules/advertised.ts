@@ -5,7 +5,7 @@ import { commandsOf, findHostEtcd } from '../host.js';
 import { advertisesLoopback, formatList, memberLabel } from '../responding-members.js';
 
 /** Reports members that advertise a loopback URL: it leads every client to the client's own host. */
-export function judgeAdvertised(evidence: ClusterEvidence): readonly Verdict[] {
+export function judgeAdvertised(evidence: ClusterEvidence): readonly Verdict<'loopback-client-url'>[] {
   const { members } = evidence;
   const wrong = members.filter((member) => advertisesLoopback(member, members));
   // k0s keeps etcd's client port to each controller by design.
@@ -18,6 +18,7 @@ export function judgeAdvertised(evidence: ClusterEvidence): readonly Verdict[] {
   return [
     {
       severity: 'warning',
+      code: 'loopback-client-url',
       ...buildSubject(names),
       title: `${formatList(names)} ${isOne ? 'advertises' : 'advertise'} ${formatList(urls)}, which points each client to its own host`,
       why: 'clients that use the member list, such as etcdscope, cannot reach members on other hosts',

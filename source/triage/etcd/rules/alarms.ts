@@ -1,14 +1,25 @@
 import { byteSize, percent } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { buildSubject, reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
+import {
+  buildSubject,
+  defineRule,
+  reportOk,
+  reportUnknown,
+  type Verdict,
+  wholeCluster,
+} from '../../finding.js';
 import { etcdscopeCommand } from '../../typed-command.js';
 import type { AlarmEvidence, ClusterEvidence } from '../evidence.js';
 import { findRespondingMembers, formatList, labelOf } from '../responding-members.js';
 import { describeMissingFirst, freeSpaceCommands, saveSnapshotCommand } from './repair-commands.js';
 import { fullRatio, measureQuotaUse } from './storage.js';
 
+const codes = ['nospace-alarm', 'stale-nospace-alarm', 'corrupt-alarm', 'other-alarm'] as const;
+type Code = (typeof codes)[number];
+export const alarmsRule = defineRule('alarms', 'storage', codes, judgeAlarms);
+
 /** Returns one finding for each kind of alarm, however many members have it. */
-export function judgeAlarms(evidence: ClusterEvidence): readonly Verdict[] {
+function judgeAlarms(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   if (findRespondingMembers(evidence).length === 0) {
     return [reportUnknown('alarms', 'no member returned its status')];
   }
@@ -40,7 +51,7 @@ export function hasAlarm(evidence: ClusterEvidence, kind: string): boolean {
   return alarmsOf(evidence).some(({ alarm }) => alarm === kind);
 }
 
-function judgeKind(evidence: ClusterEvidence, kind: string, alarms: readonly AlarmEvidence[]): Verdict {
+function judgeKind(evidence: ClusterEvidence, kind: string, alarms: readonly AlarmEvidence[]): Verdict<Code> {
   const common = {
     severity: 'critical',
     ...subjectOf(evidence, alarms),
@@ -54,6 +65,7 @@ function judgeKind(evidence: ClusterEvidence, kind: string, alarms: readonly Ala
     default:
       return {
         ...common,
+        code: 'other-alarm',
         title: `alarm ${safeText(kind)} of ${ownersOf(evidence, alarms)}`,
         why: 'an alarm stays until it is disarmed, and the cluster may refuse requests until then',
         next: 'look up this alarm in the documentation of your etcd version before you do anything else',
@@ -87,17 +99,18 @@ function isRemoved({ membership, members }: ClusterEvidence, { memberId }: Alarm
   return memberId !== 0n && membership.known && !members.some(({ id }) => id === memberId);
 }
 
-type Judgement = Pick<Verdict, 'title' | 'why' | 'next' | 'commands'> & { readonly evidence?: string };
+type Judgement = Pick<Verdict, 'title' | 'why' | 'next' | 'commands'> & { code: Code; evidence?: string };
 
 function judgeNoSpace(evidence: ClusterEvidence, alarms: readonly AlarmEvidence[]): Judgement {
   const owners = ownersOf(evidence, alarms);
   const isOne = alarms.length === 1;
-  const common = {
-    why: 'only reads, deletes and compaction work until there is space and the alarm is disarmed',
-    evidence: [`alarm NOSPACE of ${owners}`, ...describeQuotaUse(evidence)].join('; '),
-  };
   const hasRoomAgain = alarms.every((alarm) => isRemoved(evidence, alarm) || hasRoom(evidence, alarm));
   const isFull = !hasRoomAgain || findFullMembers(evidence).length > 0;
+  const common = {
+    code: isFull ? 'nospace-alarm' : 'stale-nospace-alarm',
+    why: 'only reads, deletes and compaction work until there is space and the alarm is disarmed',
+    evidence: [`alarm NOSPACE of ${owners}`, ...describeQuotaUse(evidence)].join('; '),
+  } as const;
   const title = isFull
     ? `${owners} ${isOne ? 'is' : 'are'} out of space: writes are refused`
     : alarms.every((alarm) => isRemoved(evidence, alarm))
@@ -153,13 +166,14 @@ function describeQuotaUse(evidence: ClusterEvidence): readonly string[] {
 function judgeCorrupt(evidence: ClusterEvidence, alarms: readonly AlarmEvidence[]): Judgement {
   const isNamed = alarms.every(({ memberId }) => memberId !== 0n);
   return {
+    code: 'corrupt-alarm',
     title: isNamed
       ? `${ownersOf(evidence, alarms)} ${alarms.length === 1 ? 'holds' : 'hold'} different data: writes are refused`
       : 'members hold different data: writes are refused',
     why: isNamed
       ? 'the same read returns different data on different members. The alarm may name the wrong member, because etcd can assume that its leader is right'
       : 'the same read returns different data on different members. No majority holds the same data, so etcd names no member',
-    next: 'do not compact or defragment. Save a snapshot and compare the data. The comparison says how to save each side and choose one: the majority is not automatically right. Disarm the alarm once all members hold the same data',
+    next: 'do not compact or defragment. Save a snapshot and compare the data. The comparison shows how to save each version of the data and how to choose which version to keep: the majority is not automatically right. Disarm the alarm once all members hold the same data',
     commands: [
       saveSnapshotCommand(evidence),
       etcdscopeCommand('triage', '--data'),

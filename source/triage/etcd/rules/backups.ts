@@ -1,6 +1,6 @@
 import { dayMs, duration } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
+import { defineRule, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
 import { etcdscopeCommand, hostCommand, type TypedCommand } from '../../typed-command.js';
 import type { BackupDirectory, ClusterEvidence } from '../evidence.js';
 import { formatList } from '../responding-members.js';
@@ -11,8 +11,16 @@ const ageMaxMs = 8 * dayMs;
 /** Backups that may fail in a row. */
 const gapsMax = 3;
 
+const codes = ['backup-dated-in-future', 'backup-too-old', 'no-good-backup'] as const;
+type Code = (typeof codes)[number];
+export const backupsRule = defineRule('backups', 'storage', codes, judgeBackups);
+
 /** Says how old the last good backup is. Returns nothing when no directory of backups is known. */
-export function judgeBackups({ backups = [], stores = [], probedAtMs }: ClusterEvidence): readonly Verdict[] {
+export function judgeBackups({
+  backups = [],
+  stores = [],
+  probedAtMs,
+}: ClusterEvidence): readonly Verdict<Code>[] {
   const misdated = backups.flatMap(judgeDates);
   const newest = findNewestBackup(backups);
   if (newest?.newest === undefined) {
@@ -26,15 +34,16 @@ export function judgeBackups({ backups = [], stores = [], probedAtMs }: ClusterE
   return [...misdated, ...judgeAge(newest, newest.newest, probedAtMs)];
 }
 
-function judgeDates({ path, futureDated }: BackupDirectory): readonly Verdict[] {
+function judgeDates({ path, futureDated }: BackupDirectory): readonly Verdict<Code>[] {
   return futureDated === undefined
     ? []
     : [
         {
           severity: 'warning',
           subject: wholeCluster,
+          code: 'backup-dated-in-future',
           title: 'a backup is dated in the future',
-          why: 'the clock of this host is behind, or was ahead when it was saved. Its age is unknown, and the backups from before it are not removed',
+          why: 'the clock of this host is behind, or was ahead when the backup was saved. The age of the backup is unknown, and older backups are not removed',
           evidence: safeText(futureDated),
           next: 'correct the clock, or move the backups with wrong dates to another directory',
           commands: [hostCommand('etcdscope', 'snapshot', 'list', path)],
@@ -46,7 +55,7 @@ function judgeAge(
   directory: BackupDirectory,
   { path, savedAtMs, state }: NonNullable<BackupDirectory['newest']>,
   probedAtMs: number,
-): readonly Verdict[] {
+): readonly Verdict<Code>[] {
   const age = duration(Math.max(0, probedAtMs - savedAtMs));
   const file = `${safeText(path)}, ${state}`;
   if (probedAtMs - savedAtMs <= limitOf(directory)) {
@@ -59,10 +68,11 @@ function judgeAge(
     {
       severity: 'warning',
       subject: wholeCluster,
+      code: 'backup-too-old',
       title: `the last good backup is ${age} old`,
-      why: 'if the majority of the members is lost, so is everything that was written since',
+      why: 'if the majority of the members is lost, everything that was written after this backup is lost too',
       evidence: `${file}${usual}`,
-      next: 'save one now, and find out why there was none since: read the log of the backup job',
+      next: 'save a backup now, and read the log of the backup job to find out why it has saved no newer backup',
       commands: [saveCommand(directory)],
     },
   ];
@@ -92,7 +102,7 @@ export function describeLastBackup({
 export const saveCommand = ({ path }: Pick<BackupDirectory, 'path'>): TypedCommand =>
   etcdscopeCommand('snapshot', 'save', '--dir', path);
 
-function judgeMissing(backups: readonly BackupDirectory[]): readonly Verdict[] {
+function judgeMissing(backups: readonly BackupDirectory[]): readonly Verdict<Code>[] {
   const [first] = backups;
   if (first === undefined) {
     return [];
@@ -105,10 +115,11 @@ function judgeMissing(backups: readonly BackupDirectory[]): readonly Verdict[] {
     {
       severity: 'warning',
       subject: wholeCluster,
+      code: 'no-good-backup',
       title: `there is no good backup in ${formatList(backups.map(({ path }) => safeText(path)))}`,
-      why: 'if the majority of the members is lost, so is all data',
+      why: 'if the majority of the members is lost, all data is lost too',
       evidence: '',
-      next: 'save one now, and see what is in the directory',
+      next: 'save a backup now, and list the backups in the directory',
       commands: [saveCommand(first), hostCommand('etcdscope', 'snapshot', 'list', first.path)],
     },
   ];

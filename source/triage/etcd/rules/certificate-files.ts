@@ -1,18 +1,27 @@
 import { calendarDay, duration, formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { Renewal } from '../../../etcd/distributions/installation.js';
-import { reportOk, reportUnknown, type Verdict } from '../../finding.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { CertificateFilesEvidence, ClusterEvidence, DiskCertificateEvidence } from '../evidence.js';
 import { commandsOf } from '../host.js';
 import { judgeValidity, suggestRenewal } from './validity.js';
 
 const subject = 'this host';
 
+const codes = [
+  'certificate-file-expiring',
+  'certificate-file-expired',
+  'certificate-file-not-yet-valid',
+  'certificate-file-unusable',
+] as const;
+type Code = (typeof codes)[number];
+export const certificateFilesRule = defineRule('certificate-files', 'TLS', codes, judgeCertificateFiles);
+
 /**
  * Judges the certificate files that this host's etcd and its clients use. Returns nothing when the cluster
  * was not found by this host's files.
  */
-export function judgeCertificateFiles(evidence: ClusterEvidence): readonly Verdict[] {
+function judgeCertificateFiles(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   const { certificateFiles, probedAtMs } = evidence;
   if (certificateFiles === undefined) {
     return [];
@@ -32,9 +41,9 @@ function judgeDates(
   { certificates }: CertificateFilesEvidence,
   nowMs: number,
   usualRenewal: Renewal,
-): readonly Verdict[] {
+): readonly Verdict<Code>[] {
   const groups = Map.groupBy(findFirstToExpire(certificates), (each) => judgeValidity(each, nowMs)?.text);
-  return [...groups.values()].flatMap((group): readonly Verdict[] => {
+  return [...groups.values()].flatMap((group): readonly Verdict<Code>[] => {
     const [first] = group;
     const judged = first && judgeValidity(first, nowMs);
     if (first === undefined || judged === undefined) {
@@ -44,6 +53,7 @@ function judgeDates(
     const plural = judged.text.replace(/^expires/u, 'expire').replace(/^is /u, 'are ');
     return [
       {
+        code: `certificate-file-${judged.state}`,
         severity: judged.severity,
         subject,
         title: isOne
@@ -74,10 +84,11 @@ function fileText({ path, subject: holder, validFromMs, validToMs }: DiskCertifi
   return `${safeText(path)} (${safeText(holder.replaceAll('\n', ', '))}) ${dates}`;
 }
 
-function reportUnusableFile(path: string, sentence: string): Verdict {
+function reportUnusableFile(path: string, sentence: string): Verdict<Code> {
   return {
     severity: 'warning',
     subject,
+    code: 'certificate-file-unusable',
     title: `${safeText(path)} cannot be used`,
     why: 'the configuration on this host names this file, and etcd or its clients cannot load it: they fail at the next restart or connection',
     evidence: safeText(sentence),
@@ -85,7 +96,7 @@ function reportUnusableFile(path: string, sentence: string): Verdict {
   };
 }
 
-function judgeForbidden({ problems }: CertificateFilesEvidence): readonly Verdict[] {
+function judgeForbidden({ problems }: CertificateFilesEvidence): readonly Verdict<Code>[] {
   const forbidden = problems.filter(({ isForbidden }) => isForbidden);
   const [first] = forbidden;
   if (first === undefined) {
@@ -97,7 +108,7 @@ function judgeForbidden({ problems }: CertificateFilesEvidence): readonly Verdic
   ];
 }
 
-function summariseFiles({ certificates }: CertificateFilesEvidence, nowMs: number): Verdict {
+function summariseFiles({ certificates }: CertificateFilesEvidence, nowMs: number): Verdict<Code> {
   const files = new Set(certificates.map(({ path }) => path)).size;
   if (files === 0) {
     return reportOk('no certificate files on this host', subject);

@@ -1,12 +1,20 @@
 import { calendarDay, duration, formatCount } from '../../../base/text/quantities.js';
-import { buildSubject, reportOk, reportUnknown, type Verdict } from '../../finding.js';
+import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { CertificateEvidence, ClusterEvidence, MemberEvidence } from '../evidence.js';
 import { commandsOf } from '../host.js';
 import { describeMissingResponse, formatList, isUnstarted, memberLabel } from '../responding-members.js';
 import { judgeValidity, suggestRenewal } from './validity.js';
 
+const codes = [
+  'served-certificate-expiring',
+  'served-certificate-expired',
+  'served-certificate-not-yet-valid',
+] as const;
+type Code = (typeof codes)[number];
+export const certificatesRule = defineRule('certificates', 'TLS', codes, judgeCertificates);
+
 /** Judges the certificates that members serve on their client ports, by this machine's clock. */
-export function judgeCertificates(evidence: ClusterEvidence): readonly Verdict[] {
+function judgeCertificates(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   const { members, probedAtMs } = evidence;
   if (members.every(isUnstarted)) {
     return [reportUnknown('certificates', 'no member is known')];
@@ -26,7 +34,7 @@ export function judgeCertificates(evidence: ClusterEvidence): readonly Verdict[]
 }
 
 /** Returns nothing for a member that does not respond, because another rule reports it. */
-function judgeUnknown(member: MemberEvidence): readonly Verdict[] {
+function judgeUnknown(member: MemberEvidence): readonly Verdict<Code>[] {
   const { certificate, status } = member;
   if (certificate.known || !status.known) {
     return [];
@@ -40,7 +48,7 @@ interface Served {
   readonly certificate: CertificateEvidence;
 }
 
-function judgeGroup(evidence: ClusterEvidence, group: readonly Served[]): readonly Verdict[] {
+function judgeGroup(evidence: ClusterEvidence, group: readonly Served[]): readonly Verdict<Code>[] {
   const [first] = group;
   if (first === undefined) {
     return [];
@@ -52,6 +60,7 @@ function judgeGroup(evidence: ClusterEvidence, group: readonly Served[]): readon
   const names = group.map(({ name }) => name);
   return [
     {
+      code: `served-certificate-${judged.state}`,
       severity: judged.severity,
       ...buildSubject(names),
       title: `certificate of ${formatList(names)} ${judged.text}`,
@@ -66,7 +75,7 @@ function formatValidity({ validFromMs, validToMs }: CertificateEvidence): string
   return `${calendarDay(validFromMs)} to ${calendarDay(validToMs)}`;
 }
 
-function summariseCertificates({ members, probedAtMs }: ClusterEvidence): Verdict {
+function summariseCertificates({ members, probedAtMs }: ClusterEvidence): Verdict<Code> {
   const ends = members.flatMap(({ certificate }) =>
     certificate.known && certificate.value !== undefined ? [certificate.value.validToMs] : [],
   );

@@ -9,8 +9,16 @@ import { measureMargin } from './quorum.js';
 import { suggestReplacement } from './replace-member.js';
 import { newestRevision } from './same-cluster.js';
 
+export const clusterCodes = [
+  'member-runs-other-cluster',
+  'endpoint-of-other-cluster',
+  'no-majority-cluster',
+  'lone-member',
+] as const;
+type Code = (typeof clusterCodes)[number];
+
 /** Reports when more than one cluster responds. Empty when all is healthy. */
-export function judgeClusters(evidence: ClusterEvidence): readonly Verdict[] {
+export function judgeClusters(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   const { otherClusters, isUndecided } = evidence;
   if (isUndecided) {
     const verdict = otherClusters.length === 0 ? judgeLonely(evidence) : judgeUndecided(evidence);
@@ -24,7 +32,7 @@ export function judgeClusters(evidence: ClusterEvidence): readonly Verdict[] {
 }
 
 const suggestDecision: Pick<Verdict, 'next' | 'commands'> = {
-  next: 'if nobody has recovered the cluster on another host, start the members that are down. Otherwise this shows how to continue with the member of this host',
+  next: 'if nobody has recovered the cluster on another host, start the members that are down. Otherwise the recover command shows how to continue with the member of this host',
   commands: [etcdscopeCommand('recover')],
 };
 
@@ -38,11 +46,12 @@ function judgeStrays(
   evidence: ClusterEvidence,
   other: OtherCluster,
   strays: readonly MemberEvidence[],
-): Verdict {
+): Verdict<Code> {
   const names = formatList(strays.map(memberLabel));
   const isOne = strays.length === 1;
   return {
     severity: 'critical',
+    code: 'member-runs-other-cluster',
     subject: isOne ? names : wholeCluster,
     title:
       isOne && other.memberNames.length === 1
@@ -65,7 +74,7 @@ function mayHaveWrites(evidence: ClusterEvidence, { clusterId, responses }: Othe
 }
 
 const suggestComparison = {
-  next: 'each cluster may have writes that the other lacks. Save a snapshot of both, and run triage on a host of the other cluster before you choose one',
+  next: 'each cluster may have writes that the other lacks. Save a snapshot of both clusters, and run triage on a host of the other cluster before you choose which cluster to keep',
 };
 
 function lossText(evidence: ClusterEvidence, isOne: boolean): string {
@@ -74,12 +83,13 @@ function lossText(evidence: ClusterEvidence, isOne: boolean): string {
   return isLast ? `${missing}, and stops at the next failure` : missing;
 }
 
-function judgeForeign(evidence: ClusterEvidence, other: OtherCluster): Verdict {
+function judgeForeign(evidence: ClusterEvidence, other: OtherCluster): Verdict<Code> {
   const endpoints = formatList(other.responses.map(({ endpoint }) => safeText(endpoint)));
   const isOne = other.responses.length === 1;
   return {
     severity: 'critical',
     subject: wholeCluster,
+    code: 'endpoint-of-other-cluster',
     title: `${endpoints} ${isOne ? 'belongs' : 'belong'} to another cluster`,
     why: 'clients given these endpoints read and write two different databases',
     evidence: `${describeThisCluster(evidence)}; ${describeOtherCluster(other)}`,
@@ -87,7 +97,7 @@ function judgeForeign(evidence: ClusterEvidence, other: OtherCluster): Verdict {
   };
 }
 
-function judgeUndecided(evidence: ClusterEvidence): Verdict {
+function judgeUndecided(evidence: ClusterEvidence): Verdict<Code> {
   const others = evidence.otherClusters;
   const endpoint = findRespondingMembers(evidence)[0]?.member.endpoint ?? '';
   const silent = evidence.members.filter(
@@ -98,10 +108,11 @@ function judgeUndecided(evidence: ClusterEvidence): Verdict {
   return {
     severity: 'critical',
     subject: wholeCluster,
+    code: 'no-majority-cluster',
     title: `${others.length === 1 ? 'two' : others.length + 1} clusters respond, and none has a majority`,
-    why: 'they hold different data, and etcdscope cannot decide which one is yours: it reads and changes nothing',
+    why: 'they hold different data, and etcdscope cannot decide which cluster is yours, so it reads and changes nothing',
     evidence: [describeThisCluster(evidence), ...others.map(describeOtherCluster)].join('; '),
-    next: `${start}inspect each of them alone, and continue with the one that has your data`,
+    next: `${start}inspect each cluster separately, and continue with the cluster that has your data`,
     commands: [endpoint, ...others.map(({ responses }) => responses[0]?.endpoint ?? '')].map(
       commandForEndpoint,
     ),
@@ -111,17 +122,18 @@ function judgeUndecided(evidence: ClusterEvidence): Verdict {
 /**
  * Only one member responds. The other configured endpoints are silent, and its member list does not have them.
  */
-function judgeLonely(evidence: ClusterEvidence): Verdict {
+function judgeLonely(evidence: ClusterEvidence): Verdict<Code> {
   const all = findRespondingMembers(evidence);
   const names = formatList(all.map(({ member }) => memberLabel(member)));
   const silent = evidence.deadEndpoints.map((each) => safeText(each.endpoint));
   return {
     severity: 'critical',
     subject: wholeCluster,
+    code: 'lone-member',
     title: `only ${names || 'one member'} responds, and its cluster does not include the others`,
     why: 'it may have been re-initialized on its own, with a different database than the members that are down',
     evidence: `${describeThisCluster(evidence)}; not responding and not listed: ${formatList(silent) || 'the other endpoints'}`,
-    next: 'start the other members. To inspect this one anyway',
+    next: 'start the other members. To inspect this member anyway, start etcdscope with only its endpoint',
     commands: [commandForEndpoint(all[0]?.member.endpoint ?? '')],
   };
 }

@@ -1,5 +1,5 @@
 import { duration, hourMs } from '../../../base/text/quantities.js';
-import type { Verdict } from '../../finding.js';
+import { defineRule, type Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { commandsOf, findServingOnHost } from '../host.js';
 import { type FailedRun, failureWindowMs, type LogEvidence } from '../log-evidence.js';
@@ -7,8 +7,12 @@ import { memberLabel } from '../responding-members.js';
 
 const loopLength = 3;
 
-/** Judges the runs before the present one. Failed starts that a good one followed are over, and only a remark. */
-export function judgeCrashLoop(evidence: ClusterEvidence): readonly Verdict[] {
+const codes = ['member-keeps-crashing', 'member-restarted'] as const;
+type Code = (typeof codes)[number];
+export const crashLoopRule = defineRule('crash-loop', 'processes', codes, judgeCrashLoop);
+
+/** Judges the earlier runs of etcd. Failed starts before a successful start are only a remark. */
+function judgeCrashLoop(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   const [member, log] = [findServingOnHost(evidence), evidence.hostLog?.value];
   if (member === undefined || log === undefined) {
     return [];
@@ -29,6 +33,7 @@ export function judgeCrashLoop(evidence: ClusterEvidence): readonly Verdict[] {
   return [
     {
       severity: isLooping ? 'warning' : 'ok',
+      code: isLooping ? 'member-keeps-crashing' : 'member-restarted',
       subject: name,
       title: `${name} ${isLooping ? 'keeps crashing: it was' : 'serves again, and was'} restarted ${count} times${span}`,
       why: isLooping
@@ -45,7 +50,7 @@ function describeEnd({ fatal, cause, isStopped }: FailedRun, when: string): stri
     return `it last failed ${when}${cause === undefined ? '' : `, because ${cause}`}: ${fatal}`;
   }
   return isStopped
-    ? `it was last stopped ${when}, soon after its start. The kubelet does so when a probe fails, or when its cgroup driver is not that of the container runtime`
+    ? `it was last stopped ${when}, soon after its start. The kubelet stops etcd when a probe fails, or when the kubelet and the container runtime use different cgroup drivers`
     : `it last ended ${when} without a message: it was killed, or the host went down`;
 }
 

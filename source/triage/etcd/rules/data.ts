@@ -1,7 +1,7 @@
 import { toMinorVersion } from '../../../../node-core/shared/etcd-version.js';
 import { byteSize, duration, formatCount, formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
+import { defineRule, reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
 import { etcdscopeCommand, type TypedCommand } from '../../typed-command.js';
 import type { ClusterEvidence, DataCheck, HashedMember } from '../evidence.js';
 import {
@@ -19,11 +19,13 @@ export interface DataGroup {
   readonly ids: readonly bigint[];
 }
 
+export const dataRule = defineRule('data', 'storage', ['data-differs'], judgeData);
+
 /**
  * Judges whether all members hold the same data. Returns nothing when their revisions show no conflict and no
  * comparison was made.
  */
-export function judgeData(evidence: ClusterEvidence): readonly Verdict[] {
+export function judgeData(evidence: ClusterEvidence): readonly Verdict<'data-differs'>[] {
   const { revisionConflict, dataCheck } = evidence;
   if (revisionConflict.length > 0) {
     return [reportDifference(evidence, revisionGroups(evidence), byRevision)];
@@ -71,7 +73,7 @@ function groupsOf(marked: readonly { readonly id: bigint; readonly mark: string 
     .toSorted((one, other) => other.ids.length - one.ids.length);
 }
 
-function judgeCheck(evidence: ClusterEvidence, check: DataCheck): Verdict {
+function judgeCheck(evidence: ClusterEvidence, check: DataCheck): Verdict<'data-differs'> {
   const failed = check.members.filter(({ hash }) => !hash.known);
   if (failed.length > 0) {
     return reportNotCompared(evidence, failed);
@@ -87,7 +89,10 @@ function judgeCheck(evidence: ClusterEvidence, check: DataCheck): Verdict {
     : reportUnknown('data of the members', `their hashes differ, but ${obstacle}`);
 }
 
-function reportNotCompared(evidence: ClusterEvidence, failed: readonly HashedMember[]): Verdict {
+function reportNotCompared(
+  evidence: ClusterEvidence,
+  failed: readonly HashedMember[],
+): Verdict<'data-differs'> {
   const names = formatList(failed.map(({ id }) => labelOf(evidence, id)));
   const why = failed.map(({ hash }) => describeMissingResponse(hash) ?? '')[0] ?? '';
   return reportUnknown(
@@ -116,7 +121,11 @@ function describeIncomparable(members: readonly HashedMember[]): string | undefi
     : undefined;
 }
 
-function reportDifference(evidence: ClusterEvidence, groups: readonly DataGroup[], how: string): Verdict {
+function reportDifference(
+  evidence: ClusterEvidence,
+  groups: readonly DataGroup[],
+  how: string,
+): Verdict<'data-differs'> {
   const texts = groups.map(
     ({ mark, ids }) =>
       `${formatList(ids.map((id) => labelOf(evidence, id)))} ${ids.length === 1 ? 'has' : 'have'} ${mark}`,
@@ -124,11 +133,12 @@ function reportDifference(evidence: ClusterEvidence, groups: readonly DataGroup[
   return {
     severity: 'critical',
     subject: wholeCluster,
+    code: 'data-differs',
     title: 'members hold different data',
     why: 'the same read returns different data on different members, and every write may add to the difference. The majority is not automatically right',
     evidence: `${texts.join('; ')}; ${how}`,
     // Neither a revision nor a hash shows which data is right: members that started empty can overtake a restored one.
-    next: 'stop the clients, such as API servers, and save each side before you restart or replace a member. Then choose which data to keep: the last command shows what each side has, and the steps for each choice',
+    next: 'stop the clients, such as API servers, and save each side before you restart or replace a member. Then choose which data to keep: the recover command shows what each side has, and the steps for each choice',
     commands: [
       ...groups.map((group) => saveGroupCommand(evidence, group)),
       etcdscopeCommand('recover', ...(evidence.revisionConflict.length > 0 ? [] : ['--data'])),

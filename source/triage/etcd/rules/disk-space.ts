@@ -4,7 +4,7 @@ import { walSegmentBytes } from '../../../../node-core/formats/wal/segment-size.
 import { byteSize, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { databaseStepBytes, inodesMin } from '../../../etcd/files/reserve.js';
-import { reportOk, reportUnknown, type Verdict } from '../../finding.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import { hostCommand } from '../../typed-command.js';
 import type { ClusterEvidence, DiskEvidence, MemberEvidence } from '../evidence.js';
 import { findMemberOnHost } from '../host.js';
@@ -35,7 +35,17 @@ export function measureDefragment({ status }: MemberEvidence, disk: DiskEvidence
   return copyBytes + measureMargin(disk, copyBytes);
 }
 
-export function judgeDiskSpace(evidence: ClusterEvidence): readonly Verdict[] {
+const codes = [
+  'disk-almost-full',
+  'inodes-exhausted',
+  'no-space-for-copy',
+  'only-root-reserve',
+  'few-inodes',
+] as const;
+type Code = (typeof codes)[number];
+export const diskSpaceRule = defineRule('disk-space', 'storage', codes, judgeDiskSpace);
+
+export function judgeDiskSpace(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   const [member, disks] = [findMemberOnHost(evidence), evidence.host?.disks];
   const isReported = findDownMember(evidence)?.causes.some(({ id }) => id === 'disk-full') === true;
   if (member === undefined || disks === undefined || isReported) {
@@ -47,7 +57,7 @@ export function judgeDiskSpace(evidence: ClusterEvidence): readonly Verdict[] {
     : [reportUnknown(`${name}: disk space`, safeText(disks.why.message), '', name)];
 }
 
-function judgeDisk(member: MemberEvidence, disk: DiskEvidence): Verdict {
+function judgeDisk(member: MemberEvidence, disk: DiskEvidence): Verdict<Code> {
   const subject = memberLabel(member);
   const name = `the ${disk.holds === 'log' ? 'WAL disk' : 'disk'} of ${subject}`;
   const why = 'etcd exits when a write fails, and does not start until there is free space';
@@ -55,24 +65,41 @@ function judgeDisk(member: MemberEvidence, disk: DiskEvidence): Verdict {
   const ofInodes = { subject, why, ...describeShortage(disk, 'inodes') };
   if (usableBytes(disk) < 2 * growthBytes(disk)) {
     const evidence = `${ofBytes.evidence}; etcd needs ${byteSize(2 * growthBytes(disk))} to grow`;
-    return { ...ofBytes, evidence, severity: 'critical', title: `${name} is almost full` };
+    return {
+      ...ofBytes,
+      evidence,
+      severity: 'critical',
+      code: 'disk-almost-full',
+      title: `${name} is almost full`,
+    };
   }
   if (lacksInodes(disk)) {
-    return { ...ofInodes, severity: 'critical', title: `${name} has almost no free inodes` };
+    return {
+      ...ofInodes,
+      severity: 'critical',
+      code: 'inodes-exhausted',
+      title: `${name} has almost no free inodes`,
+    };
   }
   if (usableBytes(disk) < measureDefragment(member, disk)) {
     return {
       ...ofBytes,
       severity: 'warning',
+      code: 'no-space-for-copy',
       title: `${name} has no space for a copy of its database`,
       why: 'a defragmentation needs that space, and so does a Raft snapshot from the leader',
     };
   }
   if (disk.freeBytes < 2 * growthBytes(disk)) {
-    return { ...ofBytes, severity: 'warning', title: `${name} has only the reserve of root left` };
+    return {
+      ...ofBytes,
+      severity: 'warning',
+      code: 'only-root-reserve',
+      title: `${name} has only the space left that is reserved for root`,
+    };
   }
   return disk.inodes !== undefined && disk.inodes.free < inodeShareMin * disk.inodes.total
-    ? { ...ofInodes, severity: 'warning', title: `${name} has few free inodes` }
+    ? { ...ofInodes, severity: 'warning', code: 'few-inodes', title: `${name} has few free inodes` }
     : reportOk(`free space on ${name}`);
 }
 
@@ -83,14 +110,14 @@ export function describeShortage(
   if (of === 'inodes' && inodes !== undefined) {
     return {
       evidence: `${formatNumber(inodes.free)} of ${formatNumber(inodes.total)} inodes free for ${safeText(directory)}`,
-      next: 'remove other files from that file system: each takes an inode, however small it is. Remove nothing below member/, and no *.wal file',
+      next: 'remove other files from that file system: each takes an inode, however small it is. Do not remove anything below member/, or any *.wal file',
       commands: [hostCommand('df', '-i', directory)],
     };
   }
   const reserve = reservedBytes > 0 ? `, and ${byteSize(reservedBytes)} more for root` : '';
   return {
     evidence: `${byteSize(freeBytes)} free for ${safeText(directory)}${reserve}`,
-    next: 'enlarge the file system, or remove other files from it, such as logs and old backups. Remove nothing below member/, and no *.wal file',
+    next: 'enlarge the file system, or remove other files from it, such as logs and old backups. Do not remove anything below member/, or any *.wal file',
     commands: [hostCommand('df', '-h', directory)],
   };
 }

@@ -1,6 +1,6 @@
 import { shortDuration } from '../../../base/text/quantities.js';
 import type { Timing } from '../../../etcd/metrics/member-metrics.js';
-import { buildSubject, reportOk, reportUnknown, type Verdict } from '../../finding.js';
+import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { Severity } from '../../severity.js';
 import type { ClusterEvidence } from '../evidence.js';
 import {
@@ -35,8 +35,10 @@ interface SlowWrites {
   readonly severity: Severity;
 }
 
+export const diskSpeedRule = defineRule('disk-speed', 'latency', ['slow-disk'], judgeDiskSpeed);
+
 /** Judges the time that members need to write to their disks. */
-export function judgeDiskSpeed(evidence: ClusterEvidence): readonly Verdict[] {
+function judgeDiskSpeed(evidence: ClusterEvidence): readonly Verdict<'slow-disk'>[] {
   const measured = findMeasuredMembers(evidence);
   if (measured.length === 0) {
     return [];
@@ -50,11 +52,12 @@ export function judgeDiskSpeed(evidence: ClusterEvidence): readonly Verdict[] {
   return [
     {
       severity: slow.some(({ severity }) => severity === 'critical') ? 'critical' : 'warning',
+      code: 'slow-disk',
       ...buildSubject(names),
       title: `the ${names.length === 1 ? 'disk' : 'disks'} of ${formatList(names)} ${names.length === 1 ? 'is' : 'are'} slow`,
       why: 'every write waits for an fsync on a majority, and a leader with a slow disk loses its leadership',
       evidence: `p99: ${slow.map(describeSlowWrites).join('; ')}`,
-      next: `check what else uses ${their} disk (I/O wait: column wa, on the host), and give ${them} an SSD that nothing else uses`,
+      next: `check what else uses ${their} disk (I/O wait is column wa of vmstat on the host), and give ${them} an SSD that nothing else uses`,
       commands: [diskCheck],
     },
   ];
@@ -85,7 +88,7 @@ function isCritical({ of, figures }: SlowWrites): boolean {
 const describeSlowWrites = ({ of, what, figures }: SlowWrites): string =>
   `${of.name} ${what} ${shortDuration(figures.p99Ms)} ${formatPeriod(of.metrics, figures.period)}`;
 
-function summarizeDisks(measured: readonly MeasuredMember[]): Verdict {
+function summarizeDisks(measured: readonly MeasuredMember[]): Verdict<'slow-disk'> {
   const times = measured.flatMap(({ metrics }) =>
     // A member with --unsafe-no-fsync only measures commits.
     [metrics.walFsync, metrics.backendCommit].flatMap(

@@ -1,18 +1,27 @@
 import { hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { reportOk, type Verdict, wholeCluster } from '../../finding.js';
+import { defineRule, reportOk, type Verdict, wholeCluster } from '../../finding.js';
 import { etcdscopeCommand } from '../../typed-command.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { findHostEtcd, findMemberOnHost, listAbsentMembers } from '../host.js';
 import { formatList, isLoopback, memberLabel } from '../responding-members.js';
 import { findSplitBrain } from '../split-brain.js';
 
-export function judgeHostConfiguration(evidence: ClusterEvidence): readonly Verdict[] {
+const codes = ['force-new-cluster-set', 'loopback-peer-url', 'members-not-rejoined'] as const;
+type Code = (typeof codes)[number];
+export const hostConfigurationRule = defineRule(
+  'host-configuration',
+  'members',
+  codes,
+  judgeHostConfiguration,
+);
+
+function judgeHostConfiguration(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   return [...judgeForcedCluster(evidence), ...judgeLoopbackPeer(evidence), ...judgeAbsentMembers(evidence)];
 }
 
 /** This is a remark and not a warning, because their hosts may be gone, and the cluster works. */
-function judgeAbsentMembers(evidence: ClusterEvidence): readonly Verdict[] {
+function judgeAbsentMembers(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   const names = listAbsentMembers(evidence).map(({ name, peerUrls }) => safeText(name || peerUrls.join()));
   return names.length === 0 || findSplitBrain(evidence) !== undefined
     ? []
@@ -21,14 +30,15 @@ function judgeAbsentMembers(evidence: ClusterEvidence): readonly Verdict[] {
           ...reportOk(
             `${formatList(names)} ${names.length === 1 ? 'has' : 'have'} not joined since the rescue`,
           ),
-          why: 'the cluster survives fewer failures than before, and old members that start together are a second cluster',
-          next: 'bring each one back, or replace it. This shows how',
+          code: 'members-not-rejoined',
+          why: 'the cluster survives fewer failures than before, and old members that start together form a second cluster',
+          next: 'bring back or replace each of these members. The recover command shows how',
           commands: [etcdscopeCommand('recover')],
         },
       ];
 }
 
-function judgeForcedCluster(evidence: ClusterEvidence): readonly Verdict[] {
+function judgeForcedCluster(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   const etcd = findHostEtcd(evidence);
   if (etcd?.forceNewClusterIn === undefined) {
     return [];
@@ -39,10 +49,11 @@ function judgeForcedCluster(evidence: ClusterEvidence): readonly Verdict[] {
   const isInUnit = etcd.forceNewClusterIn.some((path) => path.includes('/systemd/'));
   return [
     {
+      code: 'force-new-cluster-set',
       severity: isAlone ? 'warning' : 'critical',
       subject: member === undefined ? wholeCluster : memberLabel(member),
       title: 'force-new-cluster is set for the etcd of this host',
-      why: `each start with it removes all other members from this member’s cluster${isAlone ? ', also those that are added later' : ': they stop, or continue as a second cluster'}`,
+      why: `each start with this flag removes all other members from this member’s cluster${isAlone ? ', including members that are added later' : ': they stop, or continue as a second cluster'}`,
       evidence: `it is set in ${files}`,
       next: `remove it from ${files} before etcd starts again${isInUnit ? ', then reload the units: systemctl daemon-reload' : ''}`,
     },
@@ -50,7 +61,7 @@ function judgeForcedCluster(evidence: ClusterEvidence): readonly Verdict[] {
 }
 
 /** A restore without `--initial-advertise-peer-urls` leaves this, and etcd then ignores the flag of its unit. */
-function judgeLoopbackPeer(evidence: ClusterEvidence): readonly Verdict[] {
+function judgeLoopbackPeer(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   const member = findMemberOnHost(evidence);
   const configured = findHostEtcd(evidence)?.peerUrls.filter((url) => !isLoopback(url)) ?? [];
   if (
@@ -66,9 +77,10 @@ function judgeLoopbackPeer(evidence: ClusterEvidence): readonly Verdict[] {
   return [
     {
       severity: 'warning',
+      code: 'loopback-peer-url',
       subject: name,
       title: `${name} has the peer URL ${listed}, which other hosts cannot reach`,
-      why: 'a member that is added cannot join, and one that votes at once stops the cluster',
+      why: 'a new member cannot join, and adding a voting member stops the cluster',
       evidence: `the member list has ${listed}, and this host’s files have ${safeText(configured.join())}`,
       next: 'give the member the peer URL of this host. It needs no restart',
       commands: [

@@ -39,13 +39,15 @@ export function judgeDownMember(
   evidence: ClusterEvidence,
   down: DownMember,
   { hasQuorum, isLast }: { readonly hasQuorum: boolean; readonly isLast: boolean },
-): Verdict {
+): Verdict<HostMemberCode> {
+  const [code, state] = states[down.data];
   const isVoter = down.member?.isLearner === false;
   const needsRejoin = hasQuorum && down.data !== 'intact' && down.data !== 'unreadable';
   return {
     severity: 'warning',
+    code,
     subject: nameOf(down),
-    title: `${nameOf(down)} ${describeState(down)}${isLast && isVoter ? ': the next failure stops the cluster' : ''}`,
+    title: `${nameOf(down)} ${state}${isLast && isVoter ? ': the next failure stops the cluster' : ''}`,
     why: describeImpact(evidence, down, hasQuorum),
     evidence: [
       down.member && describeMissingResponse(down.member.status)?.replace(/\.$/u, ''),
@@ -70,26 +72,21 @@ export function describeImpact(
         ]
       : []),
     member?.isLearner === false
-      ? 'until this member is back, do not restart, defragment or upgrade another one'
+      ? 'until this member is back, do not restart, defragment or upgrade another member'
       : 'clients that use only this host cannot reach the cluster',
   ].join('; ');
 }
 
-function describeState({ data }: DownMember): string {
-  switch (data) {
-    case 'intact':
-    case 'unreadable':
-      return 'does not respond';
-    case 'empty':
-      return 'has no data';
-    case 'other-cluster':
-      return 'has the data of another cluster';
-    case 'unlisted':
-      return 'has the data of a removed member';
-    case 'ahead':
-      return 'has later revisions than the cluster';
-  }
-}
+const states = {
+  intact: ['member-down', 'does not respond'],
+  unreadable: ['member-down', 'does not respond'],
+  empty: ['member-without-data', 'has no data'],
+  'other-cluster': ['data-of-other-cluster', 'has the data of another cluster'],
+  unlisted: ['data-of-removed-member', 'has the data of a removed member'],
+  ahead: ['data-ahead-of-cluster', 'has later revisions than the cluster'],
+} as const;
+
+type HostMemberCode = (typeof states)[keyof typeof states][0] | 'members-unknown';
 
 export function suggestRejoin(evidence: ClusterEvidence, down: DownMember): Advice {
   const stored = evidence.host?.stored;
@@ -97,12 +94,12 @@ export function suggestRejoin(evidence: ClusterEvidence, down: DownMember): Advi
   const revisions = `this host has revision ${formatNumber(own)} and the cluster only ${formatNumber(theirs)}`;
   if (down.data === 'ahead') {
     return {
-      next: `${revisions}. Leave ${nameOf(down)} stopped, and choose which data to keep: this shows the steps for each choice`,
+      next: `${revisions}. Leave ${nameOf(down)} stopped, and choose which data to keep: the recover command shows the steps for each choice`,
       commands: [etcdscopeCommand('recover')],
     };
   }
   const doubt = describeDoubt(evidence);
-  const choice = doubt === undefined ? '' : `check whose data you want. ${doubt} Otherwise `;
+  const choice = doubt === undefined ? '' : `decide which data you want to keep. ${doubt} Otherwise `;
   // A rescue may have raised the revision without a write.
   const isRescued =
     doubt !== undefined &&
@@ -110,7 +107,7 @@ export function suggestRejoin(evidence: ClusterEvidence, down: DownMember): Advi
     findRescuedRevision(stored.value?.clusterId) !== undefined;
   const caution =
     !isRescued && isFarBelow(theirs, own)
-      ? `${revisions}, so first make sure that it has the data that you want. To keep this host’s data, stop etcd on all hosts and run etcdscope rescue here. Otherwise `
+      ? `${revisions}, so first make sure that the cluster has the data that you want. To keep this host’s data, stop etcd on all hosts and run etcdscope rescue here. Otherwise `
       : choice;
   return {
     next:
@@ -130,7 +127,9 @@ function suggestStart(evidence: ClusterEvidence, down: DownMember): Advice {
   // A new member votes only once it is promoted.
   const isNew = commands.length > 0 && member?.isLearner === true && member.name === '';
   return {
-    next: describeStart(evidence, down) + (isNew ? '. The last command waits for it and promotes it' : ''),
+    next:
+      describeStart(evidence, down) +
+      (isNew ? '. The member promote command then waits for the member and promotes it' : ''),
     commands: [
       ...commands,
       ...(isNew ? [etcdscopeCommand('member', 'promote', hexId(member.id ?? 0n), '--wait')] : []),
@@ -162,7 +161,7 @@ export function describeStart(evidence: ClusterEvidence, down: DownMember): stri
     return `${name} runs on this host, but does not serve; ${check}. Unless it is starting or defragmenting, stop it, wait until its process has ended, and start it. If that does not help, stop it and run triage again, which then examines its files`;
   }
   const how =
-    'manifest' in etcd.installation ? ': the kubelet does so when the manifest is moved away and back' : '';
+    'manifest' in etcd.installation ? ': the kubelet starts it when the manifest is moved away and back' : '';
   const revision = evidence.host?.stored?.known === true ? evidence.host.stored.value?.revision : undefined;
   const has =
     revision === undefined || evidence.quorumRead.known
@@ -185,7 +184,7 @@ export const isContested = ({ host, otherClusters }: ClusterEvidence): boolean =
 export function suggestWithoutQuorum(evidence: ClusterEvidence, forOthers: string): Advice {
   if (isContested(evidence)) {
     return {
-      next: 'another cluster responds in place of a member: start no member before you know which cluster continues. This shows both',
+      next: 'another cluster responds in place of a member: do not start any member before you know which cluster continues. The recover command shows both clusters',
       commands: [etcdscopeCommand('recover')],
     };
   }
@@ -204,7 +203,7 @@ export function suggestWithoutQuorum(evidence: ClusterEvidence, forOthers: strin
   const parts = [
     forOwn ?? '',
     forOthers,
-    'if the quorum cannot come back, the last command shows how to recover the cluster',
+    'if the quorum cannot come back, the recover command shows how to recover the cluster',
   ];
   return {
     next: parts
@@ -219,7 +218,7 @@ export function suggestWithoutQuorum(evidence: ClusterEvidence, forOthers: strin
 }
 
 /** Reports that no source on this host is sure to name all members, so that the others may run unseen. */
-export function judgeUnknownMembers(evidence: ClusterEvidence): readonly Verdict[] {
+export function judgeUnknownMembers(evidence: ClusterEvidence): readonly Verdict<HostMemberCode>[] {
   const { members, host } = evidence;
   if (host?.isSource !== true || findHostEtcd(evidence) === undefined || isListComplete(evidence)) {
     return [];
@@ -229,9 +228,10 @@ export function judgeUnknownMembers(evidence: ClusterEvidence): readonly Verdict
     {
       severity: 'critical',
       subject: wholeCluster,
+      code: 'members-unknown',
       title: 'the members of the cluster are not known',
       why: 'members that this host does not know may be healthy, and have a quorum',
-      evidence: `${why}; the other files of this host name ${formatList(members.map(memberLabel))}, which may not be all`,
+      evidence: `${why}; the other files of this host name ${formatList(members.map(memberLabel))}, but there may be more members`,
       next: 'run triage on another host of the cluster, or name another member with --endpoints',
     },
   ];

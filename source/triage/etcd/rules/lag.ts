@@ -1,5 +1,5 @@
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
-import { reportOk, reportUnknown, type Verdict } from '../../finding.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import { hostCommand } from '../../typed-command.js';
 import type { ClusterEvidence, MemberStatus } from '../evidence.js';
 import {
@@ -45,7 +45,9 @@ export function raftLag(evidence: ClusterEvidence, status: MemberStatus): number
   return Math.max(0, leader.raftIndex - status.raftIndex - meanwhile);
 }
 
-export function judgeRaftLag(evidence: ClusterEvidence): readonly Verdict[] {
+export const raftLagRule = defineRule('raft-lag', 'Raft', ['member-behind'], judgeRaftLag);
+
+export function judgeRaftLag(evidence: ClusterEvidence): readonly Verdict<'member-behind'>[] {
   const leader = findRespondingLeader(evidence);
   if (leader === undefined) {
     // The remark about members behind a tunnel says that their lag is not judged.
@@ -89,15 +91,16 @@ function judgeLate(
   entries: number,
   leader: RespondingMember,
   upToDate: readonly RespondingMember[],
-): Verdict {
+): Verdict<'member-behind'> {
   const name = memberLabel(member);
   return {
+    code: 'member-behind',
     severity: entries > raftLagCritical ? 'critical' : 'warning',
     subject: name,
     title: `${name} is ${formatCount(entries, 'entry', 'entries')} behind the leader${describeTrend(evidence, status, entries)}`,
     why: `only ${formatList([leader, ...upToDate].map((each) => memberLabel(each.member)))} can take over without delay if another member fails`,
-    evidence: `index ${formatNumber(status.raftIndex)} against ${formatNumber(leader.status.raftIndex)}`,
-    next: `check the disk of ${name} first (I/O wait: column wa, on its host), then the network to ${memberLabel(leader.member)}`,
+    evidence: `Raft index ${formatNumber(status.raftIndex)}, the leader is at ${formatNumber(leader.status.raftIndex)}`,
+    next: `check the disk of ${name} first (I/O wait is column wa of vmstat on its host), then the network to ${memberLabel(leader.member)}`,
     commands: [diskCheck],
   };
 }
@@ -116,7 +119,11 @@ function describeTrend(evidence: ClusterEvidence, status: MemberStatus, entries:
   return entries > entriesBefore ? ' and falling further behind' : ' and catching up';
 }
 
-export function judgeApplyLag(evidence: ClusterEvidence): readonly Verdict[] {
+const codes = ['applied-index-stale', 'entries-not-applied'] as const;
+type Code = (typeof codes)[number];
+export const applyLagRule = defineRule('apply-lag', 'Raft', codes, judgeApplyLag);
+
+export function judgeApplyLag(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   const all = findRespondingMembers(evidence);
   if (all.length === 0) {
     return [reportUnknown('apply lag', 'no member returned its status')];
@@ -138,31 +145,33 @@ export function judgeApplyLag(evidence: ClusterEvidence): readonly Verdict[] {
  * Reports a member that received a Raft snapshot. It returns its old applied index until it applies the next
  * entry, and refuses writes by that old index (seen on etcd 3.6.16, and in its code: setAppliedIndex).
  */
-function judgeStaleIndex(name: string, status: MemberStatus, entries: number): Verdict {
+function judgeStaleIndex(name: string, status: MemberStatus, entries: number): Verdict<Code> {
   return {
     severity: 'warning',
     subject: name,
+    code: 'applied-index-stale',
     title: `${name} has all data, but does not count it as applied yet`,
     why:
       entries > applyLagCritical
-        ? 'it refuses writes until one arrives through another member: etcdserver: too many requests'
+        ? 'it refuses writes until a write arrives through another member: etcdserver: too many requests'
         : 'it received a Raft snapshot, and reports its old applied index until the next write',
     evidence: `revision ${formatNumber(status.revision)}, no member has a newer one; applied ${formatNumber(status.appliedIndex)} of ${formatNumber(status.raftIndex)}`,
-    next: 'nothing if clients write to the cluster. If it is idle, one write through another member resolves it',
+    next: 'do nothing if clients write to the cluster. If the cluster is idle, one write through another member updates the index',
   };
 }
 
-function judgeSlowApply(name: string, status: MemberStatus, entries: number): Verdict {
+function judgeSlowApply(name: string, status: MemberStatus, entries: number): Verdict<'entries-not-applied'> {
   const refuses = entries > applyLagCritical;
   return {
+    code: 'entries-not-applied',
     severity: refuses ? 'critical' : 'warning',
     subject: name,
     title: `${name} has not applied ${formatCount(entries, 'committed entry', 'committed entries')}`,
     why: refuses
-      ? 'above 5,000 a member refuses requests: etcdserver: too many requests'
-      : 'it serves stale data, and refuses requests when it is more than 5,000 behind',
+      ? 'above 5,000 entries a member refuses requests: etcdserver: too many requests'
+      : 'it serves stale data, and refuses requests when it is more than 5,000 entries behind',
     evidence: `applied ${formatNumber(status.appliedIndex)} of ${formatNumber(status.raftIndex)}`,
-    next: `check whether ${name} is being defragmented or serves large reads, then check its disk (I/O wait: column wa, on its host)`,
+    next: `check whether ${name} is being defragmented or serves large reads, then check its disk (I/O wait is column wa of vmstat on its host)`,
     commands: [diskCheck],
   };
 }

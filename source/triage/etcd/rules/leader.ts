@@ -1,5 +1,5 @@
 import { duration, formatCount, formatNumber } from '../../../base/text/quantities.js';
-import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
+import { defineRule, reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
 import type { ClusterEvidence, ClusterHistory, LeaderChange } from '../evidence.js';
 import { findMeasuredMembers } from '../measured-members.js';
 import {
@@ -12,7 +12,11 @@ import {
 import { diskCheck } from './lag.js';
 import { isQuorumLost, measureMargin } from './quorum.js';
 
-export function judgeLeader(evidence: ClusterEvidence): readonly Verdict[] {
+const codes = ['no-leader', 'leader-disagreement'] as const;
+type Code = (typeof codes)[number];
+export const leaderRule = defineRule('leader', 'Raft', codes, judgeLeader);
+
+function judgeLeader(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   const all = findRespondingMembers(evidence);
   if (all.length === 0) {
     return [reportUnknown('leader', 'no member returned its status')];
@@ -39,6 +43,7 @@ export function judgeLeader(evidence: ClusterEvidence): readonly Verdict[] {
     const sees = status.leader === undefined ? 'no leader' : `${labelOf(evidence, status.leader)} as leader`;
     return {
       severity: 'warning',
+      code: 'leader-disagreement',
       subject: memberLabel(member),
       title: `${memberLabel(member)} sees ${sees}, the others see ${name}`,
       why: `a member that is cut off from the leader serves stale data, and its clients’ watches and writes fail. It does not count for the quorum${isLast ? ': the next failure stops the cluster' : ''}`,
@@ -53,10 +58,11 @@ function hasFailed({ members, quorumRead }: ClusterEvidence, leaderId: bigint): 
   return !quorumRead.known && members.some(({ id, status }) => id === leaderId && !status.known);
 }
 
-function reportNoLeader(members: number, term: number): Verdict {
+function reportNoLeader(members: number, term: number): Verdict<Code> {
   return {
     severity: 'critical',
     subject: wholeCluster,
+    code: 'no-leader',
     title: 'no leader: nothing can be written',
     why: 'without a leader every write and every linearizable read fails; Kubernetes cannot change anything',
     evidence: `no leader in the status of ${formatCount(members, 'member')}, term ${formatNumber(term)}`,
@@ -125,11 +131,18 @@ function findDefragmentations({ history, members }: ClusterEvidence, id: bigint)
   ].map(({ atMs }) => atMs);
 }
 
+export const leaderStabilityRule = defineRule(
+  'leader-stability',
+  'Raft',
+  ['frequent-elections'],
+  judgeLeaderStability,
+);
+
 /**
  * Counts the elections of the last ten minutes that have no known cause. A single one may be a planned move.
  * Until the session has lasted that long, the members' own counts say whether elections are frequent.
  */
-export function judgeLeaderStability(evidence: ClusterEvidence): readonly Verdict[] {
+function judgeLeaderStability(evidence: ClusterEvidence): readonly Verdict<'frequent-elections'>[] {
   const { history, probedAtMs } = evidence;
   const counted = probedAtMs - history.sinceMs < windowMs ? findElectionCount(evidence) : undefined;
   if (history.probes < 2 && counted === undefined) {
@@ -164,8 +177,9 @@ export function judgeLeaderStability(evidence: ClusterEvidence): readonly Verdic
 }
 
 const causeOfElections = {
-  why: 'each election stops writes for about a second. A slow disk or network causes them; nothing is wrong if a person or a program moved the leadership on purpose',
-  next: 'check the disk of each member first (I/O wait: column wa, on its host), then packet loss between them',
+  code: 'frequent-elections' as const,
+  why: 'each election stops writes for about a second. A slow disk or network causes elections; nothing is wrong if a person or a program moved the leadership on purpose',
+  next: 'check the disk of each member first (I/O wait is column wa of vmstat on its host), then packet loss between them',
   commands: [diskCheck],
 };
 
@@ -195,13 +209,13 @@ function areFrequent({ elections, uptimeMs }: ElectionCount): boolean {
   return elections >= electionsMin && elections >= (electionsPerHour * uptimeMs) / 3_600_000;
 }
 
-function reportFrequentElections(counted: ElectionCount): Verdict {
+function reportFrequentElections(counted: ElectionCount): Verdict<'frequent-elections'> {
   return {
     severity: 'warning',
     subject: wholeCluster,
     title: `leader unstable: ${formatElectionCount(counted)}`,
     ...causeOfElections,
-    evidence: `${counted.name} counted them since its start`,
+    evidence: `${counted.name} counted the elections since its start`,
   };
 }
 
@@ -209,13 +223,16 @@ const formatElectionCount = ({ elections, uptimeMs }: ElectionCount): string =>
   `${formatCount(elections, 'election')} in ${duration(uptimeMs)}`;
 
 /** Counts from the first probe that saw the leader: it may have been elected just before. */
-function reportStableLeader({ history, probedAtMs }: ClusterEvidence): readonly Verdict[] {
+function reportStableLeader({
+  history,
+  probedAtMs,
+}: ClusterEvidence): readonly Verdict<'frequent-elections'>[] {
   if (history.leader === undefined) {
     return [reportUnknown('leader stability', 'no leader was seen yet')];
   }
   const seenMs = probedAtMs - history.leader.sinceMs;
   return seenMs <= 0
-    ? [reportUnknown('leader stability', 'one probe cannot tell')]
+    ? [reportUnknown('leader stability', 'a single probe cannot show elections')]
     : [reportOk(`no election in ${duration(Math.min(windowMs, seenMs))}`)];
 }
 

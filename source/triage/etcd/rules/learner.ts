@@ -1,5 +1,5 @@
 import { duration, formatCount, formatNumber, hexId, percent } from '../../../base/text/quantities.js';
-import { reportOk, reportUnknown, type Verdict } from '../../finding.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import { etcdscopeCommand } from '../../typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
 import {
@@ -21,7 +21,11 @@ const readyRatio = 0.9;
 /** A learner that is behind and has not moved for this long does not catch up by itself. */
 const stuckAfterMs = 60_000;
 
-export function judgeLearner(evidence: ClusterEvidence): readonly Verdict[] {
+const codes = ['only-learner-responds', 'learner-ready', 'learner-stuck'] as const;
+type Code = (typeof codes)[number];
+export const learnerRule = defineRule('learner', 'members', codes, judgeLearner);
+
+function judgeLearner(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   if (!evidence.membership.known) {
     return [judgeOnlyLearners(evidence) ?? reportUnknown('learners', 'the members are not known')];
   }
@@ -37,7 +41,7 @@ export function judgeLearner(evidence: ClusterEvidence): readonly Verdict[] {
  * Reports that only learners respond. That happens on a master whose join was not finished: etcdscope finds
  * its own learner, which does not list the other members.
  */
-function judgeOnlyLearners(evidence: ClusterEvidence): Verdict | undefined {
+function judgeOnlyLearners(evidence: ClusterEvidence): Verdict<Code> | undefined {
   const all = findRespondingMembers(evidence);
   const [first] = all;
   // Other rules report voters that this host knows.
@@ -49,10 +53,11 @@ function judgeOnlyLearners(evidence: ClusterEvidence): Verdict | undefined {
   return {
     severity: 'warning',
     subject: name,
+    code: 'only-learner-responds',
     title: `connected only to a learner: ${name}`,
     why: 'a learner serves only snapshots and serializable reads, which may be stale. Without writes, watches and the member list, the cluster cannot be judged',
     evidence: describeMissingResponse(evidence.membership) ?? '',
-    next: `name the voting members with --endpoints. If ${name} is to become one of them, triage on those says when it is ready`,
+    next: `name the voting members with --endpoints. If ${name} should become a voting member, triage then shows when it is ready`,
   };
 }
 
@@ -79,7 +84,7 @@ export function learnerProgress(
   return { entries, ratio, isReady: ratio >= readyRatio && entries < raftLagWarning };
 }
 
-function judgeLearnerMember(evidence: ClusterEvidence, member: MemberEvidence): Verdict {
+function judgeLearnerMember(evidence: ClusterEvidence, member: MemberEvidence): Verdict<Code> {
   const name = memberLabel(member);
   const leader = findRespondingLeader(evidence)?.status;
   const progress = learnerProgress(evidence, member);
@@ -106,26 +111,32 @@ function judgeLearnerMember(evidence: ClusterEvidence, member: MemberEvidence): 
  * This is a remark and not a warning, because kubeadm, k3s and RKE2 promote a learner themselves within
  * seconds.
  */
-function reportReady(member: MemberEvidence): Verdict {
+function reportReady(member: MemberEvidence): Verdict<Code> {
   const name = memberLabel(member);
   return {
     severity: 'ok',
     subject: name,
+    code: 'learner-ready',
     title: `learner ${name} has caught up: promote it`,
-    why: 'until then it has no vote and does not help to survive a failure, and etcd accepts no other learner',
+    why: 'until it is promoted, it has no vote and does not help to survive a failure, and etcd accepts no other learner',
     evidence: '',
     next: 'make it a voting member',
     commands: [promotionCommand(member.id ?? 0n)],
   };
 }
 
-function reportStuck({ member, status }: RespondingMember, leaderIndex: number, stoodMs: number): Verdict {
+function reportStuck(
+  { member, status }: RespondingMember,
+  leaderIndex: number,
+  stoodMs: number,
+): Verdict<Code> {
   const name = memberLabel(member);
   return {
     severity: 'warning',
     subject: name,
+    code: 'learner-stuck',
     title: `learner ${name} is stuck at ${percent(status.raftIndex / leaderIndex)} of the log`,
-    why: 'it cannot be promoted, and etcd accepts no other learner while it is there',
+    why: 'it cannot be promoted, and etcd accepts no other learner while this learner is a member',
     evidence: `index ${formatNumber(status.raftIndex)} for ${duration(stoodMs)}, the leader is at ${formatNumber(leaderIndex)}`,
     next: `read the log of ${name} for snapshot errors, and check that its peer port and disk work. If nothing helps, remove it, then add it again with an empty data directory`,
     commands: [etcdscopeCommand('member', 'remove', hexId(member.id ?? 0n))],

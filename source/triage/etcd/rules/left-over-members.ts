@@ -2,7 +2,7 @@
 
 import { formatCount, hexId } from '../../../base/text/quantities.js';
 import { serviceControl } from '../../../etcd/distributions/service-control.js';
-import { type Verdict, wholeCluster } from '../../finding.js';
+import { defineRule, type Verdict, wholeCluster } from '../../finding.js';
 import { etcdscopeCommand, shellCommand, type TypedCommand } from '../../typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
 import { findMemberOnHost } from '../host.js';
@@ -25,7 +25,14 @@ export function omitLeftOverMembers(evidence: ClusterEvidence): ClusterEvidence 
 /** etcd 3.6 panics when it removes a member that its v2 store lacks. Only this host's store is known. */
 export const isReadyForRemoval = ({ host }: ClusterEvidence): boolean => host?.leftOver?.inV2Store === 'now';
 
-export function judgeLeftOverMembers(evidence: ClusterEvidence): readonly Verdict[] {
+export const leftOverMembersRule = defineRule(
+  'left-over-members',
+  'members',
+  ['zombie-members'],
+  judgeLeftOverMembers,
+);
+
+function judgeLeftOverMembers(evidence: ClusterEvidence): readonly Verdict<'zombie-members'>[] {
   const leftOver = listLeftOverMembers(evidence);
   if (leftOver.length === 0) {
     return [];
@@ -34,6 +41,7 @@ export function judgeLeftOverMembers(evidence: ClusterEvidence): readonly Verdic
   return [
     {
       severity: 'warning',
+      code: 'zombie-members',
       subject: wholeCluster,
       title: `${formatCount(leftOver.length, 'member is', 'members are')} left over from before a restore`,
       why: 'they have no vote, but etcd adds no member while it lists them, and 3.7 would count them for the quorum',
@@ -51,7 +59,7 @@ function describeRemoval(
     const hasOthers = evidence.members.length - leftOver.length > 1;
     return {
       next: hasOthers
-        ? 'run triage on the host of each other member first: etcd 3.6 crashes at the removal unless triage shows these commands there too. Then remove them'
+        ? 'run triage on the host of each other member first: etcd 3.6 crashes at the removal unless triage also recommends the removal there. Then remove the left-over members'
         : 'remove them by id. No data is lost',
       commands: leftOver.map(({ id = 0n }) => etcdscopeCommand('member', 'remove', hexId(id))),
     };
@@ -65,7 +73,7 @@ function describeRemoval(
         commands: listRestart(evidence),
       }
     : {
-        next: `${danger}, until it has started from a Raft snapshot of its own. Restart ${name} with --snapshot-count=1, and again without it. Then triage shows how to remove them`,
+        next: `${danger} unless it was started from a Raft snapshot that 3.6 wrote. Restart ${name} with --snapshot-count=1, and again without it. Then triage shows how to remove them`,
       };
 }
 

@@ -1,17 +1,37 @@
 import { formatCount, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { buildSubject, reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
+import {
+  buildSubject,
+  defineRule,
+  reportOk,
+  reportUnknown,
+  type Verdict,
+  wholeCluster,
+} from '../../finding.js';
 import type { ClusterEvidence, DeadEndpoint, MemberEvidence, ProbeFailure, Stranger } from '../evidence.js';
 import { commandsOf, findHostEtcd } from '../host.js';
 import { findDownMember } from '../host-member.js';
 import { findRespondingMembers, formatList, isInconclusive, memberLabel } from '../responding-members.js';
 import { judgeAdvertised } from './advertised.js';
-import { judgeClusters } from './clusters.js';
+import { clusterCodes, judgeClusters } from './clusters.js';
 import { judgeDownMember, judgeUnknownMembers, suggestWithoutQuorum } from './host-member.js';
 import { hasQuorum, isQuorumLost, measureMargin } from './quorum.js';
-import { hasBadDates, judgeSilentMembers, messagesOf, namesOf } from './silent-members.js';
+import { hasBadDates, judgeSilentMembers, messagesOf, namesOf, silentCodes } from './silent-members.js';
 
-export function judgeMemberResponses(evidence: ClusterEvidence): readonly Verdict[] {
+const responseCodes = [
+  ...silentCodes,
+  'no-member-responds',
+  'no-tls-connection',
+  'members-unknown',
+  'member-without-data',
+  'data-of-other-cluster',
+  'data-of-removed-member',
+  'data-ahead-of-cluster',
+] as const;
+type ResponseCode = (typeof responseCodes)[number];
+export const memberAnswersRule = defineRule('member-answers', 'members', responseCodes, judgeMemberResponses);
+
+function judgeMemberResponses(evidence: ClusterEvidence): readonly Verdict<ResponseCode>[] {
   const { members, probedAtMs } = evidence;
   if (members.every(isUnreached)) {
     const isExplained = members.length > 0 && members.every((member) => hasBadDates(member, probedAtMs));
@@ -49,7 +69,7 @@ function isUnreached({ status }: MemberEvidence): boolean {
 }
 
 /** The title does not say that the cluster is down, because a broken network looks the same from here. */
-function reportNoResponses(evidence: ClusterEvidence): readonly Verdict[] {
+function reportNoResponses(evidence: ClusterEvidence): readonly Verdict<ResponseCode>[] {
   const { members } = evidence;
   const commands = commandsOf(evidence);
   const isTls = members.every(({ status }) => !status.known && status.why.reason === 'tls');
@@ -62,9 +82,10 @@ function reportNoResponses(evidence: ClusterEvidence): readonly Verdict[] {
     return judgeUnknownMembers(evidence);
   }
   const check = `on ${own === undefined ? 'a member’s host' : 'the other hosts'}, check etcd: ${commands.status}; read its log: ${commands.log}; then check the network to ${own === undefined ? 'it' : 'them'}`;
-  const verdict: Verdict = {
+  const verdict: Verdict<ResponseCode> = {
     severity: 'critical',
     subject: wholeCluster,
+    code: 'no-member-responds',
     title: 'no member responds',
     why: 'nothing can be read or written from here',
     evidence: messagesOf(members) || 'no member is known',
@@ -76,10 +97,11 @@ function reportNoResponses(evidence: ClusterEvidence): readonly Verdict[] {
 }
 
 /** The members run. The problem is a certificate, or an address that the certificate does not have. */
-function reportNoTls(members: ClusterEvidence['members']): Verdict {
+function reportNoTls(members: ClusterEvidence['members']): Verdict<ResponseCode> {
   return {
     severity: 'critical',
     subject: wholeCluster,
+    code: 'no-tls-connection',
     title: 'no TLS connection to any member',
     why: 'the members may be healthy, but nothing can be read or written from here',
     evidence: messagesOf(members),
@@ -87,7 +109,14 @@ function reportNoTls(members: ClusterEvidence['members']): Verdict {
   };
 }
 
-export function judgeMemberErrors(evidence: ClusterEvidence): readonly Verdict[] {
+export const memberErrorsRule = defineRule(
+  'member-errors',
+  'members',
+  ['member-reports-error'],
+  judgeMemberErrors,
+);
+
+function judgeMemberErrors(evidence: ClusterEvidence): readonly Verdict<'member-reports-error'>[] {
   const all = findRespondingMembers(evidence);
   if (all.length === 0) {
     return [reportUnknown('members’ own errors', 'no member returned its status')];
@@ -97,10 +126,11 @@ export function judgeMemberErrors(evidence: ClusterEvidence): readonly Verdict[]
   if (byError.size === 0) {
     return [reportOk('no errors in status')];
   }
-  return [...byError].map(([error, group]): Verdict => {
+  return [...byError].map(([error, group]) => {
     const names = namesOf(group.map(({ member }) => member));
     return {
       severity: 'warning',
+      code: 'member-reports-error',
       ...buildSubject(group.map(({ member }) => memberLabel(member))),
       title: `${names} ${group.length === 1 ? 'reports' : 'report'}: ${safeText(error)}`,
       why: 'the member itself reports a problem',
@@ -110,7 +140,17 @@ export function judgeMemberErrors(evidence: ClusterEvidence): readonly Verdict[]
   });
 }
 
-export function judgeEndpoints(evidence: ClusterEvidence): readonly Verdict[] {
+const endpointCodes = [
+  ...clusterCodes,
+  'configured-endpoints-down',
+  'unlisted-member',
+  'dead-endpoint',
+  'loopback-client-url',
+] as const;
+type EndpointCode = (typeof endpointCodes)[number];
+export const endpointsRule = defineRule('endpoints', 'members', endpointCodes, judgeEndpoints);
+
+export function judgeEndpoints(evidence: ClusterEvidence): readonly Verdict<EndpointCode>[] {
   const clusters = judgeClusters(evidence);
   const strange = evidence.strangers.map((stranger) => judgeStranger(stranger, evidence.clusterId));
   const ownUrls = findDownMember(evidence)?.etcd.clientUrls ?? [];
@@ -135,12 +175,13 @@ export function judgeEndpoints(evidence: ClusterEvidence): readonly Verdict[] {
  * Reports that no configured endpoint responds while members do at other URLs. Keys and watches use only the
  * configured endpoints.
  */
-function judgeCutOff(evidence: ClusterEvidence, message: string): Verdict {
+function judgeCutOff(evidence: ClusterEvidence, message: string): Verdict<EndpointCode> {
   const others = findRespondingMembers(evidence).map(({ member }) => member);
   const urls = others.flatMap(({ endpoint }) => endpoint ?? []);
   return {
     severity: 'warning',
     subject: wholeCluster,
+    code: 'configured-endpoints-down',
     title: `no configured endpoint responds, but ${formatList(others.map(memberLabel))} ${others.length === 1 ? 'does' : 'do'}`,
     why: 'keys and watches use only the configured endpoints: they are not updated, although the cluster may be healthy',
     evidence: safeText(message),
@@ -149,11 +190,12 @@ function judgeCutOff(evidence: ClusterEvidence, message: string): Verdict {
   };
 }
 
-function judgeStranger(stranger: Stranger, clusterId: bigint | undefined): Verdict {
+function judgeStranger(stranger: Stranger, clusterId: bigint | undefined): Verdict<EndpointCode> {
   const endpoint = safeText(stranger.endpoint);
   return {
     severity: 'critical',
     subject: wholeCluster,
+    code: 'unlisted-member',
     title: `${endpoint} belongs to a member that is not in the member list`,
     why: 'a removed member still serves stale data to the clients that use it',
     evidence: `member ${hexId(stranger.memberId)} of cluster ${hexId(clusterId ?? 0n)}`,
@@ -161,11 +203,12 @@ function judgeStranger(stranger: Stranger, clusterId: bigint | undefined): Verdi
   };
 }
 
-function judgeDeadEndpoint({ endpoint: url, message }: DeadEndpoint): Verdict {
+function judgeDeadEndpoint({ endpoint: url, message }: DeadEndpoint): Verdict<EndpointCode> {
   const endpoint = safeText(url);
   return {
     severity: 'warning',
     subject: wholeCluster,
+    code: 'dead-endpoint',
     title: `dead endpoint ${endpoint}`,
     why: 'clients with this endpoint lose time on it, and have one endpoint fewer to fail over to',
     evidence: `no member advertises it; ${safeText(message)}`,
@@ -173,7 +216,7 @@ function judgeDeadEndpoint({ endpoint: url, message }: DeadEndpoint): Verdict {
   };
 }
 
-function reportOtherAddress(member: MemberEvidence): Verdict {
+function reportOtherAddress(member: MemberEvidence): Verdict<EndpointCode> {
   const name = memberLabel(member);
   const why =
     member.clientUrls.length === 0

@@ -1,10 +1,12 @@
-import { buildSubject, reportOk, reportUnknown, type Verdict } from '../../finding.js';
+import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { findMeasuredMembers } from '../measured-members.js';
 import { describeMissingResponse, formatList, memberLabel } from '../responding-members.js';
 
+export const metricsRule = defineRule('metrics', 'processes', [], judgeMetrics);
+
 /** Says once that metrics are missing. The rules that need them then say nothing about that member. */
-export function judgeMetrics(evidence: ClusterEvidence): readonly Verdict[] {
+function judgeMetrics(evidence: ClusterEvidence): readonly Verdict[] {
   const refused = evidence.members.filter(
     ({ metrics }) => !metrics.known && metrics.why.reason !== 'not-asked',
   );
@@ -18,7 +20,7 @@ export function judgeMetrics(evidence: ClusterEvidence): readonly Verdict[] {
       ...reportUnknown(
         `metrics of ${formatList(names)}`,
         `${[...reasons].join('; ')}. So disks, the network between members, open files and memory are not judged`,
-        `run etcdscope on the host of ${formatList(names)}: the files of etcd there may name another URL for them`,
+        `run etcdscope on the host of ${formatList(names)}: the files of etcd there may name another metrics URL`,
       ),
       ...buildSubject(names),
     },

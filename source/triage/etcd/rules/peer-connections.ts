@@ -1,15 +1,22 @@
-import { buildSubject, reportOk, type Verdict } from '../../finding.js';
+import { buildSubject, defineRule, reportOk, type Verdict } from '../../finding.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
 import { findRespondingMembers, formatList, memberLabel } from '../responding-members.js';
 
 /** A member connects to the others within seconds of its start. */
 const startingMs = 30_000;
 
+export const peerConnectionsRule = defineRule(
+  'peer-connections',
+  'members',
+  ['peers-disconnected'],
+  judgePeerConnections,
+);
+
 /**
  * Finds voters that respond to us, but have no connection to each other. While both reach the leader, nothing else
  * shows that.
  */
-export function judgePeerConnections(evidence: ClusterEvidence): readonly Verdict[] {
+function judgePeerConnections(evidence: ClusterEvidence): readonly Verdict<'peers-disconnected'>[] {
   // Another rule reports members without a leader, and says to check the same ports.
   const voters = findRespondingMembers(evidence)
     .filter(({ member, status }) => !member.isLearner && status.leader !== undefined && !isStarting(member))
@@ -41,9 +48,10 @@ export function judgePeerConnections(evidence: ClusterEvidence): readonly Verdic
   return [
     {
       severity: 'warning',
+      code: 'peers-disconnected',
       ...buildSubject(names),
       title: `no connection between ${pairs.join(', and between ')}`,
-      why: 'they still reach the leader. If it fails, they cannot elect another one together, and the cluster may stop',
+      why: 'they still reach the leader. If the leader fails, they cannot elect a new leader together, and the cluster may stop',
       evidence: 'their metrics count no active peer connection (etcd_network_active_peers)',
       next: 'check the peer port (usually 2380) between their hosts, in both directions: firewalls, routes, and the peer certificates',
     },

@@ -1,5 +1,5 @@
 import { shortDuration } from '../../../base/text/quantities.js';
-import { buildSubject, reportOk, type Verdict } from '../../finding.js';
+import { buildSubject, defineRule, reportOk, type Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { areSlow, type CurrentFigures, chooseFigures, findMeasuredMembers } from '../measured-members.js';
 import { formatList, labelOf } from '../responding-members.js';
@@ -18,8 +18,10 @@ interface Path {
   readonly isSlow: boolean;
 }
 
+export const peerSpeedRule = defineRule('peer-speed', 'latency', ['slow-peer-network'], judgePeerSpeed);
+
 /** Judges the round trips between members, as they measure them themselves. */
-export function judgePeerSpeed(evidence: ClusterEvidence): readonly Verdict[] {
+function judgePeerSpeed(evidence: ClusterEvidence): readonly Verdict<'slow-peer-network'>[] {
   const ids = new Set(evidence.members.map(({ id }) => id));
   // Members that were removed stay in the metrics until a restart.
   const paths = findMeasuredMembers(evidence).flatMap(({ name, metrics }) =>
@@ -54,11 +56,12 @@ export function judgePeerSpeed(evidence: ClusterEvidence): readonly Verdict[] {
   return [
     {
       severity: 'warning',
+      code: 'slow-peer-network',
       ...buildSubject([...new Set(slow.flatMap(({ names }) => names))].toSorted()),
       title: `the network between ${[...pairs.keys()].join(', and between ')} is slow`,
       why: 'every write waits for a round trip to a majority, and late heartbeats cause elections',
       evidence: `round-trip time, p99: ${times.join(', ')}`,
-      next: 'check the network between their hosts for congestion and packet loss. If they are that far apart, raise --heartbeat-interval to the round-trip time and --election-timeout to ten times that, on all members',
+      next: 'check the network between their hosts for congestion and packet loss. If the distance between the hosts explains the delay, raise --heartbeat-interval to the round-trip time and --election-timeout to ten times that, on all members',
     },
   ];
 }

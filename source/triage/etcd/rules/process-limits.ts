@@ -1,16 +1,16 @@
 import { byteSize, formatNumber, percent } from '../../../base/text/quantities.js';
-import { buildSubject, reportOk, type Verdict } from '../../finding.js';
+import { buildSubject, defineRule, reportOk, type Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { findMemberOnHost } from '../host.js';
 import { findMeasuredMembers } from '../measured-members.js';
 import { formatList } from '../responding-members.js';
 
-/** Judges what the operating system gives to a member: open files and memory. */
-
 const filesWarning = 0.8;
 const filesCritical = 0.95;
 
-export function judgeOpenFiles(evidence: ClusterEvidence): readonly Verdict[] {
+export const openFilesRule = defineRule('open-files', 'processes', ['open-files-near-limit'], judgeOpenFiles);
+
+function judgeOpenFiles(evidence: ClusterEvidence): readonly Verdict<'open-files-near-limit'>[] {
   const used = findMeasuredMembers(evidence).flatMap(({ name, metrics: { openFiles, openFilesMax } }) =>
     openFiles === undefined || !openFilesMax
       ? []
@@ -32,6 +32,7 @@ export function judgeOpenFiles(evidence: ClusterEvidence): readonly Verdict[] {
   return [
     {
       severity: most >= filesCritical ? 'critical' : 'warning',
+      code: 'open-files-near-limit',
       ...buildSubject(names),
       title: `${formatList(names)} ${names.length === 1 ? 'has' : 'have'} used ${percent(most)} of the limit on open files`,
       why: 'each connection needs a file descriptor. At the limit a member accepts no clients, and cannot reach the others',
@@ -45,11 +46,13 @@ export function judgeOpenFiles(evidence: ClusterEvidence): readonly Verdict[] {
 
 const memoryWarning = 0.7;
 
+export const memoryRule = defineRule('memory', 'processes', ['high-memory-use'], judgeMemory);
+
 /**
  * Judges the memory of the member on this host, because only this host's memory is known. Pages of the database
  * file are left out: the kernel can drop them.
  */
-export function judgeMemory(evidence: ClusterEvidence): readonly Verdict[] {
+function judgeMemory(evidence: ClusterEvidence): readonly Verdict<'high-memory-use'>[] {
   const measured = findMeasuredMembers(evidence);
   const sizes = measured.flatMap(({ metrics }) => metrics.residentBytes ?? []);
   if (sizes.length === 0) {
@@ -66,6 +69,7 @@ export function judgeMemory(evidence: ClusterEvidence): readonly Verdict[] {
   return [
     {
       severity: 'warning',
+      code: 'high-memory-use',
       subject: here.name,
       title: `${here.name} uses ${percent(ownBytes / hostBytes)} of the memory of its host`,
       why: 'when memory runs out, the OOM killer ends a process, usually the largest',

@@ -1,5 +1,5 @@
 import { duration, formatCount, formatNumber } from '../../../base/text/quantities.js';
-import { buildSubject, reportOk, type Verdict } from '../../finding.js';
+import { buildSubject, defineRule, reportOk, type Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { findMeasuredMembers } from '../measured-members.js';
 
@@ -8,11 +8,13 @@ const failedPerSecondMax = 5;
 /** An election fails many writes at once, and is over within seconds. */
 const recentMinMs = 60_000;
 
+export const proposalsRule = defineRule('proposals', 'Raft', ['proposals-failing'], judgeProposals);
+
 /**
  * Judges writes that failed after a member had accepted them. Without a quorum all of them fail, and another rule
  * says so.
  */
-export function judgeProposals(evidence: ClusterEvidence): readonly Verdict[] {
+function judgeProposals(evidence: ClusterEvidence): readonly Verdict<'proposals-failing'>[] {
   const measured = findMeasuredMembers(evidence);
   if (measured.length === 0 || !evidence.quorumRead.known) {
     return [];
@@ -33,6 +35,7 @@ export function judgeProposals(evidence: ClusterEvidence): readonly Verdict[] {
   return [
     {
       severity: 'warning',
+      code: 'proposals-failing',
       ...buildSubject(failing.map(({ name }) => name)),
       title: `${formatNumber(rate)} proposals fail per second`,
       why: 'clients get errors, and cannot know whether their write was committed: etcdserver: request timed out',

@@ -1,5 +1,5 @@
 import { formatCount } from '../../../base/text/quantities.js';
-import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
+import { defineRule, reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
 import { commandsOf } from '../host.js';
 import { findDownMember } from '../host-member.js';
@@ -42,11 +42,15 @@ export function measureMargin(evidence: ClusterEvidence): Margin {
   return { voters: all.length, responding, needed, spare: responding - needed, unprobed };
 }
 
+const codes = ['quorum-lost', 'linearizable-reads-fail'] as const;
+type Code = (typeof codes)[number];
+export const quorumRule = defineRule('quorum', 'members', codes, judgeQuorum);
+
 /**
  * Judges by a linearizable read first. It succeeds only with a quorum, even if some members cannot be reached
  * from here.
  */
-export function judgeQuorum(evidence: ClusterEvidence): readonly Verdict[] {
+function judgeQuorum(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   const { membership, quorumRead } = evidence;
   const margin = measureMargin(evidence);
   if (findRespondingMembers(evidence).length === 0 && !quorumRead.known) {
@@ -96,7 +100,7 @@ export function hasQuorum(evidence: ClusterEvidence): boolean {
   );
 }
 
-function reportFailedReads(evidence: ClusterEvidence, margin: Margin, message: string): Verdict {
+function reportFailedReads(evidence: ClusterEvidence, margin: Margin, message: string): Verdict<Code> {
   // A member that runs as another cluster is left out: another rule reports it, and starting it again would
   // not help.
   const silent = findVoters(evidence).filter(
@@ -120,10 +124,11 @@ function reportFailedReads(evidence: ClusterEvidence, margin: Margin, message: s
   const doubt = isOneSided
     ? `first run triage on the host of ${formatList(others)}, because they may have a quorum without the member that responds. If they are down, `
     : '';
-  const start = `${doubt}start ${formatList(others)}${others.length === 1 ? '' : ', one after the other'}, but only on the old data. On the host, check etcd: ${status}; read its log: ${log}. Do not remove a member while the quorum is lost`;
+  const start = `${doubt}start ${formatList(others)}${others.length === 1 ? '' : ', one after the other'}, but only with the existing data. On the host, check etcd: ${status}; read its log: ${log}. Do not remove a member while the quorum is lost`;
   return {
     severity: 'critical',
     subject: wholeCluster,
+    code: isLost ? 'quorum-lost' : 'linearizable-reads-fail',
     title: isLost
       ? `quorum is lost: ${names} ${silent.length === 1 ? 'does' : 'do'} not respond`
       : 'linearizable reads are not served',
@@ -135,7 +140,7 @@ function reportFailedReads(evidence: ClusterEvidence, margin: Margin, message: s
   };
 }
 
-function judgeWorking(margin: Margin): Verdict {
+function judgeWorking(margin: Margin): Verdict<Code> {
   if (margin.spare < 0) {
     return reportUnknown(
       'quorum margin',
@@ -146,14 +151,14 @@ function judgeWorking(margin: Margin): Verdict {
   return judgeSpare(margin);
 }
 
-function judgeByCount(evidence: ClusterEvidence, margin: Margin, message: string): Verdict {
+function judgeByCount(evidence: ClusterEvidence, margin: Margin, message: string): Verdict<Code> {
   return margin.spare + margin.unprobed < 0
     ? reportFailedReads(evidence, margin, message)
     : judgeSpare(margin);
 }
 
 /** Returns ok even when members are missing, because another rule reports them. */
-function judgeSpare({ voters: all, responding, spare, unprobed }: Margin): Verdict {
+function judgeSpare({ voters: all, responding, spare, unprobed }: Margin): Verdict<Code> {
   if (unprobed > 0) {
     return reportUnknown('quorum margin', `${formatCount(unprobed, 'voting member')} could not be probed`);
   }
@@ -165,7 +170,11 @@ function describeResponding(margin: Margin): string {
   return `${margin.responding} of ${formatCount(margin.voters, 'voting member')} ${margin.responding === 1 ? 'responds' : 'respond'}, ${margin.needed} ${margin.needed === 1 ? 'is' : 'are'} needed`;
 }
 
-export function judgeMemberCount(evidence: ClusterEvidence): readonly Verdict[] {
+const countCodes = ['even-member-count', 'single-member'] as const;
+type CountCode = (typeof countCodes)[number];
+export const memberCountRule = defineRule('member-count', 'members', countCodes, judgeMemberCount);
+
+function judgeMemberCount(evidence: ClusterEvidence): readonly Verdict<CountCode>[] {
   if (!evidence.membership.known) {
     return [reportUnknown('member count', describeMissingResponse(evidence.membership) ?? '')];
   }
@@ -181,15 +190,16 @@ export function judgeMemberCount(evidence: ClusterEvidence): readonly Verdict[] 
   return all.every(isRunning) ? [judgeEven(evidence, all.length)] : [];
 }
 
-function judgeEven(evidence: ClusterEvidence, count: number): Verdict {
+function judgeEven(evidence: ClusterEvidence, count: number): Verdict<CountCode> {
   const survives = count - quorumSize(count);
   const learner = evidence.members.find(({ isLearner }) => isLearner);
   return {
     severity: 'warning',
     subject: wholeCluster,
+    code: 'even-member-count',
     title: `an even number of voting members: ${count}`,
-    why: `${count} members survive ${formatCount(survives, 'failure')}, no more than ${count - 1}, and there is one more that can fail`,
-    evidence: `a quorum of ${count} is ${quorumSize(count)}`,
+    why: `${count} members survive ${formatCount(survives, 'failure')}, the same as ${formatCount(count - 1, 'member')}, so the extra member only adds a risk of failure`,
+    evidence: `a quorum needs ${quorumSize(count)} of ${count} members`,
     ...suggestNextMember(evidence, learner),
   };
 }
@@ -199,7 +209,7 @@ function suggestNextMember(
   learner: MemberEvidence | undefined,
 ): Pick<Verdict, 'next' | 'commands'> {
   if (learner?.id === undefined) {
-    return { next: 'add one member, or remove one that is not needed' };
+    return { next: 'add one member, or remove a member that is not needed' };
   }
   const name = memberLabel(learner);
   return learnerProgress(evidence, learner)?.isReady === true
@@ -208,12 +218,13 @@ function suggestNextMember(
 }
 
 /** This is a remark and not a warning, because kind, minikube and a first k3s server have a single member. */
-function judgeSingle(all: readonly MemberEvidence[]): Verdict {
+function judgeSingle(all: readonly MemberEvidence[]): Verdict<CountCode> {
   if (all.every(servesThisHostOnly)) {
     return reportOk('a single member, for clients on its own host only');
   }
   return {
     ...reportOk('a single member: any failure stops the cluster'),
+    code: 'single-member',
     why: 'if its disk or host is lost, only a snapshot that is kept elsewhere still has the data',
   };
 }

@@ -27,7 +27,7 @@ export function suggestReplacement(
     };
   }
   return {
-    next: `stop etcd on ${memberLabel(member)} and move its data directory away. Then replace the member by an empty one. This shows how to start it, and waits until it has all data`,
+    next: `stop etcd on ${memberLabel(member)} and move its data directory away. Then replace the member with a new, empty member. The member replace command shows how to start the new member, and waits until it has all data`,
     commands: [{ ...replacementCommand(member), endpoints: [endpoint] }],
   };
 }

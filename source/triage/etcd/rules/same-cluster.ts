@@ -2,7 +2,7 @@ import { duration, formatNumber, hexId } from '../../../base/text/quantities.js'
 import { safeText } from '../../../base/text/safe-text.js';
 import { compareClusters, type Rescue } from '../../../etcd/identity/compare-clusters.js';
 import { findRescuedRevision } from '../../../etcd/identity/rescued-cluster.js';
-import { type Verdict, wholeCluster } from '../../finding.js';
+import { defineRule, type Verdict, wholeCluster } from '../../finding.js';
 import { etcdscopeCommand, hostCommand } from '../../typed-command.js';
 import type { ClusterEvidence, OlderData, SeenCluster } from '../evidence.js';
 import { findRespondingMembers } from '../responding-members.js';
@@ -58,11 +58,15 @@ export function assumeRescue(
 export const newestRevision = (evidence: ClusterEvidence): number =>
   Math.max(0, ...findRespondingMembers(evidence).map(({ status }) => status.revision));
 
+const codes = ['cluster-reinitialized', 'revision-went-back', 'rescue-dropped-writes'] as const;
+type Code = (typeof codes)[number];
+export const sameClusterRule = defineRule('same-cluster', 'members', codes, judgeSameCluster);
+
 /**
  * Reports a cluster that took the place of another one. An empty etcd is healthy by all other rules. Returns nothing
  * when nothing is known about the members' past.
  */
-export function judgeSameCluster(evidence: ClusterEvidence): readonly Verdict[] {
+export function judgeSameCluster(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   const seen = evidence.seenBefore;
   const replacement = seen && findReplacement(evidence, seen);
   if (seen === undefined || replacement === undefined) {
@@ -83,13 +87,14 @@ export function judgeSameCluster(evidence: ClusterEvidence): readonly Verdict[] 
     {
       severity: 'critical',
       subject: wholeCluster,
+      code: replacement === 're-initialized' ? 'cluster-reinitialized' : 'revision-went-back',
       title:
         replacement === 're-initialized'
-          ? `the cluster was re-initialized: the previous one had revision ${before}, this one has ${now}`
+          ? `the cluster was re-initialized: the previous cluster had revision ${before}, this cluster has ${now}`
           : `the data went back from revision ${before} to ${now}`,
       why: 'if nobody did this on purpose, data is lost although etcd is healthy: Kubernetes no longer knows its objects, and kubelets terminate pods that it does not know',
       evidence: `${earlier}; now cluster ${hexId(evidence.clusterId ?? 0n)} at revision ${now}`,
-      next: `${older === undefined ? adviceWithoutData : describeOlderData(seen.olderData, evidence.probedAtMs)}${describeBackup(evidence)}. If it was restored or rebuilt on purpose, accept it with the last command`,
+      next: `${older === undefined ? adviceWithoutData : describeOlderData(seen.olderData, evidence.probedAtMs)}${describeBackup(evidence)}. If the cluster was restored or rebuilt on purpose, accept it with triage --accept-cluster`,
       commands: [
         ...(older === undefined ? [] : [hostCommand('etcdscope', 'open', older.path)]),
         etcdscopeCommand('triage', '--accept-cluster'),
@@ -103,18 +108,19 @@ const reportRollback = (
   { clusterId = 0n }: ClusterEvidence,
   seen: SeenCluster,
   earlier: string,
-): Verdict => ({
+): Verdict<Code> => ({
   severity: 'warning',
   subject: wholeCluster,
+  code: 'rescue-dropped-writes',
   title: `the cluster was rescued from revision ${formatNumber(findRescuedRevision(clusterId) ?? 0)}, without the later writes up to ${formatNumber(seen.revision)}`,
   why: 'these writes are only in the old data, which rescue and rejoin keep in the data directory of each host',
   evidence: `${earlier}; now cluster ${hexId(clusterId)}`,
-  next: 'if that was intended, accept it',
+  next: 'if that was intended, accept the rescued cluster',
   commands: [etcdscopeCommand('triage', '--accept-cluster')],
 });
 
 const adviceWithoutData =
-  'stop the API servers, so that no more is lost. Then look for the old data: run etcdscope triage as root on each host of a member, which names older data directories there';
+  'stop the API servers, so that no more data is lost. Then look for the old data: run etcdscope triage as root on each host of a member, which names older data directories there';
 
 /** Names the last backup, as the end of a sentence. */
 function describeBackup(evidence: ClusterEvidence): string {
@@ -127,5 +133,5 @@ function describeOlderData(all: readonly OlderData[], nowMs: number): string {
     ({ path, revision, writtenAtMs }) =>
       `${safeText(path)} (revision ${formatNumber(revision)}, written ${duration(nowMs - writtenAtMs)} ago)`,
   );
-  return `stop the API servers, so that no more is lost. This host still has older data: ${places.join(', ')}. Inspect it, then restore it`;
+  return `stop the API servers, so that no more data is lost. This host still has older data: ${places.join(', ')}. Inspect it, then restore it`;
 }

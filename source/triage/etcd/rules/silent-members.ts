@@ -20,11 +20,21 @@ import {
 import { isQuorumLost, measureMargin } from './quorum.js';
 import { removalCommand, replacementCommand } from './repair-commands.js';
 
+export const silentCodes = [
+  'member-down',
+  'member-unreachable',
+  'member-behind-tunnel',
+  'member-tls-failed',
+  'learner-down',
+  'member-never-started',
+] as const;
+type Code = (typeof silentCodes)[number];
+
 /** Reports members that did not return their status, with one finding for each cause. */
 export function judgeSilentMembers(
   evidence: ClusterEvidence,
   silent: readonly MemberEvidence[],
-): readonly Verdict[] {
+): readonly Verdict<Code>[] {
   const unstarted = silent.filter(isUnstarted);
   // A member's own host needs no tunnel, so there a member that runs out of reach is a fault.
   const connected = silent.filter((each) => isOutOfReach(each) && isRunning(each));
@@ -77,16 +87,17 @@ export function messagesOf(members: readonly MemberEvidence[]): string {
   return causes.join('; ');
 }
 
-function judgeDownVoters(evidence: ClusterEvidence, down: readonly MemberEvidence[]): Verdict {
+function judgeDownVoters(evidence: ClusterEvidence, down: readonly MemberEvidence[]): Verdict<Code> {
   const { status, log } = commandsOf(evidence);
   const names = namesOf(down);
   const [verb, host] = down.length === 1 ? ['does', 'its host'] : ['do', 'their hosts'];
   const isLast = measureMargin(evidence).spare === 0;
   return {
     severity: 'warning',
+    code: 'member-down',
     ...buildSubject(down.map(memberLabel)),
     title: `${names} ${verb} not respond${isLast ? ': the next failure stops the cluster' : ''}`,
-    why: 'a member counts for the quorum even when it is down. Until it is back, do not restart, defragment or upgrade another one',
+    why: 'a member counts for the quorum even when it is down. Until it is back, do not restart, defragment or upgrade another member',
     evidence: messagesOf(down),
     next: `on ${host}, check etcd: ${status}; read its log: ${log}. ${replacementText(evidence, down)}`,
     commands: replacementCommands(evidence, down),
@@ -107,7 +118,7 @@ function mayRun(evidence: ClusterEvidence, { id }: MemberEvidence): boolean {
 }
 
 /** Recommends no replacement, because the members may be healthy. */
-function judgeHiddenVoters(evidence: ClusterEvidence, hidden: readonly MemberEvidence[]): Verdict {
+function judgeHiddenVoters(evidence: ClusterEvidence, hidden: readonly MemberEvidence[]): Verdict<Code> {
   const { status, log } = commandsOf(evidence);
   const [verb, object, host] =
     hidden.length === 1 ? ['does', 'it', 'its host'] : ['do', 'them', 'their hosts'];
@@ -120,6 +131,7 @@ function judgeHiddenVoters(evidence: ClusterEvidence, hidden: readonly MemberEvi
     : 'the cluster has a quorum';
   return {
     severity: 'warning',
+    code: 'member-unreachable',
     ...buildSubject(hidden.map(memberLabel)),
     title: `${namesOf(hidden)} ${verb} not respond here, but ${reason}`,
     why: isOnMember
@@ -130,11 +142,12 @@ function judgeHiddenVoters(evidence: ClusterEvidence, hidden: readonly MemberEvi
   };
 }
 
-function reportConnected(members: readonly MemberEvidence[]): Verdict {
+function reportConnected(members: readonly MemberEvidence[]): Verdict<Code> {
   const witnesses = formatList([...new Set(members.map(({ contact }) => safeText(contact?.witness ?? '')))]);
   const [verb, their] = members.length === 1 ? ['runs', 'its'] : ['run', 'their'];
   return {
     severity: 'ok',
+    code: 'member-behind-tunnel',
     ...buildSubject(members.map(memberLabel)),
     title: `${namesOf(members)} ${verb}: connected to ${witnesses}`,
     why: `${their} size, lag and disk are not judged, which is normal behind a tunnel or a load balancer`,
@@ -155,7 +168,7 @@ function replacementText(evidence: ClusterEvidence, down: readonly MemberEvidenc
   const isGone = `If the host or the disk of ${name} is gone permanently`;
   return isProbablyReplaced(evidence)
     ? `${isGone}, remove the member: the others are enough`
-    : `${isGone}, replace the member while the others have a quorum. This shows what to do on the new host`;
+    : `${isGone}, replace the member while the others have a quorum. The member replace command shows what to do on the new host`;
 }
 
 /**
@@ -180,26 +193,28 @@ export function hasBadDates({ certificate }: MemberEvidence, nowMs: number): boo
   return certificate.value.validToMs <= nowMs || certificate.value.validFromMs > nowMs;
 }
 
-function judgeUntrusted(member: MemberEvidence): Verdict {
+function judgeUntrusted(member: MemberEvidence): Verdict<Code> {
   const name = memberLabel(member);
   return {
     severity: 'warning',
     subject: name,
+    code: 'member-tls-failed',
     title: `no TLS connection to ${name}`,
     why: 'it may run and vote, but clients that verify certificates cannot use it',
     evidence: messagesOf([member]),
-    next: `compare its certificate and its --trusted-ca-file with those of the other members`,
+    next: `compare its certificate and its --trusted-ca-file with the certificates and the CA of the other members`,
   };
 }
 
-function judgeDownLearners(down: readonly MemberEvidence[], { status, log }: EtcdCommands): Verdict {
+function judgeDownLearners(down: readonly MemberEvidence[], { status, log }: EtcdCommands): Verdict<Code> {
   const names = namesOf(down);
   const [first] = down;
   return {
     severity: 'warning',
     ...buildSubject(down.map(memberLabel)),
+    code: 'learner-down',
     title: `learner ${names} does not respond`,
-    why: 'it cannot catch up, and etcd accepts no other learner while it is there',
+    why: 'it cannot catch up, and etcd accepts no other learner while this learner is a member',
     evidence: messagesOf(down),
     next: `on its host, check etcd: ${status}; read its log: ${log}. If the learner is not needed any more, remove it`,
     commands: first?.id === undefined ? [] : [removalCommand(first.id)],
@@ -214,7 +229,7 @@ const adviceByReason: Readonly<Partial<Record<ProbeFailureReason, string>>> = {
   'not-asked': 'name an endpoint that leads to it with --endpoints',
 };
 
-function judgeUnprobed(members: readonly MemberEvidence[]): Verdict {
+function judgeUnprobed(members: readonly MemberEvidence[]): Verdict<Code> {
   const names = namesOf(members);
   const [first] = members;
   const reason = first === undefined ? undefined : reasonOf(first);
@@ -222,25 +237,26 @@ function judgeUnprobed(members: readonly MemberEvidence[]): Verdict {
     `${names}: status`,
     messagesOf(members),
     members.every(isRunning)
-      ? 'connected to its peers; for its status, run etcdscope triage on its own host'
+      ? 'it is connected to its peers. To see its status, run etcdscope triage on its own host'
       : ((reason && adviceByReason[reason]) ?? ''),
     names,
   );
 }
 
-function judgeUnstarted(member: MemberEvidence, isLast: boolean): Verdict {
+function judgeUnstarted(member: MemberEvidence, isLast: boolean): Verdict<Code> {
   const id = hexId(member.id ?? 0n);
   return {
     severity: 'warning',
     subject: memberLabel(member),
+    code: 'member-never-started',
     title: `never started: the member added for ${safeText(member.peerUrls[0] ?? 'an unknown peer URL')}`,
     why: member.isLearner
-      ? 'etcd accepts no other learner while it is there'
+      ? 'etcd accepts no other learner while this learner is a member'
       : `it counts for the quorum already: ${isLast ? 'the next failure stops the cluster' : 'the cluster survives one failure fewer'}`,
     evidence: `member ${id} has no name and no client URL`,
     ...(member.isLearner
       ? {
-          next: 'start it, or remove it if it is not needed. The first command shows how to start it, waits for it and promotes it, the second removes it',
+          next: 'start the member: the member promote command shows how, waits for the member and promotes it. If the member is not needed, remove it instead',
           commands: [
             etcdscopeCommand('member', 'promote', id, '--wait'),
             etcdscopeCommand('member', 'remove', id),

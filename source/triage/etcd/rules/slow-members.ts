@@ -1,5 +1,5 @@
 import { duration, formatCount } from '../../../base/text/quantities.js';
-import { buildSubject, reportOk, reportUnknown, type Verdict } from '../../finding.js';
+import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { ClusterEvidence, LatencyRound } from '../evidence.js';
 import {
   findRespondingLeader,
@@ -29,7 +29,7 @@ interface MemberLatency {
   readonly stalls: number;
 }
 
-/** Tells a slow member from a busy machine of ours, which delays all responses of a round. */
+/** If the machine that runs etcdscope is busy, all responses of a round are late, so members are compared. */
 function medianOfOthersMs({ members }: LatencyRound, id: bigint): number | undefined {
   const others = members.filter((each) => each.id !== id).map(({ latencyMs }) => latencyMs);
   return others.toSorted((a, b) => a - b)[Math.floor(others.length / 2)];
@@ -63,8 +63,10 @@ export function hasStall(rounds: readonly LatencyRound[]): boolean {
   return [...ids].some((id) => measureMember(rounds, id).stalls > 0);
 }
 
+export const responseTimesRule = defineRule('response-times', 'latency', ['slow-member'], judgeSlowMembers);
+
 /** Compares the latency of each member with that of the others and with the heartbeat interval. */
-export function judgeSlowMembers(evidence: ClusterEvidence): readonly Verdict[] {
+function judgeSlowMembers(evidence: ClusterEvidence): readonly Verdict<'slow-member'>[] {
   const all = findRespondingMembers(evidence);
   if (all.length === 0) {
     return [reportUnknown('response times', 'no member returned its status')];
@@ -82,18 +84,19 @@ export function judgeSlowMembers(evidence: ClusterEvidence): readonly Verdict[] 
   return [
     {
       severity: 'warning',
+      code: 'slow-member',
       ...buildSubject(names),
       title: `${formatList(names)} ${names.length === 1 ? 'responds' : 'respond'} much more slowly than the others`,
       why: isLeader
-        ? 'every write waits for the leader. If it takes longer than the election timeout, the others elect a new one'
-        : 'clients of this member wait. When another member is down, every write waits for this one',
+        ? 'every write waits for the leader. If it takes longer than the election timeout, the others elect a new leader'
+        : 'clients of this member wait. When another member is down, every write waits for this member',
       evidence: slow
         .map(
           ({ name, probes, slowMs }) =>
             `${name} took ${duration(Math.min(...slowMs))} to ${duration(Math.max(...slowMs))} in ${slowMs.length} of ${formatCount(probes, 'probe')}`,
         )
         .join('; '),
-      next: `check what keeps its host busy: I/O wait (column wa), CPU (column us) or swapping (column si)`,
+      next: `check with vmstat what keeps its host busy: I/O wait (column wa), CPU (column us) or swapping (column si)`,
       commands: [diskCheck],
     },
   ];

@@ -6,7 +6,7 @@ import {
   minuteMs,
   percent,
 } from '../../../base/text/quantities.js';
-import type { Verdict } from '../../finding.js';
+import { defineRule, type Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { findServingOnHost } from '../host.js';
 import { type Delay, type SlowGroup, type SlowRequests, slowWindowMs } from '../log-evidence.js';
@@ -17,7 +17,7 @@ const groupsShown = 3;
 const delays: Readonly<Record<Delay, { readonly name: string; readonly next: string }>> = {
   disk: {
     name: 'the disk',
-    next: 'find what else uses the disk of its data directory (iostat -x 1), or give etcd a faster disk of its own',
+    next: 'find what else uses the disk of its data directory (iostat -x 1), or give etcd a faster, dedicated disk',
   },
   agreement: {
     name: 'agreement among the members',
@@ -25,7 +25,7 @@ const delays: Readonly<Record<Delay, { readonly name: string; readonly next: str
   },
   size: {
     name: 'large responses',
-    next: 'let those clients read in pages or from a cache, or remove keys that are not needed under those prefixes',
+    next: 'make these clients read in pages or from a cache, or remove unneeded keys under these prefixes',
   },
   unknown: {
     name: 'a step that the log does not name',
@@ -33,8 +33,15 @@ const delays: Readonly<Record<Delay, { readonly name: string; readonly next: str
   },
 };
 
+export const slowRequestsRule = defineRule(
+  'slow-requests',
+  'latency',
+  ['slow-requests-logged'],
+  judgeSlowRequests,
+);
+
 /** Judges the slow requests in the log of this host's member. One burst, as in an election, is only a remark. */
-export function judgeSlowRequests(evidence: ClusterEvidence): readonly Verdict[] {
+function judgeSlowRequests(evidence: ClusterEvidence): readonly Verdict<'slow-requests-logged'>[] {
   const [member, slow] = [findServingOnHost(evidence), evidence.hostLog?.value?.slowRequests];
   if (member === undefined || slow === undefined) {
     return [];
@@ -54,9 +61,10 @@ export function judgeSlowRequests(evidence: ClusterEvidence): readonly Verdict[]
   return [
     {
       severity: (verySlow.count >= 20 && verySlow.minutes >= 3) || verySlow.count >= 200 ? 'warning' : 'ok',
+      code: 'slow-requests-logged',
       subject: name,
       title: `${name} logged ${formatCount(count, 'slow request')} in the last ${slowWindowMs / minuteMs} minutes`,
-      why: `${share} of their time went to ${delays[main].name}`,
+      why: `${share} of the time of these requests was spent on ${delays[main].name}`,
       evidence: describeRequests(slow),
       next: delays[main].next,
     },

@@ -1,4 +1,4 @@
-import { buildSubject, type Verdict } from '../../finding.js';
+import { buildSubject, defineRule, type Verdict } from '../../finding.js';
 import { etcdscopeCommand } from '../../typed-command.js';
 import type { ClusterEvidence } from '../evidence.js';
 import {
@@ -12,8 +12,12 @@ import {
 } from '../split-brain.js';
 import type { ClusterSide, Rival } from '../split-evidence.js';
 
+const codes = ['second-cluster', 'second-cluster-without-data', 'members-in-other-cluster'] as const;
+type Code = (typeof codes)[number];
+export const splitBrainRule = defineRule('split-brain', 'members', codes, judgeSplitBrain);
+
 /** Each side of a split brain is healthy by all other rules. */
-export function judgeSplitBrain(evidence: ClusterEvidence): readonly Verdict[] {
+export function judgeSplitBrain(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   const { own, rivals = [] } = evidence.split ?? {};
   const split = findSplitBrain(evidence);
   if (split !== undefined) {
@@ -29,19 +33,20 @@ export function judgeSplitBrain(evidence: ClusterEvidence): readonly Verdict[] {
 const describeRunning = (side: ClusterSide): string =>
   `${nameSide(side)} ${side.running.length === 1 ? 'runs' : 'run'}`;
 
-function reportChoice(split: SplitBrain): Verdict {
+function reportChoice(split: SplitBrain): Verdict<Code> {
   const { own, rivals } = split;
   const [only, ...more] = rivals;
   return {
     severity: 'critical',
+    code: 'second-cluster',
     ...buildSubject(rivals.flatMap(listNames)),
     title:
       only !== undefined && more.length === 0
         ? `split brain: ${describeRunning(only)} as a second cluster`
         : `split brain: the members run as ${rivals.length + 1} clusters`,
-    why: 'each side accepts writes that the other never gets. The majority is not automatically right',
+    why: 'each side accepts writes that the other side never gets. The majority is not automatically right',
     evidence: describeSides(split).join('; '),
-    next: 'stop the clients, such as API servers, and save each side. Then choose which side continues: the last command shows the steps for either choice',
+    next: 'stop the clients, such as API servers, and save each side. Then choose which side continues: the recover command shows the steps for either choice',
     commands: [
       ...[own, ...rivals].flatMap((side) => saveSideCommand(side) ?? []),
       etcdscopeCommand('recover'),
@@ -49,7 +54,7 @@ function reportChoice(split: SplitBrain): Verdict {
   };
 }
 
-function judgeRival(own: ClusterSide, rival: Rival): Verdict {
+function judgeRival(own: ClusterSide, rival: Rival): Verdict<Code> {
   const common = {
     ...buildSubject(listNames(rival)),
     evidence: `${describeSide(own)}; ${describeSide(rival)}`,
@@ -59,6 +64,7 @@ function judgeRival(own: ClusterSide, rival: Rival): Verdict {
     return {
       ...common,
       severity: 'critical',
+      code: 'second-cluster-without-data',
       title: `split brain: ${describeRunning(rival)} as a second cluster`,
       why: `${wiped} started without the cluster’s data, and clients see different data at different endpoints`,
       next: `on the host of ${wiped}, check that the disk of the data directory is mounted. If the data is lost, run there: etcdscope rejoin`,
@@ -66,6 +72,7 @@ function judgeRival(own: ClusterSide, rival: Rival): Verdict {
   }
   return {
     ...common,
+    code: 'members-in-other-cluster',
     severity: rival.hasQuorum ? 'critical' : 'warning',
     title: `${describeRunning(rival)} in another cluster${rival.hasQuorum ? '' : ', without a quorum'}`,
     why: 'once both clusters have a quorum, each accepts writes that the other never gets',

@@ -3,7 +3,7 @@
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { capitalize } from '../../../base/text/sentence.js';
 import { isManagedByDistribution } from '../../../etcd/distributions/installation.js';
-import { reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
+import { defineRule, reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
 import { etcdscopeCommand } from '../../typed-command.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { commandsOf, findMemberOnHost } from '../host.js';
@@ -16,7 +16,14 @@ import {
   listStopCommands,
 } from '../host-member.js';
 import { memberLabel } from '../responding-members.js';
-import { isOfCertificate, needsOtherData, type StartCause, type StartEvidence } from '../start/cause.js';
+import {
+  type CauseId,
+  causeIds,
+  isOfCertificate,
+  needsOtherData,
+  type StartCause,
+  type StartEvidence,
+} from '../start/cause.js';
 import {
   type Advice,
   describeImpact,
@@ -30,7 +37,9 @@ import { hasQuorum } from './quorum.js';
 import { replacementCommand } from './repair-commands.js';
 import { hasBadDates } from './silent-members.js';
 
-export function judgeStartFailure(evidence: ClusterEvidence): readonly Verdict[] {
+export const startFailureRule = defineRule('start-failure', 'members', causeIds, judgeStartFailure);
+
+function judgeStartFailure(evidence: ClusterEvidence): readonly Verdict<CauseId>[] {
   const { start } = evidence;
   if (start === undefined) {
     return judgeShortLog(evidence);
@@ -53,7 +62,7 @@ export function judgeStartFailure(evidence: ClusterEvidence): readonly Verdict[]
           ),
     ];
   }
-  return causes.map((cause, index): Verdict => {
+  return causes.map((cause, index): Verdict<CauseId> => {
     const isLast = index === causes.length - 1;
     // Otherwise the correction lets etcd start on the damaged files.
     const stop =
@@ -66,6 +75,7 @@ export function judgeStartFailure(evidence: ClusterEvidence): readonly Verdict[]
     return {
       severity: 'critical',
       subject: name,
+      code: cause.id,
       cause: cause.id,
       title: `${name} ${describeFailure(down, cause)}: ${cause.title}`,
       why: index === 0 ? describeConsequence(evidence, down, start) : '',
@@ -82,17 +92,21 @@ export function judgeStartFailure(evidence: ClusterEvidence): readonly Verdict[]
  * Reports faults of the configuration where there is no member to start: it responds without a leader, its
  * certificates keep clients out, or the fault hides it from this host's files.
  */
-function judgeConfiguration(evidence: ClusterEvidence, { causes }: StartEvidence): readonly Verdict[] {
+function judgeConfiguration(
+  evidence: ClusterEvidence,
+  { causes }: StartEvidence,
+): readonly Verdict<CauseId>[] {
   const member = findMemberOnHost(evidence);
-  const report = (failure: string, found: readonly StartCause[], then: string): readonly Verdict[] =>
+  const report = (failure: string, found: readonly StartCause[], then: string): readonly Verdict<CauseId>[] =>
     found
       .flatMap((cause) => (cause.concerns === 'configuration' ? [cause] : []))
       .map(({ id, title, evidence, next, commands = [] }) => ({
         severity: 'critical',
         subject: member === undefined ? wholeCluster : memberLabel(member),
+        code: id,
         cause: id,
         title: `${failure}: ${title}`,
-        why: 'it serves no write and no linearizable read',
+        why: 'the member serves no writes and no linearizable reads',
         evidence,
         next: `${next}. Then ${then}`,
         commands,
@@ -112,8 +126,8 @@ function judgeConfiguration(evidence: ClusterEvidence, { causes }: StartEvidence
     : [];
 }
 
-/** etcd starts on a log that has lost its end, and takes new entries for ones that its database has already. */
-function judgeShortLog(evidence: ClusterEvidence): readonly Verdict[] {
+/** etcd starts on a log that has lost its end, and then skips new entries because its database has their indexes already. */
+function judgeShortLog(evidence: ClusterEvidence): readonly Verdict<CauseId>[] {
   const { host, probedAtMs } = evidence;
   const member = findMemberOnHost(evidence);
   if (host?.etcd === undefined || host.readAtMs >= probedAtMs || member?.status.known !== true) {
@@ -127,11 +141,12 @@ function judgeShortLog(evidence: ClusterEvidence): readonly Verdict[] {
         {
           severity: 'critical',
           subject: name,
+          code: 'torn-wal',
           cause: 'torn-wal',
           title: `${name} drops writes: its WAL ends before its database`,
-          why: `etcd takes its next ${formatCount(stored - logged, 'entry', 'entries')} for applied: those writes time out, and are not stored here`,
+          why: `etcd treats its next ${formatCount(stored - logged, 'entry', 'entries')} as already applied, so these writes time out and are not stored on this member`,
           evidence: `its database has entry ${formatNumber(stored)}, and its WAL ends at entry ${formatNumber(logged)}`,
-          next: 'stop etcd on this host. Triage then shows how to repair its data',
+          next: 'stop etcd on this host. Then run triage again, which shows how to repair the data',
           commands: [...listStopCommands(host.etcd), etcdscopeCommand('triage')],
         },
       ];
@@ -178,10 +193,16 @@ function suggestRemedy(evidence: ClusterEvidence, down: DownMember): Advice {
   }
   const commands = listStartCommands({ ...down, causes: [] });
   if (commands.length === 0) {
-    return { next: 'then check again before you start it', commands: [etcdscopeCommand('triage')] };
+    return {
+      next: 'then run triage again before you start the member',
+      commands: [etcdscopeCommand('triage')],
+    };
   }
   return down.causes.every(({ concerns }) => concerns === 'self-repair')
-    ? { next: `etcd repairs that by itself, so delete no file: ${describeStart(evidence, down)}`, commands }
+    ? {
+        next: `etcd repairs this damage by itself, so do not delete any file: ${describeStart(evidence, down)}`,
+        commands,
+      }
     : {
         next: `then ${down.isRunning ? 'restart' : 'start'} ${nameOf(down)}, and leave its data as it is`,
         commands,
@@ -193,7 +214,7 @@ function suggestReplacement(evidence: ClusterEvidence, down: DownMember): Advice
     down.member?.id !== undefined &&
     down.data !== 'ahead'
     ? {
-        next: 'replace the member while the others have a quorum. This shows what to do on this host',
+        next: 'replace the member while the others have a quorum. The member replace command shows what to do on this host',
         commands: [replacementCommand(down.member)],
       }
     : suggestRejoin(evidence, down);
@@ -204,7 +225,7 @@ function suggestRescue(evidence: ClusterEvidence, down: DownMember): Advice {
   if (!isDamaged(down)) {
     const wait = `leave ${name} as it is until the others have a quorum, then join it again: etcdscope rejoin`;
     return {
-      next: `${down.data === 'empty' ? describeStart(evidence, down) : wait}. If no quorum can come back, this shows how to recover the cluster`,
+      next: `${down.data === 'empty' ? describeStart(evidence, down) : wait}. If the quorum cannot come back, the recover command shows how to recover the cluster`,
       commands: [etcdscopeCommand('recover')],
     };
   }
@@ -212,11 +233,11 @@ function suggestRescue(evidence: ClusterEvidence, down: DownMember): Advice {
   const isRetried = 'manifest' in down.etcd.installation && !down.causes.some((cause) => 'next' in cause);
   return isAlone(evidence, down) && !isManagedByDistribution(down.etcd.installation)
     ? {
-        next: 'delete no file. Rescue the data: this shows what comes back, asks first, and keeps the damaged files',
+        next: 'do not delete any file. Rescue the data: the rescue command shows what can be recovered, asks for confirmation, and keeps the damaged files',
         commands: [...(isRetried ? listStopCommands(down.etcd) : []), etcdscopeCommand('rescue')],
       }
     : {
-        next: `delete no file. If other members can form a quorum, start them, and ${name} gets their data. This shows the way, and the rescue if they cannot`,
+        next: `do not delete any file. If other members can form a quorum, start them, so that ${name} can get their data. The recover command shows these steps, and how to rescue the data if no quorum is possible`,
         commands: [etcdscopeCommand('recover')],
       };
 }

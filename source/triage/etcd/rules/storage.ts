@@ -1,6 +1,13 @@
 import { byteSize, duration, percent } from '../../../base/text/quantities.js';
 import { defaultQuotaBytes, type EtcdCommands } from '../../../etcd/distributions/installation.js';
-import { buildSubject, reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
+import {
+  buildSubject,
+  defineRule,
+  reportOk,
+  reportUnknown,
+  type Verdict,
+  wholeCluster,
+} from '../../finding.js';
 import { etcdscopeCommand } from '../../typed-command.js';
 import type { ClusterEvidence, MemberStatus } from '../evidence.js';
 import { forecastFull, type Growth, roughTime } from '../forecast.js';
@@ -65,7 +72,11 @@ function assumeQuotaUse(status: MemberStatus, bytes: number): QuotaUse | undefin
   return ratio > 1 ? undefined : { bytes, ratio, assumed: true };
 }
 
-export function judgeQuota(evidence: ClusterEvidence): readonly Verdict[] {
+const codes = ['quota-almost-full', 'quota-full-soon'] as const;
+type Code = (typeof codes)[number];
+export const quotaRule = defineRule('quota', 'storage', codes, judgeQuota);
+
+function judgeQuota(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   const all = findRespondingMembers(evidence);
   if (all.length === 0) {
     return [reportUnknown('quota', 'no member returned its status')];
@@ -115,14 +126,18 @@ function findSoonestFull(
   return growing.toSorted((one, other) => one.growth.leftMs - other.growth.leftMs)[0];
 }
 
-function reportSoonFull(evidence: ClusterEvidence, { responding, growth, quotaBytes }: SoonFull): Verdict {
+function reportSoonFull(
+  evidence: ClusterEvidence,
+  { responding, growth, quotaBytes }: SoonFull,
+): Verdict<Code> {
   return {
     severity: 'warning',
     subject: wholeCluster,
+    code: 'quota-full-soon',
     title: `the quota will be full in ${roughTime(growth.leftMs)}`,
     why: 'when the quota is full the cluster refuses writes until space is freed by hand',
     evidence: `${memberLabel(responding.member)} grew by ${byteSize(growth.grownBytes)} in ${duration(growth.watchedMs)}, and has ${byteSize(responding.status.dbSize)} of ${byteSize(quotaBytes)}`,
-    next: `${describeMissingFirst(evidence)}find out what writes so much with the Watch pane, see what uses the space, and free some`,
+    next: `${describeMissingFirst(evidence)}use the Watch pane to find out what writes so much, see what uses the space, and free space`,
     commands: freeSpaceCommands(evidence),
   };
 }
@@ -149,13 +164,14 @@ function judgeFilling(
   filling: readonly Filling[],
   { quota }: EtcdCommands,
   soonest: SoonFull | undefined,
-): Verdict {
+): Verdict<Code> {
   const names = formatList(filling.map(({ responding }) => memberLabel(responding.member)));
   const most = Math.max(...filling.map(({ use }) => use.ratio));
   const isAssumed = filling.every(({ use }) => use.assumed);
   const isFull = filling.some(({ use }) => use.ratio >= fullRatio && !use.assumed);
   const [have, their] = filling.length === 1 ? ['has', 'its'] : ['have', 'their'];
   return {
+    code: 'quota-almost-full',
     severity: isFull ? 'critical' : 'warning',
     ...buildSubject(filling.map(({ responding }) => memberLabel(responding.member))),
     title: `${names} ${isAssumed ? 'may have' : have} used ${percent(most)} of ${their} quota`,
@@ -166,12 +182,16 @@ function judgeFilling(
           `${memberLabel(responding.member)} ${byteSize(responding.status.dbSize)} of ${quotaText(use)}`,
       )
       .join(', ')}${forecastText(soonest)}`,
-    next: `${describeMissingFirst(evidence)}see what uses the space, and free some. Raise the quota only after that, to 8 GB at most (${quota})`,
+    next: `${describeMissingFirst(evidence)}see what uses the space, and free space. Raise the quota only after that, to 8 GB at most (${quota})`,
     commands: freeSpaceCommands(evidence),
   };
 }
 
-function reportUnknownQuota({ status }: RespondingMember, name: string, commands: EtcdCommands): Verdict {
+function reportUnknownQuota(
+  { status }: RespondingMember,
+  name: string,
+  commands: EtcdCommands,
+): Verdict<Code> {
   const [bytes, whose] =
     status.quota.kind === 'configured'
       ? [status.quota.bytes, 'the quota of the member on this host']
@@ -188,7 +208,7 @@ function reportUnknownQuota({ status }: RespondingMember, name: string, commands
   );
 }
 
-function summariseQuota(all: readonly RespondingMember[], soonest: SoonFull | undefined): Verdict {
+function summariseQuota(all: readonly RespondingMember[], soonest: SoonFull | undefined): Verdict<Code> {
   const [fullest] = all
     .flatMap((responding) => measureQuotaUse(responding) ?? [])
     .toSorted((one, other) => other.ratio - one.ratio || Number(one.assumed) - Number(other.assumed));
@@ -213,8 +233,15 @@ export function reclaimableBytes({ status }: RespondingMember): number | undefin
   return status.dbSizeInUse === undefined ? undefined : Math.max(0, status.dbSize - status.dbSizeInUse);
 }
 
+export const fragmentationRule = defineRule(
+  'fragmentation',
+  'storage',
+  ['database-fragmented'],
+  judgeFragmentation,
+);
+
 /** Leaves out learners, which refuse to be defragmented. */
-export function judgeFragmentation(evidence: ClusterEvidence): readonly Verdict[] {
+function judgeFragmentation(evidence: ClusterEvidence): readonly Verdict<'database-fragmented'>[] {
   const all = findRespondingMembers(evidence).filter(({ member }) => !member.isLearner);
   if (hasNoSpaceAlarm(all)) {
     return [];
@@ -246,10 +273,11 @@ export function judgeFragmentation(evidence: ClusterEvidence): readonly Verdict[
       ...(bad.length === all.length
         ? { subject: wholeCluster }
         : buildSubject(bad.map(({ responding }) => memberLabel(responding.member)))),
+      code: 'database-fragmented',
       title: `the database is fragmented: ${byteSize(total)} can be freed`,
       why: 'the quota counts the whole file, with its free pages. A member with a smaller file also starts faster',
       evidence: figures.join(', '),
-      next: 'defragment when all members are healthy, one after the other, the leader last',
+      next: 'when all members are healthy, defragment them one at a time, with the leader last',
       commands: [etcdscopeCommand('defrag')],
     },
   ];

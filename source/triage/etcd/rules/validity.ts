@@ -7,22 +7,34 @@ import type { CertificateEvidence } from '../evidence.js';
 const warningMs = 30 * dayMs;
 const criticalMs = 7 * dayMs;
 
+type ValidityState = 'expiring' | 'expired' | 'not-yet-valid';
+
 /** Judges the dates of a certificate. Returns undefined when they are fine. */
 export function judgeValidity(
   { validFromMs, validToMs }: Pick<CertificateEvidence, 'validFromMs' | 'validToMs'>,
   nowMs: number,
-): { readonly severity: 'critical' | 'warning'; readonly text: string } | undefined {
+):
+  | { readonly severity: 'critical' | 'warning'; readonly state: ValidityState; readonly text: string }
+  | undefined {
   const leftMs = validToMs - nowMs;
   if (validFromMs > nowMs) {
-    return { severity: 'critical', text: `is not valid before ${calendarDay(validFromMs)}` };
+    return {
+      severity: 'critical',
+      state: 'not-yet-valid',
+      text: `is not valid before ${calendarDay(validFromMs)}`,
+    };
   }
   if (leftMs <= 0) {
-    return { severity: 'critical', text: `expired ${duration(-leftMs)} ago` };
+    return { severity: 'critical', state: 'expired', text: `expired ${duration(-leftMs)} ago` };
   }
   if (leftMs > warningMs) {
     return undefined;
   }
-  return { severity: leftMs <= criticalMs ? 'critical' : 'warning', text: `expires in ${duration(leftMs)}` };
+  return {
+    severity: leftMs <= criticalMs ? 'critical' : 'warning',
+    state: 'expiring',
+    text: `expires in ${duration(leftMs)}`,
+  };
 }
 
 /**

@@ -1,6 +1,13 @@
 import { parseVersion, type Version } from '../../../../node-core/shared/etcd-version.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { buildSubject, reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
+import {
+  buildSubject,
+  defineRule,
+  reportOk,
+  reportUnknown,
+  type Verdict,
+  wholeCluster,
+} from '../../finding.js';
 import type { TypedCommand } from '../../typed-command.js';
 import { type Defect, findDefects, findFixedVersion } from '../defects.js';
 import type { ClusterEvidence } from '../evidence.js';
@@ -35,7 +42,18 @@ interface Running extends RespondingMember {
   readonly version: Version;
 }
 
-export function judgeVersions(evidence: ClusterEvidence): readonly Verdict[] {
+const codes = [
+  'downgrade-preparing',
+  'downgrade-unfinished',
+  'upgrade-skips-version',
+  'upgrade-too-early',
+  'upgrade-unfinished',
+  'release-with-data-bug',
+] as const;
+type Code = (typeof codes)[number];
+export const versionsRule = defineRule('versions', 'processes', codes, judgeVersions);
+
+function judgeVersions(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   const all = findRespondingMembers(evidence);
   if (all.length === 0) {
     return [reportUnknown('versions', 'no member returned its status')];
@@ -55,7 +73,7 @@ export function judgeVersions(evidence: ClusterEvidence): readonly Verdict[] {
 }
 
 /** Reports an upgrade or a downgrade that is not finished. */
-function judgeChange(all: readonly Running[]): readonly Verdict[] {
+function judgeChange(all: readonly Running[]): readonly Verdict<Code>[] {
   const target = all.find(({ status }) => status.downgradeTo !== undefined)?.status.downgradeTo;
   const goal = target === undefined ? undefined : parseVersion(target);
   if (goal !== undefined) {
@@ -67,7 +85,7 @@ function judgeChange(all: readonly Running[]): readonly Verdict[] {
   return oldest === newest ? [] : [judgeUpgrade(all, oldest, newest)];
 }
 
-function judgeDowngrade(all: readonly Running[], { major, minor }: Version): Verdict {
+function judgeDowngrade(all: readonly Running[], { major, minor }: Version): Verdict<Code> {
   const goal = `${major}.${minor}`;
   const newer = all.filter(({ version }) => version.minor > minor);
   const isBegun = newer.length < all.length;
@@ -78,39 +96,42 @@ function judgeDowngrade(all: readonly Running[], { major, minor }: Version): Ver
     return {
       severity: 'warning',
       subject: wholeCluster,
+      code: 'downgrade-preparing',
       title: `a downgrade to ${goal} is being prepared: do not start ${goal} yet`,
       why: `the data still has the format of a newer version, and ${goal} does not start with it`,
       evidence: unprepared
         .map(({ member, status }) => `${memberLabel(member)} stores ${safeText(status.storageVersion ?? '')}`)
         .join(', '),
-      next: 'wait until the members have converted their data, then check again. That takes seconds while all of them run. To stay with the newer version, cancel',
+      next: 'wait until the members have converted their data, then check again. That takes seconds while all of them run. To stay with the newer version, cancel the downgrade',
       commands: [cancel],
     };
   }
   return {
     severity: 'warning',
     subject: wholeCluster,
+    code: 'downgrade-unfinished',
     title: isBegun
       ? `a downgrade to ${goal} is under way`
       : `a downgrade to ${goal} is enabled, and no member runs ${goal} yet`,
     why: `the cluster version is already ${goal}. Features of newer versions are off until the downgrade is finished or cancelled`,
     evidence: versionsText(all),
     next: isBegun
-      ? `replace etcd on ${names} with the last ${goal} release, one member at a time, each healthy before the next. To go back instead, start the newer version on every member, then cancel`
-      : `replace etcd with the last ${goal} release, one member at a time, each healthy before the next. To stay with the newer version, cancel`,
+      ? `replace etcd on ${names} with the last ${goal} release, one member at a time, and wait until each member is healthy again. To go back instead, start the newer version on every member, then cancel the downgrade`
+      : `replace etcd with the last ${goal} release, one member at a time, and wait until each member is healthy again. To stay with the newer version, cancel the downgrade`,
     commands: [cancel],
   };
 }
 
 const storedMinor = (storageVersion = ''): number => parseVersion(storageVersion)?.minor ?? 0;
 
-function judgeUpgrade(all: readonly Running[], oldest: number, newest: number): Verdict {
+function judgeUpgrade(all: readonly Running[], oldest: number, newest: number): Verdict<Code> {
   const common = { severity: 'warning', subject: wholeCluster, evidence: versionsText(all) } as const;
   const upgrade = `an upgrade from 3.${oldest} to 3.${newest} is under way`;
   const behind = all.filter(({ version }) => version.minor === oldest);
   if (newest - oldest > 1) {
     return {
       ...common,
+      code: 'upgrade-skips-version',
       title: `members run 3.${oldest} and 3.${newest}, which do not work together`,
       why: 'an upgrade that skips a minor version can stop the older members',
       next: `roll the members that run 3.${newest} back to 3.${oldest + 1}, and upgrade one minor version at a time`,
@@ -121,6 +142,7 @@ function judgeUpgrade(all: readonly Running[], oldest: number, newest: number): 
   if (first !== undefined && early.length > 0) {
     return {
       ...common,
+      code: 'upgrade-too-early',
       title: `${upgrade}, and began too early: 3.${oldest}.${first.patch} comes first`,
       why: first.why,
       next: `upgrade no other member to 3.${newest} before ${namesOf(early)} ${early.length === 1 ? 'runs' : 'run'} 3.${oldest}.${first.patch} or later. Then continue, one member at a time`,
@@ -128,9 +150,10 @@ function judgeUpgrade(all: readonly Running[], oldest: number, newest: number): 
   }
   return {
     ...common,
+    code: 'upgrade-unfinished',
     title: upgrade,
-    why: 'until the upgrade is finished, the cluster version stays the older one, and the cluster is harder to repair',
-    next: `upgrade ${namesOf(behind)} to 3.${newest}, one member at a time, each healthy before the next`,
+    why: 'until the upgrade is finished, the cluster version stays at the older version, and the cluster is harder to repair',
+    next: `upgrade ${namesOf(behind)} to 3.${newest}, one member at a time, and wait until each member is healthy again`,
   };
 }
 
@@ -140,7 +163,7 @@ const namesOf = (all: readonly RespondingMember[]): string =>
 const versionsText = (all: readonly RespondingMember[]): string =>
   all.map(({ member, status }) => `${memberLabel(member)} ${safeText(status.version)}`).join(', ');
 
-function judgeDefects({ members }: ClusterEvidence, all: readonly Running[]): readonly Verdict[] {
+function judgeDefects({ members }: ClusterEvidence, all: readonly Running[]): readonly Verdict<Code>[] {
   const byVersion = Map.groupBy(all, ({ status }) => safeText(status.version));
   return [...byVersion].flatMap(([version, running]) => {
     const known = findDefects(version, members);
@@ -158,6 +181,7 @@ function judgeDefects({ members }: ClusterEvidence, all: readonly Running[]): re
       : '';
     return [
       {
+        code: 'release-with-data-bug',
         severity: likely.every(({ isGuarded }) => isGuarded === true) ? 'ok' : 'warning',
         ...buildSubject(running.map(({ member }) => memberLabel(member))),
         title: `${names} ${running.length === 1 ? 'runs' : 'run'} ${version}, ${fault}`,
@@ -179,7 +203,7 @@ function findPatchRelease(known: readonly Defect[]): string {
   return `3.${minor}.${Math.max(patch, patchBeforeUpgrade.get(minor)?.patch ?? 0)}`;
 }
 
-function judgeSame(all: readonly Running[]): Verdict {
+function judgeSame(all: readonly Running[]): Verdict<Code> {
   const versions = [...new Set(all.map(({ status }) => safeText(status.version)))].toSorted();
   const oldest = Math.min(...all.map(({ version }) => version.minor));
   const first = patchBeforeUpgrade.get(oldest);

@@ -2,15 +2,7 @@
 
 import { byteSize, duration, formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import {
-  type Finding,
-  reportOk,
-  reportUnknown,
-  type SqlStoreRuleId,
-  toFinding,
-  type Verdict,
-  wholeCluster,
-} from '../../finding.js';
+import { defineRule, reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
 import { etcdscopeCommand, hostCommand } from '../../typed-command.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { describeMissingResponse, findRespondingMembers } from '../responding-members.js';
@@ -18,19 +10,26 @@ import { lacksInodes, usableBytes } from '../rules/disk-space.js';
 import { messagesOf } from '../rules/silent-members.js';
 import { backlogRevisions, nameStore } from './store.js';
 
-const rules: Readonly<Record<SqlStoreRuleId, (evidence: ClusterEvidence) => readonly Verdict[]>> = {
-  'sql-store': judgeResponse,
-  'sql-disk': judgeDisk,
-  'sql-compaction': judgeCompaction,
-  'sql-size': (evidence) => [...judgeSize(evidence), ...judgeWal(evidence)],
-};
+const responseCodes = [
+  'sql-store-down',
+  'sql-endpoint-down',
+  'sql-database-unreadable',
+  'sql-no-writes',
+] as const;
+const diskCodes = ['sql-disk-almost-full', 'sql-inodes-exhausted', 'sql-no-space-for-copy'] as const;
+type ResponseVerdict = Verdict<(typeof responseCodes)[number]>;
 
-export const judgeSqlStore = (evidence: ClusterEvidence): readonly Finding[] =>
-  (Object.keys(rules) as readonly SqlStoreRuleId[]).flatMap((rule) =>
-    rules[rule](evidence).map((verdict) => toFinding({ id: rule }, verdict)),
-  );
+export const sqlStoreRules = [
+  defineRule('sql-store', 'store', responseCodes, judgeResponse),
+  defineRule('sql-disk', 'storage', diskCodes, judgeDisk),
+  defineRule('sql-compaction', 'store', ['sql-compaction-behind'], judgeCompaction),
+  defineRule('sql-size', 'storage', ['sql-database-large', 'sql-wal-large'], (evidence: ClusterEvidence) => [
+    ...judgeSize(evidence),
+    ...judgeWal(evidence),
+  ]),
+];
 
-function judgeResponse(evidence: ClusterEvidence): readonly Verdict[] {
+function judgeResponse(evidence: ClusterEvidence): readonly ResponseVerdict[] {
   const { quorumRead, members, host } = evidence;
   const name = nameStore(evidence);
   const silent = members.filter(({ status }) => !status.known);
@@ -44,6 +43,7 @@ function judgeResponse(evidence: ClusterEvidence): readonly Verdict[] {
     {
       severity: isPartial ? 'warning' : 'critical',
       subject: wholeCluster,
+      code: isPartial ? 'sql-endpoint-down' : 'sql-store-down',
       title: isPartial ? `an endpoint of ${name} does not respond` : `${name} does not respond`,
       why: 'an API server that uses it can neither read nor write objects; running containers continue',
       evidence: messagesOf(silent) || (describeMissingResponse(quorumRead) ?? ''),
@@ -64,7 +64,7 @@ function judgeResponse(evidence: ClusterEvidence): readonly Verdict[] {
 const idleMaxMs = 45_000;
 
 /** The store responds to small reads also if its database is damaged or locked. */
-function judgeDatabase(evidence: ClusterEvidence): Verdict {
+function judgeDatabase(evidence: ClusterEvidence): ResponseVerdict {
   const name = nameStore(evidence);
   const history = evidence.sqlStore?.history;
   const unit = evidence.host?.sqlStore?.unit;
@@ -73,6 +73,7 @@ function judgeDatabase(evidence: ClusterEvidence): Verdict {
     return {
       severity: 'critical',
       subject: wholeCluster,
+      code: 'sql-database-unreadable',
       title: `${name} cannot read its database`,
       why: 'the API server cannot list the objects that are affected',
       evidence: safeText(history.why.message),
@@ -86,6 +87,7 @@ function judgeDatabase(evidence: ClusterEvidence): Verdict {
     : {
         severity: 'warning',
         subject: wholeCluster,
+        code: 'sql-no-writes',
         title: `${name} serves reads, but Kubernetes has not written for ${duration(idleMs)}`,
         why: 'either every write fails, or no API server runs. kubectl may still show objects',
         evidence: 'the age of the newest Lease, by the clock of this host',
@@ -96,7 +98,7 @@ function judgeDatabase(evidence: ClusterEvidence): Verdict {
 
 const freeBytesMin = 128_000_000;
 
-function judgeDisk({ host }: ClusterEvidence): readonly Verdict[] {
+function judgeDisk({ host }: ClusterEvidence): readonly Verdict<(typeof diskCodes)[number]>[] {
   const files = host?.sqlStore?.files;
   if (files?.known === false) {
     return [reportUnknown('database file and disk space', safeText(files.why.message))];
@@ -113,13 +115,21 @@ function judgeDisk({ host }: ClusterEvidence): readonly Verdict[] {
     commands: [hostCommand('df', '-h', disk.directory)],
   };
   if (usableBytes(disk) < freeBytesMin) {
-    return [{ ...shortage, severity: 'critical', title: 'the disk of the database is almost full' }];
+    return [
+      {
+        ...shortage,
+        severity: 'critical',
+        code: 'sql-disk-almost-full',
+        title: 'the disk of the database is almost full',
+      },
+    ];
   }
   if (lacksInodes(disk)) {
     return [
       {
         ...shortage,
         severity: 'critical',
+        code: 'sql-inodes-exhausted',
         title: 'the disk of the database has almost no free inodes',
         evidence: `${formatNumber(disk.inodes?.free ?? 0)} inodes free for ${safeText(disk.directory)}`,
         commands: [hostCommand('df', '-i', disk.directory)],
@@ -131,6 +141,7 @@ function judgeDisk({ host }: ClusterEvidence): readonly Verdict[] {
         {
           ...shortage,
           severity: 'warning',
+          code: 'sql-no-space-for-copy',
           title: 'the disk has no space for a copy of the database',
           why: 'a backup needs that space, and so does the VACUUM that shrinks the file',
         },
@@ -141,7 +152,7 @@ function judgeDisk({ host }: ClusterEvidence): readonly Verdict[] {
 /** Compaction runs every 5 minutes, and drops what is older than its last run. */
 const backlogAgeMaxMs = 3_600_000;
 
-function judgeCompaction({ sqlStore, host }: ClusterEvidence): readonly Verdict[] {
+function judgeCompaction({ sqlStore, host }: ClusterEvidence): readonly Verdict<'sql-compaction-behind'>[] {
   const history = sqlStore?.history;
   if (history?.known !== true) {
     return history === undefined || history.why.reason === 'failed'
@@ -151,7 +162,9 @@ function judgeCompaction({ sqlStore, host }: ClusterEvidence): readonly Verdict[
   const { revisions, backlogAgeMs } = history.value;
   const kept = `${formatCount(revisions, 'revision')} of history`;
   if (revisions > backlogRevisions && backlogAgeMs === undefined) {
-    return [reportUnknown('compaction', `${kept}, whose age no Lease of Kubernetes shows`)];
+    return [
+      reportUnknown('compaction', `${kept}; their age is unknown, because no Kubernetes Lease shows it`),
+    ];
   }
   if (backlogAgeMs === undefined || backlogAgeMs < backlogAgeMaxMs) {
     return [reportOk(kept)];
@@ -161,6 +174,7 @@ function judgeCompaction({ sqlStore, host }: ClusterEvidence): readonly Verdict[
     {
       severity: 'warning',
       subject: wholeCluster,
+      code: 'sql-compaction-behind',
       title: `compaction does not keep up: ${kept}`,
       why: 'every old version stays a row, so the database grows and every list gets slower',
       evidence: `at least ${formatNumber(backlogRevisions)} of them are older than ${duration(backlogAgeMs)}; compaction normally keeps about 10 minutes`,
@@ -189,7 +203,7 @@ export function describeSqlSize(evidence: ClusterEvidence): string | undefined {
   return responding && `${byteSize(responding.status.dbSize)} in use${onDisk}`;
 }
 
-function judgeSize(evidence: ClusterEvidence): readonly Verdict[] {
+function judgeSize(evidence: ClusterEvidence): readonly Verdict<'sql-database-large'>[] {
   const usedBytes = findRespondingMembers(evidence)[0]?.status.dbSize ?? 0;
   const size = describeSqlSize(evidence);
   if (size === undefined || usedBytes < usedBytesMax) {
@@ -199,10 +213,11 @@ function judgeSize(evidence: ClusterEvidence): readonly Verdict[] {
     {
       severity: 'warning',
       subject: wholeCluster,
+      code: 'sql-database-large',
       title: `the database is large: ${byteSize(usedBytes)}`,
       why: `${nameStore(evidence)} has no quota, so it grows until the disk is full, and lists and compaction get slower`,
       evidence: size,
-      next: 'see which objects fill it, and delete those that are not needed with kubectl. If they are much smaller than the database, old versions fill it',
+      next: 'see which objects fill the database, and delete unneeded objects with kubectl. If the objects are much smaller than the database, old versions fill it',
       commands: [etcdscopeCommand('du')],
     },
   ];
@@ -211,7 +226,7 @@ function judgeSize(evidence: ClusterEvidence): readonly Verdict[] {
 /** SQLite moves the WAL into the database at about 4 MB, unless a reader still needs it. */
 const walBytesMax = 1_000_000_000;
 
-function judgeWal({ host }: ClusterEvidence): readonly Verdict[] {
+function judgeWal({ host }: ClusterEvidence): readonly Verdict<'sql-wal-large'>[] {
   const { files, databaseFile = '', unit = '' } = host?.sqlStore ?? {};
   if (files?.known !== true || files.value.walBytes < walBytesMax) {
     return [];
@@ -220,6 +235,7 @@ function judgeWal({ host }: ClusterEvidence): readonly Verdict[] {
     {
       severity: 'warning',
       subject: wholeCluster,
+      code: 'sql-wal-large',
       title: `the WAL of the database is large: ${byteSize(files.value.walBytes)}`,
       why: 'long queries have kept SQLite from completing its checkpoints. The file does not shrink while the service runs',
       evidence: `the size of ${safeText(databaseFile)}-wal`,

@@ -1,9 +1,38 @@
 import type { TypedCommand } from '../../typed-command.js';
+import { fatalMessages, waitingMessages } from './messages/etcd.js';
+import { kernelMessages, kubeletMessages, podMessages, systemdMessages } from './messages/host.js';
+import { type Catalogue, type KnownMessage, matchesMessage } from './messages/message.js';
+
+const logged = {
+  ...fatalMessages,
+  ...waitingMessages,
+  ...kubeletMessages,
+  ...podMessages,
+  ...systemdMessages,
+  ...kernelMessages,
+};
+
+/** The causes that no known log message shows. */
+const unloggedCauseIds = [
+  'certificate-usage',
+  'duplicate-manifest',
+  'empty-database',
+  'invalid-config-file',
+  'kubelet-down',
+  'missing-volume',
+  'torn-wal',
+  'unknown-failure',
+  'unmounted-directory',
+] as const;
+
+export type CauseId = keyof typeof logged | (typeof unloggedCauseIds)[number];
+
+export const causeIds = [...Object.keys(logged), ...unloggedCauseIds] as readonly CauseId[];
 
 /** A reason why this host's member does not start, or does not serve. All text is safe for a terminal. */
 export type StartCause = {
   /** Names the kind of cause, such as `stale-database`. A file and a log line that show the same kind are one cause. */
-  readonly id: string;
+  readonly id: CauseId;
   /** Follows "m1 does not start: ". Lower case, at most about 60 characters. */
   readonly title: string;
   /** What was read, with the file, and the line or offset. */
@@ -63,3 +92,17 @@ export const needsOtherData = ({ concerns }: StartCause): boolean =>
 
 export const isOfCertificate = ({ id }: StartCause): boolean =>
   id.startsWith('certificate-') || id === 'key-mismatch';
+
+/** The cause that a message shows. Undefined if the catalogue does not have it. */
+export function findCause(catalogue: Catalogue, message: string, evidence: string): StartCause | undefined {
+  const [id, known] = Object.entries(catalogue).find(([, each]) => matchesMessage(each, message)) ?? [];
+  return id === undefined || known === undefined ? undefined : buildCause(id, known, evidence);
+}
+
+/** @param key a key of one of the catalogues */
+export function buildCause(key: string, known: KnownMessage, evidence: string): StartCause {
+  const [id, { title }] = [key as CauseId, known];
+  return 'next' in known
+    ? { id, title, evidence, concerns: known.concerns, next: known.next }
+    : { id, title, evidence, concerns: known.concerns };
+}

@@ -1,9 +1,9 @@
 /** Finds the causes that etcd's own log shows. */
 
 import { safeText } from '../../../base/text/safe-text.js';
-import type { LastRun, StartCause } from '../../etcd/start/cause.js';
+import { buildCause, findCause, type LastRun, type StartCause } from '../../etcd/start/cause.js';
 import { fatalMessages, waitingMessages } from '../../etcd/start/messages/etcd.js';
-import { buildCause, findCause, matchesMessage } from '../../etcd/start/messages/message.js';
+import { matchesMessage } from '../../etcd/start/messages/message.js';
 import type { Entry } from './entry.js';
 import { citeLine, quoteLine } from './quote.js';
 import { findFailedRun, isServing, type Run, readFailure } from './runs.js';

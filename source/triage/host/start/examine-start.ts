@@ -113,7 +113,7 @@ function noteUnconfirmed(line: StartCause): StartCause {
     ? {
         ...line,
         evidence: `${line.evidence}. Only the log shows it, so it may have been corrected since`,
-        next: `unless that is done, ${line.next}`,
+        next: `unless it is corrected already, ${line.next}`,
       }
     : line;
 }

@@ -1,10 +1,10 @@
 import type { ClusterEvidence } from '../../etcd/evidence.js';
-import { judgeCluster } from '../../etcd/judge.js';
+import { judgeCluster, type RuleId } from '../../etcd/judge.js';
 import { findRespondingMembers, isSilent } from '../../etcd/responding-members.js';
 import { alarmsOf } from '../../etcd/rules/alarms.js';
 import { isQuorumLost } from '../../etcd/rules/quorum.js';
 import { nameStore } from '../../etcd/sql-store/store.js';
-import { defineRule, type Finding, type RuleId, type Verdict, wholeCluster } from '../../finding.js';
+import { defineRule, type Finding, type Verdict, wholeCluster } from '../../finding.js';
 import { etcdscopeCommand } from '../../typed-command.js';
 import type { KubernetesEvidence } from '../evidence.js';
 
@@ -54,7 +54,7 @@ function judgeEtcd({ etcd }: Pick<KubernetesEvidence, 'etcd'>): readonly Verdict
     return [];
   }
   const { code, title, why, rules } = outage;
-  const isRemedy = ({ severity, rule }: Finding): boolean =>
+  const isRemedy = ({ severity, rule }: Finding<RuleId>): boolean =>
     severity === 'critical' && (rules?.includes(rule) ?? true);
   const found = judgeCluster(etcd).find(isRemedy);
   // Only etcd's own triage examines all members and files, and the repair of a member needs that evidence.

@@ -1,7 +1,7 @@
 import { safeText } from '../../../base/text/safe-text.js';
 import type { ClusterEvidence } from '../../etcd/evidence.js';
 import { findMemberOnHost } from '../../etcd/host.js';
-import { judgeCluster } from '../../etcd/judge.js';
+import { judgeCluster, type RuleId } from '../../etcd/judge.js';
 import {
   findRespondingMembers,
   findVoters,
@@ -11,14 +11,7 @@ import {
   quorumSize,
 } from '../../etcd/responding-members.js';
 import { omitLeftOverMembers } from '../../etcd/rules/left-over-members.js';
-import {
-  defineRule,
-  type RuleId,
-  reportOk,
-  reportUnknown,
-  type Verdict,
-  wholeCluster,
-} from '../../finding.js';
+import { defineRule, reportOk, reportUnknown, type Verdict, wholeCluster } from '../../finding.js';
 import { etcdscopeCommand } from '../../typed-command.js';
 import type { UpgradeEvidence } from '../evidence.js';
 import { findPresentMinor } from './versions.js';

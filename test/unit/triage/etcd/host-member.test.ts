@@ -5,6 +5,7 @@ import type { HostEtcd } from '../../../../source/etcd/distributions/installatio
 import type { ClusterEvidence, HostEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { judgeCluster, triageExitCode } from '../../../../source/triage/etcd/judge.js';
 import { findReplacement } from '../../../../source/triage/etcd/rules/same-cluster.js';
+import type { CauseId, StartCause } from '../../../../source/triage/etcd/start/cause.js';
 import { commandText, noCommandFlags } from '../../../../source/triage/typed-command.js';
 import {
   clusterId,
@@ -107,11 +108,11 @@ test('in no state of this host’s member does triage print a command that can l
   }
 });
 
-const logged = (id: string) =>
+const logged = (id: CauseId) =>
   ({ id, concerns: 'membership', title: id, evidence: 'a line of its log' }) as const;
 const torn = { ...staleDatabase, id: 'torn-wal', concerns: 'self-repair' } as const;
-const unmounted = { ...wrongOwner, id: 'unmounted-directory', commands: [] };
-const examinations = [
+const unmounted = { ...wrongOwner, id: 'unmounted-directory', commands: [] } as const;
+const examinations: readonly (readonly StartCause[])[] = [
   [staleDatabase],
   [wrongOwner],
   [staleDatabase, wrongOwner],

@@ -6,10 +6,11 @@ import { addHostQuota } from '../../../../source/triage/etcd/host.js';
 import {
   countFindings,
   judgeCluster,
+  type RuleId,
   triageExitCode,
   worstSeverity,
 } from '../../../../source/triage/etcd/judge.js';
-import { type Finding, isRemark, joinUnknown, type RuleId } from '../../../../source/triage/finding.js';
+import { type Finding, isRemark, joinUnknown } from '../../../../source/triage/finding.js';
 import type { Severity } from '../../../../source/triage/severity.js';
 import { commandText, noCommandFlags } from '../../../../source/triage/typed-command.js';
 import {

@@ -2,8 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { extendHistory } from '../../../../source/triage/etcd/history.js';
-import { judgeCluster, triageExitCode } from '../../../../source/triage/etcd/judge.js';
-import type { RuleId } from '../../../../source/triage/finding.js';
+import { judgeCluster, type RuleId, triageExitCode } from '../../../../source/triage/etcd/judge.js';
 import type { Durations, ExamplePage } from '../../../support/etcd/example-page.js';
 import {
   calmHistory,

@@ -13,7 +13,9 @@ const spec = 'etcd-cluster-spec';
  * as soon as it finds a spec. `kops update cluster` writes the specs of all etcd clusters, so it is advised only when
  * every store is known to have its marker.
  */
-export function judgeControlFiles(stores: readonly StoreEvidence[]): Verdict {
+export function judgeControlFiles(
+  stores: readonly StoreEvidence[],
+): Verdict<'kops-marker-missing' | 'kops-marker-empty' | 'kops-spec-missing'> {
   const damaged = stores.flatMap(({ contents }) => (contents?.lostFiles.length ? contents : []));
   const toMark = damaged.filter(({ lostFiles }) => lostFiles.includes(marker));
   const unmarked = toMark.filter(({ emptyFiles }) => !emptyFiles?.includes(marker));
@@ -38,9 +40,10 @@ export function judgeControlFiles(stores: readonly StoreEvidence[]): Verdict {
     const when = isImminent ? 'at any moment' : `as soon as ${spec} is back, which kops update cluster does`;
     return {
       ...facts,
+      code: 'kops-marker-missing',
       severity: isImminent ? 'critical' : 'warning',
-      why: `etcd-manager takes the cluster for a new one, and makes no backups. It replaces it by an empty cluster ${when}`,
-      next: `do not run kops update cluster, and restart no control plane host. First write ${marker} again, with credentials for the bucket. Then run triage again`,
+      why: `etcd-manager treats the cluster as new, and makes no backups. It replaces the cluster with an empty cluster ${when}`,
+      next: `do not run kops update cluster, and do not restart any control plane host. First write ${marker} again, with credentials for the bucket. Then run triage again`,
       commands: toMark.map(writeMarker),
     };
   }
@@ -48,8 +51,9 @@ export function judgeControlFiles(stores: readonly StoreEvidence[]): Verdict {
     return {
       ...facts,
       severity: 'warning',
+      code: 'kops-marker-empty',
       why: `etcd-manager stops at an empty ${marker}: it makes no backups and replaces no member`,
-      next: `write ${marker} again, with credentials for the bucket. Do not delete it: etcd-manager would replace the cluster by an empty one. Then run triage again`,
+      next: `write ${marker} again, with credentials for the bucket. Do not delete it: etcd-manager would replace the cluster with an empty cluster. Then run triage again`,
       commands: toMark.map(writeMarker),
     };
   }
@@ -57,18 +61,19 @@ export function judgeControlFiles(stores: readonly StoreEvidence[]): Verdict {
     ...stores.flatMap(({ name, uploader, state }) =>
       uploader === 'kops' && state.kind !== 'read' ? safeText(name) : [],
     ),
-    ...(isNamedOnly ? ['each store next to this one, such as events/: check them with --backups'] : []),
+    ...(isNamedOnly ? ['the other stores of this cluster, such as events/: check them with --backups'] : []),
   ];
   return {
     ...facts,
     severity: 'warning',
-    why: `after its next restart, etcd-manager makes no backups and replaces no member. If ${marker} is lost, too, it replaces the cluster by an empty one when the spec is back`,
+    code: 'kops-spec-missing',
+    why: `after its next restart, etcd-manager makes no backups and replaces no member. If ${marker} is lost, too, etcd-manager replaces the cluster with an empty cluster when the spec is back`,
     ...(unread.length > 0
       ? {
           next: `do not run kops update cluster before control/${marker} is known to be in ${formatList(unread)}`,
         }
       : {
-          next: 'have kops write it again: read the preview, then repeat it with --yes. If backups do not resume, restart etcd-manager on one host at a time',
+          next: 'let kops write the file again: read the preview of kops update cluster, then repeat it with --yes. If backups do not resume, restart etcd-manager on one host at a time',
           commands: [hostCommand('kops', 'update', 'cluster')],
         }),
   };

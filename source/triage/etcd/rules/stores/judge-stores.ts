@@ -1,25 +1,37 @@
 import { duration, hourMs, minuteMs } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../../base/text/sentence.js';
-import { reportUnknown, type Verdict, wholeCluster } from '../../../finding.js';
+import { defineRule, reportUnknown, type Verdict, wholeCluster } from '../../../finding.js';
 import { etcdscopeCommand, hostCommand } from '../../../typed-command.js';
 import type { ClusterEvidence } from '../../evidence.js';
 import { formatList } from '../../responding-members.js';
 import type { StoreEvidence } from '../../store-evidence.js';
 import { judgeControlFiles } from './control-files.js';
 import { judgeLifecycle } from './lifecycle.js';
-import { judgeUploads } from './uploads.js';
+import { judgeUploads, uploadCodes } from './uploads.js';
 
 /** The age up to which the last result stands in for a store that is still busy. */
 const standInMs = hourMs;
 
 const turnOn = etcdscopeCommand('triage', '--check-store', 'on');
 
+const codes = [
+  ...uploadCodes,
+  'store-unusable',
+  'kops-marker-missing',
+  'kops-marker-empty',
+  'kops-spec-missing',
+  'lifecycle-rule-on-control-files',
+  'lifecycle-rule-on-backups',
+] as const;
+type Code = (typeof codes)[number];
+export const backupStoreRule = defineRule('backup-store', 'storage', codes, judgeStores);
+
 /**
  * Judges the stores off this host. One that cannot be read now is unknown. The problems of its last result still
  * count, so that a monitor does not flap.
  */
-export function judgeStores(evidence: ClusterEvidence): readonly Verdict[] {
+export function judgeStores(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   const { stores = [], probedAtMs } = evidence;
   const all = stores.flatMap(({ contents }) => contents ?? []);
   const current = stores.filter((store) => isCurrent(store, probedAtMs)).map(({ contents }) => contents);
@@ -48,24 +60,25 @@ function isCurrent({ state, contents }: StoreEvidence, nowMs: number): boolean {
   return state.kind === 'read' || (state.kind === 'pending' && isRecent);
 }
 
-function addAge(verdict: Verdict, ageMs: number): Verdict {
+function addAge(verdict: Verdict<Code>, ageMs: number): Verdict<Code> {
   const field = verdict.severity === 'ok' ? 'why' : 'evidence';
   const parts = [verdict[field], `the store was read ${duration(ageMs)} ago`];
   return ageMs < minuteMs ? verdict : { ...verdict, [field]: parts.filter(Boolean).join('; ') };
 }
 
-function reportNotAsked(stores: readonly StoreEvidence[]): readonly Verdict[] {
+function reportNotAsked(stores: readonly StoreEvidence[]): readonly Verdict<Code>[] {
   const names = formatList(stores.map(({ name }) => safeText(name)));
   const reason = `${names} ${stores.length === 1 ? 'was' : 'were'} not asked`;
-  const next = 'turn the check on once. It only reads, with the credentials of the upload';
+  const next =
+    'turn on the check of the store; the choice is remembered. The check only reads, and uses the credentials of the upload';
   return stores.length === 0
     ? []
     : [{ ...reportUnknown('backups off this host', reason, next), commands: [turnOn] }];
 }
 
-function reportUnmatched(stores: readonly StoreEvidence[]): readonly Verdict[] {
+function reportUnmatched(stores: readonly StoreEvidence[]): readonly Verdict<Code>[] {
   const names = formatList(stores.map(({ name }) => safeText(name)));
-  const reason = `this host uploads to ${names}, but its member is not known to be of the cluster that you named`;
+  const reason = `this host uploads to ${names}, but its member is not known to belong to the cluster that you named`;
   const next = 'run triage here without endpoints or a context, or name the store with --backups';
   return stores.length === 0
     ? []
@@ -77,7 +90,10 @@ function reportUnmatched(stores: readonly StoreEvidence[]): readonly Verdict[] {
       ];
 }
 
-function reportUnread({ name, uploader, state, contents }: StoreEvidence, nowMs: number): readonly Verdict[] {
+function reportUnread(
+  { name, uploader, state, contents }: StoreEvidence,
+  nowMs: number,
+): readonly Verdict<Code>[] {
   const title = `backups in ${safeText(contents?.url ?? name)}`;
   if (state.kind === 'not-asked' || state.kind === 'unmatched') {
     return [];
@@ -94,10 +110,11 @@ function reportUnread({ name, uploader, state, contents }: StoreEvidence, nowMs:
       {
         severity: 'warning',
         subject: wholeCluster,
+        code: 'store-unusable',
         title: `no backup can be uploaded to ${safeText(contents?.url ?? name)}`,
-        why: 'if the hosts of the members are lost, only what is in a store is left',
+        why: 'if the hosts of the members are lost, only the backups in a store are left',
         evidence: safeText(dropPeriod(state.reason) + last),
-        next: `correct that, and see that the next backup arrives${restart}`,
+        next: `correct this error, and check that the next backup arrives${restart}`,
       },
     ];
   }

@@ -5,13 +5,15 @@ import { reportOk, type Verdict, wholeCluster } from '../../../finding.js';
 import { hostCommand } from '../../../typed-command.js';
 import type { LifecycleThreat, StoreContents } from '../../store-evidence.js';
 
+type Code = 'lifecycle-rule-on-control-files' | 'lifecycle-rule-on-backups';
+
 /**
  * Names the lifecycle rules that remove or archive etcd-manager's control files, or the last backup. A rule is named
  * once, for the first of the stores that it harms, and as a remark only if it harms none.
  */
 export function judgeLifecycle(
   all: readonly StoreContents[],
-): readonly { readonly verdict: Verdict; readonly contents: StoreContents }[] {
+): readonly { readonly verdict: Verdict<Code>; readonly contents: StoreContents }[] {
   const found = all.flatMap((contents) =>
     (contents.threats ?? []).map((threat) => ({ contents, threat, verdict: judgeThreat(threat, contents) })),
   );
@@ -27,7 +29,7 @@ export function judgeLifecycle(
 function judgeThreat(
   { ruleId, target, storageClass, days, atMs }: LifecycleThreat,
   { url, server, checkedAtMs, usualGapMs = dayMs / 2, newest }: StoreContents,
-): Verdict {
+): Verdict<Code> {
   const { bucket, key } = parseS3Url(url);
   const rule = ruleId === '' ? 'a lifecycle rule' : `lifecycle rule "${safeText(ruleId)}"`;
   const describe = (objects: string): string =>
@@ -52,11 +54,12 @@ function judgeThreat(
   if (target === 'control') {
     return {
       ...warning,
+      code: 'lifecycle-rule-on-control-files',
       title: describe("etcd-manager's control files"),
       why:
         storageClass === undefined
-          ? 'they are written once. Without etcd-cluster-created, etcd-manager replaces the cluster by an empty one'
-          : 'etcd-manager cannot read them there, and then makes no backups',
+          ? 'these files are written only once. Without etcd-cluster-created, etcd-manager replaces the cluster with an empty cluster'
+          : 'etcd-manager cannot read the files in that storage class, and then makes no backups',
       next: `remove the rule: etcd-manager removes old backups by itself. Or limit it to prefixes such as ${safeText(key)}2, which only backups have`,
     };
   }
@@ -72,8 +75,9 @@ function judgeThreat(
   }
   return {
     ...warning,
+    code: 'lifecycle-rule-on-backups',
     title: describe('all backups'),
-    why: `it does not spare the last one, so ${loss} then`,
-    next: 'change or remove the rule, and see that new backups arrive',
+    why: `the rule also applies to the newest backup, so ${loss} afterwards`,
+    next: 'change or remove the rule, and check that new backups arrive',
   };
 }

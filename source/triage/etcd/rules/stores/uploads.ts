@@ -14,33 +14,48 @@ import {
 } from '../../store-evidence.js';
 import { limitOf, saveCommand } from '../backups.js';
 
+export const uploadCodes = [
+  'upload-damaged',
+  'deltas-unusable',
+  'upload-missing',
+  'store-empty',
+  'upload-too-old',
+] as const;
+type Code = (typeof uploadCodes)[number];
+
 type Store = Pick<StoreEvidence, 'name' | 'uploader' | 'isMain'>;
 
 /** Says how old the store's last backup is, and whether backups of this host fail to arrive there. */
-export function judgeUploads(evidence: ClusterEvidence, store: Store, contents: StoreContents): Verdict {
+export function judgeUploads(
+  evidence: ClusterEvidence,
+  store: Store,
+  contents: StoreContents,
+): Verdict<Code> {
   const url = safeText(contents.url);
   const [newest] = contents.newest;
   const describe = ({ path, savedAtMs }: UploadedBackup): string =>
     `${safeText(path)}, ${duration(Math.max(0, evidence.probedAtMs - savedAtMs))} old`;
-  const warn = (title: string, facts: string): Verdict => ({
+  const warn = (code: Code, title: string, facts: string): Verdict<Code> => ({
+    code,
     severity: 'warning',
     subject: wholeCluster,
     title,
-    why: 'if the hosts of the members are lost, only what is in the store is left',
+    why: 'if the hosts of the members are lost, only the backups in the store are left',
     evidence: facts,
     ...suggestLog(evidence, store, contents),
   });
   const { broken, gap } = contents;
-  const good = newest === undefined ? '' : `; the last good one is ${describe(newest)}`;
+  const good = newest === undefined ? '' : `; the last good backup is ${describe(newest)}`;
   if (broken !== undefined) {
     return warn(
-      `the last upload to ${url} is no good backup`,
+      'upload-damaged',
+      `the last upload to ${url} is not a usable backup`,
       `${describe(broken)}: ${safeText(broken.reason)}${good}`,
     );
   }
   if (gap !== undefined) {
     return {
-      ...warn(`the newest deltas in ${url} cannot be restored`, `${safeText(gap)}${good}`),
+      ...warn('deltas-unusable', `the newest deltas in ${url} cannot be restored`, `${safeText(gap)}${good}`),
       next: 'have etcd-backup-restore take a full snapshot: the deltas then continue from it',
     };
   }
@@ -48,16 +63,17 @@ export function judgeUploads(evidence: ClusterEvidence, store: Store, contents: 
   for (const directory of directories) {
     const missing = findMissingUpload(directory, store, contents);
     if (missing !== undefined) {
-      const uploaded = missing.uploaded === undefined ? 'none of this node' : describe(missing.uploaded);
+      const uploaded = missing.uploaded === undefined ? 'none from this node' : describe(missing.uploaded);
       return warn(
-        `local backups are newer than those in ${url}`,
+        'upload-missing',
+        `local backups are newer than the backups in ${url}`,
         `local: ${describe(missing.local)}; uploaded: ${uploaded}`,
       );
     }
   }
   if (newest === undefined) {
     return {
-      ...warn(describeLack(contents), ''),
+      ...warn('store-empty', describeLack(contents), ''),
       ...(store.uploader === 'operator' && explainNewId(contents)),
     };
   }
@@ -66,7 +82,7 @@ export function judgeUploads(evidence: ClusterEvidence, store: Store, contents: 
   const usualGapMs = contents.usualGapMs ?? directories.find((each) => isOfUploader(each, store))?.usualGapMs;
   if (contents.checkedAtMs - newest.savedAtMs > limitOf({ usualGapMs })) {
     const usual = usualGapMs === undefined ? '' : `; the usual interval is ${duration(usualGapMs)}`;
-    return warn(title, `${safeText(newest.path)}${usual}`);
+    return warn('upload-too-old', title, `${safeText(newest.path)}${usual}`);
   }
   if (contents.unread !== undefined) {
     return reportUnknown(`the last backup in ${url}`, safeText(dropPeriod(contents.unread)), '');
@@ -81,12 +97,15 @@ const describeLack = ({ url, isPartial }: StoreContents): string =>
     ? `none of the newest uploads to ${safeText(url)} is a backup of this cluster`
     : `there is no backup of this cluster in ${safeText(url)}`;
 
-function explainNewId({ url, ofOtherCluster }: StoreContents): Partial<Verdict> | undefined {
+function explainNewId({
+  url,
+  ofOtherCluster,
+}: StoreContents): Pick<Verdict, 'evidence' | 'next' | 'commands'> | undefined {
   return (
     ofOtherCluster && {
-      evidence: `the newest one there has another cluster id: ${safeText(ofOtherCluster.path)}`,
+      evidence: `the newest backup there has another cluster id: ${safeText(ofOtherCluster.path)}`,
       next: 'a rescue or a restore gives the cluster a new id: run the backup job now',
-      // The line would lack the job's keys, and store the Secrets in plaintext.
+      // The command would lack the job's keys, and store the Secrets in plaintext.
       commands: ofOtherCluster.path.endsWith('.age') ? [] : [saveCommand({ path: url })],
     }
   );
@@ -131,18 +150,18 @@ function suggestLog(
   // The settings in a Secret are read by triage alone.
   const list = name === url ? [hostCommand('etcdscope', 'snapshot', 'list', url)] : [];
   if (uploader === 'operator') {
-    return { next: 'find out why no good one arrives: read the log of the backup job', commands: list };
+    return { next: 'find out why no good backup arrives: read the log of the backup job', commands: list };
   }
   if (uploader === 'kops') {
     return {
-      next: 'find out why no good one arrives: read the log of etcd-manager on each control plane host. Only its leader uploads',
+      next: 'find out why no good backup arrives: read the log of etcd-manager on each control plane host. Only its leader uploads',
       commands: [shellCommand('grep -i backup /var/log/etcd*.log | tail -n 20'), ...list],
     };
   }
   const installation = findHostEtcd(evidence)?.installation;
   const unit = (installation && 'server' in installation && installation.server?.unit) || uploader;
   return {
-    next: `find out why no good one arrives: read the log of ${safeText(unit)}`,
+    next: `find out why no good backup arrives: read the log of ${safeText(unit)}`,
     commands: [hostCommand('journalctl', '-u', unit, '--grep', 's3', '-n', '20'), ...list],
   };
 }

@@ -8,7 +8,7 @@ const hostMessages = {
     texts: ['no space left on device', 'disk quota exceeded'],
     title: 'its disk is full',
     concerns: 'host',
-    next: 'free space or inodes on the file system of the data directory. Remove nothing below member/',
+    next: 'free space or inodes on the file system of the data directory. Do not remove anything below member/',
   },
   'read-only-directory': {
     texts: ['read-only file system'],
@@ -20,17 +20,17 @@ const hostMessages = {
     texts: ['input/output error', 'structure needs cleaning'],
     title: 'its disk or file system fails',
     concerns: 'host',
-    next: 'read dmesg, and copy the data directory to a sound disk before you repair the file system',
+    next: 'read dmesg, and copy the data directory to a healthy disk before you repair the file system',
   },
   'out-of-memory': {
     texts: ['cannot allocate memory', 'fatal error: …out of memory'],
-    title: 'it gets no more memory',
+    title: 'it cannot allocate more memory',
     concerns: 'host',
     next: 'free memory on this host, or raise the memory limit of etcd',
   },
   'open-files': {
     texts: ['too many open files', 'file descriptor limit…of etcd process is too low'],
-    title: 'it may not open enough files',
+    title: 'its limit on open files is too low',
     concerns: 'host',
     next: 'raise LimitNOFILE in the unit of etcd, or of the container runtime',
   },
@@ -42,13 +42,13 @@ const hostMessages = {
   },
   'port-in-use': {
     texts: ['bind: address already in use'],
-    title: 'another process has its port',
+    title: 'another process uses its port',
     concerns: 'host',
     next: 'find that process with "ss -ltnp", and stop it or give it another port',
   },
   'port-forbidden': {
     texts: ['bind: permission denied'],
-    title: 'it may not listen on its port',
+    title: 'it is not allowed to listen on its port',
     concerns: 'host',
     next: 'allow the port in SELinux or AppArmor, or use a port above 1023',
   },
@@ -94,9 +94,9 @@ const hostMessages = {
   },
   'wrong-owner': {
     texts: ['cannot access data directory', 'error listing data dir', 'permission denied'],
-    title: 'it may not use its data directory',
+    title: 'it has no permission to use its data directory',
     concerns: 'host',
-    next: 'give the data directory to the user of etcd, with mode 700. If the owner is right, check SELinux and the mount',
+    next: 'make the user of etcd the owner of the data directory, with mode 700. If the owner is right, check SELinux and the mount',
   },
 } as const satisfies Catalogue;
 
@@ -109,13 +109,13 @@ const versionMessages = {
       'unsupported storage version',
       'cannot downgrade storage',
     ],
-    title: 'its data is of a newer version of etcd',
+    title: 'its data was written by a newer version of etcd',
     concerns: 'configuration',
-    next: 'start the version that wrote the data. To go back, follow the downgrade procedure of etcd from there',
+    next: 'start the version that wrote the data. To return to the older version, then follow the downgrade procedure of etcd',
   },
   'cluster-version': {
     texts: ['incompatible with current running cluster'],
-    title: 'its version does not fit the cluster',
+    title: 'its version is not compatible with the cluster',
     concerns: 'configuration',
     next: 'start the minor version of etcd that the other members run',
   },
@@ -219,7 +219,7 @@ const dataMessages = {
       'failed to recover from snapshot',
       'recovered store from snapshot error',
     ],
-    title: 'its WAL and its Raft snapshots do not fit together',
+    title: 'its WAL and its Raft snapshots do not match',
     concerns: 'data',
   },
   'lost-entries': {
@@ -229,12 +229,12 @@ const dataMessages = {
   },
   'inconsistent-data': {
     texts: ['found data inconsistency with peers'],
-    title: 'its data differs from that of its peers',
+    title: 'its data differs from the data of its peers',
     concerns: 'data',
   },
   'empty-directory': {
     texts: ['member … has already been bootstrapped'],
-    title: 'its data directory is empty, but the cluster knows it',
+    title: 'its data directory is empty, but it has run in this cluster before',
     concerns: 'membership',
   },
   'removed-member': {
@@ -269,7 +269,7 @@ const flagMessages = {
       'has duplicate url',
       'error setting up initial cluster',
     ],
-    title: '--initial-cluster does not fit its name or peer URL',
+    title: '--initial-cluster does not match its name or peer URL',
     concerns: 'configuration',
     next: 'list the member in --initial-cluster once, with its --name and its --initial-advertise-peer-urls',
   },
@@ -288,7 +288,7 @@ const flagMessages = {
     ],
     title: 'two of its settings contradict each other',
     concerns: 'configuration',
-    next: 'keep only one of them. A setting may be a flag or an ETCD_* variable, not both',
+    next: 'keep only one of the two settings. A setting may be a flag or an ETCD_* variable, not both',
   },
   'invalid-flag': {
     texts: [
@@ -307,7 +307,7 @@ const flagMessages = {
     texts: ['bootstrap data already found and encrypted with different token'],
     title: 'its token does not belong to its data',
     concerns: 'configuration',
-    next: 'give k3s or RKE2 the token with which the cluster was created: server/token in the data directory of another server, or of a backup',
+    next: 'give k3s or RKE2 the token with which the cluster was created. It is the file server/token in the data directory of another server, or in a backup',
   },
   'missing-file': {
     texts: ['open …: no such file or directory'],
@@ -330,7 +330,7 @@ export const fatalMessages = { ...hostMessages, ...versionMessages, ...dataMessa
 export const waitingMessages = {
   'other-cluster': {
     texts: ['cluster ID mismatch'],
-    title: 'it has another cluster ID than its peers',
+    title: 'its cluster ID differs from the cluster ID of its peers',
     concerns: 'membership',
   },
   'certificate-expired': {
@@ -346,7 +346,7 @@ export const waitingMessages = {
     ],
     title: 'it and its peers do not trust the same CA',
     concerns: 'configuration',
-    next: 'give all members peer certificates of a CA that is in the --peer-trusted-ca-file of all',
+    next: 'sign the peer certificates of all members with a CA that is in the --peer-trusted-ca-file of every member',
   },
   'certificate-names': {
     texts: [
@@ -356,13 +356,13 @@ export const waitingMessages = {
     ],
     title: 'a peer certificate lacks the address of its member',
     concerns: 'configuration',
-    next: 'issue the peer certificate of the member with that address again, with the address among its SANs',
+    next: 'issue a new peer certificate for the member with that address, and include the address in its SANs',
   },
   'certificate-rejected': {
     texts: ['remote error: tls: bad certificate', 'x509: certificate specifies an incompatible key usage'],
     title: 'a peer certificate is rejected',
     concerns: 'configuration',
-    next: 'check the dates, the SANs and the CA of the peer certificate, and that it is for both server and client use. The log of a peer says which it is',
+    next: 'check the dates, the SANs and the CA of the peer certificate, and that it allows both server and client use. The log of a peer says which check failed',
   },
   'peer-scheme': {
     texts: ['first record does not look like a TLS handshake', 'server gave HTTP response to HTTPS client'],

@@ -20,7 +20,7 @@ export const kubeletMessages = {
     texts: ['unable to load bootstrap kubeconfig', 'invalid kubeconfig'],
     title: 'the kubelet is down: its kubeconfig cannot be used',
     concerns: 'host',
-    next: 'restore /etc/kubernetes/kubelet.conf and the certificate that it names, or make a new one with "kubeadm kubeconfig user". It is normal that bootstrap-kubelet.conf is missing',
+    next: 'restore /etc/kubernetes/kubelet.conf and the certificate that it names, or create a new kubelet.conf with "kubeadm kubeconfig user". It is normal that bootstrap-kubelet.conf is missing',
   },
   'runtime-without-cri': {
     texts: ['unknown service runtime.v1'],
@@ -43,7 +43,7 @@ export const kubeletMessages = {
     texts: ['unknown flag', 'unrecognized feature gate'],
     title: 'the kubelet is down: it is given an unknown flag',
     concerns: 'host',
-    next: 'remove it from /var/lib/kubelet/kubeadm-flags.env, /etc/default/kubelet or the configuration of the kubelet',
+    next: 'remove the flag from /var/lib/kubelet/kubeadm-flags.env, /etc/default/kubelet or the configuration of the kubelet',
   },
   'kubelet-cgroup-v1': {
     texts: ['kubelet is configured to not run on a host using cgroup v1'],
@@ -60,7 +60,7 @@ export const kubeletMessages = {
     ],
     title: 'the kubelet is down: its configuration cannot be used',
     concerns: 'host',
-    next: 'correct or restore its configuration file, /var/lib/kubelet/config.yaml with kubeadm. Another node has a copy',
+    next: 'correct or restore its configuration file, which is /var/lib/kubelet/config.yaml with kubeadm. You can copy it from another node',
   },
   'kubelet-cgroups': {
     texts: ['cgroup driver…is different from', 'Failed to start ContainerManager'],
@@ -94,7 +94,7 @@ export const podMessages = {
     ],
     title: 'the kubelet cannot create its container',
     concerns: 'host',
-    next: 'correct what the message names, in the manifest or in the container runtime',
+    next: 'correct the error in the message, in the manifest or in the container runtime',
   },
   'probe-failed': {
     texts: [
@@ -108,7 +108,7 @@ export const podMessages = {
   },
   'stopped-repeatedly': {
     texts: ['CrashLoopBackOff'],
-    title: 'the kubelet keeps stopping it, although it has no error',
+    title: 'the kubelet keeps stopping it, although it logs no error',
     concerns: 'host',
     next: 'give the kubelet and the container runtime the same cgroup driver (SystemdCgroup in /etc/containerd/config.toml), and check the probes in the manifest',
   },

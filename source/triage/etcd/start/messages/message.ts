@@ -1,5 +1,3 @@
-import type { StartCause } from '../cause.js';
-
 /** A kind of cause, with the messages that show it. docs/reference/start-failures.md is made from these. */
 export type KnownMessage = {
   /** Verbatim parts of messages. `…` stands for any text. */
@@ -22,17 +20,4 @@ export function matchesMessage({ texts }: KnownMessage, message: string): boolea
       return at >= 0;
     });
   });
-}
-
-/** The cause that a message shows. Undefined if the catalogue does not have it. */
-export function findCause(catalogue: Catalogue, message: string, evidence: string): StartCause | undefined {
-  const [id, known] = Object.entries(catalogue).find(([, each]) => matchesMessage(each, message)) ?? [];
-  return id === undefined || known === undefined ? undefined : buildCause(id, known, evidence);
-}
-
-export function buildCause(id: string, known: KnownMessage, evidence: string): StartCause {
-  const { title } = known;
-  return 'next' in known
-    ? { id, title, evidence, concerns: known.concerns, next: known.next }
-    : { id, title, evidence, concerns: known.concerns };
 }

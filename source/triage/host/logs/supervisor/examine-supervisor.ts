@@ -1,9 +1,8 @@
 /** Examines what starts and ends etcd: systemd, the kubelet, the container runtime and the kernel. */
 
 import { minuteMs } from '../../../../base/text/quantities.js';
-import type { Examination, StartCause } from '../../../etcd/start/cause.js';
+import { type Examination, findCause, type StartCause } from '../../../etcd/start/cause.js';
 import { kernelMessages, systemdMessages } from '../../../etcd/start/messages/host.js';
-import { findCause } from '../../../etcd/start/messages/message.js';
 import { hostCommand } from '../../../typed-command.js';
 import { type Entry, parseEntry } from '../entry.js';
 import { citeLine } from '../quote.js';

@@ -5,9 +5,8 @@ import { calendarDay } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import type { HostFiles } from '../../../../etcd/connect/discovery/host-files.js';
 import { parseCertificates } from '../../../../etcd/connect/pem-files.js';
-import type { StartCause } from '../../../etcd/start/cause.js';
+import { buildCause, type StartCause } from '../../../etcd/start/cause.js';
 import { kubeletMessages } from '../../../etcd/start/messages/host.js';
-import { buildCause } from '../../../etcd/start/messages/message.js';
 import { configFile, flagsFile, readKubeletSettings, readText } from '../read/kubelet-settings.js';
 
 const kubeconfig = '/etc/kubernetes/kubelet.conf';

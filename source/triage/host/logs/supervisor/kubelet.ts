@@ -5,10 +5,10 @@ import { errorCode } from '../../../../base/files/error-code.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import type { HostFiles } from '../../../../etcd/connect/discovery/host-files.js';
 import type { Installation } from '../../../../etcd/distributions/installation.js';
-import type { Examination, StartCause } from '../../../etcd/start/cause.js';
+import { type Examination, findCause, type StartCause } from '../../../etcd/start/cause.js';
 import { fatalMessages, waitingMessages } from '../../../etcd/start/messages/etcd.js';
 import { kubeletMessages } from '../../../etcd/start/messages/host.js';
-import { findCause, matchesMessage } from '../../../etcd/start/messages/message.js';
+import { matchesMessage } from '../../../etcd/start/messages/message.js';
 import { hostCommand } from '../../../typed-command.js';
 import { citeLine } from '../quote.js';
 import { readUnitJournal } from '../read/journal.js';
@@ -112,16 +112,20 @@ function explainKubeletFailure({ unit, failed }: Service): StartCause | undefine
   return findCause(catalogue, (expiry ?? fatal).message, citeLine(source, expiry ?? fatal));
 }
 
-function reportDown({ unit, failed }: Service, id: string, name: string): StartCause {
+function reportDown({ unit, failed }: Service, id: StartCause['id'], name: string): StartCause {
   const cause = { id, title: `${safeText(name)} is down`, concerns: 'host' } as const;
   return failed?.fatal === undefined
     ? {
         ...cause,
         evidence: `${safeText(unit)}.service does not run`,
-        next: `start ${safeText(name)}, and see that it is enabled`,
+        next: `start ${safeText(name)}, and check that it is enabled`,
         commands: [hostCommand('systemctl', 'start', unit)],
       }
-    : { ...cause, evidence: citeLine(failed.source, failed.fatal), next: 'correct what its message names' };
+    : {
+        ...cause,
+        evidence: citeLine(failed.source, failed.fatal),
+        next: 'correct the error in its log message',
+      };
 }
 
 const unitDirectories = ['/etc', '/usr/local/lib', '/usr/lib', '/lib'].map((at) => `${at}/systemd/system`);

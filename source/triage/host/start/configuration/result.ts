@@ -8,13 +8,13 @@ export type Cause = Extract<StartCause, { readonly next: string }>;
 /** A cause, or a text that says what was not checked and why. Neither is safe for a terminal yet. */
 export type Result = Cause | string;
 
-export const configurationCause = (id: string, parts: Omit<Cause, 'id' | 'concerns'>): Cause => ({
+export const configurationCause = (id: Cause['id'], parts: Omit<Cause, 'id' | 'concerns'>): Cause => ({
   id,
   concerns: 'configuration',
   ...parts,
 });
 
-export const hostCause = (id: string, parts: Omit<Cause, 'id' | 'concerns'>): Cause => ({
+export const hostCause = (id: Cause['id'], parts: Omit<Cause, 'id' | 'concerns'>): Cause => ({
   id,
   concerns: 'host',
   ...parts,

@@ -33,7 +33,7 @@ export function findDataCauses(scans: DataScans): readonly StartCause[] {
 }
 
 const createCause = (
-  id: string,
+  id: StartCause['id'],
   title: string,
   evidence: string,
   concerns: 'data' | 'membership' | 'self-repair' = 'data',

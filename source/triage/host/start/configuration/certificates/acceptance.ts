@@ -64,7 +64,7 @@ async function checkValidity(
   }
   const correction =
     Date.parse(leaf.validFrom) > nowMs
-      ? { next: "correct this host's clock; if it is right, make the certificate again" }
+      ? { next: "correct this host's clock; if the clock is right, issue the certificate again" }
       : await describeRenewal(member, flag, 'renew it with the tool that created it');
   const evidence = `${path} is valid from ${formatDay(leaf.validFrom)} to ${formatDay(leaf.validTo)}; this host's clock says ${new Date(nowMs).toISOString().slice(0, 16)}Z`;
   return [
@@ -88,7 +88,7 @@ function checkAuthority(
     member.sources,
     role === 'peer' ? 'peer-trusted-ca-file' : 'trusted-ca-file',
   );
-  const report = (id: string, title: string, detail: string, next: string) => [
+  const report = (id: Cause['id'], title: string, detail: string, next: string) => [
     configurationCause(id, { title, evidence: `${detail}; ${setting}`, next }),
   ];
   if (certificates.length === 0) {

@@ -58,7 +58,7 @@ interface Failure {
 async function readIdentity(member: Member, prefix: string): Promise<Identity | Failure | undefined> {
   const { settings, sources, isComplete } = member;
   const [flag, keyFlag] = [`${prefix}cert-file`, `${prefix}key-file`];
-  const report = (id: string, title: string, correction: Pick<Cause, 'next' | 'commands'>): Failure => ({
+  const report = (id: Cause['id'], title: string, correction: Pick<Cause, 'next' | 'commands'>): Failure => ({
     problem: configurationCause(id, {
       title,
       evidence: `${describeSetting(sources, flag)}; ${describeSetting(sources, keyFlag)}`,
@@ -67,7 +67,7 @@ async function readIdentity(member: Member, prefix: string): Promise<Identity | 
   });
   if (!settings.get(flag) || !settings.get(keyFlag)) {
     return isComplete
-      ? report('certificate-file', `--${flag} and --${keyFlag} need each other`, { next: 'set both' })
+      ? report('certificate-file', `--${flag} and --${keyFlag} need each other`, { next: 'set both flags' })
       : undefined;
   }
   const [file, keyFile] = await Promise.all([readTlsFile(member, flag), readTlsFile(member, keyFlag)]);

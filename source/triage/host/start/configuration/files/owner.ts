@@ -94,7 +94,7 @@ async function reportData(
       ? `${what} belongs to ${await nameOwner(member, first.stats)}, and etcd runs as ${user.name}`
       : `the mode of ${what} keeps etcd out`,
     evidence: `${await describeDenial(member, first)}; ${describeUser(member, user)}`,
-    next: `give the data to the user ${user.name}`,
+    next: `make the user ${user.name} the owner of the data`,
     ...(isCertain && {
       commands: [
         ...(denials.some(isForeign) ? fix('chown', user.name) : []),
@@ -114,7 +114,7 @@ async function reportParent(member: Member, user: EtcdUser, denial: Denial): Pro
   return hostCause('wrong-owner', {
     title: `${user.name} may not enter ${denial.path}`,
     evidence: `${await describeDenial(member, denial)}, and the data is below it; ${describeUser(member, user)}`,
-    next: `let ${user.name} enter that directory, for example with chmod o+x, if its other files allow that`,
+    next: `let ${user.name} enter that directory, for example with chmod o+x, if that is safe for the other files in it`,
   });
 }
 

@@ -70,7 +70,7 @@ function checkSyntax(file: YamlFile): readonly Cause[] {
           title: 'problem' in file ? 'its manifest is not valid YAML' : 'its manifest has no containers',
           evidence:
             'problem' in file ? `${file.path}, ${file.problem}` : `${file.path} has no spec.containers`,
-          next: 'correct the file, and keep no copy of it in that directory; the kubelet ignores it as it is',
+          next: 'correct the file, and keep no copy of it in that directory; the kubelet ignores the manifest until it is valid',
         }),
       ];
 }
@@ -93,7 +93,7 @@ function findCopies(own: YamlFile, files: readonly YamlFile[]): readonly Cause[]
         configurationCause('duplicate-manifest', {
           title: 'the kubelet has a second, different manifest for it',
           evidence: `${formatList([own.path, ...copies])} describe the same pod; the kubelet reads every name that does not begin with a dot`,
-          next: 'move all but the right one out of that directory',
+          next: 'move all but the correct manifest out of that directory',
           ...(baseName(own.path) === 'etcd.yaml' && {
             commands: copies.map((path) =>
               hostCommand('mv', '--backup=numbered', path, `${parking.directory}/${baseName(path)}.copy`),

@@ -88,7 +88,7 @@ function checkSyntax(member: Member, { flags, hasOperand }: CommandLine): readon
           last === undefined
             ? `it is the first in ${member.sources.paths[0]}`
             : `it follows ${describeArgument(member, last)}`,
-        next: 'write each flag as --name=VALUE, also one that is true or false, and lists without blanks',
+        next: 'write each flag as --name=VALUE, even if its value is true or false, and write lists without spaces',
       }),
     ];
   }

@@ -38,7 +38,7 @@ async function findShadowedVariables(member: Member): Promise<readonly Cause[]> 
         configurationCause('conflicting-flags', {
           title: `--${name} is also set as ${variable}`,
           evidence: `${describeSetting(sources, name)}; ${variable} in ${locateWord(sources, variable)}`,
-          next: 'remove one of the two, and keep the value with which the member last ran',
+          next: 'remove either the flag or the variable, and keep the value with which the member last ran',
         }),
       );
     }

@@ -58,7 +58,7 @@ async function checkLockHolder(member: Member, pid: number): Promise<readonly Re
         hostCause('data-locked', {
           title: `${describeProcess(holder)} has locked the database`,
           evidence: `it holds the lock of ${databaseOf(member.etcd.dataDirectory)}${describeUnit(holder)}, and none of the member's ports`,
-          next: 'let that process finish, or stop it; delete no file to release the lock',
+          next: 'let that process finish, or stop it; do not delete any file to release the lock',
         }),
       ];
 }
