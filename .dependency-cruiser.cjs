@@ -120,11 +120,11 @@ module.exports = {
       { path: '^node_modules/(ink|react)/' },
     ),
     forbid(
-      'commands load the inspector only to start it, and to list its keys',
+      'commands load the inspector only to start it, to read its settings, and to list its keys',
       {
         path: '^source/commands/',
         pathNot:
-          '^source/commands/(run-on-terminal|cluster/clusters|local/file-reading|program/manual/command)\\.ts$',
+          '^source/commands/(run-on-terminal|shared/ignored-findings|cluster/clusters|local/file-reading|program/manual/command)\\.ts$',
       },
       { path: '^source/inspector/' },
     ),

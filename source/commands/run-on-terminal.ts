@@ -1,9 +1,9 @@
-import { userHome } from '../base/files/user-home.js';
 import type { EtcdClient } from '../etcd/client/api.js';
-import { loadSettings, saveSettings, settingsPath } from '../inspector/config/settings-file.js';
+import { saveSettings } from '../inspector/config/settings-file.js';
 import { createClusters, type StartedCluster } from './cluster/clusters.js';
 import type { CommandIo, Invocation } from './shared/command.js';
 import { identityFlag } from './shared/file-flag.js';
+import { loadCheckedSettings } from './shared/ignored-findings.js';
 import { yieldToScreen } from './shared/progress.js';
 
 /** Delay of work that the first frame does not need. */
@@ -23,8 +23,7 @@ export async function runOnTerminal(
   target: StartedCluster & { readonly notes: readonly string[] },
 ): Promise<number> {
   const { runInspector } = await loadInspector();
-  const file = settingsPath(io.env, userHome());
-  const kept = await loadSettings(file);
+  const kept = await loadCheckedSettings(io);
   setTimeout(() => void finishStart(), deferredWorkMs).unref();
   // The inspector names no store, so only encrypted backups of this host need a fetcher.
   const fetcher = flags.has(identityFlag.name)
@@ -50,7 +49,7 @@ export async function runOnTerminal(
     stderr: process.stderr,
     environment: io.env,
     fetcher,
-    settingsStore: { file, ...kept, save: (settings) => saveSettings(file, settings) },
+    settingsStore: { ...kept, save: (settings) => saveSettings(kept.file, settings) },
   });
 }
 

@@ -1,5 +1,5 @@
 import { formatList } from './etcd/responding-members.js';
-import type { Severity } from './severity.js';
+import { isProblem, type Severity, sortWorstFirst } from './severity.js';
 import { type CommandFlags, commandText, type TypedCommand } from './typed-command.js';
 
 /**
@@ -17,6 +17,8 @@ export interface Finding<Rule extends string = string> {
   readonly subject: string;
   /** The same names as a list. May be missing when `subject` is a single name. */
   readonly members?: readonly string[];
+  /** Set for a warning that the operator has accepted. Its severity is then `ok`. */
+  readonly ignored?: true;
   /** The id of a `StartCause`. */
   readonly cause?: string;
   readonly title: string;
@@ -44,6 +46,30 @@ export function nextText({ next, commands = [] }: Verdict, flags: CommandFlags):
   const lines = commands.map((command) => commandText(command, flags));
   return [next, lines.join('; ')].filter((part) => part !== '').join(': ');
 }
+
+/**
+ * Accepts the warnings whose code or rule is in `names`. Critical and unknown findings are never ignored, so that
+ * neither an outage nor a check that could not run can look healthy.
+ */
+export function ignoreWarnings<Id extends string>(
+  findings: readonly Finding<Id>[],
+  names: readonly string[],
+): readonly Finding<Id>[] {
+  return sortWorstFirst(
+    findings.map((finding) =>
+      finding.severity === 'warning' && isNamed(finding, names)
+        ? { ...finding, severity: 'ok', ignored: true, title: `ignored: ${finding.title}` }
+        : finding,
+    ),
+  );
+}
+
+export const isNamed = ({ code, rule }: Finding, names: readonly string[]): boolean =>
+  names.includes(code) || names.includes(rule);
+
+/** The code of a problem, also of an ignored problem. The codes of other findings are only in the JSON. */
+export const findShownCode = ({ severity, ignored, code }: Finding): string | undefined =>
+  isProblem(severity) || ignored ? code : undefined;
 
 /** Joins findings that could not be judged for the same reason, so that it is read once. */
 export function joinUnknown<Rule extends string>(

@@ -36,7 +36,7 @@ export interface PassedLine {
 
 /** True for a check that passed and has nothing to add to its title. */
 export const isPassed = (finding: Finding<string>): boolean =>
-  finding.severity === 'ok' && !isRemark(finding);
+  finding.severity === 'ok' && !isRemark(finding) && !finding.ignored;
 
 /**
  * Lists the checks that passed by subject. A subject has one line, with its first checks and the number of the others,

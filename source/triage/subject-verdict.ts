@@ -61,7 +61,14 @@ function summarizeFindings(
     return createUnknown(name, 'unknown', `unknown: ${worst.evidence || worst.title}`);
   }
   if (severity === 'ok') {
-    return { name, severity, word: 'healthy', text: 'healthy', others: 0 };
+    const ignored = findings.filter((finding) => finding.ignored).length;
+    return {
+      name,
+      severity,
+      word: 'healthy',
+      text: ignored > 0 ? `healthy, ${ignored} ignored` : 'healthy',
+      others: 0,
+    };
   }
   const word = severity === 'warning' ? formatCount(alike.length, 'warning') : severity;
   return { name, severity, word, text: worst.title, others: alike.length - 1 };
@@ -79,8 +86,8 @@ function summarizeBackups(findings: readonly Finding<string>[]): SubjectVerdict 
   const verdict = summarizeFindings('backups', own, [
     own.some(({ rule }) => rule === 'backups') ? 'backups' : 'backup-store',
   ]);
-  const text = own.find(({ severity }) => severity === 'ok')?.title ?? '';
-  return verdict.severity === 'ok' ? { ...verdict, word: 'recent', text } : verdict;
+  const { title: text = '', ignored } = own.find(({ severity }) => severity === 'ok') ?? {};
+  return verdict.severity === 'ok' ? { ...verdict, word: ignored ? 'ignored' : 'recent', text } : verdict;
 }
 
 function summarizeKubernetes(check: KubernetesOutcome): SubjectVerdict | undefined {

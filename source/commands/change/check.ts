@@ -11,6 +11,7 @@ import { type Command, type FlagValues, type Invocation, UsageError } from '../s
 import { withClient } from '../shared/connection.js';
 import { findAction } from '../shared/find-action.js';
 import { write } from '../shared/output/write.js';
+import { ignoreFlag } from '../shared/triage-exit-codes.js';
 import { createLoadReport } from './load-report.js';
 import { confirmAndRunPlan, gateFlags } from './run-maintenance.js';
 
@@ -66,6 +67,7 @@ export const checkCommand: Command = {
       actions: ['upgrade'],
       description: 'also list the checks that passed, one line each',
     },
+    { ...ignoreFlag, actions: ['upgrade'] },
     {
       name: 'data-dir',
       type: 'string',

@@ -6,6 +6,7 @@ import { addHostReport } from '../../triage/collect/host-report.js';
 import { addSplitEvidence } from '../../triage/collect/split-brain.js';
 import type { ClusterEvidence, ProbeResult } from '../../triage/etcd/evidence.js';
 import { formatList } from '../../triage/etcd/responding-members.js';
+import { ignoreWarnings } from '../../triage/finding.js';
 import { exitCodes, type Severity } from '../../triage/severity.js';
 import { type CommandFlags, noCommandFlags } from '../../triage/typed-command.js';
 import { collectUpgradeEvidence, unread } from '../../triage/upgrade/collect.js';
@@ -14,6 +15,7 @@ import { findUpgradeVerdict, judgeUpgrade } from '../../triage/upgrade/judge.js'
 import { type Invocation, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { openHost } from '../shared/host-knowledge.js';
+import { readIgnoredNames } from '../shared/ignored-findings.js';
 import { describeFindings } from '../shared/output/findings.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { withProgress } from '../shared/progress.js';
@@ -34,6 +36,7 @@ export async function runCheckUpgrade(invocation: Invocation): Promise<number> {
   if (walDirectory !== undefined && dataDirectory === undefined) {
     throw new UsageError('--wal-dir needs --data-dir');
   }
+  const ignored = await readIgnoredNames(invocation);
   const startMs = io.now();
   const { cluster, commandFlags } = await probeCluster(invocation);
   if (cluster.known && dataDirectory === undefined) {
@@ -46,12 +49,11 @@ export async function runCheckUpgrade(invocation: Invocation): Promise<number> {
     directories: { dataDirectory, walDirectory },
     nowMs: startMs,
   };
-  const findings = judgeUpgrade(
-    await withProgress(io, (task) => collectUpgradeEvidence({ ...inputs, ...task })),
-  );
+  const evidence = await withProgress(io, (task) => collectUpgradeEvidence({ ...inputs, ...task }));
+  const findings = ignoreWarnings(judgeUpgrade(evidence), ignored);
   const verdict = findUpgradeVerdict(findings);
   const heading = `${describeVerdict(verdict, target.text)}\n`;
-  const view = { verdict, durationMs: io.now() - startMs, commandFlags, heading };
+  const view = { verdict, durationMs: io.now() - startMs, commandFlags, heading, ignored };
   await createPrinter(invocation).print(describeFindings(findings, view, invocation));
   return exitCodes[verdict];
 }

@@ -11,7 +11,7 @@ import { EtcdObjects } from '../../kubernetes/objects/etcd-objects.js';
 import { findObjectsRoot } from '../../kubernetes/objects/find-root.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { isSilent } from '../../triage/etcd/responding-members.js';
-import { reportUnknown, toFinding } from '../../triage/finding.js';
+import { ignoreWarnings, reportUnknown, toFinding } from '../../triage/finding.js';
 import type { KubernetesOutcome } from '../../triage/kubernetes/check.js';
 import { collectKubernetesEvidence, type SurroundingsPorts } from '../../triage/kubernetes/collect.js';
 import type { KubernetesFinding } from '../../triage/kubernetes/judge.js';
@@ -31,6 +31,8 @@ export interface JudgedEtcd {
   readonly client: EtcdClient;
   readonly target: ConnectionTarget;
   readonly evidence: ClusterEvidence;
+  /** The codes and rule ids whose warnings are ignored. */
+  readonly ignored: readonly string[];
 }
 
 /**
@@ -60,7 +62,10 @@ export async function formatKubernetesLine(etcd: JudgedEtcd, io: CommandIo): Pro
   return `${severitySign(severity).text} Kubernetes: ${finding}. ${more}: ${command}\n`;
 }
 
-function checkBriefly({ client, target, evidence }: JudgedEtcd, io: CommandIo): Promise<KubernetesOutcome> {
+function checkBriefly(
+  { client, target, evidence, ignored }: JudgedEtcd,
+  io: CommandIo,
+): Promise<KubernetesOutcome> {
   const timeoutMs = Math.ceil(
     client.commandTimeoutMs * timeouts[io.stdout.isTTY === true ? 'terminal' : 'pipe'],
   );
@@ -80,7 +85,7 @@ function checkBriefly({ client, target, evidence }: JudgedEtcd, io: CommandIo): 
     const source = new EtcdObjects(createDecryptingClient(client, target.openKeyring), root);
     const probeStorage = async () => ({ survey: undefined });
     const found = await collectKubernetesEvidence({ ...ports, source, podsMax, probeStorage });
-    return { kind: 'judged', findings: judgeKubernetes(found) };
+    return { kind: 'judged', findings: ignoreWarnings(judgeKubernetes(found), ignored) };
   }).catch((error: unknown) => {
     io.signal.throwIfAborted();
     const reason = signal.aborted ? `it was not read in ${timeoutMs / 1000} s` : explainError(error);
@@ -95,7 +100,7 @@ export interface KubernetesPart {
 
 /** Does all that `kube triage` does. Whoever asks for Kubernetes expects one, so its absence is `unknown`. */
 export async function includeKubernetes(
-  { client, target, evidence }: JudgedEtcd,
+  { client, target, evidence, ignored }: JudgedEtcd,
   invocation: Invocation,
 ): Promise<KubernetesPart> {
   const { io } = invocation;
@@ -113,10 +118,17 @@ export async function includeKubernetes(
     describe([toFinding({ id: 'reading' }, reportUnknown('Kubernetes', reason))]);
   try {
     if (!isSilent(evidence)) {
-      return await examineKubernetes(await openObjects(client, target, invocation), invocation, io.now);
+      return await examineKubernetes(
+        await openObjects(client, target, invocation),
+        invocation,
+        io.now,
+        ignored,
+      );
     }
     const check = await checkWithoutEtcd(evidence, createHostPorts(evidence, io, io.signal), true);
-    return check.kind === 'judged' ? describe(check.findings) : describeFailure(check.message);
+    return check.kind === 'judged'
+      ? describe(ignoreWarnings(check.findings, ignored))
+      : describeFailure(check.message);
   } catch (error) {
     io.signal.throwIfAborted();
     return describeFailure(safeText(explainError(error)));

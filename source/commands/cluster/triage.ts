@@ -8,12 +8,13 @@ import { collectEvidenceRepeatedly } from '../../triage/collect/collect-repeated
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { judgeCluster, triageExitCode, worstSeverity } from '../../triage/etcd/judge.js';
 import { nameStore } from '../../triage/etcd/sql-store/store.js';
-import type { Finding } from '../../triage/finding.js';
+import { type Finding, ignoreWarnings } from '../../triage/finding.js';
 import type { ReportSubject } from '../../triage/report/report.js';
 import type { ReportFiles } from '../../triage/report/save-report.js';
 import { exitCodes, sortWorstFirst, worseSeverity } from '../../triage/severity.js';
 import { type Command, type CommandIo, type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
+import { readIgnoredNames } from '../shared/ignored-findings.js';
 import { keyringFlags } from '../shared/keyring-flags.js';
 import { describeFindings } from '../shared/output/findings.js';
 import { formatFlag } from '../shared/output/format.js';
@@ -21,7 +22,7 @@ import { createPrinter } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
 import { createPacedReads } from '../shared/paced-reads.js';
 import { withProgress } from '../shared/progress.js';
-import { triageExitCodes, uncheckedExitCode } from '../shared/triage-exit-codes.js';
+import { ignoreFlag, triageExitCodes, uncheckedExitCode } from '../shared/triage-exit-codes.js';
 import { checkData, dataFlag } from './check-data.js';
 import type { JudgedEtcd } from './triage-kubernetes.js';
 import { prepareRecall } from './triage-recall.js';
@@ -31,26 +32,28 @@ export const triageCommand: Command = {
   summary: 'diagnose the cluster: findings by severity, each with the next step',
   operands: '',
   flags: [
-    { name: 'all', type: 'boolean', description: 'list each check that passed, in place of their summary' },
+    { name: 'all', type: 'boolean', description: 'list each passed check instead of a summary' },
+    ignoreFlag,
     dataFlag,
     {
       name: 'kubernetes',
       type: 'boolean',
-      description: 'also do what kube triage does; findings, verdict and exit code then cover both',
+      description:
+        'also run the checks of kube triage. The findings, the verdict and the exit code then cover both etcd and Kubernetes',
     },
     {
       name: 'report',
       type: 'string',
       placeholder: 'FILE',
       description:
-        'also write a support report without values or secrets, as FILE.md and FILE.json; a FILE with one of these extensions is written alone',
+        'also write a support report without values or secrets, as FILE.md and FILE.json. If FILE ends in .md or .json, only that file is written',
     },
     {
       name: 'backups',
       type: 'string',
       placeholder: 'DIR',
       description:
-        'also report the age of the last good backup in this directory or at s3://BUCKET/PREFIX; those of snapshot save --dir, k3s and RKE2 are found without it',
+        'also report the age of the last good backup in this directory or at s3://BUCKET/PREFIX. The backups of snapshot save --dir, k3s and RKE2 are found without this flag',
     },
     {
       name: 'check-store',
@@ -58,18 +61,18 @@ export const triageCommand: Command = {
       placeholder: 'on|off',
       choices: ['on', 'off'],
       description:
-        'whether triage and the inspector ask the S3 store of k3s, RKE2 or kops for its backups; this is remembered. off also forgets the store of snapshot save --dir',
+        'whether triage and the inspector ask the S3 store of k3s, RKE2 or kops for its backups. The choice is remembered. off also forgets the store of snapshot save --dir',
     },
     {
       name: 'accept-cluster',
       type: 'boolean',
       description:
-        'the cluster was restored or re-initialized on purpose: use its current state as the baseline',
+        'accept a cluster that was restored or re-initialized on purpose, and compare later runs with its current state',
     },
     {
       name: 'yes',
       type: 'boolean',
-      description: 'do not ask: accept the cost of --data, and replace an existing report',
+      description: 'do not ask before running --data or replacing an existing report',
     },
     ...keyringFlags,
     formatFlag,
@@ -77,8 +80,9 @@ export const triageCommand: Command = {
   exitCodes: triageExitCodes,
   examples: {
     'etcdscope triage': 'list the findings; exit code 0 healthy, 1 warnings, 2 critical, 3 could not check',
-    'etcdscope triage -w json || page-somebody': 'as a monitoring check',
-    'etcdscope triage --kubernetes': 'all findings about etcd and Kubernetes, with one exit code',
+    'etcdscope triage -w json || page-somebody': 'use triage as a monitoring check',
+    'etcdscope triage --ignore even-member-count': 'accept a known warning',
+    'etcdscope triage --kubernetes': 'list the findings about etcd and Kubernetes, with one exit code',
     'etcdscope triage --data': 'check that all members hold the same data; shows the cost and asks first',
     'etcdscope triage --report help': 'write the support report help.md and help.json',
   },
@@ -88,10 +92,11 @@ export const triageCommand: Command = {
 async function runTriage(invocation: Invocation): Promise<number> {
   const { flags, io } = invocation;
   const name = flags.get('report');
+  const ignored = await readIgnoredNames(invocation);
   try {
     const files = typeof name === 'string' ? await chooseFiles(name, flags.has('yes'), io) : undefined;
     return await withClient({ ...invocation, isDiagnosis: true }, (client, target) =>
-      showTriage(client, target, invocation, files),
+      showTriage(client, target, invocation, files, ignored),
     );
   } catch (error) {
     if (error instanceof UsageError || findLostOutput(io) !== undefined) {
@@ -114,6 +119,7 @@ async function showTriage(
   target: ConnectionTarget,
   invocation: Invocation,
   files: ReportFiles | undefined,
+  ignored: readonly string[],
 ): Promise<number> {
   const { flags, io } = invocation;
   const { readHost, commandFlags } = target;
@@ -122,8 +128,8 @@ async function showTriage(
   const dataCheck = flags.has('data') ? await checkData(client, probed, flags.has('yes'), io) : undefined;
   const recalled = (await recall?.add(probed)) ?? probed;
   const evidence = { ...recalled, dataCheck };
-  const findings = judgeCluster(evidence);
-  const code = await printVerdicts({ client, target, evidence }, findings, invocation);
+  const findings = ignoreWarnings(judgeCluster(evidence), ignored);
+  const code = await printVerdicts({ client, target, evidence, ignored }, findings, invocation);
   const connection = { source: target.source, endpoints: target.options.endpoints };
   const subject = { evidence, findings, commandFlags, connection };
   if (files !== undefined && !(await writeReport(client, target, subject, files, io))) {
@@ -139,7 +145,7 @@ async function printVerdicts(
   invocation: Invocation,
 ): Promise<number> {
   const { flags, io } = invocation;
-  const { evidence, target } = etcd;
+  const { evidence, target, ignored } = etcd;
   const printer = createPrinter(invocation);
   const verdict = worstSeverity(findings);
   const view = {
@@ -147,6 +153,7 @@ async function printVerdicts(
     durationMs: evidence.durationMs,
     commandFlags: target.commandFlags,
     subject: nameStore(evidence),
+    ignored,
   };
   const code = triageExitCode(evidence, findings);
   const isText = (flags.get(formatFlag.name) ?? 'simple') === 'simple';

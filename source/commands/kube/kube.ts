@@ -5,7 +5,7 @@ import { keyringFlags } from '../shared/keyring-flags.js';
 import { momentFlags } from '../shared/moment-flags.js';
 import { managedFieldsFlag } from '../shared/output/stored-value.js';
 import { pastBackupsFlag } from '../shared/past.js';
-import { triageExitCodes } from '../shared/triage-exit-codes.js';
+import { ignoreFlag, triageExitCodes } from '../shared/triage-exit-codes.js';
 import { registryFlag } from './open-objects.js';
 
 const getFlags: readonly FlagSpec[] = [
@@ -172,6 +172,7 @@ export const kubeCommand: Command = {
       description: 'also list the checks that passed, one line each',
       actions: ['triage'],
     },
+    { ...ignoreFlag, actions: ['triage'] },
     {
       name: 'since',
       type: 'string',

@@ -7,7 +7,7 @@ import type { UsageProgress } from '../../keyspace/search/usage.js';
 import { createDecryptingClient } from '../../kubernetes/encryption/decrypting-client.js';
 import { EtcdObjects } from '../../kubernetes/objects/etcd-objects.js';
 import { findLostOutput } from '../../process-io.js';
-import { reportUnknown, toFinding } from '../../triage/finding.js';
+import { ignoreWarnings, reportUnknown, toFinding } from '../../triage/finding.js';
 import { collectKubernetesEvidence } from '../../triage/kubernetes/collect.js';
 import type { KubernetesFinding } from '../../triage/kubernetes/judge.js';
 import {
@@ -19,6 +19,7 @@ import { createLivePorts } from '../../triage/kubernetes/live-ports.js';
 import { createStorageProbe } from '../../triage/kubernetes/probe-storage.js';
 import { type Invocation, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
+import { readIgnoredNames } from '../shared/ignored-findings.js';
 import { parseMomentFlags, parseTimeFlag } from '../shared/moment-flags.js';
 import { describeFindings } from '../shared/output/findings.js';
 import { createPrinter, type Printer } from '../shared/output/printer.js';
@@ -45,12 +46,13 @@ export async function runKubeTriage(invocation: Invocation, operands: readonly s
   ) {
     throw new UsageError('use only one of --since and --at');
   }
+  const ignored = await readIgnoredNames(invocation);
   try {
     return await withClient({ ...invocation, isDiagnosis: true, canReadFile: true }, (client, target) =>
       openObjects(client, target, invocation)
         .then((objects) =>
           objects.past.run(
-            () => showFindings(objects, invocation, printer, nowMs),
+            () => showFindings(objects, invocation, printer, nowMs, ignored),
             (code) => code || uncheckedExitCode,
           ),
         )
@@ -86,7 +88,7 @@ async function findDataTime({ client, target }: OpenObjects, nowMs: number): Pro
   return target.file === undefined ? undefined : (await readNewestMoment(client, nowMs)).time?.atMs;
 }
 
-/** The rules take an object that the log lacks for one that did not exist. */
+/** The rules assume that an object which the WAL lacks did not exist. */
 function reportGaps(gaps: GapTally): readonly KubernetesFinding[] {
   const title = 'The log lacks objects of that time, so a finding about a missing object may be wrong';
   return gaps.isEmpty ? [] : [toFinding({ id: 'reading' }, reportUnknown(title, gaps.describe(3).join(' ')))];
@@ -111,13 +113,19 @@ async function showFindings(
   invocation: Invocation,
   printer: Printer,
   nowMs: () => number,
+  ignored: readonly string[],
 ): Promise<number> {
-  const { evidence, findings, view } = await examineKubernetes(objects, invocation, nowMs);
+  const { evidence, findings, view } = await examineKubernetes(objects, invocation, nowMs, ignored);
   await printer.print(describeFindings(findings, view, invocation));
   return kubernetesExitCode(evidence, findings);
 }
 
-export async function examineKubernetes(objects: OpenObjects, invocation: Invocation, nowMs: () => number) {
+export async function examineKubernetes(
+  objects: OpenObjects,
+  invocation: Invocation,
+  nowMs: () => number,
+  ignored: readonly string[],
+) {
   const { flags, io } = invocation;
   const { client, target } = objects;
   const { root, revision } = objects.source;
@@ -143,12 +151,13 @@ export async function examineKubernetes(objects: OpenObjects, invocation: Invoca
     signal: io.signal,
   }).finally(() => line.end());
   const evidence = { ...collected, writers: await checkWriters(objects, invocation) };
-  const findings = [...judgeKubernetes(evidence), ...reportGaps(objects.past.gaps)];
+  const findings = ignoreWarnings([...judgeKubernetes(evidence), ...reportGaps(objects.past.gaps)], ignored);
   const cost = `${formatCount(evidence.objectsRead, 'object')}, ${byteSize(evidence.bytesRead)}`;
   const view = {
     verdict: worstKubernetesSeverity(findings),
     durationMs: io.now() - startMs,
     commandFlags: target.commandFlags,
+    ignored,
     heading: `Kubernetes, from etcd ${evidence.hostApiServer === undefined ? 'alone' : 'and this host'} (${cost} read)\n`,
   };
   return { evidence, findings, view };

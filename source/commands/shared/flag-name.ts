@@ -52,6 +52,7 @@ export type FlagName =
   | 'hex'
   | 'identity'
   | 'if-revision'
+  | 'ignore'
   | 'ignore-lease'
   | 'ignore-not-found'
   | 'ignore-value'

@@ -201,7 +201,15 @@ class Sessions {
     const { client, ownMembers, file } = this.#cluster;
     const writable = this.#options.writable && file === undefined;
     const ownCluster = ownMembers && { members: ownMembers.list(), isTemporary: ownMembers.isTemporary };
-    return { ...target, writable, endpoints: client.endpoints, ownCluster, file: file?.current };
+    const ignoredFindings = this.#options.settingsStore?.settings.ignoredFindings;
+    return {
+      ...target,
+      ignoredFindings,
+      writable,
+      endpoints: client.endpoints,
+      ownCluster,
+      file: file?.current,
+    };
   }
 
   #switchTo(opened: OpenedCluster): void {

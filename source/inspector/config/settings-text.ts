@@ -35,6 +35,10 @@ const fields: { readonly [Name in keyof Required<Settings>]: FieldReader } = {
     const firstPane = findFirstPane(value);
     return firstPane === undefined ? listChoices(firstPanes) : { firstPane };
   },
+  ignoredFindings: (value) =>
+    Array.isArray(value) && value.every((name) => typeof name === 'string')
+      ? { ignoredFindings: value }
+      : 'a list of finding codes, such as ["even-member-count"]',
 };
 
 const isField = (name: string): name is keyof Settings => Object.hasOwn(fields, name);

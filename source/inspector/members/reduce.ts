@@ -12,7 +12,7 @@ import {
   labelOf,
 } from '../../triage/etcd/responding-members.js';
 import { nameStore } from '../../triage/etcd/sql-store/store.js';
-import type { Finding } from '../../triage/finding.js';
+import { type Finding, ignoreWarnings } from '../../triage/finding.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent, SessionFacts, ShownFile } from '../state/session.js';
 import { type Reduce, type Step, step } from '../state/step.js';
@@ -31,6 +31,7 @@ export interface MembersState {
   readonly evidence: ClusterEvidence | undefined;
   readonly previous: ClusterEvidence | undefined;
   readonly findings: readonly Finding[];
+  readonly ignoredFindings: readonly string[];
   readonly isProbing: boolean;
   /** Wall time at which the next probe is due. */
   readonly nextProbeMs: number;
@@ -89,6 +90,7 @@ export const initialMembers: MembersState = {
   evidence: undefined,
   previous: undefined,
   findings: [],
+  ignoredFindings: [],
   isProbing: false,
   nextProbeMs: 0,
   failedProbes: 0,
@@ -171,14 +173,17 @@ export const reduceMembers: Reduce<MembersState, MembersEvent, MembersEffect> = 
   }
 };
 
-function beginSession(state: MembersState, { file, writable, ownCluster }: SessionFacts): MembersStep {
+function beginSession(
+  state: MembersState,
+  { file, writable, ownCluster, ignoredFindings = [] }: SessionFacts,
+): MembersStep {
   const own = ownCluster && {
     ...ownCluster,
     dialog: undefined,
     drill: undefined,
     changedMs: Number.NEGATIVE_INFINITY,
   };
-  const probing = probeNow({ ...state, file, isWritable: writable, own });
+  const probing = probeNow({ ...state, file, isWritable: writable, own, ignoredFindings });
   const follow: readonly MembersEffect[] = own === undefined ? [] : [{ type: 'follow-processes' }];
   return step(probing.state, [...probing.effects, ...follow]);
 }
@@ -220,7 +225,8 @@ function applyProbe(state: MembersState, evidence: ClusterEvidence, nowMs: numbe
   const busyRefreshMs = state.own === undefined ? refreshMs : ownRefreshMs;
   const everyMs = nowMs - lastChangeMs >= quietAfterMs ? quietRefreshMs : busyRefreshMs;
   const delayMs = Math.min(refreshMaxMs, everyMs * 2 ** Math.min(failedProbes, 10)) - slackMs;
-  const findings = state.file !== undefined ? [] : judgeCluster(evidence);
+  const findings =
+    state.file !== undefined ? [] : ignoreWarnings(judgeCluster(evidence), state.ignoredFindings);
   const next: MembersState = {
     ...state,
     evidence,
@@ -249,7 +255,7 @@ function refineEvidence(state: MembersState, more: Partial<ClusterEvidence>): Me
     return step(state);
   }
   const evidence = { ...state.evidence, ...more };
-  const findings = judgeCluster(evidence);
+  const findings = ignoreWarnings(judgeCluster(evidence), state.ignoredFindings);
   return step({ ...state, evidence, findings }, [], [{ type: 'cluster-judged', evidence, findings }]);
 }
 

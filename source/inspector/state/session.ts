@@ -55,6 +55,8 @@ export interface SessionFacts {
   readonly source: string;
   /** Flags that the suggested commands need to reach this cluster. */
   readonly commandFlags?: CommandFlags | undefined;
+  /** The setting of the same name. */
+  readonly ignoredFindings?: readonly string[] | undefined;
   /** False without `--write`: nothing may change the cluster. */
   readonly writable: boolean;
   readonly endpoints: readonly string[];

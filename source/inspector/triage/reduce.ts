@@ -3,7 +3,7 @@
 import { clampIndex } from '../../base/text/list-window.js';
 import type { ClusterEvidence, DataCheck } from '../../triage/etcd/evidence.js';
 import { worstSeverity } from '../../triage/etcd/judge.js';
-import { type Finding, joinUnknown } from '../../triage/finding.js';
+import { type Finding, ignoreWarnings, joinUnknown } from '../../triage/finding.js';
 import type { KubernetesCheck } from '../../triage/kubernetes/check.js';
 import { isPassed } from '../../triage/passed-checks.js';
 import type { Severity } from '../../triage/severity.js';
@@ -21,6 +21,7 @@ export interface TriageState {
   readonly findings: readonly Finding[];
   readonly kubernetes: KubernetesCheck;
   readonly commandFlags: CommandFlags;
+  readonly ignoredFindings: readonly string[];
   /** True if a file is shown: only what Kubernetes keeps in it is judged. */
   readonly isFile: boolean;
   /** The findings about a file that is damaged. */
@@ -81,6 +82,7 @@ export const initialTriage: TriageState = {
   findings: [],
   kubernetes: { kind: 'searching' },
   commandFlags: noCommandFlags,
+  ignoredFindings: [],
   isFile: false,
   salvage: [],
   cursor: 0,
@@ -139,6 +141,7 @@ export const reduceTriage: Reduce<TriageState, TriageEvent, TriageEffect> = (sta
       return step({
         ...state,
         commandFlags: event.facts.commandFlags ?? noCommandFlags,
+        ignoredFindings: event.facts.ignoredFindings ?? [],
         isFile: event.facts.file !== undefined,
         salvage: salvageOf(event.facts.file),
       });
@@ -311,6 +314,7 @@ function updateKubernetes(state: TriageState, check: KubernetesCheck): TriageSta
     check.kind === 'judged'
       ? {
           ...check,
+          findings: ignoreWarnings(check.findings, state.ignoredFindings),
           nodes: check.nodes ?? before?.nodes,
           pods: check.pods ?? before?.pods,
           workloads: check.workloads ?? before?.workloads,

@@ -23,6 +23,8 @@ export interface Settings {
   readonly split?: number;
   /** The pane that a start shows; the overview if omitted. */
   readonly firstPane?: FirstPane;
+  /** The codes or rule ids of the warnings that the inspector and the triage commands ignore. */
+  readonly ignoredFindings?: readonly string[];
 }
 
 /** Limits of `split`, in percent, so that both sides stay usable. */

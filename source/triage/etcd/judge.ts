@@ -106,9 +106,9 @@ const shortenUnknown = (finding: Finding<RuleId>): Finding<RuleId> =>
     : finding;
 
 /** The number of findings of each severity. */
-export type FindingCounts = Readonly<Record<Severity, number>>;
+export type FindingCounts = Readonly<Record<Severity | 'ignored', number>>;
 
-export function countFindings(findings: readonly Pick<Finding, 'severity'>[]): FindingCounts {
+export function countFindings(findings: readonly Pick<Finding, 'severity' | 'ignored'>[]): FindingCounts {
   const countSeverity = (severity: Severity) =>
     findings.filter((finding) => finding.severity === severity).length;
   return {
@@ -116,6 +116,7 @@ export function countFindings(findings: readonly Pick<Finding, 'severity'>[]): F
     warning: countSeverity('warning'),
     unknown: countSeverity('unknown'),
     ok: countSeverity('ok'),
+    ignored: findings.filter(({ ignored }) => ignored).length,
   };
 }
 

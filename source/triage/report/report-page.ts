@@ -56,10 +56,11 @@ function describeOrigin({ atMs, evidence, connection }: Report): string {
 }
 
 function describeFinding(
-  { severity, title, why, evidence, next, commands = [] }: Finding,
+  { severity, code, title, why, evidence, next, commands = [] }: Finding,
   flags: CommandFlags,
 ): string {
   const details = [
+    ['Code', code],
     ['Why it matters', why],
     ['Evidence', evidence],
     ['Next', next],

@@ -2,7 +2,7 @@ import type { Json } from '../../../base/text/json-output.js';
 import { duration, formatCount } from '../../../base/text/quantities.js';
 import { severitySign } from '../../../base/text/severity-sign.js';
 import { countFindings } from '../../../triage/etcd/judge.js';
-import { type Finding, joinUnknown, nextText } from '../../../triage/finding.js';
+import { type Finding, findShownCode, isNamed, joinUnknown, nextText } from '../../../triage/finding.js';
 import { isPassed, listPassedChecks } from '../../../triage/passed-checks.js';
 import { findingJson } from '../../../triage/report/finding-json.js';
 import type { Severity } from '../../../triage/severity.js';
@@ -19,6 +19,8 @@ export interface FindingsView {
   readonly heading?: string;
   /** What was checked, for the summary. */
   readonly subject?: string;
+  /** The codes and rule ids that the operator wants to ignore. */
+  readonly ignored?: readonly string[];
 }
 
 /** The result of `triage` and `kube triage`. */
@@ -32,23 +34,25 @@ export function describeFindings(
     json: () => ({
       verdict,
       unknown: findings.filter(({ severity }) => severity === 'unknown').map(({ title }) => title),
+      ignored: countFindings(findings).ignored,
       findings: findings.map((finding) => findingJson(finding, commandFlags)),
     }),
     text: () => heading + findingsText(findings, view, flags.has('all'), io.stdout.columns),
     table: () => ({
-      columns: ['', 'RULE', 'SUBJECT', 'FINDING', 'NEXT'],
+      columns: ['', 'RULE', 'SUBJECT', 'FINDING', 'NEXT', 'CODE'],
       rows: findings.map((finding) => [
         severitySign(finding.severity).text,
         finding.rule,
         finding.subject,
         finding.title,
         nextText(finding, commandFlags),
+        finding.code,
       ]),
     }),
   };
 }
 
-/** Problems and remarks with all they say, and the others by subject, or one line each if `all` is true. */
+/** Prints problems and remarks in full. Passed checks are grouped by subject, or get a line each if `all` is true. */
 function findingsText(
   findings: readonly Finding<string>[],
   view: FindingsView,
@@ -61,6 +65,9 @@ function findingsText(
   return `${[
     formatSummary(findings, view),
     ...joinUnknown(shown).map((finding) => findingText(finding, view.commandFlags, columns)),
+    ...findings
+      .filter((finding) => finding.severity !== 'ok' && isNamed(finding, view.ignored ?? []))
+      .map(({ code }) => `${code} is not ignored, because only warnings can be ignored.`),
     ...healthyLines,
   ].join('\n')}\n`;
 }
@@ -87,24 +94,26 @@ function formatSummary(findings: readonly Finding<string>[], { durationMs, subje
     counts.unknown > 0 ? `${counts.unknown} unknown` : '',
   ].filter((part) => part !== '');
   const took = `${formatCount(findings.length, 'check')}${subject === undefined ? '' : ` of ${subject}`} in ${duration(durationMs)}`;
-  return `${took}: ${parts.length === 0 ? 'healthy' : parts.join(', ')}`;
+  return `${took}: ${parts.length === 0 ? 'healthy' : parts.join(', ')}${counts.ignored > 0 ? `, ${counts.ignored} ignored` : ''}`;
 }
 
 const labelWidth = 14;
 const detailIndent = labelWidth + 6;
 
-export function findingText(
-  { severity, title, why, evidence, next, commands = [] }: Finding<string>,
-  flags: CommandFlags,
-  columns: number | undefined,
-): string {
+export function findingText(finding: Finding, flags: CommandFlags, columns: number | undefined): string {
+  const { severity, title, why, evidence, next, commands = [] } = finding;
+  const code = findShownCode(finding);
+  const heading = `${severitySign(severity).text} ${title}${code === undefined ? '' : ` [${code}]`}`;
+  if (finding.ignored) {
+    return heading;
+  }
   const details = [
     ['why it matters', why],
     ['evidence', evidence],
     ['next', next],
   ].filter(([, text]) => text !== '');
   return [
-    `${severitySign(severity).text} ${title}`,
+    heading,
     ...details.map(
       ([name = '', text = '']) =>
         `    ${name.padEnd(labelWidth)}${indent(text, detailIndent, columns).slice(labelWidth + 4)}`,

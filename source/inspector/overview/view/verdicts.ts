@@ -44,7 +44,7 @@ export function listJudged(state: OverviewState): readonly Judged[] {
 }
 
 const countPassed = (findings: readonly AnyFinding[]): string =>
-  `${formatCount(findings.filter(({ severity }) => severity === 'ok').length, 'check')} passed`;
+  `${formatCount(findings.filter(({ severity, ignored }) => severity === 'ok' && !ignored).length, 'check')} passed`;
 
 function judgeEtcd({ findings: all, downSinceMs, evidence }: OverviewState): Judged {
   const findings = all.filter((finding) => !isAboutBackups(finding));

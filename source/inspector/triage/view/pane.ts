@@ -9,7 +9,7 @@ import { countFindings } from '../../../triage/etcd/judge.js';
 import { findRespondingMembers } from '../../../triage/etcd/responding-members.js';
 import { comparisonCost } from '../../../triage/etcd/rules/data.js';
 import { nameStore } from '../../../triage/etcd/sql-store/store.js';
-import type { Finding } from '../../../triage/finding.js';
+import { type Finding, findShownCode } from '../../../triage/finding.js';
 import type { KubernetesCheck } from '../../../triage/kubernetes/check.js';
 import { isPassed, listPassedChecks } from '../../../triage/passed-checks.js';
 import { type CommandFlags, commandText } from '../../../triage/typed-command.js';
@@ -189,14 +189,17 @@ function titleRow(evidence: ClusterEvidence, { findings, kubernetes }: TriageSta
   return [...about, span(`${checks} ─ `, 'dim'), ...verdictRow(findings)];
 }
 
-function verdictRow(findings: readonly Pick<Finding, 'severity'>[]): Row {
-  const { critical, warning, unknown } = countFindings(findings);
+function verdictRow(findings: readonly Finding[]): Row {
+  const { critical, warning, unknown, ignored } = countFindings(findings);
   const parts: Row[] = [
     ...(critical > 0 ? [[span(`${critical} critical`, 'critical')]] : []),
     ...(warning > 0 ? [[span(formatCount(warning, 'warning'), 'warning')]] : []),
     ...(unknown > 0 ? [[span(`${unknown} unknown`)]] : []),
   ];
-  const verdict = parts.length === 0 ? [[span('healthy', 'ok')]] : parts;
+  const verdict = [
+    ...(parts.length === 0 ? [[span('healthy', 'ok')]] : parts),
+    ...(ignored > 0 ? [[span(`${ignored} ignored`, 'dim')]] : []),
+  ];
   return verdict.flatMap((part, index) => (index === 0 ? part : [span(', ', 'dim'), ...part]));
 }
 
@@ -255,7 +258,7 @@ function describeCheck(check: KubernetesCheck): Row {
 const indent = '  ';
 const detailIndent = '    ';
 const labelWidth = 16;
-/** Blanks between a title and the name of its rule. With one, both read as a sentence. */
+/** Blanks between a title and its code or rule. With one, both read as a sentence. */
 const ruleGap = 3;
 
 function findingLines(
@@ -267,7 +270,7 @@ function findingLines(
   const open = isOpen(state, finding);
   const key = findingKey(state, finding);
   const { text, tone } = severitySign(finding.severity);
-  const rule = [span(finding.rule, 'dim')];
+  const rule = [span(findShownCode(finding) ?? finding.rule, 'dim')];
   const titleText =
     finding.severity === 'unknown' && !open ? `${finding.title}: ${finding.evidence}` : finding.title;
   const titleLines = wrap(titleText, Math.max(10, width - indent.length - rowWidth(rule) - ruleGap));
