@@ -115,7 +115,7 @@ for (const version of etcdVersions) {
         : undefined;
     });
     const alarm = judgeCluster(evidence).find(({ rule }) => rule === 'alarms');
-    assert.match(alarm?.title ?? '', /m1 is out of space/);
+    assert.deepEqual([alarm?.code, alarm?.subject], ['nospace-alarm', 'm1']);
     assert.equal(alarm?.commands?.at(-1)?.words[0], 'reclaim');
     assert.equal(triageExitCode(evidence, judgeCluster(evidence)), 2);
   });
@@ -300,7 +300,8 @@ test('etcd 3.6: a member that was added and has not started is named, and counts
   });
   const findings = judgeCluster(evidence);
   const late = findings.find(({ rule }) => rule === 'member-answers');
-  assert.equal(late?.title, 'never started: the member added for http://127.0.0.1:9');
+  assert.equal(late?.code, 'member-never-started');
+  assert.ok(late.title.includes('http://127.0.0.1:9'));
   assert.match(late?.why ?? '', /the next failure stops the cluster/);
   assert.deepEqual(
     evidence.members.map(({ name }) => name),

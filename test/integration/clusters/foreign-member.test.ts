@@ -90,7 +90,7 @@ async function judgesOneCluster(t: TestContext, endpoints: readonly string[]): P
   const findings = judgeCluster(evidence);
   const [first] = findings;
   assert.equal(first?.severity, 'critical');
-  assert.equal(first?.title, 'm3 runs as a cluster of its own');
+  assert.deepEqual([first?.code, first?.subject], ['member-runs-other-cluster', 'm3']);
   assert.match(
     first?.evidence ?? '',
     /of m1, m2 and m3 \(.*\), reported by m1 and m2; cluster \w+ of m3 \(/u,
@@ -175,7 +175,7 @@ for (const version of chooseVersions(etcdVersions, '3.4')) {
     assert.equal((await failure(read(undecided))).kind, 'two-clusters');
     const evidence = await look(undecided);
     const findings = judgeCluster(evidence);
-    assert.ok(findings.some(({ title }) => title === 'two clusters respond, and none has a majority'));
+    assert.ok(findings.some(({ code }) => code === 'no-majority-cluster'));
     assert.ok(findings.some(({ rule, severity }) => rule === 'quorum' && severity === 'critical'));
     assert.equal(triageExitCode(evidence, findings), 2);
     assert.ok(failedChecks(checkCompact(evidence)).length > 0);
@@ -188,9 +188,7 @@ for (const version of chooseVersions(etcdVersions, '3.4')) {
     const lonely = connect(t, { endpoints: [m3, m1, m2], dialTimeoutMs: 1_000 });
     assert.equal((await failure(read(lonely))).kind, 'two-clusters');
     const alone = judgeCluster(await look(lonely));
-    assert.ok(
-      alone.some(({ title }) => title.startsWith('only m3 responds, and its cluster does not include')),
-    );
+    assert.ok(alone.some(({ code, title }) => code === 'lone-member' && title.includes('m3')));
     assert.equal(await read(connect(t, { endpoints: [m3] })), 'foreign');
 
     await etcd.restart();

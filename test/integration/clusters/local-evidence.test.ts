@@ -57,7 +57,7 @@ test("kops' story: the control files are gone, and etcd starts empty", async (t)
   assert.equal(found.code, 2);
   assert.equal(
     found.finding?.title,
-    'the cluster was re-initialized: the previous one had revision 4, this one has 1',
+    'the cluster was re-initialized: the previous cluster had revision 4, this cluster has 1',
   );
   assert.match(
     found.finding?.next ?? '',
@@ -124,13 +124,13 @@ test('triage and a compaction say how old the last good backup is, where this us
   const env = { XDG_STATE_HOME: join(root, 'state'), XDG_CONFIG_HOME: root, ETCDSCOPE_ROOT: root };
   const judge = async (...flags: string[]) => {
     const { stdout } = await runCommandWith(env, triageCommand, etcd, '-w', 'json', ...flags);
-    const findings: readonly { rule: string; severity: string; title: string; why: string }[] =
+    const findings: readonly { rule: string; severity: string; code: string; title: string; why: string }[] =
       JSON.parse(stdout).findings;
     return findings.find(({ rule }) => rule === 'backups');
   };
   assert.equal(await judge(), undefined);
   const empty = await judge('--backups', root);
-  assert.deepEqual([empty?.severity, empty?.title], ['warning', `there is no good backup in ${root}`]);
+  assert.deepEqual([empty?.severity, empty?.code], ['warning', 'no-good-backup']);
 
   const directory = join(root, 'backups');
   await mkdir(directory);

@@ -107,7 +107,10 @@ test('followers without a connection to each other are found, although all is he
     return all.length > 0 && all;
   });
   assert.deepEqual(others, []);
-  assert.equal(found?.title, `no connection between ${followers.map(({ name }) => name).join(' and ')}`);
+  assert.deepEqual(
+    [found?.code, found?.subject],
+    ['peers-disconnected', followers.map(({ name }) => name).join(' and ')],
+  );
   etcd.heal();
   await eventually('all is healthy again', async () => (await problems()).length === 0);
 });

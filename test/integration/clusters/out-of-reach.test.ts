@@ -59,8 +59,8 @@ for (const version of etcdVersions) {
       return evidence.quorumRead.known && isTold && evidence;
     });
     assert.deepEqual(
-      problems(misled).map(({ title }) => title),
-      [`m1, m2 and m3 advertise ${m1}, which points each client to its own host`],
+      problems(misled).map(({ code, subject }) => [code, subject]),
+      [['loopback-client-url', 'm1, m2 and m3']],
     );
     assert.match(problems(misled)[0]?.next ?? '', /--advertise-client-urls/u);
   });

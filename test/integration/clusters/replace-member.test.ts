@@ -100,7 +100,7 @@ test('a wait that is stopped says how to continue, and triage names the learner'
   assert.match(stopped.stdout, /stopped as asked, after 2 of 4 steps\. Run it again to resume/u);
 
   const { findings } = await triageOnHost(hosts.environment['ETCDSCOPE_ROOT'] ?? '');
-  const learner = findings.find(({ title }) => title.startsWith('never started'));
+  const learner = findings.find(({ code }) => code === 'member-never-started');
   const [promote = ''] = learner?.commands ?? [];
   assert.match(promote, /^etcdscope member promote [\da-f]+ --wait/u);
   const rest = hosts.type(`${promote} --yes`);

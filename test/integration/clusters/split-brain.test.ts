@@ -39,7 +39,7 @@ test('old members that return after a rescue are a split brain on both sides, un
 
   const alone = (await run('triage', '--backups', backups)).stdout;
   assert.match(alone, /the last good backup is/u);
-  assert.doesNotMatch(alone, /split brain/u);
+  assert.doesNotMatch(alone, /second-cluster/u);
   const { stdout: story } = await run('timeline');
   assert.match(story, /rescued from revision 4\b/u);
   const earlier = /etcdscope (timeline --file.*)/u.exec(story)?.[1] ?? assert.fail(story);
@@ -72,7 +72,10 @@ test('old members that return after a rescue are a split brain on both sides, un
   const joined = await run(...rejoin.split(' '), '--yes');
   assert.equal(joined.code, 0, joined.stderr);
   await start();
-  assert.doesNotMatch((await run('triage')).stdout, /split brain|re-initialized|went back/u);
+  assert.doesNotMatch(
+    (await run('triage')).stdout,
+    /second-cluster|cluster-reinitialized|revision-went-back/u,
+  );
 });
 
 test('a wiped member is no side to choose, and an unrelated cluster at a former address is no finding', async (t) => {
@@ -90,5 +93,5 @@ test('a wiped member is no side to choose, and an unrelated cluster at a former 
   await eventually('m3 is removed', () =>
     run('member', 'remove', id, '--yes').then(({ code }) => code === 0),
   );
-  assert.doesNotMatch((await run('triage')).stdout, /split brain|another cluster/u);
+  assert.doesNotMatch((await run('triage')).stdout, /second-cluster|other-cluster/u);
 });

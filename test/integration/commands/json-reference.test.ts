@@ -309,6 +309,10 @@ async function loseOnlyMember(stage: Stage): Promise<void> {
   });
   await run('triage', `triage --all --report ~/report.json --endpoints ${url} --insecure-skip-tls-verify`);
   await stage.validateFile('Report file', 'report.json');
+  await run(
+    'triage',
+    `triage --backups ~/none --ignore no-good-backup --endpoints ${url} --insecure-skip-tls-verify`,
+  );
 }
 
 /** The member is down, and its log has a fatal line. */

@@ -75,6 +75,6 @@ test('k0s: triage, defrag and member replace work on a controller that can ask o
   await members[0]?.kill();
   const { code, output } = await type('etcdscope triage');
   assert.match(output, /^[✖▲] .*\bc1\b/mu);
-  assert.doesNotMatch(output, /quorum is lost/u);
+  assert.doesNotMatch(output, /quorum-lost/u);
   assert.notEqual(code, 0);
 });

@@ -17,17 +17,17 @@ const client = `--endpoints=https://127.0.0.1:2379 --cacert=${pki}/ca.crt --cert
 const api = 'apiVersion: kubeadm.k8s.io/v1beta4';
 
 interface Finding {
-  readonly title: string;
+  readonly code: string;
   readonly evidence: string;
   readonly next: string;
   readonly commands: readonly string[];
 }
 
 /** Runs triage, and returns a function that finds a cause in its findings. */
-async function runTriage(host: NamespaceHost): Promise<(title: RegExp) => Finding> {
+async function runTriage(host: NamespaceHost): Promise<(code: string) => Finding> {
   const output = await host.run('etcdscope triage -w json 2>/dev/null || test $? = 2');
   const findings: readonly Finding[] = JSON.parse(output).findings;
-  return (title) => findings.find((finding) => title.test(finding.title)) ?? assert.fail(output);
+  return (code) => findings.find((finding) => finding.code === code) ?? assert.fail(output);
 }
 
 /** Does the work of the kubelet. */
@@ -65,27 +65,27 @@ test('a single master comes back after a lost disk, a new address and a lost cer
   await first.kill();
 
   await host.run('umount /var/lib/etcd');
-  await typeCorrection(host, (await runTriage(host))(/disk for \/var\/lib\/etcd is not mounted/u));
+  await typeCorrection(host, (await runTriage(host))('unmounted-directory'));
 
   // Without the route, each connection to the old address would wait for its timeout.
   await host.run(`set -e; mount -o remount,bind,ro /var/lib/etcd
     ip addr del ${host.address}/24 dev eth0; ip addr add 10.9.0.77/24 dev eth0; ip route add unreachable ${host.address}`);
   const findOnHost = await runTriage(host);
-  findOnHost(/file system of its data is read-only/u);
-  const moved = findOnHost(/no longer has the address 10\.9\.0\.1$/u);
+  findOnHost('read-only-directory');
+  const moved = findOnHost('address-missing');
   const lines = /etcd\.yaml:([\d,]*\d)/u.exec(moved.evidence)?.[1]?.split(',') ?? [];
   await host.run(`set -e; mount -o remount,bind,rw /var/lib/etcd
     sed -i '${lines.map((line) => `${line}s/${host.address}/10.9.0.77/`).join(';')}' ${manifest}
     ! grep ${host.address} ${manifest}`);
 
   await host.run(`echo '[' >>${manifest}`);
-  (await runTriage(host))(/manifest is not valid YAML/u);
+  (await runTriage(host))('invalid-manifest');
   await host.run(`sed -i '$d' ${manifest}`);
 
   await host.run(`rm ${pki}/peer.crt && cp ${pki}/peer.key ${pki}/server.key`);
   const findInFiles = await runTriage(host);
-  await typeCorrection(host, findInFiles(/peer\.crt does not exist/u));
-  await typeCorrection(host, findInFiles(/server\.key is not the key/u));
+  await typeCorrection(host, findInFiles('certificate-file'));
+  await typeCorrection(host, findInFiles('key-mismatch'));
   assert.ok(new X509Certificate(await readFile(join(host.root, pki, 'peer.crt'))).checkIP('10.9.0.77'));
 
   await startPod(host);

@@ -70,7 +70,7 @@ test('kine under an API server is found, judged by its own rules, and named when
   await api.stop();
   await kine.end('SIGKILL');
   const stopped = await triageOnHost(root);
-  assert.deepEqual(problemsIn(stopped), ['kine does not respond']);
+  assert.deepEqual(problemsIn(stopped), ['sql-store-down cluster']);
   assert.deepEqual(stopped.findings[0]?.commands, ['systemctl status k3s', 'journalctl -u k3s -n 100']);
   assert.doesNotMatch(JSON.stringify(stopped), /recover|rescue|quorum/u);
   assert.match((await run('kube', 'triage')).stdout, /kine does not respond.*systemctl status k3s/su);
@@ -117,13 +117,12 @@ test('a long history is a warning only if it is old, and until it is compacted',
   );
   // The history is nine minutes long, and then the writes have stopped.
   await renew(171);
-  const [idle, ...others] = problemsIn(await triageOnHost(root));
-  assert.match(idle ?? '', /^kine serves reads, but Kubernetes has not written for /u);
-  assert.deepEqual(others, []);
+  assert.deepEqual(problemsIn(await triageOnHost(root)), ['sql-no-writes cluster']);
 
   await renew(0);
   const stalled = await triageOnHost(root);
-  assert.match(problemsIn(stalled).join(), /^compaction does not keep up: 10,4\d\d revisions of history$/u);
+  assert.deepEqual(problemsIn(stalled), ['sql-compaction-behind cluster']);
+  assert.match(stalled.findings[0]?.title ?? '', /10,4\d\d revisions/u);
   assert.equal(stalled.code, 1);
   const size = stalled.findings.find(({ rule }) => rule === 'sql-size')?.title ?? '';
   assert.ok(size.includes(`state.db ${byteSize((await stat(kine.database)).size)}`), size);

@@ -112,7 +112,7 @@ test('behind a tunnel or a balancer, the other members are judged by their peer 
       `name: m${near + 1}\nlisten-client-urls: ${tunnel}\n`,
     );
     const result = await triageOnHost(root);
-    assert.match(problemsIn(result).join(), /do not respond here, but/u);
+    assert.match(problemsIn(result).join(), /^member-unreachable /u);
     assert.doesNotMatch(JSON.stringify(result), /tunnel/u);
   });
 
@@ -128,8 +128,7 @@ test('behind a tunnel or a balancer, the other members are judged by their peer 
   const findsDead = (endpoint: string) =>
     eventually(`${dead} is named`, async () => {
       const result = await triage([endpoint]);
-      const title = `${dead} does not respond: the next failure stops the cluster`;
-      return problemsIn(result).join() === title && result.code === 1;
+      return problemsIn(result).join() === `member-down ${dead}` && result.code === 1;
     });
 
   await t.test('a member that hangs is named, although etcd keeps its connection', async () => {

@@ -37,6 +37,7 @@ import { type RunningS3, s3Skip, startS3 } from '../../support/s3/start-s3.js';
 interface Found {
   readonly rule: string;
   readonly severity: string;
+  readonly code: string;
   readonly title: string;
   readonly why: string;
   readonly evidence: string;
@@ -158,7 +159,7 @@ describe('triage and the store', { skip: s3Skip, concurrency: true }, () => {
 
     const asked = await triage('--check-store', 'on', '--report', join(env.XDG_STATE_HOME, 'report'));
     const [behind] = selectFindings(asked);
-    assert.equal(behind?.title, `local backups are newer than those in s3://${name}/prod/`);
+    assert.equal(behind?.code, 'upload-missing');
     assert.ok(behind.evidence.includes(local) && behind.evidence.includes(own), behind.evidence);
     const written = asked.stdout + asked.stderr + (await readTree(env.XDG_STATE_HOME));
     assert.ok(written.includes(own) && !written.includes(secret) && !written.includes(id));

@@ -23,9 +23,9 @@ async function alterValue(etcd: RunningEtcd, index: number, from: string, to: st
   await etcd.restart();
 }
 
-const find = ({ findings }: TriageResult, title: RegExp): TriageFinding => {
-  const found = findings.find((finding) => title.test(finding.title));
-  return found ?? assert.fail(`${title} is not among ${findings.map((each) => each.title).join('; ')}`);
+const find = ({ findings }: TriageResult, code: string): TriageFinding => {
+  const found = findings.find((finding) => finding.code === code);
+  return found ?? assert.fail(`${code} is not among ${findings.map((each) => each.code).join('; ')}`);
 };
 
 /**
@@ -51,24 +51,23 @@ export async function replaceCorruptMember(
     await fill(etcd);
   }
   await alterValue(etcd, 2, 'balance 100', 'balance 900');
-  const different = /holds? different data: writes are refused/u;
   const stopped = await eventually('etcd has found the difference', async () => {
     const result = await triage(endpoints);
-    return result.findings.some(({ title }) => different.test(title)) && result;
+    return result.findings.some(({ code }) => code === 'corrupt-alarm') && result;
   });
   assert.equal(stopped.code, 2);
-  const [save, compare, disarm, ...others] = find(stopped, different).commands;
+  const [save, compare, disarm, ...others] = find(stopped, 'corrupt-alarm').commands;
   assert.deepEqual(others, []);
   if (isFull) {
     // Disarming NOSPACE first would let writes in while members differ.
-    assert.deepEqual(find(stopped, /out of space/u).commands, []);
+    assert.deepEqual(find(stopped, 'nospace-alarm').commands, []);
   }
   await type(save);
   await assert.rejects(type(disarm), /different/u, 'the alarm stays while members differ');
 
   // Exit code 2 says that the data differ.
   const compared = JSON.parse(await type(compare, '-w json || test $? = 2')) as TriageResult;
-  const { why, commands } = find(compared, /^members hold different data$/u);
+  const { why, commands } = find(compared, 'data-differs');
   assert.match(why, /different/u);
   assert.equal(commands.length, 3);
   await type(commands[0]);
@@ -81,14 +80,14 @@ export async function replaceCorruptMember(
   await replaceMember(etcd, () => type(replace), comparisonFlag(version));
   await type(disarm);
   if (isFull) {
-    for (const line of find(await triage(endpoints), /out of space/u).commands) {
+    for (const line of find(await triage(endpoints), 'nospace-alarm').commands) {
       await type(line);
     }
   }
   await etcd.etcdctl('put', 'account', 'balance 200');
   const healed = await triage(endpoints, ['--data', '--yes']);
   assert.deepEqual([problemsIn(healed), healed.code], [[], 0]);
-  find(healed, /^the same data on 3 members/u);
+  assert.match(find(healed, 'data-ok').title, /3 members/u);
 }
 
 async function idOf(etcd: RunningEtcd, name: string): Promise<string> {

@@ -37,10 +37,10 @@ export async function findCutOffMember(t: TestContext, version: EtcdVersion): Pr
       proxy.block(id);
     }
   }
-  const title = `m${index + 1} sees no leader, the others see m${leaderIndex + 1}`;
   await waitForLeadership(t, etcd.endpoints.slice(index, index + 1), 'no leader');
   const found = await triage(etcd.endpoints);
-  assert.deepEqual(problemsIn(found), [title]);
+  assert.deepEqual(problemsIn(found), [`leader-disagreement m${index + 1}`]);
+  assert.ok(found.findings[0]?.title.endsWith(`m${leaderIndex + 1}`));
   assert.match(found.findings[0]?.why ?? '', /the next failure stops the cluster$/u);
   assert.ok(found.findings.some((finding) => finding.title === 'quorum 2/3, survives 0 failures'));
 

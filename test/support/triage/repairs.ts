@@ -35,7 +35,7 @@ export async function repairFullQuota(t: TestContext, version: EtcdVersion): Pro
   await fill(etcd);
   const directory = await makeDirectory(t);
   const finding = await findingOf(etcd.endpoints, 'alarms');
-  assert.match(finding?.title ?? '', /m1 is out of space/u);
+  assert.deepEqual([finding?.code, finding?.subject], ['nospace-alarm', 'm1']);
   const lines = finding?.commands ?? [];
   assert.match(lines.at(-1) ?? '', /^etcdscope reclaim /u);
   for (const line of lines) {
@@ -63,7 +63,7 @@ export async function disarmRemovedMember(t: TestContext, version: EtcdVersion):
   });
   await etcd.kill(2);
   const finding = await findingOf(others, 'alarms');
-  assert.equal(finding?.title, 'a removed member left a NOSPACE alarm: writes are refused');
+  assert.equal(finding?.code, 'stale-nospace-alarm');
   const [disarm = '', ...more] = finding?.commands ?? [];
   assert.deepEqual(more, []);
   const directory = await makeDirectory(t);
@@ -97,7 +97,7 @@ export async function replaceLostMember(t: TestContext, version: EtcdVersion): P
   await etcd.kill(2);
   await etcd.removeData(2);
   const lost = await findingOf(etcd.endpoints.slice(0, 2), 'member-answers');
-  assert.equal(lost?.title, 'm3 does not respond: the next failure stops the cluster');
+  assert.deepEqual([lost?.code, lost?.subject], ['member-down', 'm3']);
   const [replace = '', ...others] = lost?.commands ?? [];
   assert.deepEqual(others, []);
   const directory = await makeDirectory(t);
@@ -114,7 +114,7 @@ export async function removeReplacedMember(t: TestContext, version: EtcdVersion)
   const others = [...etcd.endpoints.slice(1), added.url];
   await waitForLeadership(t, others, 'leader');
   const found = await triage(others);
-  assert.deepEqual(problemsIn(found), ['m1 does not respond: the next failure stops the cluster']);
+  assert.deepEqual(problemsIn(found), ['member-down m1']);
   const [remove = '', ...more] = found.findings[0]?.commands ?? [];
   assert.deepEqual(more, []);
   await typeAdvice(remove, version, await makeDirectory(t));
@@ -125,16 +125,16 @@ export async function removeReplacedMember(t: TestContext, version: EtcdVersion)
 /** Kills members of five, and expects one finding for all that are down. */
 export async function loseThreeOfFive(t: TestContext, version: EtcdVersion): Promise<void> {
   const etcd = await start(t, version, 5);
-  const expectOne = async (title: string, code: number): Promise<void> => {
+  const expectOne = async (problem: string, code: number): Promise<void> => {
     // A read without a quorum takes as long as it may.
     const result = await triage(etcd.endpoints, ['--command-timeout=10s']);
-    assert.deepEqual([problemsIn(result), result.code], [[title], code]);
+    assert.deepEqual([problemsIn(result), result.code], [[problem], code]);
   };
   await etcd.kill(3);
   await etcd.kill(4);
   await waitForLeadership(t, etcd.endpoints.slice(0, 3), 'leader');
-  await expectOne('m4 and m5 do not respond: the next failure stops the cluster', 1);
+  await expectOne('member-down m4 and m5', 1);
   await etcd.kill(2);
   await waitForLeadership(t, etcd.endpoints.slice(0, 2), 'no leader');
-  await expectOne('quorum is lost: m3, m4 and m5 do not respond', 2);
+  await expectOne('quorum-lost cluster', 2);
 }

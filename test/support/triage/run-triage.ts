@@ -2,6 +2,9 @@ import { runProgram } from '../program/run-program.js';
 
 export interface TriageFinding {
   readonly rule: string;
+  readonly code: string;
+  readonly subject: string;
+  readonly ignored?: true;
   readonly severity: 'critical' | 'warning' | 'unknown' | 'ok';
   readonly title: string;
   readonly why: string;
@@ -34,8 +37,8 @@ async function runTriage(
   return { code, findings: (JSON.parse(stdout) as TriageResult).findings };
 }
 
-/** The titles of critical findings and warnings. */
+/** The critical findings and warnings, each as its code and its subject: `member-down m1`. */
 export const problemsIn = ({ findings }: TriageResult): readonly string[] =>
   findings
     .filter(({ severity }) => severity === 'critical' || severity === 'warning')
-    .map(({ title }) => title);
+    .map(({ code, subject }) => `${code} ${subject}`);

@@ -45,10 +45,10 @@ export async function findSlowMember(
   const etcd = await start(t, version, 3);
   const { leaderIndex } = await readEndpointStatus(etcd);
   const index = who === 'leader' ? leaderIndex : (leaderIndex + 1) % 3;
-  const expected = `m${index + 1} responds much more slowly than the others`;
+  const expected = `slow-member m${index + 1}`;
   await whileStalling(etcd.pids()[index], stall, async () => {
-    const titles = problemsIn(await triage(etcd.endpoints));
-    assert.ok(titles.includes(expected), titles.join('; '));
+    const problems = problemsIn(await triage(etcd.endpoints));
+    assert.ok(problems.includes(expected), problems.join('; '));
   });
 }
 
@@ -59,7 +59,7 @@ export async function findSlowMember(
 export async function waitBeforeDefragmenting(t: TestContext): Promise<void> {
   const etcd = await start(t, '3.4', 3);
   const { findings, code } = await triage(etcd.endpoints);
-  const remark = findings.find(({ title }) => title.includes('defragmenting can corrupt a member'));
+  const remark = findings.find(({ code }) => code === 'release-with-data-bug');
   assert.deepEqual([remark?.severity, code], ['ok', 0], 'nothing is wrong with the cluster');
   const client = connect(t, { endpoints: etcd.endpoints });
   const { leaderIndex } = await readEndpointStatus(etcd);

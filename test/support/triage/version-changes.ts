@@ -6,13 +6,13 @@ import { problemsIn, type TriageResult, triage } from './run-triage.js';
 
 /** Members that change to another release of etcd, one after the other. */
 
-/** Waits until triage reports one problem with this title. */
-async function see(endpoints: readonly string[], title: string): Promise<TriageResult> {
-  const result = await eventually(title, async () => {
+/** Waits until triage reports one problem with this code. */
+async function see(endpoints: readonly string[], code: string): Promise<TriageResult> {
+  const result = await eventually(code, async () => {
     const now = await triage(endpoints);
-    return problemsIn(now).includes(title) && now;
+    return problemsIn(now).includes(`${code} cluster`) && now;
   });
-  assert.deepEqual(problemsIn(result), [title]);
+  assert.deepEqual(problemsIn(result), [`${code} cluster`]);
   return result;
 }
 
@@ -25,7 +25,7 @@ export async function upgradeOneByOne(t: TestContext): Promise<void> {
     await etcd.terminate(index);
     await etcd.restart(undefined, '3.7');
     if (index < 2) {
-      await see(etcd.endpoints, 'an upgrade from 3.6 to 3.7 is under way');
+      await see(etcd.endpoints, 'upgrade-unfinished');
     }
   }
   await seeNothing(etcd.endpoints);
@@ -39,16 +39,15 @@ export async function downgradeOneByOne(t: TestContext): Promise<void> {
   const etcd = await start(t, '3.7', 3);
   const { endpoints } = etcd;
   await etcd.etcdctl('put', 'k', 'v');
-  const enabled = 'a downgrade to 3.6 is enabled, and no member runs 3.6 yet';
   const change = async (index: number, version: '3.6' | '3.7') => {
     await etcd.terminate(index);
     await etcd.restart(undefined, version);
   };
 
   await etcd.etcdctl('downgrade', 'enable', '3.6');
-  await see(endpoints, enabled);
+  await see(endpoints, 'downgrade-unfinished');
   await change(0, '3.6');
-  const begun = await see(endpoints, 'a downgrade to 3.6 is under way');
+  const begun = await see(endpoints, 'downgrade-unfinished');
   await change(0, '3.7');
   const [cancel = ''] = begun.findings[0]?.commands ?? [];
   await typeAdvice(cancel, '3.7', await makeDirectory(t));
@@ -60,7 +59,7 @@ export async function downgradeOneByOne(t: TestContext): Promise<void> {
       assert.match(String(error), /downgrade job in progress/u);
     }),
   );
-  await see(endpoints, enabled);
+  await see(endpoints, 'downgrade-unfinished');
   for (const index of [0, 1, 2]) {
     await change(index, '3.6');
   }

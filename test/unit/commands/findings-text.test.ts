@@ -30,5 +30,5 @@ test('after a problem, the passed checks take one line', () => {
     { ...bare, rule: 'leader', code: 'no-leader', severity: 'critical', title: 'no leader' },
     ...passed,
   ]);
-  assert.deepEqual(lines, ['✖ no leader', '● 3 checks passed (--all shows each)']);
+  assert.deepEqual(lines, ['✖ no leader [no-leader]', '● 3 checks passed (--all shows each)']);
 });

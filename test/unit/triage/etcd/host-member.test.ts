@@ -197,7 +197,7 @@ test('members that only the configuration names are reported as not known', () =
     host,
   });
   const findings = judgeCluster(evidence);
-  assert.equal(findings[0]?.title, 'the members of the cluster are not known');
+  assert.equal(findings[0]?.code, 'members-unknown');
   assert.equal(triageExitCode(evidence, findings), 3);
 });
 

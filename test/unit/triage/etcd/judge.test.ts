@@ -63,7 +63,10 @@ test('findings are sorted worst first, and each problem has a reason, evidence a
     order,
     order.toSorted((a, b) => rank.indexOf(a) - rank.indexOf(b)),
   );
-  assert.deepEqual({ ...countFindings(findings), ok: 0 }, { critical: 1, warning: 1, unknown: 1, ok: 0 });
+  assert.deepEqual(
+    { ...countFindings(findings), ok: 0 },
+    { critical: 1, warning: 1, unknown: 1, ok: 0, ignored: 0 },
+  );
   for (const { severity, why, evidence: figures, next } of findings) {
     if (severity === 'critical' || severity === 'warning') {
       assert.ok(why && figures && next);
@@ -102,7 +105,7 @@ test('members are not called down when only their certificates are refused', () 
   const [finding, ...others] = findingsOf(clusterOf(members), 'member-answers');
   assert.ok(finding !== undefined && others.length === 0);
   assert.equal(finding.severity, 'critical');
-  assert.match(finding.title, /TLS/u);
+  assert.equal(finding.code, 'no-tls-connection');
   assert.doesNotMatch(finding.next ?? '', /systemctl/u);
 });
 
@@ -351,8 +354,8 @@ test('a member whose replacement is there already is only removed', () => {
     ({ severity }) => severity === 'warning' || severity === 'critical',
   );
   assert.deepEqual(
-    bad.map(({ title }) => title),
-    ['m1 does not respond: the next failure stops the cluster'],
+    bad.map(({ code, subject }) => [code, subject]),
+    [['member-down', 'm1']],
   );
   assert.deepEqual(typed(bad[0]), ['etcdscope member remove 8e9e05c52164694e']);
 });
@@ -361,8 +364,8 @@ test('three members with one cause are one finding that names them', () => {
   const members = [...membersOf(4), silentMember(5), silentMember(6), silentMember(7)];
   const silent = findingsOf(clusterOf(members), 'member-answers');
   assert.deepEqual(
-    silent.map(({ title }) => title),
-    ['m5, m6 and m7 do not respond: the next failure stops the cluster'],
+    silent.map(({ code, subject }) => [code, subject]),
+    [['member-down', 'm5, m6 and m7']],
   );
   const alarms = [1, 2, 3].map((ordinal) => ({ memberId: memberId(ordinal), alarm: 'NOSPACE' }));
   const full = { alarms, dbSize: 990, dbSizeInUse: 900, quota: { kind: 'reported', bytes: 1000 } } as const;
@@ -370,8 +373,8 @@ test('three members with one cause are one finding that names them', () => {
     ({ severity }) => severity !== 'ok',
   );
   assert.deepEqual(
-    about.map(({ title }) => title),
-    ['m1, m2 and m3 are out of space: writes are refused'],
+    about.map(({ code, subject }) => [code, subject]),
+    [['nospace-alarm', 'm1, m2 and m3']],
   );
   assert.match(about[0]?.evidence ?? '', /m1 99 % of 1\.0 kB, m2 99 %.*, m3 99 %/);
 });
@@ -397,8 +400,8 @@ test('a single member is ok, and one finding says what that means', () => {
   assert.equal(triageExitCode(evidence, findings), 0);
   const about = findings.filter(({ title, why }) => /failure|snapshot/u.test(title + why));
   assert.deepEqual(
-    about.map(({ title }) => title),
-    ['a single member: any failure stops the cluster'],
+    about.map(({ code }) => code),
+    ['single-member'],
   );
   assert.ok(about.every(isRemark));
 });
@@ -421,10 +424,10 @@ test('members: a silent one is a warning, one that refuses us is unknown, one th
     'member-answers',
   );
   assert.deepEqual(
-    findings.map(({ severity, title }) => [severity, title]),
+    findings.map(({ severity, code }) => [severity, code]),
     [
-      ['warning', 'never started: the member added for https://10.0.0.243:2380'],
-      ['unknown', 'm2: status'],
+      ['warning', 'member-never-started'],
+      ['unknown', 'member-answers-unknown'],
     ],
   );
   const learner = { ...unstartedMember(4), isLearner: true };
@@ -457,7 +460,7 @@ test('alarms: the commands for NOSPACE are only those that are still needed', ()
       revision: 4_200,
     });
     const findings = findingsOf(clusterOf([member]), 'alarms');
-    return typed(findings.find(({ title }) => title.includes('space') || title.includes('NOSPACE')));
+    return typed(findings.find(({ code }) => code.endsWith('nospace-alarm')));
   };
   const [look, free, ...others] = commandsAt(1000);
   assert.equal(look, 'etcdscope du');
@@ -476,7 +479,9 @@ test('alarms: nothing has to be freed for a removed member, also under CORRUPT',
     { memberId: 0n, alarm: 'CORRUPT' },
   ];
   const member = withStatus(1, { dbSize: 200, quota: { kind: 'reported', bytes: 1000 }, alarms });
-  const finding = findingsOf(clusterOf([member]), 'alarms').find(({ title }) => title.includes('NOSPACE'));
+  const finding = findingsOf(clusterOf([member]), 'alarms').find(
+    ({ code }) => code === 'stale-nospace-alarm',
+  );
   assert.match(finding?.title ?? '', /removed member/u);
   assert.doesNotMatch(finding?.next ?? '', /defragment/u);
 });
@@ -659,16 +664,16 @@ test('apply lag: more than 500 entries warn, more than 5,000 make etcd refuse re
 });
 
 test('apply lag: a member that received the whole database only reports an old index', () => {
-  const titleAt = (revision: number) => {
+  const judgeAt = (revision: number) => {
     const late = withStatus(3, { appliedIndex: 534, raftIndex: 14_038, revision });
     const others = [1, 2].map((ordinal) => withStatus(ordinal, { revision: 14_031 }));
-    return findingsOf(clusterOf([...others, late]), 'apply-lag').map(({ severity, title }) => [
+    return findingsOf(clusterOf([...others, late]), 'apply-lag').map(({ severity, code }) => [
       severity,
-      title,
+      code,
     ]);
   };
-  assert.deepEqual(titleAt(14_031), [['warning', 'm3 has all data, but does not count it as applied yet']]);
-  assert.deepEqual(titleAt(9_000), [['critical', 'm3 has not applied 13,504 committed entries']]);
+  assert.deepEqual(judgeAt(14_031), [['warning', 'applied-index-stale']]);
+  assert.deepEqual(judgeAt(9_000), [['critical', 'entries-not-applied']]);
 });
 
 test('learner: stuck only when it is behind and has stood still for a minute', () => {
@@ -689,10 +694,7 @@ test('learner: stuck only when it is behind and has stood still for a minute', (
   };
   assert.deepEqual(severitiesOf(evidence(60_000, behind), 'learner'), ['warning']);
   assert.deepEqual(severitiesOf(evidence(59_999, behind), 'learner'), ['ok']);
-  assert.match(
-    findingsOf(evidence(60_000, 31_204_118), 'learner')[0]?.title ?? '',
-    /has caught up: promote it/,
-  );
+  assert.equal(findingsOf(evidence(60_000, 31_204_118), 'learner')[0]?.code, 'learner-ready');
 });
 
 const versionsOf = (versions: readonly string[], change: Partial<MemberStatus> = {}) =>
@@ -704,16 +706,17 @@ const versionsOf = (versions: readonly string[], change: Partial<MemberStatus> =
 test('versions: upgrades and downgrades are distinguished, and mixed patch releases are ok', () => {
   const titles = (versions: readonly string[], change?: Partial<MemberStatus>) =>
     versionsOf(versions, change).map(({ title }) => title);
-  assert.deepEqual(titles(['3.6.13', '3.7.4', '3.7.4']), ['an upgrade from 3.6 to 3.7 is under way']);
+  assert.equal(versionsOf(['3.6.13', '3.7.4', '3.7.4'])[0]?.code, 'upgrade-unfinished');
   assert.deepEqual(titles(['3.6.13', '3.7.4'], { downgradeTo: '3.6.0' }), [
     'a downgrade to 3.6 is under way',
   ]);
   assert.deepEqual(titles(['3.7.4'], { downgradeTo: '3.6.0' }), [
     'a downgrade to 3.6 is enabled, and no member runs 3.6 yet',
   ]);
-  assert.deepEqual(titles(['3.7.4'], { downgradeTo: '3.6.0', storageVersion: '3.7.0' }), [
-    'a downgrade to 3.6 is being prepared: do not start 3.6 yet',
-  ]);
+  assert.equal(
+    versionsOf(['3.7.4'], { downgradeTo: '3.6.0', storageVersion: '3.7.0' })[0]?.code,
+    'downgrade-preparing',
+  );
   assert.deepEqual(
     versionsOf(['3.6.13', '3.6.16']).map(({ severity }) => severity),
     ['ok'],
@@ -815,7 +818,7 @@ test('endpoints: one of another cluster is critical, a detour to a member is men
   );
   const stranger = { endpoint: 'https://10.9.9.9:2379', memberId: 5n };
   const removed = clusterOf(membersOf(3), { strangers: [stranger] });
-  assert.match(findingsOf(removed, 'endpoints')[0]?.title ?? '', /not in the member list/);
+  assert.equal(findingsOf(removed, 'endpoints')[0]?.code, 'unlisted-member');
   assert.deepEqual(severitiesOf(foreign, 'endpoints'), ['critical']);
   const detour = memberOf(1, { route: 'configured', endpoint: 'https://203.0.113.7:2379' });
   const finding = findingsOf(clusterOf([detour, memberOf(2), memberOf(3)]), 'endpoints')[0];
