@@ -45,7 +45,7 @@ interface Running extends RespondingMember {
 const codes = [
   'downgrade-preparing',
   'downgrade-unfinished',
-  'upgrade-skips-version',
+  'incompatible-versions',
   'upgrade-too-early',
   'upgrade-unfinished',
   'release-with-data-bug',
@@ -131,7 +131,7 @@ function judgeUpgrade(all: readonly Running[], oldest: number, newest: number): 
   if (newest - oldest > 1) {
     return {
       ...common,
-      code: 'upgrade-skips-version',
+      code: 'incompatible-versions',
       title: `members run 3.${oldest} and 3.${newest}, which do not work together`,
       why: 'an upgrade that skips a minor version can stop the older members',
       next: `roll the members that run 3.${newest} back to 3.${oldest + 1}, and upgrade one minor version at a time`,
