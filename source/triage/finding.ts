@@ -90,12 +90,12 @@ export function joinUnknown<Rule extends string>(
 
 /**
  * A finding as a rule returns it. A warning or a critical finding needs a `Code`. Other findings get `RULE-ok` or
- * `RULE-unknown` unless they have a code. Without the type argument, the code is optional.
+ * `RULE-unknown` unless they have a code.
  */
-export type Verdict<Code extends string = never> = Omit<Finding, 'rule' | 'code' | 'group'> &
-  ([Code] extends [never] ? { readonly code?: string } : { readonly code: Code } | Unalarming<Code>);
+export type Verdict<Code extends string = string> = Omit<Finding, 'rule' | 'code' | 'group'> &
+  ({ readonly code: Code } | Unalarming<Code>);
 
-interface Unalarming<Code = never> {
+interface Unalarming<Code> {
   readonly severity: 'ok' | 'unknown';
   readonly code?: Code;
 }
@@ -143,7 +143,7 @@ export const runRule = <Evidence, Id extends string>(
 ): readonly Finding<Id>[] => rule.judge(evidence).map((verdict) => toFinding(rule, verdict));
 
 /** An ok or unknown verdict without a code, which every rule may return. */
-type PlainVerdict = Omit<Verdict, 'code' | 'severity'> & Unalarming;
+type PlainVerdict = Omit<Verdict, 'code' | 'severity'> & Unalarming<never>;
 
 export const wholeCluster = 'cluster';
 

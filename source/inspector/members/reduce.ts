@@ -3,7 +3,7 @@
 import type { MemberChange } from '../../actions/plans/member-change.js';
 import { clampIndex } from '../../base/text/list-window.js';
 import type { ClusterEvidence, ClusterHistory, DataCheck, LeaderChange } from '../../triage/etcd/evidence.js';
-import { judgeCluster, worstSeverity } from '../../triage/etcd/judge.js';
+import { countFindings, judgeCluster, worstSeverity } from '../../triage/etcd/judge.js';
 import {
   findLeader,
   findRespondingMembers,
@@ -369,7 +369,8 @@ function reasonOf(
   severity: Finding['severity'],
 ): Pick<ClusterSummary, 'reason' | 'otherReasons'> {
   if (severity === 'ok') {
-    return {};
+    const { ignored } = countFindings(findings);
+    return ignored > 0 ? { reason: `healthy, ${ignored} ignored` } : {};
   }
   const [first, ...others] = findings.filter((finding) => finding.severity === severity);
   if (first === undefined) {

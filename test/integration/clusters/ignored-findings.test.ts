@@ -47,7 +47,7 @@ test('a known warning is ignored by flag or setting, and a lost quorum is not', 
 
   const terminal = openTerminal([endpoints], { columns: 120, rows: 30, env });
   t.after(() => terminal.kill('SIGKILL'));
-  await terminal.see(/● healthy/u);
+  await terminal.see(/● healthy, \d ignored/u);
   terminal.type('0');
   await terminal.see(/etcd +● healthy, \d ignored/u);
 

@@ -6,7 +6,7 @@ import { describeMissingResponse, formatList, memberLabel } from '../responding-
 export const metricsRule = defineRule('metrics', 'processes', [], judgeMetrics);
 
 /** Says once that metrics are missing. The rules that need them then say nothing about that member. */
-function judgeMetrics(evidence: ClusterEvidence): readonly Verdict[] {
+function judgeMetrics(evidence: ClusterEvidence): readonly Verdict<never>[] {
   const refused = evidence.members.filter(
     ({ metrics }) => !metrics.known && metrics.why.reason !== 'not-asked',
   );
