@@ -202,14 +202,7 @@ export function findingSections(): string {
       const { title, about } = topics[rule];
       const findings = exampleClusters[rule].map((evidence) => findingOf(evidence, rule));
       // start-failures.md has the anchors of the causes.
-      const parts =
-        rule === 'start-failure'
-          ? findings.map(describeExample)
-          : [...Map.groupBy(findings, ({ code }) => code).values()].flatMap((alike) =>
-              alike.map((finding, index) =>
-                index === 0 ? describeFinding(finding) : describeExample(finding),
-              ),
-            );
+      const parts = rule === 'start-failure' ? findings.map(describeExample) : describeByCode(findings);
       return [`## ${title}`, describeRule(rule), about, ...parts].join('\n\n');
     })
     .join('\n\n');
@@ -232,8 +225,11 @@ function findingOf(evidence: ClusterEvidence, rule: RuleId): Finding {
 const severityNames = { critical: 'critical', warning: 'warning', unknown: 'unknown', ok: 'remark' } as const;
 
 /** The heading is the code, so that `#code` leads to it. */
-export const describeFinding = (finding: Finding): string =>
-  `### ${finding.code}\n\n${describeExample(finding)}`;
+export const describeByCode = (findings: readonly Finding[]): readonly string[] =>
+  [...Map.groupBy(findings, ({ code }) => code)].flatMap(([code, alike]) => [
+    `### ${code}`,
+    ...alike.map(describeExample),
+  ]);
 
 function describeExample({ severity, title, why, evidence, next, commands = [] }: Finding): string {
   const lines = commands.map((command) => commandText(command, noCommandFlags)).map(withoutTime);

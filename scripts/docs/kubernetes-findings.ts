@@ -1,8 +1,10 @@
+import { isRemark } from '../../source/triage/finding.js';
 import type { KubernetesFinding, KubernetesRule } from '../../source/triage/kubernetes/judge.js';
 import { exampleFaults } from '../../test/support/kubernetes/example-faults.js';
 import { type FakeKubernetes, judgeFake } from '../../test/support/kubernetes/fake-kubernetes.js';
-import { nowMs } from '../../test/support/kubernetes/objects.js';
-import { describeFinding, type Topic } from './findings.js';
+import { kubernetesWith, nowMs } from '../../test/support/kubernetes/objects.js';
+import { clusterOf, membersOf } from '../../test/support/triage/cluster-evidence.js';
+import { describeByCode, describeRule, type Topic } from './findings.js';
 
 const topics: Readonly<Record<KubernetesRule, Topic>> = {
   etcd: {
@@ -102,11 +104,15 @@ const topics: Readonly<Record<KubernetesRule, Topic>> = {
 
 /** The findings of each rule in the program's own words, which come from judging the example clusters. */
 export async function kubernetesSections(): Promise<string> {
+  // A live cluster, seen from a host that is not one of its masters.
+  const remote = kubernetesWith([], { etcd: clusterOf(membersOf(3)) });
+  const remarks = (await judgeFake(remote, nowMs)).filter(isRemark);
   const sections = Object.entries(topics).map(async ([rule, { title, about }]) => {
     const findings = await Promise.all(
       exampleFaults[rule as KubernetesRule].map((cluster) => findingOf(cluster, rule)),
     );
-    return [`## ${title}`, about, ...findings.map(describeFinding)].join('\n\n');
+    const own = remarks.filter((remark) => remark.rule === rule);
+    return [`## ${title}`, describeRule(rule), about, ...describeByCode([...findings, ...own])].join('\n\n');
   });
   return (await Promise.all(sections)).join('\n\n');
 }

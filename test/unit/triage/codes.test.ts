@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { exampleClusters } from '../../../scripts/docs/example-clusters.js';
 import { readPages } from '../../../scripts/docs/pages.js';
@@ -25,10 +26,12 @@ test('codes and rule ids are kebab-case, and unique among all kinds of triage', 
   }
 });
 
-test('each code about etcd is an anchor in the manual', async () => {
+test('each code is an anchor in the manual', async () => {
   const pages = await readPages();
   const listAnchors = (name: string) => {
-    const text = pages.find(({ file }) => file.endsWith(`reference/${name}`))?.current ?? '';
+    const text =
+      pages.find(({ file }) => file.endsWith(`reference/${name}`))?.current ??
+      readFileSync(new URL(`../../../docs/reference/${name}`, import.meta.url), 'utf8');
     return [...text.matchAll(/^### (\S+)$|<a id="([^"]+)">/gmu)].map(([, heading, id]) => heading ?? id);
   };
   const [ofRules, ofCauses] = [listAnchors('findings.md'), listAnchors('start-failures.md')];
@@ -39,6 +42,12 @@ test('each code about etcd is an anchor in the manual', async () => {
     }),
   );
   assert.deepEqual(missing, []);
+  for (const [name, documented] of [
+    ['kubernetes-findings.md', kubernetesRules],
+    ['upgrading-etcd.md', upgradeRules],
+  ] as const) {
+    assert.deepEqual(listAnchors(name).toSorted(), documented.flatMap(listCodes).toSorted(), name);
+  }
 });
 
 test('a warning is ignored by its code or by its rule, and is still counted', () => {

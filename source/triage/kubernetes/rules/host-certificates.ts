@@ -61,16 +61,20 @@ function judgeGroup(
     return [];
   }
   const users = [...new Set(group.map(({ user }) => user))];
-  const [code, plural] = describeDates(first, nowMs);
+  const plural = {
+    expired: judged.text,
+    expiring: `expire in ${duration(first.validToMs - nowMs)}`,
+    'not-yet-valid': `are not valid before ${calendarDay(first.validFromMs)}`,
+  }[judged.state];
   const role = findRole(first);
   const isOnlyAdmins = group.every(({ path }) => path.includes('admin'));
   return [
     {
-      code,
+      code: `kube-certificate-${judged.state}`,
       severity: isOnlyAdmins ? 'warning' : judged.severity,
       subject: thisHost,
       // A certificate that is still valid cannot be the cause of another finding.
-      ...(code === 'kube-certificate-expiring' && { placeOf: 'certificate-requests' }),
+      ...(judged.state === 'expiring' && { placeOf: 'certificate-requests' }),
       title:
         group.length === 1
           ? `${safeText(first.path)} ${judged.text}`
@@ -86,16 +90,6 @@ function judgeGroup(
           )),
     },
   ];
-}
-
-/** Returns the code, and the end of a title about several certificates. */
-function describeDates({ validFromMs, validToMs }: HostCertificate, nowMs: number): readonly [Code, string] {
-  if (validFromMs > nowMs) {
-    return ['kube-certificate-not-yet-valid', `are not valid before ${calendarDay(validFromMs)}`];
-  }
-  return validToMs <= nowMs
-    ? ['kube-certificate-expired', `expired ${duration(nowMs - validToMs)} ago`]
-    : ['kube-certificate-expiring', `expire in ${duration(validToMs - nowMs)}`];
 }
 
 const describe = ({ path, validToMs }: HostCertificate): string =>
