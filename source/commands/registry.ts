@@ -14,7 +14,7 @@ const createEntry = (
   aliases: readonly string[] = [],
 ): CommandEntry => ({ name, aliases, load });
 
-/** Every command but the inspector itself, in the order of the help. */
+/** Every command but the inspector itself. `program/command-groups.ts` places each one in the help. */
 export const commandEntries: readonly CommandEntry[] = [
   createEntry('local', async () => (await import('./local/local.js')).localCommand),
   createEntry('open', async () => (await import('./local/open.js')).openCommand),

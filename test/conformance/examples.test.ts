@@ -7,6 +7,7 @@ import { type TestContext, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { ctlCommand } from '../../source/commands/etcdctl/command.js';
 import { utlCommand } from '../../source/commands/etcdutl/command.js';
+import { commandEntries } from '../../source/commands/registry.js';
 import { emptyFolder } from '../support/empty-folder.js';
 import { bytes, clientOf } from '../support/etcd/connect.js';
 import { haveEtcd } from '../support/etcd/etcd-binaries.js';
@@ -193,9 +194,6 @@ const isElsewhere = (line: string): boolean =>
 /** `diff` ends with 1 if there are differences, `triage` for warnings about a single member, `check` on a busy machine. */
 const mayEndWithOne = /^etcdscope (?:diff|triage|check)\b/u;
 
-const namesOf = (help: string): readonly string[] =>
-  Array.from(help.matchAll(/^ {2}([\w-]+)/gmu), ([, name = '']) => name);
-
 const examplesOf = (help: string): readonly string[] =>
   Array.from(help.split(/^Examples\n/mu)[1]?.matchAll(/^ {2}(etcd\S.*)$/gmu) ?? [], ([, line = '']) => line);
 
@@ -226,9 +224,8 @@ test('the examples in every --help work when they are pasted', async (t) => {
   const targetUrl = await startTarget(t);
   const run = (line: string) => paste(line, { directory, etcd });
   assert.equal((await run(`etcdscope context save new --endpoints ${targetUrl}`)).code, 0);
-  const names = namesOf((await run('etcdscope help commands')).stdout);
-  assert.ok(names.length >= 20, names.join());
-  for (const name of names) {
+  // Later examples use what earlier ones have made, so the order does not follow the groups of the help.
+  for (const { name } of commandEntries) {
     const help = (await run(`etcdscope ${name} --help`)).stdout;
     // The help of a drop-in has the sections of etcdctl's, and so its examples are only in the manual.
     const dropIn = [ctlCommand, utlCommand].find((command) => command.name === name);
