@@ -1,14 +1,11 @@
+import { parseGoFlags } from '../shared/go-flags.js';
 import { ConfigError } from './errors.js';
 import type { Settings } from './setting.js';
 import { flagKind, SettingCollector } from './setting-collector.js';
 
 const variablePrefix = 'ETCD_';
 
-/**
- * Reads the command line and `ETCD_*` variables by the rules of Go's flag package: one or two dashes, and `=`
- * or a space before the value.
- * @throws ConfigError
- */
+/** Reads the command line and `ETCD_*` variables. @throws ConfigError */
 export function parseSettings(
   argv: readonly string[],
   environment: Readonly<Record<string, string | undefined>>,
@@ -52,23 +49,21 @@ function parseVariables(
 }
 
 function parseArguments(argv: readonly string[], collector: SettingCollector): void {
-  const rest = [...argv];
-  for (let argument = rest.shift(); argument !== undefined; argument = rest.shift()) {
-    const [, dashes, written, text] = /^(--?)([^=]*)(?:=(.*))?$/s.exec(argument) ?? [];
-    if (dashes === undefined || written === undefined || written === '') {
-      throw new ConfigError(`"${argument}" is not a flag: etcdscope node takes flags only, see --help`);
-    }
-    const name = written === 'h' ? 'help' : written;
+  const expand = (written: string) => (written === 'h' ? 'help' : written);
+  const { flags, rest } = parseGoFlags(argv, (name) => flagKind(expand(name)) !== 'boolean');
+  for (const { word, name: written, value } of flags) {
+    const name = expand(written);
     const source = `--${name}`;
-    const kind = flagKind(name);
-    if (kind === undefined) {
+    if (flagKind(name) === undefined) {
       collector.refuseRemoved(name, source);
-      throw new ConfigError(`${argument.split('=')[0]} is not a flag of etcd: see --help`);
+      throw new ConfigError(`${word.split('=')[0]} is not a flag of etcd: see --help`);
     }
-    const value = text ?? (kind === 'boolean' ? 'true' : rest.shift());
     if (value === undefined) {
-      throw new ConfigError(`--${name} needs a value`);
+      throw new ConfigError(`${source} needs a value`);
     }
     collector.set(name, { source, text: value });
+  }
+  if (rest.length > 0) {
+    throw new ConfigError(`"${rest[0]}" is not a flag: etcdscope node takes flags only, see --help`);
   }
 }

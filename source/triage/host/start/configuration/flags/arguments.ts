@@ -1,11 +1,12 @@
 /** Finds arguments that this version of etcd refuses. */
 
+import type { Argument } from '../../../../../../node-core/shared/go-flags.js';
 import { type FlagProblem, findFlagProblem } from '../../../../../etcd/distributions/etcd-flags.js';
 import { formatList } from '../../../../etcd/responding-members.js';
 import type { Member } from '../member.js';
 import { type Cause, configurationCause, type Result } from '../result.js';
 import { locateWord } from '../sources.js';
-import { type Argument, type CommandLine, isInEveryVersion, parseCommandLine } from './command-line.js';
+import { type CommandLine, isInEveryVersion, parseCommandLine } from './command-line.js';
 import { listEditCommands } from './edit-commands.js';
 
 export async function checkArguments(member: Member): Promise<readonly Result[]> {

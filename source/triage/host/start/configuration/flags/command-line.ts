@@ -1,16 +1,8 @@
 /** Parses etcd's arguments exactly as Go's flag package does. Discovery is more lenient. */
 
+import { type Argument, parseGoFlags } from '../../../../../../node-core/shared/go-flags.js';
 import { findFlagProblem } from '../../../../../etcd/distributions/etcd-flags.js';
 import type { Member } from '../member.js';
-
-export interface Argument {
-  /** The argument as it was written, with its dashes and with `=VALUE`. */
-  readonly word: string;
-  readonly name: string;
-  /** Undefined when the flag needs a value, and is the last argument. */
-  readonly value: string | undefined;
-  readonly isOneWord: boolean;
-}
 
 export interface CommandLine {
   readonly flags: readonly Argument[];
@@ -51,21 +43,9 @@ export async function isKnownFlag({ readVersion }: Member, flag: string): Promis
 }
 
 export function parseCommandLine(args: readonly string[]): CommandLine {
-  const flags: Argument[] = [];
-  for (let index = 0; index < args.length; index += 1) {
-    const word = args[index] ?? '';
-    const [, name, given] = /^--?(?!-$)([^=]+)(?:=(.*))?$/su.exec(word) ?? [];
-    if (name === undefined) {
-      return { flags, hasOperand: word !== '--' || index + 1 < args.length };
-    }
+  const { flags, rest } = parseGoFlags(args, (name, next = '-') => {
     const isUnknown = findFlagProblem(name, '3.7')?.kind === 'unknown';
-    const isOneWord =
-      given !== undefined ||
-      isBooleanFlag(name) ||
-      ignored.test(name) ||
-      (isUnknown && (args[index + 1] ?? '-').startsWith('-'));
-    index += isOneWord ? 0 : 1;
-    flags.push({ word, name, value: isOneWord ? (given ?? 'true') : args[index], isOneWord });
-  }
-  return { flags, hasOperand: false };
+    return !isBooleanFlag(name) && !ignored.test(name) && !(isUnknown && next.startsWith('-'));
+  });
+  return { flags, hasOperand: rest.length > (rest[0] === '--' ? 1 : 0) };
 }

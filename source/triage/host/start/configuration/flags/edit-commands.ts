@@ -1,5 +1,6 @@
 /** Makes the commands that remove or rename flags which an upgrade has dropped. */
 
+import type { Argument } from '../../../../../../node-core/shared/go-flags.js';
 import { baseName } from '../../../../../etcd/connect/discovery/shell-words.js';
 import type { FlagProblem } from '../../../../../etcd/distributions/etcd-flags.js';
 import { parking } from '../../../../../etcd/distributions/service-control.js';
@@ -7,7 +8,6 @@ import { hostCommand, type TypedCommand } from '../../../../typed-command.js';
 import type { Member } from '../member.js';
 import { commandUnless } from '../result.js';
 import { variableName } from '../sources.js';
-import type { Argument } from './command-line.js';
 
 interface RefusedFlag {
   readonly flag: Argument;
