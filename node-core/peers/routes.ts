@@ -1,5 +1,3 @@
-/** The HTTP paths of the peer port. */
-
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import { crc32 } from 'node:zlib';
 import { Message, MessageType } from '../../proto/generated/raftpb.js';

@@ -4,6 +4,7 @@ import { dirname, resolve } from 'node:path';
 import { readBoundedFile, readFlags } from '../shared/bounded-read.js';
 import { errorCode, rethrowSyncFailure, SyncFailedError } from '../shared/disk-error.js';
 import { makeDirectory } from '../shared/make-directory.js';
+import { syncDirectory } from '../shared/sync-directory.js';
 import type { Disk, DiskFile } from './disk.js';
 
 /** Only the owner may read and write the files. */
@@ -52,19 +53,6 @@ async function list(path: string): Promise<string[]> {
       return [];
     }
     throw error;
-  }
-}
-
-/** Windows cannot open directories. Its file systems keep names in a journal. */
-async function syncDirectory(path: string): Promise<void> {
-  if (process.platform === 'win32') {
-    return;
-  }
-  const handle = await open(path, 'r');
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
   }
 }
 

@@ -1,5 +1,3 @@
-/** The interface of a member that the gRPC services and the HTTP routes use. */
-
 import type {
   AlarmMember,
   AlarmRequest,

@@ -1,5 +1,3 @@
-/** Decodes the elements of a bbolt page. */
-
 import { findFirst } from '../../shared/binary-search.js';
 import { CorruptDatabaseError } from './errors.js';
 import {

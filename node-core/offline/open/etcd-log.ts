@@ -1,5 +1,3 @@
-/** Reads the write-ahead log in a data directory of etcd, without changing it. */
-
 import { join } from 'node:path';
 import { Metadata } from '../../../proto/generated/etcdserverpb.js';
 import type { ConfState, HardState } from '../../../proto/generated/raftpb.js';

@@ -1,5 +1,3 @@
-/** Opens the stores on a snapshot, or on the directory of a stopped member. */
-
 import { dirname } from 'node:path';
 import { WalCorruptError, WalSnapshotMissingError } from '../../formats/wal/errors.js';
 import type { GrowthCheck } from '../../ports/disk.js';

@@ -1,5 +1,3 @@
-/** Describes the data of a stopped etcd to the operator. */
-
 import type { Database } from '../../formats/bbolt/reader.js';
 import { decodeMemberJson } from '../../formats/membership/member-json.js';
 import { decodeCompactRevision, metaKeys } from '../../formats/schema/meta.js';

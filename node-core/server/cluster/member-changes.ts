@@ -1,5 +1,3 @@
-/** Adds, promotes and removes members. */
-
 import { ConfChangeType } from '../../../proto/generated/raftpb.js';
 import { type ClusterMember, encodeMemberJson } from '../../formats/membership/member-json.js';
 import type { PeerTransport } from '../../peers/types.js';

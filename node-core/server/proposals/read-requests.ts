@@ -53,10 +53,6 @@ export class ReadRequests {
     return new Promise((resolve, reject) => this.#arriving.push({ resolve, reject }));
   }
 
-  get hasArrivals(): boolean {
-    return this.#arriving.length > 0;
-  }
-
   /** Sends one request to Raft for all reads that have arrived. */
   submit(node: RaftNode): void {
     if (this.#arriving.length > 0) {

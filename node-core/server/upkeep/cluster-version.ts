@@ -1,5 +1,3 @@
-/** The leader's check of the versions that the members run. */
-
 import { parseMemberVersions } from '../../peers/member-versions.js';
 import type { PeerTransport } from '../../peers/types.js';
 import type { Clock } from '../../ports/clock.js';

@@ -1,5 +1,3 @@
-/** Keeps users and roles, and decides what they may do. */
-
 import {
   type Permission,
   Permission_Type as PermissionType,

@@ -1,5 +1,3 @@
-/** The members of the cluster and its version, as the backend stores them. */
-
 import type { ConfChange, ConfState } from '../../../proto/generated/raftpb.js';
 import { decodeDowngradeTarget, encodeDowngradeJson } from '../../formats/membership/downgrade-json.js';
 import {
@@ -123,15 +121,6 @@ export class Cluster {
     if (member !== undefined) {
       this.#save({ ...member, name, clientUrls: [...clientUrls] });
     }
-  }
-
-  /** @returns false if there is no such member */
-  setPeerUrls(id: bigint, peerUrls: readonly string[]): boolean {
-    const member = this.#members.get(id);
-    if (member !== undefined) {
-      this.#save({ ...member, peerUrls: [...peerUrls] });
-    }
-    return member !== undefined;
   }
 
   /** The version that all members have agreed on, such as `3.6.0`. Undefined until then. */

@@ -11,7 +11,8 @@ import { readdir, rm, rmdir, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { readBoundedFile, smallFileBytesMax } from '../../../node-core/shared/bounded-read.js';
 import { makeDirectory } from '../../../node-core/shared/make-directory.js';
-import { syncDirectory, writeFileAtomically } from '../../base/files/write-atomically.js';
+import { syncDirectory } from '../../../node-core/shared/sync-directory.js';
+import { writeFileAtomically } from '../../base/files/write-atomically.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { RescueError } from './errors.js';
 

@@ -1,9 +1,7 @@
 import { type FileHandle, link, lstat, open, readdir, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { syncDirectory } from '../../../node-core/shared/sync-directory.js';
 import { loadCrypto } from '../lazy-builtins.js';
-
-/** Windows cannot fsync a directory. Its file systems keep names in their journal. */
-const namesNeedSync = process.platform !== 'win32';
 
 /**
  * Writes a small file of this program, such as its settings; `writeUserFile` is for files that the user names.
@@ -50,17 +48,5 @@ export async function removeAbandonedDrafts(path: string, nowMs: number): Promis
         await rm(join(directory, other), { force: true }).catch(() => undefined);
       }
     }
-  }
-}
-
-export async function syncDirectory(path: string): Promise<void> {
-  if (!namesNeedSync) {
-    return;
-  }
-  const directory = await open(path, 'r');
-  try {
-    await directory.sync();
-  } finally {
-    await directory.close();
   }
 }

@@ -2,9 +2,10 @@ import { constants } from 'node:fs';
 import { copyFile, type FileHandle, link, lstat, open, rename, rm, stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { removeAfterKill } from '../../../node-core/shared/after-kill.js';
+import { syncDirectory } from '../../../node-core/shared/sync-directory.js';
 import { errorCode } from '../../base/files/error-code.js';
 import { linkUnnamed, openUnnamed } from '../../base/files/unnamed-file.js';
-import { nameDraft, removeAbandonedDrafts, syncDirectory } from '../../base/files/write-atomically.js';
+import { nameDraft, removeAbandonedDrafts } from '../../base/files/write-atomically.js';
 import { type GuardedFile, guardHandle } from './guarded-file.js';
 import { type GuardOptions, guardPath, WriteError, type WriteGuard } from './write-guard.js';
 

@@ -1,5 +1,3 @@
-/** Serves the method `Downgrade` of the maintenance service. */
-
 import {
   DowngradeRequest_DowngradeAction as DowngradeAction,
   type DowngradeRequest,

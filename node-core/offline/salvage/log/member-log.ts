@@ -1,5 +1,3 @@
-/** What is left of the write-ahead log of a member. */
-
 import { join } from 'node:path';
 import { Metadata } from '../../../../proto/generated/etcdserverpb.js';
 import { Entry } from '../../../../proto/generated/raftpb.js';

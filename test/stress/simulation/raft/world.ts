@@ -1,6 +1,6 @@
-import { bootstrapLog } from '../../../../node-core/raft/bootstrap.js';
 import { HardState, type Message } from '../../../../proto/generated/raftpb.js';
 import { emptyBytes } from '../../../../proto/wire.js';
+import { bootstrapLog } from '../../../support/node-core/bootstrap-log.js';
 import { Agenda } from '../host/agenda.js';
 import { Chaos } from '../host/chaos.js';
 import { Network } from '../host/network.js';

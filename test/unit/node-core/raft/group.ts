@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { bootstrapLog } from '../../../../node-core/raft/bootstrap.js';
 import { isConfChangeEntry } from '../../../../node-core/raft/conf-change.js';
 import { MemoryStorage } from '../../../../node-core/raft/memory-storage.js';
 import { createRaftNode } from '../../../../node-core/raft/node.js';
@@ -17,6 +16,7 @@ import {
   SnapshotMetadata,
 } from '../../../../proto/generated/raftpb.js';
 import { emptyBytes } from '../../../../proto/wire.js';
+import { bootstrapLog } from '../../../support/node-core/bootstrap-log.js';
 
 export const electionTicks = 10;
 

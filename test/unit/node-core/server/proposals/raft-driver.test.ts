@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Wal } from '../../../../../node-core/formats/wal/types.js';
-import { bootstrapLog } from '../../../../../node-core/raft/bootstrap.js';
 import { MemoryStorage } from '../../../../../node-core/raft/memory-storage.js';
 import { createRaftNode } from '../../../../../node-core/raft/node.js';
 import type { RaftNode } from '../../../../../node-core/raft/types.js';
@@ -16,6 +15,7 @@ import {
   MessageType,
 } from '../../../../../proto/generated/raftpb.js';
 import { eventually } from '../../../../support/eventually.js';
+import { bootstrapLog } from '../../../../support/node-core/bootstrap-log.js';
 import { SimulatedClock } from '../../../../support/ports/simulated-clock.js';
 
 /** A log whose writes become durable when the test says so. */

@@ -1,14 +1,14 @@
 /** Founds a Raft group. */
 
+import { invariant } from '../../../node-core/raft/invariant.js';
+import type { NodeId } from '../../../node-core/raft/types.js';
 import {
   ConfChange,
   ConfChangeType,
   type Entry,
   EntryType,
   HardState,
-} from '../../proto/generated/raftpb.js';
-import { invariant } from './invariant.js';
-import type { NodeId } from './types.js';
+} from '../../../proto/generated/raftpb.js';
 
 export interface FirstMember {
   readonly id: NodeId;
