@@ -1,8 +1,9 @@
 import { constants, write } from 'node:fs';
-import { type FileHandle, open, readdir, rename, rm, unlink } from 'node:fs/promises';
+import { type FileHandle, open, rename, rm, unlink } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { readBoundedFile, readFlags } from '../shared/bounded-read.js';
 import { errorCode, rethrowSyncFailure, SyncFailedError } from '../shared/disk-error.js';
+import { listDirectory } from '../shared/list-directory.js';
 import { makeDirectory } from '../shared/make-directory.js';
 import { syncDirectory } from '../shared/sync-directory.js';
 import type { Disk, DiskFile } from './disk.js';
@@ -20,7 +21,7 @@ const zeros = new Uint8Array(1 << 20);
 /** The machine's disk. Every call, including a sync, runs on libuv's thread pool. */
 export const realDisk: Disk = {
   makeDirectory: makeDirectoryDurably,
-  list,
+  list: listDirectory,
   async open(path, mode) {
     return new RealFile(await open(path, openFlags[mode], fileMode), mode !== 'read');
   },
@@ -42,17 +43,6 @@ async function makeDirectoryDurably(path: string): Promise<void> {
   }
   for (let made = directory; made.length >= topmost.length; made = dirname(made)) {
     await syncDirectory(dirname(made));
-  }
-}
-
-async function list(path: string): Promise<string[]> {
-  try {
-    return (await readdir(path)).sort();
-  } catch (error) {
-    if (errorCode(error) === 'ENOENT') {
-      return [];
-    }
-    throw error;
   }
 }
 

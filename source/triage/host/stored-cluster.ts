@@ -2,9 +2,9 @@
 
 import { join } from 'node:path';
 import { findSegments } from '../../../node-core/formats/wal/segment-name.js';
-import { realDisk } from '../../../node-core/ports/real-disk.js';
 import { errorMessage } from '../../../node-core/shared/error-message.js';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
+import { listDirectory } from '../../../node-core/shared/list-directory.js';
 import { errorCode } from '../../base/files/error-code.js';
 import type { StoredCluster, StoredMember } from '../../etcd/distributions/known-members.js';
 import { applyChanges, readLog } from './stored/log.js';
@@ -69,7 +69,7 @@ function addPublished(
 }
 
 const listFiles = (directory: string): Promise<readonly string[]> =>
-  realDisk.list(directory).catch((error) => Promise.reject(describeUnreadable(directory, error)));
+  listDirectory(directory).catch((error) => Promise.reject(describeUnreadable(directory, error)));
 
 function describeUnreadable(path: string, error: unknown): Error {
   const reason = errorMessage(error);

@@ -2,8 +2,8 @@ import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { findRaftSnapshots, type SnapshotPosition } from '../../../../../node-core/formats/raft-snapshot.js';
 import { findSegments, type SegmentName } from '../../../../../node-core/formats/wal/segment-name.js';
-import { realDisk } from '../../../../../node-core/ports/real-disk.js';
 import { ExpectedError } from '../../../../../node-core/shared/expected-error.js';
+import { listDirectory } from '../../../../../node-core/shared/list-directory.js';
 import type { HostFiles } from '../../../../etcd/connect/discovery/host-files.js';
 
 export interface MemberFile {
@@ -75,7 +75,7 @@ export const stampOfAll = ({ database, segments, raftSnapshots, received }: Memb
 
 /** `HostFiles.list` remembers its result, and would hide a change. */
 async function listNames(host: HostFiles, directory: string): Promise<readonly string[]> {
-  return realDisk.list(await host.actualPath(directory));
+  return listDirectory(await host.actualPath(directory));
 }
 
 async function describeFile(host: HostFiles, path: string): Promise<MemberFile> {
