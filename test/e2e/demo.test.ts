@@ -59,9 +59,9 @@ test('a walk through the demo: a key, the log, the help, a compaction, and out',
   await shell.see(/ (?:[3-9]|\d{2,}) changes/u);
 
   shell.type('?');
-  await shell.see('Keys of etcdscope');
+  await shell.see('╭ Shortcuts');
   shell.type('\x1b');
-  await shell.unsee('Keys of etcdscope');
+  await shell.unsee('╭ Shortcuts');
 
   shell.type('6');
   await shell.see('Defragment');
@@ -136,7 +136,7 @@ test('if the member of the demo dies, the inspector reports it and removes the d
 test('control-C ends the demo from anywhere', async (t) => {
   const shell = await openDemo(t);
   shell.type('/');
-  await shell.see('keys go to the text field');
+  await shell.see('typing in the text field');
   shell.type('\x03');
   assert.equal(await shell.backInShell(), 0);
   await temporaryDataGone(shell.directory);

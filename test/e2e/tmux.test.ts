@@ -33,10 +33,10 @@ test('in tmux with its default settings, copying reaches the clipboard, and esca
   const sequence = `;${Buffer.from('/config/').toString('base64')}`;
   await eventually('the terminal is given the key', () => terminal.written().includes(sequence));
   terminal.type('/');
-  await terminal.see('keys go to the text field');
+  await terminal.see('typing in the text field');
   // After an escape, tmux waits half a second for more characters, and sends both at once.
   terminal.type('\x1b');
   terminal.type('4');
   await terminal.see('╭ Members');
-  await terminal.unsee('keys go to the text field');
+  await terminal.unsee('typing in the text field');
 });

@@ -105,8 +105,8 @@ for (const version of oldestAndNewest) {
     await shell.see('phase Pending→Running · ready 0/1→1/1');
     await shell.see(/Watch ─ everything ─ live ─ 2 kinds folded/u);
     await put(key, pod(3, 'Running', false, 1, 'CrashLoopBackOff'));
-    await shell.see('ready 1/1→0/1 · reason –→CrashLoopBackOff');
-    await shell.see('restarts –→1  by kubelet');
+    await shell.see('ready 1/1→0/1 · reason none→CrashLoopBackOff');
+    await shell.see('restarts none→1  by kubelet');
     await shell.until('for noise to be counted', (screen) => {
       const [, folded = '0'] = /([\d,]+) folded ─╯/u.exec(screen) ?? [];
       return Number(folded.replaceAll(',', '')) > 300;

@@ -1,6 +1,6 @@
 import { fromBytes } from '../../base/bytes/byte-string.js';
 import { chooseFolds, showAll, type WatchFilter } from '../../keyspace/watch/filter.js';
-import { parseWords } from '../../keyspace/watch/filter-terms.js';
+import { parseTerms } from '../../keyspace/watch/filter-terms.js';
 import { type FlagSpec, type FlagValues, UsageError } from '../shared/command.js';
 
 /** The flags that each stand for one word of a filter, and how that word begins. */
@@ -60,7 +60,8 @@ export const filterFlags: readonly FlagSpec[] = [
     name: 'filter',
     type: 'string',
     placeholder: 'TERMS',
-    description: 'filter as / does in the inspector: "web kind:pods -ns:test by:kubelet re:^/registry"',
+    description:
+      'filter as / does in the inspector: "cart|web !canary -l app=web kind:pods -ns:test by:kubelet re:^/registry"',
   },
   {
     name: 'fold',
@@ -72,13 +73,11 @@ export const filterFlags: readonly FlagSpec[] = [
 /** @throws UsageError */
 export function parseFilterFlags(flags: FlagValues, prefix: Uint8Array): WatchFilter {
   const typed = flags.get('filter');
-  const parsed = parseWords([
-    ...words.flatMap(([{ name }, word]) => {
-      const value = flags.get(name);
-      return typeof value === 'string' ? [`${word}${value}`] : [];
-    }),
-    ...(typeof typed === 'string' ? typed.split(/\s+/u).filter((word) => word !== '') : []),
-  ]);
+  const flagTerms = words.flatMap(([{ name }, word]) => {
+    const value = flags.get(name);
+    return typeof value === 'string' ? [`${word}${value}`] : [];
+  });
+  const parsed = parseTerms(typeof typed === 'string' ? typed : '', flagTerms);
   if (parsed.terms === undefined) {
     throw new UsageError(`invalid filter: ${parsed.problem}`);
   }

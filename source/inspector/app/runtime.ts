@@ -234,7 +234,7 @@ export class Runtime {
     if (reader === undefined) {
       return;
     }
-    const topMax = readerTopMax(readerPage(this.#state, reader.page), this.#state.ui);
+    const topMax = readerTopMax(readerPage(this.#state, reader), this.#state.ui);
     if (topMax !== reader.topMax) {
       this.#waiting.push({ event: { to: 'ui', event: { type: 'reader-measured', topMax } } });
     }

@@ -1,8 +1,6 @@
 import { fit, wrap } from '../../base/text/cells.js';
 import type { Row } from '../../base/text/row.js';
 import { span } from '../../base/text/rows.js';
-import { type ReaderPage, readerRoom } from './reader.js';
-import type { ScreenRoom } from './screen-room.js';
 
 /** Draws notices: the latest one over the panes, and all of them on a page. */
 
@@ -23,7 +21,7 @@ export function noticeRows(tone: NoticeTone, text: string, width: number): reado
   ]);
 }
 
-export interface PastNotice {
+interface PastNotice {
   readonly tone: NoticeTone;
   /** Safe text. */
   readonly text: string;
@@ -31,21 +29,11 @@ export interface PastNotice {
   readonly time: string;
 }
 
-const pageColumnsMax = 100;
-
-function pastRows({ tone, text, time }: PastNotice, width: number): readonly Row[] {
+export function pastRows({ tone, text, time }: PastNotice, width: number): readonly Row[] {
   const lead = time.length + 4;
   return wrap(text, Math.max(1, width - lead)).map((line, index) =>
     index === 0
       ? [span(time, 'dim'), span(`  ${symbols[tone]} `, tone, true), span(line)]
       : [span(' '.repeat(lead)), span(line)],
   );
-}
-
-/** Creates the page with all notices so far. They are wrapped, never cut. */
-export function noticesPage(notices: readonly PastNotice[], screen: ScreenRoom): ReaderPage {
-  const { columns } = readerRoom(pageColumnsMax, screen);
-  const rows = notices.flatMap((notice) => pastRows(notice, columns));
-  const none: Row = [span('No notices yet. Those at the bottom of the screen are kept here.', 'dim')];
-  return { name: 'Notices', rows: rows.length > 0 ? rows : [none], columnsMax: pageColumnsMax };
 }

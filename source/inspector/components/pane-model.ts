@@ -14,6 +14,8 @@ export interface ViewContext {
 export interface TextField {
   readonly label: string;
   readonly text: string;
+  /** Examples of the syntax, shown at the right while there is room. */
+  readonly syntax?: string;
 }
 
 export interface PaneLine {

@@ -1,21 +1,26 @@
 import type { ReactNode } from 'react';
 import type { Row } from '../../base/text/row.js';
-import { span } from '../../base/text/rows.js';
+import { rowWidth } from '../../base/text/rows.js';
+import { hintsRow } from './hints.js';
 import { List } from './list.js';
 import { Modal } from './modal.js';
+import type { TextField } from './pane-model.js';
+import { Prompt } from './prompt.js';
 import { frameColumns, frameRows, type ScreenRoom } from './screen-room.js';
 import { scrollingRow } from './scrolling.js';
 
-/** A page of text over the screen: the help, or the notices. */
+/** A page of text over the screen: the help, the notices, or the description of an object. */
 export interface ReaderPage {
   readonly name: string;
   readonly rows: readonly Row[];
-  /** The greatest width with the border, in cells. */
-  readonly columnsMax: number;
+  readonly prompt?: TextField | undefined;
 }
 
+/** The greatest width with the border, in cells. Longer lines are hard to read. */
+const columnsMax = 100;
+
 /** Returns the room for a page inside its border. */
-export function readerRoom(columnsMax: number, screen: ScreenRoom): ScreenRoom {
+export function readerRoom(screen: ScreenRoom): ScreenRoom {
   return {
     columns: Math.max(2, Math.min(columnsMax, screen.columns - 2) - frameColumns),
     rows: Math.max(1, screen.rows - 2 - frameRows),
@@ -24,8 +29,14 @@ export function readerRoom(columnsMax: number, screen: ScreenRoom): ScreenRoom {
 
 /** Returns the first line that is shown when a page is scrolled to its end. */
 export function readerTopMax(page: ReaderPage, screen: ScreenRoom): number {
-  return Math.max(0, page.rows.length - readerRoom(page.columnsMax, screen).rows);
+  return Math.max(0, page.rows.length + (page.prompt ? 1 : 0) - readerRoom(screen).rows);
 }
+
+const hints = [
+  { key: 'esc', text: 'close' },
+  { key: '/', text: 'search' },
+  { key: 'c', text: 'copy' },
+];
 
 interface ReaderProps {
   readonly page: ReaderPage;
@@ -35,19 +46,21 @@ interface ReaderProps {
 }
 
 export function Reader({ page, top, screen }: ReaderProps): ReactNode {
-  const { columns, rows } = readerRoom(page.columnsMax, screen);
-  const visible = page.rows.slice(top, top + rows).map((row) => ({ row }));
+  const { columns, rows } = readerRoom(screen);
+  const promptRows = page.prompt ? 1 : 0;
+  const visible = page.rows.slice(top, top + rows - promptRows).map((row) => ({ row }));
   const hidden = scrollingRow({ above: top, below: page.rows.length - top - visible.length }, 'plain');
   return (
     <Modal
       screen={screen}
       columns={columns + frameColumns}
-      rows={visible.length + frameRows}
+      rows={visible.length + promptRows + frameRows}
       tone="accent"
       name={page.name}
-      note={[...hidden, span('esc', 'accent'), span(' close', 'dim')]}
+      note={[...hidden, ...hintsRow(page.prompt ? [] : hints, columns - 2 - rowWidth(hidden))]}
     >
       <List lines={visible} columns={columns} rows={visible.length} />
+      {page.prompt && <Prompt {...page.prompt} columns={columns} />}
     </Modal>
   );
 }

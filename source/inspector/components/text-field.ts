@@ -1,8 +1,15 @@
 import { graphemes } from '../../base/text/graphemes.js';
+import { safeText } from '../../base/text/safe-text.js';
 import type { KeyPress } from '../keymap/binding.js';
 import { findListStep, isNavigationKey } from '../keymap/list-bindings.js';
+import type { TextField } from './pane-model.js';
 
-/** Key handling of one-line text fields. */
+/** The field of a list's filter. Only Kubernetes objects have labels. */
+export const filterField = (text: string, hasLabels: boolean): TextField => ({
+  label: '/',
+  text: safeText(text),
+  syntax: `word  !exclude  this|that${hasLabels ? '  -l app=web' : ''}`,
+});
 
 /** The events that a text field leads to. */
 export interface TypingHandlers<Event> {
@@ -46,3 +53,16 @@ export function createTypingHandler<Event>(
     }
   };
 }
+
+/** Creates the key handler of a filter that applies while it is typed. Escape clears the filter. */
+export const createFilterHandler = <Event>(
+  filter: string,
+  setFilter: (text: string, isTyping: boolean) => Event,
+  moves: Pick<TypingHandlers<Event>, 'onMove' | 'pageSize'> = {},
+) =>
+  createTypingHandler(filter, {
+    onText: (text) => [setFilter(text, true)],
+    onEnter: () => [setFilter(filter, false)],
+    onLeave: () => [setFilter('', false)],
+    ...moves,
+  });

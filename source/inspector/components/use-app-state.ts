@@ -30,8 +30,3 @@ export function useAppState<Selected>(
     return last.current.selected;
   });
 }
-
-/** Returns the wall time in milliseconds, and renders the component again every second. */
-export function useNowMs(): number {
-  return useAppState(({ ui }) => ui.nowMs);
-}

@@ -25,12 +25,12 @@ import { followFile } from './follow-file.js';
 import { findUsagePlace, reduceUsage } from './reduce-usage.js';
 import { findKindAt } from './registries.js';
 import { type ChildName, rowIndex, type TreeRow } from './rows.js';
-import { moveMatchSelection, newSearch, withMatches } from './search.js';
+import { moveMatchSelection, withMatches } from './search.js';
 import { applyGuessedSeparator, changeSeparator } from './separator.js';
 import { openSingleRoot } from './single-root.js';
 import type { KeysEffect, KeysEvent, KeysState, SoughtRow } from './state.js';
-import { directoryName } from './tree.js';
-import { reduceWideSearch, resumeWideSearch } from './wide-search.js';
+import { directoryName, isSmall } from './tree.js';
+import { reduceWideSearch, resumeWideSearch, searchLoadedKeys } from './wide-search.js';
 
 export { initialKeys, type KeysEffect, type KeysEvent, type KeysState } from './state.js';
 
@@ -185,9 +185,14 @@ function goToDirectory(state: KeysState, path: ByteString): KeysStep {
     : goToRow(state, { path, isDirectory: true });
 }
 
-function searchLoadedKeys(state: KeysState, { text }: EventOf<'search-typed'>): KeysStep {
-  const effect: KeysEffect = text === '' ? stopSearch : { type: 'search-keys', text, tree: state.tree };
-  return step({ ...state, search: newSearch(text) }, [effect]);
+/** Repeats a search that was typed before the keys were counted, because the keyspace may be small. */
+function repeatSearch(before: KeysState, next: KeysStep): KeysStep {
+  const { search, tree } = next.state;
+  if (search === undefined || search.wide !== undefined || isSmall(before.tree) || !isSmall(tree)) {
+    return next;
+  }
+  const { state, effects } = searchLoadedKeys(next.state, search.text, search.isTyping);
+  return step(state, [...next.effects, ...effects], next.intents);
 }
 
 /** Goes to the selected match in the tree. */
@@ -326,7 +331,7 @@ function reduceSearch(state: KeysState, event: KeysEvent): KeysStep | undefined 
         ? step({ ...state, search: undefined })
         : step({ ...state, search: { ...search, isTyping: false } });
     case 'search-found':
-      return step({ ...state, search: withMatches(search, event.found, event.searched, event.isDone) });
+      return step({ ...state, search: withMatches(search, event) });
     default:
       return undefined;
   }
@@ -410,7 +415,7 @@ const endsWaiting: ReadonlySet<KeysEvent['type']> = new Set<KeysEvent['type']>([
 
 export const reduceKeys: Reduce<KeysState, KeysEvent, KeysEffect> = (state, event) => {
   if (state.toEnd === undefined || !endsWaiting.has(event.type)) {
-    return openSingleRoot(event, checkSoughtRow(state, reduceTree(state, event)));
+    return repeatSearch(state, openSingleRoot(event, checkSoughtRow(state, reduceTree(state, event))));
   }
   const given = stopReadingToEnd(state);
   const next = checkSoughtRow(given.state, reduceTree(given.state, event));
@@ -481,9 +486,9 @@ const reduceTree: Reduce<KeysState, KeysEvent, KeysEffect> = (state, event) => {
     case 'sort-chosen':
       return settleCursor(state, { ...state, tree: { ...state.tree, sortedBy: event.by } });
     case 'search-begun':
-      return step({ ...state, search: newSearch('') }, [stopSearch]);
+      return searchLoadedKeys(state, '', true);
     case 'search-typed':
-      return searchLoadedKeys(state, event);
+      return searchLoadedKeys(state, event.text, true);
     case 'search-left':
     case 'search-widened':
     case 'search-planned':

@@ -1,4 +1,4 @@
-// Search for keys: first through the loaded ones, then, after the user agrees to the cost, on the server.
+// The search for keys. In a large keyspace it covers the loaded keys, until the user agrees to the cost of more.
 
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { clampIndex } from '../../base/text/list-window.js';
@@ -56,7 +56,7 @@ export function requestOf(
 ): SearchOptions {
   return {
     prefix,
-    mode: 'fuzzy',
+    mode: 'filter',
     pattern: text,
     value: value === undefined ? undefined : Buffer.from(value),
     damage: findsDamage ? { roots } : undefined,
@@ -76,15 +76,18 @@ export interface KeysSearch {
   /** Number of keys searched so far. */
   readonly searched: number;
   readonly isDone: boolean;
+  /** True if all keys are searched without `wide`, because they are few or all loaded. */
+  readonly isWhole: boolean;
   readonly selected: number;
   /** Undefined while only loaded keys are searched. */
   readonly wide: { readonly search: WideSearch; readonly phase: WidePhase } | undefined;
 }
 
-export function newSearch(text: string): KeysSearch {
+export function newSearch(text: string, isTyping: boolean, isWhole: boolean): KeysSearch {
   return {
     text,
-    isTyping: true,
+    isTyping,
+    isWhole,
     matches: [],
     matchCount: 0,
     searched: 0,
@@ -94,12 +97,14 @@ export function newSearch(text: string): KeysSearch {
   };
 }
 
-/** Adds the matches of one part of the loaded keys. */
+/** The result of searching one part of the keys. */
+export interface SearchSlice extends Pick<KeysSearch, 'searched' | 'isDone' | 'isWhole'> {
+  readonly found: readonly SearchMatch[];
+}
+
 export function withMatches(
   search: KeysSearch,
-  found: readonly SearchMatch[],
-  searched: number,
-  isDone: boolean,
+  { found, searched, isDone, isWhole }: SearchSlice,
 ): KeysSearch {
   const matches = [...search.matches, ...found].toSorted((one, other) => other.score - one.score);
   return {
@@ -108,6 +113,7 @@ export function withMatches(
     matchCount: search.matchCount + found.length,
     searched: search.searched + searched,
     isDone,
+    isWhole,
   };
 }
 

@@ -10,7 +10,7 @@ import { defaultSeparator } from '../../keyspace/tree/separator.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent } from '../state/session.js';
 import type { RowName } from './rows.js';
-import type { KeysSearch, SearchMatch, WideSearch } from './search.js';
+import type { KeysSearch, SearchMatch, SearchSlice, WideSearch } from './search.js';
 import type { SortOrder } from './sort.js';
 import type { DirectoryRead, KeyChange, KeyTree } from './tree.js';
 import type { KeysUsage } from './usage.js';
@@ -133,12 +133,7 @@ export type KeysEvent =
   | { readonly type: 'search-typed'; readonly text: string }
   | { readonly type: 'search-entered' }
   | { readonly type: 'search-left' }
-  | {
-      readonly type: 'search-found';
-      readonly found: readonly SearchMatch[];
-      readonly searched: number;
-      readonly isDone: boolean;
-    }
+  | ({ readonly type: 'search-found' } & SearchSlice)
   /** Searches on the server, below the directory of the cursor or everywhere. */
   | {
       readonly type: 'search-widened';
@@ -224,6 +219,7 @@ export type KeysEffect =
       readonly type: 'search-keys';
       readonly text: string;
       readonly tree: KeyTree;
+      readonly revision: number | undefined;
     }
   /** Finds out what a search on the server costs. */
   | { readonly type: 'plan-search'; readonly wide: WideSearch }

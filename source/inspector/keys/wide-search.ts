@@ -4,6 +4,7 @@ import { step } from '../state/step.js';
 import { cursorDirectory, type KeysStep } from './cursor.js';
 import { extentOf, type KeysSearch, newSearch, reportOf, type WidePhase, withReport } from './search.js';
 import type { KeysEvent, KeysState } from './state.js';
+import { isSmall } from './tree.js';
 
 type EventOf<Type extends KeysEvent['type']> = Extract<KeysEvent, { type: Type }>;
 
@@ -104,7 +105,7 @@ function leaveWideSearch(state: KeysState, search: KeysSearch): KeysStep {
     }
     case 'planning':
     case 'offered':
-      return returnToLoadedSearch(state, search);
+      return searchLoadedKeys(state, search.text, false);
     case undefined:
     case 'stopped':
     case 'done':
@@ -113,11 +114,12 @@ function leaveWideSearch(state: KeysState, search: KeysSearch): KeysStep {
   }
 }
 
-/** Returns to the loaded keys, and searches them again because they may have changed. */
-function returnToLoadedSearch(state: KeysState, { text }: KeysSearch): KeysStep {
-  if (text === '') {
-    return step({ ...state, search: undefined }, [{ type: 'stop-search' }]);
-  }
-  const search = { ...newSearch(text), isTyping: false };
-  return step({ ...state, search }, [{ type: 'search-keys', text, tree: state.tree }]);
+/** Starts a search without a cost: in the loaded keys, or in all keys of a small keyspace. */
+export function searchLoadedKeys(state: KeysState, text: string, isTyping: boolean): KeysStep {
+  const search = text === '' && !isTyping ? undefined : newSearch(text, isTyping, isSmall(state.tree));
+  return step({ ...state, search }, [
+    text === ''
+      ? { type: 'stop-search' }
+      : { type: 'search-keys', text, tree: state.tree, revision: state.moment },
+  ]);
 }

@@ -6,8 +6,7 @@ import { parseAge } from '../../base/text/parse-age.js';
 import { textAt } from '../../kubernetes/codec/tree.js';
 import type { ObjectTable } from '../../kubernetes/objects/tables/table.js';
 import type { RowFilter } from './query.js';
-import type { ObjectRow } from './row.js';
-import { createFilter } from './row-filter.js';
+import { createFilter, type ObjectRow } from './row.js';
 import { mergeSorted } from './rows.js';
 
 export interface Arrangement extends RowFilter {

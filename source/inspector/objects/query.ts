@@ -26,7 +26,7 @@ export type BelongingTest =
 
 /** Which rows of a table are wanted. */
 export interface RowFilter {
-  /** Words that a row must have; with a `-` before them, words that it must not have. */
+  /** The typed text, in the syntax of `list-filter.ts`. */
   readonly filter: string;
   readonly onlyUnhealthy: boolean;
 }

@@ -17,7 +17,6 @@ import { type ColumnChoice, chooseColumns, growWidths, headingWidths, listByPrio
 import type { QueryTarget, Relation } from './query.js';
 import { type AppliedChanges, applyRowChanges, findRow, judgeAgain } from './rows.js';
 import {
-  type Description,
   type ObjectsEffect,
   type ObjectsEvent,
   type ObjectsState,
@@ -272,14 +271,22 @@ function describeAgain(
     : [];
 }
 
-function nameDescription(
-  { description }: ObjectsState,
+function showDescription(
+  state: ObjectsState,
   { query, rows }: OpenTable,
-  { key, parts }: EventOf<'object-described'>,
-): Description {
+  { key, parts, isUpdate }: EventOf<'object-described'>,
+): ObjectsStep {
+  const { description } = state;
+  if (isUpdate) {
+    return step(description?.key === key ? { ...state, description: { ...description, parts } } : state);
+  }
   const { namespace = '', name = '' } = findRow(rows, key) ?? {};
   const text = `${query.kind.singular} ${namespace === '' ? '' : `${namespace}/`}${name}`;
-  return { key, text: description?.key === key ? description.text : text, parts };
+  return step(
+    { ...state, description: { key, text, parts } },
+    [],
+    [{ type: 'reader-opened', page: 'description' }],
+  );
 }
 
 /** Sends the selected object to another pane. */
@@ -434,6 +441,8 @@ function reduceOpen(state: ObjectsState, open: OpenTable, event: OpenEvent): Obj
       const cursorIndex = clampIndex(open.cursorIndex + event.by, open.shown.length);
       return showSelected(placeCursor(state, { ...open, cursorIndex, cursor: open.shown[cursorIndex]?.key }));
     }
+    case 'objects-focused':
+      return showSelected({ ...state, shownKey: undefined });
     case 'object-entered':
       return sendSelected(state, (key) => [
         { type: 'show-key', key, format: offerFormat(state) },
@@ -456,9 +465,7 @@ function reduceOpen(state: ObjectsState, open: OpenTable, event: OpenEvent): Obj
       return key === undefined ? step(state) : step(state, [describe(state, open, key, false)]);
     }
     case 'object-described':
-      return event.isUpdate && state.description?.key !== event.key
-        ? step(state)
-        : step({ ...state, description: nameDescription(state, open, event) });
+      return showDescription(state, open, event);
     case 'description-failed':
       return step(state, [], [notify(event.reason)]);
     case 'description-left':
@@ -485,28 +492,15 @@ function reduceOpen(state: ObjectsState, open: OpenTable, event: OpenEvent): Obj
 }
 
 type LookEvent = EventOf<
-  | 'object-filter-begun'
-  | 'object-filter-typed'
-  | 'object-filter-entered'
-  | 'object-filter-left'
-  | 'unwell-toggled'
-  | 'column-sorted'
-  | 'sort-reversed'
-  | 'columns-shifted'
+  'object-filter-typed' | 'unwell-toggled' | 'column-sorted' | 'sort-reversed' | 'columns-shifted'
 >;
 
 /** Events that change only which rows and columns are shown. */
 function reduceLook(state: ObjectsState, open: OpenTable, event: LookEvent): ObjectsState {
   const { sort, onlyUnhealthy } = open.arrangement;
   switch (event.type) {
-    case 'object-filter-begun':
-      return { ...state, open: { ...open, isTyping: true } };
     case 'object-filter-typed':
-      return arrange(state, open, { filter: event.text });
-    case 'object-filter-entered':
-      return { ...state, open: { ...open, isTyping: false } };
-    case 'object-filter-left':
-      return arrange(state, { ...open, isTyping: false }, { filter: '' });
+      return arrange(state, { ...open, isTyping: event.isTyping }, { filter: event.text });
     case 'unwell-toggled':
       return arrange(state, open, { onlyUnhealthy: !onlyUnhealthy });
     case 'column-sorted':

@@ -8,8 +8,7 @@ import type { StoredObject } from '../../kubernetes/objects/object-source.js';
 import { explainPartialObject, readStoredObject } from '../../kubernetes/objects/read-stored-object.js';
 import type { Cell, ObjectTable } from '../../kubernetes/objects/tables/table.js';
 import { belongingFields, createBelongingTest, type ObjectsQuery } from './query.js';
-import type { ObjectRow } from './row.js';
-import { createFilter } from './row-filter.js';
+import { createFilter, type ObjectRow } from './row.js';
 
 /** The newest version of each object that changed, and the revision at which others were deleted. */
 export interface RowChanges {
@@ -29,10 +28,9 @@ const muchLaterMs = 10 * 365 * 86_400_000;
 export function createRowReader({ kind, belonging, search }: ObjectsQuery, table: ObjectTable): RowReader {
   const isFound = search && createFilter(search);
   const belongs = belonging && createBelongingTest(belonging.test);
-  const selection =
-    belonging === undefined
-      ? table.selection
-      : mergeSelections(table.selection, selectFields(belongingFields[belonging.test.kind]));
+  // The filter can select by labels.
+  const fields = ['metadata.labels', ...(belonging ? belongingFields[belonging.test.kind] : [])];
+  const selection = mergeSelections(table.selection, selectFields(fields));
   return {
     toRow: (stored, nowMs) => {
       const reading = readStoredObject(kind, stored, selection);
@@ -162,7 +160,7 @@ function replaceRows(
   return { rows: mergeSorted(kept, written.toSorted(compareKeys), compareKeys), written, touched };
 }
 
-/** Judges again the rows that may have become unwell by waiting, such as a pod that does not start. */
+/** Judges again the rows that may have become unhealthy by waiting, such as a pod that does not start. */
 export function judgeAgain(rows: readonly ObjectRow[], table: ObjectTable, nowMs: number): AppliedChanges {
   const turned = rows.flatMap((row) => {
     const isTurned =

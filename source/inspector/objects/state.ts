@@ -1,5 +1,3 @@
-// State of the Objects pane, the events that change it, and the effects that its reducer asks for.
-
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { Moment } from '../../keyspace/history/moment.js';
 import type { KindCatalog } from '../../kubernetes/objects/catalog.js';
@@ -43,7 +41,7 @@ export interface OpenTable {
   /** The rows that the filter lets through, in the order that was chosen. */
   readonly shown: readonly ObjectRow[];
   readonly arrangement: Arrangement;
-  /** The filter's text while its field is open. */
+  /** True while the filter's field is open. */
   readonly isTyping: boolean;
   readonly widths: TableWidths;
   /** Number of columns after the name that are scrolled out to the left. */
@@ -55,7 +53,7 @@ export interface OpenTable {
   readonly reading: TableRead;
   readonly following: Following;
   readonly cost: ReadCost;
-  /** When the rows were last judged, because some become unwell by waiting. In wall milliseconds. */
+  /** When the rows were last judged, because some become unhealthy by waiting. In wall milliseconds. */
   readonly judgedMs: number;
 }
 
@@ -148,6 +146,7 @@ export type ObjectsEvent =
   | { readonly type: 'kinds-read'; readonly catalog: KindCatalog }
   | { readonly type: 'objects-resized'; readonly rows: number; readonly columns: number }
   | { readonly type: 'row-moved'; readonly by: number }
+  | { readonly type: 'objects-focused' }
   | { readonly type: 'object-entered' }
   | { readonly type: 'object-watched' }
   /** Offers to bring back the object, which the past still has, or what was deleted from the table. */
@@ -165,10 +164,7 @@ export type ObjectsEvent =
   | { readonly type: 'description-left' }
   | { readonly type: 'related-wanted'; readonly relation: Relation }
   | { readonly type: 'table-left' }
-  | { readonly type: 'object-filter-begun' }
-  | { readonly type: 'object-filter-typed'; readonly text: string }
-  | { readonly type: 'object-filter-entered' }
-  | { readonly type: 'object-filter-left' }
+  | { readonly type: 'object-filter-typed'; readonly text: string; readonly isTyping: boolean }
   | { readonly type: 'unwell-toggled' }
   | { readonly type: 'column-sorted'; readonly by: 1 | -1 }
   | { readonly type: 'sort-reversed' }

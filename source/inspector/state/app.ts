@@ -1,5 +1,6 @@
 // The inspector's whole state, and the reducer that passes events and intents to the domains.
 
+import { toBytes } from '../../base/bytes/byte-string.js';
 import { InvariantError } from '../../base/errors/invariant-error.js';
 import { reduceAccess } from '../access/reduce.js';
 import { type AccessEffect, type AccessEvent, type AccessState, initialAccess } from '../access/state.js';
@@ -188,6 +189,7 @@ function routeIntent(intent: Intent): readonly AppEvent[] {
     case 'focus':
     case 'notify':
     case 'copy':
+    case 'reader-opened':
       return [{ to: 'ui', event: intent }];
     case 'show-key':
       return [{ to: 'value', event: intent }];
@@ -275,6 +277,17 @@ function reportLog(
   ];
 }
 
+/** Keys and Objects share the Value pane. It shows the selection of the list that the user returns to. */
+function followFocus({ event }: AppEvent, { ui, keys: { shown } }: AppState): readonly AppEvent[] {
+  const pane = event.type === 'focus' ? event.pane : undefined;
+  if (pane === 'keys' && ui.view === 'objects') {
+    return [
+      { to: 'value', event: { type: 'show-key', key: shown === undefined ? undefined : toBytes(shown) } },
+    ];
+  }
+  return pane === 'objects' ? [{ to: 'objects', event: { type: 'objects-focused' } }] : [];
+}
+
 function reduceDomain<Id extends DomainId>(state: AppState, id: Id, event: DomainEvents[Id]): AppStep {
   const reduce: Reducers[Id] = reducers[id];
   const next = reduce(state[id], event);
@@ -353,9 +366,15 @@ export const reduceApp: Reduce<AppState, AppEvent, AppEffect> = (state, event) =
     if (handled > intentsMax) {
       throw new InvariantError(`intents go in circles: ${next.to} ${next.event.type}`);
     }
-    const done = reduceOne(current, next);
+    const before = current;
+    const done = reduceOne(before, next);
     current = done.state;
     effects.push(...done.effects);
-    waiting.push(...done.intents.flatMap(routeIntent), ...reportRunEnd(next), ...reportLog(next, current));
+    waiting.push(
+      ...done.intents.flatMap(routeIntent),
+      ...reportRunEnd(next),
+      ...reportLog(next, current),
+      ...followFocus(next, before),
+    );
   }
 };

@@ -22,6 +22,8 @@ export const paneIds = [
 
 export type PaneId = (typeof paneIds)[number];
 
+export type ReaderPageId = 'help' | 'notices' | 'description';
+
 /**
  * A request of one domain to another. Domains do not import each other; `routeIntent` in `app.ts` delivers
  * it.
@@ -89,6 +91,7 @@ export type Intent =
     }
   /** Judge etcd and Kubernetes again now. */
   | { readonly type: 'check-again' }
+  | { readonly type: 'reader-opened'; readonly page: ReaderPageId }
   /** Copy a text to the clipboard, through the terminal. */
   | { readonly type: 'copy'; readonly text: string }
   | { readonly type: 'watch-prefix'; readonly prefix: Uint8Array }

@@ -2,7 +2,7 @@
 
 import type { ConnectionState } from '../../etcd/client/api.js';
 import type { Moment } from '../../keyspace/history/moment.js';
-import type { Intent, PaneId } from '../state/intent.js';
+import type { Intent, PaneId, ReaderPageId } from '../state/intent.js';
 import type { SessionEvent, SessionFacts } from '../state/session.js';
 import { type Reduce, step } from '../state/step.js';
 import { type CopyEvent, type CopyState, reduceCopy } from './copy.js';
@@ -12,11 +12,11 @@ import { type CommandState, type PaletteEvent, reducePalette } from './palette.j
 import { noPlaces, type Places, stepThroughPlaces, type VisitedPlace } from './places.js';
 import { defaultSettings, reduceSettings, type SettingsEvent, type SettingsState } from './settings.js';
 
-/** Pages that open over the panes. */
-export type ReaderPageId = 'help' | 'notices';
-
+/** A page of text that is open over the panes. */
 export interface Reader {
   readonly page: ReaderPageId;
+  readonly filter: string;
+  readonly isTyping: boolean;
   /** Index of the first visible line. */
   readonly top: number;
   readonly topMax: number;
@@ -73,7 +73,7 @@ export interface UiState extends CommandState, CopyState, LeavingState, Settings
 }
 
 export type UiEvent =
-  | Extract<Intent, { type: 'focus' | 'notify' }>
+  | Extract<Intent, { type: 'focus' | 'notify' | 'reader-opened' }>
   | PaletteEvent
   | LeavingEvent
   | CopyEvent
@@ -87,7 +87,7 @@ export type UiEvent =
   | { readonly type: 'split-held'; readonly isHeld: boolean }
   | { readonly type: 'toast-dismissed' }
   | { readonly type: 'key-explained'; readonly text: string | undefined }
-  | { readonly type: 'reader-opened'; readonly page: ReaderPageId }
+  | { readonly type: 'reader-filtered'; readonly filter: string; readonly isTyping: boolean }
   | { readonly type: 'reader-closed' }
   | { readonly type: 'reader-scrolled'; readonly by: number }
   /** `topMax`: number of lines above the last screenful. */
@@ -246,7 +246,11 @@ function updateUi(state: UiState, event: UiEvent | SessionEvent): UiState {
           event.text === undefined ? undefined : { tone: 'warning', text: event.text, sinceMs: state.nowMs },
       };
     case 'reader-opened':
-      return { ...state, reader: { page: event.page, top: 0, topMax: 0 } };
+      return { ...state, reader: { page: event.page, filter: '', isTyping: false, top: 0, topMax: 0 } };
+    case 'reader-filtered': {
+      const { filter, isTyping } = event;
+      return { ...state, reader: state.reader && { ...state.reader, filter, isTyping, top: 0 } };
+    }
     case 'reader-closed':
       return { ...state, reader: undefined };
     case 'reader-scrolled':

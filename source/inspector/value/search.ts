@@ -1,10 +1,9 @@
-// Reducer of the text search in the shown value.
-
 import { formatNumber } from '../../base/text/quantities.js';
 import { bytesPerLine, type ValueDocument, wrapDescription } from '../../keyspace/values/document.js';
 import { type Step, step } from '../state/step.js';
 import { clampView } from './cursor.js';
 import { countUpTo, type FoundHits } from './finder.js';
+import { shownLine } from './folds.js';
 import { openLine } from './reduce-folds.js';
 import type { SearchEvent, ValueSearch } from './search-events.js';
 import { isMasked, shownDocument, type ValueEffect, type ValueState, type ValueView } from './state.js';
@@ -140,7 +139,15 @@ function applyFoundHits(state: ValueState, found: FoundHits): ValueStep {
   if (before === found.starts.length && !isOver) {
     return step({ ...state, search: next });
   }
-  return step(selectHit(state, document, next, before % found.starts.length));
+  // The first hit outside of a fold is selected, so that `/image` does not open the managedFields.
+  const { viewport } = state.view;
+  const isVisible = (start: number): boolean => {
+    const { line } = placeOf(document, start, viewport);
+    return shownLine(viewport.folds, line) === line;
+  };
+  const later = found.starts.findIndex((start, at) => at >= before && isVisible(start));
+  const visible = later < 0 ? found.starts.findIndex(isVisible) : later;
+  return step(selectHit(state, document, next, visible < 0 ? before % found.starts.length : visible));
 }
 
 function moveToHit(state: ValueState, by: 1 | -1): ValueStep {

@@ -118,7 +118,7 @@ function applyFilter(before: WatchState, filter: WatchFilter): WatchStep {
 }
 
 function typeFilter(state: WatchState, typed: string): WatchStep {
-  const { terms, problem } = { problem: undefined, ...(state.parseTerms?.(typed) ?? { terms: [] }) };
+  const { terms, problem } = state.parseTerms?.(typed) ?? { terms: [] };
   const next = { ...state, typed, problem };
   if (terms === undefined) {
     return step(next);

@@ -1,6 +1,6 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { chooseFolds, isFolding, showAll, type WatchFilter } from '../../keyspace/watch/filter.js';
-import type { ParsedTerms } from '../../keyspace/watch/filter-terms.js';
+import type { parseTerms } from '../../keyspace/watch/filter-terms.js';
 import type { IncrementalFilter } from '../../keyspace/watch/incremental-filter.js';
 import type { ChangeRates } from '../../keyspace/watch/rates.js';
 import type { WatchLogView } from '../../keyspace/watch/watch-log.js';
@@ -48,8 +48,8 @@ export interface WatchState {
   /** Undefined while the log follows the newest change. */
   readonly pause: WatchPause | undefined;
   readonly filter: WatchFilter;
-  /** Comes with the log, because the first frame cannot afford the engine for patterns. */
-  readonly parseTerms?: (text: string) => ParsedTerms;
+  /** Arrives with the log, because loading the regular expression engine would delay the first frame. */
+  readonly parseTerms?: typeof parseTerms;
   /** The filter's text while its field is open. */
   readonly typed: string | undefined;
   /** The filter's text when its field was opened. */
@@ -75,7 +75,7 @@ export type WatchEvent =
       readonly prefix: ByteString;
       readonly log: WatchLogView;
       readonly rates: ChangeRates;
-      readonly parseTerms: (text: string) => ParsedTerms;
+      readonly parseTerms: typeof parseTerms;
       /** True if the log has the changes of the shown one, with what those lacked. */
       readonly isReplacement?: boolean;
     }

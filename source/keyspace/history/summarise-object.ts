@@ -18,7 +18,7 @@ import { summariseText } from './summarise-text.js';
 
 /** A change of a Kubernetes object in words. Not safe text: names and values come from the cluster. */
 export interface ObjectSummary {
-  /** Phrases such as `phase Pending→Running` or `node –→n2`, to be joined by ` · `. */
+  /** Phrases such as `phase Pending→Running` or `node none→n2`, to be joined by ` · `. */
   readonly words: readonly string[];
   /** Undefined if the objects do not show it. */
   readonly writer: string | undefined;
@@ -32,7 +32,7 @@ const wordsMax = 5;
 const restMax = 3;
 const valueMax = 40;
 const sentenceMax = 120;
-const nothing = '–';
+const nothing = 'none';
 
 /** The time of the oldest change that an Endpoints or EndpointSlice object reflects. */
 const triggerTime = 'metadata.annotations[endpoints.kubernetes.io/last-change-trigger-time]';
@@ -283,8 +283,8 @@ function describeConditions(before: KubeMap, after: KubeMap): readonly string[] 
     const [oldStatus, status] = [textAt(old.get(type), 'status'), textAt(condition, 'status')];
     const [oldReason, reason] = [textAt(old.get(type), 'reason'), textAt(condition, 'reason')];
     if (oldStatus !== status) {
-      return [`${type} ${oldStatus || '–'}→${status || '–'}${reason === '' ? '' : ` (${reason})`}`];
+      return [`${type} ${oldStatus || nothing}→${status || nothing}${reason === '' ? '' : ` (${reason})`}`];
     }
-    return oldReason === reason ? [] : [`${type} ${oldReason || '–'}→${reason || '–'}`];
+    return oldReason === reason ? [] : [`${type} ${oldReason || nothing}→${reason || nothing}`];
   });
 }

@@ -114,7 +114,7 @@ function describeWithinWord({ before, after }: Sides, { start }: Difference): st
 function describeLineChange(sides: Sides, isOfMany: boolean): string {
   const { before, after } = sides;
   if (!isOfMany && before.length + after.length <= wholeMax) {
-    return `${before || '–'}→${after || '–'}`;
+    return `${before || 'none'}→${after || 'none'}`;
   }
   const found = findDifference(sides);
   const candidates = wordEnds.map((wordEnd) => widenToWords(before, found, wordEnd));

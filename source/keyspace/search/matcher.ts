@@ -2,12 +2,14 @@ import fuzzy from 'fuzzy';
 import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { KeyPattern } from '../../base/bytes/key-pattern.js';
 import { keyLine } from '../../base/text/safe-text.js';
+import { type ListTerm, parseListFilter } from '../../kubernetes/objects/list-filter.js';
 
 /**
  * Ways to match a pattern. `fuzzy`: its words in any order; the characters of each word in order, with gaps;
- * ignores case. `exact`: the text as it is. `regex`: Go's syntax, in linear time.
+ * ignores case. `exact`: the text as it is. `regex`: Go's syntax, in linear time. `filter`: like `fuzzy`,
+ * with the `!word` and `a|b` of the inspector's lists.
  */
-export type MatchMode = 'fuzzy' | 'exact' | 'regex';
+export type MatchMode = 'fuzzy' | 'exact' | 'regex' | 'filter';
 
 /** Returns the score of a key, greater for a better match. undefined when it does not match. */
 export type KeyMatcher = (key: ByteString) => number | undefined;
@@ -16,7 +18,13 @@ export type KeyMatcher = (key: ByteString) => number | undefined;
 export function keyMatcher(mode: MatchMode, pattern: string): KeyMatcher {
   switch (mode) {
     case 'fuzzy':
-      return fuzzyMatcher(pattern.toLowerCase());
+      return fuzzyMatcher(
+        (pattern.toLowerCase().match(/\S+/g) ?? []).map((word) => ({ isNegated: false, words: [word] })),
+      );
+    case 'filter': {
+      const { terms } = parseListFilter(pattern, false);
+      return terms === undefined ? () => undefined : fuzzyMatcher(terms);
+    }
     case 'exact': {
       const wanted = fromBytes(Buffer.from(pattern));
       return (key) => (key.includes(wanted) ? 0 : undefined);
@@ -28,18 +36,20 @@ export function keyMatcher(mode: MatchMode, pattern: string): KeyMatcher {
   }
 }
 
-function fuzzyMatcher(pattern: string): KeyMatcher {
-  const words = pattern.split(/\s+/).filter((word) => word !== '');
+/** An excluded word must occur without gaps, because a fuzzy match would exclude most long keys. */
+function fuzzyMatcher(terms: readonly ListTerm[]): KeyMatcher {
   return (key) => {
     const text = visiblePath(key);
     const folded = text.toLowerCase();
     let score = 0;
-    for (const word of words) {
-      const found = canMatch(word, folded) ? fuzzy.match(word, text) : null;
-      if (found === null) {
+    for (const { isNegated, words } of terms) {
+      const scores = isNegated
+        ? []
+        : words.flatMap((word) => (canMatch(word, folded) ? (fuzzy.match(word, text)?.score ?? []) : []));
+      if (isNegated ? words.some((word) => folded.includes(word)) : scores.length === 0) {
         return undefined;
       }
-      score += found.score;
+      score += Math.max(0, ...scores);
     }
     return score;
   };

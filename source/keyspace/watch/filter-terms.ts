@@ -1,23 +1,33 @@
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
 import { KeyPattern, PatternError } from '../../base/bytes/key-pattern.js';
+import type { KubeMap } from '../../kubernetes/codec/tree.js';
+import { builtInKinds } from '../../kubernetes/objects/built-in-kinds.js';
+import {
+  type ListTerm,
+  type Parsed,
+  parseListTerm,
+  splitFilter,
+} from '../../kubernetes/objects/list-filter.js';
+import { SelectorError } from '../../kubernetes/objects/selectors.js';
 import { findChangedObject } from './changed-object.js';
 import type { LoggedChange } from './log-entry.js';
 
-/** Parses the filters of the log and of `watch`: words, `kind:pods`, `by:kubelet`. */
+/** Applies the filter syntax of lists to changes, and adds `kind:`, `ns:`, `type:`, `by:` and `re:`. */
 
 /** Reads facts of a change that its key does not show. The first read of a change can take long. */
 export interface ChangeReader {
   /** Returns who wrote the change; empty if that is not known. */
   readonly writerOf: (change: LoggedChange) => string;
-  /** Returns the words that the log shows next to the key; empty if there are none. */
+  /** Returns the description that Watch shows next to the key; empty if there are none. */
   readonly wordsOf: (change: LoggedChange) => string;
+  /** Returns the labels of the object before and after the change; empty if the values are not objects. */
+  readonly labelsOf: (change: LoggedChange) => readonly KubeMap[];
 }
 
 /** One condition of a filter; a change is shown when it meets all of them. */
 export interface FilterTerm {
-  /** The typed text. */
-  readonly source: string;
+  readonly isNegated: boolean;
   /** True for terms that read values. They take far longer than terms that read keys. */
   readonly readsValues: boolean;
   readonly holds: (change: LoggedChange, read: ChangeReader) => boolean;
@@ -25,28 +35,9 @@ export interface FilterTerm {
   readonly pattern?: KeyPattern;
 }
 
-/** Short names of kinds in `kubectl`. */
-const shortNames: Readonly<Record<string, string>> = {
-  cj: 'cronjobs',
-  cm: 'configmaps',
-  crd: 'customresourcedefinitions.apiextensions.k8s.io',
-  deploy: 'deployments',
-  ds: 'daemonsets',
-  ep: 'endpoints',
-  ev: 'events',
-  hpa: 'horizontalpodautoscalers',
-  ing: 'ingresses',
-  netpol: 'networkpolicies',
-  no: 'nodes',
-  ns: 'namespaces',
-  po: 'pods',
-  pv: 'persistentvolumes',
-  pvc: 'persistentvolumeclaims',
-  rs: 'replicasets',
-  sa: 'serviceaccounts',
-  sts: 'statefulsets',
-  svc: 'services',
-};
+const pluralByShortName = new Map(
+  builtInKinds.flatMap(({ shortNames, plural }) => shortNames.map((name) => [name, plural] as const)),
+);
 
 const pluralsOf = (name: string): readonly string[] => [
   name,
@@ -57,7 +48,7 @@ const pluralsOf = (name: string): readonly string[] => [
 
 function matchesResource(resource: string, asked: string): boolean {
   const name = asked.toLowerCase();
-  const wanted = shortNames[name] ?? name;
+  const wanted = pluralByShortName.get(name) ?? name;
   return pluralsOf(wanted).some((each) => resource === each || resource.startsWith(`${each}.`));
 }
 
@@ -67,14 +58,19 @@ const bytesOf = (text: string): ByteString => fromBytes(utf8.encode(text));
 /** Lower case also matches upper case. A text with an upper-case letter must match exactly. */
 const ignoresCase = (text: string): boolean => !/[A-Z]/.test(text);
 
-/** Matches a word in the key, or in the log's description of the change. */
-function parseWordTerm(text: string): Pick<FilterTerm, 'holds' | 'readsValues'> {
-  const inKey = bytesOf(text);
-  const foldCase = (where: string) => (ignoresCase(text) ? where.toLowerCase() : where);
+/** Matches words in the key or in the description of the change, and selectors in the object's labels. */
+function toTextTerm({ words, labels }: ListTerm): Pick<FilterTerm, 'holds' | 'readsValues'> {
+  const tests = words.map((word): FilterTerm['holds'] => {
+    const inKey = bytesOf(word);
+    const foldCase = (where: string) => (ignoresCase(word) ? where.toLowerCase() : where);
+    return (change, read) =>
+      foldCase(change.key).includes(inKey) || foldCase(read.wordsOf(change)).includes(word);
+  });
   return {
     readsValues: true,
     holds: (change, read) =>
-      foldCase(change.key).includes(inKey) || foldCase(read.wordsOf(change)).includes(text),
+      tests.some((test) => test(change, read)) ||
+      (labels !== undefined && read.labelsOf(change).some(labels)),
   };
 }
 
@@ -88,7 +84,7 @@ const typeNames: Readonly<Record<string, readonly LoggedChange['type'][]>> = {
   del: ['deleted'],
 };
 
-/** Thrown for an invalid filter. `message` says why, as half a sentence. */
+/** Thrown for an invalid filter. `message` says why, as a clause. */
 class TermError extends ExpectedError {}
 
 function parseTypeTerm(asked: readonly string[]): Pick<FilterTerm, 'holds'> {
@@ -132,52 +128,41 @@ function parsePatternTerm(text: string): Pick<FilterTerm, 'holds' | 'pattern'> {
   }
 }
 
-function parseValueTerm(word: string): Pick<FilterTerm, 'holds'> & Partial<FilterTerm> {
-  const [, name, value] = /^([a-z]+):(.*)$/s.exec(word) ?? [];
+function parseValueTerm(term: ListTerm, typed: string): Pick<FilterTerm, 'holds'> & Partial<FilterTerm> {
+  const [, name, value] = /^[!-]?([a-z]+):(.*)$/s.exec(typed) ?? [];
   if (name === 're' && value !== undefined) {
     return value === '' ? { holds: () => true } : parsePatternTerm(value);
   }
   const make = name !== undefined && Object.hasOwn(named, name) ? named[name] : undefined;
   if (make === undefined || value === undefined) {
-    return parseWordTerm(word);
+    return toTextTerm(term);
   }
-  const asked = value.split(',').filter((each) => each !== '');
+  const asked = value
+    .replaceAll(`|${name}:`, ',')
+    .split(/[,|]/)
+    .filter((each) => each !== '');
   return asked.length === 0 ? { holds: () => true } : make(asked);
 }
 
-function parseTerm(word: string): FilterTerm {
-  const isNegated = word.length > 1 && word.startsWith('-');
-  const { holds, readsValues = false, ...rest } = parseValueTerm(isNegated ? word.slice(1) : word);
-  const judged: FilterTerm['holds'] = isNegated ? (change, read) => !holds(change, read) : holds;
-  return { ...rest, source: word, readsValues, holds: judged };
-}
-
-/** The terms of a filter, or half a sentence about what is wrong with it. */
-export type ParsedTerms =
-  { readonly terms: readonly FilterTerm[] } | { readonly terms?: undefined; readonly problem: string };
+const parseTerm = (typed: string): readonly FilterTerm[] =>
+  parseListTerm(typed).map((term) => {
+    const { isNegated } = term;
+    const { holds, readsValues = false, ...rest } = parseValueTerm(term, typed);
+    return { ...rest, isNegated, readsValues, holds: (change, read) => holds(change, read) !== isNegated };
+  });
 
 /**
- * Parses the words of a filter. Words from a command line may contain blanks. Terms that read only keys come
- * first, so that fewer values are read.
+ * Parses a filter for changes. Terms that read only keys come first, so that fewer values are read.
+ * @param flagTerms terms from command-line flags, which may contain blanks
  */
-export function parseWords(words: readonly string[]): ParsedTerms {
+export function parseTerms(text: string, flagTerms: readonly string[] = []): Parsed<FilterTerm> {
   try {
-    const terms = words.map(parseTerm);
+    const terms = [...flagTerms, ...splitFilter(text)].flatMap(parseTerm);
     return { terms: terms.toSorted((one, other) => Number(one.readsValues) - Number(other.readsValues)) };
   } catch (error) {
-    if (error instanceof TermError) {
+    if (error instanceof TermError || error instanceof SelectorError) {
       return { problem: error.message };
     }
     throw error;
   }
-}
-
-/**
- * Parses a typed filter: words with blanks between them, all of which must match. A plain word matches a part
- * of the key, or of the log's description of the change. Other terms are `kind:pods,events`, `ns:default`,
- * `type:put`, `by:kubelet` (the writer) and `re:REGEX` (on the key). A `-` before a word excludes what it
- * matches.
- */
-export function parseTerms(text: string): ParsedTerms {
-  return parseWords(text.split(/\s+/).filter((word) => word !== ''));
 }

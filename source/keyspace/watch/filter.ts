@@ -86,12 +86,12 @@ export function judgeEntry(
   if (failed === undefined) {
     return 'shown';
   }
-  // A negated term fails on what it has found. Another one fails on what it has not.
-  const needsValues = failed.readsValues && !failed.source.startsWith('-');
+  // A negated term fails because it found something, so an unreadable value cannot be the cause.
+  const needsValues = failed.readsValues && !failed.isNegated;
   return needsValues && explainUnreadChange(entry) !== undefined ? 'unchecked' : 'filtered';
 }
 
-/** Says why the values of a change tell no writer and no words. Undefined when they can be read. */
+/** Says why the values of a change cannot be read. Undefined when they can be read. */
 export function explainUnreadChange({ size, head, before, after }: LoggedChange): string | undefined {
   const reason = [after, before]
     .map((value) => value && explainOpaqueValue(value))

@@ -1,4 +1,6 @@
+import { describeValue } from '../../kubernetes/codec/describe.js';
 import { findWriterOfValues } from '../../kubernetes/codec/writer-scan.js';
+import { labelFields, readLabels } from '../../kubernetes/objects/selectors.js';
 import { describeChange } from './describe-change.js';
 import { isFiltering, isFolded, judgeEntry, type WatchFilter } from './filter.js';
 import type { ChangeReader } from './filter-terms.js';
@@ -35,12 +37,16 @@ function findStoredWriter({ type, before, after }: LoggedChange): string {
   return findWriterOfValues(before, after);
 }
 
-function wordsOfChange(change: LoggedChange): string {
-  return describeChange(change)?.parts.join(', ') ?? '';
-}
-
 /** Reads whole values, without a limit on the time. */
-export const readChange: ChangeReader = { writerOf: findWriterOfChange, wordsOf: wordsOfChange };
+export const readChange: ChangeReader = {
+  writerOf: findWriterOfChange,
+  wordsOf: (change) => describeChange(change)?.parts.join(', ') ?? '',
+  labelsOf: ({ before, after }) =>
+    [after, before].flatMap((value) => {
+      const object = value && describeValue(value, labelFields);
+      return object?.kind === 'object' ? [readLabels(object.tree)] : [];
+    }),
+};
 
 /**
  * Decides which entries of a log a filter shows. Each entry is judged once, the newest first. One call judges
@@ -176,7 +182,11 @@ export class IncrementalFilter {
       if (change.notes.described === undefined) {
         this.#cost += valueBytes(change);
       }
-      return wordsOfChange(change);
+      return readChange.wordsOf(change);
+    },
+    labelsOf: (change) => {
+      this.#cost += valueBytes(change);
+      return readChange.labelsOf(change);
     },
   };
 

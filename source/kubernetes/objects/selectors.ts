@@ -57,12 +57,24 @@ const requirementPattern = new RegExp(
   'u',
 );
 
+export type LabelTest = (labels: KubeMap) => boolean;
+
+export const labelFields = selectFields(['metadata.labels']);
+
+export const readLabels = (object: KubeMap): KubeMap => mapAt(object, 'metadata', 'labels');
+
+/** @throws SelectorError */
+export function parseLabelSelector(text: string): Selector {
+  const test = parseLabelTest(text);
+  return toSelector(['metadata.labels'], text.trim() === '' ? [] : [(object) => test(readLabels(object))]);
+}
+
 /**
- * `app=web,tier!=back,zone in (a,b),!old,size>3`, as `kubectl -l` takes it.
+ * Parses `app=web,tier!=back,zone in (a,b),!old,size>3`, as `kubectl -l` does.
  * @throws SelectorError
  */
-export function parseLabelSelector(text: string): Selector {
-  const tests: Test[] = [];
+export function parseLabelTest(text: string): LabelTest {
+  const tests: LabelTest[] = [];
   for (let rest = text.trim(); rest !== ''; ) {
     const found = requirementPattern.exec(rest);
     if (found?.groups === undefined) {
@@ -74,13 +86,13 @@ export function parseLabelSelector(text: string): Selector {
     tests.push(toLabelTest(found.groups));
     rest = rest.slice(found[0].length);
   }
-  return toSelector(['metadata.labels'], tests);
+  return (labels) => tests.every((test) => test(labels));
 }
 
-function toLabelTest(found: Readonly<Record<string, string | undefined>>): Test {
+function toLabelTest(found: Readonly<Record<string, string | undefined>>): LabelTest {
   const { absent, key = '', operator, value: wanted = '', set, values = '' } = found;
-  const test = (judge: (label: KubeTree | undefined) => boolean): Test => {
-    return (object) => judge(mapAt(object, 'metadata', 'labels').get(absent ?? key));
+  const test = (judge: (label: KubeTree | undefined) => boolean): LabelTest => {
+    return (labels) => judge(labels.get(absent ?? key));
   };
   if (absent !== undefined) {
     return test((label) => label === undefined);

@@ -14,12 +14,14 @@ export interface ObjectFacts {
   readonly uid: string;
   readonly createdMs: number | undefined;
   readonly owner: ObjectName | undefined;
+  readonly labels: KubeMap;
   /** False if the label selector excludes it. */
   readonly isSelected: boolean;
 }
 
 export const objectFields = [
   'metadata.uid',
+  'metadata.labels',
   'metadata.creationTimestamp',
   'metadata.deletionTimestamp',
   'metadata.ownerReferences',

@@ -63,7 +63,6 @@ export interface PodFacts extends ObjectFacts {
 const statusFields = ['name', 'ready', 'started', 'restartCount', 'state', 'lastState'];
 
 export const podFields = [
-  'metadata.labels',
   'metadata.finalizers',
   'spec.nodeName',
   'status.phase',

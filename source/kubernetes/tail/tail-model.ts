@@ -1,11 +1,11 @@
-import { mergeSelections, selectFields } from '../codec/field-selection.js';
+import { selectFields } from '../codec/field-selection.js';
 import { textAt } from '../codec/tree.js';
 import { UnreadableTally } from '../codec/unreadable-tally.js';
 import { builtInKinds } from '../objects/built-in-kinds.js';
 import type { ObjectKind } from '../objects/kind.js';
 import type { StoredObject } from '../objects/object-source.js';
 import { readStoredObject } from '../objects/read-stored-object.js';
-import type { Selector } from '../objects/selectors.js';
+import { readLabels, type Selector } from '../objects/selectors.js';
 import { type EventFacts, eventFields, objectId, readEvent } from './event-facts.js';
 import { type ObjectFacts, objectFields, readOwner, timeAt } from './object-facts.js';
 import { type Milestone, milestones, type PodFacts, podFields, readPod } from './pod-facts.js';
@@ -24,6 +24,10 @@ const plans: ReadonlyMap<string, { readonly fields: readonly string[]; readonly 
   ['Pod', { fields: podFields, limit: 30_000 }],
   ['Event', { fields: eventFields, limit: 20_000 }],
 ]);
+
+const selections = new Map(
+  [...plans].map(([kind, { fields }]) => [kind, selectFields([...objectFields, ...fields])]),
+);
 
 export const tailedKinds: readonly ObjectKind[] = [...plans.keys()].flatMap(
   (name) => builtInKinds.find(({ kind }) => kind === name) ?? [],
@@ -66,18 +70,10 @@ export class TailModel {
   /** The keys that are kept, by kind. */
   readonly #keys = new Map(tailedKinds.map(({ kind }) => [kind, new Set<string>()]));
   readonly #incomplete = new Set<ObjectKind>();
-  readonly #selections;
   readonly #labels: Selector | undefined;
 
   constructor(labels?: Selector) {
     this.#labels = labels;
-    const shared = labels?.selection ?? selectFields([]);
-    this.#selections = new Map(
-      [...plans].map(([kind, { fields }]) => [
-        kind,
-        mergeSelections(selectFields([...objectFields, ...fields]), shared),
-      ]),
-    );
   }
 
   get selectsAll(): boolean {
@@ -109,7 +105,7 @@ export class TailModel {
   /** @param receivedMs when the change arrived; undefined for an object that was read */
   put(kind: ObjectKind, stored: StoredObject, receivedMs?: number): void {
     const { key, namespace, name } = stored;
-    const reading = readStoredObject(kind, stored, this.#selections.get(kind.kind));
+    const reading = readStoredObject(kind, stored, selections.get(kind.kind));
     const before = this.pods.get(key);
     const waitingMs = this.workloads.get(key)?.unobservedMs ?? receivedMs;
     this.#remove(kind, key);
@@ -128,6 +124,7 @@ export class TailModel {
         uid: textAt(tree, 'metadata', 'uid'),
         createdMs: timeAt(tree, 'metadata', 'creationTimestamp'),
         owner: readOwner(tree),
+        labels: readLabels(tree),
         isSelected: this.#labels?.matches(tree) ?? true,
       };
       if (kind.kind === 'Pod') {

@@ -3,6 +3,7 @@ import { byteSize, duration, formatCount, formatNumber } from '../../base/text/q
 import type { Span } from '../../base/text/row.js';
 import { span } from '../../base/text/rows.js';
 import { safeText } from '../../base/text/safe-text.js';
+import { createRowTest, explainNoMatch } from '../objects/list-filter.js';
 import type { TailFollower, TailStream } from './follow.js';
 import { limitOf } from './tail-model.js';
 import { layOutPods, layOutWorkloads, type TailLine, type TailRoom } from './workload-lines.js';
@@ -65,7 +66,7 @@ export class TailPicture {
   /**
    * Returns warnings, then the workloads.
    * @param opened the id of the workload to show alone, with all its pods
-   * @param filter words that the name of a workload, or of one of its pods or their nodes, must contain
+   * @param filter applies to each pod's workload, name, node, problem and labels
    */
   layOut(room: TailRoom, opened?: string, filter = ''): readonly TailLine[] {
     const id = JSON.stringify([room.columns, room.rows, opened, filter]);
@@ -89,14 +90,17 @@ export class TailPicture {
     if (this.views === undefined) {
       return [];
     }
-    const views = filterViews(this.views, filter).filter(({ id }) => opened === undefined || id === opened);
+    const unfiltered = this.views.filter(({ id }) => opened === undefined || id === opened);
+    const views = filterViews(unfiltered, filter);
     const [first] = views;
     if (first === undefined) {
-      const text =
+      const none =
         this.gaps.length > 0
           ? 'Nothing matches among what was read.'
           : 'Nothing matches yet. New pods appear here.';
-      return [{ key: 'empty', row: [span(text, 'dim')] }];
+      const pods = unfiltered.reduce((sum, view) => sum + view.pods.length, 0);
+      const text = unfiltered.length === 0 ? none : explainNoMatch(filter, pods, 'pod', true);
+      return wrap(text, room.columns).map((line, at) => ({ key: `empty ${at}`, row: [span(line, 'dim')] }));
     }
     return opened === undefined
       ? layOutWorkloads(views, room, this.nowMs)
@@ -104,18 +108,18 @@ export class TailPicture {
   }
 }
 
+/** Keeps the pods that match. A workload without pods is matched by its own name and labels. */
 function filterViews(views: readonly WorkloadView[], filter: string): readonly WorkloadView[] {
-  const words = filter
-    .toLowerCase()
-    .split(/\s+/u)
-    .filter((word) => word !== '');
-  const matches = (text: string): boolean => words.every((word) => text.toLowerCase().includes(word));
+  if (filter === '') {
+    return views;
+  }
+  const matches = createRowTest(filter, true);
   return views.flatMap((view) => {
-    if (matches(view.id)) {
-      return [view];
+    if (view.pods.length === 0) {
+      return matches(view.id.toLowerCase(), view.facts?.labels) ? [view] : [];
     }
     const pods = view.pods.filter(({ facts, trouble }) =>
-      matches(`${view.id} ${facts.name} ${facts.node} ${trouble?.cause ?? ''}`),
+      matches(`${view.id} ${facts.name} ${facts.node} ${trouble?.cause ?? ''}`.toLowerCase(), facts.labels),
     );
     return pods.length === 0 ? [] : [{ ...view, pods }];
   });

@@ -93,9 +93,9 @@ async function keyboardLives(shell: Shell): Promise<void> {
   shell.type('1');
   await shell.see(/❯▸ \/c\//u);
   shell.type('?');
-  await shell.see('Keys of etcdscope');
+  await shell.see('╭ Shortcuts');
   shell.type('\x1b');
-  await shell.unsee('Keys of etcdscope');
+  await shell.unsee('╭ Shortcuts');
 }
 
 test('an inspector that is started without a server connects as soon as there is one', async (t) => {

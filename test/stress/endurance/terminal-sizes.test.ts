@@ -120,7 +120,7 @@ test('pasted garbage runs no command', async (t) => {
   shell.type('j');
   await shell.see(/❯▸ \/locks\//u);
   assert.match(shell.screen(), /╭ Keys/u);
-  assert.doesNotMatch(shell.screen(), /Keys of etcdscope|owned/u);
+  assert.doesNotMatch(shell.screen(), /╭ Shortcuts|owned/u);
 
   // Terminals without bracketed paste send the text as key presses.
   shell.type('quick brown foxes jump over the lazy dogs and quit 6 times?\r'.repeat(40));
@@ -143,7 +143,7 @@ test('a paste into a field types, and enters nothing', async (t) => {
   await shell.unsee('Type local to confirm:');
   shell.type('1');
   shell.type('/');
-  await shell.see('keys go to the text field');
+  await shell.see('typing in the text field');
   shell.type(`\x1b[200~${garbage}\x1b[201~`);
   await shell.see(/text/u);
   await seeFrame(shell, [120, 40]);

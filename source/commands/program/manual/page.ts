@@ -45,7 +45,7 @@ export function manualPage(contents: ManualContents): string {
     '.Sh NAME\n.Nm etcdscope\n.Nd see into an etcd cluster from the terminal',
     '.Sh SYNOPSIS\n.Nm\n.Op Ar flags\n.Nm\n.Ar command\n.Op Ar operands\n.Op Ar flags',
     `.Sh DESCRIPTION\n${introduction(version)}\n${flagList([...inspector.flags, ...informationFlags])}`,
-    `.Sh KEYS\nThe inspector has these shortcuts.\n${keys.map(keySection).join('\n')}`,
+    `.Sh SHORTCUTS\nThe inspector has these shortcuts.\n${keys.map(keySection).join('\n')}`,
     `.Sh COMMANDS\n${definitions(overview)}\n${groups.flatMap(({ all }) => all.map(commandSection)).join('\n')}`,
     `.Sh CONNECTION\n${paragraph(connectionOrder)}\n${flagList(connectionFlags)}`,
     `.Sh ENVIRONMENT\n${definitions(variables)}`,

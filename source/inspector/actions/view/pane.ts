@@ -75,7 +75,7 @@ export const actionsPane: PaneModel<ActionsState, ActionsEvent> = {
   typing: findTypingHandler,
 };
 
-export function actionsContent(state: ActionsState, { columns, rows }: PaneSize): PaneContent {
+function actionsContent(state: ActionsState, { columns, rows }: PaneSize): PaneContent {
   if (state.isFile) {
     return { title: [span('a file', 'dim')], lines: toPaneLines('file', paragraph(fileReason, columns)) };
   }

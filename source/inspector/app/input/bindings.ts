@@ -1,10 +1,8 @@
-/** Key bindings that work in every pane. */
-
 import type { Binding } from '../../keymap/binding.js';
 import type { AppEvent, AppState } from '../../state/app.js';
 import { type PaneId, paneIds } from '../../state/intent.js';
 import { placeOf } from '../../ui/places.js';
-import { arrangementFor } from '../layout/layout.js';
+import { arrangementFor, placementsFor } from '../layout/layout.js';
 import { listTabbedPanes, paneKey } from '../layout/tabs.js';
 import { describeNoKubernetes } from '../registry-root.js';
 import { copySelection, explainNothingToCopy } from './copy-selection.js';
@@ -86,13 +84,15 @@ function createHistoryBinding(
 }
 
 function explainNoZoom({ ui }: AppState): string | undefined {
-  if (arrangementFor(ui) !== 'dashboard') {
-    return 'This terminal has room for one pane only.';
+  if (placementsFor({ ...ui, zoomed: false }).length > 1) {
+    return undefined;
   }
-  return ui.focus === 'overview' ? 'The overview always has the whole screen.' : undefined;
+  return arrangementFor(ui) === 'dashboard'
+    ? 'The overview always has the whole screen.'
+    : 'This terminal has room for one pane only.';
 }
 
-/** Keys that work everywhere except in a text field or a dialog. Panes use none of them but escape. */
+/** Shortcuts that work everywhere except in a text field or a dialog. Panes override only escape. */
 export const globalBindings: readonly AppBinding[] = [
   {
     keys: ['tab'],
@@ -146,7 +146,7 @@ export const globalBindings: readonly AppBinding[] = [
   {
     keys: ['t'],
     action: 'app.at',
-    description: 'time travel: a timeline of what happened; choose a moment on it, or type one',
+    description: 'time travel: choose a past moment on the timeline, or type a time or revision',
     hint: 'time travel',
     run: ({ ui: { focus } }) => [
       { to: 'time', event: { type: 'bar-opened', needsKeys: focus !== 'value' && focus !== 'objects' } },
@@ -155,13 +155,13 @@ export const globalBindings: readonly AppBinding[] = [
   {
     keys: ['X'],
     action: 'app.etcd-leases',
-    description: "etcd's leases with time left and keys; grant, keep alive, revoke",
+    description: "list etcd's leases with their remaining time and keys; grant, keep alive or revoke a lease",
     run: () => [{ to: 'access', event: { type: 'list-opened', kind: 'leases' } }],
   },
   {
     keys: ['U'],
     action: 'app.users',
-    description: "etcd's users and roles: what each may do; authentication",
+    description: "list etcd's users and roles with their permissions; turn authentication on or off",
     disabled: ({ access }) =>
       access.isFile ? 'Users and roles can be read only from a running cluster.' : undefined,
     run: () => [{ to: 'access', event: { type: 'list-opened', kind: 'users' } }],
@@ -182,13 +182,13 @@ export const globalBindings: readonly AppBinding[] = [
   {
     keys: ['escape'],
     action: 'app.dismiss',
-    description: 'dismiss the notice; return to the table of objects, or from the past to now',
+    description: 'dismiss the notice; return to the table of objects, or from the past to the present',
     run: leaveNoticeOrPast,
   },
   {
     keys: ['?'],
     action: 'app.help',
-    description: 'show all keys',
+    description: 'show all shortcuts; / searches them',
     hint: 'help',
     run: () => [{ to: 'ui', event: { type: 'reader-opened', page: 'help' } }],
   },

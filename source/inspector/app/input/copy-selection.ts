@@ -41,7 +41,7 @@ function limitToClipboard(copied: Copyable): Copyable {
   return bytes > clipboardBytesMax ? explainCopyLimit(bytes) : copied;
 }
 
-function selectedPath({ search, ...keys }: KeysState): string | undefined {
+export function selectedPath({ search, ...keys }: KeysState): string | undefined {
   if (search !== undefined) {
     return search.matches[search.selected]?.path;
   }
@@ -106,7 +106,7 @@ function selectCopyable({ ui, keys, value, triage, objects }: AppState): Copyabl
     case 'watch':
     case 'members':
     case 'actions':
-      return 'Nothing to copy here: c works in Keys, Value and Triage.';
+      return 'Nothing to copy here: c works in Keys, Objects, Value and Triage.';
   }
 }
 
@@ -116,10 +116,15 @@ export function explainNothingToCopy(state: AppState): string | undefined {
   return typeof copied === 'string' ? copied : undefined;
 }
 
-export function copySelection(state: AppState): readonly AppEvent[] {
-  const copied = limitToClipboard(selectCopyable(state));
+export const copySelection = (state: AppState): readonly AppEvent[] => copy(selectCopyable(state));
+
+export const copyText = (text: string): readonly AppEvent[] =>
+  copy({ text, notice: `Copied the text, ${byteSize(Buffer.byteLength(text))}.` });
+
+function copy(wanted: Copyable): readonly AppEvent[] {
+  const copied = limitToClipboard(wanted);
   if (typeof copied === 'string') {
-    return [];
+    return [{ to: 'ui', event: { type: 'notify', tone: 'warning', text: copied } }];
   }
   return [
     { to: 'ui', event: { type: 'copy', text: copied.text } },

@@ -1,3 +1,6 @@
+import { cellWidth, fit, wrap } from '../../../base/text/cells.js';
+import type { Row } from '../../../base/text/row.js';
+import { span } from '../../../base/text/rows.js';
 import { type Binding, offeredBindings } from '../../keymap/binding.js';
 import { keyLabels } from '../../keymap/labels.js';
 import type { AppState } from '../../state/app.js';
@@ -5,7 +8,6 @@ import { type PaneId, paneIds } from '../../state/intent.js';
 import { type PaneOf, panes } from '../layout/panes.js';
 import { type AppBinding, globalBindings, numberedBindings } from './bindings.js';
 
-/** One line of the key help. */
 export interface KeyHelp {
   readonly keys: string;
   readonly description: string;
@@ -36,12 +38,26 @@ function paneSection<Id extends PaneId>(id: Id, state: AppState | undefined): re
 }
 
 /**
- * Returns the keys that exist in this state: those of the focused pane, then those that work everywhere, then
- * those of the other panes. Without a state, returns all keys for the docs.
+ * Returns the shortcuts that exist in this state: the focused pane first, then the global shortcuts, then the
+ * other panes. Without a state, returns all shortcuts for the docs.
  */
 export function keySections(state?: AppState): readonly KeySection[] {
   const focus = state?.ui.focus;
   const first = focus === undefined ? [] : paneSection(focus, state);
   const others = paneIds.filter((id) => id !== focus).flatMap((id) => paneSection(id, state));
   return [...first, { title: 'Everywhere', lines: globalHelp() }, ...others];
+}
+
+/** Draws the help. Descriptions are wrapped, never cut. */
+export function helpRows(sections: readonly KeySection[], columns: number): readonly Row[] {
+  const indent =
+    2 + Math.max(0, ...sections.flatMap(({ lines }) => lines.map(({ keys }) => cellWidth(keys))));
+  const lineRows = ({ keys, description }: KeyHelp): readonly Row[] =>
+    wrap(description, Math.max(1, columns - indent)).map((line, index) => [
+      span(fit(index === 0 ? keys : '', indent), 'accent'),
+      span(line),
+    ]);
+  return sections
+    .flatMap(({ title, lines }) => [[], [span(title, 'plain', true)], ...lines.flatMap(lineRows)])
+    .slice(1);
 }

@@ -5,6 +5,7 @@ import { type Binding, type KeyPress, offeredBindings } from '../../keymap/bindi
 import { findBinding, pressesOf } from '../../keymap/key-press.js';
 import { isForeignLetter, latinPress } from '../../keymap/latin-keys.js';
 import { defaultPageSize, findListStep, isNavigationKey } from '../../keymap/list-bindings.js';
+import { selectedRow } from '../../objects/state.js';
 import {
   type AppEvent,
   type AppState,
@@ -17,15 +18,17 @@ import { findDialogHost, isUnread } from '../layout/dialogs.js';
 import { arrangementFor } from '../layout/layout.js';
 import { type DialogHostId, dialogOf, findTypingHandler, type PaneOf, panes } from '../layout/panes.js';
 import { dismissNotice, globalBindings } from './bindings.js';
+import { selectedPath } from './copy-selection.js';
 import { handlePaletteKey } from './palette/palette.js';
 import { handleQuestionKey } from './quit-question.js';
 import { handleReaderKey } from './reader.js';
-import { explainUnusedKey } from './unused-key.js';
+import { explainUnusedKey, findAdvice } from './unused-key.js';
 
 /** True while keys type text: a command, a filter, the name of a cluster. */
 export function isTyping(state: AppState): boolean {
   return (
     state.ui.palette !== undefined ||
+    state.ui.reader?.isTyping === true ||
     findTypingHandler(state, findDialogHost(state) ?? state.ui.focus) !== null
   );
 }
@@ -118,11 +121,37 @@ function handleGlobalKey(state: AppState, press: KeyPress): readonly AppEvent[] 
   const binding = findBinding(globalBindings, press);
   if (binding === undefined) {
     return isForeignLetter(press)
-      ? [createWarning(`There is no key ${press.name}: switch the keyboard to Latin letters.`)]
-      : [{ to: 'ui', event: { type: 'key-explained', text: explainUnusedKey(state, press) } }];
+      ? [createWarning(`There is no shortcut ${press.name}: switch the keyboard to Latin letters.`)]
+      : [
+          {
+            to: 'ui',
+            event: {
+              type: 'key-explained',
+              text: findAdvice(state, press) ?? explainUnusedKey(state, press),
+            },
+          },
+        ];
   }
   const reason = binding.disabled?.(state);
   return reason === undefined ? binding.run(state) : [createWarning(reason)];
+}
+
+/** `e` in Keys and Objects edits the selection as it does in Value: in the editor, then with a plan. */
+function editSelection(state: AppState, press: KeyPress): readonly AppEvent[] | undefined {
+  const { ui, keys, objects, value } = state;
+  const selected = ui.focus === 'keys' ? selectedPath(keys) : selectedRow(objects)?.key;
+  const isList = ui.focus === 'keys' || ui.focus === 'objects';
+  return press.name === 'e' && isList && selected !== undefined && selected === value.key
+    ? [{ to: 'ui', event: { type: 'focus', pane: 'value' } }, ...runPaneBinding(state, 'value', press)]
+    : undefined;
+}
+
+/** In k9s, ctrl+d deletes. The advice is shown once, because other users page with this shortcut. */
+function adviseOnPageDown(state: AppState, press: KeyPress): readonly AppEvent[] {
+  const text = press.name === 'ctrl+d' && !isTyping(state) ? findAdvice(state, press) : undefined;
+  return text === undefined || state.ui.notices.some((notice) => notice.text === text)
+    ? []
+    : [createWarning(text)];
 }
 
 /** True for an escape that the pane has no use for. It then does what it does everywhere. */
@@ -178,7 +207,7 @@ export function handleKey(state: AppState, typedPress: KeyPress): readonly AppEv
     return handleQuestionKey(press);
   }
   if (state.ui.reader !== undefined) {
-    return handleReaderKey(state, press);
+    return handleReaderKey(state, state.ui.reader, press);
   }
   if (state.ui.palette !== undefined) {
     return handlePaletteKey(state, press);
@@ -189,7 +218,7 @@ export function handleKey(state: AppState, typedPress: KeyPress): readonly AppEv
   }
   const events = isIdleEscape(state, press) ? undefined : handlePaneKey(state, state.ui.focus, press);
   if (events === undefined) {
-    return handleGlobalKey(state, press);
+    return editSelection(state, press) ?? handleGlobalKey(state, press);
   }
-  return press.name === 'escape' ? [...events, ...dismissNotice(state)] : events;
+  return [...events, ...(press.name === 'escape' ? dismissNotice(state) : adviseOnPageDown(state, press))];
 }

@@ -80,7 +80,10 @@ export function spokenQuestion({ ui, actions }: AppState): readonly string[] {
   if (ui.leaving !== 'asked') {
     return [];
   }
-  return [quitQuestion(actions), `Keys: ${quitHints.map(({ key, text }) => `${key} ${text}`).join(', ')}`];
+  return [
+    quitQuestion(actions),
+    `Shortcuts: ${quitHints.map(({ key, text }) => `${key} ${text}`).join(', ')}`,
+  ];
 }
 
 /** Returns a message for the shell if the inspector ended during a step; undefined if no step was running. */

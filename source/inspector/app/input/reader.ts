@@ -1,44 +1,116 @@
-/** Pages to read over the screen: the help, and the notices of the session. */
+/** Pages to read over the screen: the help, the notices of the session, and the description of an object. */
 
 import { clockTime } from '../../../base/text/quantities.js';
+import { rowText } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { helpPage } from '../../components/help-page.js';
-import { noticesPage } from '../../components/notice.js';
+import { createRowTest, explainNoMatch } from '../../../kubernetes/objects/list-filter.js';
+import { pastRows } from '../../components/notice.js';
+import { paragraph } from '../../components/plan-rows.js';
 import { type ReaderPage, readerRoom } from '../../components/reader.js';
+import { createFilterHandler, filterField } from '../../components/text-field.js';
 import type { KeyPress } from '../../keymap/binding.js';
+import { findBinding } from '../../keymap/key-press.js';
 import { findListStep, pagerKeys } from '../../keymap/list-bindings.js';
+import { partRows } from '../../objects/view/description.js';
 import type { AppEvent, AppState } from '../../state/app.js';
-import type { ReaderPageId } from '../../ui/reduce.js';
-import { keySections } from './help.js';
+import type { Reader } from '../../ui/reduce.js';
+import { numberedBindings } from './bindings.js';
+import { copyText } from './copy-selection.js';
+import { helpRows, type KeySection, keySections } from './help.js';
 
-/** Returns the help page, or the page of notices with the newest first. */
-export function readerPage(state: AppState, page: ReaderPageId): ReaderPage {
-  const { ui } = state;
+type TextTest = (...texts: readonly string[]) => boolean;
+
+export function createTextTest(filter: string): TextTest {
+  const matches = createRowTest(filter, false);
+  return (...texts) => matches(texts.join(' ').toLowerCase());
+}
+
+export const findShortcuts = (state: AppState, has: TextTest): readonly KeySection[] =>
+  keySections(state)
+    .map(({ title, lines }) => ({
+      title,
+      lines: lines.filter((line) => has(title, line.keys, line.description)),
+    }))
+    .filter(({ lines }) => lines.length > 0);
+
+/** Draws the entries that pass the test. A match in a heading keeps its whole section. */
+function drawPage(state: AppState, { page }: Reader, has: TextTest, columns: number): ReaderPage {
   switch (page) {
     case 'help':
-      return helpPage(keySections(state), ui);
+      return { name: 'Shortcuts', rows: helpRows(findShortcuts(state, has), columns) };
     case 'notices': {
-      const past = ui.notices.map(({ tone, text, sinceMs }) => ({
-        tone,
-        text: safeText(text),
-        time: clockTime(sinceMs),
+      const found = state.ui.notices.filter(({ text }) => has(text)).toReversed();
+      const rows = found.flatMap(({ tone, text, sinceMs }) =>
+        pastRows({ tone, text: safeText(text), time: clockTime(sinceMs) }, columns),
+      );
+      return { name: 'Notices', rows };
+    }
+    case 'description': {
+      const { text = '', parts = [] } = state.objects.description ?? {};
+      const found = parts.map(({ title, rows }) => ({
+        title,
+        rows: rows.filter((row) => has(title, ...row)),
       }));
-      return noticesPage(past.toReversed(), ui);
+      const rows = found.flatMap((part) => (part.rows.length === 0 ? [] : partRows(part, columns)));
+      return { name: safeText(text), rows };
     }
   }
+}
+
+export function readerPage(state: AppState, reader: Reader): ReaderPage {
+  const { filter, isTyping } = reader;
+  const { columns } = readerRoom(state.ui);
+  const { name, rows } = drawPage(state, reader, createTextTest(filter), columns);
+  const hidden = rows.length > 0 ? 0 : drawPage(state, reader, () => true, columns).rows.length;
+  const none =
+    hidden === 0
+      ? 'No notices yet. Notices from the bottom of the screen are kept here.'
+      : explainNoMatch(filter, hidden, 'line', false);
+  return {
+    name: filter === '' || isTyping ? name : `${name} /${safeText(filter)}`,
+    rows: rows.length > 0 ? rows : paragraph(none, columns, 'dim'),
+    prompt: isTyping ? filterField(filter, false) : undefined,
+  };
 }
 
 /** The lines that a screen reader gets at once. A longer step would skip some. */
 const pageMax = 20;
 
-const closingKeys = ['?', '!', 'escape', 'q', 'return'];
+/** Copied lines are wrapped only beyond this width. */
+const copiedColumns = 10_000;
 
-/** Returns the events of a key press while a page is open: the key scrolls or closes it. */
-export function handleReaderKey({ ui }: Pick<AppState, 'ui'>, press: KeyPress): readonly AppEvent[] {
-  const pageSize = Math.min(pageMax, readerRoom(ui.columns, ui).rows);
-  const by = pagerKeys.includes(press.name) ? pageSize : findListStep(press, pageSize);
-  if (by !== undefined) {
-    return [{ to: 'ui', event: { type: 'reader-scrolled', by } }];
+const closingKeys = ['?', '!', 'd', 'escape', 'q', 'return'];
+
+const close: readonly AppEvent[] = [
+  { to: 'ui', event: { type: 'reader-closed' } },
+  { to: 'objects', event: { type: 'description-left' } },
+];
+
+const scroll = (by: number): readonly AppEvent[] => [{ to: 'ui', event: { type: 'reader-scrolled', by } }];
+
+const setFilter = (filter: string, isTyping: boolean): AppEvent => ({
+  to: 'ui',
+  event: { type: 'reader-filtered', filter, isTyping },
+});
+
+/** Returns the events of a key press while a page is open. */
+export function handleReaderKey(state: AppState, reader: Reader, press: KeyPress): readonly AppEvent[] {
+  const { filter, isTyping } = reader;
+  const pageSize = Math.min(pageMax, readerRoom(state.ui).rows);
+  if (isTyping) {
+    return createFilterHandler(filter, setFilter, { onMove: scroll, pageSize })(press);
   }
-  return closingKeys.includes(press.name) ? [{ to: 'ui', event: { type: 'reader-closed' } }] : [];
+  if (press.name === '/' || (press.name === 'escape' && filter !== '')) {
+    return [setFilter('', press.name === '/')];
+  }
+  if (press.name === 'c') {
+    const { rows } = drawPage(state, reader, createTextTest(filter), copiedColumns);
+    return copyText(rows.map(rowText).join('\n'));
+  }
+  const pane = findBinding(numberedBindings, press);
+  if (pane !== undefined && pane.disabled?.(state) === undefined) {
+    return [...close, ...pane.run(state)];
+  }
+  const by = pagerKeys.includes(press.name) ? pageSize : findListStep(press, pageSize);
+  return by !== undefined ? scroll(by) : closingKeys.includes(press.name) ? close : [];
 }

@@ -1,4 +1,4 @@
-/** Says where a key works that the focused pane does not have. */
+/** Explains a shortcut that does nothing in the focused pane. */
 
 import { formatList } from '../../../triage/etcd/responding-members.js';
 import { type KeyPress, offeredBindings } from '../../keymap/binding.js';
@@ -39,12 +39,23 @@ function findUse<Id extends PaneId>(state: AppState, id: Id, press: KeyPress): r
 /** With descriptions the text may take about this many rows. A longer one names only the panes. */
 const rowsMax = 2;
 
+/** What to press in place of a shortcut from k9s or lazygit, by pane and shortcut. */
+const advice: Readonly<Record<string, string>> = {
+  'keys d': 'Press Del to delete the selection (shows a plan first), or v for its value.',
+  'keys e': 'To edit a value, select its key in the tree, then press e.',
+  'keys ctrl+d': 'ctrl+d moves a page down. Press Del to delete; a plan is shown first.',
+  'objects ctrl+d': 'ctrl+d moves a page down. To delete, use kubectl, or press v and then Del.',
+};
+
+export const findAdvice = ({ ui }: AppState, press: KeyPress): string | undefined =>
+  advice[`${ui.focus} ${press.name}`];
+
 export function explainUnusedKey(state: AppState, press: KeyPress): string {
   const { focus, columns } = state.ui;
   const lead = `${keyLabel(press.name)} does nothing in ${panes[focus].name}.`;
   const uses = listTabbedPanes(state).flatMap((id) => findUse(state, id, press));
   if (uses.length === 0) {
-    return `${lead} ? shows all keys.`;
+    return `${lead} ? shows all shortcuts.`;
   }
   const sentences = uses.map(
     ({ place, description, condition }) => `In ${place}: ${description}${condition}.`,

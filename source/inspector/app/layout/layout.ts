@@ -12,7 +12,7 @@ export interface Placement extends ScreenRoom {
   readonly top: number;
 }
 
-/** The smallest terminal that shows several panes at once. */
+/** The smallest terminal that shows the dashboard. */
 const dashboardMin: ScreenRoom = { columns: 120, rows: 40 };
 /** The smallest terminal in which anything useful fits. */
 export const usableMin: ScreenRoom = { columns: 40, rows: 10 };
@@ -88,8 +88,13 @@ export function layoutFor(options: LayoutOptions): Layout {
   const isDashboard = arrangementFor(options) === 'dashboard';
   const top = statusRows + tabRows;
   const area = { left: 0, top, columns, rows: rows - top - footerRows - noticeRows };
-  if (!isDashboard || zoomed || focus === 'overview') {
+  if (columns < dashboardMin.columns || zoomed || focus === 'overview') {
     return fill(area, focus);
+  }
+  if (!isDashboard) {
+    // A wide terminal with few rows still has room for the value next to the tree.
+    const isBrowsing = view === 'browse' && (focus === 'keys' || focus === 'value');
+    return isBrowsing ? splitColumns(area, split, 'keys', 'value') : fill(area, focus);
   }
   switch (view) {
     case 'browse':

@@ -16,18 +16,19 @@ interface FooterProps {
   readonly columns: number;
 }
 
-/** Says what takes the keys in place of the focused pane, if anything does. */
+/** Says what receives the keyboard's input in place of the focused pane, if anything does. */
 function selectKeyTarget(state: AppState): string | undefined {
-  if (state.ui.reader !== undefined) {
-    return 'keys go to the open page; esc closes it';
+  const { reader } = state.ui;
+  if (reader !== undefined && !reader.isTyping) {
+    return reader.filter === '' ? 'esc or q closes this page' : 'esc clears the search; q closes this page';
   }
-  if (findDialogHost(state) !== undefined) {
-    return 'keys go to the dialog; ctrl+c quits';
+  if (reader === undefined && findDialogHost(state) !== undefined) {
+    return 'a dialog is open; ctrl+c quits';
   }
-  return isTyping(state) ? 'keys go to the text field; esc leaves it' : undefined;
+  return isTyping(state) ? 'typing in the text field; esc leaves it' : undefined;
 }
 
-/** The bottom line: hints for the keys that work now. */
+/** The bottom line: hints for the shortcuts that work now. */
 export function Footer({ columns }: FooterProps): ReactNode {
   const target = useAppState(selectKeyTarget);
   return target === undefined ? (

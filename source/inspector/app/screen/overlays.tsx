@@ -16,7 +16,7 @@ interface OverlayProps {
   readonly screen: ScreenRoom;
 }
 
-/** The order is that in which `handleKey` offers them a key. */
+/** Uses the same order as `handleKey`. */
 function selectFront({ ui }: AppState): 'quit' | 'reader' | 'palette' | 'dialog' {
   if (ui.leaving === 'asked') {
     return 'quit';
@@ -55,13 +55,13 @@ function QuitDialog({ screen }: OverlayProps): ReactNode {
   return <Dialog content={quitDialog(actions, dialogRoom(screen))} hints={quitHints} screen={screen} />;
 }
 
-/** The help and the palette list the keys and commands of every domain, so they depend on the whole state. */
+/** The help and the palette list the shortcuts and commands of every domain, so they depend on the whole state. */
 const selectAll = (state: AppState): AppState => state;
 
 function OpenReader({ screen }: OverlayProps): ReactNode {
   const state = useAppState(selectAll);
   const { reader } = state.ui;
-  return reader && <Reader page={readerPage(state, reader.page)} top={reader.top} screen={screen} />;
+  return reader && <Reader page={readerPage(state, reader)} top={reader.top} screen={screen} />;
 }
 
 function OpenPalette({ screen }: OverlayProps): ReactNode {

@@ -1,31 +1,27 @@
 import { Box } from 'ink';
-import { type ComponentType, type ReactNode, useMemo } from 'react';
-import { ActionsPane } from '../../actions/view/actions-pane.js';
+import { memo, type ReactNode, useMemo } from 'react';
 import { areShallowEqual } from '../../components/equality.js';
-import type { PaneSlotProps } from '../../components/pane.js';
+import { Pane, type PaneSlotProps } from '../../components/pane.js';
+import { paneRoom } from '../../components/screen-room.js';
 import { useAppState } from '../../components/use-app-state.js';
-import { KeysPane } from '../../keys/view/keys-pane.js';
-import { MembersPane } from '../../members/view/members-pane.js';
-import { ObjectsPane } from '../../objects/view/objects-pane.js';
-import { OverviewPane } from '../../overview/view/overview-pane.js';
 import type { AppState } from '../../state/app.js';
 import type { PaneId } from '../../state/intent.js';
-import { TriagePane } from '../../triage/view/triage-pane.js';
-import { ValuePane } from '../../value/view/value-pane.js';
 import { WatchPane } from '../../watch/view/watch-pane.js';
 import { findDialogHost } from '../layout/dialogs.js';
 import { type Layout, layoutFor, selectLayoutOptions } from '../layout/layout.js';
+import { type PaneOf, panes } from '../layout/panes.js';
 
-const paneComponents: Readonly<Record<PaneId, ComponentType<PaneSlotProps>>> = {
-  overview: OverviewPane,
-  keys: KeysPane,
-  value: ValuePane,
-  watch: WatchPane,
-  members: MembersPane,
-  triage: TriagePane,
-  actions: ActionsPane,
-  objects: ObjectsPane,
-};
+/** These panes show no ages, so they are not drawn again every second. */
+const timelessPanes: readonly PaneId[] = ['overview', 'actions'];
+
+function DomainPane<Id extends PaneId>({ id, ...slot }: PaneSlotProps & { readonly id: Id }): ReactNode {
+  const pane: PaneOf<Id> = panes[id];
+  const state = useAppState((app) => app[id]);
+  const nowMs = useAppState(({ ui }) => (timelessPanes.includes(id) ? 0 : ui.nowMs));
+  return <Pane name={pane.name} {...slot} {...pane.view(state, paneRoom(slot), { nowMs })} />;
+}
+
+const MemoizedPane = memo(DomainPane);
 
 /** No pane has the focus while a dialog or the palette takes the keys. */
 const selectFocusedPane = (state: AppState): PaneId | undefined =>
@@ -46,8 +42,9 @@ interface CellProps {
 
 function Cell({ layout, focused }: CellProps): ReactNode {
   if ('pane' in layout) {
-    const Component = paneComponents[layout.pane];
-    return <Component columns={layout.columns} rows={layout.rows} isFocused={layout.pane === focused} />;
+    const { pane, columns, rows } = layout;
+    const slot = { columns, rows, isFocused: pane === focused };
+    return pane === 'watch' ? <WatchPane {...slot} /> : <MemoizedPane key={pane} id={pane} {...slot} />;
   }
   return (
     <Box flexDirection={layout.direction}>

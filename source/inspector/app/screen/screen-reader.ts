@@ -6,10 +6,9 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { hintsOf } from '../../keymap/labels.js';
 import type { AppState } from '../../state/app.js';
 import type { Reader } from '../../ui/reduce.js';
-import { keySections } from '../input/help.js';
 import { spokenPalette } from '../input/palette/palette.js';
 import { spokenQuestion } from '../input/quit-question.js';
-import { readerPage } from '../input/reader.js';
+import { createTextTest, findShortcuts, readerPage } from '../input/reader.js';
 import { findDialogHost } from '../layout/dialogs.js';
 import { contentOf, type DialogHostId, dialogOf, panes } from '../layout/panes.js';
 import { selectTabs } from '../layout/tabs.js';
@@ -61,7 +60,7 @@ function spokenDialog<Id extends DialogHostId>(state: AppState, id: Id): readonl
     `Dialog: ${rowText(dialog.title)}`,
     ...dialog.lines.map((row) => formatSpoken(rowText(row))),
     ...formatPrompt(dialog.prompt),
-    `Keys: ${keys.join(', ')}`,
+    `Shortcuts: ${keys.join(', ')}`,
   ];
 }
 
@@ -90,18 +89,15 @@ function spokenTabs(state: AppState): string {
   return `Panes: ${tabs.join(', ')}`;
 }
 
-function spokenHelp(state: AppState): readonly string[] {
-  return keySections(state).flatMap(({ title, lines }) => [
+function spokenPage(state: AppState, reader: Reader): readonly string[] {
+  const { name, rows, prompt } = readerPage(state, reader);
+  const sections = reader.page === 'help' ? findShortcuts(state, createTextTest(reader.filter)) : [];
+  const help = sections.flatMap(({ title, lines }) => [
     title,
     ...lines.map(({ keys, description }) => `${keys}: ${description}`),
   ]);
-}
-
-function spokenPage(state: AppState, { page, top }: Reader): readonly string[] {
-  const { name, rows } = readerPage(state, page);
-  const lines =
-    page === 'help' ? spokenHelp(state) : [name, ...rows.map((row) => formatSpoken(rowText(row)))];
-  return lines.slice(top, top + spokenRoom.rows);
+  const lines = help.length > 0 ? help : [name, ...rows.map((row) => formatSpoken(rowText(row)))];
+  return [...lines.slice(reader.top, reader.top + spokenRoom.rows), ...formatPrompt(prompt)];
 }
 
 /**
@@ -118,7 +114,7 @@ export function spokenLines(state: AppState): readonly string[] {
     return [summary, ...spokenQuestion(state)];
   }
   if (reader !== undefined) {
-    return [summary, ...spokenPage(state, reader)];
+    return [summary, ...notice, ...spokenPage(state, reader)];
   }
   if (state.ui.palette !== undefined) {
     return [summary, ...notice, ...spokenPalette(state)];

@@ -100,7 +100,7 @@ class KeysRuns {
         void this.#dispatchResult(() => this.#count(effect), dispatch);
         return;
       case 'search-keys':
-        this.#search.start(effect.text, effect.tree, dispatch);
+        void this.#search.start(effect, dispatch);
         return;
       case 'plan-search':
         void this.#search.plan(effect.wide, dispatch);

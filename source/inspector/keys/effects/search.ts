@@ -1,5 +1,3 @@
-// Runs both searches for keys: through the loaded ones, and on the server.
-
 import type { ByteString } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { describeReadingCost } from '../../../keyspace/search/describe-usage.js';
@@ -12,7 +10,7 @@ import type { Services } from '../../effects/services.js';
 import { Ticker } from '../../effects/ticker.js';
 import type { KeysEffect, KeysEvent } from '../reduce.js';
 import { matchesMax, requestOf, type SearchMatch, type WideSearch } from '../search.js';
-import type { KeyTree } from '../tree.js';
+import { isSmall, type KeyTree, loadedKeys, smallKeyspaceMax, totalKeys } from '../tree.js';
 
 /**
  * Longest slice of a search through loaded keys, in milliseconds and in keys. Then key presses and the screen
@@ -24,18 +22,22 @@ const atOnce = 5_000;
 const keysPerClockCheck = 250;
 /** Time between two reports to the screen, in milliseconds. */
 const reportMs = 150;
+const namesWaitMs = 2_000;
 
 type Dispatch = (event: KeysEvent) => void;
+type EffectOf<Type> = Extract<KeysEffect, { type: Type }>;
 
 interface Candidate {
   readonly path: ByteString;
   readonly isDirectory: boolean;
 }
 
-function* listCandidates(tree: KeyTree): Generator<Candidate> {
+/** @param names all keys of the keyspace, if they were read. They replace the loaded keys. */
+function* listCandidates(tree: KeyTree, names?: readonly ByteString[]): Generator<Candidate> {
+  yield* (names ?? []).map((path) => ({ path, isDirectory: false }));
   for (const { children } of tree.directories.values()) {
     for (const { leaf, directory } of children) {
-      if (leaf !== undefined) {
+      if (leaf !== undefined && names === undefined) {
         yield { path: leaf.key, isDirectory: false };
       }
       if (directory !== undefined) {
@@ -55,6 +57,8 @@ export class KeysSearchRun {
   readonly #roots: readonly ByteString[];
   #cancel: () => void = () => {};
   #job: KeySearch | undefined;
+  /** The keys of a small keyspace. They are read once for each search, not for each typed character. */
+  #names: Promise<readonly ByteString[] | undefined> | undefined;
 
   constructor(services: Services, ports: ListingPorts) {
     this.#services = services;
@@ -67,15 +71,45 @@ export class KeysSearchRun {
     };
   }
 
-  /** Searches the loaded keys, and stops the previous search. */
-  start(text: string, tree: KeyTree, dispatch: Dispatch): void {
-    this.stop();
-    this.#next(keyMatcher('fuzzy', text), listCandidates(tree), dispatch);
+  /** Searches all keys of a small keyspace, or else the loaded keys. Stops the previous search. */
+  async start({ text, tree, revision }: EffectOf<'search-keys'>, dispatch: Dispatch): Promise<void> {
+    const signal = this.#begin();
+    const isLoaded = loadedKeys(tree) === totalKeys(tree);
+    if (isSmall(tree) && !isLoaded) {
+      this.#names ??= this.#readNames(revision).catch(() => undefined);
+    }
+    // If the read fails or is slow, the loaded keys are searched, and the pane says so.
+    const timeOut = () =>
+      new Promise<undefined>((end) => this.#services.after(namesWaitMs, () => end(undefined)));
+    const names = this.#names && (await Promise.race([this.#names, timeOut()]));
+    if (!signal.aborted) {
+      this.#next(
+        keyMatcher('filter', text),
+        listCandidates(tree, names),
+        isLoaded || names !== undefined,
+        dispatch,
+      );
+    }
   }
 
   stop(): void {
     this.#cancel();
-    this.#cancel = () => {};
+    this.#names = undefined;
+  }
+
+  async #readNames(revision: number | undefined): Promise<readonly ByteString[] | undefined> {
+    const { signal } = this.#services;
+    const all = { prefix: '', mode: 'exact', pattern: '', value: undefined, revision, kept: 1 } as const;
+    const extent = await measureExtent(all, this.#ports, signal);
+    if (extent.keys > smallKeyspaceMax) {
+      return undefined;
+    }
+    const job = new KeySearch(all, extent, this.#ports);
+    const names: ByteString[] = [];
+    while (!job.report.isDone) {
+      names.push(...(await job.searchPage(signal)).map(({ path }) => path));
+    }
+    return names;
   }
 
   /** Finds out what a search on the server costs. */
@@ -96,10 +130,7 @@ export class KeysSearchRun {
   }
 
   /** Starts a search on the server, or continues the one that was interrupted. */
-  async searchAll(
-    { wide, extent, goesOn }: Extract<KeysEffect, { type: 'search-all' }>,
-    dispatch: Dispatch,
-  ): Promise<void> {
+  async searchAll({ wide, extent, goesOn }: EffectOf<'search-all'>, dispatch: Dispatch): Promise<void> {
     const signal = this.#begin();
     const job = goesOn ? this.#job : undefined;
     const running = job ?? new KeySearch(requestOf(wide, this.#roots), extent, this.#ports);
@@ -120,7 +151,7 @@ export class KeysSearchRun {
   }
 
   #begin(): AbortSignal {
-    this.stop();
+    this.#cancel();
     const stop = new AbortController();
     this.#cancel = () => stop.abort();
     return AbortSignal.any([stop.signal, this.#services.signal]);
@@ -140,7 +171,7 @@ export class KeysSearchRun {
     });
   }
 
-  #next(matches: KeyMatcher, from: Generator<Candidate>, dispatch: Dispatch): void {
+  #next(matches: KeyMatcher, from: Generator<Candidate>, isWhole: boolean, dispatch: Dispatch): void {
     const found: SearchMatch[] = [];
     let searched = 0;
     let isDone = false;
@@ -163,8 +194,8 @@ export class KeysSearchRun {
       }
     }
     if (!isDone) {
-      this.#cancel = this.#services.after(0, () => this.#next(matches, from, dispatch));
+      this.#cancel = this.#services.after(0, () => this.#next(matches, from, isWhole, dispatch));
     }
-    dispatch({ type: 'search-found', found, searched, isDone });
+    dispatch({ type: 'search-found', found, searched, isDone, isWhole });
   }
 }

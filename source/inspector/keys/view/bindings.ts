@@ -1,5 +1,3 @@
-// Key bindings of the Keys pane, as data. Footer, help and docs come from them.
-
 import { offeredSeparators } from '../../../keyspace/tree/separator.js';
 import type { Binding } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
@@ -68,7 +66,7 @@ export const keysBindings: readonly KeysBinding[] = [
   {
     keys: ['return'],
     action: 'keys.enter',
-    description: 'open a directory, a kind as a table, or a value',
+    description: 'open the directory or the value; a Kubernetes kind opens as a table',
     hint: 'open',
     disabled: explainNoRow,
     run: () => [{ type: 'row-entered' }],
@@ -82,13 +80,13 @@ export const keysBindings: readonly KeysBinding[] = [
   {
     keys: ['left', 'h'],
     action: 'keys.collapse',
-    description: 'close a directory, or go up to the one above',
+    description: 'close a directory, or go to its parent',
     run: () => [{ type: 'row-closed' }],
   },
   {
     keys: ['/'],
     action: 'keys.search',
-    description: 'fuzzy search in the loaded keys',
+    description: 'search key names: word, !exclude, this|that; in a large keyspace only the loaded keys',
     hint: 'filter',
     run: () => [{ type: 'search-begun' }],
   },
@@ -111,7 +109,7 @@ export const keysBindings: readonly KeysBinding[] = [
   {
     keys: ['escape'],
     action: 'keys.leave-search',
-    description: 'stop searching or reading; then close the search',
+    description: 'stop a running search or read, or close the search',
     hint: 'back',
     disabled: explainNotBusy,
     run: ({ search }) => [{ type: search === undefined ? 'end-given-up' : 'search-left' }],
@@ -124,9 +122,9 @@ export const keysBindings: readonly KeysBinding[] = [
     run: () => [{ type: 'watch-wanted' }],
   },
   {
-    keys: ['v'],
+    keys: ['v', 'y'],
     action: 'keys.value',
-    description: 'show the value',
+    description: 'show the value; e edits it',
     hint: 'value',
     disabled: explainNoKey,
     run: () => [{ type: 'value-wanted' }],
@@ -134,21 +132,21 @@ export const keysBindings: readonly KeysBinding[] = [
   {
     keys: ['#'],
     action: 'keys.count',
-    description: 'count the keys of a directory; the server walks over all of them',
+    description: 'count the keys in the directory; the server visits every key to count them',
     disabled: explainNoDirectory,
     run: () => [{ type: 'count-wanted' }],
   },
-  createChangeBinding('n', 'new', 'create a key here, also with a TTL'),
+  createChangeBinding('n', 'new', 'create a key in this directory, optionally with a TTL'),
   createChangeBinding('C', 'copy', 'copy the key or directory to another name'),
   createChangeBinding('R', 'rename', 'rename or move the key or directory'),
-  createChangeBinding('delete', 'delete', 'delete the key or directory; counts first'),
+  createChangeBinding('delete', 'delete', 'delete the key or directory; shows a plan first'),
   createChangeBinding('E', 'export', 'export the key or directory to a file'),
   createChangeBinding('I', 'import', 'import keys from a file; shows the changes first'),
   {
     keys: ['u'],
     action: 'keys.undelete',
     changes: 'cluster',
-    description: 'bring back what was deleted here, or a key that only the past has',
+    description: 'undelete keys of this directory; in the past, restore the selected key',
     run: () => [{ type: 'restore-wanted' }],
   },
   {
@@ -161,7 +159,7 @@ export const keysBindings: readonly KeysBinding[] = [
   {
     keys: ['s'],
     action: 'keys.sort',
-    description: 'sort loaded keys: name, revision, version, lease',
+    description: 'sort the loaded keys by name, revision, version or lease',
     run: ({ tree }) => [{ type: 'sort-chosen', by: nextOf(sortOrders, tree.sortedBy) }],
   },
   {
@@ -175,7 +173,7 @@ export const keysBindings: readonly KeysBinding[] = [
     pageSize: ({ rows }) => rows,
     overrides: {
       last: {
-        description: 'to the end of this directory; reads all of it',
+        description: 'go to the end of this directory; reads all its keys',
         run: () => [{ type: 'end-wanted' }],
       },
     },

@@ -1,12 +1,10 @@
-// The Keys pane: tree, search or usage table, with title, note and key bindings.
-
 import { cellWidth, wrap } from '../../../base/text/cells.js';
 import { duration, formatCount, formatNumber } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { PaneContent, PaneLine, PaneModel, PaneSize, ViewContext } from '../../components/pane-model.js';
-import { createTypingHandler } from '../../components/text-field.js';
+import { createTypingHandler, filterField } from '../../components/text-field.js';
 import { cursorDirectory } from '../cursor.js';
 import type { KeysEvent, KeysState } from '../reduce.js';
 import { rowAt, rowIndex } from '../rows.js';
@@ -40,7 +38,7 @@ function edgeText({ moment, oldest }: KeysState): string {
     return '';
   }
   if (moment < oldest) {
-    return ' · from the log';
+    return ' · from the WAL';
   }
   return oldest <= 1 ? ' · nothing is compacted' : ` · compacted before ${formatNumber(oldest)}`;
 }
@@ -120,7 +118,7 @@ function view(state: KeysState, size: PaneSize, context: ViewContext): PaneConte
     title: searchTitle(search),
     note: noteRow(state, size.columns),
     lines: matchLines(search, size),
-    ...(search.isTyping ? { prompt: { label: '/', text: search.text } } : {}),
+    ...(search.isTyping ? { prompt: filterField(search.text, false) } : {}),
   };
 }
 

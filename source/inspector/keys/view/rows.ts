@@ -149,16 +149,16 @@ export function treeRow(row: TreeRow, style: TreeStyle): Row {
   return [span(`${indentation(row.depth, style.width)}  `), span(text, tone)];
 }
 
-/** Marks the characters that matched, as the search matches them: the first one that fits, each time. */
-function markedSpans(text: string, pattern: string): Row {
-  const wanted = pattern.toLowerCase();
+/** Highlights the characters of a searched word, in order. A word that occurs without gaps is preferred. */
+function markedSpans(text: string, words: readonly string[]): Row {
+  const wanted = words.find((word) => text.toLowerCase().includes(word)) ?? words[0] ?? '';
   const spans: Span[] = [];
-  let next = 0;
+  const start = text.toLowerCase().indexOf(wanted);
+  let [next, at] = [0, 0];
   for (const character of text) {
-    const isWanted = next < wanted.length && character.toLowerCase() === wanted[next];
-    if (isWanted) {
-      next += 1;
-    }
+    const isWanted = at >= start && character.toLowerCase() === wanted[next];
+    next += isWanted ? 1 : 0;
+    at += character.length;
     const tone: Tone = isWanted ? 'accent' : 'plain';
     const last = spans.at(-1);
     if (last?.tone === tone) {
@@ -171,6 +171,6 @@ function markedSpans(text: string, pattern: string): Row {
 }
 
 /** One match of a search: its whole path, cut in the middle. */
-export function matchRow(match: SearchMatch, pattern: string, width: number): Row {
-  return markedSpans(cutMiddle(bytesText(match.path), width), pattern);
+export function matchRow(match: SearchMatch, words: readonly string[], width: number): Row {
+  return markedSpans(cutMiddle(bytesText(match.path), width), words);
 }

@@ -1,5 +1,3 @@
-// View of the search for keys: its title, matches and remarks, and the dialog that shows its cost.
-
 import { listWindow } from '../../../base/text/list-window.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
@@ -10,6 +8,8 @@ import {
   describeRevision,
   describeSearched,
 } from '../../../keyspace/search/describe-search.js';
+import { explainNoMatch, parseListFilter } from '../../../kubernetes/objects/list-filter.js';
+import { messageLines } from '../../components/message-lines.js';
 import type { DialogModel, PaneLine, PaneSize } from '../../components/pane-model.js';
 import { paragraph } from '../../components/plan-rows.js';
 import type { KeysEvent, KeysState } from '../reduce.js';
@@ -21,9 +21,10 @@ type KeysDialog = DialogModel<KeysState, KeysEvent>;
 const placeText = ({ prefix }: WideSearch): string => (prefix === '' ? 'all keys' : bytesText(prefix));
 
 export function searchTitle(search: KeysSearch): Row {
-  const { wide, text, isTyping } = search;
+  const { wide, text, isTyping, isWhole } = search;
   if (wide === undefined) {
-    return [span('search in loaded keys', 'accent'), ...(isTyping ? [] : [span(` ─ ${safeText(text)}`)])];
+    const place = isWhole ? 'search in all keys' : 'search in loaded keys';
+    return [span(place, 'accent'), ...(isTyping ? [] : [span(` ─ ${safeText(text)}`)])];
   }
   const { value, findsDamage, revision } = wide.search;
   const isPast =
@@ -39,7 +40,11 @@ export function searchNote(search: KeysSearch, ofLoaded: string): Row {
   const { wide, isDone, searched } = search;
   const found = formatCount(search.matchCount, 'match', 'matches');
   if (wide === undefined) {
-    return [span(`${found} · searched ${formatNumber(searched)} of ${ofLoaded}${isDone ? '' : ' …'}`, 'dim')];
+    const keys =
+      search.isWhole && searched > 0
+        ? `all ${formatCount(searched, 'key')}`
+        : `${formatNumber(searched)} of ${ofLoaded}`;
+    return [span(`${found} · searched ${keys}${isDone ? '' : ' …'}`, 'dim')];
   }
   const { phase } = wide;
   const report = reportOf(phase);
@@ -69,14 +74,17 @@ const beforeWords: Readonly<Record<WidePhase['kind'], string>> = {
 
 export function matchLines(search: KeysSearch, size: PaneSize): readonly PaneLine[] {
   const remarks = remarkLines(search, size);
+  const marked = parseListFilter(search.text, false).terms?.flatMap((term) =>
+    term.isNegated ? [] : term.words,
+  );
   const rows = size.rows - remarks.length - (search.isTyping ? 1 : 0);
   if (search.matches.length === 0 || isAwaitingConsent(search)) {
-    return [...noMatchLines(search, size), ...remarks];
+    return [...messageLines(noMatchText(search), 'dim', size.columns), ...remarks];
   }
   const { top, end } = listWindow(0, search.selected, search.matches.length, Math.max(1, rows));
   const lines = search.matches.slice(top, end).map((match, index) => ({
     key: `${match.isDirectory ? 'd' : 'k'}${match.path}`,
-    row: matchRow(match, search.text, size.columns),
+    row: matchRow(match, marked ?? [], size.columns),
     selected: top + index === search.selected,
   }));
   return [...lines, ...remarks];
@@ -88,20 +96,15 @@ export function matchLines(search: KeysSearch, size: PaneSize): readonly PaneLin
 const isAwaitingConsent = ({ wide }: Pick<KeysSearch, 'wide'>): boolean =>
   wide?.phase.kind === 'planning' || wide?.phase.kind === 'offered';
 
-function noMatchLines(search: KeysSearch, { columns }: PaneSize): readonly PaneLine[] {
-  return paragraph(noMatchText(search), columns, 'dim').map((row, index) => ({ key: `none ${index}`, row }));
-}
-
-/** Says that only loaded keys were searched, because they are a small part of a large cluster. */
-const noLoadedMatchText = (isTyping: boolean): string =>
-  `No loaded key matches. Press ${isTyping ? '⏎, then ' : ''}a to search all keys below this directory, or A to search all keys.`;
-
-function noMatchText({ text, wide, isDone, isTyping }: KeysSearch): string {
+function noMatchText({ text, wide, isDone, isTyping, isWhole, searched }: KeysSearch): string {
   if (wide === undefined) {
-    if (text === '') {
-      return 'Type a part of a key.';
+    if (text === '' || !isDone) {
+      return text === '' ? 'Type a part of a key.' : '';
     }
-    return isDone ? noLoadedMatchText(isTyping) : '';
+    const widen = `Press ${isTyping ? '⏎, then ' : ''}a to search all keys below this directory, or A to search all keys.`;
+    return isWhole
+      ? explainNoMatch(text, searched, 'key', false)
+      : `${explainNoMatch(text, searched, 'loaded key', false)} ${widen}`;
   }
   switch (wide.phase.kind) {
     case 'planning':
@@ -112,7 +115,12 @@ function noMatchText({ text, wide, isDone, isTyping }: KeysSearch): string {
       if (wide.phase.report?.unreadable !== undefined) {
         return 'No match among the values that could be read.';
       }
-      return wide.search.findsDamage ? 'No value is damaged.' : 'No key matches.';
+      if (wide.search.findsDamage) {
+        return 'No value is damaged.';
+      }
+      return wide.search.value !== undefined
+        ? 'No key matches.'
+        : explainNoMatch(text, searched, 'key', false);
     case 'stopped':
     case 'failed':
       return wide.phase.report === undefined ? '' : 'No match so far.';
@@ -182,7 +190,7 @@ export function searchDialog({ search }: KeysState, { columns }: PaneSize): Keys
     };
   }
   const what = wide.findsDamage
-    ? 'Reads all values to find those that an API server cannot decode. One of them makes kubectl fail for its whole kind.'
+    ? 'Reads all values to find damaged objects. If the API server cannot decode one object, kubectl fails for its whole kind.'
     : wide.value === undefined
       ? `Reads all keys to find ${safeText(wide.text)}:`
       : `Reads all keys and values to find ${safeText(wide.value)} in the stored bytes (Kubernetes: protobuf):`;

@@ -1,8 +1,6 @@
-// Key bindings of the Objects pane, as data. Footer, help and docs come from them.
-
 import type { Binding } from '../../keymap/binding.js';
 import { listBindings, pagerKeys } from '../../keymap/list-bindings.js';
-import { hasPods } from '../query.js';
+import { hasPods, type RowFilter } from '../query.js';
 import { nextColumnsSkipped } from '../reduce.js';
 import { type ObjectsEvent, type ObjectsState, selectedRow } from '../state.js';
 
@@ -15,13 +13,14 @@ const isAboutPods = ({ open }: ObjectsState): boolean => open?.query.kind.plural
 
 const hasListedPods = ({ open }: ObjectsState): boolean => open !== undefined && hasPods(open.query.kind);
 
-const explainNothingBelow = (state: ObjectsState): string | undefined =>
+/** In k9s, `l` on a pod shows its container logs. */
+const explainNoLogs = (state: ObjectsState): string | undefined =>
   isAboutPods(state)
-    ? 'A pod owns nothing: ⏎ shows it as YAML, o goes to its owner.'
+    ? 'Container logs are not stored in etcd: use kubectl logs. Press w for the changes of this pod, or d for its events.'
     : explainNoObject(state);
 
 const explainNoNamespaces = ({ open }: ObjectsState): string | undefined =>
-  open?.query.kind.isNamespaced === true ? undefined : 'Objects of this kind are in no namespace.';
+  open?.query.kind.isNamespaced === true ? undefined : 'This kind has no namespaces.';
 
 const explainAllRead = ({ open }: ObjectsState): string | undefined => {
   switch (open?.reading.kind) {
@@ -58,19 +57,20 @@ const explainNoFilter = ({ open, trail }: ObjectsState): string | undefined =>
     ? undefined
     : 'No filter is set, and this is the first table.';
 
-const isArranged = ({
-  filter,
-  onlyUnhealthy,
-}: {
-  readonly filter: string;
-  readonly onlyUnhealthy: boolean;
-}): boolean => filter !== '' || onlyUnhealthy;
+const isArranged = ({ filter, onlyUnhealthy }: RowFilter): boolean => filter !== '' || onlyUnhealthy;
+
+export const setFilter = (text: string, isTyping: boolean): ObjectsEvent => ({
+  type: 'object-filter-typed',
+  text,
+  isTyping,
+});
 
 export const objectsBindings: readonly ObjectsBinding[] = [
   {
     keys: ['return'],
     action: 'objects.open',
-    description: 'show the pods of a workload, service, node, claim or namespace, or else the object as YAML',
+    description:
+      'show the pods of a workload, service, node, claim or namespace, or show any other object as YAML',
     hint: (state) => (hasListedPods(state) ? 'pods' : 'YAML'),
     disabled: explainNoObject,
     run: (state) => [
@@ -78,9 +78,9 @@ export const objectsBindings: readonly ObjectsBinding[] = [
     ],
   },
   {
-    keys: ['v'],
+    keys: ['v', 'y'],
     action: 'objects.value',
-    description: 'show the object as YAML',
+    description: 'show the object as YAML; e edits it',
     hint: (state) => (hasListedPods(state) ? 'YAML' : undefined),
     disabled: explainNoObject,
     run: () => [{ type: 'object-entered' }],
@@ -89,29 +89,29 @@ export const objectsBindings: readonly ObjectsBinding[] = [
     keys: ['right', 'l'],
     action: 'objects.pods',
     description:
-      'show the pods of a workload, service, node, claim or namespace, or else what the object owns',
+      'show the pods of a workload, service, node, claim or namespace, or the objects that any other object owns',
     hint: (state) => (hasListedPods(state) ? undefined : 'owned'),
-    disabled: explainNothingBelow,
+    disabled: explainNoLogs,
     run: (state) => [{ type: 'related-wanted', relation: hasListedPods(state) ? 'pods' : 'owned' }],
   },
   {
     keys: ['left', 'h'],
     action: 'objects.back',
-    description: 'go back to the table before, or to the tree of keys',
+    description: 'go back to the previous table, or to Keys',
     hint: 'back',
     run: () => [{ type: 'table-left' }],
   },
   {
     keys: ['/'],
     action: 'objects.filter',
-    description: 'show only rows with these words; a - before a word excludes it',
+    description: 'filter the rows: word, !exclude, this|that, or a label selector such as -l app=web',
     hint: 'filter',
-    run: () => [{ type: 'object-filter-begun' }],
+    run: ({ open }) => [setFilter(open?.arrangement.filter ?? '', true)],
   },
   {
     keys: ['p'],
     action: 'objects.problems',
-    description: 'show only what is unhealthy, or everything again',
+    description: 'show only unhealthy objects, or all objects again',
     hint: 'problems',
     run: () => [{ type: 'unwell-toggled' }],
   },
@@ -135,7 +135,8 @@ export const objectsBindings: readonly ObjectsBinding[] = [
     keys: ['O'],
     action: 'objects.owned',
     description: 'show what the object owns, such as the replica sets of a deployment',
-    disabled: explainNothingBelow,
+    disabled: (state) =>
+      isAboutPods(state) ? 'A pod owns no objects. Press o for its owner.' : explainNoObject(state),
     run: () => [{ type: 'related-wanted', relation: 'owned' }],
   },
   {
@@ -150,7 +151,7 @@ export const objectsBindings: readonly ObjectsBinding[] = [
     keys: ['u'],
     action: 'objects.undelete',
     changes: 'cluster',
-    description: 'bring back what was deleted from this table, or an object that only the past has',
+    description: 'undelete objects of this table; in the past, restore the selected object',
     disabled: explainNoTable,
     run: () => [{ type: 'restore-wanted' }],
   },
@@ -165,7 +166,7 @@ export const objectsBindings: readonly ObjectsBinding[] = [
   {
     keys: ['s'],
     action: 'objects.sort',
-    description: 'sort by the next column; after the last one by name again',
+    description: 'sort by the next column; after the last column, sort by name again',
     hint: 'sort',
     run: () => [{ type: 'column-sorted', by: 1 }],
   },
@@ -179,7 +180,7 @@ export const objectsBindings: readonly ObjectsBinding[] = [
   {
     keys: ['x'],
     action: 'objects.columns',
-    description: 'show the columns that there was no room for, as with kubectl get -o wide',
+    description: 'show the columns that did not fit, like kubectl get -o wide',
     hint: 'columns',
     disabled: explainAllColumns,
     run: () => [{ type: 'columns-shifted' }],
@@ -194,8 +195,7 @@ export const objectsBindings: readonly ObjectsBinding[] = [
   {
     keys: ['M'],
     action: 'objects.search-rest',
-    description:
-      'search all objects of a large kind for what the filter shows; the lower border shows the cost',
+    description: 'apply the filter to all objects of a large kind; the lower border shows the cost',
     disabled: explainNoSearch,
     run: () => [{ type: 'rest-wanted' }],
   },
@@ -215,11 +215,11 @@ export const objectsBindings: readonly ObjectsBinding[] = [
   {
     keys: ['escape'],
     action: 'objects.leave',
-    description: 'show all rows again; then go back to the table before',
+    description: 'clear the filter, or go back to the previous table',
     disabled: explainNoFilter,
     run: ({ open }) => [
       open !== undefined && open.query.search === undefined && isArranged(open.arrangement)
-        ? { type: 'object-filter-left' }
+        ? setFilter('', false)
         : { type: 'table-left' },
     ],
   },

@@ -2,26 +2,13 @@ import { cellWidth, fit, wrap } from '../../../base/text/cells.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import type { DialogModel, PaneSize } from '../../components/pane-model.js';
-import type { Description, ObjectsEvent, ObjectsState } from '../state.js';
-
-/** The dialog that says in words what an object is, how it is, and what happened to it. */
-
-const bindings: DialogModel<ObjectsState, ObjectsEvent>['bindings'] = [
-  {
-    keys: ['escape', 'd'],
-    action: 'objects.leave-description',
-    description: 'close the description',
-    hint: 'close',
-    run: () => [{ type: 'description-left' }],
-  },
-];
+import type { Description } from '../state.js';
 
 /** Longer labels stand in a line of their own. `PodReadyToStartContainers` has this width. */
 const labelMax = 25;
 const indentWidth = 2;
 
-function partRows({ title, rows }: Description['parts'][number], columns: number): readonly Row[] {
+export function partRows({ title, rows }: Description['parts'][number], columns: number): readonly Row[] {
   const labelWidths = rows.map(([label]) => cellWidth(safeText(label))).filter((width) => width <= labelMax);
   const widest = Math.max(0, ...labelWidths);
   const indent = title === '' ? 0 : indentWidth;
@@ -53,20 +40,4 @@ function textRows(text: string, hang: number, at: number, columns: number): read
     span(' '.repeat(at)),
     span(`${level}${index === 0 ? '' : ' '.repeat(hang)}${line}`, line.startsWith('▲') ? 'warning' : 'plain'),
   ]);
-}
-
-export function descriptionDialog(
-  { description }: Pick<ObjectsState, 'description'>,
-  { columns }: PaneSize,
-): DialogModel<ObjectsState, ObjectsEvent> | undefined {
-  if (description === undefined) {
-    return undefined;
-  }
-  const { text, parts } = description;
-  return {
-    title: [span(safeText(text))],
-    tone: 'plain',
-    lines: parts.flatMap((part) => partRows(part, columns)),
-    bindings,
-  };
 }

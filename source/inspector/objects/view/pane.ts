@@ -1,19 +1,18 @@
-/** The Objects pane: a table as `kubectl get` prints it. */
-
 import { wrap } from '../../../base/text/cells.js';
 import { byteSize, duration, formatCount, formatNumber } from '../../../base/text/quantities.js';
 import type { Row, Span } from '../../../base/text/row.js';
 import { cutRow, rowWidth, span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { UnreadableTally } from '../../../kubernetes/codec/unreadable-tally.js';
+import { explainNoMatch } from '../../../kubernetes/objects/list-filter.js';
 import type { PaneContent, PaneLine, PaneModel, PaneSize, ViewContext } from '../../components/pane-model.js';
-import { createTypingHandler } from '../../components/text-field.js';
+import { createFilterHandler, filterField } from '../../components/text-field.js';
 import { titleRoom } from '../../components/title-room.js';
 import { countPart } from '../query.js';
 import { layOutTable } from '../reduce.js';
+import { createFilter } from '../row.js';
 import { type ObjectsEvent, type ObjectsState, type OpenTable, shownTimeMs } from '../state.js';
-import { objectsBindings } from './bindings.js';
-import { descriptionDialog } from './description.js';
+import { objectsBindings, setFilter } from './bindings.js';
 import { headingRow, objectRow } from './table.js';
 
 const separator = span(' ─ ', 'dim');
@@ -62,7 +61,7 @@ function titleRow(state: ObjectsState, open: OpenTable, columns: number): Row {
   const { preferredVersion, version } = open.query.kind;
   const filters: Row = [
     ...(preferredVersion === undefined ? [] : [separator, span(`as stored, in ${safeText(version)}`, 'dim')]),
-    ...(onlyUnhealthy ? [separator, span('only what is unhealthy', 'accent')] : []),
+    ...(onlyUnhealthy ? [separator, span('unhealthy only', 'accent')] : []),
     ...(filter === '' || open.isTyping ? [] : [separator, span(`/${safeText(filter)}`, 'accent')]),
   ];
   const room = titleRoom('Objects', columns) - rowWidth(status);
@@ -82,7 +81,7 @@ function restText({ query, reading, cost, arrangement }: OpenTable): string | un
   const sizeOf = (objects: number): string => byteSize((cost.bytes / Math.max(1, cost.objects)) * objects);
   const unread = `▲ ${formatNumber(reading.left)} not read`;
   if (query.search !== undefined) {
-    return `${unread}: m searches on`;
+    return `${unread}: m continues the search`;
   }
   const next = Math.min(reading.left, countPart(query));
   return arrangement.filter === '' && !arrangement.onlyUnhealthy
@@ -151,6 +150,9 @@ const unreadText = ({ reading }: OpenTable): string =>
 function emptyLines(open: OpenTable, hasGaps: boolean, columns: number): readonly PaneLine[] {
   const { reading, rows, arrangement } = open;
   const hidden = tallyHidden(open);
+  const candidates = rows.filter(createFilter({ ...arrangement, filter: '' })).length;
+  const noun = arrangement.onlyUnhealthy ? 'unhealthy row' : 'row';
+  const noMatch = arrangement.filter === '' ? '' : explainNoMatch(arrangement.filter, candidates, noun, true);
   const say = (text: string, tone?: Span['tone']): readonly PaneLine[] =>
     wrap(text, columns - 2).map((line, index) => ({ key: `empty-${index}`, row: [span(`  ${line}`, tone)] }));
   switch (reading.kind) {
@@ -162,16 +164,22 @@ function emptyLines(open: OpenTable, hasGaps: boolean, columns: number): readonl
     case 'paused':
       if (hidden.count > 0) {
         return say(
-          `▲ No row so far, but ${safeText(hidden.describe('object'))}.${unreadText(open)}`,
+          `▲ No row so far, but ${safeText(hidden.describe('object'))}.${unreadText(open)} ${noMatch}`,
           'warning',
         );
       }
       if (rows.length === 0 && hasGaps) {
         const what = `${kindText(open)}${placeText(open)}`;
-        return say(`▲ The log has no ${what} of that time, but it lacks some keys. ! lists them.`, 'warning');
+        return say(
+          `▲ The WAL has no ${what} at that time, but it lacks some keys. Press ! to list them.`,
+          'warning',
+        );
       }
       if (rows.length === 0 && open.query.search !== undefined) {
-        return say(`The search found no row.${unreadText(open)}`, 'dim');
+        return say(
+          `The search${arrangement.filter && ` for /${safeText(arrangement.filter)}`} found no match in ${formatCount(open.cost.objects, 'object')}.${unreadText(open)}`,
+          'dim',
+        );
       }
       if (rows.length === 0) {
         const none = reading.kind === 'done' ? 'There are no' : 'So far there are no';
@@ -179,10 +187,10 @@ function emptyLines(open: OpenTable, hasGaps: boolean, columns: number): readonl
       }
       return arrangement.onlyUnhealthy && arrangement.filter === ''
         ? say(
-            `All ${formatCount(rows.length, 'object')} are healthy.${unreadText(open)} esc shows them.`,
+            `All ${formatCount(rows.length, 'object')} are healthy.${unreadText(open)} Press esc to show them.`,
             'ok',
           )
-        : say(`No row has these words.${unreadText(open)} esc shows all rows.`, 'dim');
+        : say(`${noMatch}${unreadText(open)} Press esc to clear the filter.`, 'dim');
   }
 }
 
@@ -194,7 +202,7 @@ function view(state: ObjectsState, size: PaneSize, context: ViewContext): PaneCo
       lines: [{ key: 'none', row: [span('  Type :pods, :nodes, :deploy or any other kind.', 'dim')] }],
     };
   }
-  const prompt = open.isTyping ? { prompt: { label: '/', text: safeText(open.arrangement.filter) } } : {};
+  const prompt = open.isTyping ? { prompt: filterField(open.arrangement.filter, true) } : {};
   const frame = { title: titleRow(state, open, size.columns), note: noteRow(open, size.columns), ...prompt };
   if (open.shown.length === 0) {
     return { ...frame, lines: emptyLines(open, state.hasGaps, size.columns) };
@@ -220,13 +228,9 @@ export const objectsPane: PaneModel<ObjectsState, ObjectsEvent> = {
   name: 'Objects',
   bindings: objectsBindings,
   view,
-  dialog: descriptionDialog,
   typing: ({ open, rows }) =>
     open?.isTyping === true
-      ? createTypingHandler<ObjectsEvent>(open.arrangement.filter, {
-          onText: (text) => [{ type: 'object-filter-typed', text }],
-          onEnter: () => [{ type: 'object-filter-entered' }],
-          onLeave: () => [{ type: 'object-filter-left' }],
+      ? createFilterHandler(open.arrangement.filter, setFilter, {
           onMove: (by) => [{ type: 'row-moved', by }],
           pageSize: rows,
         })

@@ -1,5 +1,3 @@
-// Key bindings of the Value pane, as data. Footer, help and docs come from them.
-
 import { listFormats } from '../../../keyspace/values/document.js';
 import type { Binding } from '../../keymap/binding.js';
 import { listBindings, pagerKeys } from '../../keymap/list-bindings.js';
@@ -121,7 +119,7 @@ const searchBindings: readonly ValueBinding[] = [
   {
     keys: ['/'],
     action: 'value.search',
-    description: 'search this text; in hex and base64 also for bytes, such as 0x6b38',
+    description: 'search the value; in hex and base64, a query such as 0x6b38 finds bytes',
     hint: 'search',
     disabled: explainNoSearch,
     run: () => [{ type: 'search-begun' }],
@@ -146,7 +144,7 @@ const foldBindings: readonly ValueBinding[] = [
   {
     keys: ['return'],
     action: 'value.fold',
-    description: 'fold the block at the cursor to a line, or open it',
+    description: 'fold or unfold the block at the cursor',
     hint: 'fold',
     disabled: explainNoFold,
     run: () => [{ type: 'fold-toggled' }],
@@ -154,7 +152,7 @@ const foldBindings: readonly ValueBinding[] = [
   {
     keys: ['-'],
     action: 'value.fold-block',
-    description: 'fold the block at the cursor, and then the one around it',
+    description: 'fold the block at the cursor, or the enclosing block if it is folded already',
     disabled: explainNoFold,
     run: () => [{ type: 'fold-closed' }],
   },
@@ -193,7 +191,7 @@ const kubeBindings: readonly ValueBinding[] = [
     keys: ['o', 'J'],
     action: 'value.owner',
     needs: 'object',
-    description: 'go to the owner of the object, or choose one of several',
+    description: 'go to the owner of the object, or choose an owner if it has several',
     hint: 'owner',
     disabled: explainNoOwner,
     run: () => [{ type: 'owners-wanted' }],
@@ -223,7 +221,7 @@ const changeBindings: readonly ValueBinding[] = [
     action: 'value.undo',
     changes: 'cluster',
     description:
-      'undo the last change or deletion; in the history: restore this revision; bring back a key that is gone',
+      'undo the last change or deletion; in the history: restore this revision; undelete a deleted key',
     hint: (state) => (findLostKey(state) === undefined ? 'undo' : 'undelete'),
     disabled: (state) => {
       if (findLostKey(state) !== undefined) {
@@ -252,7 +250,7 @@ export const valueBindings: readonly ValueBinding[] = [
   {
     keys: ['f'],
     action: 'value.format',
-    description: 'JSON, YAML, text, hex or base64 in turn',
+    description: 'switch the format: JSON, YAML, text, hex or base64',
     hint: 'format',
     disabled: explainOneFormat,
     run: () => [{ type: 'format-cycled' }],

@@ -1,6 +1,6 @@
 // The Value pane: title, value or history, and the facts below it.
 
-import { cellWidth, cutEnd, cutMiddle, wrap } from '../../../base/text/cells.js';
+import { cellWidth, cutEnd, cutMiddle } from '../../../base/text/cells.js';
 import { byteSize, formatCount, formatNumber } from '../../../base/text/quantities.js';
 import type { Row, Tone } from '../../../base/text/row.js';
 import { rowWidth, span } from '../../../base/text/rows.js';
@@ -10,6 +10,7 @@ import { lineCount, type ValueFormat } from '../../../keyspace/values/document.j
 import { storedBytesOf } from '../../../kubernetes/codec/decryption-record.js';
 import { explainFailedDecryption } from '../../../kubernetes/codec/describe-storage.js';
 import { keyName } from '../../components/key-name.js';
+import { messageLines } from '../../components/message-lines.js';
 import type { PaneContent, PaneLine, PaneModel, PaneSize, ViewContext } from '../../components/pane-model.js';
 import { createTypingHandler } from '../../components/text-field.js';
 import { chooseFittingText, titleRoom } from '../../components/title-room.js';
@@ -138,10 +139,6 @@ function noteRow(state: ValueState): Row {
   return [span(`${newer}${join}`, 'changed'), span(lines, 'dim')].filter(({ text }) => text !== '');
 }
 
-function sentenceLines(text: string, tone: Tone, columns: number): readonly PaneLine[] {
-  return wrap(text, columns).map((line, index) => ({ key: `said ${index}`, row: [span(line, tone)] }));
-}
-
 function maskedText({ stored, nature }: PresentContent): string {
   const kind = nature.kube?.kind === 'object' ? `${nature.kube.objectKind} ` : '';
   const failure = explainFailedDecryption(stored.value);
@@ -152,10 +149,10 @@ function maskedText({ stored, nature }: PresentContent): string {
 
 function presentLines(state: ValueState, content: PresentContent, viewport: Viewport): readonly PaneLine[] {
   if (isMasked(state)) {
-    return sentenceLines(maskedText(content), 'warning', viewport.columns);
+    return messageLines(maskedText(content), 'warning', viewport.columns);
   }
   if (isEmpty(state)) {
-    return sentenceLines('The value is empty.', 'dim', viewport.columns);
+    return messageLines('The value is empty.', 'dim', viewport.columns);
   }
   const { place: top, cursor } = state.view;
   const rows = documentRows(content.document, top, cursor, viewport, hitsOf(state));
@@ -175,23 +172,23 @@ function bodyLines(state: ValueState, viewport: Viewport): readonly PaneLine[] {
   const { columns } = viewport;
   const content = shownContent(state);
   if (state.key === undefined) {
-    return sentenceLines('Select a key to see its value.', 'dim', columns);
+    return messageLines('Select a key to see its value.', 'dim', columns);
   }
   switch (content.kind) {
     case 'reading':
-      return sentenceLines('reading …', 'dim', columns);
+      return messageLines('reading …', 'dim', columns);
     case 'preparing':
-      return sentenceLines(`formatting ${byteSize(content.stored.value.length)} …`, 'dim', columns);
+      return messageLines(`formatting ${byteSize(content.stored.value.length)} …`, 'dim', columns);
     case 'failed':
-      return sentenceLines(safeText(content.reason), 'critical', columns);
+      return messageLines(safeText(content.reason), 'critical', columns);
     case 'absent':
-      return sentenceLines(
+      return messageLines(
         `The key does not exist at rev ${formatNumber(content.revision)}.`,
         'warning',
         columns,
       );
     case 'deleted':
-      return sentenceLines(
+      return messageLines(
         `The key was deleted at rev ${formatNumber(content.revision)}.`,
         'warning',
         columns,

@@ -60,7 +60,9 @@ export class TailRun {
     const place = { likelyRoot: services.registryRoot, signal };
     const root = await searchRegistry(services.client, getListingPorts(services), place);
     if (root === undefined) {
-      throw new ExpectedError('No Kubernetes objects were found in this etcd. Press w for the log.');
+      throw new ExpectedError(
+        'No Kubernetes objects were found in this etcd. Press w for the list of changes.',
+      );
     }
     this.#follower = new TailFollower({
       source: new EtcdObjects(getDecryptingClient(services), root),

@@ -5,28 +5,29 @@ import { currentChange } from '../selection.js';
 import type { WatchEvent, WatchState } from '../state.js';
 import { addTailMeaning } from './tail-bindings.js';
 
-/** Key bindings of the Watch pane. */
-
 type WatchBinding = Binding<WatchState, WatchEvent>;
 
 const explainNoChange = (state: WatchState): string | undefined =>
   currentChange(state) === undefined ? 'No change is selected.' : undefined;
 
 export const explainNoDeletion = (state: WatchState): string | undefined =>
-  currentChange(state)?.type === 'deleted' ? undefined : 'Select a deletion first; p shows only those.';
+  currentChange(state)?.type === 'deleted'
+    ? undefined
+    : 'Select a deletion first. Press p twice to list only deletions.';
 
 const logBindings: readonly WatchBinding[] = [
   {
     keys: ['space'],
     action: 'watch.pause',
-    description: 'pause, or follow again; new changes are kept meanwhile',
+    description: 'pause or resume; changes that arrive during a pause are kept',
     hint: ({ pause }) => (pause === undefined ? 'pause' : 'follow'),
     run: () => [{ type: 'pause-toggled' }],
   },
   {
     keys: ['return', 'd'],
     action: 'watch.detail',
-    description: 'show a change in full: what differs, who wrote it, when; by workload: all its pods',
+    description:
+      'show the details of the change: its diff, writer and time; in the pod tail, show all pods of the workload',
     hint: 'detail',
     disabled: explainNoChange,
     run: () => [{ type: 'detail-opened' }],
@@ -35,14 +36,14 @@ const logBindings: readonly WatchBinding[] = [
     keys: ['/'],
     action: 'watch.filter',
     description:
-      'filter by words of the key or the change, kind:pods, ns:shop, type:delete, by:kubelet, re:^/a; a - before a word excludes it',
+      'filter: word, !exclude, this|that, -l app=web; the list of changes also takes kind:pods, ns:shop, type:delete, by:kubelet and re:^/a',
     hint: 'filter',
     run: () => [{ type: 'filter-begun' }],
   },
   {
     keys: ['n'],
     action: 'watch.noise',
-    description: 'choose the rules that fold changes as noise',
+    description: 'choose which routine changes, such as lease renewals, are counted and not listed',
     hint: 'noise',
     run: () => [{ type: 'noise-opened' }],
   },
@@ -73,7 +74,7 @@ const logBindings: readonly WatchBinding[] = [
     keys: ['u'],
     action: 'watch.undelete',
     changes: 'cluster',
-    description: 'bring back a deleted key, or all that was deleted with it',
+    description: 'undelete the key, or all keys that were deleted with it',
     disabled: explainNoDeletion,
     run: () => [{ type: 'restore-wanted' }],
   },
@@ -94,7 +95,7 @@ const logBindings: readonly WatchBinding[] = [
   {
     keys: ['escape'],
     action: 'watch.clear-filter',
-    description: 'show everything again',
+    description: 'clear the filter',
     disabled: ({ filter }) => (isFiltering(filter) ? undefined : 'Nothing is filtered.'),
     run: () => [{ type: 'filter-cleared' }],
   },
@@ -125,8 +126,8 @@ export const watchBindings: readonly WatchBinding[] = [
     keys: ['w'],
     action: 'watch.workloads',
     needs: 'registry',
-    description: 'show the pods of Kubernetes by workload, or the log again',
-    hint: ({ tail, hasKubernetes }) => (tail.isShown ? 'log' : hasKubernetes ? 'by workload' : undefined),
+    description: 'show the pods of Kubernetes by workload, or the list of changes again',
+    hint: ({ tail, hasKubernetes }) => (tail.isShown ? 'changes' : hasKubernetes ? 'by workload' : undefined),
     run: () => [{ type: 'tail-toggled' }],
   },
   ...logBindings.map(addTailMeaning),

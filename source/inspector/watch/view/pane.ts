@@ -1,12 +1,14 @@
 import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
-import { cellWidth, cutMiddle, wrap } from '../../../base/text/cells.js';
+import { cellWidth, cutMiddle } from '../../../base/text/cells.js';
 import { byteSize, formatCount, formatNumber, perSecond } from '../../../base/text/quantities.js';
 import type { Row, Span } from '../../../base/text/row.js';
 import { cutRow, rowWidth, span } from '../../../base/text/rows.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
 import { describeChange } from '../../../keyspace/watch/describe-change.js';
+import { explainNoMatch } from '../../../kubernetes/objects/list-filter.js';
+import { messageLines } from '../../components/message-lines.js';
 import type { DialogModel, PaneContent, PaneLine, PaneModel, PaneSize } from '../../components/pane-model.js';
-import { createTypingHandler } from '../../components/text-field.js';
+import { createFilterHandler, createTypingHandler, filterField } from '../../components/text-field.js';
 import { titleRoom } from '../../components/title-room.js';
 import { shownEntries } from '../selection.js';
 import { changeRate, countFolded, type WatchEvent, type WatchState } from '../state.js';
@@ -96,8 +98,8 @@ function titleRow(state: WatchState, columns: number): Row {
   return [span(watched), ...status, ...asked, ...(fits ? folded : []), ...behind];
 }
 
-/** Examples of filters, shown while the text field is empty. */
-const filterHelp = 'text · kind:pods · ns:shop · type:delete · by:kubelet · re:^/a · -not';
+/** Examples of the terms that only Watch has, shown while the text field is empty. */
+const filterHelp = 'also kind:pods ns:shop type:delete by:kubelet re:^/a';
 
 /** Says how much the log keeps: `last 8,211 of 20,000 (16 MB)`. Its entries and bytes are limited. */
 function keptText({ first, next, changes, bytes }: NonNullable<WatchState['log']>): string {
@@ -132,7 +134,7 @@ function noteRow(state: WatchState): Row {
     ...(filtered === 0 ? [] : [`${formatNumber(filtered)} filtered`]),
   ];
   const unchecked = incrementalFilter?.unchecked ?? 0;
-  const unread = `▲ ${formatNumber(unchecked)} hidden unread: encrypted, damaged or too large · `;
+  const unread = `▲ ${formatNumber(unchecked)} hidden as unreadable (encrypted, damaged or too large) · `;
   return [...(unchecked === 0 ? [] : [span(unread, 'warning')]), span(parts.join(' · '), 'dim')];
 }
 
@@ -153,16 +155,13 @@ function isReadable(state: WatchState, shown: readonly number[]): boolean {
   return shown.length < state.rows || newest - oldest >= readableMs;
 }
 
-/** Says why there is nothing to show. */
-function emptyLines(state: WatchState, size: PaneSize): readonly PaneLine[] {
-  const { stream } = state;
-  if (stream.kind !== 'cut' && stream.kind !== 'refused') {
-    return [];
-  }
-  return wrap(safeText(stream.reason), size.columns).map((text, index) => ({
-    key: `reason ${index}`,
-    row: [span(text, 'warning')],
-  }));
+/** Says that the filter hides every change. The marks of the watch itself may still be listed. */
+function noMatchLines({ incrementalFilter, filter }: WatchState, size: PaneSize): readonly PaneLine[] {
+  const { filtered = 0, unchecked = 0, behind = 0 } = incrementalFilter ?? {};
+  const hidden = filtered + unchecked;
+  return filter.terms.length === 0 || hidden === 0 || behind > 0
+    ? []
+    : messageLines(explainNoMatch(filter.text, hidden, 'change', true), 'dim', size.columns);
 }
 
 /** Returns the last lines that fit, with the selected one among them. An entry can have several lines. */
@@ -194,7 +193,11 @@ function logLines(state: WatchState, size: PaneSize): readonly PaneLine[] {
       selected: isSelected && index === 0,
     }));
   });
-  return fitLines(lines, size.rows);
+  const hasChange = shown.some((number) => state.log?.at(number)?.kind === 'change');
+  // A paused or short window can lack changes that the log has.
+  const isEmpty = !hasChange && state.pause === undefined && shown.length < size.rows;
+  const rows = size.rows - (state.typed === undefined ? 0 : 1);
+  return fitLines(isEmpty ? [...lines, ...noMatchLines(state, size)] : lines, rows);
 }
 
 export function watchContent(state: WatchState, size: PaneSize): PaneContent {
@@ -202,11 +205,15 @@ export function watchContent(state: WatchState, size: PaneSize): PaneContent {
     return tailContent(state.tail, size, state.file !== undefined);
   }
   const lines = logLines({ ...state, rows: Math.max(0, size.rows) }, size);
+  const { stream } = state;
   return {
     title: titleRow(state, size.columns),
     note: noteRow(state),
-    lines: lines.length > 0 ? lines : emptyLines(state, size),
-    ...(state.typed === undefined ? {} : { prompt: { label: '/', text: state.typed } }),
+    lines:
+      lines.length === 0 && 'reason' in stream
+        ? messageLines(safeText(stream.reason), 'warning', size.columns)
+        : lines,
+    ...(state.typed === undefined ? {} : { prompt: filterField(state.typed, true) }),
   };
 }
 
@@ -234,12 +241,11 @@ function dialogView(state: WatchState, size: PaneSize): DialogModel<WatchState, 
   }
 }
 
-const typeTailFilter = (filter: string) =>
-  createTypingHandler<WatchEvent>(filter, {
-    onText: (text) => [{ type: 'tail-filter-typed', text, isTyping: true }],
-    onEnter: () => [{ type: 'tail-filter-typed', text: filter, isTyping: false }],
-    onLeave: () => [{ type: 'tail-filter-typed', text: '', isTyping: false }],
-  });
+const setTailFilter = (text: string, isTyping: boolean): WatchEvent => ({
+  type: 'tail-filter-typed',
+  text,
+  isTyping,
+});
 
 const typeLogFilter = (typed: string) =>
   createTypingHandler<WatchEvent>(typed, {
@@ -256,7 +262,7 @@ export const watchPane: PaneModel<WatchState, WatchEvent> = {
   dialog: dialogView,
   typing: ({ typed, tail }) => {
     if (tail.isShown) {
-      return tail.isTyping ? typeTailFilter(tail.filter) : null;
+      return tail.isTyping ? createFilterHandler(tail.filter, setTailFilter) : null;
     }
     return typed === undefined ? null : typeLogFilter(typed);
   },

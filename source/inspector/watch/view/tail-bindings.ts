@@ -17,7 +17,7 @@ function explainNoEntry(state: WatchState): string | undefined {
   return selectedTailLine(state.tail, state)?.workload === undefined ? 'Select a workload first.' : undefined;
 }
 
-/** The meaning of the log's keys in the view by workload. */
+/** What the shortcuts of Watch do in the pod tail. */
 const tailBindings: readonly Pick<WatchBinding, 'keys' | 'hint' | 'disabled' | 'run'>[] = [
   {
     keys: ['return'],
@@ -53,11 +53,11 @@ const tailBindings: readonly Pick<WatchBinding, 'keys' | 'hint' | 'disabled' | '
   }),
 ];
 
-/** Makes a key of the log follow the view that is shown. */
+/** Makes a shortcut depend on whether the changes or the pod tail are shown. */
 export function addTailMeaning(log: WatchBinding): WatchBinding {
   const inTail = tailBindings.find(({ keys }) => keys[0] === log.keys[0]) ?? {
     keys: log.keys,
-    disabled: () => 'This key works in the log; w shows it.',
+    disabled: () => 'This shortcut works in the list of changes. Press w to show that list.',
     run: () => [],
   };
   const choose = ({ tail }: WatchState) => (tail.isShown ? inTail : log);

@@ -1,9 +1,10 @@
-import { wrap } from '../../../base/text/cells.js';
 import { formatNumber } from '../../../base/text/quantities.js';
 import type { Span } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { messageLines } from '../../components/message-lines.js';
 import type { PaneContent, PaneLine, PaneSize } from '../../components/pane-model.js';
+import { filterField } from '../../components/text-field.js';
 import { listTailLines, placeCursor, type TailState } from '../tail.js';
 
 const separator = span(' ─ ', 'dim');
@@ -13,16 +14,13 @@ function streamSpan({ picture, problem, isPaused }: TailState, isFile: boolean):
     return isPaused ? span('paused', 'warning') : span('✖ not followed', 'critical');
   }
   return isFile && picture?.stream.kind === 'live'
-    ? span('as the file has them', 'dim')
+    ? span('as stored in the file', 'dim')
     : (picture?.status ?? span('reading', 'dim'));
 }
 
 function visibleLines(state: TailState, size: PaneSize): readonly PaneLine[] {
   if (state.problem !== undefined) {
-    return wrap(safeText(state.problem), size.columns).map((text, index) => ({
-      key: `problem ${index}`,
-      row: [span(text, 'warning')],
-    }));
+    return messageLines(safeText(state.problem), 'warning', size.columns);
   }
   const { index, top } = placeCursor(state, size);
   return listTailLines(state, size)
@@ -51,6 +49,6 @@ export function tailContent(state: TailState, size: PaneSize, isFile: boolean): 
     ],
     note: [span(noteText(state, size), 'dim')],
     lines: visibleLines(state, size),
-    ...(isTyping ? { prompt: { label: '/', text: filter } } : {}),
+    ...(isTyping ? { prompt: filterField(filter, true) } : {}),
   };
 }

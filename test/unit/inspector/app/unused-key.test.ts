@@ -21,6 +21,10 @@ const keysOf = (id: PaneId): readonly string[] =>
 const globalKeys = globalBindings.flatMap(({ keys }) => keys);
 const paneKeys = [...new Set(paneIds.flatMap(keysOf))].filter((key) => !globalKeys.includes(key));
 
+/** screens/k9s-habits.test.ts covers the shortcuts that have advice of their own. */
+const isHandled = (id: PaneId, key: string): boolean =>
+  keysOf(id).includes(key) || ['keys d', 'keys e', 'objects e'].includes(`${id} ${key}`);
+
 const focusOn = (state: AppState, id: PaneId): AppState => pressKeys(state, `${paneIds.indexOf(id)}`).state;
 
 describe('a key that does nothing', () => {
@@ -37,7 +41,7 @@ describe('a key that does nothing', () => {
   test('names every pane that has it, and no other', () => {
     for (const id of paneIds) {
       const state = focusOn(readOnly, id);
-      for (const key of paneKeys.filter((each) => !keysOf(id).includes(each))) {
+      for (const key of paneKeys.filter((each) => !isHandled(id, each))) {
         const others = paneIds.filter((other) => keysOf(other).includes(key));
         const text = pressKeys(state, key).state.ui.keyAdvice?.text ?? '';
         assert.ok(text.startsWith(`${keyLabel(key)} does nothing in ${panes[id].name}.`), `${key} in ${id}`);
@@ -83,7 +87,7 @@ describe('a key that does nothing', () => {
       'Notice: Del does nothing in Watch. It works in Keys (1) (needs --write), Value (2) (needs --write) and Members (4) (needs --write).',
     );
     assert.doesNotMatch(explain(writable, 'delete') ?? '', /--write/u);
-    assert.equal(explain(empty, 'O'), 'Notice: O does nothing in Watch. ? shows all keys.');
+    assert.equal(explain(empty, 'O'), 'Notice: O does nothing in Watch. ? shows all shortcuts.');
   });
 
   test('is explained until the next key, and hides no notice', async () => {

@@ -8,15 +8,20 @@ import { listWindow } from '../../../../source/base/text/list-window.js';
 import { progressBar } from '../../../../source/base/text/progress-bar.js';
 import { rowText, rowWidth, span } from '../../../../source/base/text/rows.js';
 import { safeText } from '../../../../source/base/text/safe-text.js';
+import { helpRows } from '../../../../source/inspector/app/input/help.js';
 import { Dialog, dialogRoom, dialogTopMax } from '../../../../source/inspector/components/dialog.js';
-import { helpPage } from '../../../../source/inspector/components/help-page.js';
 import { hintsRow } from '../../../../source/inspector/components/hints.js';
 import { Line } from '../../../../source/inspector/components/line.js';
 import { Modal } from '../../../../source/inspector/components/modal.js';
 import { noticeRows } from '../../../../source/inspector/components/notice.js';
 import { Pane } from '../../../../source/inspector/components/pane.js';
 import { Prompt } from '../../../../source/inspector/components/prompt.js';
-import { Reader, type ReaderPage, readerTopMax } from '../../../../source/inspector/components/reader.js';
+import {
+  Reader,
+  type ReaderPage,
+  readerRoom,
+  readerTopMax,
+} from '../../../../source/inspector/components/reader.js';
 import type { ScreenRoom } from '../../../../source/inspector/components/screen-room.js';
 import { columnWidth, tableHeading, tableRow } from '../../../../source/inspector/components/table.js';
 import { findTabAt, type Tab, Tabs } from '../../../../source/inspector/components/tabs.js';
@@ -172,7 +177,10 @@ describe('help', () => {
     description: `does ${index}`,
   }));
   const screen = { columns: 80, rows: 24 };
-  const page = helpPage([{ title: 'Everywhere', lines }], screen);
+  const page = {
+    name: 'Shortcuts',
+    rows: helpRows([{ title: 'Everywhere', lines }], readerRoom(screen).columns),
+  };
 
   test('scrolls to its end and no further', () => {
     const last = drawPage(page, readerTopMax(page, screen), screen);
@@ -192,7 +200,10 @@ describe('help', () => {
     const description = 'what '.repeat(40).trim();
     const narrow = { columns: 40, rows: 60 };
     const rows = drawPage(
-      helpPage([{ title: 'Keys', lines: [{ keys: 'x', description }] }], narrow),
+      {
+        name: 'Shortcuts',
+        rows: helpRows([{ title: 'Keys', lines: [{ keys: 'x', description }] }], readerRoom(narrow).columns),
+      },
       0,
       narrow,
     );

@@ -272,19 +272,41 @@ describe('search', () => {
     return session;
   }
 
-  test('finds loaded keys, best match first, and says how many were searched', async () => {
-    const session = await opened();
+  async function search(session: KeysSession, text: string): Promise<readonly string[]> {
     session.send({ type: 'search-begun' });
-    session.send({ type: 'search-typed', text: 'web' });
+    session.send({ type: 'search-typed', text });
     await session.settle();
-    assert.deepEqual(session.lines(), ['❯/registry/pods/default/web-1']);
-    assert.equal(session.note(), '1 match · searched 2 of 4');
+    return session.state.search?.matches.map(({ path }) => path).toSorted() ?? [];
+  }
+
+  test('covers all keys of a small keyspace without asking', async () => {
+    const session = await opened();
+    assert.deepEqual(await search(session, 'web'), ['/config/web', '/registry/pods/default/web-1']);
+    assert.equal(session.note(), '2 matches · searched all 4 keys');
+  });
+
+  test('covers only the loaded keys of a large keyspace, and says how many were searched', async () => {
+    const many = Array.from({ length: 2_000 }, (_, index) => `/more/${index}`);
+    const session = await browse([...keys, ...many], 12);
+    session.send({ type: 'reveal-key', key: Buffer.from(keys[0] ?? '') });
+    await session.settle();
+    assert.deepEqual(await search(session, 'web'), ['/registry/pods/default/web-1']);
+    assert.equal(session.note(), '1 match · searched 2 of 2,004');
+  });
+
+  test('takes !word and a|b, and says that keys have no labels', async () => {
+    const session = await opened();
+    assert.deepEqual(await search(session, 'web !pods'), ['/config/web']);
+    assert.deepEqual(await search(session, 'other|api-0'), ['/config/other', '/registry/pods/default/api-0']);
+    assert.deepEqual(await search(session, '-l app=web'), []);
+    assert.match(session.lines().join(' '), /hides 4 keys: label selectors work +only in/);
   });
 
   test('goes to the match in the tree, and back with escape', async () => {
     const session = await opened();
     session.send({ type: 'search-begun' });
     session.send({ type: 'search-typed', text: 'api' });
+    await session.settle();
     session.send({ type: 'search-entered' });
     session.send({ type: 'row-entered' });
     const row = session.rows()[session.cursorIndex];

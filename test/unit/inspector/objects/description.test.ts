@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ByteString } from '../../../../source/base/bytes/byte-string.js';
 import { rowText } from '../../../../source/base/text/rows.js';
-import { descriptionDialog } from '../../../../source/inspector/objects/view/description.js';
+import { partRows } from '../../../../source/inspector/objects/view/description.js';
 
 const parts = [
   {
@@ -18,9 +17,7 @@ const parts = [
 ] as const;
 
 test('a description shows labels of any length whole, and keeps the levels of YAML', () => {
-  const description = { key: '/registry/pods/a/b' as ByteString, text: 'pod a/b', parts };
-  const dialog = descriptionDialog({ description }, { columns: 48, rows: 20 });
-  assert.deepEqual(dialog?.lines.map(rowText), [
+  assert.deepEqual(parts.flatMap((part) => partRows(part, 48)).map(rowText), [
     '',
     'Containers',
     '  kube-rbac-proxy-performance-profile-controller',

@@ -239,7 +239,7 @@ describe('tables of objects', () => {
       await screen.press('/');
       await screen.type('web-05150');
       await screen.press('return');
-      await see(/No row has these words\. 200 more are not read yet\./);
+      await see(/hides 5,000 rows: nothing matches\. 200 more are not/);
       await screen.press('M');
       await see(/❯ +shop +web-05150/);
       await see(/5,200 searched/);
@@ -272,7 +272,7 @@ describe('tables of objects', () => {
       await screen.press('/');
       await screen.type('shop');
       await screen.press('return', 'M');
-      await see(/2\d,\d{3} · ▲ [\d,]+ not read: m searches on/);
+      await see(/2\d,\d{3} · ▲ [\d,]+ not read: m continues the search/);
       await screen.press('m');
       await see(/27,000 searched/);
     });

@@ -56,7 +56,10 @@ describe('the clipboard', () => {
       const state = screen.inspector.runtime.getState();
       const large = withValue(state, new Uint8Array(80_000).fill(0x61));
       assert.match(explainNothingToCopy(large) ?? '', /terminals accept at most/);
-      assert.deepEqual(copySelection(large), []);
+      assert.deepEqual(
+        copySelection(large).map(({ event }) => event.type),
+        ['notify'],
+      );
       const binary = withValue(state, new Uint8Array(60_000).fill(0x1b));
       assert.match(explainNothingToCopy(binary) ?? '', /terminals accept at most/, 'base64 is longer');
       const [copied] = copySelection(withValue(state, Uint8Array.of(0x1b, 0x5d)));
@@ -67,7 +70,7 @@ describe('the clipboard', () => {
   test('gets nothing where there is nothing to copy, and that is said', async () => {
     await withScreen(open(), async (screen) => {
       await screen.press('4', 'c');
-      assert.match(screen.frame, /▲ Nothing to copy here: c works in Keys, Value and Triage/);
+      assert.match(screen.frame, /▲ Nothing to copy here: c works in Keys, Objects, Value and Triage/);
       await screen.press('2', 'c');
       assert.match(screen.frame, /▲ There is no value to copy/);
       assert.deepEqual(screen.terminal.clipboard, []);

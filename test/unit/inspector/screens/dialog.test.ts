@@ -27,7 +27,7 @@ describe('a dialog', () => {
       await withScreen(open(columns, rows), async (screen) => {
         await planDefragmentation(screen);
         assert.match(screen.lines[0] ?? '', /● healthy/);
-        assert.match(screen.lines.at(-1) ?? '', /keys go to the dialog/);
+        assert.match(screen.lines.at(-1) ?? '', /a dialog is open/);
       });
     }
   });

@@ -6,8 +6,8 @@ import type { ActionsDialog } from '../../../../source/inspector/actions/dialog.
 import { panes } from '../../../../source/inspector/app/layout/panes.js';
 import type { ContextsDialog } from '../../../../source/inspector/contexts/reduce.js';
 import type { WidePhase } from '../../../../source/inspector/keys/search.js';
+import type { ReaderPageId } from '../../../../source/inspector/state/intent.js';
 import { paneIds } from '../../../../source/inspector/state/intent.js';
-import type { ReaderPageId } from '../../../../source/inspector/ui/reduce.js';
 import type { EditStage } from '../../../../source/inspector/value/edit-state.js';
 import type { WatchDialog } from '../../../../source/inspector/watch/dialog.js';
 import type { UsageBy } from '../../../../source/keyspace/search/usage-groups.js';
@@ -26,7 +26,7 @@ const dialogs: {
   readonly search: Readonly<Record<WidePhase['kind'], string>>;
   readonly usage: Readonly<Record<UsageBy, string>>;
   readonly watch: Readonly<Record<WatchDialog['kind'], string>>;
-  readonly reader: Readonly<Record<ReaderPageId, string>>;
+  readonly reader: Readonly<Record<Exclude<ReaderPageId, 'description'>, string>>;
 } = {
   actions: {
     target: 'actions-target',

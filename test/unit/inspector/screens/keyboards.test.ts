@@ -7,7 +7,7 @@ import { type Screen, withScreen } from '../../../support/inspector/harness.js';
 
 const open = () => ({ client: new FakeClient(demoCluster).up() });
 
-const isFieldOpen = (screen: Screen): boolean => screen.frame.includes('keys go to the text field');
+const isFieldOpen = (screen: Screen): boolean => screen.frame.includes('typing in the text field');
 
 /** Sends keys in one piece, and waits for their result: Ink waits a moment after an escape. */
 async function packet(screen: Screen, keys: string, what: string, holds: () => boolean): Promise<void> {
@@ -59,6 +59,6 @@ describe('keyboards without Latin letters', () => {
       await screen.press('/', 'ж', '：');
       assert.equal(screen.inspector.runtime.getState().keys.search?.text, 'ж：');
       await screen.press('escape', 'ב');
-      assert.match(screen.frame, /There is no key ב: switch the keyboard to Latin letters/);
+      assert.match(screen.frame, /There is no shortcut ב: switch the keyboard to Latin letters/);
     }));
 });

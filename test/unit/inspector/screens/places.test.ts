@@ -111,7 +111,7 @@ describe('going to places', () => {
     const parts = ['設定', '店舗-東京', `長い名前${'名'.repeat(20)}`, '最後'];
     const bytes = Buffer.from(`/${parts.join('/')}/鍵`).toString('latin1');
     for (const [columns, isCut] of [
-      [120, false],
+      [119, false],
       [60, true],
     ] as const) {
       const client = new FakeClient({ ...demoCluster, keys: { [bytes]: '1', '/a': '2' } }).up();

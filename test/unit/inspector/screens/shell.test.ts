@@ -116,14 +116,14 @@ describe('the screen', () => {
     });
   });
 
-  test('shows all keys on ?, which then has them all to itself', async () => {
+  test('shows all shortcuts on ?, and the panes get no input meanwhile', async () => {
     for (const [columns, rows] of sizes) {
       await withScreen(open(columns, rows), async (screen) => {
         const before = screen.frame;
         await screen.press('?');
         assertGolden(screen, `help-${columns}x${rows}`);
-        await screen.press('4', 'z', 'end');
-        assert.match(screen.frame, /Keys of etcdscope/);
+        await screen.press('z', 'end');
+        assert.match(screen.frame, /╭ Shortcuts/);
         assert.match(screen.frame, /─ ↑ \d+ above {2}esc close/, 'nothing more below');
         await screen.press('g');
         assert.match(screen.frame, /↓ \d+ more lines {2}esc close/);

@@ -80,6 +80,18 @@ describe('folding a value on the screen', () => {
     });
   }
 
+  test('prefers a hit outside of the folded managedFields', async () => {
+    await withWidget([80, 24], async (screen) => {
+      await screen.type('/spec');
+      await eventually('the hits are found', async () => {
+        await screen.settle();
+        return screen.frame.includes('2 of 2');
+      });
+      assert.match(lineOf(screen, '❯'), /"spec"/u);
+      assert.doesNotMatch(screen.frame, /f:spec/u);
+    });
+  });
+
   test('opens a fold that contains a hit', async () => {
     await withWidget([80, 24], async (screen) => {
       await screen.press('/');

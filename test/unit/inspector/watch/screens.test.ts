@@ -220,7 +220,7 @@ describe('the watch pane on the screen', () => {
         client.write('/config/b', 'v', screen.clock.nowMs());
         await screen.advance(500);
         await screen.press('/');
-        assert.match(screen.frame, /kind:pods · ns:shop/);
+        assert.match(screen.frame, /kind:pods ns:shop/);
         await screen.type('re:a$');
         // The time that a pattern takes is limited, so on a busy machine it may need another look.
         while (screen.frame.includes('not filtered yet')) {

@@ -36,6 +36,12 @@ describe('the view by workload', () => {
       await screen.press('escape', '/');
       await screen.type('x2k4');
       assert.doesNotMatch(screen.frame, /p8qq/u);
+      await screen.press('ctrl+u');
+      await screen.type('!x2k4 -l app=web');
+      assert.match(screen.frame, /p8qq/u);
+      assert.doesNotMatch(screen.frame, /web-7d9f-x2k4/u);
+      await screen.type(',tier');
+      assert.match(screen.frame, /hides \d+ pods: nothing matches/u);
       await screen.press('escape', 'w');
       assert.match(screen.frame, /~ .*web-7d9f-p8qq/u);
     });

@@ -72,6 +72,35 @@ describe('a filter of the log', () => {
     assert.deepEqual(shown('-web'), [3, 6]);
   });
 
+  test('takes the filters of k9s', () => {
+    assert.deepEqual(shown('!web'), [3, 6]);
+    assert.deepEqual(shown('limits|shop'), [3, 4]);
+    assert.deepEqual(shown('!limits|shop'), [2, 5, 6]);
+    assert.deepEqual(shown('!kind:pods'), [3, 5, 6]);
+    assert.deepEqual(shown('kind:widget|ing'), [5, 6]);
+    assert.deepEqual(shown('kind:widget|kind:ing'), [5, 6]);
+  });
+
+  test('selects by the labels before or after the change', () => {
+    const labelled = (app: string) =>
+      stored('v1', 'Pod', field(1, field(1, 'a'), field(11, field(1, 'app'), field(2, app))));
+    const key = '/registry/pods/shop/a';
+    const entries = [
+      { ...change(key, 1, 'created'), after: labelled('web') },
+      { ...change(key, 2, 'updated'), before: labelled('web'), after: labelled('cart') },
+      { ...change(key, 3, 'deleted'), before: labelled('cart'), after: undefined },
+      change('/config/app=web', 4),
+    ];
+    const of = (text: string) =>
+      entries.filter((each) => passes(each, filterOf(text))).map(({ revision }) => revision);
+    assert.deepEqual(of('-l app=web'), [1, 2]);
+    assert.deepEqual(of('-l app notin (web, db) type:put'), [2]);
+    assert.deepEqual(of('app=web'), [1, 2, 4], 'a key with this text is still found');
+    const sealed = { ...change(key, 5, 'created'), after: Buffer.from('k8s:enc:aescbc:v1:key1:xxxx') };
+    assert.equal(judgeEntry(sealed, filterOf('-l app=web'), readChange), 'unchecked');
+    assert.match(problemOf('-l app in (web'), /is not a label selector/);
+  });
+
   test('takes kinds as kubectl names them', () => {
     assert.deepEqual(shown('kind:pods'), [2, 4]);
     assert.deepEqual(shown('kind:Pod'), [2, 4]);

@@ -24,7 +24,7 @@ const pod = (phase: string, ready: boolean, node?: string): Fields => ({
 describe('a change in words', () => {
   test('of a pod that starts', () => {
     const words = told('Pod', pod('Pending', false), pod('Running', true, 'n2'));
-    assert.equal(words, 'phase Pending→Running · ready 0/1→1/1 · node –→n2');
+    assert.equal(words, 'phase Pending→Running · ready 0/1→1/1 · node none→n2');
   });
 
   test('of a pod that crashes', () => {
@@ -38,7 +38,7 @@ describe('a change in words', () => {
       },
     };
     const words = told('Pod', pod('Running', true, 'n2'), crashed);
-    assert.equal(words, 'ready 1/1→0/1 · reason –→CrashLoopBackOff · restarts –→3');
+    assert.equal(words, 'ready 1/1→0/1 · reason none→CrashLoopBackOff · restarts none→3');
   });
 
   test('of a pod that is created, and one that is being deleted', () => {
@@ -88,7 +88,7 @@ describe('a change in words', () => {
     const conditions = [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable' }];
     assert.equal(
       told('Pod', { status: {} }, { status: { conditions } }),
-      'PodScheduled –→False (Unschedulable)',
+      'PodScheduled none→False (Unschedulable)',
     );
   });
 

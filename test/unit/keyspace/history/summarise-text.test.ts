@@ -12,8 +12,8 @@ const file = (...lines: readonly string[]): string =>
 describe('a changed text in words', () => {
   const cases: readonly (readonly [before: string, after: string, words: string])[] = [
     ['on', 'off', 'on→off'],
-    ['', 'n2', '–→n2'],
-    ['n2', '', 'n2→–'],
+    ['', 'n2', 'none→n2'],
+    ['n2', '', 'n2→none'],
     [`${registry}/web:1.4.2`, `${registry}/web:1.5.0`, '…/web:1.4.2→1.5.0'],
     [`${registry}/web:1.4`, `${registry}/web:1.4-rc1`, '…/web:1.4→1.4-rc1'],
     [
