@@ -115,7 +115,7 @@ function reportFailedReads(evidence: ClusterEvidence, margin: Margin, message: s
     .filter(isUnstarted)
     .map(
       (member) =>
-        `${memberLabel(member)} was added and has never started: if you can, start it with --initial-cluster-state=existing`,
+        `The member ${memberLabel(member)} was added and has never started: if you can, start it with --initial-cluster-state=existing`,
     );
   // Behind a tunnel, a member that is cut off looks like the last one that runs.
   const isOneSided =
