@@ -128,7 +128,7 @@ for (const version of oldestAndNewest) {
   });
 }
 
-test('without --write actions are off, and say how they are turned on', async (t) => {
+test('without --write an action shows its plan, and says how to run it', async (t) => {
   if (!haveEtcd(t, '3.4')) {
     return;
   }
@@ -137,10 +137,12 @@ test('without --write actions are off, and say how they are turned on', async (t
   const shell = await openShell(t, flags);
   await shell.see(/● healthy .* RO /u);
   shell.type('6');
-  await shell.see('Off: this session is read-only');
-  shell.type('\r');
-  await shell.see('Read-only: start etcdscope with --write to turn actions on');
-  assert.doesNotMatch(shell.screen(), /Compact: keep/u);
+  await shell.see('This session is read-only');
+  shell.type(':defrag\r');
+  assert.match(await shell.see('Checked now'), /─ plan only[\s\S]*--write/u);
+  assert.doesNotMatch(shell.screen(), /to confirm/u);
+  shell.type('\x1b');
+  await shell.unsee('plan only');
   await quit(shell);
 });
 

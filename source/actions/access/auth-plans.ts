@@ -102,7 +102,7 @@ async function checkPassword(proof: UserCredentials, { client, signal }: Account
       return passCheck(`you can log in as ${name}: the password matches the stored hash`);
     case 'wrong':
       return failCheck(
-        `you would be locked out, because this is not the password of ${name}: user passwd sets a new one`,
+        `you would be locked out, because this is not the password of ${name}: user passwd sets a new password`,
       );
     case 'no-password':
       return failCheck(
@@ -114,7 +114,7 @@ async function checkPassword(proof: UserCredentials, { client, signal }: Account
       );
     case 'too-large':
       return cautionCheck(
-        `the password of ${name} is not verified, because the database is larger than ${byteSize(snapshotBytesMax)}; a wrong one locks you out, so set it again with user passwd if in doubt`,
+        `the password of ${name} is not verified, because the database is larger than ${byteSize(snapshotBytesMax)}; a wrong password locks you out, so set it again with user passwd if in doubt`,
       );
   }
 }

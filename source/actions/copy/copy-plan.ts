@@ -174,7 +174,7 @@ function describeSafety(target: TargetState): string {
   }
   return isEmpty(target)
     ? 'the target has no keys there'
-    : 'the keys of the target are equal to those of the source';
+    : 'the keys of the target are equal to the keys of the source';
 }
 
 /**

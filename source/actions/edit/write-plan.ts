@@ -171,7 +171,7 @@ function describeEffects(
       : [
           value === undefined
             ? `The key is deleted: ${byteSize(current.value.length)}, rev ${formatNumber(current.modRevision)}.`
-            : `The value, ${byteSize(current.value.length)}, is replaced by one of ${byteSize(value.length)}.`,
+            : `The value, ${byteSize(current.value.length)}, is replaced by a value of ${byteSize(value.length)}.`,
           `That is done only if the key is still at rev ${formatNumber(current.modRevision)}, so no other change is lost.`,
         ]),
     ...(value === undefined ? [] : leaseText({ lease, ttlSeconds }, current)),
@@ -204,7 +204,7 @@ function checkKey({ key, value }: WriteRequest, { current, isKept }: WriteFacts)
     ? [
         {
           result: 'caution',
-          text: 'this bypasses the API server: nothing validates or converts the value, and a wrong one can stop controllers',
+          text: 'this bypasses the API server: nothing validates or converts the value, and a wrong value can stop controllers',
         },
       ]
     : [];
@@ -267,5 +267,5 @@ function undoText(current: KeyValue | undefined, whileFull: boolean): string {
   const when = whileFull
     ? 'Cannot be undone while the NOSPACE alarm is active, and afterwards only'
     : 'Can be undone';
-  return `${when} until rev ${formatNumber(current.modRevision)} is compacted: u in the value pane.`;
+  return `${when} until rev ${formatNumber(current.modRevision)} is compacted.`;
 }

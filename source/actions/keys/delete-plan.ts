@@ -1,9 +1,6 @@
-/** Plans the deletion of a prefix or a range. */
-
 import { type ByteString, endOfKeys } from '../../base/bytes/byte-string.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
-import { addHostReport } from '../../triage/collect/host-report.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
 import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
@@ -30,7 +27,7 @@ import {
   planSnapshot,
   type SnapshotChoice,
 } from '../plans/snapshot-first.js';
-import { chooseSnapshot, collectPlanEvidence } from '../prepare/prepare-plan.js';
+import { chooseSnapshot, collectHostEvidence } from '../prepare/prepare-plan.js';
 import { type ChangeWork, createKeysStep, describeBatches } from './apply-changes.js';
 import { describeUndo } from './describe-undo.js';
 import { measureChange } from './key-change.js';
@@ -119,7 +116,7 @@ export async function planDeletion(
   counted: CountedDeletion,
   { snapshotPath, keepsDeleted = false, contextName, commandFlags }: DeletionOptions,
 ): Promise<PlanResult> {
-  const evidence = await addHostReport(await collectPlanEvidence(ports), undefined, ports.readHost);
+  const evidence = await collectHostEvidence(ports);
   if (evidence.clusterId === undefined) {
     return refusePlan(describeMissingMembers(evidence));
   }
@@ -135,7 +132,7 @@ export async function planDeletion(
   const limits = snapshot.kind === 'save' ? await ports.client.auth.limits() : undefined;
   if (limits !== undefined) {
     return refusePlan(
-      `only root may save a snapshot: log in as root, or delete without one (--no-snapshot). etcdscope export can save these keys first`,
+      `only root may save a snapshot: log in as root, or delete without a snapshot (--no-snapshot). etcdscope export can save these keys first`,
     );
   }
   const { selection, count, revision } = counted;
@@ -152,7 +149,7 @@ export async function planDeletion(
       title: `Delete ${formatCount(count, 'key')} ${describeSelection(selection)}`,
       happens: [
         ...describeSnapshot(snapshot, save),
-        `Deletes the keys that were counted at rev ${formatNumber(revision)}. A key that is written after it stays.${describeBatches(count)}`,
+        `Deletes the keys that were counted at rev ${formatNumber(revision)}. A key that is written after that revision is not deleted.${describeBatches(count)}`,
         ...(needsSpace ? ['The database shrinks only after a compaction and a defragmentation.'] : []),
       ],
       sameAs: [],
@@ -219,7 +216,7 @@ function checkKeys({
     from === '' && to === endOfKeys && 'this deletes every key of the cluster',
     isWider &&
       from !== '' &&
-      `the prefix does not end with /, so it takes more than the directory ${nameKey(from)}/`,
+      `the prefix does not end with /, so it matches more than the directory ${nameKey(from)}/`,
     isKubernetes &&
       'this bypasses the API server: no finalizer and no webhook runs, and controllers act on each deletion',
   ];

@@ -32,7 +32,7 @@ export async function describeUndo(
       ? ''
       : ` This resumes ${formatCount(earlier.length, 'unfinished run')}: type each undo, in this order.`;
   return {
-    undo: `Until rev ${formatNumber(Math.min(...revisions))} is compacted. It names and leaves keys that change meanwhile.${resumed}${compacted}`,
+    undo: `Can be undone until rev ${formatNumber(Math.min(...revisions))} is compacted. The undo skips and lists keys that were changed again.${resumed}${compacted}`,
     undoCommands: revisions.map((each) => etcdscopeCommand('undo', String(each), ...words)),
   };
 }

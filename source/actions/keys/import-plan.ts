@@ -1,5 +1,3 @@
-/** Plans to write the keys of a file. */
-
 import { toBytes } from '../../base/bytes/byte-string.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
@@ -123,7 +121,7 @@ function checkFile({ puts, isPartial }: KeyFile, isKubernetes: boolean): readonl
     isPartial && 'the file has fewer keys than it counts: it was saved with --limit, or edited',
     isKubernetes && 'this bypasses the API server: nothing validates or converts the values',
     encrypted !== undefined &&
-      `the API server must have the keys of encrypted values such as ${nameKey(encrypted.key)}: one that it cannot decrypt makes each list of that kind fail`,
+      `the API server must have the keys of encrypted values such as ${nameKey(encrypted.key)}: a single value that it cannot decrypt makes every list request for that kind fail`,
   ];
   return cautions.flatMap((text) => (text === false ? [] : [cautionCheck(text)]));
 }

@@ -1,5 +1,3 @@
-/** Plans to copy or move a key or a prefix inside one cluster. */
-
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { isEncrypted } from '../../kubernetes/codec/envelope.js';
@@ -129,7 +127,7 @@ async function checkNeighbours(
   const others = `${formatCount(count - below, 'key')} outside the directory ${nameKey(from)}/`;
   return below === 0 || below === count
     ? []
-    : [cautionCheck(`the prefix does not end with /, so it also takes ${others}`)];
+    : [cautionCheck(`the prefix does not end with /, so it also matches ${others}`)];
 }
 
 function checkSlashes({ source: { kind, from }, target }: TransferRequest): readonly PlanCheck[] {
@@ -239,7 +237,7 @@ function describeEffects({ change, revision, count }: Transfer, tally: PutTally)
   const rev = `rev ${formatNumber(revision)}`;
   const how =
     change === 'move'
-      ? `Each key is written and deleted in one transaction, and starts a new history. It stays if it or its target is written after ${rev}.`
+      ? `Each key is written and deleted in one transaction, and starts a new history. A key is skipped if it or its target is written after ${rev}.`
       : `Writes the values of ${rev}. A target that is written after it stays.`;
   const leases =
     change === 'move' ? 'Leases move along' : 'Copies share the lease of their source, and expire with it';

@@ -107,7 +107,7 @@ function listRisks({ from, to }: KeySelection, count: number): readonly string[]
   return [
     ...(from === '' && to === endOfKeys ? ['this deletes every key of the cluster'] : []),
     ...(count >= manyKeys
-      ? ['no snapshot is saved first; etcdscope del can save one, and deletes in batches']
+      ? ['no snapshot is saved first; etcdscope del can save a snapshot, and deletes in batches']
       : []),
   ];
 }

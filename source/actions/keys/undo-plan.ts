@@ -1,5 +1,3 @@
-/** Plans to take back one run of a deletion, a copy, a move or an import. */
-
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
 import { isCompacted } from '../../etcd/client/read-failure.js';
@@ -36,10 +34,10 @@ export interface UndoRequest extends PlannedChange {
 const nouns = { delete: 'deletion', copy: 'copy', move: 'move', import: 'import', restore: 'undo' } as const;
 
 const advice: Readonly<Record<ChangeIdentity['change'], string>> = {
-  delete: 'etcdscope undelete also reads a snapshot, and the log on a member’s host',
+  delete: 'etcdscope undelete also reads a snapshot, and the WAL on a member’s host',
   move: 'etcdscope mv moves the keys back, but not the values that they replaced',
-  copy: 'etcdscope diff lists what changed, from a snapshot or the log on a member’s host',
-  import: 'etcdscope diff lists what changed, from a snapshot or the log on a member’s host',
+  copy: 'etcdscope diff lists what changed, from a snapshot or the WAL on a member’s host',
+  import: 'etcdscope diff lists what changed, from a snapshot or the WAL on a member’s host',
   restore: 'run the change again',
 };
 
@@ -114,7 +112,7 @@ export async function prepareUndo(
       title: `Undo the ${nouns[identity.change]} of ${formatCount(undo.reverted, 'key')} after ${rev}`,
       happens: [
         `${formatCount(puts.created, 'key')} created again, ${formatNumber(puts.total - puts.created)} set back, ${formatNumber(puts.removed)} deleted.`,
-        `Values and leases are those of ${rev}. A key that is written after rev ${formatNumber(now)} stays.${describeBatches(count)}`,
+        `Values and leases are taken from ${rev}. A key that is written after rev ${formatNumber(now)} stays.${describeBatches(count)}`,
       ],
       sameAs: [],
       checks: [

@@ -84,7 +84,7 @@ function offerBackup({ backups = [], probedAtMs }: ClusterEvidence): Maintenance
   const last =
     newest === undefined
       ? 'No good one was found'
-      : `The last good one is ${duration(Math.max(0, probedAtMs - newest.savedAtMs))} old`;
+      : `The last good backup is ${duration(Math.max(0, probedAtMs - newest.savedAtMs))} old`;
   return { text: `${last}. To save one first:`, command: saveCommand(directory) };
 }
 

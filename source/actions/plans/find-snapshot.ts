@@ -1,5 +1,3 @@
-/** Decides whether an action needs a new snapshot. */
-
 import { access, constants, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { openDatabase } from '../../../node-core/formats/bbolt/reader.js';
@@ -34,7 +32,7 @@ export async function findSnapshot(
   signal: AbortSignal,
 ): Promise<SnapshotChoice | RefusedPlan> {
   if (isS3Url(path)) {
-    const reason = 'the snapshot before a change is saved on this host, not in S3: name a file';
+    const reason = 'this snapshot is saved on this host, not in S3: name a file';
     return { ...refusePlan(reason), needsOtherFile: true };
   }
   try {

@@ -156,7 +156,7 @@ function describeSilence(silent: readonly MemberEvidence[]): string {
 function checkQuorumMargin(evidence: ClusterEvidence): PlanCheck {
   const margin = measureMargin(evidence);
   if (findVoters(evidence).length < 3) {
-    return cautionCheck('the whole cluster stops for that time');
+    return cautionCheck('the whole cluster stops during the defragmentation');
   }
   return margin.spare < 1
     ? failCheck('no member can be spared now')

@@ -1,5 +1,3 @@
-/** The sections of a plan in their order, as both commands and the inspector show them. */
-
 import { byteSize } from '../../base/text/quantities.js';
 import { type CommandFlags, commandText } from '../../triage/typed-command.js';
 import type { MaintenancePlan, PlanCheck, PlanPreview } from './plan.js';
@@ -14,8 +12,18 @@ export type PlanSection = { readonly label: string } & (
 
 const checkSigns: Readonly<Record<PlanCheck['result'], string>> = { passed: '✔', caution: '▲', failed: '✖' };
 
+export const describeUndo = (
+  { undo, undoCommands = [] }: MaintenancePlan,
+  flags: CommandFlags,
+): PlanSection => ({
+  kind: 'text',
+  label: 'Undo',
+  texts: [undo],
+  commands: undoCommands.map((command) => commandText(command, flags)),
+});
+
 export function listPlanSections(plan: MaintenancePlan, flags: CommandFlags): readonly PlanSection[] {
-  const { found, happens, sameAs, preview, undo, backup } = plan;
+  const { found, happens, sameAs, preview, backup } = plan;
   const section = (label: string, texts: readonly string[], commands: typeof sameAs = []): PlanSection => ({
     kind: 'text',
     label,
@@ -31,7 +39,7 @@ export function listPlanSections(plan: MaintenancePlan, flags: CommandFlags): re
     ...(preview === undefined ? [] : [{ kind: 'preview', label: 'Changes', preview } as const]),
     // A salvage comes late, so that a small terminal still shows it when it asks for confirmation.
     ...(plan.salvage?.sections ?? []).map(({ label, texts }) => section(label, texts)),
-    section('Undo', [undo], plan.undoCommands),
+    describeUndo(plan, flags),
     ...(backup === undefined ? [] : [section('Backup', [backup.text], [backup.command])]),
   ];
 }

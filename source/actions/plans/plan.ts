@@ -18,6 +18,7 @@ export interface MaintenancePlan {
     | 'defragment'
     | 'disarm'
     | 'reclaim'
+    | 'snapshot'
     | 'remove-member'
     | 'promote-member'
     | 'add-member'
@@ -40,7 +41,7 @@ export interface MaintenancePlan {
     | 'rejoin';
   /** A short text such as `Defragment 3 members`. */
   readonly title: string;
-  /** The state of the cluster that makes the action useful, one text each. Missing when nothing is said. */
+  /** The facts about the cluster that make the action useful. */
   readonly found?: readonly string[];
   /** The damage of the data that is rescued, and what comes back. Missing for sound data. */
   readonly salvage?: { readonly sections: readonly SalvageSection[]; readonly json: Json };
@@ -52,7 +53,7 @@ export interface MaintenancePlan {
   readonly sameAs: readonly TypedCommand[];
   /** The checks of this action alone. `checkPlan` adds those that follow from the effects of the steps. */
   readonly checks: readonly PlanCheck[];
-  /** Says how to undo the action, or what is lost. */
+  /** Says whether the action can be undone, or what is lost. It names no command and no shortcut. */
   readonly undo: string;
   readonly undoCommands?: readonly TypedCommand[];
   /** The age of the last backup, and the command that saves one first. Missing when no directory of backups is known. */
@@ -67,13 +68,11 @@ export interface MaintenancePlan {
   readonly identity?: ClusterIdentity | undefined;
   readonly steps: readonly PlanStep[];
   /**
-   * The lines that start a new member on its host, to be copied as they stand. The operator types them while
+   * The commands that start a new member on its host, to be copied unchanged. The operator types them while
    * the plan waits, or after it. Missing when nothing has to be started.
    */
   readonly start?: readonly string[];
-  /**
-   * The lines to type next, to be copied as they stand: after the plan is done, or in its place if a check fails.
-   */
+  /** The commands to type after the plan is done, or instead of the plan if a check fails. */
   readonly next?: readonly string[];
   /** The member that is replaced. The audit log keeps it, so that an interrupted replacement can continue. */
   readonly replacement?: Replacement;
@@ -239,7 +238,7 @@ export interface KeysOutcome {
 
 export type RequestAction = 'txn' | 'lock' | 'elect' | 'downgrade' | 'check-datascale' | 'defragment-file';
 
-/** A step that brings its work along. */
+/** A step that carries the function that performs it. */
 export interface RequestStep {
   readonly kind: 'request';
   readonly action: RequestAction;
@@ -355,6 +354,10 @@ export function refuseFile(reason: string): RefusedPlan {
 export function failedChecks(checks: readonly PlanCheck[]): readonly PlanCheck[] {
   return checks.filter(({ result }) => result === 'failed');
 }
+
+/** Every step counts as a change, except saving a snapshot. */
+export const changesCluster = ({ steps }: MaintenancePlan): boolean =>
+  steps.some(({ kind }) => kind !== 'save-snapshot');
 
 export function canRun(plan: MaintenancePlan): boolean {
   return plan.steps.length > 0 && failedChecks(plan.checks).length === 0;

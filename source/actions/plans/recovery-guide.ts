@@ -230,7 +230,7 @@ function describeFirstSteps(evidence: ClusterEvidence): readonly string[] {
     silent.length === 0
       ? startAdded
       : [
-          `If ${names} can be started on the old data, do that: nothing is lost then. To see why one is down: ${commandsOf(evidence).log}`,
+          `If ${names} can be started on the old data, do that: nothing is lost then. To see why a member is down: ${commandsOf(evidence).log}`,
         ];
   return evidence.members.length === 1
     ? start

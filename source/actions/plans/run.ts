@@ -1,7 +1,3 @@
-/**
- * Runs a confirmed plan: checks the cluster before each step, performs the step, and writes the audit log.
- */
-
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { leaseField } from '../../base/text/json-output.js';
@@ -14,7 +10,7 @@ import { type Actor, type AuditEntry, AuditError, type AuditLog, auditLine } fro
 import { canResume, restartAdvice } from './interruption.js';
 import { joinSizes } from './join-sizes.js';
 import { replacementDetails } from './new-member-log.js';
-import { canRun, type MaintenancePlan, type PlanStep } from './plan.js';
+import { canRun, changesCluster, type MaintenancePlan, type PlanStep } from './plan.js';
 import { type GatePorts, StepGate, type StepObstacle } from './step-gate.js';
 import { kindOf } from './step-kinds.js';
 import type { StepReport } from './step-report.js';
@@ -25,6 +21,8 @@ export interface MaintenancePorts extends GatePorts {
   readonly client: GatePorts['client'] & StepRun['ports']['client'];
   readonly audit: AuditLog;
   readonly actor: Actor;
+  /** If true, a plan that changes the cluster fails before its first step. */
+  readonly isReadOnly?: boolean;
 }
 
 /** The progress of a run. `step` counts from 0. */
@@ -40,14 +38,8 @@ export type RunEvent =
   | { readonly type: 'step-progressed'; readonly step: number; readonly progress: StepReport }
   | { readonly type: 'step-ended'; readonly step: number; readonly result: StepResult };
 
-/**
- * The outcome is `failed` also when the step was done but could not be written to the audit log. The run ends
- * then.
- */
-export interface StepResult extends StepOutcome {
-  /** The line for the audit log, also if it could not be written. */
-  readonly auditLine: string;
-}
+/** The outcome is `failed` also when the step was done but could not be written to the audit log. */
+export type StepResult = StepOutcome;
 
 /** `stopped` means that the run ended on request, between two steps. */
 export interface RunResult {
@@ -88,8 +80,9 @@ export async function runPlan(
     await ports.audit.append(auditLine(ports.actor, unstartedEntry(plan, step, message, ports.nowMs())));
     return endRun(outcome, message, obstacle);
   };
-  if (!canRun(plan)) {
-    return endRun('failed', 'the plan’s checks do not pass; nothing was done');
+  const refusal = explainNoRun(plan, ports);
+  if (refusal !== undefined) {
+    return { outcome: 'failed', message: refusal, steps, auditPath: ports.audit.path };
   }
   const gate = new StepGate(plan, ports, stop);
   try {
@@ -131,6 +124,13 @@ export async function runPlan(
     return endRun('failed', safeText(error.message));
   }
   return endRun('done', doneText(plan, steps));
+}
+
+function explainNoRun(plan: MaintenancePlan, { isReadOnly }: MaintenancePorts): string | undefined {
+  if (isReadOnly === true && changesCluster(plan)) {
+    return 'this session is read-only, so nothing was done: start etcdscope with --write';
+  }
+  return canRun(plan) ? undefined : 'the plan’s checks do not pass; nothing was done';
 }
 
 function doneText({ action, title }: MaintenancePlan, steps: readonly StepResult[]): string {
@@ -207,16 +207,15 @@ async function performAndRecord(
   const startedMs = ports.nowMs();
   const performed = await attemptStep(step, run);
   const outcome = { sizes: [], durationMs: ports.nowMs() - startedMs, ...performed };
-  const line = auditLine(ports.actor, stepEntry(plan, step, outcome, startedMs));
   try {
-    await ports.audit.append(line);
-    return { ...outcome, auditLine: line };
+    await ports.audit.append(auditLine(ports.actor, stepEntry(plan, step, outcome, startedMs)));
+    return outcome;
   } catch (error) {
     if (!(error instanceof AuditError)) {
       throw error;
     }
     const message = `${outcome.message}, but ${safeText(error.message)}`;
-    return { ...outcome, outcome: 'failed', message, auditLine: line };
+    return { ...outcome, outcome: 'failed', message };
   }
 }
 

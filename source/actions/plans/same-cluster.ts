@@ -31,7 +31,7 @@ export async function findReplacedCluster(
   const { relation, reason } = compareClusters(identity, now ?? {}, []);
   const wentBack = (now?.revision ?? Infinity) < (identity.revision ?? 0);
   return relation === 'diverged' || relation === 'unrelated' || wentBack
-    ? `the cluster that responds now is not the one of the plan (${reason}): check the connection, and plan again`
+    ? `the cluster that responds now is not the cluster of the plan (${reason}): check the connection, and plan again`
     : undefined;
 }
 

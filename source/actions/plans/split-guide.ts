@@ -103,7 +103,7 @@ export const listRemovalSteps = (kept: SideMembers, firstUrl = ''): readonly Pro
   kept.absent
     .filter(({ peerUrls }) => !peerUrls.includes(firstUrl))
     .map(({ id, name, isSilent }) => ({
-      text: `On the host of ${listNames(kept)[0]}: remove ${safeText(name)}${isSilent ? ', unless it runs or you can start it' : ''}. etcd adds no member while one is missing`,
+      text: `On the host of ${listNames(kept)[0]}: remove ${safeText(name)}${isSilent ? ', unless it runs or you can start it' : ''}. etcd adds no member while another member is missing`,
       lines: [commandElsewhere('member', 'remove', hexId(id))],
     }));
 

@@ -1,15 +1,14 @@
-/** Everything that differs between the kinds of step. */
-
+import { loadCrypto } from '../../base/lazy-builtins.js';
 import { formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
-import { keyText, safeText } from '../../base/text/safe-text.js';
+import { keyLine, keyText, safeText } from '../../base/text/safe-text.js';
 import type { AuditEntry } from './audit.js';
 import { createKeys, type Effect, type Effects } from './effects/effect.js';
 import { measureWrite, noWrites, sumVolumes } from './effects/write-volume.js';
 import { describeLoadEffects } from './load/load-size.js';
 import type { MembershipStep } from './membership-checks.js';
-import type { MaintenancePlan, NewMember, PlanMember, PlanStep, StepOf } from './plan.js';
+import type { MaintenancePlan, NewMember, PlanMember, PlanStep, StepOf, WriteStep } from './plan.js';
 import type { PerformedStep, StepOutcome, StepRun } from './steps.js';
-import { writeDetails } from './write-details.js';
+import type { WriteOutcome } from './write-step.js';
 
 /** An effect that any step can declare, or one that belongs to a kind of step. */
 export type StepEffect =
@@ -73,15 +72,16 @@ const reportWords =
 const stepKinds: { readonly [Kind in PlanStep['kind']]: StepKind<StepOf<Kind>> } = {
   'save-snapshot': {
     name: () => 'snapshot',
-    effects: ({ member, path, bytes }) => [
-      { kind: 'copies-member', member },
-      { kind: 'writes-file', path, bytes },
-    ],
+    // Only a snapshot that protects a later step must have the newest keys, which needs a quorum.
+    effects: ({ member, path, bytes }, { action }) => {
+      const file = { kind: 'writes-file', path, bytes } as const;
+      return action === 'snapshot' ? [file] : [{ kind: 'copies-member', member }, file];
+    },
     perform: async (step, run) => (await loadSteps()).save(step, run),
     member: ({ member }) => member,
     auditDetails: ({ path }) => ({ file: safeText(path) }),
     stops: 'at-once',
-    worker: 'member',
+    worker: 'program',
   },
   compact: {
     ...oneRequest,
@@ -238,3 +238,24 @@ export const stopsAtOnce = (step: PlanStep): boolean => kindOf(step).stops !== '
 
 export const listEffects = (step: PlanStep, plan: Pick<MaintenancePlan, 'action'>): Effects<StepEffect> =>
   kindOf(step).effects(step, plan);
+
+/** Details for the audit log: sizes, hashes and revisions identify a value without showing it. */
+function writeDetails(
+  { key, value, before, isSecret }: WriteStep,
+  outcome: WriteOutcome | undefined,
+): Readonly<Record<string, string | number>> {
+  const hashField = (name: string, bytes: Uint8Array | undefined) =>
+    bytes === undefined || isSecret
+      ? {}
+      : { [name]: loadCrypto().createHash('sha256').update(bytes).digest('hex') };
+  return {
+    key: keyLine(key),
+    expected_revision: before?.modRevision ?? 0,
+    ...(outcome?.kind === 'written' ? { revision: outcome.revision } : {}),
+    ...(outcome?.kind === 'conflict' ? { found_revision: outcome.found?.modRevision ?? 0 } : {}),
+    ...(before === undefined ? {} : { size_before: before.value.length }),
+    ...(value === undefined ? {} : { size: value.length }),
+    ...hashField('sha256_before', before?.value),
+    ...hashField('sha256', value),
+  };
+}

@@ -116,7 +116,7 @@ function checkObjects({ objects, marked, terminating }: UndeleteFacts): readonly
 function checkEncryption({ encrypted: { unchecked, unreadable } }: UndeleteFacts): readonly PlanCheck[] {
   const name = (keys: readonly string[]) =>
     `${formatCount(keys.length, 'encrypted value')}, such as ${keys[0]}`;
-  const harm = 'one value that it cannot decrypt makes each list of that kind fail';
+  const harm = 'a single value that it cannot decrypt makes every list request for that kind fail';
   return [
     ...(unchecked.length === 0
       ? []

@@ -1,11 +1,10 @@
-import { addHostReport } from '../../triage/collect/host-report.js';
 import { MetricsReader } from '../../triage/collect/metrics-reader.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { findLimit, type LoadLimit, type MemberSpeed } from '../plans/load/find-limit.js';
 import { judgeFigures, type LoadFigures } from '../plans/load/load-figures.js';
 import { measureSpeeds, measureWritePath } from '../plans/load/member-speeds.js';
 import { failedChecks, type LoadStep, type PlanCheck } from '../plans/plan.js';
-import { collectPlanEvidence, type PlanningPorts } from './prepare-plan.js';
+import { collectHostEvidence, type PlanningPorts } from './prepare-plan.js';
 
 /** The result of a load test, with the reason for it. */
 export interface JudgedLoad {
@@ -45,8 +44,7 @@ export class LoadMeter {
   }
 
   async #collect(): Promise<ClusterEvidence> {
-    const evidence = await collectPlanEvidence(this.#ports);
-    const withHost = await addHostReport(evidence, undefined, this.#ports.readHost);
+    const withHost = await collectHostEvidence(this.#ports);
     return this.#metrics.addMetrics(withHost, { isNow: true });
   }
 }

@@ -1,12 +1,11 @@
 import { fromBytes, prefixEnd, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
-import { addHostReport } from '../../triage/collect/host-report.js';
 import { captureResult } from '../../triage/collect/status.js';
 import type { LoadOptions } from '../plans/load/load-options.js';
 import { type ExistingKeys, planLoad } from '../plans/load/load-plan.js';
 import { type PlanResult, refusePlan } from '../plans/plan.js';
-import { collectPlanEvidence, type PlanningPorts } from './prepare-plan.js';
+import { collectHostEvidence, type PlanningPorts } from './prepare-plan.js';
 
 /** Probes the cluster, counts the keys below the prefix, and plans a load test. */
 export async function prepareLoad(
@@ -14,7 +13,7 @@ export async function prepareLoad(
   options: LoadOptions,
   contextName: string,
 ): Promise<PlanResult> {
-  const evidence = await addHostReport(await collectPlanEvidence(ports), undefined, ports.readHost);
+  const evidence = await collectHostEvidence(ports);
   const existing = await captureResult(findExistingKeys(ports, options.prefix));
   return existing.known
     ? planLoad({ evidence, contextName, existing: existing.value }, options)

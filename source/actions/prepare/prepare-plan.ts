@@ -1,5 +1,3 @@
-// Prepares the plan of an action: it reads the cluster’s state, so that the checks are made on the present.
-
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
@@ -52,7 +50,7 @@ export async function prepareCompact(
   target: CompactTarget,
   contextName: string,
 ): Promise<PlanResult> {
-  const probe = await addHostReport(await collectPlanEvidence(ports), undefined, ports.readHost);
+  const probe = await collectHostEvidence(ports);
   const evidence = (await ports.addBackups?.(probe)) ?? probe;
   const oldestRevision = await findOldestRevision(ports, evidence);
   const dated = await dateTarget(ports, target);
@@ -98,8 +96,7 @@ export async function prepareReclaim(
   { target, snapshotPath }: ReclaimOptions,
   contextName: string,
 ): Promise<PlanResult> {
-  const [limits, collected] = await Promise.all([ports.client.auth.limits(), collectPlanEvidence(ports)]);
-  const evidence = await addHostReport(collected, undefined, ports.readHost);
+  const [limits, evidence] = await Promise.all([ports.client.auth.limits(), collectHostEvidence(ports)]);
   const [oldestRevision, dated, largest] = await Promise.all([
     findOldestRevision(ports, evidence),
     target && dateTarget(ports, target),
@@ -130,8 +127,7 @@ export async function chooseSnapshot(
 }
 
 export async function prepareDefragment(ports: PlanningPorts, contextName: string): Promise<PlanResult> {
-  const [limits, probe] = await Promise.all([ports.client.auth.limits(), collectPlanEvidence(ports)]);
-  const evidence = await addHostReport(probe, undefined, ports.readHost);
+  const [limits, evidence] = await Promise.all([ports.client.auth.limits(), collectHostEvidence(ports)]);
   return planDefragment({ evidence, contextName, limits }, 'all');
 }
 
@@ -140,7 +136,7 @@ export async function prepareDisarm(
   alarm: AlarmKind,
   contextName: string,
 ): Promise<PlanResult> {
-  const evidence = await addHostReport(await collectPlanEvidence(ports), undefined, ports.readHost);
+  const evidence = await collectHostEvidence(ports);
   return planDisarm({ evidence, contextName }, alarm);
 }
 
@@ -156,8 +152,8 @@ export async function collectMembershipFacts(
   ports: MembershipPorts,
   contextName: string,
 ): Promise<MembershipFacts> {
-  const [probe, log] = await Promise.all([collectPlanEvidence(ports), ports.readAuditLog()]);
-  const evidence = await addMetrics(ports, await addHostReport(probe, undefined, ports.readHost));
+  const [probe, log] = await Promise.all([collectHostEvidence(ports), ports.readAuditLog()]);
+  const evidence = await addMetrics(ports, probe);
   const remembered = findRememberedMembers(log, evidence.clusterId ?? 0n);
   return { evidence, contextName, remembered };
 }
@@ -190,6 +186,10 @@ export async function collectPlanEvidence(ports: PlanningPorts): Promise<Cluster
   await requireRaft(ports.client, 'this change', ports.signal);
   return collectEvidence(ports.client, undefined, () => ports.nowMs(), ports.signal);
 }
+
+/** Also reads the files of this host's member, which show its quota and its disks. */
+export const collectHostEvidence = async (ports: PlanningPorts): Promise<ClusterEvidence> =>
+  addHostReport(await collectPlanEvidence(ports), undefined, ports.readHost);
 
 /** Searches up to a revision that every member has, because any of them may respond. */
 async function findOldestRevision(

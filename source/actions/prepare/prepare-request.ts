@@ -1,9 +1,8 @@
-import { addHostReport } from '../../triage/collect/host-report.js';
 import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
 import { confirmationFor } from '../plans/confirmation.js';
 import type { RequestStep } from '../plans/plan.js';
 import { type MaintenancePlan, type PlanCheck, type PlanResult, refusePlan } from '../plans/plan.js';
-import { collectPlanEvidence, type PlanningPorts } from './prepare-plan.js';
+import { collectHostEvidence, type PlanningPorts } from './prepare-plan.js';
 
 /** A change of one step. All text is safe for a terminal. */
 export interface RequestDraft
@@ -18,7 +17,7 @@ export async function prepareRequest(
   { action, checks = [], effects, perform, ...texts }: RequestDraft,
   contextName: string,
 ): Promise<PlanResult> {
-  const evidence = await addHostReport(await collectPlanEvidence(ports), undefined, ports.readHost);
+  const evidence = await collectHostEvidence(ports);
   if (evidence.clusterId === undefined) {
     return refusePlan(describeMissingMembers(evidence));
   }

@@ -21,7 +21,7 @@ export function planInterruptedSwap(
     plan: {
       action,
       title: `Finish the interrupted swap of ${data}`,
-      found: [`${data} has neither its old data nor the new one in place.`],
+      found: [`${data} has neither its old data nor the new data in place.`],
       happens: ['Completes the renames. The old data stays in a directory whose name begins with "before-".'],
       sameAs: [],
       checks: [passCheck('the new data was complete before the swap began')],

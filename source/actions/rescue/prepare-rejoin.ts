@@ -1,5 +1,3 @@
-/** Finds the cluster that a rejoin leads into, reads what its plan needs, and gives the plan its step. */
-
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { createWal } from '../../../node-core/formats/wal/open.js';
@@ -66,7 +64,7 @@ export async function findClusterToJoin(
   const elsewhere = situation.others.filter(({ hasLeader }) => hasLeader);
   if (led.length === 0 && elsewhere.length > 0) {
     throw new RescueError(
-      `the member at ${safeText(request.peerUrl ?? '')} reports no leader: start it, or name the peer URL of one that has a leader (${namesOf(elsewhere)})`,
+      `the member at ${safeText(request.peerUrl ?? '')} reports no leader: start it, or name the peer URL of a member that has a leader (${namesOf(elsewhere)})`,
     );
   }
   if (led.length === 0) {
@@ -79,7 +77,7 @@ export async function findClusterToJoin(
   if (new Set(led.map(({ clusterId }) => clusterId)).size > 1) {
     const clusters = led.map(({ label, clusterId }) => `${label} in ${hexId(clusterId ?? 0n)}`).join(', ');
     throw new RescueError(
-      `the other members run several clusters (${clusters}): name a member of the one to join (etcdscope rejoin PEER_URL)`,
+      `the other members run several clusters (${clusters}): name a member of the cluster to join (etcdscope rejoin PEER_URL)`,
     );
   }
   return { situation, endpoints: led.flatMap(({ endpoint }) => endpoint ?? []) };

@@ -174,7 +174,9 @@ function checkCluster(
     ? all
     : [
         ...all,
-        failCheck(`etcd adds no member while ${memberLabel(silent)} is down: start or remove that one first`),
+        failCheck(
+          `etcd adds no member while ${memberLabel(silent)} is down: start or remove that member first`,
+        ),
       ];
 }
 

@@ -114,7 +114,7 @@ function findPossibleQuorum(situation: Situation, cannotStart: boolean): Obstacl
   }
   const advice =
     isInUse || !isCounted
-      ? 'find out why they do not work together, and restart one that hangs'
+      ? 'find out why they do not work together, and restart any member that hangs'
       : `start ${own.label} on its data`;
   return {
     text: `${namesOf(running)} ${running.length === 1 ? 'runs' : 'run'}, and ${namesOf(together)} are a quorum of ${formatCount(voters, 'voting member')}: ${advice}`,

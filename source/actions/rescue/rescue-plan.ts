@@ -100,7 +100,7 @@ function describeEffects(facts: RescueFacts): readonly string[] {
   const { member, own, others } = situation;
   return [
     `Builds a new data directory from ${nameSource(facts)}, ${describeSettings(member)}.`,
-    'Verifies it: its checksum, revision and keys must be those of the source.',
+    'Verifies it: its checksum, revision and keys must match the source.',
     `Probes the other members again, then swaps the directories. The old data stays in ${describeKept(member, keptName)}.`,
     others.length === 0
       ? `${own.label} then starts with a new cluster id.`
@@ -174,7 +174,7 @@ function checkSource({
           cautionCheck(
             rebuilt === undefined
               ? `this host has newer data than the snapshot, up to revision ${formatNumber(soundRevision)}: without a snapshot, rescue continues with that`
-              : `all keys go back: to bring back only deleted ones, start etcd and use etcdscope undelete`,
+              : `all keys go back: to bring back only deleted keys, start etcd and use etcdscope undelete`,
           ),
         ]
       : []),

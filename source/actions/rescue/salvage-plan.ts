@@ -1,5 +1,3 @@
-/** The parts of a rescue's plan that concern damaged data. */
-
 import type { Salvage } from '../../../node-core/offline/open/salvage.js';
 import { salvageJson } from '../../local/salvage/json.js';
 import { listSalvage, outlineSalvage, summarizeSalvage } from '../../local/salvage/text.js';
@@ -46,7 +44,9 @@ export function checkSalvage(facts: RescueFacts): readonly PlanCheck[] {
         ]),
     ...backups.problems,
     ...(source.salvage.sources.some(({ kind }) => kind === 'log') && backups.paths.length === 0
-      ? ['no backup was found here. One that the WAL reaches back to gives every key: add --backups PATH']
+      ? [
+          'no backup was found here. A backup that the WAL reaches back to restores every key: add --backups PATH',
+        ]
       : []),
   ].map(cautionCheck);
 }

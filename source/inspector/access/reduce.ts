@@ -21,8 +21,8 @@ const leaseRefreshMs = 3_000;
 export const reduceAccess: Reduce<AccessState, AccessEvent, AccessEffect> = (state, event) => {
   switch (event.type) {
     case 'session-started': {
-      const { contextName, commandFlags = noCommandFlags, writable, file } = event.facts;
-      return step({ ...state, contextName, commandFlags, isWritable: writable, isFile: file !== undefined });
+      const { contextName, commandFlags = noCommandFlags, file } = event.facts;
+      return step({ ...state, contextName, commandFlags, isFile: file !== undefined });
     }
     case 'moment-chosen':
       return step({ ...state, isPast: event.moment !== undefined });

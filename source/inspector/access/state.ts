@@ -49,7 +49,6 @@ export interface Remark {
 export interface AccessState {
   readonly contextName: string;
   readonly commandFlags: CommandFlags;
-  readonly isWritable: boolean;
   readonly isFile: boolean;
   readonly isPast: boolean;
   /** Undefined while no dialog is open. */
@@ -92,7 +91,6 @@ export const listRowsMax = 20;
 export const initialAccess: AccessState = {
   contextName: '',
   commandFlags: noCommandFlags,
-  isWritable: false,
   isFile: false,
   isPast: false,
   list: undefined,

@@ -1,5 +1,3 @@
-/** Opens the first dialog of an action, with a suggestion in its text field. */
-
 import { confirmationFor } from '../../actions/plans/confirmation.js';
 import type { AlarmKind } from '../../actions/plans/disarm-plan.js';
 import { defaultLoadOptions } from '../../actions/plans/load/load-options.js';
@@ -31,7 +29,7 @@ const suggestTarget = (evidence: ClusterEvidence | undefined): ActionsDialog => 
 
 const usualLoad = `${defaultLoadOptions.load} ${defaultLoadOptions.durationMs / 1_000}s`;
 
-/** The response of an operator who wants no snapshot. */
+/** The operator types this instead of a file name to skip the snapshot. */
 export const noSnapshot = 'none';
 
 /** Returns the name of the cluster and the day, for the name of a file. */
@@ -44,43 +42,48 @@ function nameFile({ contextName }: ActionsState, evidence: ClusterEvidence): str
  * Suggests a file that names the cluster and the hour. After an interruption the same name is suggested, so
  * that the snapshot is not saved twice.
  */
-function suggestSnapshot(state: ActionsState): ActionsDialog {
+function suggestReclaimFile(state: ActionsState): ActionsDialog {
   const { evidence } = state;
   const text =
     evidence === undefined
       ? 'etcd.db'
       : `${nameFile(state, evidence)}-${clockTime(evidence.probedAtMs).slice(0, 2)}h.db`;
-  return { kind: 'snapshot', text };
+  return { kind: 'snapshot', action: 'reclaim', text };
 }
 
-/** Suggests a file that names the cluster and the second, because a report never replaces another one. */
-function suggestReport(state: ActionsState): ActionsStep {
+/** Suggests a file name with the cluster and the second, because an existing file is never replaced. */
+export function askForNewFile(state: ActionsState, action: 'snapshot' | 'report'): ActionsStep {
   const { evidence } = state;
   if (evidence === undefined || state.dialog !== undefined) {
     return step(state);
   }
-  const time = clockTime(evidence.probedAtMs).replaceAll(':', '');
-  const text = `report-${nameFile(state, evidence)}-${time}`;
-  return step({ ...state, dialog: { kind: 'report-file', text, problem: undefined } });
+  const name = `${nameFile(state, evidence)}-${clockTime(evidence.probedAtMs).replaceAll(':', '')}`;
+  const dialog: ActionsDialog =
+    action === 'report'
+      ? { kind: 'report-file', text: `report-${name}`, problem: undefined }
+      : { kind: 'snapshot', action, text: `${name}.db` };
+  return step({ ...state, dialog });
 }
 
 export function chooseAction(state: ActionsState): ActionsStep {
   const chosen = actionItems[state.cursor];
-  if (chosen?.id === 'recover') {
-    return showRecovery(state);
-  }
-  if (chosen?.id === 'report') {
-    return suggestReport(state);
-  }
-  const isOff = !state.isWritable || state.isPast;
-  if (isOff || state.dialog !== undefined || chosen === undefined) {
+  if (
+    chosen === undefined ||
+    state.dialog !== undefined ||
+    (chosen.isChange && (state.isPast || state.isFile))
+  ) {
     return step(state);
   }
   switch (chosen.id) {
+    case 'recover':
+      return showRecovery(state);
+    case 'snapshot':
+    case 'report':
+      return askForNewFile(state, chosen.id);
     case 'members':
       return step(state, [], [{ type: 'focus', pane: 'members' }, ...selectLostMember(state)]);
     case 'reclaim':
-      return step({ ...state, dialog: suggestSnapshot(state) });
+      return step({ ...state, dialog: suggestReclaimFile(state) });
     case 'compact':
       return step({ ...state, dialog: suggestTarget(state.evidence) });
     case 'check-perf':
@@ -104,7 +107,6 @@ function selectLostMember({ evidence }: ActionsState): readonly Intent[] {
   return lost?.id === undefined ? [] : [{ type: 'select-member', id: lost.id }];
 }
 
-/** The guide changes nothing, so it is there without `--write`, too. */
 export function showRecovery(state: ActionsState): ActionsStep {
   return state.dialog !== undefined || state.evidence === undefined
     ? step(state)
@@ -119,7 +121,7 @@ export function beginMemberChange(
   change: MemberChange['kind'],
   id: bigint | undefined,
 ): ActionsStep {
-  if (!state.isWritable || state.isPast || state.dialog !== undefined) {
+  if (state.isFile || state.isPast || state.dialog !== undefined) {
     return step(state);
   }
   if (change === 'add' || change === 'replace' || change === 'update') {

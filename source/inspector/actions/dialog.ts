@@ -3,15 +3,20 @@ import type { RecoveryGuide } from '../../actions/plans/recovery-outline.js';
 import type { RunResult, StepResult } from '../../actions/plans/run.js';
 import type { StepReport } from '../../actions/plans/step-report.js';
 import type { JudgedLoad } from '../../actions/prepare/measure-load.js';
-import type { KeysForm } from './keys-form.js';
+import type { KeysForm, KeysRequest } from './keys-form.js';
 import type { ActionId } from './list.js';
 
 /** The dialog of an action that is being prepared, confirmed or run, or that has ended. It is plain data. */
 export type ActionsDialog =
   /** The operator types up to which revision to compact. */
   | { readonly kind: 'target'; readonly text: string; readonly problem: string | undefined }
-  /** The operator types the file for the snapshot that is saved before space is freed. */
-  | { readonly kind: 'snapshot'; readonly text: string; readonly problem?: string | undefined }
+  /** The operator types the file for the snapshot that the action saves. */
+  | {
+      readonly kind: 'snapshot';
+      readonly action: ActionId;
+      readonly text: string;
+      readonly problem?: string | undefined;
+    }
   /** The operator types the load and the time of a load test. */
   | { readonly kind: 'load'; readonly text: string; readonly problem: string | undefined }
   /** The operator types the file for a report. */
@@ -33,7 +38,7 @@ export type ActionsDialog =
   | {
       readonly kind: 'planning';
       readonly action: ActionId;
-      /** The text that the plan was asked for with, to be mended if it is refused. */
+      /** The typed file name, which the operator can correct if the plan refuses it. */
       readonly text?: string;
     }
   | {
@@ -51,14 +56,15 @@ export type ActionsDialog =
       readonly isMistyped?: boolean;
       /** True if the changes of a secret are shown. */
       readonly showsSecrets: boolean;
-      /** True for the plan of a `KeysForm`. */
-      readonly isFromForm?: boolean;
+      /** Set for the plan of a `KeysForm`. */
+      readonly request?: KeysRequest | undefined;
     }
   | RunningDialog
   | {
       readonly kind: 'ended';
       readonly plan: MaintenancePlan;
       readonly result: RunResult;
+      readonly request?: KeysRequest | undefined;
       /** The result of a load test that was done. */
       readonly load?: JudgedLoad | undefined;
     };
@@ -80,7 +86,7 @@ export interface RunningDialog {
   readonly steps: readonly StepProgress[];
   /** True after the operator pressed esc: the run ends after the current step. */
   readonly isStopping: boolean;
-  readonly isFromForm?: boolean;
+  readonly request?: KeysRequest | undefined;
 }
 
 export type StepProgress =

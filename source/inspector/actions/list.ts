@@ -7,6 +7,7 @@ export type ActionId =
   | 'recover'
   | 'rescue'
   | 'check-perf'
+  | 'snapshot'
   | 'report';
 
 export interface ActionItem {
@@ -16,7 +17,7 @@ export interface ActionItem {
   readonly purpose: string;
   /** The commands of etcdscope that do the same. */
   readonly commands: readonly string[];
-  /** True if the action changes the cluster, so that it needs `--write`. */
+  /** True if the action changes the cluster, so that running it needs `--write`. */
   readonly isChange: boolean;
 }
 
@@ -28,7 +29,7 @@ export const actionItems: readonly ActionItem[] = [
   {
     id: 'reclaim',
     name: 'Free space',
-    purpose: 'a snapshot, then what is needed of the next three',
+    purpose: 'save a snapshot, compact, defragment and disarm, as needed',
     commands: ['reclaim'],
     isChange: true,
   },
@@ -42,7 +43,7 @@ export const actionItems: readonly ActionItem[] = [
   {
     id: 'defragment',
     name: 'Defragment',
-    purpose: 'give free space back to the disk, member after member',
+    purpose: 'return free space to the disk, one member at a time',
     commands: ['defrag'],
     isChange: true,
   },
@@ -56,7 +57,7 @@ export const actionItems: readonly ActionItem[] = [
   {
     id: 'members',
     name: 'Members',
-    purpose: 'replace, add, promote or remove one; move the leadership',
+    purpose: 'replace, add, promote or remove a member; change the leader',
     commands: ['member', 'move-leader'],
     isChange: true,
   },
@@ -70,21 +71,28 @@ export const actionItems: readonly ActionItem[] = [
   {
     id: 'rescue',
     name: 'Rescue',
-    purpose: "make this host's stopped member a new cluster of one",
+    purpose: "start a new one-member cluster from this host's data",
     commands: ['rescue'],
     isChange: true,
   },
   {
     id: 'check-perf',
     name: 'Load test',
-    purpose: 'is the cluster fast enough: disk, network or CPU',
+    purpose: 'measure the speed of writes, and find the bottleneck',
     commands: ['check'],
     isChange: true,
   },
   {
+    id: 'snapshot',
+    name: 'Save a snapshot',
+    purpose: 'back up all data to a new file on this host',
+    commands: ['snapshot'],
+    isChange: false,
+  },
+  {
     id: 'report',
     name: 'Report',
-    purpose: 'a file with all that others need to help, without secrets',
+    purpose: 'write a report for a support request, without secrets',
     commands: [],
     isChange: false,
   },

@@ -1,10 +1,11 @@
+import { explainNoPlan } from '../state/session.js';
 import { step } from '../state/step.js';
 import { createConfirmation } from './dialog.js';
 import { checkAnswer, createKeysForm, type KeysForm, type KeysRequest, keysFields } from './keys-form.js';
 import type { ActionsEvent, ActionsState, ActionsStep } from './state.js';
 
 export function beginKeysAction(state: ActionsState, request: KeysRequest): ActionsStep {
-  const obstacle = request.action === 'export' ? undefined : explainNoChange(state);
+  const obstacle = request.action === 'export' ? undefined : explainNoPlan(state);
   if (obstacle !== undefined) {
     return step(state, [], [{ type: 'notify', tone: 'warning', text: obstacle }]);
   }
@@ -13,16 +14,6 @@ export function beginKeysAction(state: ActionsState, request: KeysRequest): Acti
   }
   const form = createKeysForm(request);
   return form.field === undefined ? sendForm(state, form) : step({ ...state, dialog: form });
-}
-
-function explainNoChange({ isFile, isPast, isWritable }: ActionsState): string | undefined {
-  if (isFile) {
-    return 'A file is only read.';
-  }
-  if (isPast) {
-    return 'The screen shows the past. Press esc to return to now.';
-  }
-  return isWritable ? undefined : 'Read-only: start etcdscope with --write to change keys.';
 }
 
 /** Takes the typed answer, and asks the next question or starts to read. */
@@ -65,7 +56,7 @@ export function reduceKeysForm(
         dialog: { ...form, field: 'snapshot', text: event.file, note: event.note, progress: undefined },
       });
     case 'keys-planned':
-      return step({ ...state, dialog: { ...createConfirmation(event.plan), isFromForm: true } });
+      return step({ ...state, dialog: { ...createConfirmation(event.plan), request: form.request } });
     case 'keys-refused': {
       // The first question returns, so that the operator can correct each answer.
       const field = keysFields[form.request.action][0] ?? form.field;
@@ -78,4 +69,20 @@ export function reduceKeysForm(
     case 'keys-finished':
       return step({ ...state, dialog: undefined }, [], [{ type: 'notify', tone: 'ok', text: event.text }]);
   }
+}
+
+/** Closes the result of a deletion, and offers to restore its keys with the values that they had before it. */
+export function undoDeletion(state: ActionsState): ActionsStep {
+  const { dialog } = state;
+  if (dialog?.kind !== 'ended' || dialog.request === undefined) {
+    return step(state);
+  }
+  const { key, isPrefix: isDirectory } = dialog.request;
+  const wayBack = dialog.plan.steps.find((each) => each.kind === 'change-keys')?.effect.wayBack;
+  const revision = wayBack === 'none' ? undefined : wayBack?.revision;
+  return step(
+    { ...state, dialog: undefined },
+    [],
+    [{ type: 'undelete-wanted', key, isDirectory, revision, deletedAt: undefined, value: undefined }],
+  );
 }

@@ -1,5 +1,3 @@
-/** The reducer of the Actions pane: choose an action, confirm its plan, follow its run. */
-
 import type { MaintenancePlan, PlanResult } from '../../actions/plans/plan.js';
 import { listRecoverySteps } from '../../actions/plans/recovery-outline.js';
 import type { RunEvent, RunResult } from '../../actions/plans/run.js';
@@ -9,10 +7,10 @@ import { noCommandFlags } from '../../triage/typed-command.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionFacts } from '../state/session.js';
 import { type Reduce, step } from '../state/step.js';
-import { beginMemberChange, chooseAction, showRecovery } from './choose.js';
+import { askForNewFile, beginMemberChange, chooseAction, showRecovery } from './choose.js';
 import { type ActionsDialog, createConfirmation, type RunningDialog, type StepProgress } from './dialog.js';
 import { type ActionId, actionItems } from './list.js';
-import { beginKeysAction, reduceKeysForm } from './reduce-keys.js';
+import { beginKeysAction, reduceKeysForm, undoDeletion } from './reduce-keys.js';
 import type { ActionsEffect, ActionsEvent, ActionsState, ActionsStep } from './state.js';
 import { setDialogText, submitText } from './submit.js';
 
@@ -51,6 +49,10 @@ export const reduceActions: Reduce<ActionsState, ActionsEvent, ActionsEffect> = 
       return beginMemberChange(state, event.change, event.id);
     case 'show-recovery':
       return showRecovery(state);
+    case 'snapshot-wanted':
+      return askForNewFile(state, 'snapshot');
+    case 'undo-wanted':
+      return undoDeletion(state);
     case 'recovery-described':
       return step({ ...state, dialog: state.dialog ?? { kind: 'recovery', guide: event.guide, copied: 0 } });
     case 'suggest-action':
@@ -121,7 +123,7 @@ function copyCommands(state: ActionsState): ActionsStep {
 const copyLines = (state: ActionsState, lines: readonly string[]): ActionsStep =>
   lines.length === 0 ? step(state) : step(state, [], [{ type: 'copy', text: `${lines.join('\n')}\n` }]);
 
-/** Copies one step at a time, because each is for another host, and waits for the one before. */
+/** Copies one step at a time, because each step is for another host and waits for the previous step. */
 function copyNextStep(
   state: ActionsState,
   dialog: Extract<ActionsDialog, { kind: 'recovery' }>,
@@ -138,7 +140,7 @@ function copyNextStep(
 
 /** Asks to confirm a plan of another pane. It does not replace an open dialog. */
 function askConfirmation(state: ActionsState, plan: MaintenancePlan): ActionsStep {
-  if (!state.isWritable || state.dialog !== undefined) {
+  if (state.isFile || state.dialog !== undefined) {
     return step(state, [], [{ type: 'write-left' }]);
   }
   return step({ ...state, dialog: createConfirmation(plan) });
@@ -169,7 +171,7 @@ function applyPlanning(
       return { kind: 'refused', action, reason: planned.reason, isNeedless: true };
     case 'refused':
       return planned.needsOtherFile === true && text !== undefined
-        ? { kind: 'snapshot', text, problem: planned.reason }
+        ? { kind: 'snapshot', action, text, problem: planned.reason }
         : { kind: 'refused', action, reason: planned.reason };
   }
 }
@@ -215,14 +217,14 @@ function endRun(state: ActionsState, result: RunResult, load: JudgedLoad | undef
   if (!isWrite(before.plan)) {
     const changesKeys = before.plan.steps.some(({ kind }) => kind === 'change-keys');
     return step(
-      { ...state, past, dialog: { kind: 'ended', plan: before.plan, result, load } },
+      { ...state, past, dialog: { kind: 'ended', plan: before.plan, request: before.request, result, load } },
       [],
       [{ type: 'refresh-members' }, ...(changesKeys ? [{ type: 'write-ended', result } as const] : [])],
     );
   }
-  // On a conflict the pane that made the plan shows the other change. No pane stands behind a new key.
+  // Value shows the conflicting change of its own plans. The plan for a new key comes from a form instead.
   const isConflict =
-    before.isFromForm !== true && result.steps.some(({ write }) => write?.kind === 'conflict');
+    before.request === undefined && result.steps.some(({ write }) => write?.kind === 'conflict');
   const dialog: ActionsDialog | undefined = isConflict
     ? undefined
     : { kind: 'ended', plan: before.plan, result };
@@ -243,9 +245,8 @@ function leaveDialog(state: ActionsState): ActionsStep {
     case 'running':
       return stopRun(state, state.dialog);
     case 'keys-form':
-      return step(left, [{ type: 'stop-keys' }]);
     case 'report-writing':
-      return step(left, [{ type: 'stop-report' }]);
+      return step(left, [{ type: 'stop-reading' }]);
     case 'confirm':
       return step(left, [], isWrite(state.dialog.plan) ? [{ type: 'write-left' }] : []);
     default:

@@ -1,5 +1,3 @@
-/** State of the Actions pane: choose an action, confirm its plan, follow its run. */
-
 import type { CompactTarget } from '../../actions/plans/compact-target.js';
 import type { AlarmKind } from '../../actions/plans/disarm-plan.js';
 import type { LoadOptions } from '../../actions/plans/load/load-options.js';
@@ -23,7 +21,7 @@ export interface ActionsState {
   /** The name of the cluster, which the operator types to confirm an action. */
   readonly contextName: string;
   readonly commandFlags: CommandFlags;
-  /** If false, nothing that changes the cluster can be started. */
+  /** If false, plans that change the cluster are shown, but cannot be started. */
   readonly isWritable: boolean;
   /** True if a file is shown, which cannot be changed. */
   readonly isFile: boolean;
@@ -50,6 +48,7 @@ export type ActionsEvent =
           | 'confirm-plan'
           | 'change-member'
           | 'show-recovery'
+          | 'snapshot-wanted'
           | 'suggest-action';
       }
     >
@@ -59,6 +58,7 @@ export type ActionsEvent =
   | { readonly type: 'text-typed'; readonly text: string }
   | { readonly type: 'text-entered' }
   | { readonly type: 'secrets-toggled' }
+  | { readonly type: 'undo-wanted' }
   /** Copy the commands of the dialog. */
   | { readonly type: 'commands-copied' }
   | { readonly type: 'recovery-described'; readonly guide: RecoveryGuide }
@@ -93,6 +93,7 @@ export type ActionsEffect =
       readonly snapshotFile: string | undefined;
       readonly contextName: string;
     }
+  | { readonly type: 'plan-snapshot'; readonly file: string; readonly contextName: string }
   | {
       readonly type: 'plan-keys';
       readonly form: KeysForm;
@@ -104,7 +105,8 @@ export type ActionsEffect =
       readonly evidence: ClusterEvidence;
       readonly commandFlags: CommandFlags;
     }
-  | { readonly type: 'stop-keys' }
+  /** Cancels `plan-keys` or `write-report`. */
+  | { readonly type: 'stop-reading' }
   | { readonly type: 'plan-defragment'; readonly contextName: string }
   | { readonly type: 'plan-rescue'; readonly commandFlags: CommandFlags }
   | { readonly type: 'plan-disarm'; readonly alarm: AlarmKind; readonly contextName: string }
@@ -114,7 +116,6 @@ export type ActionsEffect =
       readonly contextName: string;
     }
   | { readonly type: 'plan-load'; readonly options: LoadOptions; readonly contextName: string }
-  /** Writes what others need to help into new files. */
   | {
       readonly type: 'write-report';
       readonly file: string;
@@ -122,7 +123,6 @@ export type ActionsEffect =
         readonly evidence: ClusterEvidence;
       };
     }
-  | { readonly type: 'stop-report' }
   | { readonly type: 'run-plan'; readonly plan: MaintenancePlan }
   /** Ends the run of the plan after its current step. */
   | { readonly type: 'stop-run'; readonly plan: MaintenancePlan };

@@ -1,9 +1,7 @@
-/** Handles the text fields of dialogs. */
-
 import { parseCompactTarget } from '../../actions/plans/compact-target.js';
 import { parseLoadOptions } from '../../actions/plans/load/load-options.js';
 import { parseNewMember, parsePeerUrls } from '../../actions/plans/new-member.js';
-import { canRun } from '../../actions/plans/plan.js';
+import { canRun, changesCluster, type MaintenancePlan } from '../../actions/plans/plan.js';
 import { step } from '../state/step.js';
 import { beginPlanning, noSnapshot, planMember } from './choose.js';
 import { type ActionsDialog, createRunningDialog, type MemberDialog } from './dialog.js';
@@ -44,10 +42,13 @@ export function submitText(state: ActionsState): ActionsStep {
     case 'snapshot': {
       const file = dialog.text.trim();
       const snapshotFile = file === noSnapshot ? undefined : file;
+      const { action } = dialog;
       return file === ''
         ? step(state)
-        : step({ ...state, dialog: { kind: 'planning', action: 'reclaim', text: file } }, [
-            { type: 'plan-reclaim', snapshotFile, contextName },
+        : step({ ...state, dialog: { kind: 'planning', action, text: file } }, [
+            action === 'snapshot'
+              ? { type: 'plan-snapshot', file, contextName }
+              : { type: 'plan-reclaim', snapshotFile, contextName },
           ]);
     }
     case 'keys-form':
@@ -81,20 +82,19 @@ function beginReport(state: ActionsState, file: string): ActionsStep {
   ]);
 }
 
-/** Starts the plan if the operator typed the whole name exactly. */
+/** True if the dialog of the plan asks for the name of the cluster. */
+export const asksForName = ({ isWritable }: ActionsState, plan: MaintenancePlan): boolean =>
+  isWritable && changesCluster(plan) && canRun(plan);
+
+/** A plan that changes the cluster starts only if the operator typed the whole name exactly. */
 function confirmPlan(state: ActionsState, dialog: Extract<ActionsDialog, { kind: 'confirm' }>): ActionsStep {
-  const { plan, typed } = dialog;
-  if (!state.isWritable || state.isPast || !canRun(plan)) {
+  const { plan, typed, request } = dialog;
+  const isChange = changesCluster(plan);
+  if (!canRun(plan) || (isChange && (!state.isWritable || state.isPast))) {
     return step(state);
   }
-  return typed.trim() === plan.confirmation
-    ? step(
-        {
-          ...state,
-          dialog: { ...createRunningDialog(plan), ...(dialog.isFromForm && { isFromForm: true }) },
-        },
-        [{ type: 'run-plan', plan }],
-      )
+  return !isChange || typed.trim() === plan.confirmation
+    ? step({ ...state, dialog: { ...createRunningDialog(plan), request } }, [{ type: 'run-plan', plan }])
     : step({ ...state, dialog: { ...dialog, isMistyped: true } });
 }
 

@@ -112,7 +112,7 @@ type OpenedParts = Pick<
 
 /** Creates the services of one session. Its timers end when `signal` aborts. */
 function makeServices(
-  { environment, fetcher, clock = machineClock }: InspectorOptions,
+  { environment, fetcher, writable, clock = machineClock }: InspectorOptions,
   { client, readHost, registryRoot, openKeyring, openHistory, ownMembers, file }: OpenedParts,
   signal: AbortSignal,
   switching: Switching | undefined,
@@ -125,6 +125,7 @@ function makeServices(
     openKeyring,
     openHistory,
     ownMembers,
+    isWritable: writable && file === undefined,
     isFile: file !== undefined,
     dataTimeMs: () => (file?.current.kind === 'read' ? file.current.newest.time?.atMs : undefined),
     switching,

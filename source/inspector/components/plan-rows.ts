@@ -1,7 +1,5 @@
-/** Rows for the dialogs of actions: the plan, its checks, the changes and the result. */
-
 import type { MaintenancePlan, PlanCheck, PlanPreview } from '../../actions/plans/plan.js';
-import { listPlanSections } from '../../actions/plans/plan-sections.js';
+import { listPlanSections, type PlanSection } from '../../actions/plans/plan-sections.js';
 import type { RunResult, StepResult } from '../../actions/plans/run.js';
 import { cutEnd, wrap } from '../../base/text/cells.js';
 import { wrapParts } from '../../base/text/flow.js';
@@ -34,7 +32,7 @@ export function paragraph(text: string, width: number, tone?: Tone): readonly Ro
 
 const checkTones = { passed: 'ok', caution: 'warning', failed: 'critical' } as const;
 
-/** Draws the checks. Those that passed share lines, and every other one has lines of its own. */
+/** Draws the checks. Passed checks share lines, and every other check has its own lines. */
 function checkRows(label: string, checks: readonly PlanCheck[], width: number): readonly Row[] {
   const room = width - labelWidth;
   const passed = checks.filter(({ result }) => result === 'passed').map(({ text }) => text);
@@ -47,18 +45,19 @@ function checkRows(label: string, checks: readonly PlanCheck[], width: number): 
 }
 
 /** Leaves out the preview, which `previewRows` draws at full width below the plan. */
-export function planRows(plan: MaintenancePlan, flags: CommandFlags, width: number): readonly Row[] {
-  return listPlanSections(plan, flags).flatMap((section) => {
-    if (section.kind !== 'text') {
-      return section.kind === 'checks' ? checkRows(section.label, section.checks, width) : [];
-    }
-    const { label, texts, commands } = section;
-    return [
-      ...labelledRows(label, texts, width),
-      ...labelledRows(texts.length === 0 ? label : '', commands, width, 'dim', wrapCommand),
-    ];
-  });
+export function sectionRows(section: PlanSection, width: number): readonly Row[] {
+  if (section.kind !== 'text') {
+    return section.kind === 'checks' ? checkRows(section.label, section.checks, width) : [];
+  }
+  const { label, texts, commands } = section;
+  return [
+    ...labelledRows(label, texts, width),
+    ...labelledRows(texts.length === 0 ? label : '', commands, width, 'dim', wrapCommand),
+  ];
 }
+
+export const planRows = (plan: MaintenancePlan, flags: CommandFlags, width: number): readonly Row[] =>
+  listPlanSections(plan, flags).flatMap((section) => sectionRows(section, width));
 
 const diffTones: Readonly<Record<string, Tone>> = {
   '+': 'added',

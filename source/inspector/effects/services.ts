@@ -23,6 +23,8 @@ export interface Services extends Fetching {
   readonly openHistory?: OpenHistory | undefined;
   /** Control over the members; undefined unless this program has started them. */
   readonly ownMembers?: OwnMembers | undefined;
+  /** Only then does the runner accept a plan that changes the cluster. */
+  readonly isWritable?: boolean;
   /** True if a file is shown, and no running cluster. */
   readonly isFile?: boolean;
   /** Returns the time of the newest data, if a file is shown and the time is known. It is, once a call was answered. */

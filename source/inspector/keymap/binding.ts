@@ -27,7 +27,7 @@ export interface Binding<State, Event> {
    */
   readonly isOffered?: (state: State) => boolean;
   /**
-   * What the key changes, at once or after a plan. The cluster needs --write. The palette does not run such a binding
+   * What the key changes, at once or after a plan. Running a plan on the cluster needs --write. The palette does not run such a binding
    * for a near match.
    */
   readonly changes?: 'cluster' | 'this-host';

@@ -146,7 +146,7 @@ function startOne(_: ClusterEvidence, members: readonly OwnMember[]): DrillStep 
   const hasLeader = (now: ClusterEvidence): boolean =>
     !isSilent(now, first) && findRespondingLeader(now) !== undefined;
   return {
-    text: 'One more member makes a quorum. In an outage, begin with the easiest one.',
+    text: 'One more member makes a quorum. In an outage, begin with the member that is easiest to start.',
     action: `start ${first}`,
     orders: [{ type: 'start', name: first }],
     signs: [
@@ -155,7 +155,7 @@ function startOne(_: ClusterEvidence, members: readonly OwnMember[]): DrillStep 
         text: 'Writes work again, although not every member is back.',
         isSeen: (now) => hasLeader(now) && now.quorumRead.known,
       },
-      { text: 'The top line warns: the next failure would take the quorum again.' },
+      { text: 'The top line warns: the next failure would lose the quorum again.' },
     ],
   };
 }

@@ -1,5 +1,3 @@
-/** The drills, as the operator chooses them. What happens in them is loaded when one begins. */
-
 export type DrillId = 'lose-leader' | 'lose-quorum' | 'cut-off' | 'fill-disk';
 
 export interface Drill {
@@ -15,7 +13,7 @@ export const drills: readonly Drill[] = [
   {
     id: 'lose-leader',
     name: 'Lose the leader',
-    description: 'kill the leader, watch the others elect a new one, and bring it back',
+    description: 'kill the leader, watch the others elect a new leader, and bring it back',
     steps: 2,
     needsSeveral: true,
   },

@@ -1,6 +1,8 @@
 import { clampIndex } from '../../base/text/list-window.js';
 import type { Order, OwnMember, ProcessOrder } from '../../local/cluster/own-members.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import type { Finding } from '../../triage/finding.js';
+import { isProblem } from '../../triage/severity.js';
 import type { Intent } from '../state/intent.js';
 import type { OwnCluster } from '../state/session.js';
 import { type Step, step } from '../state/step.js';
@@ -221,7 +223,7 @@ export function explainNoDrill(own: OwnState, { needsSeveral, id }: Drill): stri
     return 'A drill is running. Press D in Members to end it.';
   }
   if (needsSeveral && own.members.length < 3) {
-    return 'This takes several members: start etcdscope local --members 3.';
+    return 'This drill needs several members: start etcdscope local --members 3.';
   }
   if (own.members.some(({ state, cutFrom }) => state !== 'running' || cutFrom.length > 0)) {
     return 'A drill begins with every member running and no network cut.';
@@ -276,3 +278,25 @@ export function watchDrill(own: OwnState, evidence: ClusterEvidence): OwnState {
   );
   return { ...own, drill: { ...drill, seen } };
 }
+
+/** Replaces the advice for a silent member if this program controls its process, because no host or service is involved. */
+export function adviseOwnMembers(
+  findings: readonly Finding[],
+  own: OwnState | undefined,
+): readonly Finding[] {
+  const steps = (own?.members ?? []).flatMap((member) =>
+    isDown(member) || member.state === 'paused'
+      ? [`select ${member.name} and press ${isDown(member) ? 's to start' : 'space to resume'} it`]
+      : [],
+  );
+  return findings.map((finding) =>
+    steps.length > 0 &&
+    isProblem(finding.severity) &&
+    (finding.rule === 'member-answers' || finding.rule === 'quorum')
+      ? { ...finding, next: `in Members (4), ${steps.join('; ')}`, commands: [] }
+      : finding,
+  );
+}
+
+export const isDown = (member: OwnMember | undefined): boolean =>
+  member?.state === 'stopped' || member?.state === 'killed' || member?.state === 'ended';

@@ -1,5 +1,3 @@
-/** State of the Members pane: when to probe the cluster again, and what has changed since. */
-
 import type { MemberChange } from '../../actions/plans/member-change.js';
 import { clampIndex } from '../../base/text/list-window.js';
 import type { ClusterEvidence, ClusterHistory, DataCheck, LeaderChange } from '../../triage/etcd/evidence.js';
@@ -18,6 +16,7 @@ import type { SessionEvent, SessionFacts, ShownFile } from '../state/session.js'
 import { type Reduce, type Step, step } from '../state/step.js';
 import { type ClusterSummary, unknownCluster } from '../state/summary.js';
 import {
+  adviseOwnMembers,
   isDisturbed,
   type OwnEffect,
   type OwnEvent,
@@ -51,8 +50,6 @@ export interface MembersState {
   readonly wantsCertificates: boolean;
   /** Set if a file is shown. Its server is no cluster to judge. */
   readonly file: ShownFile | undefined;
-  /** False while nothing may change the cluster: without `--write`, and while the past is shown. */
-  readonly isWritable: boolean;
   readonly isPast: boolean;
   /** Set if this program has started the members, and so can stop them. */
   readonly own: OwnState | undefined;
@@ -100,7 +97,6 @@ export const initialMembers: MembersState = {
   ownLeader: undefined,
   wantsCertificates: false,
   file: undefined,
-  isWritable: false,
   isPast: false,
   own: undefined,
 };
@@ -175,7 +171,7 @@ export const reduceMembers: Reduce<MembersState, MembersEvent, MembersEffect> = 
 
 function beginSession(
   state: MembersState,
-  { file, writable, ownCluster, ignoredFindings = [] }: SessionFacts,
+  { file, ownCluster, ignoredFindings = [] }: SessionFacts,
 ): MembersStep {
   const own = ownCluster && {
     ...ownCluster,
@@ -183,7 +179,7 @@ function beginSession(
     drill: undefined,
     changedMs: Number.NEGATIVE_INFINITY,
   };
-  const probing = probeNow({ ...state, file, isWritable: writable, own, ignoredFindings });
+  const probing = probeNow({ ...state, file, own, ignoredFindings });
   const follow: readonly MembersEffect[] = own === undefined ? [] : [{ type: 'follow-processes' }];
   return step(probing.state, [...probing.effects, ...follow]);
 }
@@ -217,6 +213,9 @@ function markOwnLeaderChange(evidence: ClusterEvidence, { ownLeader, own }: Memb
   return { ...evidence, history: { ...history, leaderChanges } };
 }
 
+const judge = ({ own, ignoredFindings }: MembersState, evidence: ClusterEvidence): readonly Finding[] =>
+  adviseOwnMembers(ignoreWarnings(judgeCluster(evidence), ignoredFindings), own);
+
 function applyProbe(state: MembersState, evidence: ClusterEvidence, nowMs: number): MembersStep {
   const isSilent = findRespondingMembers(evidence).length === 0 && !isShutOut(evidence);
   const failedProbes = isSilent ? state.failedProbes + 1 : 0;
@@ -225,8 +224,7 @@ function applyProbe(state: MembersState, evidence: ClusterEvidence, nowMs: numbe
   const busyRefreshMs = state.own === undefined ? refreshMs : ownRefreshMs;
   const everyMs = nowMs - lastChangeMs >= quietAfterMs ? quietRefreshMs : busyRefreshMs;
   const delayMs = Math.min(refreshMaxMs, everyMs * 2 ** Math.min(failedProbes, 10)) - slackMs;
-  const findings =
-    state.file !== undefined ? [] : ignoreWarnings(judgeCluster(evidence), state.ignoredFindings);
+  const findings = state.file !== undefined ? [] : judge(state, evidence);
   const next: MembersState = {
     ...state,
     evidence,
@@ -255,7 +253,7 @@ function refineEvidence(state: MembersState, more: Partial<ClusterEvidence>): Me
     return step(state);
   }
   const evidence = { ...state.evidence, ...more };
-  const findings = ignoreWarnings(judgeCluster(evidence), state.ignoredFindings);
+  const findings = judge(state, evidence);
   return step({ ...state, evidence, findings }, [], [{ type: 'cluster-judged', evidence, findings }]);
 }
 

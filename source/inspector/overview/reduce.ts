@@ -1,4 +1,4 @@
-/** The overview keeps what other domains report. Its only read of its own is what fills the database. */
+/** The overview keeps what other domains report. It only measures what fills the database. */
 
 import { chooseFolds } from '../../keyspace/watch/filter.js';
 import { type Reduce, type Step, step } from '../state/step.js';
@@ -17,7 +17,11 @@ type OverviewStep = Step<OverviewState, OverviewEffect>;
 export const reduceOverview: Reduce<OverviewState, OverviewEvent, OverviewEffect> = (state, event) => {
   switch (event.type) {
     case 'session-started':
-      return step({ ...state, file: event.facts.file });
+      return step({
+        ...state,
+        file: event.facts.file,
+        commandFlags: event.facts.commandFlags ?? state.commandFlags,
+      });
     case 'file-changed':
       return step({ ...state, file: event.file });
     case 'connection-changed':
@@ -71,7 +75,7 @@ function dropOutdatedUsage(state: OverviewState): OverviewState {
   return hasNewRoot || differsMuch(before, now) ? { ...state, usage: waiting } : state;
 }
 
-/** Measures only for somebody who looks, and only after the verdicts, which it must not delay. */
+/** Measures only after the pane was shown, and only after the verdicts, which it must not delay. */
 function measureIfDue(state: OverviewState): OverviewStep {
   const { usage, room, kubernetes } = state;
   const isJudging =

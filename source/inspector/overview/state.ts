@@ -4,6 +4,7 @@ import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { mayBeHealthy } from '../../triage/etcd/responding-members.js';
 import type { Finding } from '../../triage/finding.js';
 import type { KubernetesCheck } from '../../triage/kubernetes/check.js';
+import { type CommandFlags, noCommandFlags } from '../../triage/typed-command.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent, ShownFile } from '../state/session.js';
 import type { Fullness } from './fullness.js';
@@ -49,6 +50,7 @@ export interface OverviewState {
   /** Worst first. */
   readonly findings: readonly Finding[];
   readonly kubernetes: KubernetesCheck;
+  readonly commandFlags: CommandFlags;
   readonly usage: Usage;
   /** The database when its last measurement began. */
   readonly measured:
@@ -84,6 +86,7 @@ export const initialOverview: OverviewState = {
   evidence: undefined,
   findings: [],
   kubernetes: { kind: 'searching' },
+  commandFlags: noCommandFlags,
   usage: { kind: 'waiting' },
   measured: undefined,
   changes: undefined,

@@ -205,6 +205,7 @@ function routeIntent(intent: Intent): readonly AppEvent[] {
     case 'confirm-plan':
     case 'change-member':
     case 'show-recovery':
+    case 'snapshot-wanted':
     case 'suggest-action':
       return [{ to: 'actions', event: intent }];
     case 'undelete-wanted':

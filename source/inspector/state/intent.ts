@@ -152,6 +152,7 @@ export type Intent =
   | { readonly type: 'suggest-action'; readonly commands: readonly string[] }
   /** Show how to bring back a cluster whose quorum is permanently lost. */
   | { readonly type: 'show-recovery' }
+  | { readonly type: 'snapshot-wanted' }
   /** The plan was carried out. `write-left`: the user closed it. */
   | { readonly type: 'write-ended'; readonly result: RunResult }
   | { readonly type: 'write-left' }

@@ -80,3 +80,17 @@ export type SessionEvent =
   | { readonly type: 'moment-chosen'; readonly moment: Moment | undefined }
   /** Sent about once a second. */
   | { readonly type: 'second-passed'; readonly nowMs: number };
+
+/** Returns why no change can be planned. A read-only session can plan changes, but cannot run them. */
+export function explainNoPlan({
+  isFile,
+  isPast,
+}: {
+  readonly isFile: boolean;
+  readonly isPast: boolean;
+}): string | undefined {
+  if (isFile) {
+    return 'A file cannot be changed.';
+  }
+  return isPast ? 'The screen shows the past. Press esc to return to now.' : undefined;
+}

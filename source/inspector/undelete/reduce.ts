@@ -33,8 +33,7 @@ export interface ShownDialog {
 
 export interface UndeleteState {
   readonly contextName: string;
-  /** False without `--write`: nothing may change the cluster. */
-  readonly isWritable: boolean;
+  readonly isFile: boolean;
   /** True while the screen shows the past. */
   readonly isPast: boolean;
   readonly dialog: UndeleteDialog | undefined;
@@ -73,7 +72,7 @@ export type UndeleteEffect =
 
 export const initialUndelete: UndeleteState = {
   contextName: '',
-  isWritable: false,
+  isFile: false,
   isPast: false,
   dialog: undefined,
 };
@@ -95,7 +94,7 @@ export const reduceUndelete: Reduce<UndeleteState, UndeleteEvent, UndeleteEffect
   const { dialog } = state;
   switch (event.type) {
     case 'session-started':
-      return step({ ...state, contextName: event.facts.contextName, isWritable: event.facts.writable });
+      return step({ ...state, contextName: event.facts.contextName, isFile: event.facts.file !== undefined });
     case 'connection-changed':
     case 'file-changed':
     case 'second-passed':

@@ -24,11 +24,6 @@ import { isMasked, type ValueEffect, type ValueState } from './state.js';
 
 type ValueStep = Step<ValueState, ValueEffect>;
 
-const explainReadOnly = ({ isFile }: ValueState['edit']): string =>
-  isFile
-    ? 'A file is only read: its values cannot be changed.'
-    : 'Read-only: start etcdscope with --write to change values.';
-
 /** Changes work on the bytes that etcd has. The plaintext of an encrypted value is only shown. */
 const withStoredBytes = (shown: StoredValue): StoredValue => ({
   ...shown,
@@ -58,8 +53,8 @@ export function explainNoChange(state: ValueState): string | undefined {
   if (state.key === undefined) {
     return 'No key is selected.';
   }
-  if (!state.edit.isWritable) {
-    return explainReadOnly(state.edit);
+  if (state.edit.isFile) {
+    return 'A file cannot be changed.';
   }
   if (state.moment !== undefined) {
     return 'A past revision is shown. Press esc to return to now first.';
@@ -72,6 +67,10 @@ export function explainNoEdit(state: ValueState): string | undefined {
   const general = explainNoChange(state);
   if (general !== undefined) {
     return general;
+  }
+  // The plan comes only after the editor, so the operator's text would be lost.
+  if (!state.edit.isWritable) {
+    return 'Read-only: start etcdscope with --write to edit values.';
   }
   if (state.past !== undefined) {
     return 'A past value cannot be edited. Press esc for the current one.';
@@ -223,9 +222,6 @@ function startUndo(state: ValueState, bypasses: boolean): ValueStep {
 }
 
 export function explainNoUndelete({ edit }: ValueState): string | undefined {
-  if (!edit.isWritable) {
-    return explainReadOnly(edit);
-  }
   return edit.deletion === undefined ? 'No key was deleted in this session.' : undefined;
 }
 

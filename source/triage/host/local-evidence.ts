@@ -47,6 +47,8 @@ export class LocalEvidence {
   readonly #clusters: KnownClusters;
   readonly #options: LocalEvidenceOptions;
   #latest: { readonly atMs: number; readonly clusterId: bigint; readonly recalled: Recalled } | undefined;
+  /** The directory of each snapshot that this session saved. */
+  readonly #savedIn: string[] = [];
   #olderData: Promise<readonly OlderData[]> | undefined;
   /** The directories that are being read. They stay here when their file system hangs. */
   #reading: readonly string[] | undefined;
@@ -67,8 +69,10 @@ export class LocalEvidence {
     if (latest?.clusterId === clusterId && probedAtMs - latest.atMs < maxMs) {
       return { ...evidence, ...latest.recalled };
     }
+    const saves = this.#savedIn.length;
     const recalled = await this.#recall(evidence);
-    this.#latest = { atMs: probedAtMs, clusterId, recalled };
+    // A snapshot that was saved meanwhile may be missing from the result.
+    this.#latest = saves === this.#savedIn.length ? { atMs: probedAtMs, clusterId, recalled } : undefined;
     return { ...evidence, ...recalled };
   }
 
@@ -84,6 +88,18 @@ export class LocalEvidence {
   /** Remembers the directory or S3 URL where backups of the cluster are saved. @throws the errors of the file system */
   rememberBackups(evidence: ClusterEvidence, place: string): Promise<void> {
     return this.#amend(evidence, isS3Url(place) ? { store: place } : { backups: place });
+  }
+
+  /**
+   * Looks for backups in this directory from now on. Later runs do so too, unless they know another directory: a single
+   * snapshot must not end the monitoring of a backup job. @throws the errors of the file system
+   */
+  async addBackupDirectory(evidence: ClusterEvidence, directory: string): Promise<void> {
+    this.#savedIn.push(directory);
+    this.#latest = undefined;
+    if ((await this.findKnown(evidence))?.backups === undefined) {
+      await this.rememberBackups(evidence, directory);
+    }
   }
 
   /** Forgets the S3 URL of `rememberBackups`. @throws the errors of the file system */
@@ -152,7 +168,9 @@ export class LocalEvidence {
     const now = this.#describe(evidence);
     const before = now && (await this.#clusters.find(now));
     const seenBefore = now && (await this.#compare(evidence, now, before).catch(() => undefined));
-    const directories = [this.#options.backups, before?.backups].filter((path) => path !== undefined);
+    const directories = [this.#options.backups, before?.backups, ...this.#savedIn].filter(
+      (path) => path !== undefined,
+    );
     const backups = await this.#readBackups(evidence, before, directories).catch(() => []);
     return { seenBefore, backups };
   }

@@ -29,7 +29,7 @@ test('open shows a snapshot as a file that cannot be changed, and leaves nothing
   await terminal.see(/[▸▾] \/registry\//u);
   await terminal.see('Watch ─ everything ─ its last changes');
   terminal.type('6');
-  await terminal.see('A file is only read, so it has no actions.');
+  await terminal.see('A file cannot be changed, so it has no actions.');
   terminal.type('5');
   await terminal.see('A file has no members to judge.');
   terminal.type(':pods\r');

@@ -143,7 +143,9 @@ test('triage and a compaction say how old the last good backup is, where this us
 
   await etcd.etcdctl('put', 'a', '1');
   const compact = await runCommandWith(env, compactCommand, etcd, '--keep=0', '--dry-run');
-  const offer = /Backup\n +The last good one is .* old\. To save one first:\n +(.*)\n/u.exec(compact.stdout);
+  const offer = /Backup\n +The last good backup is .* old\. To save one first:\n +(.*)\n/u.exec(
+    compact.stdout,
+  );
   assert.equal(offer?.[1], `etcdscope snapshot save --dir ${directory} --endpoints=${etcd.endpoints}`);
 
   const facts = parseBackupName(basename(path));

@@ -273,7 +273,7 @@ for (const version of chooseVersions(etcdVersions, '3.4')) {
       };
       assert.match(
         await stage.run('del /a/ --prefix', { atPrompt: () => restart(true) }),
-        /^refused: .*not the one of the plan/u,
+        /^refused: .*not the cluster of the plan/u,
       );
       assert.deepEqual(await stage.read(), ['/a/2=production 0']);
       await stage.succeed('put /b 1', { atPrompt: () => restart(false) });

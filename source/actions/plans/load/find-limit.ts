@@ -110,7 +110,7 @@ function findSlowDisk(members: readonly MemberSpeed[]): LoadLimit | undefined {
     part: 'disk',
     text: `the disk of ${formatList(slow.map(({ name }) => name))}. etcd needs a p99 below ${logMaxMs} ms for WAL fsyncs, and below ${databaseMaxMs} ms for backend commits`,
     help: [
-      'give etcd a faster disk (SSD), or one that no other program uses. No setting makes up for a slow one',
+      'give etcd a faster disk (SSD), or a disk that no other program uses. No setting makes up for a slow disk',
       ...(isLogSlow
         ? ['put the WAL on a dedicated disk: --wal-dir']
         : ['commit less often: a longer --backend-batch-interval than the default 100ms']),

@@ -51,7 +51,7 @@ export function planLoad({ evidence, contextName, existing }: LoadFacts, options
       title: `Load test ${load}: ${formatNumber(step.perSecond)} writes a second for ${duration(durationMs)}`,
       happens: [
         `Writes ${formatCount(writes, 'key')} of ${byteSize(valueBytes)} below ${prefix}, then removes them.`,
-        'Other clients wait longer meanwhile. The test ends at once if a write fails.',
+        'Other clients are slower during the test. The test ends at once if a write fails.',
         `If etcdscope is killed, etcd removes the keys itself within ${duration(keysLastMs(durationMs))}.`,
         `Each database keeps about ${byteSize(measureLoad(writes).storedBytes)} of history until the next compaction.`,
       ],
@@ -74,5 +74,5 @@ function describeExisting(prefix: string, { count, leftSeconds }: ExistingKeys):
   const keys = `there ${count === 1 ? 'is' : 'are'} ${formatCount(count, 'key')} below ${prefix} already`;
   return leftSeconds === undefined
     ? `${keys}; give another --prefix to check perf`
-    : `${keys}: another test runs, or one was interrupted. etcd removes its keys by itself; try again in ${duration(leftSeconds * 1_000)}`;
+    : `${keys}: another test runs, or an earlier test was interrupted. etcd removes its keys by itself; try again in ${duration(leftSeconds * 1_000)}`;
 }

@@ -17,12 +17,9 @@ export function findSelectedAccount({ list }: AccessState): AccountRow | undefin
     : undefined;
 }
 
-function explainReadOnly({ isWritable, isFile, isPast }: AccessState): string | undefined {
+function explainNoChange({ isFile, isPast }: AccessState): string | undefined {
   if (isFile) {
     return 'A file cannot be changed.';
-  }
-  if (!isWritable) {
-    return 'Read-only: start etcdscope with --write to change this.';
   }
   return isPast ? 'The past is shown: return to now first, with :at now.' : undefined;
 }
@@ -38,7 +35,7 @@ function createChangeBinding(
     ...own,
     changes: 'cluster',
     isOffered: (state) => createEvent(state) !== undefined,
-    disabled: explainReadOnly,
+    disabled: explainNoChange,
     run: (state) => [createEvent(state) ?? []].flat(),
   };
 }

@@ -17,13 +17,12 @@ import { toBytes } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { isS3Url } from '../../../etcd/s3/location.js';
 import { reasonOf } from '../../../etcd/snapshots/snapshot-file.js';
 import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import { checkPlanned } from '../../effects/check-planned.js';
 import type { Services } from '../../effects/services.js';
-import { resolveUserPath } from '../../effects/user-path.js';
+import { resolveSnapshotPath, resolveUserPath } from '../../effects/user-path.js';
 import { getListingPorts } from '../../keys/effects/run.js';
 import { noSnapshot } from '../choose.js';
 import { type KeysRequest, readKeyAnswer } from '../keys-form.js';
@@ -146,7 +145,7 @@ async function planNewKey({ form, contextName }: PlanKeys, ports: KeysPorts): Pr
     contextName,
   );
   return planned.kind === 'conflict'
-    ? refusePlan(`${nameKey(key)} exists already; e in the value pane edits it.`)
+    ? refusePlan(`${nameKey(key)} exists already. To edit it, press e in Value.`)
     : planned;
 }
 
@@ -165,7 +164,7 @@ async function planDelete(
     const note = `There are ${formatCount(counted.count, 'key')} ${describeSelection(counted.selection)}.`;
     return { type: 'keys-counted', note, file: `before-${counted.revision}.db` };
   }
-  const named = file === noSnapshot ? undefined : file;
-  const snapshotPath = named === undefined || isS3Url(named) ? named : resolveUserPath(named, environment);
+  const snapshotPath =
+    file === undefined || file === noSnapshot ? undefined : resolveSnapshotPath(file, environment);
   return planDeletion(ports, counted, { snapshotPath, contextName, commandFlags });
 }

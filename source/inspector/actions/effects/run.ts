@@ -1,6 +1,4 @@
-/** Plans actions and runs them on the cluster. */
-
-import { resolve } from 'node:path';
+import { dirname } from 'node:path';
 import { machineActor, machineFiles, openAuditLog, readAuditLog } from '../../../actions/plans/audit-file.js';
 import { type MemberChange, planMemberChange } from '../../../actions/plans/member-change.js';
 import type { MaintenancePlan, PlanResult } from '../../../actions/plans/plan.js';
@@ -9,23 +7,24 @@ import { type MaintenancePorts, type RunEvent, runPlan } from '../../../actions/
 import { LoadMeter } from '../../../actions/prepare/measure-load.js';
 import { prepareLoad } from '../../../actions/prepare/prepare-load.js';
 import {
+  collectHostEvidence,
   collectMembershipFacts,
-  collectPlanEvidence,
   type HistoryPorts,
   prepareCompact,
   prepareDefragment,
   prepareDisarm,
   prepareReclaim,
 } from '../../../actions/prepare/prepare-plan.js';
-import { isS3Url } from '../../../etcd/s3/location.js';
+import { prepareSnapshot } from '../../../actions/prepare/prepare-snapshot.js';
 import type { RevisionClock } from '../../../keyspace/history/revision-clock.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
-import { addHostReport } from '../../../triage/collect/host-report.js';
 import { LocalEvidence } from '../../../triage/host/local-evidence.js';
 import type { CommandFlags } from '../../../triage/typed-command.js';
 import { checkPlanned } from '../../effects/check-planned.js';
 import type { Services } from '../../effects/services.js';
+import { resolveSnapshotPath } from '../../effects/user-path.js';
 import { getListingPorts } from '../../keys/effects/run.js';
+import { localEvidence } from '../../members/effects/run.js';
 import type { EffectSlots, RunEffect } from '../../state/step.js';
 import type { ActionId } from '../list.js';
 import type { ActionsEffect, ActionsEvent } from '../state.js';
@@ -34,15 +33,22 @@ import { findAuditLog } from './find-audit-log.js';
 /** Stops the run of a plan. Each run has an entry while it continues. */
 const stops = new WeakMap<MaintenancePlan, AbortController>();
 
-/** Stops the reading for an action on keys. */
-const keyReads = new WeakMap<Services, AbortController>();
+/** Stops the reads of a session for an action on keys, or for a report. */
+const reads = new WeakMap<Services, AbortController>();
+
+function beginReading(services: Services): AbortSignal {
+  const stop = new AbortController();
+  reads.set(services, stop);
+  return AbortSignal.any([stop.signal, services.signal]);
+}
 
 type Dispatch = (event: ActionsEvent) => void;
 
-/** A plan that was left must not open in place of the next one. */
+/** All plans share a slot, so that a cancelled plan cannot open in place of the next plan. */
 export const actionsSlots: EffectSlots<ActionsEffect> = {
   'plan-compact': 'plan',
   'plan-reclaim': 'plan',
+  'plan-snapshot': 'plan',
   'plan-defragment': 'plan',
   'plan-disarm': 'plan',
   'plan-member-change': 'plan',
@@ -69,9 +75,14 @@ export const runActionsEffect: RunEffect<ActionsEffect, ActionsEvent, Services> 
       const { snapshotFile: file, contextName } = effect;
       const options = {
         target: undefined,
-        snapshotPath: file === undefined || isS3Url(file) ? file : resolve(file),
+        snapshotPath: file && resolveSnapshotPath(file, services.environment),
       };
       void reportPlan('reclaim', prepareReclaim(createHistoryPorts(services, []), options, contextName));
+      return;
+    }
+    case 'plan-snapshot': {
+      const path = resolveSnapshotPath(effect.file, services.environment);
+      void reportPlan('snapshot', prepareSnapshot(services, path, effect.contextName));
       return;
     }
     case 'plan-defragment':
@@ -87,28 +98,27 @@ export const runActionsEffect: RunEffect<ActionsEffect, ActionsEvent, Services> 
       void reportPlan('check-perf', prepareLoad(services, effect.options, effect.contextName));
       return;
     case 'plan-rescue':
-      // The end of the inspector rejects it.
+      // The promise rejects when the inspector ends.
       reportPlan('rescue', planRescue(services, effect.commandFlags)).catch(() => undefined);
       return;
     case 'plan-keys': {
-      const stop = new AbortController();
-      keyReads.set(services, stop);
-      const signal = AbortSignal.any([stop.signal, services.signal]);
+      const signal = beginReading(services);
       void import('./keys.js').then(({ planKeys }) => planKeys(effect, services, signal, dispatch));
       return;
     }
     case 'describe-recovery':
       dispatch({ type: 'recovery-described', guide: describeRecovery(effect.evidence, effect.commandFlags) });
       return;
-    case 'stop-keys':
-      keyReads.get(services)?.abort();
+    case 'stop-reading':
+      reads.get(services)?.abort();
       return;
-    case 'write-report':
-      void import('./report.js').then(({ writeReport }) => writeReport(effect, services, dispatch));
+    case 'write-report': {
+      const signal = beginReading(services);
+      void import('./report.js')
+        .then(({ writeReport }) => writeReport(effect, services, signal))
+        .then((event) => signal.aborted || dispatch(event));
       return;
-    case 'stop-report':
-      void import('./report.js').then(({ stopReport }) => stopReport(services));
-      return;
+    }
     case 'run-plan':
       void executePlan(effect.plan, services, dispatch);
       return;
@@ -171,6 +181,17 @@ async function executePlan(plan: MaintenancePlan, services: Services, dispatch: 
   const figures = result.outcome === 'done' ? result.steps[0]?.load : undefined;
   const load =
     figures === undefined || step?.kind !== 'load-test' ? undefined : await meter?.judge(step, figures);
+  if (
+    result.outcome === 'done' &&
+    step?.kind === 'save-snapshot' &&
+    plan.action === 'snapshot' &&
+    plan.evidence
+  ) {
+    // Without a home directory, only this session knows the backup.
+    await localEvidence(services)
+      .addBackupDirectory(plan.evidence, dirname(step.path))
+      .catch(() => undefined);
+  }
   dispatch({ type: 'run-ended', result, load });
 }
 
@@ -179,9 +200,10 @@ function createPorts(services: Services): MaintenancePorts {
   return {
     client: services.client,
     readHost: services.readHost,
-    collect: async () => addHostReport(await collectPlanEvidence(services), undefined, services.readHost),
+    collect: () => collectHostEvidence(services),
     audit: openAuditLog(findAuditLog(services), machineFiles),
     actor: machineActor(environment),
+    isReadOnly: services.isWritable !== true,
     nowMs: () => services.nowMs(),
     pause: (ms) => new Promise((done) => services.after(ms, done)),
   };

@@ -1,39 +1,31 @@
 import type { Binding } from '../../keymap/binding.js';
 import type { ActionsEvent, ActionsState } from '../state.js';
 
-/** The keys that the dialogs of actions have in common. */
-
-export const createLeaveBinding = (
+const createBinding = (
+  key: string,
+  action: string,
+  event: ActionsEvent,
   hint: string,
-  description: string,
+  description = hint,
 ): Binding<ActionsState, ActionsEvent> => ({
-  keys: ['escape'],
-  action: 'actions.leave',
+  keys: [key],
+  action: `actions.${action}`,
   description,
   hint,
-  run: () => [{ type: 'dialog-left' }],
+  run: () => [event],
 });
+
+export const createLeaveBinding = (hint: string, description?: string) =>
+  createBinding('escape', 'leave', { type: 'dialog-left' }, hint, description);
 
 /** In a dialog with a text field this binding is only a hint: `typing` takes the key first. */
-export const createEnterBinding = (
-  hint: string,
-  description: string,
-): Binding<ActionsState, ActionsEvent> => ({
-  keys: ['return'],
-  action: 'actions.enter',
-  description,
-  hint,
-  run: () => [{ type: 'text-entered' }],
-});
+export const createEnterBinding = (hint: string, description: string) =>
+  createBinding('return', 'enter', { type: 'text-entered' }, hint, description);
 
 export const cancel = createLeaveBinding('cancel', 'leave without doing anything');
-export const close = createLeaveBinding('close', 'close');
+export const close = createLeaveBinding('close');
 
-/** Pressing `c` copies the commands in one piece, without the border of the dialog. */
-export const copy: Binding<ActionsState, ActionsEvent> = {
-  keys: ['c'],
-  action: 'actions.copy',
-  description: 'copy the commands',
-  hint: 'copy the commands',
-  run: () => [{ type: 'commands-copied' }],
-};
+/** Copies the commands in one piece, without the border of the dialog. */
+export const copy = createBinding('c', 'copy', { type: 'commands-copied' }, 'copy the commands');
+export const reveal = createBinding('tab', 'reveal', { type: 'secrets-toggled' }, 'show secret');
+export const undoDeletion = createBinding('u', 'undo', { type: 'undo-wanted' }, 'undo');

@@ -1,20 +1,19 @@
-import { canRun, failedChecks, type MaintenancePlan } from '../../../actions/plans/plan.js';
+import { canRun, changesCluster, failedChecks, type MaintenancePlan } from '../../../actions/plans/plan.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import type { CommandFlags } from '../../../triage/typed-command.js';
 import type { DialogModel, PaneSize, ViewContext } from '../../components/pane-model.js';
 import { paragraph, planRows, previewRows } from '../../components/plan-rows.js';
-import type { Binding } from '../../keymap/binding.js';
 import type { ActionsDialog } from '../dialog.js';
 import { type ActionId, actionItems } from '../list.js';
 import type { ActionsEvent, ActionsState } from '../state.js';
-import { cancel, close, copy, createEnterBinding } from './bindings.js';
+import { asksForName } from '../submit.js';
+import { cancel, close, copy, createEnterBinding, reveal } from './bindings.js';
 import { nextRows } from './command-rows.js';
 import { loadView, memberView, reportFileView, snapshotView, targetView } from './fields.js';
 import { keysFormView } from './keys-form.js';
 import { recoveryView } from './recovery.js';
-import { endedView, runningView } from './run.js';
+import { addUndoShortcut, endedView, runningView } from './run.js';
 
 type ActionsDialogView = DialogModel<ActionsState, ActionsEvent>;
 
@@ -56,22 +55,13 @@ export function dialogView(
     case 'refused':
       return refusedView(dialog, columns);
     case 'confirm':
-      return confirmView(dialog, state.commandFlags, columns);
+      return confirmView(dialog, state, columns);
     case 'running':
       return runningView(dialog, columns, nowMs);
     case 'ended':
-      return endedView(dialog, columns);
+      return endedView(dialog, state.commandFlags, columns);
   }
 }
-
-/** Only a hint, too: the text field takes every key. */
-const reveal: Binding<ActionsState, ActionsEvent> = {
-  keys: ['tab'],
-  action: 'actions.reveal',
-  description: 'show or hide the changes of a secret',
-  hint: 'show secret',
-  run: () => [{ type: 'secrets-toggled' }],
-};
 
 function nameOf(action: ActionId): string {
   return actionItems.find(({ id }) => id === action)?.name ?? action;
@@ -117,26 +107,36 @@ function obstacleRows({ checks }: MaintenancePlan, width: number): readonly Row[
   return ['This cannot be started now:', ...obstacles].flatMap((text) => paragraph(text, width, 'critical'));
 }
 
+const readOnlyText =
+  'This session is read-only, so it only shows the plan. To run it, start etcdscope with --write.';
+
 function confirmView(
-  { plan, typed, isMistyped, showsSecrets }: Extract<ActionsDialog, { kind: 'confirm' }>,
-  flags: CommandFlags,
+  dialog: Extract<ActionsDialog, { kind: 'confirm' }>,
+  state: ActionsState,
   width: number,
 ): ActionsDialogView {
-  const may = canRun(plan);
+  const { plan, typed, isMistyped, showsSecrets } = dialog;
+  const isOnlyShown = !state.isWritable && changesCluster(plan);
+  const mayStart = canRun(plan) && !isOnlyShown;
   const name = safeText(plan.confirmation);
   const label = isMistyped === true ? `Not started: this is not ${name}:` : `Type ${name} to confirm:`;
-  const refusal = may ? [] : [...obstacleRows(plan, width), [], ...nextRows(plan, width)];
+  const secrets = plan.preview?.isSecret === true ? [reveal] : [];
   return {
-    title: [span(plan.title, 'plain', true)],
-    tone: may ? 'warning' : 'critical',
-    lines: [...refusal, ...planRows(plan, flags, width), ...previewRows(plan.preview, showsSecrets, width)],
-    ...(may ? { prompt: { label, text: typed } } : {}),
-    bindings: may
+    title: [span(plan.title, 'plain', true), ...(isOnlyShown ? [span(' ─ plan only', 'dim')] : [])],
+    tone: canRun(plan) ? (asksForName(state, plan) ? 'warning' : 'plain') : 'critical',
+    lines: [
+      ...(isOnlyShown ? [...paragraph(readOnlyText, width, 'warning'), []] : []),
+      ...(canRun(plan) ? [] : [...obstacleRows(plan, width), [], ...nextRows(plan, width)]),
+      ...planRows(addUndoShortcut(dialog), state.commandFlags, width),
+      ...previewRows(plan.preview, showsSecrets, width),
+    ],
+    ...(asksForName(state, plan) ? { prompt: { label, text: typed } } : {}),
+    bindings: mayStart
       ? [
-          createEnterBinding('start', 'start, once the whole name is typed'),
-          ...(plan.preview?.isSecret === true ? [reveal] : []),
+          createEnterBinding('start', 'start the plan; a change needs the name of the cluster first'),
+          ...secrets,
           cancel,
         ]
-      : [...((plan.next ?? []).length > 0 ? [copy] : []), close],
+      : [...(!canRun(plan) && (plan.next ?? []).length > 0 ? [copy] : []), ...secrets, close],
   };
 }

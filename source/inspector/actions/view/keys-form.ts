@@ -7,6 +7,7 @@ import { noSnapshot } from '../choose.js';
 import { type KeysField, type KeysForm, type KeysRequest, keysFields } from '../keys-form.js';
 import type { ActionsEvent, ActionsState } from '../state.js';
 import { cancel, close, createEnterBinding } from './bindings.js';
+import { fieldView } from './fields.js';
 
 const labels: Readonly<Record<KeysField, string>> = {
   key: 'Key',
@@ -35,15 +36,13 @@ function describeField(field: KeysField, { action, isPrefix }: KeysRequest): str
     case 'key':
       return 'Type the whole name of the key.';
     case 'value':
-      return 'Type its value, as one line. Afterwards, e in the value pane opens it in your editor.';
+      return 'Type its value, as one line. To edit it later in your editor, press e in Value.';
     case 'ttl':
-      return 'Type after which time the key is deleted, such as 60 (seconds), 10m or 2h. Without a time it stays.';
+      return 'Type a TTL, such as 60 (seconds), 10m or 2h. Leave it empty for a key that does not expire.';
     case 'target':
-      return isPrefix
-        ? 'Type the prefix that the keys get in place of this one.'
-        : 'Type the whole new name.';
+      return isPrefix ? 'Type the new prefix of the keys.' : 'Type the whole new name.';
     case 'snapshot':
-      return `Type a file on this host to save a snapshot first, or ${noSnapshot} to save none.`;
+      return `Type a file on this host to save a snapshot first, or ${noSnapshot} to skip the snapshot.`;
     case 'file':
       return action === 'export'
         ? 'Type a new file on this host. It gets the stored values of one revision, secrets too, and only you can read it.'
@@ -52,7 +51,7 @@ function describeField(field: KeysField, { action, isPrefix }: KeysRequest): str
 }
 
 export function keysFormView(form: KeysForm, width: number): DialogModel<ActionsState, ActionsEvent> {
-  const { request, answers, field, text, progress, note, problem } = form;
+  const { request, answers, field, progress, note, problem } = form;
   const title = [span(describeTitle(request))];
   if (progress !== undefined) {
     return { title, tone: 'plain', lines: [[span(`${progress} …`)]], bindings: [cancel] };
@@ -69,19 +68,14 @@ export function keysFormView(form: KeysForm, width: number): DialogModel<Actions
   const fields = keysFields[request.action];
   const earlier = fields.slice(0, fields.indexOf(field));
   const last = request.action === 'export' ? 'write' : 'plan';
+  const lines = [
+    ...earlier.flatMap((each) => labelledRows(labels[each], [safeText(answers[each] ?? '')], width)),
+    ...(note === undefined ? [] : paragraph(note, width)),
+    ...paragraph(describeField(field, request), width),
+  ];
+  const enter = createEnterBinding(earlier.length + 1 < fields.length ? 'next' : last, 'accept the answer');
   return {
-    title,
-    tone: problem === undefined ? 'plain' : 'warning',
-    lines: [
-      ...earlier.flatMap((each) => labelledRows(labels[each], [safeText(answers[each] ?? '')], width)),
-      ...(note === undefined ? [] : paragraph(note, width)),
-      ...paragraph(describeField(field, request), width),
-      ...(problem === undefined ? [] : [[], ...problemRows]),
-    ],
-    prompt: { label: `${labels[field]}:`, text },
-    bindings: [
-      createEnterBinding(earlier.length + 1 < fields.length ? 'next' : last, 'take the answer'),
-      cancel,
-    ],
+    ...fieldView(describeTitle(request), `${labels[field]}:`, form, lines, width),
+    bindings: [enter, cancel],
   };
 }

@@ -1,8 +1,4 @@
-/** The Actions pane: its keys, and the list of actions with what they would do now. */
-
 import { confirmationFor } from '../../../actions/plans/confirmation.js';
-import { canRun } from '../../../actions/plans/plan.js';
-import { graphemes } from '../../../base/text/graphemes.js';
 import { listWindow } from '../../../base/text/list-window.js';
 import { byteSize, formatNumber } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
@@ -21,36 +17,29 @@ import { alarmsOf } from '../../../triage/etcd/rules/alarms.js';
 import { reclaimableBytes } from '../../../triage/etcd/rules/storage.js';
 import type { PaneContent, PaneLine, PaneModel, PaneSize } from '../../components/pane-model.js';
 import { labelledRows, paragraph, resultRows } from '../../components/plan-rows.js';
+import { createTypingHandler } from '../../components/text-field.js';
 import type { Binding, KeyPress } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
+import { explainNoPlan } from '../../state/session.js';
 import { type ActionId, actionItems } from '../list.js';
 import type { ActionsEvent, ActionsState } from '../state.js';
+import { asksForName } from '../submit.js';
 import { dialogView } from './dialog.js';
 
-const readOnlyReason = 'Read-only: start etcdscope with --write to turn actions on.';
-
 const fileReason =
-  'A file is only read, so it has no actions. To run a cluster with this data: etcdscope snapshot restore.';
-
-const pastReason = 'The screen shows the past. Press esc to return to now.';
+  'A file cannot be changed, so it has no actions. To run a cluster with this data: etcdscope snapshot restore.';
 
 const explainSqlStore = ({ name }: SqlStoreEvidence): string =>
-  `${name} is only read, so it has no actions. Change objects with kubectl; for a support report, run etcdscope triage --report FILE.`;
+  `etcdscope only reads ${name}, so there are no actions. Change objects with kubectl; for a support report, run etcdscope triage --report FILE.`;
 
-function explainDisabled({ isWritable, isPast, isFile, cursor, evidence }: ActionsState): string | undefined {
+function explainDisabled({ isPast, isFile, cursor, evidence }: ActionsState): string | undefined {
   if (isFile) {
     return fileReason;
   }
   if (evidence?.sqlStore !== undefined) {
     return explainSqlStore(evidence.sqlStore);
   }
-  if (actionItems[cursor]?.isChange === false) {
-    return undefined;
-  }
-  if (isPast) {
-    return pastReason;
-  }
-  return isWritable ? undefined : readOnlyReason;
+  return actionItems[cursor]?.isChange === false ? undefined : explainNoPlan({ isFile, isPast });
 }
 
 const bindings: readonly Binding<ActionsState, ActionsEvent>[] = [
@@ -93,7 +82,7 @@ function actionsContent(state: ActionsState, { columns, rows }: PaneSize): PaneC
   const selected = lines.findIndex((line) => line.selected);
   const { top, end } = listWindow(0, selected, lines.length, rows);
   return {
-    title: state.isWritable ? [span('on', 'warning')] : [span('off: read-only', 'dim')],
+    title: state.isWritable ? [span('changes allowed', 'warning')] : [span('read-only', 'dim')],
     lines: lines.slice(top, end),
   };
 }
@@ -101,26 +90,19 @@ function actionsContent(state: ActionsState, { columns, rows }: PaneSize): PaneC
 const toPaneLines = (name: string, rows: readonly Row[]): readonly PaneLine[] =>
   rows.map((row, index) => ({ key: `${name} ${index}`, row }));
 
-const readOnlyNames = formatList(actionItems.flatMap(({ name, isChange }) => (isChange ? [] : [name])));
-
 function modeLines({ isWritable, contextName, evidence }: ActionsState, width: number): readonly PaneLine[] {
   const name = safeText(evidence === undefined ? contextName : confirmationFor(contextName, evidence));
   const text = isWritable
-    ? `Every action shows its plan, checks that it is safe now, asks for the name ${name}, and is written to the audit log.`
-    : `Off: this session is read-only. ${readOnlyNames} work all the same; start etcdscope with --write for the others.`;
+    ? `Every change shows its plan and checks, asks for the name ${name}, and is written to the audit log.`
+    : 'This session is read-only. You can see every plan, and save a snapshot or a report. To change the cluster, start etcdscope with --write.';
   return toPaneLines('mode', [...paragraph(text, width, isWritable ? 'dim' : 'warning'), []]);
 }
 
 /** @param isSpaced true for a blank line after each action */
 function itemLines(state: ActionsState, width: number, isSpaced: boolean): readonly PaneLine[] {
-  return actionItems.flatMap(({ id, name, purpose, isChange }, index): readonly PaneLine[] => {
+  return actionItems.flatMap(({ id, name, purpose }, index): readonly PaneLine[] => {
     const facts = state.evidence === undefined ? [] : factsOf(id, state.evidence);
-    const [first = [], ...others] = labelledRows(
-      name,
-      [purpose, ...facts],
-      width,
-      state.isWritable || !isChange ? 'plain' : 'dim',
-    );
+    const [first = [], ...others] = labelledRows(name, [purpose, ...facts], width, 'plain');
     return [
       { key: id, row: first, selected: index === state.cursor },
       ...toPaneLines(id, isSpaced ? [...others, []] : others),
@@ -137,12 +119,6 @@ function factsOf(action: ActionId, evidence: ClusterEvidence): readonly string[]
     return [describeMissingMembers(evidence)];
   }
   switch (action) {
-    case 'reclaim':
-    case 'recover':
-    case 'rescue':
-    case 'check-perf':
-    case 'report':
-      return [];
     case 'members':
       return describeLostMembers(evidence);
     case 'compact':
@@ -158,6 +134,8 @@ function factsOf(action: ActionId, evidence: ClusterEvidence): readonly string[]
       const alarms = alarmsOf(evidence).map(alarmText(evidence));
       return [alarms.length === 0 ? 'no alarm is raised' : alarms.join(', ')];
     }
+    default:
+      return [];
   }
 }
 
@@ -190,42 +168,32 @@ function pastLines({ past }: ActionsState, width: number): readonly PaneLine[] {
 /**
  * Returns the key handler of the open text field, if there is one. Return enters the text, escape leaves it.
  */
-function findTypingHandler({ dialog }: ActionsState): ((key: KeyPress) => readonly ActionsEvent[]) | null {
+function findTypingHandler(state: ActionsState): ((key: KeyPress) => readonly ActionsEvent[]) | null {
+  const { dialog } = state;
   switch (dialog?.kind) {
     case 'target':
     case 'snapshot':
     case 'member':
     case 'load':
     case 'report-file':
-      return createTypingHandler(dialog.text);
+      return handleTyping(dialog.text);
     case 'keys-form':
-      return dialog.field === undefined || dialog.progress !== undefined
-        ? null
-        : createTypingHandler(dialog.text);
+      return dialog.field === undefined || dialog.progress !== undefined ? null : handleTyping(dialog.text);
     case 'confirm':
-      return canRun(dialog.plan) ? createTypingHandler(dialog.typed) : null;
+      return asksForName(state, dialog.plan) ? handleTyping(dialog.typed) : null;
     default:
       return null;
   }
 }
 
-const createTypingHandler =
+/** Backspace in an empty field does not close the dialog, because the answers so far would be lost. */
+const handleTyping =
   (text: string) =>
-  (key: KeyPress): readonly ActionsEvent[] => {
-    switch (key.name) {
-      case 'return':
-        return [{ type: 'text-entered' }];
-      case 'escape':
-        return [{ type: 'dialog-left' }];
-      case 'backspace': {
-        const shorter = Array.from(graphemes.segment(text), ({ segment }) => segment).slice(0, -1);
-        return [{ type: 'text-typed', text: shorter.join('') }];
-      }
-      case 'tab':
-        return [{ type: 'secrets-toggled' }];
-      case 'ctrl+u':
-        return [{ type: 'text-typed', text: '' }];
-      default:
-        return key.text === '' ? [] : [{ type: 'text-typed', text: text + key.text }];
-    }
-  };
+  (key: KeyPress): readonly ActionsEvent[] =>
+    key.name === 'tab'
+      ? [{ type: 'secrets-toggled' }]
+      : createTypingHandler<ActionsEvent>(text, {
+          onText: (typed) => [{ type: 'text-typed', text: typed }],
+          onEnter: () => [{ type: 'text-entered' }],
+          onLeave: () => (key.name === 'escape' ? [{ type: 'dialog-left' }] : []),
+        })(key);

@@ -1,21 +1,22 @@
 import { canResume, restartAdvice } from '../../../actions/plans/interruption.js';
 import { joinSizes } from '../../../actions/plans/join-sizes.js';
 import type { MaintenancePlan, PlanStep } from '../../../actions/plans/plan.js';
-import { sizeText } from '../../../actions/plans/plan-sections.js';
+import { describeUndo, sizeText } from '../../../actions/plans/plan-sections.js';
 import type { RunResult } from '../../../actions/plans/run.js';
 import { nameStep, stopsAtOnce } from '../../../actions/plans/step-kinds.js';
-import { fit, fitRight, wrap } from '../../../base/text/cells.js';
+import { fit, fitRight } from '../../../base/text/cells.js';
 import { progressBar } from '../../../base/text/progress-bar.js';
 import { byteSize, duration } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import type { CommandFlags } from '../../../triage/typed-command.js';
 import type { DialogModel } from '../../components/pane-model.js';
-import { labelledRows, paragraph, resultRows, stepSign } from '../../components/plan-rows.js';
+import { labelledRows, paragraph, resultRows, sectionRows, stepSign } from '../../components/plan-rows.js';
 import { columnWidth } from '../../components/table.js';
 import type { ActionsDialog, RunningDialog, StepProgress } from '../dialog.js';
 import type { ActionsEvent, ActionsState } from '../state.js';
-import { close, copy, createLeaveBinding } from './bindings.js';
+import { close, copy, createLeaveBinding, undoDeletion } from './bindings.js';
 import { commandRows, nextRows } from './command-rows.js';
 import { loadRows } from './load.js';
 
@@ -58,10 +59,10 @@ export function runningView(
 /** The reason why a step waits stands below the steps, because it may be long. */
 function describeWait(progress: StepProgress): readonly string[] {
   if (progress.kind === 'checking') {
-    return progress.obstacle === undefined ? [] : [`Waits for up to a minute: ${progress.obstacle}`];
+    return progress.obstacle === undefined ? [] : [`Waiting for up to a minute: ${progress.obstacle}`];
   }
   const report = progress.kind === 'working' ? progress.report : undefined;
-  return report !== undefined && 'waitsFor' in report ? [`Waits: ${report.waitsFor}`] : [];
+  return report !== undefined && 'waitsFor' in report ? [`Waiting: ${report.waitsFor}`] : [];
 }
 
 function describeEnding(plan: MaintenancePlan, current: PlanStep | undefined, isStopping: boolean): string {
@@ -69,6 +70,9 @@ function describeEnding(plan: MaintenancePlan, current: PlanStep | undefined, is
     return isStopping
       ? 'Removing the keys of the test.'
       : 'The keys are removed at the end, also when you stop.';
+  }
+  if (plan.action === 'snapshot') {
+    return 'The file appears only after the snapshot is complete and verified.';
   }
   if (plan.action === 'rescue') {
     return 'The old data stays in its place until the new data is verified.';
@@ -80,7 +84,7 @@ function describeEnding(plan: MaintenancePlan, current: PlanStep | undefined, is
     return current !== undefined && stopsAtOnce(current) ? 'Stopping.' : 'Stopping after the current step.';
   }
   return changesMembers.has(plan.action)
-    ? 'Each step begins only when the cluster can do without what it changes.'
+    ? 'Each step begins only when the cluster keeps its quorum with that change.'
     : 'Each step begins only when all members are healthy.';
 }
 
@@ -150,21 +154,40 @@ const freedLater = 'Members count freed pages only at their next write, so the s
 /** Says what was freed, or how to continue. */
 function resumeRows({ action }: MaintenancePlan, result: RunResult, width: number): readonly Row[] {
   if (result.outcome !== 'done') {
-    // Otherwise the reason for the end, which is above, says it.
+    // If no step failed, the result's own message has the advice.
     const isStepFailed = result.steps.at(-1)?.outcome === 'failed';
     return isStepFailed ? [...paragraph(restartAdvice, width), []] : [];
   }
   return action === 'reclaim' ? [...paragraph(result.message, width), []] : [];
 }
 
+/** Adds the shortcut that undoes the plan. It replaces the shell command, unless the undo needs several commands. */
+export function addUndoShortcut({ plan, request }: Pick<RunningDialog, 'plan' | 'request'>): MaintenancePlan {
+  const { undo, undoCommands = [], steps } = plan;
+  if (request?.action === 'delete') {
+    const shortcut = 'Press u when the result is shown, or later in Keys.';
+    return {
+      ...plan,
+      undo: `${shortcut} ${undo}`,
+      undoCommands: undoCommands.length > 1 ? undoCommands : [],
+    };
+  }
+  const replacesValue = steps.some((step) => step.kind === 'write' && step.before !== undefined);
+  return replacesValue ? { ...plan, undo: `Close the result and press u in Value. ${undo}` } : plan;
+}
+
 export function endedView(
-  { plan, result, load }: Extract<ActionsDialog, { kind: 'ended' }>,
+  dialog: Extract<ActionsDialog, { kind: 'ended' }>,
+  flags: CommandFlags,
   width: number,
 ): RunView {
+  const { plan, result, load, request } = dialog;
   const { title, tone, text } = outcomes[result.outcome];
   const sizes = joinSizes(result.steps).map(sizeText);
   const next = result.outcome === 'done' ? nextRows(plan, width) : [];
-  const lastLine = result.steps.at(-1)?.auditLine;
+  const hasChangedKeys = result.steps.some(
+    ({ write, keys }) => write?.kind === 'written' || (keys?.changed ?? 0) > 0,
+  );
   return {
     title: [span(plan.title, 'plain', true), span(` ─ ${title}`, text)],
     tone,
@@ -176,9 +199,13 @@ export function endedView(
       ...(canResume(plan) ? resumeRows(plan, result, width) : []),
       ...(sizes.length === 0 ? [] : labelledRows('Sizes', sizes, width)),
       ...(plan.action === 'compact' ? labelledRows('', [freedLater], width, 'dim') : []),
+      ...(hasChangedKeys ? sectionRows(describeUndo(addUndoShortcut(dialog), flags), width) : []),
       ...labelledRows('Audit log', [safeText(result.auditPath)], width),
-      ...(lastLine === undefined ? [] : wrap(safeText(lastLine), width).map((line) => [span(line, 'dim')])),
     ],
-    bindings: [...(next.length === 0 ? [] : [copy]), { ...close, keys: ['escape', 'return'] }],
+    bindings: [
+      ...(hasChangedKeys && request?.action === 'delete' ? [undoDeletion] : []),
+      ...(next.length === 0 ? [] : [copy]),
+      { ...close, keys: ['escape', 'return'] },
+    ],
   };
 }

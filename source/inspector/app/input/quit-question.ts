@@ -19,7 +19,7 @@ export function quit({ ui, actions }: AppState): readonly AppEvent[] {
   return [toUi({ type: asks ? 'quit-questioned' : 'quit' })];
 }
 
-/** Undefined while a step only waits, because it ends with the program. */
+/** Undefined for a step that ends with the program. */
 function stepWorker(step: PlanStep): string | undefined {
   const { worker, member } = kindOf(step);
   return { member: member?.(step)?.name, cluster: 'the cluster', program: undefined }[worker];
@@ -47,7 +47,7 @@ function quitQuestion(actions: ActionsState): string {
   }
   const doer = findCurrentWorker(actions);
   return doer === undefined
-    ? 'An action is running, and is between two steps. If you leave now, it ends here, and the finished steps stay done.'
+    ? 'An action is running. If you leave now, it ends here, and the finished steps stay done.'
     : `A step is running on ${doer}. Leaving now does not stop it: ${doer} continues, and the audit log will not say how it ended.`;
 }
 

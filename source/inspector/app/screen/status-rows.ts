@@ -95,11 +95,17 @@ export function overallHealth(state: HealthState): Health {
   return worseHealth(clusterHealth(state), kubernetes === 'ok' ? 'unknown' : (kubernetes ?? 'unknown'));
 }
 
-const healthRow = (state: HealthState, summary: ClusterSummary, width = Number.POSITIVE_INFINITY): Row =>
+const healthRow = (
+  state: HealthState,
+  summary: ClusterSummary,
+  width = Number.POSITIVE_INFINITY,
+  reserved = 0,
+): Row =>
   verdictsRow(
     { ...describeEtcd(state, summary), name: summary.storeName },
     summarizeKubernetes(state),
     width,
+    reserved,
   );
 
 /** Warns that the screen shows the past, because old data looks like current data. */
@@ -161,6 +167,11 @@ function membersFact({ membersResponding: responding, membersAll: all }: Cluster
   return [[[span(`${responding}/${all}`, tone), span(all === 1 ? ' member' : ' members', 'dim')]]];
 }
 
+const memberFacts = (summary: ClusterSummary): readonly Fact[] => [
+  ...membersFact(summary),
+  ...labelFact('leader', formatKnown(summary.leaderName, safeText)),
+];
+
 function rateFact({ revisionRates }: ClusterSummary): readonly Fact[] {
   const latest = revisionRates.at(-1);
   if (latest === undefined) {
@@ -199,8 +210,7 @@ function factsOf(state: StatusState, summary: ClusterSummary): readonly Fact[] {
   const { connection } = state.ui;
   return [
     ...originFact(state),
-    ...membersFact(summary),
-    ...labelFact('leader', formatKnown(summary.leaderName, safeText)),
+    ...memberFacts(summary),
     ...revisionFact(state, summary),
     ...rateFact(summary),
     ...labelFact('term', formatKnown(summary.term, formatNumber)),
@@ -244,7 +254,7 @@ export function describeCluster(state: StatusState): string {
     ...(state.ui.facts?.file === undefined
       ? [healthRow(state, summary)]
       : [fileRow(state.ui.facts.file, state.ui.nowMs, true)]),
-    ...[...membersFact(summary), ...labelFact('leader', formatKnown(summary.leaderName, safeText))].flat(),
+    ...memberFacts(summary).flat(),
   ];
   return rows
     .map((row) => rowText(row).trim())
@@ -265,7 +275,12 @@ export function statusRows(state: StatusState, columns: number): BarEnds {
     const file = state.time.moment === undefined ? fileRow(facts.file, nowMs, isRoomy) : shortFileRow;
     return addFacts({ left: [...before, ...file], right }, originFact(state), columns);
   }
-  const left = [...before, ...healthRow(state, summary, columns - rowWidth(before) - rowWidth(right) - 1)];
+  // A narrow terminal has room for the number of members only, and an outage of Kubernetes needs even that room.
+  const narrow = summarizeKubernetes(state)?.severity === 'critical' ? [] : membersFact(summary);
+  const kept = isRoomy ? memberFacts(summary) : narrow;
+  const reserved = rowWidth(kept.flat().flatMap((row) => [span(gap), ...row]));
+  const room = columns - rowWidth(before) - rowWidth(right) - 1;
+  const left = [...before, ...healthRow(state, summary, room, reserved)];
   return addFacts({ left, right }, factsOf(state, summary), columns);
 }
 

@@ -1,10 +1,8 @@
-/** The verdicts at the beginning of the status line. */
-
 import { cellWidth, cutEnd, cutMiddle } from '../../../base/text/cells.js';
 import type { Row } from '../../../base/text/row.js';
 import { rowWidth, span } from '../../../base/text/rows.js';
 import { severitySign } from '../../../base/text/severity-sign.js';
-import { severityOrder } from '../../../triage/severity.js';
+import { isProblem, severityOrder } from '../../../triage/severity.js';
 import type { SubjectVerdict } from '../../../triage/subject-verdict.js';
 
 export type ShownVerdict = Pick<SubjectVerdict, 'severity' | 'text' | 'others'> & {
@@ -50,9 +48,15 @@ function verdictRow(verdict: ShownVerdict, name: string | undefined, width = Num
 
 /**
  * Shows etcd's verdict, and that of Kubernetes if there is one. Where both do not fit, the worse one keeps its
- * reason, and the other one only its sign. Of two that are equally bad that is etcd's, which Kubernetes depends on.
+ * reason, and the other only its sign. If both are equally bad, etcd keeps its reason, because Kubernetes depends on etcd.
+ * @param reserved cells that the reason of Kubernetes leaves free for etcd's figures
  */
-export function verdictsRow(etcd: ShownVerdict, kubernetes: ShownVerdict | undefined, width: number): Row {
+export function verdictsRow(
+  etcd: ShownVerdict,
+  kubernetes: ShownVerdict | undefined,
+  width: number,
+  reserved = 0,
+): Row {
   if (kubernetes === undefined) {
     return verdictRow(etcd, undefined, width);
   }
@@ -70,5 +74,7 @@ export function verdictsRow(etcd: ShownVerdict, kubernetes: ShownVerdict | undef
     [...verdictRow(etcd, store), gap, ...verdictRow(kubernetes, name)],
     shorten(name, Number.POSITIVE_INFINITY),
   ];
-  return whole.find((row) => rowWidth(row) <= width) ?? shorten('K8s', width);
+  const room = isProblem(kubernetes.severity) ? width - reserved : width;
+  const shortest = shorten('K8s', isEtcdFirst ? width : room);
+  return whole.find((row) => rowWidth(row) <= room) ?? shortest;
 }

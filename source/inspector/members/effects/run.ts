@@ -1,5 +1,3 @@
-/** Collects evidence about the cluster, for Members and Triage. */
-
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { collectEvidence } from '../../../triage/collect/evidence.js';
 import { readHostLog } from '../../../triage/collect/host-log.js';
@@ -98,7 +96,7 @@ async function reportFirstProbe(
   }
 }
 
-const localEvidence = perSession(
+export const localEvidence = perSession(
   (services) =>
     new LocalEvidence({
       environment: services.environment,

@@ -3,9 +3,8 @@ import type { MemberEvidence } from '../../../triage/etcd/evidence.js';
 import { findLeader, memberLabel } from '../../../triage/etcd/responding-members.js';
 import { describeNoMembers } from '../../../triage/etcd/sql-store/store.js';
 import type { Binding } from '../../keymap/binding.js';
+import { explainNoPlan } from '../../state/session.js';
 import type { MembersEvent, MembersState } from '../reduce.js';
-
-/** The keys that change the members. Each shows a plan first. */
 
 type Explain = (member: MemberEvidence, state: MembersState) => string | undefined;
 
@@ -24,20 +23,16 @@ function createBinding(
     changes: 'cluster',
     description: `${description}; shows a plan first`,
     ...(hint === undefined ? {} : { hint }),
-    disabled: (state) => explainNoMembers(state) ?? explainReadOnly(state) ?? explainSelected(state, explain),
+    disabled: (state) =>
+      explainNoMembers(state) ??
+      explainNoPlan({ isFile: state.file !== undefined, isPast: state.isPast }) ??
+      explainSelected(state, explain),
     run: () => [{ type: 'change-chosen', change }],
   };
 }
 
 export const explainNoMembers = ({ evidence }: MembersState): string | undefined =>
   evidence?.sqlStore && `${describeNoMembers(evidence.sqlStore)}.`;
-
-function explainReadOnly({ isWritable, isPast }: MembersState): string | undefined {
-  if (isPast) {
-    return 'The screen shows the past. Press esc to return to now.';
-  }
-  return isWritable ? undefined : 'Read-only: start etcdscope with --write to change the members.';
-}
 
 function explainSelected(state: MembersState, explain: Explain): string | undefined {
   const member = state.evidence?.members[state.cursor];
@@ -66,7 +61,7 @@ export const changeBindings: readonly Binding<MembersState, MembersEvent>[] = [
     'replace',
     'R',
     'replace',
-    'replace a lost member: remove it, add the new one, wait for it and promote it',
+    'replace a lost member: remove it, add the new member, wait for it and promote it',
     explainNoReplacement,
     'replace',
   ),

@@ -1,5 +1,3 @@
-/** The rows below the table: growth, findings and changes. */
-
 import { wrap } from '../../../base/text/cells.js';
 import {
   byteSize,
@@ -26,6 +24,7 @@ import {
   isInconclusive,
   labelOf,
 } from '../../../triage/etcd/responding-members.js';
+import { measureMargin } from '../../../triage/etcd/rules/quorum.js';
 import type { Finding } from '../../../triage/finding.js';
 import { changeTexts, type MembersState, revisionRates } from '../reduce.js';
 
@@ -34,9 +33,9 @@ const sparklineWidth = 16;
 export function factRows(state: MembersState, evidence: ClusterEvidence, width: number): readonly Row[] {
   const rows = [
     ...silenceRows(evidence, width),
+    ...findingRows(state.findings, evidence),
     rateRow(evidence),
     ...timingRows(evidence, width),
-    ...findingRows(state.findings, ['split-brain', 'same-cluster', 'quorum', 'alarms', 'certificates']),
     ...changeRows(evidence),
   ];
   return rows.map((row) => cutRow(row, width));
@@ -100,7 +99,7 @@ const timingTrends: readonly TimingTrend[] = [
   },
 ];
 
-/** Draws how long disks and the network take, on the slowest member. Nothing without metrics, or without room. */
+/** Draws how long disks and the network take, on the slowest member. A narrow pane gets the figures without trends. */
 function timingRows(evidence: ClusterEvidence, width: number): readonly Row[] {
   const all = findMeasuredMembers(evidence).map(({ metrics }) => metrics);
   const row = timingTrends.flatMap(({ label, usualMs, timings, histograms }) => {
@@ -112,7 +111,7 @@ function timingRows(evidence: ClusterEvidence, width: number): readonly Row[] {
       ? []
       : trendSpans(label, joinTrends(trends), shortDuration(Math.max(...times)), 6, usualMs);
   });
-  return row.length === 0 || rowWidth(row) > width ? [] : [row];
+  return row.length === 0 ? [] : [rowWidth(row) > width ? row.filter(({ tone }) => tone !== 'accent') : row];
 }
 
 function trendSpans(
@@ -126,16 +125,22 @@ function trendSpans(
   return [span(`${label} `, 'dim'), span(line, 'accent'), span(` ${text.padStart(textWidth)}`)];
 }
 
-/** Draws the first finding of each rule, the healthy ones dimmed. */
-function findingRows(findings: readonly Finding[], rules: readonly RuleId[]): readonly Row[] {
-  return rules.flatMap((rule) => {
+const shownRules: readonly RuleId[] = ['split-brain', 'same-cluster', 'quorum', 'alarms', 'certificates'];
+
+/** Draws the first finding of each rule. Passed checks are dimmed. */
+function findingRows(findings: readonly Finding[], evidence: ClusterEvidence): readonly Row[] {
+  const { voters, spare } = measureMargin(evidence);
+  return shownRules.flatMap((rule) => {
     const finding = findings.find((each) => each.rule === rule);
     if (finding === undefined) {
       return [];
     }
-    const { text, tone } = severitySign(finding.severity);
+    // The quorum check passes without a spare member, because another rule warns of the cause.
+    const isAtRisk = rule === 'quorum' && finding.severity === 'ok' && voters > 1 && spare === 0;
+    const severity = isAtRisk ? 'warning' : finding.severity;
+    const { text, tone } = severitySign(severity);
     const title = finding.severity === 'unknown' ? `${finding.title}: not known` : finding.title;
-    return [[span(`${text} `, tone), span(title, finding.severity === 'ok' ? 'dim' : tone)]];
+    return [[span(`${text} `, tone), span(title, severity === 'ok' ? 'dim' : tone)]];
   });
 }
 

@@ -1,5 +1,3 @@
-/** The Members pane: its keys, the table of members, and details or facts below it. */
-
 import { listWindow } from '../../../base/text/list-window.js';
 import { duration, unknownText } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
@@ -28,7 +26,7 @@ const bindings: readonly Binding<MembersState, MembersEvent>[] = [
   {
     keys: ['return'],
     action: 'members.details',
-    description: 'show all details of a member, or the overview',
+    description: 'show or hide the details of the selected member',
     disabled: explainNoMembers,
     hint: (state) => describeDrillKey(state) ?? (state.showsDetails ? 'overview' : 'details'),
     run: ({ own }) => [{ type: own?.drill === undefined ? 'details-toggled' : 'drill-advanced' }],
@@ -81,7 +79,7 @@ function fileLines({ members }: ShownFile): readonly PaneLine[] {
   const text =
     members.length === 0
       ? 'A file has no members to query.'
-      : 'A file has no members to query. Its data is of:';
+      : 'A file has no members to query. Its cluster had these members:';
   return [[span(text)], ...names].map((row, at) => ({ key: `file ${at}`, row }));
 }
 
@@ -130,5 +128,11 @@ function tableLines(
     const at = top + index;
     return { key: `member-${at}`, row: tableRow(cells.columns, row), selected: at === state.cursor };
   });
-  return [{ key: 'heading', row: tableHeading(cells.columns) }, ...members];
+  // A drill and the details need the rows.
+  const overflow = state.showsDetails || state.own?.drill !== undefined ? [] : cells.overflow;
+  return [
+    { key: 'heading', row: tableHeading(cells.columns) },
+    ...members,
+    ...overflow.map((row, at) => ({ key: `overflow-${at}`, row })),
+  ];
 }

@@ -1,5 +1,3 @@
-/** Chooses the items that fit into the pane, and the one under the cursor. */
-
 import type { PaneSize } from '../../components/pane-model.js';
 import type { OverviewState } from '../state.js';
 import { changesSection } from './changes.js';
@@ -35,7 +33,7 @@ function arrangeAfresh(state: OverviewState, { columns, rows }: PaneSize): Arran
   const worst = findWorst(judged);
   const objects = objectSections(state, width);
   const all = [
-    ...judged.map((each) => verdictSection(each, each === worst, width)),
+    ...judged.map((each) => verdictSection(each, each === worst, state.commandFlags, width)),
     ...(state.evidence?.sqlStore === undefined
       ? [gapSection('members', ranks.firstFine), membersSection(state, width)]
       : []),

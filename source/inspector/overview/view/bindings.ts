@@ -3,6 +3,7 @@ import type { Binding } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
 import type { OverviewEvent, OverviewState } from '../state.js';
 import { type Arrangement, arrange } from './arrange.js';
+import { snapshotLink } from './verdicts.js';
 
 /** The palette also runs the keys of a pane that was never shown. */
 const arrangeShown = (state: OverviewState): Arrangement =>
@@ -30,6 +31,15 @@ export const overviewBindings: readonly Binding<OverviewState, OverviewEvent>[] 
     hint: 'tail pods',
     isOffered: ({ kubernetes }) => kubernetes.kind === 'judged' || kubernetes.kind === 'reading',
     run: () => [{ type: 'link-followed', intents: [{ type: 'tail-pods' }] }],
+  },
+  {
+    keys: ['b'],
+    action: 'overview.snapshot',
+    changes: 'this-host',
+    description: 'save a snapshot of the cluster to a new file',
+    hint: (state) => (arrangeShown(state).selected?.key === 'Backups' ? 'back up' : undefined),
+    isOffered: ({ file, evidence }) => file === undefined && evidence?.sqlStore === undefined,
+    run: () => [{ type: 'link-followed', intents: snapshotLink.intents }],
   },
   {
     keys: ['r'],

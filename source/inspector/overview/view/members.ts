@@ -61,7 +61,7 @@ export function membersSection(state: OverviewState, width: number): Section {
 
 function describeStored({ members }: ShownFile): string {
   const names = members.map(({ name }) => safeText(name)).join(', ');
-  return members.length === 0 ? 'none found in the file' : `in the file, not asked: ${names}`;
+  return members.length === 0 ? 'none found in the file' : `listed in the file, not contacted: ${names}`;
 }
 
 function summarizeMembers(evidence: ClusterEvidence, { findings }: OverviewState): Statement {

@@ -1,13 +1,13 @@
-/** The verdicts about etcd, Kubernetes and backups, each with its findings. */
-
 import { wrap } from '../../../base/text/cells.js';
 import { clockTime, formatCount, formatNumber, formatProgress } from '../../../base/text/quantities.js';
 import { span } from '../../../base/text/rows.js';
+import { wrapCommand } from '../../../base/text/wrap-command.js';
 import { formatList } from '../../../triage/etcd/responding-members.js';
 import { nameStore } from '../../../triage/etcd/sql-store/store.js';
 import type { Finding } from '../../../triage/finding.js';
 import { isProblem, severityOrder } from '../../../triage/severity.js';
 import { hasUnhealthyObjects, isAboutBackups, summarizeSubject } from '../../../triage/subject-verdict.js';
+import { type CommandFlags, commandText } from '../../../triage/typed-command.js';
 import type { ShownFile } from '../../state/session.js';
 import { isCutOff, type OverviewState } from '../state.js';
 import {
@@ -108,7 +108,7 @@ function judgeFile(file: ShownFile): Judged {
     };
   }
   const { salvage, newest } = file;
-  const text = `read up to revision ${formatNumber(newest.revision)}; no cluster is asked`;
+  const text = `read up to revision ${formatNumber(newest.revision)}; no cluster is contacted`;
   return salvage === undefined
     ? { name: 'File', severity: 'ok', text, findings: [] }
     : {
@@ -164,11 +164,18 @@ function linkToTriage({ name }: Judged, finding: AnyFinding | undefined): Link {
   };
 }
 
+export const snapshotLink: Link = { hint: 'save a snapshot', intents: [{ type: 'snapshot-wanted' }] };
+
 export const listProblems = ({ findings }: Judged): readonly AnyFinding[] =>
   findings.filter(({ severity }) => isProblem(severity));
 
 /** @param isWorst true if the remedy of the subject's worst finding should have room */
-export function verdictSection(judged: Judged, isWorst: boolean, width: number): Section {
+export function verdictSection(
+  judged: Judged,
+  isWorst: boolean,
+  flags: CommandFlags,
+  width: number,
+): Section {
   const { name, severity, text, findings } = judged;
   const problems = listProblems(judged);
   const items = problems.flatMap((finding, index) => {
@@ -176,14 +183,17 @@ export function verdictSection(judged: Judged, isWorst: boolean, width: number):
     const rank = isWorst && index === 0 ? ranks.remedy : rankInList(ranks.fine, index);
     return [
       item,
-      ...(judged.staleSinceMs === undefined ? explanationItems(finding, item.key, rank, width) : []),
+      ...(judged.staleSinceMs === undefined ? explanationItems(finding, item.key, rank, flags, width) : []),
     ];
   });
   const summary: Item = {
     key: name,
     rows: statementRows(severity, text, width),
     rank: name === 'Backups' ? ranks.summary : ranks.verdict,
-    link: linkToTriage(judged, name === 'Backups' ? findings[0] : undefined),
+    link:
+      name === 'Backups' && findings.length === 0
+        ? snapshotLink
+        : linkToTriage(judged, name === 'Backups' ? findings[0] : undefined),
   };
   return {
     label: judged.label ?? name,
@@ -209,25 +219,32 @@ function findingItem(judged: Judged, finding: AnyFinding, index: number, width: 
 
 const explanationIndent = '  next  '.length;
 
-/** Commands are left to Triage, which shows them whole and copies them. */
-function explanationItems(finding: AnyFinding, parent: string, rank: number, width: number): readonly Item[] {
+/** The next step and its commands are one item, because the text may refer to the commands. */
+function explanationItems(
+  finding: AnyFinding,
+  parent: string,
+  rank: number,
+  flags: CommandFlags,
+  width: number,
+): readonly Item[] {
   const { why, evidence, next, commands = [] } = finding;
-  const pointer =
-    commands.length === 0 ? '' : ` (${commands.length === 1 ? 'command' : 'commands'} in 5:Triage)`;
+  const room = Math.max(12, width - explanationIndent);
+  const wrapText = (text: string) => (text === '' ? [] : wrap(text, room).map((line) => span(line)));
+  const typed = commands.flatMap((command) => wrapCommand(commandText(command, flags), room));
   const parts = [
-    { label: 'why', text: why, rank },
-    { label: 'seen', text: evidence, rank: Math.max(rank, ranks.gap) },
-    { label: 'next', text: next === '' ? '' : next + pointer, rank },
+    { label: 'why', lines: wrapText(why), rank },
+    { label: 'seen', lines: wrapText(evidence), rank: Math.max(rank, ranks.gap) },
+    { label: 'next', lines: [...wrapText(next), ...typed.map((line) => span(line, 'accent'))], rank },
   ];
   return parts
-    .filter(({ text }) => text !== '')
-    .map(({ label, text, rank }) => ({
+    .filter(({ lines }) => lines.length > 0)
+    .map(({ label, lines, rank }) => ({
       key: `${parent} ${label}`,
       parent,
       rank,
-      rows: wrap(text, Math.max(12, width - explanationIndent)).map((line, index) => [
+      rows: lines.map((line, index) => [
         span((index === 0 ? `  ${label}` : '').padEnd(explanationIndent), 'dim'),
-        span(line),
+        line,
       ]),
     }));
 }

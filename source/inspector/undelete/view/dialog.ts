@@ -89,25 +89,19 @@ const maskBinding: UndeleteBinding = {
   run: () => [{ type: 'secrets-toggled' }],
 };
 
-const explainReadOnly = ({ isWritable }: UndeleteState): string | undefined =>
-  isWritable ? undefined : 'Read-only: start etcdscope with --write to write keys.';
-
 const createWriteBinding = (keys: readonly string[]): UndeleteBinding => ({
   keys,
   action: 'undelete.write',
   description: 'write the keys back to etcd; shows a plan first',
   hint: 'write keys',
-  disabled: explainReadOnly,
+  disabled: ({ isFile }) => (isFile ? 'A file cannot be changed.' : undefined),
   run: () => [{ type: 'keys-wanted' }],
 });
 
 const title: Row = [span('Undelete')];
 
 /** Returns the open dialog; undefined while there is none. */
-export function undeleteDialog(
-  { dialog, isWritable }: UndeleteState,
-  size: PaneSize,
-): UndeleteView | undefined {
+export function undeleteDialog({ dialog, isFile }: UndeleteState, size: PaneSize): UndeleteView | undefined {
   const { columns } = size;
   switch (dialog?.kind) {
     case undefined:
@@ -148,7 +142,7 @@ export function undeleteDialog(
         bindings: [createLeaveBinding('close')],
       };
     case 'shown':
-      return shownView(dialog, isWritable, columns);
+      return shownView(dialog, isFile, columns);
     case 'naming':
       return namingView(dialog, columns);
     case 'saving':
@@ -191,11 +185,7 @@ function choosingView(
 /** More lines are only in the file. */
 const shownLinesMax = 2_000;
 
-function shownView(
-  { deletion, showsSecrets }: ShownDialog,
-  isWritable: boolean,
-  columns: number,
-): UndeleteView {
+function shownView({ deletion, showsSecrets }: ShownDialog, isFile: boolean, columns: number): UndeleteView {
   const { found, restoration, log } = deletion;
   const { objects, plain, unreadable } = restoration;
   if (countKeys(deletion) === 0) {
@@ -217,7 +207,7 @@ function shownView(
     ],
     tone: 'plain',
     lines: [
-      ...(canApply ? describeWays(deletion, isWritable, columns) : []),
+      ...(canApply ? describeWays(deletion, isFile, columns) : []),
       ...describeSources(deletion).flatMap((text) => paragraph(text, columns)),
       ...[...describeGap(found), ...describeLacks(deletion), ...describeRemarks(restoration)].flatMap(
         (text) => paragraph(text, columns, 'warning'),
@@ -245,9 +235,9 @@ function shownView(
 }
 
 /** Names the kinds, and first the way that has the API server check the objects. */
-function describeWays({ restoration }: FoundDeletion, isWritable: boolean, columns: number): readonly Row[] {
+function describeWays({ restoration }: FoundDeletion, isFile: boolean, columns: number): readonly Row[] {
   const kinds = countKinds(restoration.objects.map(({ kind }) => kind));
-  const direct = isWritable ? ' Only if there is no API server, write the keys back with w.' : '';
+  const direct = isFile ? '' : ' Only if there is no API server, write the keys back with w.';
   return [
     ...paragraph(`${kinds}.`, columns),
     ...paragraph(`Press s to save this as a file for kubectl apply.${direct}`, columns, 'accent'),

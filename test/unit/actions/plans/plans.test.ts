@@ -158,7 +158,7 @@ test('a single member may be defragmented, and the plan says that the whole clus
   assert.ok(canRun(plan));
   assert.deepEqual(
     plan.checks.filter(({ result }) => result === 'caution').map(({ text }) => text),
-    ['the whole cluster stops for that time'],
+    ['the whole cluster stops during the defragmentation'],
   );
   assert.equal(plan.steps.length, 1);
 });

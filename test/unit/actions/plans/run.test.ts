@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { AuditError } from '../../../../source/actions/plans/audit.js';
 import { planCompact } from '../../../../source/actions/plans/compact-plan.js';
 import { planDefragment } from '../../../../source/actions/plans/defragment-plan.js';
-import type { MaintenancePlan, PlanResult } from '../../../../source/actions/plans/plan.js';
+import type { MaintenancePlan, PlanResult, PlanStep } from '../../../../source/actions/plans/plan.js';
 import { planReplacement } from '../../../../source/actions/plans/replacement-plan.js';
 import { type RunEvent, runPlan } from '../../../../source/actions/plans/run.js';
 import { EtcdError } from '../../../../source/etcd/client/errors.js';
@@ -282,4 +282,37 @@ test('compaction waits until the work is done, and reports its progress', async 
   assert.ok(ports.calls.includes('compact 29243467 physical'));
   assert.deepEqual(events, ['step-checking', 'step-started', 'step-ended']);
   assert.equal(result.steps[0]?.sizes.length, 3);
+});
+
+test('read-only ports refuse every kind of step but a snapshot, before any request or audit line', async () => {
+  // The compiler demands a line for each new kind.
+  const kinds: Record<Exclude<PlanStep['kind'], 'save-snapshot'>, true> = {
+    compact: true,
+    defragment: true,
+    'move-leader': true,
+    disarm: true,
+    'test-write': true,
+    'compare-data': true,
+    'remove-member': true,
+    'promote-member': true,
+    'add-member': true,
+    'update-member': true,
+    'await-member': true,
+    'change-access': true,
+    request: true,
+    write: true,
+    'restore-keys': true,
+    'change-keys': true,
+    'copy-keys': true,
+    'load-test': true,
+    'replace-data': true,
+  };
+  for (const kind of Object.keys(kinds)) {
+    const steps = [{ kind: 'save-snapshot' }, { kind }] as PlanStep[];
+    const ports = fakePorts({ probes: [three(1)] });
+    const plan = { ...defragmentPlan(three(1)), action: 'snapshot', steps } as const;
+    const result = await runPlan(plan, { ...ports, isReadOnly: true }, never, ignore);
+    assert.match(result.message, /read-only.*--write/u, kind);
+    assert.deepEqual([result.outcome, result.steps, ports.calls], ['failed', [], []], kind);
+  }
 });

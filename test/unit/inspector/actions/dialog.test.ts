@@ -33,7 +33,6 @@ const done: StepResult = {
   message: 'm2 freed 162 MB',
   sizes: [{ member: 'm2', before: { dbSize: 412e6, inUse: 250e6 }, after: { dbSize: 250e6, inUse: 250e6 } }],
   durationMs: 2_900,
-  auditLine: '{"action":"defragment"}',
 };
 
 function running(steps: readonly StepProgress[], isStopping = false): readonly string[] {
@@ -79,13 +78,12 @@ test('stopping says what it waits for, and offers no second stop', () => {
   assert.deepEqual(view?.bindings, []);
 });
 
-test('the end tells what each member gave back, and the line in the audit log', () => {
+test('the end tells what each member gave back, and where the audit log is', () => {
   const result = { outcome: 'done', message: 'done', steps: [done], auditPath: '/state/audit.log' } as const;
   const text = linesOf({ kind: 'ended', plan: planOf(), result }).join('\n');
   assert.match(text, /✔ m2 freed 162 MB {2}2\.9 s/);
   assert.match(text, /m2: file 412 MB → 250 MB, in use 250 MB → 250 MB/);
   assert.match(text, /\/state\/audit\.log/);
-  assert.match(text, /\{"action":"defragment"\}/);
 });
 
 test('a run that stopped says why, once', () => {

@@ -36,11 +36,12 @@ async function settleUntil(screen: Screen, text: string): Promise<void> {
 for (const size of sizes) {
   const name = `${size.columns}x${size.rows}`;
 
-  test(`actions at ${name}: off while read-only, and how to turn them on`, async () => {
+  test(`actions at ${name}: a read-only session shows a plan, and says how to run it`, async () => {
     const client = new FakeClient(demoCluster).up();
     await withScreen({ client, ...size }, async (screen) => {
       await showPane(screen, '6');
-      await screen.press('return');
+      await screen.press('down', 'down', 'return');
+      await settleUntil(screen, 'plan only');
       assertGolden(screen, `actions-read-only-${name}`);
     });
   });
@@ -223,9 +224,7 @@ function endSlowTest(plan: MaintenancePlan): { readonly result: RunResult; reado
     result: {
       outcome: 'done',
       message: `done: ${plan.title}`,
-      steps: [
-        { outcome: 'done', message, sizes: [], durationMs: 30_400, auditLine: '{"action":"load-test"}' },
-      ],
+      steps: [{ outcome: 'done', message, sizes: [], durationMs: 30_400 }],
       auditPath: '/home/op/.local/state/etcdscope/audit.log',
     },
   };

@@ -52,7 +52,6 @@ const stepDone: StepResult = {
   message: 'm2 freed 252 MB',
   sizes: [],
   durationMs: 900,
-  auditLine: '{}',
 };
 const runDone: RunResult = {
   outcome: 'done',
@@ -61,10 +60,9 @@ const runDone: RunResult = {
   auditPath: '/state/audit.log',
 };
 
-test('read-only, nothing can be planned, let alone run', () => {
-  const { state, effects } = after([session(false), choose, { type: 'cursor-moved', by: 2 }, choose]);
-  assert.equal(state.dialog, undefined);
-  assert.deepEqual(effects, []);
+test('read-only, an action is planned but cannot be run', () => {
+  const { state, effects } = after([session(false), { type: 'cursor-moved', by: 2 }, choose]);
+  assert.deepEqual(effects, [{ type: 'plan-defragment', contextName: 'prod-a' }]);
   const forged = {
     ...state,
     dialog: { kind: 'confirm', plan: planOf(), typed: 'prod-a', showsSecrets: false },

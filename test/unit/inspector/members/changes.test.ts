@@ -53,7 +53,7 @@ for (const size of sizes) {
       for (let second = 0; second < 15; second += 1) {
         await screen.advance(1_000);
       }
-      await see('Waits: m3');
+      await see('Waiting: m3');
       assertGolden(screen, `members-replace-waiting-${name}`);
       await screen.press('c');
       assert.match(

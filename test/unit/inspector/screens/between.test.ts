@@ -54,7 +54,6 @@ const ended: RunResult = {
           after: { dbSize: 160_000_000, inUse: 160_000_000 },
         },
       ],
-      auditLine: '{"time":"2026-11-21T10:42:12.000Z","user":"op","action":"defragment","outcome":"done"}',
     },
   ],
   auditPath: '/home/op/.local/state/etcdscope/audit.log',

@@ -38,7 +38,7 @@ for (const size of [
       await screen.advance(120_000);
       assertGolden(screen, `file-reading-${size.columns}x${size.rows}`);
       await screen.press('4');
-      assert.match(screen.frame, /Its data is of:[\s\S]*master-1/u);
+      assert.match(screen.frame, /had these members:[\s\S]*master-1/u);
       await screen.press('1');
       finish(1_200);
       await screen.settle();

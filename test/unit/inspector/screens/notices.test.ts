@@ -19,8 +19,7 @@ describe('the notices', () => {
         await screen.advance(12_000);
         client.up();
         await screen.settle();
-        await screen.type('6');
-        await screen.press('return');
+        await screen.press('2', 'e');
         const before = screen.frame;
         await screen.press('!');
         assertGolden(screen, `notices-${columns}x${rows}`);

@@ -21,10 +21,10 @@ describe('the command palette', () => {
         const before = screen.frame;
         await screen.press(':');
         assertGolden(screen, `palette-${columns}x${rows}`);
-        await screen.type('compact');
-        assert.match(screen.frame, /❯compact TARGET .*○ Read-only/);
+        await screen.type('value.edit');
+        assert.match(screen.frame, /❯value\.edit .*○ No key is selected/);
         await screen.press('return');
-        assert.match(screen.frame, /Command ─ Read-only/, 'it stays, and says why');
+        assert.match(screen.frame, /Command ─ No key is selected/, 'it stays, and says why');
         assertGolden(screen, `palette-refused-${columns}x${rows}`);
         await screen.press('escape');
         assert.equal(screen.frame, before);

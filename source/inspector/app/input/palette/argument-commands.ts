@@ -126,7 +126,7 @@ function chooseWithText(state: AppState, id: ActionId, text: string): readonly A
 
 const planBinding = panes.actions.bindings.find(({ action }) => action === 'actions.plan');
 
-/** The first action stands for all that change the cluster. */
+/** All actions that change the cluster are disabled for the same reasons as the first action. */
 const explainActionsDisabled = ({ actions }: AppState): string | undefined =>
   planBinding?.disabled?.({ ...actions, cursor: 0 });
 
@@ -359,7 +359,7 @@ export const argumentCommands: readonly Command[] = [
   {
     name: 'ascii',
     argument: { label: 'on|off', isRequired: true, values: ['on', 'off'] },
-    description: 'draw lines and signs in ASCII, for terminals that lack others',
+    description: 'draw lines and symbols with ASCII characters only',
     keys: '',
     run: (_, wanted) => changeSettings({ ascii: wanted === 'on' }),
   },
@@ -380,7 +380,7 @@ export const argumentCommands: readonly Command[] = [
   {
     name: 'first-pane',
     argument: { label: 'NAME', isRequired: true, values: firstPanes },
-    description: 'choose the pane that a start shows; :save keeps it',
+    description: 'choose the pane that is shown at the start; :save keeps it',
     keys: '',
     run: (_, name) => [
       ...changeSettings({ firstPane: findFirstPane(name) ?? 'overview' }),
@@ -443,10 +443,20 @@ export const argumentCommands: readonly Command[] = [
     run: (state, load) => chooseWithText(state, 'check-perf', load),
   },
   {
+    name: 'snapshot',
+    aliases: ['backup'],
+    isChange: true,
+    argument: { label: 'FILE', isRequired: false },
+    description: 'save a backup of all data to a new file; works without --write',
+    keys: '',
+    disabled: ({ actions }) => planBinding?.disabled?.({ ...actions, isPast: false }),
+    run: (state, file) => chooseWithText(state, 'snapshot', file),
+  },
+  {
     name: 'report',
     isChange: true,
     argument: { label: 'FILE', isRequired: false },
-    description: 'write all that others need to help into a file, without secrets',
+    description: 'write a report for a support request, without secrets',
     keys: '',
     disabled: ({ actions }) => (actions.isFile ? planBinding?.disabled?.(actions) : undefined),
     run: (state, file) => chooseWithText(state, 'report', file),

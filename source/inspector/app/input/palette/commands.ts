@@ -1,5 +1,8 @@
 import type { Binding } from '../../../keymap/binding.js';
 import { keyLabels } from '../../../keymap/labels.js';
+import { drills } from '../../../members/drills.js';
+import { explainNoDrill } from '../../../members/own-cluster.js';
+import { explainNoMembers } from '../../../members/view/changes.js';
 import {
   type AppEvent,
   type AppState,
@@ -12,7 +15,6 @@ import { type PaneOf, panes } from '../../layout/panes.js';
 import { globalBindings } from '../bindings.js';
 import { argumentCommands } from './argument-commands.js';
 import type { Command } from './command.js';
-import { drillCommands } from './drill-commands.js';
 import { kindCommands } from './kind-commands.js';
 
 /** `app.quit` becomes `quit`, and `app.show-keys` becomes `keys`. Actions of panes keep their names. */
@@ -50,6 +52,30 @@ function paneCommands<Id extends PaneId>(id: Id): readonly Command[] {
   return pane.bindings.map(commandOf);
 }
 
+/** Shows the details of the members on the whole screen, because they do not fit into a pane of the dashboard. */
+const createDetailsCommand = (name: string, aliases: readonly string[], subject: string): Command => ({
+  name,
+  aliases,
+  description: `show the ${subject} of each member`,
+  keys: '',
+  disabled: ({ members }) => explainNoMembers(members),
+  run: ({ members }) => [
+    { to: 'ui', event: { type: 'focus', pane: 'members', isAlone: true } },
+    ...(members.showsDetails ? [] : [domainEvent('members', { type: 'details-toggled' })]),
+  ],
+});
+
+/** The drills, by name. They exist only on a cluster that this program has started. */
+const drillCommands: readonly Command[] = drills.map((drill) => ({
+  name: `drill-${drill.id}`,
+  description: `${drill.description} (local clusters only)`,
+  keys: '',
+  isChange: true,
+  isOffered: ({ members }) => members.own !== undefined,
+  disabled: ({ members }) => members.own && explainNoDrill(members.own, drill),
+  run: () => [{ to: 'members', event: { type: 'drill-wanted', id: drill.id } }],
+}));
+
 const argumentCommandNames = new Set(argumentCommands.map(({ name }) => name));
 
 /**
@@ -66,5 +92,7 @@ export const commands: readonly Command[] = [
   ...argumentCommands,
   ...drillCommands,
   ...[...globalCommands, ...paneIds.flatMap(paneCommands)].filter(isOffered),
+  createDetailsCommand('certs', ['cert', 'certificates'], 'TLS certificate'),
+  createDetailsCommand('metrics', [], 'metrics'),
   ...kindCommands,
 ];

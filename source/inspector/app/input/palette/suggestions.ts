@@ -5,8 +5,6 @@ import type { Command } from './command.js';
 import { commands } from './commands.js';
 import { listOtherKindCommands } from './kind-commands.js';
 
-/** Finds the commands and arguments that match what is typed in the palette. */
-
 /** A line of the list under the palette's text field. */
 export interface Suggestion {
   /** The text that tab puts into the field. */
@@ -56,10 +54,13 @@ function rateFit({ name, aliases = [], description }: Command, typed: string): n
   if (name.startsWith(typed)) {
     return 3_000;
   }
-  if (name.split(/[.-]/).some((part) => part.startsWith(typed))) {
+  const parts = name.split(/[.-]/);
+  if (parts.some((part) => part.startsWith(typed))) {
     return 2_000;
   }
-  const match = fuzzy.match(typed, name);
+  // An abbreviation keeps the first letter. A long name has the letters of many other words, such as `logs` in
+  // clusterrolebindings.
+  const match = parts.some((part) => part[0] === typed[0]) ? fuzzy.match(typed, name) : null;
   if (match !== null) {
     return Math.min(999, match.score);
   }
@@ -122,8 +123,8 @@ export function suggestionsFor(state: AppState): readonly Suggestion[] {
 }
 
 /**
- * Returns the index of the suggestion that return runs: the one that the user moved to, or else the best one. That one
- * must have the typed name if it changes anything, or if the name is that of a command that is not listed here.
+ * Returns the index of the suggestion that return runs: the one that the user moved to, or else the best match. The best
+ * match must have exactly the typed name if it changes anything, or if an unlisted command has that name.
  */
 export function findSelectedIndex(state: AppState, [best]: readonly Suggestion[]): number | undefined {
   const { text = '', selected } = state.ui.palette ?? {};

@@ -1,6 +1,6 @@
 import type { OwnMember } from '../../../../local/cluster/own-members.js';
 import type { Binding } from '../../../keymap/binding.js';
-import { findSelectedProcess } from '../../own-cluster.js';
+import { findSelectedProcess, isDown } from '../../own-cluster.js';
 import type { MembersEvent, MembersState } from '../../reduce.js';
 import { describeProcess } from './processes.js';
 
@@ -23,9 +23,6 @@ const explainProcess =
     }
     return states.includes(member.state) ? undefined : `${member.name} is ${describeProcess(member)} now.`;
   };
-
-const isDown = (member: OwnMember | undefined): boolean =>
-  member?.state === 'stopped' || member?.state === 'killed' || member?.state === 'ended';
 
 const isPaused = (state: MembersState): boolean => findProcess(state)?.state === 'paused';
 

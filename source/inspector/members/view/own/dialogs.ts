@@ -1,5 +1,3 @@
-/** Dialogs for a cluster that this program has started: the network of a member, and the drills. */
-
 import type { Row } from '../../../../base/text/row.js';
 import { span } from '../../../../base/text/rows.js';
 import type { DialogModel, PaneSize } from '../../../components/pane-model.js';
@@ -95,7 +93,7 @@ function drillsView(own: OwnState, cursor: number, columns: number): MembersDial
         ...paragraph(explain(at) ?? description, columns - indent, 'dim').map((row) => [span('  '), ...row]),
       ]),
       [],
-      ...paragraph('Each one can be ended at any time, and brings every member back.', columns, 'dim'),
+      ...paragraph('You can end a drill at any time, which brings every member back.', columns, 'dim'),
     ],
     bindings: [
       {

@@ -1,0 +1,97 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { mkdir, readdir, readFile, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { findEtcd, haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { startEtcd } from '../../support/etcd/start-etcd.js';
+import { openTerminal } from '../../support/program/terminal.js';
+
+async function openInspector(t: TestContext, members: number, ...flags: readonly string[]) {
+  const etcd = await startEtcd({ version: '3.6', members });
+  t.after(() => etcd.stop());
+  await etcd.etcdctl('put', '/a/x', '1');
+  await etcd.etcdctl('put', '/a/y', '2');
+  const backups = join(etcd.directory, 'backups');
+  await mkdir(backups);
+  const env = { HOME: etcd.directory, XDG_STATE_HOME: etcd.directory, ETCDSCOPE_FIRST_PANE: 'overview' };
+  const terminal = openTerminal([`--endpoints=${etcd.endpoints[0]}`, ...flags], {
+    columns: 120,
+    rows: 36,
+    env,
+  });
+  t.after(() => terminal.kill('SIGKILL'));
+  await terminal.see(/Backups +○ none known/u);
+  return { etcd, terminal, backups };
+}
+
+function countKeys(file: string): number {
+  const etcdutl = join(findEtcd('3.6')?.etcdctl ?? '', '../etcdutl');
+  return JSON.parse(execFileSync(etcdutl, ['snapshot', 'status', file, '-w', 'json'], { encoding: 'utf8' }))
+    .totalKey;
+}
+
+test('a read-only inspector saves a snapshot from the Backups row, and never replaces a file', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const { terminal, backups } = await openInspector(t, 1);
+  terminal.type('j');
+  await terminal.see('❯Backups');
+  terminal.type('\r');
+  await terminal.see(/Snapshot: \S+\.db▏/u);
+  terminal.type('\x15');
+  await terminal.see('Snapshot: ▏');
+  terminal.type('~/backups/one.db\r');
+  await terminal.see('✔ space for a file');
+  terminal.type('\r');
+  await terminal.see('Save a snapshot ─ done');
+  terminal.type('\r');
+  await terminal.see(/Backups +● the last good backup is/u);
+  const file = join(backups, 'one.db');
+  assert.equal(countKeys(file), 2);
+  assert.equal((await stat(file)).mode & 0o777, 0o600);
+
+  const before = await readFile(file);
+  terminal.type(':backup ~/backups/one.db\r');
+  await terminal.see(/exists already/u);
+  assert.deepEqual(await readFile(file), before);
+  assert.deepEqual(await readdir(backups), ['one.db']);
+});
+
+test('a snapshot is saved without a quorum, with a warning', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const { etcd, terminal, backups } = await openInspector(t, 2);
+  await etcd.kill(1);
+  terminal.type(':snapshot ~/backups/last.db\r');
+  await terminal.see('▲ no healthy majority responds');
+  terminal.type('\r');
+  await terminal.see('Save a snapshot ─ done');
+  assert.equal(countKeys(join(backups, 'last.db')), 2);
+});
+
+test('u in the result of a deletion restores the keys', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const { etcd, terminal } = await openInspector(t, 1, '--write');
+  const confirm = async (): Promise<string> => {
+    const [, name] = /Type (\S+) to confirm/u.exec(await terminal.see(' to confirm')) ?? [];
+    terminal.type(`${name}\r`);
+    return terminal.see('─ done');
+  };
+  terminal.type(':delete-prefix /a/\r');
+  const result = await confirm();
+  assert.match(result, /Undo +Press u/u);
+  assert.doesNotMatch(result, /etcdscope undo|"action"/u);
+  assert.equal(await etcd.etcdctl('get', '/a/', '--prefix'), '');
+  terminal.type('u');
+  await terminal.see('all that was deleted below /a/');
+  terminal.type('\r');
+  await terminal.see('2 deleted keys');
+  terminal.type('w');
+  await confirm();
+  assert.equal(await etcd.etcdctl('get', '/a/', '--prefix', '--print-value-only'), '1\n2\n');
+});
