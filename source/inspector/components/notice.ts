@@ -2,8 +2,6 @@ import { fit, wrap } from '../../base/text/cells.js';
 import type { Row } from '../../base/text/row.js';
 import { span } from '../../base/text/rows.js';
 
-/** Draws notices: the latest one over the panes, and all of them on a page. */
-
 export type NoticeTone = 'ok' | 'warning' | 'critical';
 
 const symbols: Readonly<Record<NoticeTone, string>> = { ok: '✔', warning: '▲', critical: '✖' };

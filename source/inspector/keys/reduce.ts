@@ -1,13 +1,19 @@
-// Reducer of the Keys pane. It hands searches and usage tables to their own reducers.
-
 import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { keyText } from '../../base/text/safe-text.js';
 import { directoriesAbove } from '../../keyspace/tree/child.js';
 import type { Intent } from '../state/intent.js';
+import type { ShownFile } from '../state/session.js';
 import { type Reduce, step } from '../state/step.js';
 import { applyChanges } from './apply-changes.js';
-import { requestChange } from './change-request.js';
-import { cursorRow, type KeysStep, moveCursor, moveToEnd, settleCursor, stopReadingToEnd } from './cursor.js';
+import {
+  cursorDirectory,
+  cursorRow,
+  type KeysStep,
+  moveCursor,
+  moveToEnd,
+  settleCursor,
+  stopReadingToEnd,
+} from './cursor.js';
 import {
   addSeenDirectories,
   applyDirectoryCount,
@@ -21,7 +27,7 @@ import {
   showGrantedDirectories,
   type UnsettledStep,
 } from './directories.js';
-import { followFile } from './follow-file.js';
+import { keepVisitedChildren, withEarlyChildren } from './early-children.js';
 import { findUsagePlace, reduceUsage } from './reduce-usage.js';
 import { findKindAt } from './registries.js';
 import { type ChildName, rowIndex, type TreeRow } from './rows.js';
@@ -29,7 +35,7 @@ import { moveMatchSelection, withMatches } from './search.js';
 import { applyGuessedSeparator, changeSeparator } from './separator.js';
 import { openSingleRoot } from './single-root.js';
 import type { KeysEffect, KeysEvent, KeysState, SoughtRow } from './state.js';
-import { directoryName, isSmall } from './tree.js';
+import { directoryName, isSmall, withDirectory } from './tree.js';
 import { reduceWideSearch, resumeWideSearch, searchLoadedKeys } from './wide-search.js';
 
 export { initialKeys, type KeysEffect, type KeysEvent, type KeysState } from './state.js';
@@ -527,3 +533,48 @@ const reduceTree: Reduce<KeysState, KeysEvent, KeysEffect> = (state, event) => {
       return reduceRow(state, event);
   }
 };
+
+type Action = Extract<Intent, { type: 'change-keys' }>['action'];
+
+/** Hands the selected row to the actions. A row that is both a key and a directory counts as the directory. */
+function requestChange(state: KeysState, action: Action): KeysStep {
+  const row = cursorRow(state);
+  const { leaf, directory } = row?.kind === 'child' ? row.child : {};
+  const isAnywhere = action === 'new' || action === 'import';
+  const prefix = isAnywhere
+    ? cursorDirectory(state)
+    : state.usage
+      ? findUsagePlace(state)?.path
+      : directory?.path;
+  const key = state.usage ? prefix : (prefix ?? leaf?.key);
+  if (key === undefined) {
+    return step(state);
+  }
+  const intent = {
+    type: 'change-keys',
+    action,
+    key,
+    isPrefix: prefix !== undefined,
+    revision: state.moment,
+  } as const;
+  return step({ ...state, usage: undefined }, state.usage ? [{ type: 'stop-usage' }] : [], [intent]);
+}
+
+function followFile(state: KeysState, file: ShownFile | undefined): KeysStep {
+  const earlyKeys = file?.kind === 'unread' ? file.newestKeys : undefined;
+  if (earlyKeys === state.earlyKeys) {
+    return step(state);
+  }
+  if (earlyKeys === undefined) {
+    const { state: next, effects, intents } = reloadTree({ ...state, earlyKeys });
+    return step({ ...next, tree: keepVisitedChildren(next.tree, next.cursor) }, effects, intents);
+  }
+  if (earlyKeys.length === 0) {
+    return step({ ...state, earlyKeys });
+  }
+  let { tree } = state;
+  for (const directory of state.tree.directories.values()) {
+    tree = withDirectory(tree, withEarlyChildren(directory, earlyKeys, tree.separator));
+  }
+  return settleCursor(state, openDirectory({ ...state, earlyKeys, tree }, '', undefined).state);
+}

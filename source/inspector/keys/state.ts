@@ -1,5 +1,3 @@
-// State of the Keys pane, the events that change it, and the effects that its reducers ask for.
-
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { SearchExtent, SearchReport } from '../../keyspace/search/key-search.js';
 import type { UsageProgress, UsageRow } from '../../keyspace/search/usage.js';

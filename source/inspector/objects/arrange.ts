@@ -1,5 +1,3 @@
-/** Which rows of a table are shown, and in which order. */
-
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { compareNaturally } from '../../base/text/natural-order.js';
 import { parseAge } from '../../base/text/parse-age.js';

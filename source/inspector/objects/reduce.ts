@@ -1,5 +1,3 @@
-/** Reducer of the Objects pane: which table is open, and which of its rows are shown. */
-
 import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { clampIndex, listWindow } from '../../base/text/list-window.js';
 import { isOfHelm } from '../../kubernetes/objects/tables/helm.js';

@@ -1,5 +1,3 @@
-/** The rows of a table: made from stored objects, and changed with them. */
-
 import { findFirst } from '../../../node-core/shared/binary-search.js';
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { mergeSelections, selectFields } from '../../kubernetes/codec/field-selection.js';

@@ -1,10 +1,7 @@
-// Reducer for folding blocks of the shown value, and for copying a line of it.
-
 import { lineCount, type TextDocument, type ValueDocument } from '../../keyspace/values/document.js';
 import { type Step, step } from '../state/step.js';
 import { clipboardBytesMax, explainCopyLimit } from '../ui/clipboard.js';
 import { clampView } from './cursor.js';
-import type { FoldEvent } from './fold-event.js';
 import {
   canFold,
   type Folds,
@@ -18,7 +15,14 @@ import {
   openFold,
 } from './folds.js';
 import { lineValue } from './line-value.js';
-import { isMasked, shownDocument, type ValueEffect, type ValueState, type ValueView } from './state.js';
+import {
+  type FoldEvent,
+  isMasked,
+  shownDocument,
+  type ValueEffect,
+  type ValueState,
+  type ValueView,
+} from './state.js';
 
 function foldableDocument(state: ValueState): TextDocument | undefined {
   const document = shownDocument(state);
@@ -42,7 +46,9 @@ export function explainNoLine(state: ValueState): string | undefined {
   if (isMasked(state)) {
     return 'The value is masked. Press m to show it, then copy it.';
   }
-  return document.kind === 'text' ? undefined : 'Bytes have no lines. Press c to copy the whole value.';
+  return document.kind === 'text'
+    ? undefined
+    : 'A binary value has no lines. Press c to copy the whole value.';
 }
 
 /** Applies folds. Managed fields that the user opened stay open until another key is shown. */

@@ -1,16 +1,22 @@
-// Reducer of the Value pane: passes events to its parts, then lets them follow the content that is shown.
-
 import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
 import type { ValueFormat } from '../../keyspace/values/document.js';
 import { type Reduce, type Step, step } from '../state/step.js';
+import { moveCursorToStart } from './cursor.js';
 import { reduceEdit } from './edit.js';
+import {
+  type HistoryEvent,
+  isSeenAlike,
+  openPast,
+  type PastState,
+  pastContent,
+  reducePast,
+} from './history.js';
 import { copyKubectl } from './kubectl.js';
 import { requestLargeWork, showComparison, showPreparedValue } from './large-values.js';
 import { reduceLive } from './live.js';
 import { findLostKey } from './lost-key.js';
 import { reduceOwners } from './owners.js';
 import { reduceFolds } from './reduce-folds.js';
-import { reduceHistory } from './reduce-history.js';
 import { fitView, reduceView, resetView } from './reduce-view.js';
 import { reduceSearch, repeatSearch } from './search.js';
 import {
@@ -189,3 +195,30 @@ const reduceParts: Reduce<ValueState, ValueEvent, ValueEffect> = (state, event) 
       return reduceOwners(state, event);
   }
 };
+
+/** Shows a revision of the history. A diff starts at its first line. */
+function showPast(state: ValueState, past: PastState): ValueState {
+  if (state.past !== undefined && isSeenAlike(past, state.past)) {
+    return { ...state, past };
+  }
+  const seen = { ...state, past: { ...past, content: pastContent(past, state) } };
+  return past.compare === state.past?.compare ? seen : { ...seen, view: moveCursorToStart(state.view) };
+}
+
+function reduceHistory(state: ValueState, event: HistoryEvent): Step<ValueState, ValueEffect> {
+  const { key, moment, past } = state;
+  switch (event.type) {
+    case 'history-opened':
+      return key === undefined || past !== undefined
+        ? step(state)
+        : step(showPast(state, openPast(event.compare)), [{ type: 'read-history', key, revision: moment }]);
+    case 'history-closed':
+      return past === undefined
+        ? step(state)
+        : step({ ...state, past: undefined, view: moveCursorToStart(state.view) }, [
+            { type: 'stop-history' },
+          ]);
+    default:
+      return step(past === undefined ? state : showPast(state, reducePast(past, event)));
+  }
+}

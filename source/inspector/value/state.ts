@@ -1,5 +1,3 @@
-// State of the Value pane, the events that change it, and the effects that its reducers ask for.
-
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import {
   type Comparison,
@@ -18,7 +16,6 @@ import {
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent } from '../state/session.js';
 import type { EditEffect, EditEvent, EditState } from './edit-state.js';
-import type { FoldEvent } from './fold-event.js';
 import { noFolds } from './folds.js';
 import type { HistoryEvent, PastState } from './history.js';
 import type { OwnerEffect, OwnerEvent, OwnerSearch } from './owner-search.js';
@@ -251,3 +248,14 @@ export function storedValue(state: ValueState): Uint8Array | undefined {
 export function isEmpty(state: ValueState): boolean {
   return storedValue(state)?.length === 0 && !isDiff(state);
 }
+
+/** Folding blocks of the shown value, and copying a line of it. */
+export type FoldEvent =
+  | { readonly type: 'fold-toggled' }
+  /** Folds the block at the cursor, or the one around it. */
+  | { readonly type: 'fold-closed' }
+  | { readonly type: 'fold-opened' }
+  | { readonly type: 'folds-closed' }
+  | { readonly type: 'folds-opened' }
+  /** Copies the value of the cursor's line to the clipboard. */
+  | { readonly type: 'line-copied' };

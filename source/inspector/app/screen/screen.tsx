@@ -2,16 +2,17 @@ import { Box, Spacer } from 'ink';
 import type { ReactNode } from 'react';
 import { wrap } from '../../../base/text/cells.js';
 import { span } from '../../../base/text/rows.js';
-import { areShallowEqual } from '../../components/equality.js';
+import { areListsEqual, areShallowEqual } from '../../components/equality.js';
 import { Line } from '../../components/line.js';
 import type { ScreenRoom } from '../../components/screen-room.js';
+import { Tabs } from '../../components/tabs.js';
 import { useAppState } from '../../components/use-app-state.js';
 import { arrangementFor, usableMin } from '../layout/layout.js';
+import { selectTabs } from '../layout/tabs.js';
 import { Footer } from './footer.js';
 import { Notices } from './notices.js';
 import { Overlays } from './overlays.js';
 import { PaneGrid } from './pane-grid.js';
-import { PaneTabs } from './pane-tabs.js';
 import { StatusLine } from './status-line.js';
 
 /** Fills the terminal. Later children cover earlier ones. */
@@ -44,4 +45,8 @@ function TooSmall({ columns, rows }: ScreenRoom): ReactNode {
         ))}
     </Box>
   );
+}
+
+function PaneTabs({ columns }: { readonly columns: number }): ReactNode {
+  return <Tabs tabs={useAppState(selectTabs, areListsEqual)} columns={columns} />;
 }

@@ -1,9 +1,10 @@
 // Passes changes from the shared watch on to the tree of the Keys pane.
 
 import type { Event } from '../../../../proto/generated/mvccpb.js';
-import { fromBytes } from '../../../base/bytes/byte-string.js';
-import type { WatchMessage } from '../../../etcd/client/api.js';
+import { fromBytes, rangeEnd, rangeStart } from '../../../base/bytes/byte-string.js';
+import type { EtcdClient, WatchMessage } from '../../../etcd/client/api.js';
 import type { EtcdError } from '../../../etcd/client/errors.js';
+import type { KeySpan } from '../../../etcd/client/granted-keys.js';
 import { joinGrants } from '../../../etcd/client/granted-keys.js';
 import { changeType } from '../../../keyspace/watch/logged-change.js';
 import { changeFeed } from '../../effects/change-feed.js';
@@ -11,7 +12,6 @@ import type { Services } from '../../effects/services.js';
 import { sharedTicks } from '../../effects/shared-ticks.js';
 import type { KeysEvent } from '../reduce.js';
 import type { KeyChange } from '../tree.js';
-import { watchSpans } from './watch-spans.js';
 
 /**
  * Most changes that wait for the tree. Beyond it, they are dropped and the tree learns that it missed some.
@@ -163,4 +163,34 @@ export class KeysFeed {
     this.#waiting = [];
     this.#dispatch({ type: 'keys-changed', changes, revision: this.#revision });
   };
+}
+
+/**
+ * Watches several ranges as one. `created` comes once all of them are watched, with the latest of their revisions.
+ * Changes are in order only within each range.
+ */
+function watchSpans(
+  client: Pick<EtcdClient, 'watch'>,
+  spans: readonly KeySpan[],
+  signal: AbortSignal,
+  listener: (message: WatchMessage) => void,
+): void {
+  const waiting = new Set(spans);
+  let revision = 0;
+  for (const span of spans) {
+    client.watch({ key: rangeStart(span.from), rangeEnd: rangeEnd(span.to), signal }, (message) => {
+      if (message.kind === 'interrupted' || message.kind === 'refused') {
+        waiting.add(span);
+      }
+      if (message.kind !== 'created') {
+        listener(message);
+        return;
+      }
+      waiting.delete(span);
+      revision = Math.max(revision, message.revision);
+      if (waiting.size === 0) {
+        listener({ ...message, revision });
+      }
+    });
+  }
 }

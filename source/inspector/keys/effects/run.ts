@@ -1,5 +1,3 @@
-// Effects of the Keys pane: listings, searches, counts and the live feed.
-
 import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import type { KvApi } from '../../../etcd/client/api.js';

@@ -1,5 +1,3 @@
-// Rows of the Keys pane: keys, directories, and the matches of a search.
-
 import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
 import { cellWidth, cutMiddle } from '../../../base/text/cells.js';
 import { formatKnown, formatNumber } from '../../../base/text/quantities.js';

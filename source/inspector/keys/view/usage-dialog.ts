@@ -1,5 +1,3 @@
-// The usage table on the screen: keys and bytes by prefix, kind or namespace.
-
 import { cutMiddle, fitMiddle, fitRight } from '../../../base/text/cells.js';
 import { listWindow } from '../../../base/text/list-window.js';
 import { byteSize, formatCount, formatNumber, unknownText } from '../../../base/text/quantities.js';
@@ -154,7 +152,7 @@ const bindings: readonly KeysBinding[] = [
   {
     keys: ['right', 'l'],
     action: 'keys.usage-open',
-    description: 'look inside: namespaces of a kind, kinds of a namespace',
+    description: 'break the row down: a kind by namespace, or a namespace by kind',
     hint: 'look inside',
     disabled: explainNoInnerUsage,
     run: () => [{ type: 'usage-opened' }],
@@ -170,7 +168,7 @@ const bindings: readonly KeysBinding[] = [
     keys: ['delete'],
     action: 'keys.usage-delete',
     changes: 'cluster',
-    description: 'delete this directory; counts first',
+    description: 'delete this directory; shows a plan first',
     hint: 'delete',
     disabled: explainNoPlace,
     run: () => [{ type: 'change-wanted', action: 'delete' }],
@@ -187,7 +185,7 @@ const bindings: readonly KeysBinding[] = [
   {
     keys: ['escape'],
     action: 'keys.usage-leave',
-    description: 'stop counting; back to the previous table or the keys',
+    description: 'stop counting, or go back to the previous table or to Keys',
     hint: 'back',
     run: () => [{ type: 'usage-left' }],
   },

@@ -1,22 +1,22 @@
-// Effects of the Value pane: reads and watches the shown key, and starts all longer work.
-
+import { setImmediate as turn } from 'node:timers/promises';
 import { Event_EventType, type KeyValue } from '../../../../proto/generated/mvccpb.js';
 import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import type { WatchMessage } from '../../../etcd/client/api.js';
 import { isCompacted } from '../../../etcd/client/read-failure.js';
 import type { StoredValue } from '../../../keyspace/values/content.js';
+import { bytesNature } from '../../../keyspace/values/document.js';
 import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import { perSession } from '../../effects/per-session.js';
 import type { Services } from '../../effects/services.js';
 import { Ticker } from '../../effects/ticker.js';
 import type { EffectSlots, RunEffect } from '../../state/step.js';
+import { Finder } from '../finder.js';
+import type { SearchEffect, SearchEvent } from '../search-events.js';
 import type { ValueEffect, ValueEvent } from '../state.js';
 import { runEditEffect } from './edit.js';
-import { findHits } from './find.js';
 import { HistoryRun } from './history.js';
 import { findOwners } from './owners.js';
-import { compareLargeValues, prepareLargeValue } from './prepare.js';
 
 type Dispatch = (event: ValueEvent) => void;
 
@@ -264,3 +264,62 @@ export const valueSlots: EffectSlots<ValueEffect> = {
 export const runValueEffect: RunEffect<ValueEffect, ValueEvent, Services> = (effect, services, dispatch) => {
   valueRuns(services).run(effect, dispatch);
 };
+
+/** Characters that are searched in a few milliseconds. Key presses have their turn between two steps. */
+const stepCharacters = 500_000;
+
+/** Steps between two reports. */
+const reportSteps = 8;
+
+/** Searches a document, one step in each turn of the event loop. */
+async function findHits(
+  { document, query }: Extract<SearchEffect, { type: 'find' }>,
+  signal: AbortSignal,
+  dispatch: (event: SearchEvent) => void,
+): Promise<void> {
+  const finder = new Finder(document, query);
+  await turn();
+  for (let steps = 1; !signal.aborted && finder.advance(stepCharacters); steps += 1) {
+    if (steps % reportSteps === 0) {
+      dispatch({ type: 'search-progressed', found: finder.collectHits() });
+    }
+    await turn();
+  }
+  if (!signal.aborted) {
+    dispatch({ type: 'search-progressed', found: finder.collectHits() });
+  }
+}
+
+/** Analyses a large value on a thread. If that fails, the value is shown as bytes. */
+async function prepareLargeValue(
+  { key, value }: Extract<ValueEffect, { type: 'prepare-value' }>,
+  signal: AbortSignal,
+  dispatch: (event: ValueEvent) => void,
+): Promise<void> {
+  if (value === undefined) {
+    return;
+  }
+  // Loaded on demand, because most sessions see no large value.
+  const { prepareValue } = await import('./thread.js');
+  const nature = await prepareValue({ key, value }, signal).catch(() => bytesNature);
+  if (!signal.aborted) {
+    dispatch({ type: 'value-prepared', value, nature });
+  }
+}
+
+/** Compares two large values on a thread. If that fails, the pane says so. */
+async function compareLargeValues(
+  { key, pair }: Extract<ValueEffect, { type: 'compare-values' }>,
+  signal: AbortSignal,
+  dispatch: (event: ValueEvent) => void,
+): Promise<void> {
+  if (pair === undefined) {
+    return;
+  }
+  const { compareValues } = await import('./thread.js');
+  const unknown = { document: undefined, isSecret: true };
+  const found = await compareValues(key, pair, signal).catch(() => unknown);
+  if (!signal.aborted) {
+    dispatch({ type: 'values-compared', comparison: { ...pair, ...found } });
+  }
+}

@@ -81,7 +81,7 @@ const historyBindings: readonly ValueBinding[] = [
   {
     keys: ['l', 'right'],
     action: 'value.newer',
-    description: 'in the history: to newer revisions',
+    description: 'in the history: show the next newer revision',
     hint: 'newer',
     disabled: explainNoNewer,
     run: () => [{ type: 'history-moved', by: -1 }],
@@ -285,7 +285,9 @@ export const valueBindings: readonly ValueBinding[] = [
     description: 'read the value again',
     hint: 'reload',
     disabled: ({ key, past }) =>
-      past === undefined ? explainNoKey(key) : 'A past value does not change. Press esc for the current one.',
+      past === undefined
+        ? explainNoKey(key)
+        : 'A past value does not change. Press esc for the current value.',
     run: () => [{ type: 'value-reload' }],
   },
   ...historyBindings,

@@ -1,5 +1,3 @@
-// The Value pane: title, value or history, and the facts below it.
-
 import { cellWidth, cutEnd, cutMiddle } from '../../../base/text/cells.js';
 import { byteSize, formatCount, formatNumber } from '../../../base/text/quantities.js';
 import type { Row, Tone } from '../../../base/text/row.js';

@@ -1,5 +1,3 @@
-/** Draws a change in full: who wrote it, when, and what differs. */
-
 import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
 import { cutMiddle, fit, wrap } from '../../../base/text/cells.js';
 import {
@@ -100,7 +98,7 @@ function headRows(change: LoggedChange, columns: number): readonly Row[] {
   const earlier =
     afterMs === undefined
       ? `before ${read}, when it was read again`
-      : `after ${clockTime(afterMs)} on ${calendarDay(afterMs)}, the last time in the log before it`;
+      : `after ${clockTime(afterMs)} on ${calendarDay(afterMs)}, the last earlier timestamp in the WAL`;
   const came = change.isReplayed === true ? earlier : `${read}, when it arrived here`;
   const when = `${came}; rev ${formatNumber(revision)}`;
   const facts: readonly (readonly [label: string, text: string])[] = [

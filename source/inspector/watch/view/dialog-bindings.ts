@@ -3,8 +3,6 @@ import { listBindings } from '../../keymap/list-bindings.js';
 import type { WatchEvent, WatchState } from '../state.js';
 import { explainNoDeletion } from './bindings.js';
 
-/** Key bindings of the watch pane's dialogs. */
-
 type WatchBinding = Binding<WatchState, WatchEvent>;
 
 const createLeaveBinding = (keys: readonly string[]): WatchBinding => ({
@@ -48,7 +46,7 @@ export const changeBindings: readonly WatchBinding[] = [
   {
     keys: ['u'],
     action: 'watch.change.undelete',
-    description: 'bring back the deleted key, or all that was deleted with it',
+    description: 'undelete the key, or all keys that were deleted with it',
     hint: 'undelete',
     disabled: explainNoDeletion,
     run: () => [{ type: 'restore-wanted' }],
@@ -80,14 +78,14 @@ export const noiseBindings: readonly WatchBinding[] = [
   {
     keys: ['space', 'return'],
     action: 'watch.noise.switch',
-    description: 'fold the changes of the rule, or show them',
+    description: 'hide or show the changes that match this rule',
     hint: 'fold or show',
     run: () => [{ type: 'noise-toggled' }],
   },
   {
     keys: ['a'],
     action: 'watch.noise.all',
-    description: 'show everything, or fold the usual noise',
+    description: 'show all changes, or hide routine changes again',
     hint: 'all',
     run: () => [{ type: 'folds-toggled' }],
   },
@@ -98,7 +96,7 @@ export const topBindings: readonly WatchBinding[] = [
   {
     keys: ['tab', 'b'],
     action: 'watch.top.dimension',
-    description: 'count by kind, prefix or writer in turn',
+    description: 'switch between counting by kind, prefix and writer',
     hint: 'kind, prefix, writer',
     run: () => [{ type: 'top-changed', what: 'dimension' }],
   },
@@ -120,7 +118,7 @@ export const topBindings: readonly WatchBinding[] = [
   {
     keys: ['return'],
     action: 'watch.top.choose',
-    description: 'show only these changes in the log',
+    description: 'list only these changes',
     hint: 'only these',
     run: () => [{ type: 'top-chosen' }],
   },

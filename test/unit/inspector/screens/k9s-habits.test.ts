@@ -46,6 +46,9 @@ describe('filters', () => {
       assert.deepEqual(await shownBy('-l app in (web, db) !pull'), ['2x9lq']);
       assert.deepEqual(await shownBy('app=db'), []);
       assert.match(screen.frame, /The filter \/app=db hides 4 rows/u);
+      await screen.press('escape');
+      await run(screen, 'filter batch');
+      assert.equal(stateOf(screen).objects.open?.shown.length, 1);
     }));
 
   test('of Watch say how many changes they hide', () =>

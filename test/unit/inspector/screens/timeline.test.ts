@@ -106,7 +106,7 @@ describe('the bar of time travel', () => {
       assert.equal(opened, 0);
       await openBar(screen);
       await screen.press('escape');
-      assert.match(screen.frame, /▲ .*ann wrote to the registry past the API server/u);
+      assert.match(screen.frame, /▲ .*ann wrote to the registry directly/u);
     });
   });
 });

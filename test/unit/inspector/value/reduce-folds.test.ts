@@ -132,7 +132,7 @@ describe('folding a value on the screen', () => {
         assert.equal(copied().replace(/^"labels": /u, ''), wanted);
       }
       await screen.press('x', 'y');
-      assert.match(screen.frame, /Bytes have no lines/u);
+      assert.match(screen.frame, /A binary value has no lines/u);
     });
   });
 

@@ -53,7 +53,7 @@ function watchPrefix(argument: string): readonly AppEvent[] {
   ];
 }
 
-/** Searches in Keys if that pane is focused; else filters the log. */
+/** Filters Keys or Objects if that pane is focused, and otherwise Watch. */
 function applyFilter({ ui, watch }: AppState, text: string): readonly AppEvent[] {
   if (ui.focus === 'keys') {
     return [
@@ -61,6 +61,9 @@ function applyFilter({ ui, watch }: AppState, text: string): readonly AppEvent[]
       { to: 'keys', event: { type: 'search-typed', text } },
       { to: 'keys', event: { type: 'search-entered' } },
     ];
+  }
+  if (ui.focus === 'objects') {
+    return [{ to: 'objects', event: { type: 'object-filter-typed', text, isTyping: false } }];
   }
   if (watch.tail.isShown) {
     return [focusPane('watch'), { to: 'watch', event: { type: 'tail-filter-typed', text, isTyping: false } }];
