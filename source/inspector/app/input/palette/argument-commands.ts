@@ -259,7 +259,7 @@ export const argumentCommands: readonly Command[] = [
   {
     name: 'filter',
     argument: { label: 'TEXT', isRequired: true },
-    description: 'search in the loaded keys, or filter the log',
+    description: 'filter Keys, the object table or Watch',
     keys: keysOf(panes.watch.bindings, 'watch.filter'),
     run: applyFilter,
   },
