@@ -14,7 +14,7 @@ import type { Printer as EtcdctlPrinter } from '../etcdctl/printers/printer.js';
 import { type Command, type FlagSpec, type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { findAction } from '../shared/find-action.js';
-import { formatFlag } from '../shared/output/format.js';
+import { etcdctlFormats, formatFlag } from '../shared/output/format.js';
 import { createPrinter, type Result } from '../shared/output/printer.js';
 
 export interface Action {
@@ -26,8 +26,6 @@ export interface Action {
   /** The operands of the invocation are those after the action's name. @returns the exit code */
   readonly run: (invocation: Invocation) => Promise<number>;
 }
-
-const etcdctlFormats = ['fields', 'protobuf'];
 
 /** Creates a command whose first operand names one of these actions. */
 export function createActionCommand(

@@ -61,7 +61,6 @@ export const alarmCommand: Command = {
 
 export const downgradeCommand: Command = {
   ...describeEntry('downgrade'),
-  maxOperands: 2,
   flags: gatesOf('enable', 'cancel'),
   examples: {
     'etcdscope downgrade validate 3.5': 'check that a 3.6 cluster can be downgraded to 3.5',

@@ -19,7 +19,6 @@ const [lock, elect] = [describeEntry('lock'), describeEntry('elect')];
 
 export const lockCommand: Command = {
   ...lock,
-  maxOperands: Number.POSITIVE_INFINITY,
   flags: [...lock.flags, ...sharedFlags],
   exitCodes: [
     { code: 0, meaning: 'the lock was released; with COMMAND, etcdscope exits with the code of COMMAND' },
@@ -42,7 +41,6 @@ export const lockCommand: Command = {
 
 export const electCommand: Command = {
   ...elect,
-  maxOperands: 2,
   flags: [...elect.flags, ...sharedFlags],
   examples: {
     'etcdscope elect /election/app host-1 --dry-run': 'show the plan of a campaign',

@@ -48,7 +48,6 @@ export function describeEntry(name: string, program = etcdctlTable) {
     ...(commands && {
       actionSummaries: Object.fromEntries(commands.map((each) => [each.name, each.summary])),
     }),
-    maxOperands: 1,
     flags: [
       ...toSpecs(entry, {}),
       ...(commands ?? []).flatMap((each) => toSpecs(each, { actions: [each.name] })),
