@@ -170,7 +170,7 @@ class Bases {
         respond(
           backup.merge === undefined
             ? { path: backup.path }
-            : { failure: 'deltas have no position in the log; name their full snapshot' },
+            : { failure: 'deltas have no position in the WAL; name their full snapshot' },
         );
         return backup;
       } catch (error) {

@@ -23,7 +23,7 @@ const screens = [
   {
     what: 'from ":at 10m" to its tree',
     keys: ':at 10m\r',
-    result: /PAST \(log(?![\s\S]*reading)/u,
+    result: /PAST \(WAL(?![\s\S]*reading)/u,
   },
   {
     what: 'from ":since 10m" to its end',

@@ -1,4 +1,4 @@
-/** Turns a member's log and the live cluster into history. docs/internals/history-solver.md explains the method. */
+/** Turns a member's WAL and the live cluster into history. docs/internals/history-solver.md explains the method. */
 
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import { emptyBytes } from '../../../proto/wire.js';
@@ -43,15 +43,15 @@ const growth = 8;
 const leastGrowth = 2;
 /** Refused requests, leases and compactions make entries without a revision. */
 const entriesPerRevision = 1.25;
-/** A window with more of the log takes all of it. */
+/** A window with more of the WAL takes all of it. */
 const wholeShare = 0.4;
 const turnMs = 20;
 /** Each report of progress costs the screen a frame. */
 const progressMs = 200;
-/** The log may be a little behind the member that responds. */
+/** The WAL may be a little behind the member that responds. */
 const catchUp = { attempts: 5, delayMs: 20 };
 
-/** The newest entries of the log, and what follows from them. */
+/** The newest entries of the WAL, and what follows from them. */
 interface Window {
   readonly program: Program;
   readonly solution: Solution | undefined;
@@ -198,7 +198,7 @@ class History implements LogHistory {
     });
   }
 
-  /** Reads the live keys again, or more of the log, for as long as that may close a gap. */
+  /** Reads the live keys again, or more of the WAL, for as long as that may close a gap. */
   async #readWithoutGaps<T>(
     fromRevision: number,
     toRevision: number,
@@ -233,7 +233,7 @@ class History implements LogHistory {
     return window;
   }
 
-  /** Returns a window with these revisions, as far as the log has them. */
+  /** Returns a window with these revisions, as far as the WAL has them. */
   async #cover(fromRevision: number, toRevision: number, options: ReadOptions): Promise<Window> {
     if (this.#window !== undefined && toRevision > (this.#window.solution?.revisions?.newest ?? 0)) {
       await this.#follow(this.#window);
@@ -267,7 +267,7 @@ class History implements LogHistory {
   async #catchUp(bracket: Bracket | undefined): Promise<void> {
     for (let attempt = 1; ; attempt += 1) {
       if (!this.#log.follow(bracket?.applied)) {
-        throw new LogChangedError('a file of the log');
+        throw new LogChangedError('a file of the WAL');
       }
       if (attempt === catchUp.attempts || this.#log.lastIndex >= (bracket?.applied.index ?? 0)) {
         return;
@@ -361,7 +361,7 @@ class History implements LogHistory {
   }
 }
 
-/** Scans older files until the log has an entry. @returns true if it has no older one */
+/** Scans older files until the WAL has an entry. @returns true if it has no older one */
 function* scanBack(log: CommittedLog, index: number): Steps<boolean> {
   while (log.firstIndex >= index) {
     if (!log.extendBack()) {
@@ -382,7 +382,7 @@ const canLearnMore = ({ program, solution }: Window, revision: number): boolean 
 const hasGaps = ({ withoutValueCount, undecidedCount, unnamedDeletions }: Gaps): boolean =>
   withoutValueCount + undecidedCount + unnamedDeletions > 0;
 
-/** Returns true if older entries may add to a page. They cannot fill a hole after the end of the log. */
+/** Returns true if older entries may add to a page. They cannot fill a hole after the end of the WAL. */
 const lacksPast = ({ holes, revisions }: ChangesPage, { values }: ChangesRequest, newest: number): boolean =>
   holes.some(({ fromRevision }) => fromRevision <= newest) ||
   revisions.some(

@@ -1,4 +1,4 @@
-/** A stored state from which a log is replayed. */
+/** A stored state from which a WAL is replayed. */
 
 import { checkHashInSteps, wrongHash } from '../../formats/checksum/snapshot-hash.js';
 import { decodeCompactRevision, metaKeys } from '../../formats/schema/meta.js';
@@ -44,18 +44,18 @@ export const readCompactRevision = (backend: MomentBackend): number =>
     ),
   );
 
-/** Scans older files until the log has this entry. Returns false if it does not reach that far. */
+/** Scans older files until the WAL has this entry. Returns false if it does not reach that far. */
 export async function reachBack(log: CommittedLog, index: number, pace: Pace): Promise<boolean> {
   while (log.firstIndex > index && log.extendBack()) {
-    await pace.pause('reading the log', log.scannedBytes / log.totalBytes);
+    await pace.pause('reading the WAL', log.scannedBytes / log.totalBytes);
   }
   return log.firstIndex <= index;
 }
 
 /**
- * - `shared`: the last put of the base is in the log, before the base's end.
- * - `foreign`: the log has other puts there, or another term.
- * - `unknown`: the log has no put there to compare.
+ * - `shared`: the last put of the base is in the WAL, before the base's end.
+ * - `foreign`: the WAL has other puts there, or another term.
+ * - `unknown`: the WAL has no put there to compare.
  */
 export type Lineage = 'shared' | 'foreign' | 'unknown';
 
@@ -83,7 +83,7 @@ export async function findLineage(
       hasPuts ||= puts.length > 0;
     }
     to = from - 1;
-    await pace.pause('comparing a backup with the log', 1 - to / index);
+    await pace.pause('comparing a backup with the WAL', 1 - to / index);
   }
   return hasPuts ? 'foreign' : 'unknown';
 }

@@ -9,7 +9,7 @@ import { EntryReplay } from '../replay/replay.js';
 import type { Base } from './base.js';
 import type { Pace } from './pace.js';
 
-/** Applies a log to a base with the server's own applier. Compactions only hide revisions. */
+/** Applies a WAL to a base with the server's own applier. Compactions only hide revisions. */
 export class LogReplay {
   readonly #base: Base;
   readonly #log: CommittedLog;
@@ -42,7 +42,7 @@ export class LogReplay {
 
   /**
    * Replays the entries of a revision, and sets the backend's checkpoint at the last moment at which it was the newest.
-   * @returns false if the log ends before that revision
+   * @returns false if the WAL ends before that revision
    */
   async passMoment(revision: number): Promise<boolean> {
     const checkpoint = (): void => {
@@ -55,7 +55,7 @@ export class LogReplay {
     return this.store.revision >= revision;
   }
 
-  /** Replays up to the entry that makes a revision, or to the end of the log. */
+  /** Replays up to the entry that makes a revision, or to the end of the WAL. */
   async advance(revision: number, onApplied?: () => void): Promise<void> {
     const { store } = this;
     const log = this.#log;
@@ -69,7 +69,7 @@ export class LogReplay {
       }
       if (this.#pace.isDue) {
         const share = (entry.index - this.#firstIndex) / (log.lastIndex - this.#firstIndex);
-        await this.#pace.pause('replaying the log', share);
+        await this.#pace.pause('replaying the WAL', share);
       }
     }
   }

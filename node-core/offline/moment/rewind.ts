@@ -57,12 +57,12 @@ export async function rewind(rewinding: Rewinding): Promise<'leases' | 'users' |
 }
 
 interface Logged {
-  /** The TTL in seconds of each lease of the moment that the log names. Undefined if the log does not prove it. */
+  /** The TTL in seconds of each lease of the moment that the WAL names. Undefined if the WAL does not prove it. */
   readonly ttls: ReadonlyMap<bigint, number | undefined>;
   readonly hasSameUsers: boolean;
 }
 
-/** The first entry that asks for the moment's last put is no later than the moment, if the log has all such entries. */
+/** The first entry that asks for the moment's last put is no later than the moment, if the WAL has all such entries. */
 async function searchLog({
   present: { backend, revision: newest },
   revision,
@@ -90,7 +90,7 @@ async function searchLog({
     }
     if (pace.isDue) {
       await pace.pause(
-        'searching the log',
+        'searching the WAL',
         (entry.index - log.firstIndex) / (log.lastIndex - log.firstIndex),
       );
     }

@@ -38,7 +38,7 @@ export interface MomentSources {
   withBackup<T>(backup: string, use: (path: string) => Promise<T>): Promise<T>;
   /** Gives `use` a snapshot of the present data. Resolves with undefined if their history lacks the revision. */
   withPresent<T>(use: (path: string) => Promise<T>): Promise<T | undefined>;
-  /** Rejects unless there is room for the snapshot, or for the changes of the log in the temporary directory. */
+  /** Rejects unless there is room for the snapshot, or for the changes of the WAL in the temporary directory. */
   requireRoom(place: 'snapshot' | 'temporary', bytes: number): Promise<void>;
 }
 
@@ -65,18 +65,18 @@ export interface KnownBackup {
 /** Says why no source gives the moment. The clauses hold paths as they are. */
 export interface LackingMoment {
   readonly kind: 'lacking';
-  /** A clause for each base that the log does not lead from, in the order in which they were tried. */
+  /** A clause for each base that the WAL does not lead from, in the order in which they were tried. */
   readonly unfit: readonly string[];
   /** The backups that are later than the moment. */
   readonly later: readonly KnownBackup[];
-  /** The backups out of the log's reach, or later than the moment, that seem to be of this cluster. */
+  /** The backups out of the WAL's reach, or later than the moment, that seem to be of this cluster. */
   readonly related: readonly KnownBackup[];
   /** What the present data lacks, if its history has the keys. */
   readonly present: 'leases' | 'users' | undefined;
 }
 
 /**
- * Replays the log on the first base that it continues, or else rewinds the present data.
+ * Replays the WAL on the first base that it continues, or else rewinds the present data.
  * @param target an empty file, open for reading and writing. The caller removes it unless the moment is saved.
  */
 export function saveMoment(sources: MomentSources, target: MomentFile): Promise<SavedMoment | LackingMoment> {
@@ -127,7 +127,7 @@ class MomentSearch {
       return undefined;
     }
     return this.#withBase(undefined, async (base) => {
-      const rebuilt = await this.#replay(base, log, 'shared', 'the log alone');
+      const rebuilt = await this.#replay(base, log, 'shared', 'the WAL alone');
       return rebuilt && this.#write(base, rebuilt, { kind: 'beginning' });
     });
   }
@@ -168,7 +168,7 @@ class MomentSearch {
     const isInReach = isInside && (await reachBack(log, index + 1, this.#pace));
     const lineage = isInReach ? await findLineage(base, log, this.#pace) : 'unknown';
     if (lineage === 'foreign') {
-      return this.#reject(`${path} ${notOfCluster} (it has other writes than the log)`);
+      return this.#reject(`${path} ${notOfCluster} (it has other writes than the WAL)`);
     }
     const isLater = revision > this.#sources.revision;
     if (isInReach && !isLater) {
@@ -186,8 +186,8 @@ class MomentSearch {
     }
     return this.#reject(
       isInside
-        ? `the log does not reach back to ${path} (it ends at entry ${index}, and the log is unbroken only from entry ${log.firstIndex})`
-        : `${path} ${mayBeOther} (it ends at entry ${index}, the log at ${log.lastIndex})`,
+        ? `the WAL does not reach back to ${path} (it ends at entry ${index}, and the WAL is unbroken only from entry ${log.firstIndex})`
+        : `${path} ${mayBeOther} (it ends at entry ${index}, the WAL at ${log.lastIndex})`,
     );
   }
 
@@ -215,7 +215,7 @@ class MomentSearch {
     const replay = await LogReplay.open(base, log, this.#pace);
     try {
       if (!(await replay.passMoment(revision))) {
-        return this.#reject(`${name} leads only to revision ${replay.store.revision}, where the log ends`);
+        return this.#reject(`${name} leads only to revision ${replay.store.revision}, where the WAL ends`);
       }
       const comparison = witness && (await compareWithWitness(replay, witness, this.#pace));
       if (comparison === 'different') {
@@ -228,7 +228,7 @@ class MomentSearch {
         );
       }
       if (comparison === undefined && lineage !== 'shared') {
-        return this.#reject(`${name} ${mayBeOther} (it has no write in common with the log)`);
+        return this.#reject(`${name} ${mayBeOther} (it has no write in common with the WAL)`);
       }
     } finally {
       await replay.close();

@@ -31,8 +31,8 @@ export interface FileBackendOptions {
 const changedBytesMax = 512 << 20;
 
 /**
- * The buckets of etcd's database file, which is only read. Changes stay in memory: they come from a log that was
- * not written to the file. Once the log is replayed, nothing changes any more.
+ * The buckets of etcd's database file, which is only read. Changes stay in memory: they come from a WAL that was
+ * not written to the file. Once the WAL is replayed, nothing changes any more.
  */
 export class FileBackend implements Backend {
   readonly #options: FileBackendOptions;
@@ -172,7 +172,7 @@ export class FileBackend implements Backend {
     this.#changes.set(bucket, fromBytes(key), value);
     if (this.#changes.bytes > changedBytesMax) {
       throw new OfflineError(
-        `the log has more than ${changedBytesMax >> 20} MiB of changes that the database lacks: start etcd on a copy of the directory`,
+        `the WAL has more than ${changedBytesMax >> 20} MiB of changes that the database lacks: start etcd on a copy of the directory`,
       );
     }
   }

@@ -127,7 +127,7 @@ async function replayOrExplain(
     );
     if (error instanceof Error && isOfLog) {
       throw new OfflineError(error.message, {
-        advice: `what the database has without the log is shown by etcdscope open ${shellWord(database)}`,
+        advice: `to see the database without the WAL, run etcdscope open ${shellWord(database)}`,
       });
     }
     throw error;

@@ -14,21 +14,21 @@ export interface DirectorySurvey {
   readonly memberId: bigint;
   /** Empty if the member's database does not have it, or is LMDB's, which would have to be copied. */
   readonly name: string;
-  /** The newest entry of the log. */
+  /** The newest entry of the WAL. */
   readonly last: { readonly term: number; readonly index: number };
   /** The newest entry of which the member knew that the cluster had accepted it. */
   readonly acceptedIndex: number;
 }
 
 /**
- * Reads the log of a stopped member, and little of its database.
+ * Reads the WAL of a stopped member, and little of its database.
  * @throws OfflineError and others for data that cannot be read
  */
 export async function surveyDirectory(path: string): Promise<DirectorySurvey> {
   const files = await findDataFiles(path);
   if (files.log === undefined) {
     throw new OfflineError(
-      `${path} is a file: only data directories have a log that shows which is the newest`,
+      `${path} is a file: only data directories have a WAL that shows which is the newest`,
     );
   }
   if (files.format === 'lmdb') {
@@ -44,7 +44,7 @@ export async function surveyDirectory(path: string): Promise<DirectorySurvey> {
   }
 }
 
-/** @param stored index of the last entry that the database has. Without it, the log is read from its last snapshot. */
+/** @param stored index of the last entry that the database has. Without it, the WAL is read from its last snapshot. */
 async function surveyLog(
   directory: string,
   stored: number | undefined,
@@ -62,7 +62,7 @@ async function surveyLog(
 }
 
 /**
- * Compares as Raft does in an election: the log that ends with the later term is newer, then the longer one. Of a
+ * Compares as Raft does in an election: the WAL that ends with the later term is newer, then the longer one. Of a
  * majority of the members, the newest has everything that the cluster had accepted.
  * @returns a positive number if `one` is newer
  */

@@ -1,4 +1,4 @@
-/** Chooses the stored state that the log continues. */
+/** Chooses the stored state that the WAL continues. */
 
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -32,7 +32,7 @@ export interface BaseSources {
 
 export interface Choice {
   readonly base: Base;
-  /** True if the base is sound, and the log has all entries after it that any file has. */
+  /** True if the base is sound, and the WAL has all entries after it that any file has. */
   readonly isComplete: boolean;
   /** Other states of the same cluster, which may have what the base has lost. */
   readonly others: readonly Base[];
@@ -51,7 +51,7 @@ class BaseSearch {
   /** The last entry that a complete result has. */
   readonly #lastIndex: number;
   readonly #rejected: string[] = [];
-  /** Sound states of this cluster that the log does not take to the last entry. */
+  /** Sound states of this cluster that the WAL does not take to the last entry. */
   readonly #incomplete: Base[] = [];
 
   constructor(examination: Examination, sources: BaseSources) {
@@ -99,7 +99,7 @@ class BaseSearch {
       return undefined;
     }
     if (!this.#examination.evidence.hasBeginning) {
-      this.#rejected.push(`The log in ${log.directory} does not reach back to a cluster without keys.`);
+      this.#rejected.push(`The WAL in ${log.directory} does not reach back to a cluster without keys.`);
       return undefined;
     }
     const base: Base = {
@@ -126,8 +126,8 @@ class BaseSearch {
       this.#incomplete.push(base);
       this.#rejected.push(
         base.kind === 'log'
-          ? `The log in ${base.path} lacks entry ${reach + 1}.`
-          : `${name} has entry ${base.state.index}, and the log lacks entry ${reach + 1}.`,
+          ? `The WAL in ${base.path} lacks entry ${reach + 1}.`
+          : `${name} has entry ${base.state.index}, and the WAL lacks entry ${reach + 1}.`,
       );
     }
     return reach >= this.#lastIndex;
@@ -141,7 +141,7 @@ class BaseSearch {
     const audit =
       (base === bases[0] ? ofNewest : undefined) ?? new Reconstruction(base.state, evidence).audit();
     if (audit.isContradicted) {
-      return 'contradicts the log: it is damaged, of another cluster, or from before a restore';
+      return 'contradicts the WAL: it is damaged, from another cluster, or from before a restore';
     }
     return base.kind !== 'backup' || this.#isOfCluster(base, audit)
       ? undefined
@@ -187,7 +187,7 @@ class BaseSearch {
       }
       const last = this.#incomplete.at(-1);
       if (last?.path === path && backups.includes(path) && this.#reach(last) === last.state.index) {
-        // The log reaches older backups even less.
+        // The WAL reaches older backups even less.
         break;
       }
     }

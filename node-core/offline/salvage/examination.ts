@@ -18,7 +18,7 @@ import type { Places } from './places.js';
 import type { Progress } from './progress.js';
 import { type Audit, type Evidence, Reconstruction } from './reconstruction/reconstruct.js';
 
-/** A stored state that the log may continue. */
+/** A stored state that the WAL may continue. */
 export interface Base {
   readonly kind: SalvageSource['kind'];
   readonly path: string;
@@ -59,7 +59,7 @@ export interface Examination {
 const phrasesMax = 5;
 /** Without its first anchors, an audit can find other false ones. */
 const retriesMax = 2;
-/** So many puts that the log does not know are no longer a damaged page. */
+/** So many puts that the WAL does not know are no longer a damaged page. */
 const foreignRowsMin = 3;
 
 export const listMembers = ({ buckets }: StoredState): ClusterMember[] =>
@@ -110,16 +110,16 @@ export function examine(options: ExaminationOptions): Examination {
     ({ audit, evidence } = auditDatabase(stored, evidence));
   }
   if (log !== undefined && stored !== undefined && audit !== undefined && isForeign(log, stored, audit)) {
-    damage.push(`The log in ${log.directory} and ${databaseName} are not from the same cluster.`);
+    damage.push(`The WAL in ${log.directory} and ${databaseName} are not from the same cluster.`);
     doubts.push(
-      'The log was not used, so the writes after the last transaction of the database are unknown.',
+      'The WAL was not used, so the writes after the last transaction of the database are unknown.',
     );
     const empty = LogOutline.read(undefined, names, () => undefined);
     evidence = { ...evidence, log: undefined, outline: empty, hasBeginning: false };
     audit = new Reconstruction(stored, evidence).audit();
   }
   if (audit?.isContradicted === true) {
-    const witness = evidence.log === undefined ? 'its own leases' : 'the log';
+    const witness = evidence.log === undefined ? 'its own leases' : 'the WAL';
     damage.push(`${databaseName} contradicts ${witness}: some of its pages are outdated or changed.`);
   }
   if (places.member === undefined && file !== undefined) {
@@ -142,7 +142,7 @@ export function examine(options: ExaminationOptions): Examination {
   };
 }
 
-/** Audits the member's database, and corrects the assumptions that writes from before the log disprove. */
+/** Audits the member's database, and corrects the assumptions that writes from before the WAL disprove. */
 function auditDatabase(stored: StoredState, assumed: Evidence) {
   const run = (evidence: Evidence) => ({ evidence, audit: new Reconstruction(stored, evidence).audit() });
   const first = run(assumed);

@@ -131,7 +131,7 @@ async function salvage(
   }
 }
 
-/** Returns true if nothing is damaged, and the log continues the database to its end. */
+/** Returns true if nothing is damaged, and the WAL continues the database to its end. */
 function isSound({ damage, bases: [newest], evidence: { log } }: Examination): boolean {
   const index = newest?.state.index ?? 0;
   return (
@@ -174,7 +174,7 @@ function describeAge(
   }
   const reach = log.entries.findReach(index);
   return !isComplete && reach < log.entries.lastIndex && log.damage.length === 0
-    ? [`${newest.path} has entry ${index}, and the log lacks entry ${reach + 1}.`]
+    ? [`${newest.path} has entry ${index}, and the WAL lacks entry ${reach + 1}.`]
     : [];
 }
 
@@ -233,12 +233,12 @@ const closeAll = (state: OfflineState['state'], backend: SalvagedBackend, files:
 function describeEnd(log: MemberLog | undefined): string[] {
   if (log?.isEndLost === true) {
     return [
-      `The ${log.entries.length === 0 ? 'log' : 'end of the log'} is lost, so later writes cannot be ruled out.`,
+      `The ${log.entries.length === 0 ? 'WAL' : 'end of the WAL'} is lost, so later writes cannot be ruled out.`,
     ];
   }
   // A disk that has damaged other data may have confirmed this write, too.
   return log?.isTorn === true
-    ? ['The last write to the log is torn, so later writes cannot be ruled out.']
+    ? ['The last write to the WAL is torn, so later writes cannot be ruled out.']
     : [];
 }
 

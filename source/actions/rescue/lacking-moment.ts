@@ -44,7 +44,7 @@ function explainBases({ unfit: [first, ...others], later }: LackingMoment): stri
   }
   const [only, ...more] = later;
   if (only === undefined) {
-    return 'no backup is known to which the log can be applied';
+    return 'no backup is known to which the WAL can be applied';
   }
   return more.length === 0
     ? `${only.path} is newer than that moment`
@@ -56,10 +56,10 @@ function advise({ related }: LackingMoment, revision: number, isDamaged: boolean
   const nearest = sorted.findLast((backup) => backup.revision <= revision) ?? sorted[0];
   const sources = [
     'name a backup from shortly before that revision with --backups PATH',
-    "try another member's log",
+    "try another member's WAL",
   ];
   const ways = [
-    // No backup helps if the log is damaged after the moment.
+    // No backup helps if the WAL is damaged after the moment.
     ...(isDamaged ? sources.toReversed() : sources),
     ...(nearest === undefined ? [] : [describeNearest(nearest)]),
   ];

@@ -26,7 +26,7 @@ export interface MomentRequest extends Fetching {
   readonly revision: number;
   /** The directory of the member's write-ahead log, or a sentence that says why there is none. */
   readonly log: string | { readonly reason: string };
-  /** Snapshots that may serve as a base for the log, in the order in which they are tried. */
+  /** Snapshots that may serve as a base for the WAL, in the order in which they are tried. */
   readonly backups: readonly string[];
   /** The cluster, or the server of the member's data directory. Undefined if that data is damaged. */
   readonly client: EtcdClient | undefined;
@@ -167,9 +167,9 @@ function createSources(
 export function describeOrigin({ origin }: SavedMoment): string {
   switch (origin.kind) {
     case 'backup':
-      return `${safeText(origin.path)} (revision ${formatNumber(origin.revision)}) and the log`;
+      return `${safeText(origin.path)} (revision ${formatNumber(origin.revision)}) and the WAL`;
     case 'beginning':
-      return 'the log, which reaches back to the beginning of the cluster';
+      return 'the WAL, which reaches back to the beginning of the cluster';
     case 'present':
       return "etcd's own history";
   }
@@ -181,6 +181,6 @@ export function describeProof({ origin, isCompared }: SavedMoment): string {
     return 'Keys, their leases, users and roles are as they were. Alarms, leases without keys, and the history before the last compaction may be left out.';
   }
   return isCompared
-    ? 'Verified: replayed to its end, the log gives the keys and values that the member has.'
+    ? 'Verified: replayed to its end, the WAL gives the keys and values that the member has.'
     : "Not compared with the member's own data, because its files are damaged.";
 }

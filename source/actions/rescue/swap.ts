@@ -104,7 +104,7 @@ async function planRenames(directories: DataDirectories, keptName: string): Prom
     return [ofData];
   }
   const blocker = join(workDirectory(wal), 'blocker');
-  await writeFile(blocker, 'etcdscope is replacing this log: run the same command again to finish.\n', {
+  await writeFile(blocker, 'etcdscope is replacing this WAL: run the same command again to finish.\n', {
     flush: true,
   });
   return [

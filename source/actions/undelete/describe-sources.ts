@@ -75,26 +75,26 @@ export function describeLacks({ found, restoration, log }: FoundDeletion): reado
   const inBackup = backups.length === 0 ? none : 'no known backup has them';
   return [
     ...problems,
-    ...listKeys('Check these, whose backup may lack their last change:', doubtful),
+    ...listKeys('Check these keys, because their backup may lack their last change:', doubtful),
     ...listKeys(
-      `Missing: ${formatCount(missing.length, 'deleted key')} whose value the log lacks; ${inBackup}. Run etcdscope undelete with ${again}--backups PATH, or apply them again from your manifests:`,
+      `Missing: ${formatCount(missing.length, 'deleted key')} whose value the WAL lacks; ${inBackup}. Run etcdscope undelete with ${again}--backups PATH, or apply them again from your manifests:`,
       missing,
     ),
-    ...listKeys('Missing, if they existed: the log does not prove the state of these keys:', undecided),
+    ...listKeys('Missing, if they existed: the WAL does not prove the state of these keys:', undecided),
     ...(isCut
       ? [
-          `The deletion of the namespace began before the log does, so objects are missing: ${adviseBackup(log)}.`,
+          `The deletion of the namespace began before the WAL does, so objects are missing: ${adviseBackup(log)}.`,
         ]
       : []),
     ...(unproven === 0
       ? []
       : [
-          `More may be missing: ${formatCount(unproven, 'revision')} since rev ${formatNumber(found.since)} may have deleted keys that the log never names, or does not prove; ${adviseBackup(log)}.`,
+          `More may be missing: ${formatCount(unproven, 'revision')} since rev ${formatNumber(found.since)} may have deleted keys that the WAL never names, or does not prove; ${adviseBackup(log)}.`,
         ]),
     ...(unplaced === 0
       ? []
       : [
-          `More may be missing: the log has ${formatCount(unplaced, 'deletion')} up to rev ${formatNumber(found.since)} whose outcome or revision it does not prove; ${adviseBackup(log)}.`,
+          `More may be missing: the WAL has ${formatCount(unplaced, 'deletion')} up to rev ${formatNumber(found.since)} whose outcome or revision it does not prove; ${adviseBackup(log)}.`,
         ]),
   ];
 }

@@ -194,7 +194,7 @@ async function explainNoDeletion(
   const name = keyText(toBytes(key));
   if (past === undefined) {
     return refuse(
-      `no deletion of ${name} was found in the log, which proves nothing before rev ${formatNumber(since)}; ${snapshotAdvice}`,
+      `no deletion of ${name} was found in the WAL, which proves nothing before rev ${formatNumber(since)}; ${snapshotAdvice}`,
     );
   }
   const existed = ((await collectKeys(past.readKeys([key], signal, { keysOnly: true }))) ?? []).length > 0;

@@ -1,4 +1,4 @@
-/** Looks for deleted keys in etcd's history, and in the member's log if that history has nothing or only a part. */
+/** Looks for deleted keys in etcd's history, and in the member's WAL if that history has nothing or only a part. */
 
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { formatCount } from '../../base/text/quantities.js';
@@ -27,7 +27,7 @@ export interface DeletionSearch extends RestoreOptions {
 export interface SearchPorts {
   /** The cluster, or the file of `--file`. */
   readonly source: UndeletePorts;
-  /** The log and the backups of the source. */
+  /** The WAL and the backups of the source. */
   readonly older: OlderSources;
   /** The cluster, if it is not the source. */
   readonly cluster?: UndeletePorts | undefined;
@@ -130,14 +130,14 @@ async function searchLog(
   };
 }
 
-/** Says why the log cannot rule out that a key was deleted. Undefined if it can. */
+/** Says why the WAL cannot rule out that a key was deleted. Undefined if it can. */
 async function explainDoubt(
   key: ByteString,
   revision: number | undefined,
   log: LoggedPast,
 ): Promise<string | undefined> {
   if (log.undecided.has(key)) {
-    return 'the log does not prove whether the key existed then: try another moment, or a backup';
+    return 'the WAL does not prove whether the key existed then: try another moment, or a backup';
   }
   if (revision !== undefined) {
     return undefined;
@@ -147,5 +147,5 @@ async function explainDoubt(
   const unproven = changes.unproven + changes.unplaced;
   return unproven === 0 || changes.deletions.size > 0
     ? undefined
-    : `the log proves no value of ${keyText(toBytes(key))}, which ${formatCount(unproven, 'revision')} may have deleted without naming it, or without proof; add --backups PATH, or take it from a backup with --file SNAPSHOT`;
+    : `the WAL proves no value of ${keyText(toBytes(key))}, which ${formatCount(unproven, 'revision')} may have deleted without naming it, or without proof; add --backups PATH, or take it from a backup with --file SNAPSHOT`;
 }

@@ -23,7 +23,7 @@ import { type OpenObjects, withDecryptedObjects } from './open-objects.js';
 const portMax = 65_535;
 
 const gapsNotice =
-  'The log may lack objects of that time. kubectl prints a warning that names them; k9s does not show it.\n';
+  'The WAL may lack objects of that time. kubectl prints a warning that names them; k9s does not show it.\n';
 
 /** Serves until it is interrupted. */
 export async function runServe(invocation: Invocation, operands: readonly string[]): Promise<number> {

@@ -90,7 +90,7 @@ async function findDataTime({ client, target }: OpenObjects, nowMs: number): Pro
 
 /** The rules assume that an object which the WAL lacks did not exist. */
 function reportGaps(gaps: GapTally): readonly KubernetesFinding[] {
-  const title = 'The log lacks objects of that time, so a finding about a missing object may be wrong';
+  const title = 'The WAL lacks objects of that time, so a finding about a missing object may be wrong';
   return gaps.isEmpty ? [] : [toFinding({ id: 'reading' }, reportUnknown(title, gaps.describe(3).join(' ')))];
 }
 

@@ -94,7 +94,7 @@ interface DescribedStep {
     | undefined;
   /** A summary of what this revision changed. It quotes values, so it must be escaped for a terminal. */
   readonly change: string;
-  /** The client that wrote it past the API server, if the log shows one. */
+  /** The client that bypassed the API server to write it, if the WAL names the client. */
   readonly bypassUser?: string | undefined;
 }
 

@@ -109,7 +109,7 @@ export async function findStart(
     throw new ExpectedError(found.reason);
   }
   const { oldestLogged: revision, newest, isCompacted: isCut } = found;
-  const text = `No known time of the log is that early, so this is all of it, since rev ${formatNumber(revision)}.`;
+  const text = `The WAL has no time that early, so all of it is shown, since rev ${formatNumber(revision)}.`;
   await write(io.stderr, `${text}\n`);
   return { moment: { revision, time: undefined }, newest, isCut };
 }

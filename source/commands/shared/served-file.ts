@@ -84,9 +84,9 @@ export function describeContents({ replayed, uncertain, salvage }: FileContents)
   return [
     ...(uncertain === 0
       ? []
-      : [`left out: ${entries(uncertain)} at the end of the log, which the cluster may not have accepted`]),
+      : [`left out: ${entries(uncertain)} at the end of the WAL, which the cluster may not have accepted`]),
     ...(replayed === 0 || salvage !== undefined
       ? []
-      : [`included: ${entries(replayed)} of the log that the database lacked`]),
+      : [`included: ${entries(replayed)} of the WAL that the database lacked`]),
   ];
 }

@@ -43,7 +43,7 @@ export const openBar = (needsKeys: boolean, left: TimeBar | undefined): TimeBar 
   step: left?.step,
 });
 
-/** The last part adds the writes past the API server among the marks, so the selected one is looked up again. */
+/** The last part adds the writes that bypassed the API server among the marks, so the selected one is looked up again. */
 function keepSelection({ cursor, timeline: before }: TimeBar, { marks }: Timeline): BarCursor | undefined {
   const selected = cursor?.markFromEnd === undefined ? undefined : before?.marks.at(-1 - cursor.markFromEnd);
   const index = marks.findLastIndex(

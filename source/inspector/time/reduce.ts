@@ -126,7 +126,7 @@ function startMomentSearch(state: TimeState, text: string, use: MomentUse): Time
   }
   if (parsed.wanted.kind === 'now') {
     if (use === 'log') {
-      return step(state, [], [createWarning('The log already shows all new changes.')]);
+      return step(state, [], [createWarning('The Watch pane already shows all new changes.')]);
     }
     return step({ ...state, search: undefined }, [], [{ type: 'choose-moment', moment: undefined }]);
   }
@@ -141,7 +141,7 @@ function watchSince({ revision }: Moment, newest: number): readonly Intent[] {
   if (revision >= oldest) {
     return [{ type: 'watch-since', revision, newest }];
   }
-  const kept = `The log keeps ${formatNumber(logLimits.entries)} changes, so it begins at rev ${formatNumber(oldest)}`;
+  const kept = `The Watch pane keeps ${formatNumber(logLimits.entries)} changes, so it begins at rev ${formatNumber(oldest)}`;
   return [
     { type: 'watch-since', revision: oldest, newest },
     createWarning(`${kept}. Run etcdscope watch --rev ${revision} to see all of them.`),
@@ -165,7 +165,7 @@ function applyRefusal(
     return finishMomentSearch(state, [createWarning(reason)]);
   }
   return finishMomentSearch(state, [
-    createWarning('No known time of the write-ahead log is that early, so this is all of it.'),
+    createWarning('The WAL has no time that early, so all of it is shown.'),
     ...watchSince({ revision: reach.oldest + 1, time: undefined }, reach.newest),
   ]);
 }
@@ -190,7 +190,7 @@ function showLogged(state: TimeState, logged: LoggedMoment): TimeStep {
   if (logged.revision !== state.moment?.revision || !(isFirst || logged.newGaps.length > 0)) {
     return step(state);
   }
-  const source = `Compacted in etcd: ${logged.origin?.text ?? 'this comes from the log'}.`;
+  const source = `Compacted in etcd: ${logged.origin?.text ?? 'this comes from the WAL'}.`;
   const warnings = state.logWarning === undefined ? [] : [state.logWarning];
   const text = [...(isFirst ? [source, ...warnings] : []), ...logged.newGaps].join(' ');
   const notice: Intent = {

@@ -38,7 +38,7 @@ export interface PastState {
   readonly end: PastEnd | undefined;
   /** Set at the end if the write-ahead log was read. */
   readonly origin?: LogOrigin;
-  /** By revision, the clients that wrote past the API server. Set with `origin`. */
+  /** By revision, the clients that bypassed the API server. Set with `origin`. */
   readonly bypassUsers?: ReadonlyMap<number, string> | undefined;
   /** Why reading failed. */
   readonly failure: string | undefined;

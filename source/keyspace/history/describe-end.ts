@@ -26,8 +26,8 @@ function unknownTexts({
 }: Extract<HistoryEnd, { kind: 'unknown' }>): readonly [string, string] {
   const at = `at rev ${formatNumber(revision)}`;
   return isPresent
-    ? [`the key existed ${at}, with a value from before the log begins`, 'older value not in the log']
-    : [`the log does not prove the key's state ${at}`, 'older state not proven'];
+    ? [`the key existed ${at}, with a value from before the WAL begins`, 'older value not in the WAL']
+    : [`the WAL does not prove the key's state ${at}`, 'older state not proven'];
 }
 
 const compactedTexts = (oldest: number): readonly [string, string] => [
@@ -49,7 +49,7 @@ function createdTexts({
   }
   const left = describeUnseen(unseen);
   const doubt = isLogged
-    ? `${formatCount(unseen, 'revision')} may have deleted an earlier generation, which the log does not name`
+    ? `${formatCount(unseen, 'revision')} may have deleted an earlier generation, which the WAL does not name`
     : `no earlier generation found, ${left}; undelete checks all`;
   return [
     `${isWhole ? '' : `${since}; `}${doubt}`,

@@ -7,7 +7,7 @@ import { describeDiff, diffValues, isAboutEncryption } from './value-diff.js';
 
 const unreadValues: Partial<Record<HistoryEnd['kind'], string>> = {
   compacted: 'the value before it is compacted',
-  unknown: 'the value before it is not in the log',
+  unknown: 'the value before it is not in the WAL',
 };
 
 /**

@@ -26,7 +26,7 @@ export interface ChangeWords {
 export interface ChangeNotes {
   /** The writer of the change; empty if no writer was found. */
   writer?: string;
-  /** Set if the log shows that the change went past the API server. `writer` is then the client's name. */
+  /** Set if the log shows that the change bypassed the API server. `writer` is then the client's name. */
   isBypass?: true;
   /** `words` is undefined if nothing can be said about the change. */
   described?: { readonly words: ChangeWords | undefined };

@@ -23,7 +23,7 @@ export async function readCatalog(source: ObjectSource, signal?: AbortSignal): P
     // Past the compaction, a key whose value is older than the log is only counted.
     const count = source.revision === undefined ? 0 : await source.count({ kind: definitions }, signal);
     while (trees.length + unreadable.count < count) {
-      unreadable.add('its value is from before the log begins');
+      unreadable.add('its value is from before the WAL begins');
     }
   }
   return new KindCatalog(trees, unreadable);

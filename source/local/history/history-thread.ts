@@ -1,4 +1,4 @@
-/** One run of the thread that reads a log. */
+/** One run of the thread that reads a WAL. */
 
 import { Worker } from 'node:worker_threads';
 import type { ReadOptions } from '../../../node-core/offline/history/log-history.js';
@@ -73,7 +73,7 @@ export class HistoryThread {
     this.#worker
       .on('message', (message: FromThread) => this.#receive(message))
       .on('error', (error) => this.end(explainCrash(error)))
-      .on('exit', () => this.end(new ExpectedError('the thread that reads the log ended early')));
+      .on('exit', () => this.end(new ExpectedError('the thread that reads the WAL ended early')));
   }
 
   get hasEnded(): boolean {
@@ -153,5 +153,5 @@ function toError(failure: Failure): Error {
 
 const explainCrash = (error: unknown): unknown =>
   errorCode(error) === 'ERR_WORKER_OUT_OF_MEMORY'
-    ? new ExpectedError('the index of the log needs more than 2 GB of memory: ask for a shorter past')
+    ? new ExpectedError('the index of the WAL needs more than 2 GB of memory: ask for a shorter period')
     : error;

@@ -216,7 +216,7 @@ test('refused repeats of restored writes are no damage, and hide none', async (t
       'latin1',
     );
     await assert.rejects(assertSound(host.data, host.temporary, text), ({ actual }) =>
-      /contradicts the log/u.test(actual),
+      /contradicts the WAL/u.test(actual),
     );
   };
   const restored = await host.restore(backup);

@@ -43,7 +43,7 @@ test('plain keys come back from the log, but a recent deletion is not mixed with
     const { code, stderr } = await host.run('undelete', ...words, '--yes');
     assert.deepEqual([code, await read()], [0, values], stderr);
   }
-  assert.match((await host.run('undelete', '/a/5')).stderr, /no deletion of \/a\/5 was found in the log/u);
+  assert.match((await host.run('undelete', '/a/5')).stderr, /no deletion of \/a\/5 was found in the WAL/u);
 });
 
 const keyOf = (name: string): string => `/registry/configmaps/shop/${name}`;

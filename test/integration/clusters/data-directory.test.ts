@@ -60,7 +60,7 @@ test('a database that the leader had sent replaces an older one, as at the next 
   const { client, contents } = await openServed(t, join(etcd.directory, 'm1'));
   const { kvs } = await client.kv.range({ key: Buffer.from('a') });
   assert.equal(Buffer.from(kvs[0]?.value ?? []).toString(), '2');
-  assert.equal(contents.replayed, 0, 'the change came from the log, not from the newer database');
+  assert.equal(contents.replayed, 0, 'the change came from the WAL, not from the newer database');
 });
 
 test('a damaged log is named, and the way to the database alone', async (t) => {

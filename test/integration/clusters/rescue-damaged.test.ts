@@ -58,7 +58,7 @@ const outages: Readonly<
     },
     damage: ({ data }) => zeroPagesWith(databaseOf(data), '/app/k25'),
   },
-  'a changed record of the log': {
+  'a changed record of the WAL': {
     keys: 60,
     damage: async ({ data }) => {
       const bytes = await readFile(logOf(data));

@@ -96,7 +96,7 @@ async function setUp(t: TestContext) {
   return { etcd, client, endpoints, env, run, registry: new Registry(client) };
 }
 
-const origin = /^history since 2026-03-03 02:00, from this host's log$/mu;
+const origin = /^history since 2026-03-03 02:00, from this host's WAL$/mu;
 
 function parseJson(title: string, text: string): Record<string, unknown> {
   const [reference, value] = [new JsonReference(), JSON.parse(text) as Record<string, unknown>];
@@ -162,7 +162,7 @@ test('the commands print after a compaction what they printed before it', async 
     file,
   );
   assert.equal(log.code, 0);
-  assert.match(log.stderr, /from the data directory's log/u);
+  assert.match(log.stderr, /from the data directory's WAL/u);
   assert.match(
     log.stdout,
     /^>02:19:00 +~ configmaps shop\/kept .*\n>02:19:00 +− configmaps shop\/lost .*\n>02:19:00 +− secrets shop\/token .*\n$/u,
@@ -210,7 +210,7 @@ test('a value from before the log is named, and is neither empty nor absent', as
   await registry.passMinutes(30);
   await etcd.etcdctl('compact', String(registry.revision), '--physical');
   const leftOut =
-    /Left out: 1 key that existed, with a value from before the log begins: \/registry\/configmaps\/shop\/early\./u;
+    /Left out: 1 key that existed, with a value from before the WAL begins: \/registry\/configmaps\/shop\/early\./u;
 
   const [all, one, object, history, tooOld, watched, top] = await Promise.all([
     run(`get --prefix /registry/configmaps/ --rev ${then} -w json`),
@@ -243,7 +243,7 @@ test('a value from before the log is named, and is neither empty nor absent', as
   assert.match(all.stderr, leftOut);
   for (const { code, stdout, stderr } of [one, object]) {
     assert.deepEqual([code, stdout], [1, '']);
-    assert.match(stderr, /shop\/early existed at rev \d+, but its value was written before the log begins/u);
+    assert.match(stderr, /shop\/early existed at rev \d+, but its value was written before the WAL begins/u);
   }
   assert.deepEqual(parseJson('history', history.stdout)['end'], { kind: 'unknown', revision: then + 5 });
   assert.match(tooOld.stderr, /does not reach 2026-03-03 01:00:00: .* first known time is 2026-03-03 02:/u);
@@ -253,7 +253,7 @@ test('a value from before the log is named, and is neither empty nor absent', as
     env,
   });
   t.after(() => serve.signal('SIGKILL'));
-  await serve.see('The log may lack objects', 'stderr');
+  await serve.see('The WAL may lack objects', 'stderr');
   const listed = await promisify(execFile)(
     kubernetesBinary('kubectl'),
     ['get', 'configmaps', '-n', 'shop', '-o', 'name'],

@@ -25,7 +25,7 @@ test('a moment behind a damaged file of the log is refused with the name of that
   ]) {
     const { code, stderr } = await host.run(...command, `--rev=${revision}`, `--backups=${base}`);
     assert.equal(code, 1, stderr);
-    assert.match(stderr, /cannot be rebuilt.*0-0+\.wal .* Try another member's log/u);
+    assert.match(stderr, /cannot be rebuilt.*0-0+\.wal .* Try another member's WAL/u);
     assert.doesNotMatch(stderr, /database is damaged/u);
   }
 });

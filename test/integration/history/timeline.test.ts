@@ -107,20 +107,20 @@ for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'], '3.5')) {
     );
     assert.match(
       story,
-      new RegExp(`! {2}ann went past the API server: 1 put of ${rates}, rev ${direct}\n`, 'u'),
+      new RegExp(`! {2}ann bypassed the API server: 1 put of ${rates}, rev ${direct}\n`, 'u'),
     );
     assert.match(story, /D {2}25 objects deleted in namespace shop/u);
     assert.match(story, /The API server writes as node-master1/u);
-    assert.match(history, /past the API server, by ann: created/u);
+    assert.match(history, /bypassed the API server, by ann: created/u);
     assert.deepEqual(
       watched
         .split('\n')
-        .filter((line) => line.includes('past the API server'))
+        .filter((line) => line.includes('bypassed the API server'))
         .map((line) => /by .*/u.exec(line)?.[0]),
       [`by ann  rev ${direct}`],
     );
     assert.match(triage, /▲ ann wrote to the registry directly/u);
-    assert.doesNotMatch(plain, /past the API server/u);
+    assert.doesNotMatch(plain, /bypassed the API server/u);
     const reference = new JsonReference();
     reference.validate('timeline', JSON.parse(json));
     reference.validate('timeline', JSON.parse(remote));

@@ -43,7 +43,7 @@ test('a restored cluster tells what its log cannot name, and its snapshot brings
   await compactAll(client);
 
   const expectations = [
-    [['timeline'], /at least 1 key deleted below \/routes\/; the log does not name older keys/u],
+    [['timeline'], /at least 1 key deleted below \/routes\/; the WAL does not name older keys/u],
     [['timeline', `--backups=${origin}`], /^(?!.*does not name).*changes in rev/su],
     [['timeline', `--backups=${origin}`], /etcdscope undelete .* --backups=\S+origin\.db$/mu],
     [inShop, withoutDefinition],
@@ -93,7 +93,7 @@ test('the values of plain puts come back after the deletion of all keys, without
   ]);
   assert.match(values.stdout, /unplaced\s*second/u, values.stderr);
   assert.match(versions.stdout, new RegExp(`^ *${revision} .*^ *${revision - 1} `, 'msu'));
-  assert.match(`${old.code} ${old.stderr}`, /^1 .*the log has 1 deletion up to rev/su);
+  assert.match(`${old.code} ${old.stderr}`, /^1 .*the WAL has 1 deletion up to rev/su);
   const { code, stderr } = await host.run('undelete', '--prefix', '/routes/', '--yes');
   const { kvs } = await client.kv.range({ key: bytes('/routes/'), rangeEnd: bytes('/routes0') });
   assert.deepEqual([code, kvs.map(({ value }) => text(value))], [1, ['unplaced', 'second']], stderr);

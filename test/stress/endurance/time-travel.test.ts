@@ -116,8 +116,8 @@ for (const version of oldestAndNewest) {
     shell.type('j');
     await shell.see('as it is');
     shell.type(':at 3\r');
-    await shell.see('▲ PAST (log): rev 3');
-    await shell.see(/history since .+, from this host's log/u);
+    await shell.see('▲ PAST (WAL): rev 3');
+    await shell.see(/history since .+, from this host's WAL/u);
     await shell.see(/lost +rev 3/u);
     await shell.see('as it was');
     shell.type(':at now\r');

@@ -49,7 +49,7 @@ export function judge(fixture: Fixture, traces: Traces, claim: Claim, result: Co
   const always = [
     ...checkProven(truth, claim, result),
     ...(traces.hasSoundBase && !claim.isComplete
-      ? ['a sound base and the log exist, but the result is not complete']
+      ? ['a sound base and the WAL exist, but the result is not complete']
       : []),
     ...checkNamed(history, traces, claim, result),
   ];

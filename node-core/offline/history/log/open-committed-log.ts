@@ -13,10 +13,10 @@ import { Segment, unlessLost } from './segment.js';
 const foundingTerm = 1;
 
 /**
- * Opens the log in a directory, and scans it back to the newest file with a committed entry.
+ * Opens the WAL in a directory, and scans it back to the newest file with a committed entry.
  * @param clusterId passes over the files of other clusters
- * @param tailBytes begins with about so much of the newest file. Damage before that part then shortens the log's
- * beginning, not its end, which suits only the log of a running member.
+ * @param tailBytes begins with about so much of the newest file. Damage before that part then shortens the WAL's
+ * beginning, not its end, which suits only the WAL of a running member.
  * @throws OfflineError if there is no log, ErrnoException
  */
 export function openCommittedLog(directory: string, clusterId?: bigint, tailBytes?: number): CommittedLog {
@@ -137,7 +137,7 @@ class LogFiles implements CommittedLog {
 
   *read(from: number, to: number): Generator<Entry, void> {
     if (from <= to && (from < this.firstIndex || to > this.lastIndex)) {
-      throw new RangeError(`entries ${from} to ${to} are not in the log`);
+      throw new RangeError(`entries ${from} to ${to} are not in the WAL`);
     }
     for (const { segment, first, last } of this.#layout.parts) {
       if (Math.max(from, first) <= Math.min(to, last)) {
@@ -179,7 +179,7 @@ class LogFiles implements CommittedLog {
     }
     if (foreign !== undefined) {
       const id = foreign.identity.clusterId.toString(16);
-      throw new OfflineError(`the log in ${this.#directory} is that of another cluster, ${id}`);
+      throw new OfflineError(`the WAL in ${this.#directory} belongs to another cluster, ${id}`);
     }
     throw new OfflineError(`${this.#directory} has no readable file of a write-ahead log`);
   }

@@ -50,7 +50,7 @@ export class Linker {
     facts.firstRow.set(step + 1, facts.rowCount);
     if (facts.rowCount > spareRows + rowsPerNameMax * (firstOp.get(step + 1) + names.keys.count)) {
       throw new ExpectedError(
-        'the log deletes too many keys whose existence it does not show: take a backup, and the history after it is exact',
+        'the WAL deletes too many keys whose existence it does not show: take a backup, and the history after it is exact',
       );
     }
   }
@@ -107,7 +107,7 @@ export class Linker {
     this.#areLeasesNamed = true;
   }
 
-  /** Takes the last step. After a deletion of all keys, the log names each key that exists, and its lease. */
+  /** Takes the last step. After a deletion of all keys, the WAL names each key that exists, and its lease. */
   noteWipe(step: number): void {
     const facts = this.#facts;
     const program = this.#program;

@@ -1,4 +1,4 @@
-/** Reads the names and revisions of the live keys, and ties them to entries of the log. */
+/** Reads the names and revisions of the live keys, and ties them to entries of the WAL. */
 
 import type {
   RangeRequest,
@@ -157,7 +157,7 @@ export async function readRange(
   const liveId = response.header?.clusterId ?? id;
   if (liveId !== id) {
     throw new ExpectedError(
-      `the log belongs to cluster ${id.toString(16)}, and the endpoint to cluster ${liveId.toString(16)}: run this on a host of that cluster`,
+      `the WAL belongs to cluster ${id.toString(16)}, and the endpoint to cluster ${liveId.toString(16)}: run this on a host of that cluster`,
     );
   }
   return response;

@@ -1,4 +1,4 @@
-/** The requests of a part of the log as tables of numbers. Values stay on disk. */
+/** The requests of a part of the WAL as tables of numbers. Values stay on disk. */
 
 import {
   type Compare,
@@ -54,7 +54,7 @@ const guardFlags = CompareResult.EQUAL | (CompareTarget.MOD << 3);
 export class Program {
   readonly names: Names;
   readonly firstIndex: number;
-  /** True if the log has no older entries. */
+  /** True if the WAL has no older entries. */
   readonly isWhole: boolean;
   lastIndex: number;
   stepCount = 0;
@@ -99,7 +99,7 @@ export class Program {
     this.number = new FloatColumn(3 * steps);
   }
 
-  /** Adds the entries up to the end of the log. */
+  /** Adds the entries up to the end of the WAL. */
   *read(): Steps<void> {
     while (this.lastIndex < this.#log.lastIndex) {
       const to = Math.min(this.lastIndex + entriesPerStep, this.#log.lastIndex);
@@ -149,7 +149,7 @@ export class Program {
     for (const entry of this.#log.read(index, index)) {
       return entry;
     }
-    throw new ExpectedError(`the log no longer has entry ${index}: try again`);
+    throw new ExpectedError(`the WAL no longer has entry ${index}: try again`);
   }
 
   /** Returns a copy of the value of a put or a comparison. */

@@ -1,5 +1,5 @@
 /**
- * Proves that a log is the one that a cluster is writing now. The cluster's id does not: a restore can keep the id,
+ * Proves that a WAL is the one that a cluster is writing now. The cluster's id does not: a restore can keep the id,
  * and leave the old directory behind.
  */
 
@@ -17,7 +17,7 @@ export interface ClusterPorts {
   nowMs(): number;
 }
 
-/** The log is of a cluster with this id, but does not end where that cluster is. */
+/** The WAL is of a cluster with this id, but does not end where that cluster is. */
 export class StaleLogError extends ExpectedError {
   override readonly name = 'StaleLogError';
 }
@@ -37,7 +37,7 @@ export const readStatusIfAllowed = ({ readStatus }: ClusterPorts) =>
   readStatus().catch((error: unknown) => (isDenied(error) ? undefined : Promise.reject(error)));
 
 /**
- * The log must get all that the cluster has applied, and the cluster all that the log has committed.
+ * The WAL must get all that the cluster has applied, and the cluster all that the WAL has committed.
  * @throws StaleLogError, LogChangedError, and the errors of the ports
  */
 export async function requireCurrent(
@@ -54,7 +54,7 @@ export async function requireCurrent(
   const hasApplied = () => follow(log, directory, applied) >= applied.index;
   if (!(await becomesTrue(hasApplied, ports))) {
     throw new StaleLogError(
-      `the log in ${directory} ends at entry ${log.lastIndex}, and the cluster is at entry ${applied.index}, so no member keeps it up to date: run etcdscope on another member's host, or read a stopped member's past with ${advice}`,
+      `the WAL in ${directory} ends at entry ${log.lastIndex}, and the cluster is at entry ${applied.index}, so no member keeps it up to date: run etcdscope on another member's host, or read a stopped member's past with ${advice}`,
     );
   }
   const { lastIndex } = log;
@@ -62,7 +62,7 @@ export async function requireCurrent(
     first.raftIndex >= lastIndex || (await ports.readStatus()).raftIndex >= lastIndex;
   if (!(await becomesTrue(isCommitted, ports))) {
     throw new StaleLogError(
-      `the log in ${directory} has entry ${lastIndex}, and the endpoint is at entry ${first.raftIndex}, so the endpoint is behind, or the log is from before a restore: give the endpoint of this host's member, or read the old data's past with ${advice}`,
+      `the WAL in ${directory} has entry ${lastIndex}, and the endpoint is at entry ${first.raftIndex}, so the endpoint is behind, or the WAL is from before a restore: give the endpoint of this host's member, or read the old data's past with ${advice}`,
     );
   }
 }
@@ -87,7 +87,7 @@ async function requireRecent(log: CommittedLog, directory: string, ports: Cluste
   const ageMs = ports.nowMs() - (log.fileEnds.at(-1)?.modifiedMs ?? 0);
   if (last?.term !== header?.raftTerm || ageMs > recentMs) {
     throw new StaleLogError(
-      `the log in ${directory} may be an old one, and this user may not read the cluster's status to check that: connect as a user with the role root`,
+      `the WAL in ${directory} may be out of date, and this user may not read the cluster's status to check that: connect as a user with the role root`,
     );
   }
 }

@@ -138,7 +138,7 @@ export class HistoryKeeper {
     for (const other of others) {
       if (await this.#isTwin(log, other)) {
         throw new ExpectedError(
-          `the logs in ${directory} and ${other} are of two clusters with the same id, and both fit the endpoint: try again after a write to one of them, or give --file with a copy of the right data directory`,
+          `the WALs in ${directory} and ${other} belong to two clusters with the same id, and both fit the endpoint: try again after a write to one of them, or give --file with a copy of the right data directory`,
         );
       }
     }
@@ -196,11 +196,11 @@ function tryToOpen(
       throw error;
     }
     if (code === 'EACCES' || code === 'EPERM') {
-      return new ExpectedError(`this user may not read the log in ${directory}: run etcdscope with sudo`);
+      return new ExpectedError(`this user may not read the WAL in ${directory}: run etcdscope with sudo`);
     }
     const isAbsent = code === undefined || code === 'ENOENT' || code === 'ENOTDIR';
     return isAbsent
       ? undefined
-      : new ExpectedError(`the log in ${directory} cannot be read: ${errorMessage(error)}`);
+      : new ExpectedError(`the WAL in ${directory} cannot be read: ${errorMessage(error)}`);
   }
 }

@@ -43,7 +43,7 @@ export class MemberLog {
   readonly damage: string[] = [];
   /** The last entry that any file of the member shows to have existed. */
   readonly knownIndex: number;
-  /** True if there is evidence that the member received more than the log has. */
+  /** True if there is evidence that the member received more than the WAL has. */
   readonly isEndLost: boolean;
   /** True if a part of a record follows the last whole one. That alone is no damage. */
   readonly isTorn: boolean;
@@ -64,7 +64,7 @@ export class MemberLog {
     const committed = scanned.snapshots.filter(({ index }) => index <= scanned.commit);
     this.snapshotIndex = committed.reduce((most, { index }) => Math.max(most, index), 0);
     const lastIndex = Math.max(this.entries.lastIndex, this.snapshotIndex);
-    // etcd saves the file of a snapshot from its leader before the log mentions it.
+    // etcd saves the file of a snapshot from its leader before the WAL mentions it.
     const accepted = Math.max(scanned.commit, stored.index, snapshots[0]?.index ?? 0);
     this.isTorn = scanned.end === 'torn';
     this.isEndLost = this.#judgeEnd(sources, scanned, lastIndex, accepted);
@@ -83,7 +83,7 @@ export class MemberLog {
       const { segment, offset, length } = this.entries.at(position);
       const file = this.#segments[segment];
       if (file === undefined) {
-        throw new OfflineError(`the log in ${this.directory} has no entry at position ${position}`);
+        throw new OfflineError(`the WAL in ${this.directory} has no entry at position ${position}`);
       }
       if (file !== windowFile || offset < windowStart || offset + length > windowStart + window.length) {
         window = length > windowBytes ? file.read(offset, length) : file.read(offset, windowBytes, room);
@@ -118,7 +118,7 @@ export class MemberLog {
         continue;
       }
       if (seq > (lastSeq ?? seq) + 1) {
-        this.damage.push(`The log lacks a file before ${file.path}.`);
+        this.damage.push(`The WAL lacks a file before ${file.path}.`);
       }
       lastSeq = seq;
       segments.push(file);
@@ -142,12 +142,12 @@ export class MemberLog {
     const isShort = newest.sizeBytes < walSegmentBytes;
     if (lastIndex < accepted) {
       this.damage.push(
-        `The log in ${directory} ends at entry ${lastIndex}, but entry ${accepted} was committed.`,
+        `The WAL in ${directory} ends at entry ${lastIndex}, but entry ${accepted} was committed.`,
       );
     } else if (isShort && !isRepaired && (end === 'torn' || end === 'unreserved')) {
       this.damage.push(`${newest.path} is cut off at byte ${newest.sizeBytes}.`);
     } else if (!isShort && end === 'unreserved') {
-      this.damage.push(`The log lacks a file after ${newest.path}, which is full.`);
+      this.damage.push(`The WAL lacks a file after ${newest.path}, which is full.`);
     } else {
       return end === 'lost';
     }

@@ -160,7 +160,7 @@ function findNewestPut({ rows }: Pick<StoredState, 'rows'>): number {
   return newest;
 }
 
-/** The last leaf changes most often. In a damaged file it may be an older one, and only the log would show that. */
+/** The last leaf changes most often. In a damaged file it may be an older one, and only the WAL would show that. */
 function doubtEnd(state: StoredState): StoredState {
   const { changes, rows, holes } = state;
   // No parent vouches for the root. An older page in its place hides most of the tree, on both sides.
@@ -283,7 +283,7 @@ function describeHoles({ ledger, skippedEntries }: Reconstruction): string[] {
       : []),
     ...(skippedEntries > 0
       ? [
-          `The log lacks ${plural(skippedEntries, 'entry', 'entries')}, which may have changed any key, lease or user.`,
+          `The WAL lacks ${plural(skippedEntries, 'entry', 'entries')}, which may have changed any key, lease or user.`,
         ]
       : []),
   ];

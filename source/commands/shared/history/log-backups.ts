@@ -13,7 +13,7 @@ import type { FoundSources } from './sources.js';
 
 const reasons: Readonly<Record<BackupFault['reason'], string>> = {
   unreadable: 'it cannot be read as a snapshot; etcdscope snapshot verify says why',
-  foreign: 'it is of another cluster, from before a restore, or damaged',
+  foreign: 'it belongs to another cluster, is from before a restore, or is damaged',
   damaged: 'it is cut off, or does not match the SHA-256 at its end; use another copy',
   unchecked: 'it has no SHA-256, so a damaged value in it would not be noticed',
   changed: 'it has changed since it was opened; start etcdscope again',

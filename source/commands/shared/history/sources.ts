@@ -1,4 +1,4 @@
-/** Finds the directories that may have the log of a connection's cluster, and its backups. */
+/** Finds the directories that may have the WAL of a connection's cluster, and its backups. */
 
 import { stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
@@ -23,12 +23,12 @@ import type { FlagValues } from '../command.js';
 import { backupsFlag } from '../salvage-flags.js';
 import { parseTextFlag } from '../text-flag.js';
 
-/** Says where the log of a connection is. */
+/** Says where the WAL of a connection is. */
 export type LogPlace =
   | { readonly kind: 'host' }
   /** The absolute path of `--file`. */
   | { readonly kind: 'file'; readonly path: string; readonly contents: Promise<FileContents> }
-  /** The served data of a stopped member, whose log and backups are known. */
+  /** The served data of a stopped member, whose WAL and backups are known. */
   | {
       readonly kind: 'stopped';
       readonly walDirectory: string;
@@ -86,7 +86,7 @@ export async function findSources(
 /** The history takes the revisions of the served keys for facts. */
 function refuseRenumbered(salvage: Salvage | undefined): FoundSources | undefined {
   const absence =
-    'the write-ahead log gives no history, because the salvage has renumbered the revisions: give --backups with a backup that the log reaches back to, or use the data directory of another member';
+    'the write-ahead log gives no history, because the salvage has renumbered the revisions: give --backups with a backup that the WAL reaches back to, or use the data directory of another member';
   return findLogWithoutBase(salvage) === undefined
     ? undefined
     : { walDirectories: [], backups: undefined, isServed: true, absence };

@@ -113,15 +113,15 @@ function pastRow(
   { ui: { moment, nowMs }, time: { search, logged, logProgress }, isPreview }: StatusState,
   isRoomy: boolean,
 ): Row {
-  const preview = isPreview ? ' (log, incomplete)' : '';
+  const preview = isPreview ? ' (WAL, incomplete)' : '';
   if (logProgress !== undefined) {
     const share = formatProgress(logProgress.readBytes / Math.max(1, logProgress.totalBytes));
     const past = moment === undefined ? [] : [span(`▲ PAST${preview} `, 'warning', true)];
-    const work = logProgress.isOfBackup === true ? 'checking a backup' : 'reading the log';
+    const work = logProgress.isOfBackup === true ? 'checking a backup' : 'reading the WAL';
     return [...past, span(`${work}: ${share}${isRoomy ? ', esc stops' : ''}`, 'accent'), span('  ')];
   }
   if (moment !== undefined) {
-    const source = preview || (logged === undefined ? '' : logged.hasGaps ? ' (log, gaps)' : ' (log)');
+    const source = preview || (logged === undefined ? '' : logged.hasGaps ? ' (WAL, gaps)' : ' (WAL)');
     return [
       span(`▲ PAST${source}: ${formatPastRevision(moment, nowMs, isRoomy)}`, 'warning', true),
       span('  '),
@@ -202,7 +202,7 @@ function originFact({ time: { logged } }: StatusState): readonly Fact[] {
   const origin = logged?.origin;
   return origin === undefined
     ? []
-    : [[origin.text, `log ${origin.since}`].map((text) => [span(text, 'dim')])];
+    : [[origin.text, `WAL ${origin.since}`].map((text) => [span(text, 'dim')])];
 }
 
 /** Returns the facts, the most important first. A fact without room is left out. */

@@ -93,8 +93,8 @@ function addOrigin(texts: Texts, end: PastState['end'], origin: PastState['origi
     end?.kind === 'compacted' || (end?.kind === 'created' && end.unseen === 0 && end.oldest > 1);
   const short = texts.at(-1) ?? '';
   return isAtBeginning
-    ? [origin.text, `from the log, ${origin.since}`, `log ${origin.since}`]
-    : [`${texts[0]} · ${origin.text}`, `${short} · from the log`, short];
+    ? [origin.text, `from the WAL, ${origin.since}`, `WAL ${origin.since}`]
+    : [`${texts[0]} · ${origin.text}`, `${short} · from the WAL`, short];
 }
 
 function pastEndTexts(end: PastState['end'], failure: string | undefined): Texts {

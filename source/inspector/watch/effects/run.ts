@@ -27,7 +27,7 @@ import { TailRun } from './tail-run.js';
 type Dispatch = (event: WatchEvent) => void;
 type OpenWatch = Extract<WatchEffect, { type: 'open-watch' }>;
 
-const completingText = 'incomplete: reading older parts of the log for earlier values and expired keys';
+const completingText = 'incomplete: reading older parts of the WAL for earlier values and expired keys';
 
 /**
  * One watch and its log. Messages go into the log as they come. The state gets to know of them in ticks, at

@@ -49,7 +49,7 @@ class KeySet {
   }
 }
 
-/** All that the responses of the log have lacked so far. */
+/** All that the responses of the WAL have lacked so far. */
 export class GapTally {
   readonly #withoutValue = new KeySet();
   readonly #undecided = new KeySet();
@@ -81,12 +81,12 @@ export class GapTally {
     const describeKeys = (keys: KeySet, why: string): readonly string[] =>
       keys.count === 0 ? [] : [`Left out: ${keys.amount} ${why}: ${keys.list(namesMax)}.`];
     return [
-      ...describeKeys(withoutValue, 'that existed, with a value from before the log begins'),
-      ...describeKeys(undecided, 'whose state the log does not prove'),
+      ...describeKeys(withoutValue, 'that existed, with a value from before the WAL begins'),
+      ...describeKeys(undecided, 'whose state the WAL does not prove'),
       ...(this.#unnamedDeletions === 0
         ? []
         : [
-            `Keys may be missing: ${formatCount(this.#unnamedDeletions, 'revision')} may have deleted keys that the log never names, such as those of an expired lease.`,
+            `Keys may be missing: ${formatCount(this.#unnamedDeletions, 'revision')} may have deleted keys that the WAL never names, such as the keys of an expired lease.`,
           ]),
     ];
   }

@@ -6,19 +6,19 @@ import { narrowBracket, type RevisionSample } from '../revision-clock.js';
 import type { LogTicks } from './log-clock.js';
 import type { Past } from './past.js';
 
-/** How far back the log goes, as far as it was read. */
+/** How far back the WAL goes, as far as it was read. */
 export interface HistoryExtent {
   readonly oldestRevision: number;
-  /** False while older parts of the log are unread. */
+  /** False while older parts of the WAL are unread. */
   readonly isWhole: boolean;
-  /** A time that the log reaches. `isFirst` if it begins about then. Unless `isWhole`, only its files show that. */
+  /** A time that the WAL reaches. `isFirst` if it begins about then. Unless `isWhole`, only its files show that. */
   readonly since: { readonly atMs: number; readonly isFirst: boolean } | undefined;
 }
 
 /** A sample within so many revisions of the oldest one dates the beginning. */
 const nearRevisions = 64;
 
-/** Dates the beginning of the log without reading more of it. Call it after a read of `past`. */
+/** Dates the beginning of the WAL without reading more of it. Call it after a read of `past`. */
 export async function findExtent(
   past: Past,
   openTicks: () => Promise<LogTicks>,
@@ -63,7 +63,7 @@ function formatMinute(atMs: number, nowMs: number): string {
   return `${isThisWeek ? weekdays[new Date(atMs).getDay()] : calendarDay(atMs)} ${time}`;
 }
 
-/** Words an extent: `history since Tue 14:02, from this host's log`. */
+/** Words an extent: `history since Tue 14:02, from this host's WAL`. */
 export function describeOrigin(extent: HistoryExtent, isFile: boolean, nowMs: number): LogOrigin {
   const { oldestRevision, isWhole, since } = extent;
   const log = nameLog(isFile);
@@ -76,7 +76,7 @@ export function describeOrigin(extent: HistoryExtent, isFile: boolean, nowMs: nu
 }
 
 export const nameLog = (isFile: boolean): string =>
-  isFile ? "from the data directory's log" : "from this host's log";
+  isFile ? "from the data directory's WAL" : "from this host's WAL";
 
 export function extentJson({ oldestRevision, isWhole, since }: HistoryExtent): {
   readonly [name: string]: Json | undefined;

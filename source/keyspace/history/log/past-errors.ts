@@ -5,7 +5,7 @@ import { EtcdError } from '../../../etcd/client/errors.js';
 
 /** A revision is compacted, and no log has it. */
 export class BeyondReachError extends EtcdError {
-  /** A sentence that says why the log does not help, and what to do. */
+  /** A sentence that says why the WAL does not help, and what to do. */
   readonly reason: string;
 
   constructor(revision: number, reason: string, { detail, endpoint }: EtcdError) {
@@ -15,9 +15,9 @@ export class BeyondReachError extends EtcdError {
 }
 
 export const explainLogBeginning = (oldestRevision: number): string =>
-  `The write-ahead log proves nothing before rev ${formatNumber(oldestRevision)}; for an older state, add a backup with --backups, or read one with --file.`;
+  `The write-ahead log proves nothing before rev ${formatNumber(oldestRevision)}; for an older state, add a backup with --backups, or read a backup with --file.`;
 
-/** The log does not show the state of a key at a revision. */
+/** The WAL does not show the state of a key at a revision. */
 export class UnknownPastError extends ExpectedError {
   override readonly name = 'UnknownPastError';
   readonly kind = 'unknown-past';
@@ -28,8 +28,8 @@ export class UnknownPastError extends ExpectedError {
     const at = `at rev ${formatNumber(revision)}`;
     super(
       isPresent
-        ? `${keyText(key)} existed ${at}, but its value was written before the log begins; only a backup can have it: read an older one with --file.`
-        : `The log does not prove the state of ${keyText(key)} ${at}; try another revision, or a backup.`,
+        ? `${keyText(key)} existed ${at}, but its value was written before the WAL begins; only a backup can have it: read an older backup with --file.`
+        : `The WAL does not prove the state of ${keyText(key)} ${at}; try another revision, or a backup.`,
     );
     this.isPresent = isPresent;
   }

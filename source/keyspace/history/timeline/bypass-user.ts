@@ -1,8 +1,8 @@
-/** Carries the name of a client that wrote past the API server on the key, whose copies keep it. Names are safe text. */
+/** Carries the name of a client that bypassed the API server on the key, whose copies keep it. Names are safe text. */
 
 import type { KeyValue } from '../../../../proto/generated/mvccpb.js';
 
-export const bypassWords = '▲ past the API server';
+export const bypassWords = '▲ bypassed the API server';
 
 export const addBypassUser = (
   kv: KeyValue,

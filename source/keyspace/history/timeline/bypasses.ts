@@ -74,7 +74,7 @@ export class RegistryWrites {
     return groupRuns(this.#listBypassing(fromRevision), ({ user }) => user, clock).map((run) => {
       const { user, puts, deletions, keys, time: _, ...rest } = sumUp(run, clock);
       const where = puts + deletions === 1 ? `of ${keys[0]}` : `at ${keys[0]} and further`;
-      const text = `${formatUser(user)} went past the API server: ${formatWrites({ puts, deletions })} ${where}`;
+      const text = `${formatUser(user)} bypassed the API server: ${formatWrites({ puts, deletions })} ${where}`;
       return { ...rest, kind: 'bypass', text, facts: { user, count: puts + deletions } };
     });
   }
@@ -91,7 +91,7 @@ export class RegistryWrites {
       },
     );
     if (bypasses.length === 0 && (!this.#hasNames || names.has(''))) {
-      const whose = this.#hasNames ? 'an API server’s requests have' : 'the log has';
+      const whose = this.#hasNames ? 'an API server’s requests have' : 'the WAL has';
       return {
         kind: 'unknown',
         reason: `${whose} no client names; etcd records them with --client-cert-auth`,
@@ -103,7 +103,7 @@ export class RegistryWrites {
     if (bypasses.length === 0 && (!isProven || isOpen)) {
       return {
         kind: 'unknown',
-        reason: 'this part of the log does not show which names are those of API servers',
+        reason: 'this part of the WAL does not show which client names belong to API servers',
       };
     }
     const apiServers = [...names].map((name) => safeText(name)).sort();

@@ -200,7 +200,7 @@ export class TimelineCollector {
     }
     return origin.kind === 'log'
       ? this.#writes.check(clock, from, countRevisions(holes))
-      : { kind: 'unknown', reason: 'only a member’s log has the names' };
+      : { kind: 'unknown', reason: 'only a member’s WAL has the client names' };
   }
 }
 

@@ -181,7 +181,7 @@ function formatRun({ whole, definition, unnamed, items }: MassDeletion, facts: M
   const verb = isExpiry ? `ended with ${count === 1 ? 'its lease' : 'their leases'}` : 'deleted';
   const directory = prefix === '' ? '' : ` below ${prefix}`;
   if (unnamed !== undefined) {
-    return `${count === 0 ? 'keys' : amount} ${verb}${directory}${list}; the log does not name older keys`;
+    return `${count === 0 ? 'keys' : amount} ${verb}${directory}${list}; the WAL does not name older keys`;
   }
   return `${amount} ${verb}${namespace === undefined ? directory : ` in namespace ${namespace}`}${list}`;
 }

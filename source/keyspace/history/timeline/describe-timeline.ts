@@ -49,10 +49,13 @@ export function describeWriters(writers: WritersCheck): {
   readonly text: string;
 } {
   if (writers.kind === 'unknown') {
-    return { severity: 'unknown', text: `Writes past the API server are unknown: ${writers.reason}.` };
+    return {
+      severity: 'unknown',
+      text: `It is unknown whether a client bypassed the API server: ${writers.reason}.`,
+    };
   }
   const users = writers.bypasses.map((bypass) => `${formatUser(bypass.user)} (${formatWrites(bypass)})`);
   return users.length === 0
     ? { severity: 'ok', text: 'Writes to the registry have only the API server’s name.' }
-    : { severity: 'warning', text: `Wrote past the API server: ${users.join(', ')}.` };
+    : { severity: 'warning', text: `Bypassed the API server: ${users.join(', ')}.` };
 }

@@ -77,7 +77,7 @@ export interface TimelineMark extends UntimedMark {
   readonly isUnplaced?: boolean | undefined;
 }
 
-/** All that one name wrote to the registry past the API server. Texts are safe. */
+/** All that one name wrote to the registry, bypassing the API server. Texts are safe. */
 export interface Bypass extends RevisionRange {
   readonly user: string;
   readonly puts: number;

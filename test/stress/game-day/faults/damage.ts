@@ -114,7 +114,7 @@ const damages: readonly Damage[] = [
       const { own, act } = stage;
       await act.killAfterCommit(own);
       const key = act.listKeys().at(-1) ?? '';
-      await act.change(own, `has a log that ends inside the record of ${key}`, () =>
+      await act.change(own, `has a WAL that ends inside the record of ${key}`, () =>
         rewrite(locateFiles(stage).wal, (content) => content.subarray(0, findRecord(content, key))),
       );
     },

@@ -63,7 +63,7 @@ export class CutLog implements CommittedLog {
 
   read(from: number, to: number): Generator<Entry, void> {
     if (from < this.firstIndex && from <= to) {
-      throw new RangeError(`entry ${from} is read, but the log begins at ${this.firstIndex}`);
+      throw new RangeError(`entry ${from} is read, but the WAL begins at ${this.firstIndex}`);
     }
     return this.#whole.read(from, to);
   }

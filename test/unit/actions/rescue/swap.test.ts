@@ -42,7 +42,7 @@ const [oldData, newData] = [
 ];
 
 const layouts = {
-  'the log in the data directory': { wal: undefined, renames: 2 },
+  'the WAL in the data directory': { wal: undefined, renames: 2 },
   'a --wal-dir of its own': { wal: 'wal', renames: 7 },
   'a --wal-dir inside the data directory': { wal: 'data/wal', renames: 7 },
 };

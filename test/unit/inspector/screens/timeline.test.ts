@@ -41,7 +41,7 @@ describe('the bar of time travel', () => {
         await screen.press('up', 'up');
         assert.match(
           screen.frame,
-          /R +Q +S +\? +! +D .*10:29:07 {2}! ann went past the API server.*esc close/su,
+          /R +Q +S +\? +! +D .*10:29:07 {2}! ann bypassed the API server.*esc close/su,
         );
         check(screen);
       });
@@ -84,7 +84,7 @@ describe('the bar of time travel', () => {
     });
     await onIncident({ openHistory: async () => stuck }, async (screen) => {
       await screen.press('t');
-      await eventually('the log is being read', () => signal?.aborted === false);
+      await eventually('the WAL is being read', () => signal?.aborted === false);
       await screen.type('soon');
       await screen.press('return');
       assert.match(screen.frame, /Time travel.*neither a revision nor a time/su);

@@ -71,7 +71,7 @@ function onPreview(use: (screen: Screen, older: ReturnType<typeof createLog>['ol
   const { history, older } = createLog();
   return withScreen({ client: createCompactedClient(), openHistory: async () => history }, async (screen) => {
     await showMoment(screen, '50');
-    assert.match(screen.frame, /PAST \(log, incomplete\).*kept.*history since rev 2/su);
+    assert.match(screen.frame, /PAST \(WAL, incomplete\).*kept.*history since rev 2/su);
     assert.doesNotMatch(screen.frame, /expired|may be missing/u);
     await use(screen, older);
   });
@@ -80,11 +80,11 @@ function onPreview(use: (screen: Screen, older: ReturnType<typeof createLog>['ol
 test('the tree of a moment is marked as incomplete until older entries have added their keys', async () => {
   await onPreview(async (screen, older) => {
     await showMoment(screen, '50');
-    assert.match(screen.frame, /PAST \(log, incomplete\)/u);
+    assert.match(screen.frame, /PAST \(WAL, incomplete\)/u);
     older.resolve();
     await screen.advance(1_000);
     await screen.advance(1_000);
-    assert.match(screen.frame, /PAST \(log\):.*expired.*kept/su);
+    assert.match(screen.frame, /PAST \(WAL\):.*expired.*kept/su);
   });
 });
 

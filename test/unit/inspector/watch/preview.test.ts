@@ -89,7 +89,7 @@ function openSince() {
 test('changes are shown before their earlier values are read, and the open one gets its value in place', async () => {
   const { send, settle, finishLog, state } = openSince();
   const mark = (await settle()).find((entry) => entry?.kind === 'history');
-  assert.match(mark?.text ?? '', /reading older parts of the log/u);
+  assert.match(mark?.text ?? '', /reading older parts of the WAL/u);
   send({ type: 'log-moved', by: -2 });
   send({ type: 'detail-opened' });
   assert.deepEqual([currentChange(state())?.key, currentChange(state())?.before], ['/k12', undefined]);

@@ -218,7 +218,7 @@ for (const version of etcdVersions) {
     await client.kv.compact({ revision: 4 });
     const logged = await runCommand(diffCommand, etcd, '/config/limits', '--from', '2');
     assert.deepEqual([logged.code, logged.stdout], [1, older.stdout]);
-    assert.match(logged.stderr, /^history since .+, from this host's log$/mu);
+    assert.match(logged.stderr, /^history since .+, from this host's WAL$/mu);
     // Another host has no log of this cluster.
     const elsewhere = { ETCDSCOPE_ROOT: etcd.directory };
     const lost = await runCommandWith(elsewhere, diffCommand, etcd, '/config/limits', '--from', '3');

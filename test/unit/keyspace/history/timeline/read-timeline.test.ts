@@ -225,7 +225,7 @@ describe('the marks of a timeline', () => {
       /^02:08:00 {2}R {2}rollout of deployment shop\/web: 1\.4\.2 → 1\.5\.0, by kubectl-set,\s+rev 243\n +etcdscope diff \/registry\/deployments\/shop\/web --from=242[\s\\]+--to=243$/mu,
       /^02:16:57 {2}S {2}member m2 started/mu,
       /^02:16:57 {2}E {2}leader elected, term 8/mu,
-      /^02:27:00 {2}! {2}ann went past the API server: 1 put of\s+\/registry\/configmaps\/billing\/rates/mu,
+      /^02:27:00 {2}! {2}ann bypassed the API server: 1 put of\s+\/registry\/configmaps\/billing\/rates/mu,
       /^02:32:00 {2}D {2}namespace shop deleted with 61 objects \(pods 60,\s+deployments 1\),\s+rev 1,005\n.*undelete --namespace=shop --dry-run$/mu,
     ]) {
       assert.match(story, line);
@@ -331,9 +331,9 @@ describe('the marks of a timeline', () => {
     history.write([], wipe('/app/routes/'));
     history.write([], { isComplete: false, isLeaseEnd: true });
     assert.deepEqual(listTexts(await read(history)), [
-      'at least 10 keys deleted below /app/jobs/; the log does not name older keys',
-      'keys deleted below /app/routes/; the log does not name older keys',
-      'keys ended with their leases; the log does not name older keys',
+      'at least 10 keys deleted below /app/jobs/; the WAL does not name older keys',
+      'keys deleted below /app/routes/; the WAL does not name older keys',
+      'keys ended with their leases; the WAL does not name older keys',
     ]);
   });
 
@@ -438,7 +438,7 @@ describe('writes past the API server', () => {
     const history = new ScriptedHistory(startMs);
     history.user = '';
     history.put('/registry/namespaces/default', namespace);
-    const reason = 'the log has no client names; etcd records them with --client-cert-auth';
+    const reason = 'the WAL has no client names; etcd records them with --client-cert-auth';
     assert.deepEqual(await judge(history, { apiServerName: apiServer }), [reason]);
     history.run(20);
     assert.deepEqual(await judge(history), [reason]);
@@ -451,7 +451,7 @@ describe('writes past the API server', () => {
       history.put(`/registry/events/a/${round}`, '{}', { user: 'node-master2' });
     }
     assert.deepEqual(await judge(history, { apiServerName: 'node-master1' }), [
-      'this part of the log does not show which names are those of API servers',
+      'this part of the WAL does not show which client names belong to API servers',
     ]);
   });
 
@@ -460,7 +460,7 @@ describe('writes past the API server', () => {
     history.put('/registry/namespaces/default', namespace);
     history.put('/registry/pods/a/b', '{}', { user: 'ann' });
     assert.deepEqual(await judge(history), [
-      'this part of the log does not show which names are those of API servers',
+      'this part of the WAL does not show which client names belong to API servers',
     ]);
     assert.deepEqual(await judge(history, { apiServerName: apiServer }), ['api-server-bypassed: ann']);
   });

@@ -208,7 +208,7 @@ test('a check of the newest entries finds a changed value among them, and salvag
     database.writeUInt8((database[at + 5] ?? 0) ^ 1, at + 5);
   }
   const opened = await open(t, withFiles(files, { [databasePath]: database }), { checkedEntries: 60 });
-  assert.match(opened.salvage?.damage.join() ?? '', /contradicts the log/);
+  assert.match(opened.salvage?.damage.join() ?? '', /contradicts the WAL/);
   assert.equal(opened.salvage?.isComplete, true);
   assert.deepEqual([...readKeys(opened)], [...readKeys(sound)]);
 });
