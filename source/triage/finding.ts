@@ -22,6 +22,8 @@ export interface Finding<Rule extends string = string> {
   /** The id of a `StartCause`. */
   readonly cause?: string;
   readonly title: string;
+  /** Replaces the title in the inspector's top line. It is not in the JSON. */
+  readonly shortTitle?: string;
   /** The reason to care. Empty for an ok finding with nothing to add. */
   readonly why: string;
   /** The measured figures behind it. Empty when the title has them. */

@@ -3,7 +3,7 @@ import type { Finding } from './finding.js';
 import type { KubernetesCheck, KubernetesOutcome } from './kubernetes/check.js';
 import { essentialRules, findWorstSeverity, type Severity } from './severity.js';
 
-/** What is judged, with its findings, worst first. Those about backups are among etcd's. */
+/** What is judged, with its findings, worst first. The findings about backups are among etcd's findings. */
 export type Subject =
   | { readonly name: 'etcd' | 'backups'; readonly findings: readonly Finding<string>[] }
   | { readonly name: 'Kubernetes'; readonly check: KubernetesOutcome };
@@ -16,6 +16,7 @@ export interface SubjectVerdict {
   readonly word: string;
   /** The title of the worst finding, or the reason why the verdict is unknown. Otherwise the same as `word`. */
   readonly text: string;
+  readonly shortText?: Finding['shortTitle'];
   /** The number of other findings that are as severe as the one in `text`. */
   readonly others: number;
 }
@@ -32,7 +33,7 @@ export function summarizeSubject(subject: Subject): SubjectVerdict | undefined {
   }
 }
 
-/** The verdict is about the control plane. Where it is good and something else is not, its words have to say so. */
+/** The verdict is about the control plane. If it is healthy but a node or workload is not, the label must say so. */
 export const hasUnhealthyObjects = (check: KubernetesCheck): boolean =>
   check.kind === 'judged' && [check.nodes, check.pods, check.workloads].some((each) => each?.unhealthy);
 
@@ -71,13 +72,20 @@ function summarizeFindings(
     };
   }
   const word = severity === 'warning' ? formatCount(alike.length, 'warning') : severity;
-  return { name, severity, word, text: worst.title, others: alike.length - 1 };
+  return {
+    name,
+    severity,
+    word,
+    text: worst.title,
+    ...(worst.shortTitle && { shortText: worst.shortTitle }),
+    others: alike.length - 1,
+  };
 }
 
 export const isAboutBackups = ({ rule }: Finding<string>): boolean =>
   rule === 'backups' || rule === 'backup-store';
 
-/** Backups may be kept where this host does not see them, so none is no warning. */
+/** Backups may be kept where this host does not see them, so finding no backup is not a warning. */
 function summarizeBackups(findings: readonly Finding<string>[]): SubjectVerdict {
   const own = findings.filter(isAboutBackups);
   if (own.length === 0) {

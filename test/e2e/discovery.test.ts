@@ -313,7 +313,10 @@ test('if nothing is found, one message shows the places that were searched, and 
   }
   assert.equal(code, 1);
   assert.equal(stdout, '');
-  assert.match(stderr, /^etcdscope: found no etcd. This was tried, in this order:\n {2}--endpoints/u);
+  assert.match(
+    stderr,
+    /^etcdscope: found no etcd; these sources were tried, in this order:\n {2}--endpoints/u,
+  );
   assert.match(stderr, /kubeadm +nothing at \/etc\/kubernetes\/manifests\/etcd\.yaml/u);
   assert.match(stderr, /127\.0\.0\.1:2379 +no etcd responds/u);
   assert.match(stderr, /etcdscope local --demo\n$/u);

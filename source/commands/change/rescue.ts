@@ -9,7 +9,7 @@ import { parseCountFlag } from '../shared/numbers.js';
 import { otherClusterFlag } from '../shared/other-cluster-flag.js';
 import { withProgress } from '../shared/progress.js';
 import { repeatArguments } from '../shared/repeat-arguments.js';
-import { backupsFlag, guessesFlag } from '../shared/salvage-flags.js';
+import { backupsDescription, backupsFlag, guessesFlag } from '../shared/salvage-flags.js';
 import { parseTextFlag } from '../shared/text-flag.js';
 import { chooseMoment } from './rescue-moment.js';
 import { confirmAndRunPlan, gateFlags } from './run-maintenance.js';
@@ -30,10 +30,7 @@ const ownFlags: readonly FlagSpec[] = [
     placeholder: 'REVISION',
     description: 'like --at, but go back to this revision',
   },
-  {
-    ...backupsFlag,
-    description: backupsFlag.description.replace('for damaged data', 'for damaged data, --at and --rev'),
-  },
+  { ...backupsFlag, description: `for damaged data, --at and --rev: ${backupsDescription}` },
   identityFlag,
   ...keyringFlags,
   guessesFlag,

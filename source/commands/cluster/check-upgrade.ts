@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { explainError } from '../../base/errors/explain-error.js';
 import { refuseSqlStore } from '../../etcd/client/capabilities.js';
+import { ConnectionError } from '../../etcd/connect/connection-error.js';
 import { collectEvidence } from '../../triage/collect/evidence.js';
 import { addHostReport } from '../../triage/collect/host-report.js';
 import { addSplitEvidence } from '../../triage/collect/split-brain.js';
@@ -20,7 +21,6 @@ import { describeFindings } from '../shared/output/findings.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { withProgress } from '../shared/progress.js';
 
-/** `check upgrade VERSION` */
 export async function runCheckUpgrade(invocation: Invocation): Promise<number> {
   const { flags, io, operands } = invocation;
   const target = parseTarget(operands[1] ?? '');
@@ -58,7 +58,7 @@ export async function runCheckUpgrade(invocation: Invocation): Promise<number> {
   return exitCodes[verdict];
 }
 
-/** This host's files are checked also when no connection can be made. */
+/** This host's files are checked even if no connection can be made. */
 async function probeCluster(
   invocation: Invocation,
 ): Promise<{ readonly cluster: ProbeResult<ClusterEvidence>; readonly commandFlags: CommandFlags }> {
@@ -77,8 +77,8 @@ async function probeCluster(
     if (error instanceof UsageError || signal.aborted) {
       throw error;
     }
-    // The first line of a failed search introduces a list of all places.
-    const reason = explainError(error).replace(/ This was tried.*|\n.*/su, '');
+    const message = error instanceof ConnectionError ? error.messageWithoutAdvice : explainError(error);
+    const [reason = ''] = message.split('\n', 1);
     return { cluster: unread(reason), commandFlags: noCommandFlags };
   }
 }

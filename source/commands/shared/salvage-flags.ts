@@ -1,11 +1,13 @@
 import type { FlagSpec } from './command.js';
 
+export const backupsDescription =
+  'a snapshot, or a directory of snapshots (also s3://), to which the WAL is applied; backups from snapshot save --dir are found automatically';
+
 export const backupsFlag: FlagSpec = {
   name: 'backups',
   type: 'string',
   placeholder: 'PATH',
-  description:
-    'for damaged data: a snapshot, or a directory of snapshots (also s3://), to which the WAL is applied; backups from snapshot save --dir are found automatically',
+  description: `for damaged data: ${backupsDescription}`,
 };
 
 export const guessesFlag: FlagSpec = {

@@ -8,8 +8,8 @@ export class ConnectionError extends ExpectedError {
   override readonly name = 'ConnectionError';
   readonly fault: ConnectionFault;
 
-  constructor(message: string, fault: ConnectionFault = 'other') {
-    super(message);
+  constructor(message: string, fault: ConnectionFault = 'other', options?: { readonly advice: string }) {
+    super(message, options);
     this.fault = fault;
   }
 }

@@ -193,11 +193,13 @@ async function searchHost(inputs: ResolveInputs): Promise<Resolved> {
   }
   if (state !== (wantsTls ? 'tls' : 'plain')) {
     const forbidden = discovery.attempts.find(({ isForbidden }) => isForbidden);
-    throw new ConnectionError(
-      forbidden !== undefined && inputs.sudoCommand !== undefined
-        ? `this user may not read etcd's files on this host (${forbidden.source}), so run with sudo: ${inputs.sudoCommand}`
-        : describeNothingFound(discovery, describeLoopbackProblem(state), await describeRoot(host)),
-    );
+    if (forbidden !== undefined && inputs.sudoCommand !== undefined) {
+      throw new ConnectionError(
+        `this user may not read etcd's files on this host (${forbidden.source}), so run with sudo: ${inputs.sudoCommand}`,
+      );
+    }
+    const advice = describeSearch(discovery, describeLoopbackProblem(state), await describeRoot(host));
+    throw new ConnectionError('found no etcd', 'other', { advice });
   }
   const endpoint = `${wantsTls ? 'https' : 'http'}://${loopback}`;
   const defaults: ConnectionDefaults = { source: loopback, values: new Map([['endpoints', endpoint]]) };
@@ -308,11 +310,7 @@ async function describeRoot(host: HostFiles): Promise<readonly string[]> {
     : [];
 }
 
-function describeNothingFound(
-  { attempts }: Discovery,
-  ofLoopback: string,
-  ofRoot: readonly string[],
-): string {
+function describeSearch({ attempts }: Discovery, ofLoopback: string, ofRoot: readonly string[]): string {
   const given: readonly Attempt[] = [
     { source: '--endpoints', isThere: false, problems: ['not given, and no ETCDCTL_ENDPOINTS.'] },
     { source: '--context', isThere: false, problems: ['not given, and no saved context is in use.'] },
@@ -322,7 +320,7 @@ function describeNothingFound(
     problems.map((problem, index) => `  ${(index === 0 ? source : '').padEnd(loopback.length)}  ${problem}`),
   );
   return [
-    'found no etcd. This was tried, in this order:',
+    'these sources were tried, in this order:',
     ...tried,
     ...ofRoot,
     'Name it: etcdscope --endpoints https://HOST:PORT. To try etcdscope without a cluster: etcdscope local --demo',

@@ -1,5 +1,10 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
-import type { ConfiguredKey, FailureReason, Keyring } from '../../kubernetes/encryption/keyring.js';
+import type {
+  ConfiguredKey,
+  FailedDecryption,
+  FailureReason,
+  Keyring,
+} from '../../kubernetes/encryption/keyring.js';
 import type { ValueType } from '../../kubernetes/objects/versions/lifetime.js';
 import type { ReadableTypes } from '../../kubernetes/objects/versions/readable-types.js';
 
@@ -21,13 +26,13 @@ export interface KindStorage {
   readonly directory: string;
   readonly count: number;
   readonly read: number;
-  /** The reason why reading failed. Undefined also when the budget has ended it. */
+  /** The reason why reading failed. Undefined if reading only stopped at the read budget. */
   readonly problem: string | undefined;
   /** As stored, like all sizes here. */
   readonly bytes: number;
   /** The largest first. */
   readonly largest: readonly LargeObject[];
-  /** Values that could not be decrypted, and those that are no objects, have none. */
+  /** Leaves out values that could not be decrypted or are not objects. */
   readonly types: readonly Counted<ValueType>[];
   readonly protections: readonly Counted<Protection>[];
   readonly damage: readonly Counted<{ readonly problem: string }>[];
@@ -50,7 +55,7 @@ export interface LargeObject {
 /** Each is empty when the object does not have it. */
 export interface Writer {
   readonly name: string;
-  /** Of an event. */
+  /** The `reason` field of an Event. */
   readonly reason: string;
 }
 
@@ -66,11 +71,12 @@ export interface Protection extends ConfiguredKey {
   readonly obstacle: Obstacle | undefined;
   /** The keyring's clause about a failed decryption. */
   readonly explanation: string;
+  readonly isForbidden?: FailedDecryption['isForbidden'];
 }
 
 export const isPlain = ({ provider }: ConfiguredKey): boolean => provider === 'identity';
 
-/** A value that was not decrypted has no position, and may be of each key of its name. */
+/** A value that was not decrypted has no position, so it matches every key with that name. */
 export const isSameKey = (one: ConfiguredKey, other: ConfiguredKey): boolean =>
   one.provider === other.provider &&
   one.name === other.name &&

@@ -150,7 +150,14 @@ function describeProtection(
   const { provider, keyName: name } = decryption;
   const keyId = provider === 'kms v2' ? readEncryption(stored)?.keyId : undefined;
   return decryption.kind === 'failed'
-    ? { provider, name, keyId, obstacle: decryption.reason, explanation: decryption.explanation }
+    ? {
+        provider,
+        name,
+        keyId,
+        obstacle: decryption.reason,
+        explanation: decryption.explanation,
+        isForbidden: decryption.isForbidden,
+      }
     : {
         provider,
         name,

@@ -4,12 +4,13 @@ import { bufferOf } from '../../base/bytes/buffer-of.js';
 import { isCbor } from '../codec/cbor.js';
 import { isKubernetesProtobuf } from '../codec/envelope.js';
 import type { LocalKey } from './configuration.js';
+import type { PluginFailure } from './keyring.js';
 
 /** Decrypts the bytes after a value's prefix. Undefined for another key, and for damage that the cipher detects. */
 type Decipher = (data: Uint8Array) => Uint8Array | undefined;
 
-/** The plaintext, undefined for a wrong key, or the error message of a KMS plugin. */
-export type Attempt = Uint8Array | undefined | string;
+/** The plaintext, undefined for a wrong key, or the failure of a KMS plugin. */
+export type Attempt = Uint8Array | undefined | PluginFailure;
 export type KeyDecipher = (data: Uint8Array, etcdKey: Uint8Array) => Attempt | Promise<Attempt>;
 
 export const aesKeyLengths: readonly number[] = [16, 24, 32];

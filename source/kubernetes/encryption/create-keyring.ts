@@ -2,7 +2,15 @@ import { beginsWith } from '../../base/bytes/begins-with.js';
 import { isEncrypted, readEncryption } from '../codec/envelope.js';
 import { type Attempt, createDecipher, type KeyDecipher } from './ciphers.js';
 import type { ConfigurationEntry, KmsProvider, ProviderKey } from './configuration.js';
-import type { ConfiguredKey, Decryption, FailureReason, Keyring, KeyringOrigin } from './keyring.js';
+import type {
+  ConfiguredKey,
+  Decryption,
+  FailedDecryption,
+  FailureReason,
+  Keyring,
+  KeyringOrigin,
+  PluginFailure,
+} from './keyring.js';
 import { numberNamesakes } from './namesakes.js';
 import { findResource, listCoveringNames, normalizeResource } from './resource-names.js';
 
@@ -121,7 +129,7 @@ interface Task {
 
 interface FailedAttempt {
   readonly key: Key;
-  readonly pluginProblem: string | undefined;
+  readonly pluginProblem: PluginFailure | undefined;
 }
 
 /** Tries each key whose prefix fits, as an API server does: a name may have colons, and may stand for several keys. */
@@ -146,7 +154,7 @@ function conclude(
   failed: FailedAttempt | undefined,
 ): Decryption | Promise<Decryption> {
   const { own, all } = task.order;
-  if (typeof attempt !== 'object') {
+  if (!(attempt instanceof Uint8Array)) {
     const isKept = failed?.pluginProblem !== undefined || (failed?.key.name.length ?? 0) > key.name.length;
     return tryKeys(task, all.indexOf(key) + 1, isKept ? failed : { key, pluginProblem: attempt });
   }
@@ -164,7 +172,7 @@ function explainFailure({ origin, value }: Task, failed: FailedAttempt | undefin
   const read = readEncryption(value) ?? { provider: 'an unknown provider', keyName: '' };
   // A value of the key `a:b` has the prefix of the key `a`, too.
   const key = failed !== undefined && failed.key.name.length >= read.keyName.length ? failed.key : undefined;
-  const fail = (reason: FailureReason, explanation: string): Decryption => ({
+  const fail = (reason: FailureReason, explanation: string): FailedDecryption => ({
     kind: 'failed',
     provider: read.provider,
     keyName: key?.name ?? read.keyName,
@@ -182,7 +190,7 @@ function explainFailure({ origin, value }: Task, failed: FailedAttempt | undefin
   }
   const file = origin.kind === 'token' ? "the cluster's bootstrap data" : origin.path;
   if (failed?.pluginProblem !== undefined) {
-    return fail('plugin-failed', failed.pluginProblem);
+    return { ...fail('plugin-failed', ''), ...failed.pluginProblem };
   }
   const rancher = /^(.*\/server)\/cred\/encryption-config\.json$/u.exec(file)?.[1];
   const hint = rancher === undefined ? '' : `; a backup has its own keys: add --token-file ${rancher}/token`;

@@ -6,7 +6,7 @@ export interface ConfiguredKey {
   readonly provider: string;
   /** The name of the key or of the KMS plugin. Empty for `identity`. */
   readonly name: string;
-  /** Only if different keys have this provider and name: its place among them in the file, from 1. */
+  /** Only if different keys have this provider and name: the key's place among them in the file, from 1. */
   readonly position?: number | undefined;
 }
 
@@ -36,9 +36,6 @@ export type KeyringOrigin =
 /** `wrong-key` may be damage, too: a cipher cannot tell them apart. */
 export type FailureReason = 'no-configuration' | 'no-such-key' | 'wrong-key' | 'plugin-failed';
 
-/** Part of the explanation when the socket of a KMS plugin refuses this user. */
-export const pluginForbidden = 'may not be used by this user: run with sudo';
-
 export interface Decrypted {
   readonly kind: 'decrypted';
   readonly plaintext: Uint8Array;
@@ -56,7 +53,11 @@ export interface FailedDecryption {
   readonly reason: FailureReason;
   /** A clause for the operator. It has no secret, but may have text of a file or a plugin. */
   readonly explanation: string;
+  /** Set if this user may not connect to the socket of the KMS plugin. */
+  readonly isForbidden?: true | undefined;
 }
+
+export type PluginFailure = Pick<FailedDecryption, 'explanation' | 'isForbidden'>;
 
 export type Decryption = { readonly kind: 'plain' } | Decrypted | FailedDecryption;
 

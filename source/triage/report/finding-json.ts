@@ -4,7 +4,7 @@ import { type CommandFlags, commandText } from '../typed-command.js';
 
 /** `next` repeats the commands, for programs that read only this field. */
 export function findingJson(
-  { commands = [], members: _, group: __, ...finding }: Finding<string>,
+  { commands = [], members: _, group: __, shortTitle: ___, ...finding }: Finding<string>,
   flags: CommandFlags,
 ): Json {
   return {

@@ -25,7 +25,6 @@ import { type ShownVerdict, verdictsRow } from './status-verdicts.js';
 
 type HealthState = Pick<AppState, 'ui' | 'members' | 'triage'>;
 
-/** The parts of the state that the status line shows. */
 interface StatusState extends HealthState, Pick<AppState, 'time'> {
   readonly isPreview: boolean;
   readonly budgetPercent: number;
@@ -84,12 +83,13 @@ function summarizeKubernetes({ triage }: HealthState): ShownVerdict | undefined 
   if (verdict.severity === 'ok' && hasUnhealthyObjects(triage.kubernetes)) {
     return { ...verdict, name: 'control plane' };
   }
-  // The most frequent outage must be whole at 80 columns.
-  const text = verdict.text.replace('the API server of this host', 'local API server');
-  return { ...verdict, text: verdict.severity === 'unknown' ? verdict.word : text };
+  return {
+    ...verdict,
+    text: verdict.severity === 'unknown' ? verdict.word : (verdict.shortText ?? verdict.text),
+  };
 }
 
-/** Returns the health of etcd, or that of Kubernetes if it is worse. */
+/** Returns the health of etcd, or the health of Kubernetes if it is worse. */
 export function overallHealth(state: HealthState): Health {
   const kubernetes = summarizeKubernetes(state)?.severity;
   return worseHealth(clusterHealth(state), kubernetes === 'ok' ? 'unknown' : (kubernetes ?? 'unknown'));
@@ -145,7 +145,7 @@ function fileRow(file: ShownFile, nowMs: number, isRoomy: boolean): Row {
     : [span(`■ FILE: ${data}`, 'accent', true)];
 }
 
-/** While an earlier revision is shown, that is the one to read. */
+/** Has no revision, so that it is not confused with the earlier revision that is shown. */
 const shortFileRow: Row = [span('■ FILE', 'accent', true)];
 
 const gap = '  ';

@@ -13,6 +13,7 @@ import {
   type KeyDecipher,
 } from '../ciphers.js';
 import type { KmsProvider } from '../configuration.js';
+import type { PluginFailure } from '../keyring.js';
 import { KmsPlugin, type PluginPorts } from './plugin.js';
 
 /** A stored value in its parts. */
@@ -31,13 +32,13 @@ const cachedKeysMax = 50_000;
 export function createKmsDecipher(provider: KmsProvider, ports: PluginPorts): KeyDecipher {
   const plugin = new KmsPlugin(provider, ports);
   const parse = provider.provider === 'kms v1' ? parseV1 : parseV2;
-  const dataKeys = new Map<string, KeyDecipher | Promise<KeyDecipher | string>>();
-  const unwrap = ({ id, createRequest, createDecipher }: Sealed): Promise<KeyDecipher | string> => {
+  const dataKeys = new Map<string, KeyDecipher | Promise<KeyDecipher | PluginFailure>>();
+  const unwrap = ({ id, createRequest, createDecipher }: Sealed): Promise<KeyDecipher | PluginFailure> => {
     if (dataKeys.size >= cachedKeysMax) {
       dataKeys.clear();
     }
     const pending = plugin.decrypt(createRequest()).then((result) => {
-      if (typeof result === 'string') {
+      if ('explanation' in result) {
         dataKeys.delete(id);
         return result;
       }
@@ -55,7 +56,7 @@ export function createKmsDecipher(provider: KmsProvider, ports: PluginPorts): Ke
     }
     const decipher = dataKeys.get(sealed.id) ?? unwrap(sealed);
     return decipher instanceof Promise
-      ? decipher.then<Attempt>((late) => (typeof late === 'string' ? late : late(sealed.payload, etcdKey)))
+      ? decipher.then<Attempt>((late) => (typeof late === 'function' ? late(sealed.payload, etcdKey) : late))
       : decipher(sealed.payload, etcdKey);
   };
 }

@@ -2,7 +2,7 @@ import { createSecretKey, type KeyObject } from 'node:crypto';
 import { Client, credentials, Metadata, type ServiceError, status } from '@grpc/grpc-js';
 import { FieldScanner } from '../../codec/wire.js';
 import type { KmsProvider } from '../configuration.js';
-import { pluginForbidden } from '../keyring.js';
+import type { PluginFailure } from '../keyring.js';
 
 export interface PluginPorts {
   /** Returns the path of a socket for this process. */
@@ -12,7 +12,7 @@ export interface PluginPorts {
 
 /** The plugin also serves the API server, and each call may be a request to a remote KMS. */
 const callsMax = 8;
-/** A plugin that did not respond in time is left alone for so many of its timeouts. */
+/** A plugin that did not respond in time is not called again for this multiple of its timeout. */
 const pauseInTimeouts = 10;
 const pauseAfterRefusalMs = 1_000;
 const detailsMax = 200;
@@ -27,15 +27,15 @@ export class KmsPlugin {
   #calls = 0;
   #successes = 0;
   #connection: Promise<{ readonly client: Client; readonly socket: string }> | undefined;
-  #outage: { readonly problem: string; readonly untilMs: number } | undefined;
+  #outage: { readonly problem: PluginFailure; readonly untilMs: number } | undefined;
 
   constructor(provider: KmsProvider, ports: PluginPorts) {
     this.#provider = provider;
     this.#ports = ports;
   }
 
-  /** Sends a DecryptRequest. Returns the data key, or a clause that says why there is none. */
-  async decrypt(request: Uint8Array): Promise<KeyObject | string> {
+  /** Sends a DecryptRequest. Returns the data key, or the reason why there is none. */
+  async decrypt(request: Uint8Array): Promise<KeyObject | PluginFailure> {
     if (this.#calls < callsMax) {
       this.#calls += 1;
     } else {
@@ -53,7 +53,7 @@ export class KmsPlugin {
     }
   }
 
-  async #call(request: Uint8Array): Promise<KeyObject | string> {
+  async #call(request: Uint8Array): Promise<KeyObject | PluginFailure> {
     this.#connection ??= this.#connect();
     const { client, socket } = await this.#connection;
     const { provider, timeoutMs } = this.#provider;
@@ -74,9 +74,11 @@ export class KmsPlugin {
     if (Buffer.isBuffer(response)) {
       this.#successes += 1;
       const key = readDataKey(response);
-      return key.length === 0 ? `the KMS plugin at ${socket} returned no key` : createSecretKey(key);
+      return key.length === 0
+        ? { explanation: `the KMS plugin at ${socket} returned no key` }
+        : createSecretKey(key);
     }
-    const problem = `the KMS plugin at ${socket} ${describeError(response, timeoutMs)}`;
+    const problem = describeFailure(`the KMS plugin at ${socket}`, response, timeoutMs);
     const isLate = response.code === status.DEADLINE_EXCEEDED;
     if ((isLate || response.code === status.UNAVAILABLE) && successes === this.#successes) {
       const pauseMs = isLate ? pauseInTimeouts * timeoutMs : pauseAfterRefusalMs;
@@ -109,14 +111,14 @@ function readDataKey(response: Buffer): Buffer {
   return Buffer.alloc(0);
 }
 
-function describeError({ code, details }: ServiceError, timeoutMs: number): string {
+function describeFailure(plugin: string, { code, details }: ServiceError, timeoutMs: number): PluginFailure {
   if (code === status.DEADLINE_EXCEEDED) {
-    return `did not respond within ${timeoutMs / 1_000} s`;
+    return { explanation: `${plugin} did not respond within ${timeoutMs / 1_000} s` };
   }
   if (code === status.UNAVAILABLE && /\bconnect (?:EACCES|EPERM)\b/u.test(details)) {
-    return pluginForbidden;
+    return { explanation: `${plugin} may not be used by this user: run with sudo`, isForbidden: true };
   }
   return code === status.UNAVAILABLE && /\bconnect E[A-Z]+\b/u.test(details)
-    ? 'does not listen: start it, or run this where it runs'
-    : `failed: ${details.slice(0, detailsMax)}`;
+    ? { explanation: `${plugin} does not listen: start it, or run this where it runs` }
+    : { explanation: `${plugin} failed: ${details.slice(0, detailsMax)}` };
 }

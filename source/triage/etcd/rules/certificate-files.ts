@@ -45,20 +45,17 @@ function judgeDates(
   const groups = Map.groupBy(findFirstToExpire(certificates), (each) => judgeValidity(each, nowMs)?.text);
   return [...groups.values()].flatMap((group): readonly Verdict<Code>[] => {
     const [first] = group;
-    const judged = first && judgeValidity(first, nowMs);
+    const judged = first && judgeValidity(first, nowMs, group.length);
     if (first === undefined || judged === undefined) {
       return [];
     }
     const isOne = group.length === 1;
-    const plural = judged.text.replace(/^expires/u, 'expire').replace(/^is /u, 'are ');
     return [
       {
         code: `certificate-file-${judged.state}`,
         severity: judged.severity,
         subject,
-        title: isOne
-          ? `${safeText(first.path)} ${judged.text}`
-          : `${group.length} certificate files ${plural}`,
+        title: `${isOne ? safeText(first.path) : `${group.length} certificate files`} ${judged.text}`,
         why: 'a certificate is rejected outside its validity period: the API server cannot connect to etcd, or the members to each other',
         evidence: `${group.map(fileText).join('; ')}; by this machine’s clock`,
         ...(isOne && first.renewal !== undefined

@@ -9,10 +9,11 @@ const criticalMs = 7 * dayMs;
 
 type ValidityState = 'expiring' | 'expired' | 'not-yet-valid';
 
-/** Judges the dates of a certificate. Returns undefined when they are fine. */
+/** Judges the dates that `count` certificates share. Returns undefined when they are fine. */
 export function judgeValidity(
   { validFromMs, validToMs }: Pick<CertificateEvidence, 'validFromMs' | 'validToMs'>,
   nowMs: number,
+  count = 1,
 ):
   | { readonly severity: 'critical' | 'warning'; readonly state: ValidityState; readonly text: string }
   | undefined {
@@ -21,7 +22,7 @@ export function judgeValidity(
     return {
       severity: 'critical',
       state: 'not-yet-valid',
-      text: `is not valid before ${calendarDay(validFromMs)}`,
+      text: `${count === 1 ? 'is' : 'are'} not valid before ${calendarDay(validFromMs)}`,
     };
   }
   if (leftMs <= 0) {
@@ -33,12 +34,12 @@ export function judgeValidity(
   return {
     severity: leftMs <= criticalMs ? 'critical' : 'warning',
     state: 'expiring',
-    text: `expires in ${duration(leftMs)}`,
+    text: `${count === 1 ? 'expires' : 'expire'} in ${duration(leftMs)}`,
   };
 }
 
 /**
- * Returns the next step for so many certificates, with a command that can be copied.
+ * Returns the next step for `count` certificates, with a command that can be copied.
  * @param before words that begin the step
  */
 export function suggestRenewal(

@@ -145,7 +145,7 @@ export function judgeHostApiServer(evidence: KubernetesEvidence): readonly Kuber
       code: remedy?.code ?? 'api-server-unhealthy',
       severity: isAlone ? 'critical' : 'warning',
       subject: thisHost,
-      title: `the API server of this host ${state}${remedy === undefined ? '' : `: ${remedy.cause}`}`,
+      ...buildTitles(`${state}${remedy === undefined ? '' : `: ${remedy.cause}`}`),
       why: isAlone
         ? 'kubectl fails, and pods may not be scheduled, replaced or updated; running containers continue'
         : 'requests that are routed to this API server fail, and one more failure may stop the control plane',
@@ -155,6 +155,12 @@ export function judgeHostApiServer(evidence: KubernetesEvidence): readonly Kuber
     },
   ];
 }
+
+/** With the short title, the most frequent outage fits into a top line of 80 columns. */
+const buildTitles = (problem: string): { readonly title: string; readonly shortTitle: string } => ({
+  title: `the API server of this host ${problem}`,
+  shortTitle: `local API server ${problem}`,
+});
 
 /** The log reports the same decryption failure for a missing key, plugin, mount or restart, so this tells them apart. */
 function selectRemedy(cause: LogCause, fault: LoggedFault | undefined, evidence: KubernetesEvidence): Remedy {
@@ -220,7 +226,7 @@ export function judgeFailingLists(evidence: KubernetesEvidence): readonly Kubern
     code: 'api-server-cannot-list',
     severity: 'warning',
     subject: thisHost,
-    title: `the API server of this host cannot list ${formatList(group.map(({ resource }) => resource))}`,
+    ...buildTitles(`cannot list ${formatList(group.map(({ resource }) => resource))}`),
     why: `kubectl get fails for ${group.length === 1 ? 'this kind' : 'these kinds'}, and so do the controllers that need the objects`,
     evidence: `its log repeats: ${group[0].line}`,
     ...suggestForList(group[0], evidence),

@@ -9,11 +9,7 @@ import {
   type Protection,
   sumCounts,
 } from '../../../../keyspace/storage/kind-storage.js';
-import {
-  type ConfiguredKey,
-  type KeyringOrigin,
-  pluginForbidden,
-} from '../../../../kubernetes/encryption/keyring.js';
+import type { ConfiguredKey, KeyringOrigin } from '../../../../kubernetes/encryption/keyring.js';
 import { defineRule, reportOk, reportUnknown, type Verdict, wholeCluster } from '../../../finding.js';
 import { etcdscopeCommand } from '../../../typed-command.js';
 import type { KubernetesEvidence } from '../../evidence.js';
@@ -79,8 +75,8 @@ export function judgeEncryption({ storage, host }: KubernetesEvidence): readonly
     return [reportUnchecked(blocked)];
   }
   // A plugin that is on another host, or that this user may not call, may still work.
-  const isOutOfReach = ({ obstacle, explanation }: Group): boolean =>
-    obstacle === 'plugin-failed' && (host === undefined || explanation.includes(pluginForbidden));
+  const isOutOfReach = ({ obstacle, isForbidden }: Group): boolean =>
+    obstacle === 'plugin-failed' && (host === undefined || isForbidden === true);
   return [...Map.groupBy(blocked, (each) => (isOutOfReach(each) ? undefined : each.obstacle))].map(
     ([obstacle, alike]) =>
       obstacle === undefined ? reportUnchecked(alike) : reportObstacle(obstacle, alike, origin, subject),
