@@ -112,7 +112,7 @@ function describeRelation(
     return cautionCheck(`${saved}, and was compared with this host's data: ${reason}`);
   }
   return compareMembers(backup, own).sharesPeerUrl
-    ? passCheck("the backup is of this host's cluster: members and sampled history agree")
+    ? passCheck("the backup belongs to this host's cluster: members and sampled history agree")
     : cautionCheck(
         `${saved}, which this host does not know, but its sampled history agrees with this host's data`,
       );

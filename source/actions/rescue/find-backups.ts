@@ -137,7 +137,7 @@ async function listDirectory(
   { signal }: Ports,
 ): Promise<readonly ListedSnapshot[] | string> {
   if (isS3Url(directory)) {
-    return `a store is asked only with --backups ${shellWord(directory)}`;
+    return `a backup store is searched only with --backups ${shellWord(directory)}`;
   }
   return waitAtMost(
     listSnapshots(directory, signal).catch(explainError),

@@ -18,7 +18,7 @@ const namedDamagesMax = 3;
 
 const presentLacks = {
   leases: "etcd's own history lacks the TTLs of leases that have ended since",
-  users: "etcd's own history does not show the users and roles of then",
+  users: "etcd's own history does not show the users and roles of that time",
 } as const;
 
 /** Says why a moment cannot be rebuilt, and what to do next. Safe text. */

@@ -47,7 +47,7 @@ export function findObstacle(situation: Situation, source: RescueSource): Obstac
         ? '. If that host has left this cluster permanently, add --allow-other-cluster'
         : '';
     return {
-      text: `${foreign.label} runs in another cluster (${hexId(foreign.clusterId ?? 0n)})${atRevision(foreign)}, and there must never be two: join that one, or stop it if it was bootstrapped by accident${override}`,
+      text: `${foreign.label} runs in another cluster (${hexId(foreign.clusterId ?? 0n)})${atRevision(foreign)}, and there must never be two: join that cluster, or stop it if it was bootstrapped by accident${override}`,
       command: 'rejoin',
     };
   }
@@ -129,7 +129,7 @@ function findNewerMember(
   const newest = findNewest(running);
   return newest !== undefined && revision !== undefined && (newest.revision ?? 0) > revision
     ? {
-        text: `${newest.label} has newer data${atRevision(newest)}, and this member ends at ${formatNumber(revision)}: rescue that one`,
+        text: `${newest.label} has newer data${atRevision(newest)}, and this member ends at ${formatNumber(revision)}: rescue that member`,
         command: 'recover',
         on: newest,
       }
@@ -153,7 +153,7 @@ function findSoundMember(
       ? ''
       : `. To continue with this member's salvage at revision ${formatNumber(revision)} instead, stop etcd there`;
   return {
-    text: `${sound.label} runs on sound data${atRevision(sound)}, and this member has none: rescue that one${otherwise}`,
+    text: `${sound.label} runs on sound data${atRevision(sound)}, and this member has none: rescue that member${otherwise}`,
     command: 'recover',
     on: sound,
   };

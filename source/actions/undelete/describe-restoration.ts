@@ -58,7 +58,7 @@ export function describeGap({ isComplete, since }: Extract<FoundKeys, { kind: 'f
   return isComplete
     ? []
     : [
-        `Deletions may be missing: etcd did not confirm that it has sent all since rev ${formatNumber(since)}. Name a moment before the deletion to be sure.`,
+        `Deletions may be missing: etcd did not confirm that it has sent all deletions since rev ${formatNumber(since)}. Name a moment before the deletion to be sure.`,
       ];
 }
 

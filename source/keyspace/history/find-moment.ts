@@ -266,10 +266,10 @@ async function findByEvents(
 const formatDayAndTime = (atMs: number): string => `${calendarDay(atMs)} ${clockTime(atMs)}`;
 
 const tooOldReason = (atMs: number, oldest: RevisionSample): string =>
-  `${formatDayAndTime(atMs)} is compacted: the oldest that can be read is rev ${formatNumber(oldest.revision)}, from about ${clockTime(oldest.atMs)}.`;
+  `${formatDayAndTime(atMs)} is compacted: the oldest revision that can be read is rev ${formatNumber(oldest.revision)}, from about ${clockTime(oldest.atMs)}.`;
 
 const unknownTimeReason = (atMs: number, first: RevisionSample): string =>
-  `The revision at ${formatDayAndTime(atMs)} is not known: the first with a known time is rev ${formatNumber(first.revision)}, at ${clockTime(first.atMs)}. Specify a revision instead.`;
+  `The revision at ${formatDayAndTime(atMs)} is not known: the first revision with a known time is rev ${formatNumber(first.revision)}, at ${clockTime(first.atMs)}. Specify a revision instead.`;
 
 /** Checks that the revision can be read, because the samples may be older than a compaction. */
 async function findBetween(

@@ -135,7 +135,7 @@ function contentLines(diff: ContentDiff, charactersMax: number): readonly string
       return [...diff.changes.flatMap(leafLines), ...(diff.isWhole ? [] : [moreText])];
     case 'text':
       return diff.hunks.length === 0
-        ? ['Only the last line end differs.']
+        ? ['Only the final newline differs.']
         : diff.hunks.flatMap((hunk) => hunkLines(hunk, charactersMax));
     case 'bytes':
       return diff.encryption === undefined

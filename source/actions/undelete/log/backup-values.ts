@@ -94,7 +94,7 @@ function isAfterDeletions(revision: number | undefined, wanted: readonly WantedV
 }
 
 const useAnyway = 'to use it anyway, name it with --file and add --allow-other-cluster';
-const notOfCluster = `it is of another cluster, or from before a restore; ${useAnyway}`;
+const notOfCluster = `it belongs to another cluster, or is from before a restore; ${useAnyway}`;
 
 /** @returns the values, or a clause that says why the backup does not fit */
 function readBackup(
@@ -120,7 +120,7 @@ function readBackup(
         return notOfCluster;
       }
       if (explainOtherCluster(backup, cluster, []) !== undefined) {
-        return `no key and no member shows that it is of this cluster; ${useAnyway}`;
+        return `no key and no member shows that it belongs to this cluster; ${useAnyway}`;
       }
       const found = await readStoredMap(
         wanted.map(({ key }) => ({ key, revision: 0 })),

@@ -151,7 +151,7 @@ export function findClockMarks(
     }
     const text =
       sample === end
-        ? `almost no writes since then, for ${duration(spanMs)}, unless the clocks differ by that`
+        ? `almost no writes since then, for ${duration(spanMs)}, unless the clocks differ by that much`
         : `almost no writes for ${duration(spanMs)}, unless the clock jumped`;
     const range = { fromRevision: revision + 1, toRevision: Math.max(revision + 1, sample.revision) };
     return [{ ...range, kind: 'silence', time: { earliestMs: atMs, latestMs: atMs }, text, facts: {} }];
@@ -161,7 +161,7 @@ export function findClockMarks(
       ...range,
       kind: 'clock',
       time: boundRevisions(clock, range.fromRevision),
-      text: `the Leases’ clock went back by ${duration(backMs)}: earlier or later times are off by that`,
+      text: `the Leases’ clock went back by ${duration(backMs)}: earlier or later times are off by that much`,
       facts: {},
     }),
   );

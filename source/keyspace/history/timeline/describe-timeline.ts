@@ -27,7 +27,7 @@ export function describeOrigin({
 export function describeTimes({ clock: { source, intervalMs, skew }, origin }: Timeline): string {
   if (source === 'files') {
     return origin.kind === 'log'
-      ? 'etcd stores no times: only its files and the starts of members bound them.'
+      ? 'etcd stores no times: they are estimated only from its files and from member starts.'
       : 'etcd stores no times, and too few values show them.';
   }
   const estimate = `Times are estimates from ${source === 'leases' ? 'Leases' : 'managedFields'}, most within ${formatSpan(intervalMs)}`;
@@ -56,6 +56,6 @@ export function describeWriters(writers: WritersCheck): {
   }
   const users = writers.bypasses.map((bypass) => `${formatUser(bypass.user)} (${formatWrites(bypass)})`);
   return users.length === 0
-    ? { severity: 'ok', text: 'Writes to the registry have only the API server’s name.' }
+    ? { severity: 'ok', text: 'All writes to the registry came from the API server’s user.' }
     : { severity: 'warning', text: `Bypassed the API server: ${users.join(', ')}.` };
 }

@@ -182,7 +182,7 @@ describe('a diff of values', () => {
   });
 
   test('mentions a changed line end at the end', () => {
-    assert.deepEqual(lines('x\n', 'x'), ['Only the last line end differs.']);
+    assert.deepEqual(lines('x\n', 'x'), ['Only the final newline differs.']);
   });
 
   test('has a short form for lists', () => {
