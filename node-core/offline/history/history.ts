@@ -39,11 +39,11 @@ export const createLogHistory = (
 
 /** Each attempt restarts with this many times the entries, so all earlier ones together cost a seventh of the last. */
 const growth = 8;
-/** For a request that only reaches a little further back than the last. */
+/** The window grows at least by this factor, even if a request reaches only a little further back. */
 const leastGrowth = 2;
 /** Refused requests, leases and compactions make entries without a revision. */
 const entriesPerRevision = 1.25;
-/** A window with more of the WAL takes all of it. */
+/** A window that would cover more than this share of the WAL is extended to the whole WAL. */
 const wholeShare = 0.4;
 const turnMs = 20;
 /** Each report of progress costs the screen a frame. */
@@ -70,7 +70,7 @@ class History implements LogHistory {
   #liveRevision = 0;
   /** Undefined until a solution needs it. If it is true, it is checked again with each reading of the live keys. */
   #isAuthOff: boolean | undefined;
-  /** That of the running call. */
+  /** The progress callback of the running call. */
   #onProgress: ReadOptions['onProgress'];
   #nextProgressMs = 0;
   #queue: Promise<unknown> = Promise.resolve();

@@ -30,11 +30,11 @@ export interface MomentSources {
   readonly backups: readonly string[];
   /** Undefined if the member's present data is damaged. */
   readonly witness: Witness | undefined;
-  /** Only this user may enter it. */
+  /** A directory that only this user can access. */
   readonly temporaryDirectory: string;
   readonly signal: AbortSignal;
   readonly onProgress: Pace['report'];
-  /** Gives `use` the path of a backup, or that of an unpacked copy. */
+  /** Gives `use` the path of a backup, or the path of an unpacked copy. */
   withBackup<T>(backup: string, use: (path: string) => Promise<T>): Promise<T>;
   /** Gives `use` a snapshot of the present data. Resolves with undefined if their history lacks the revision. */
   withPresent<T>(use: (path: string) => Promise<T>): Promise<T | undefined>;

@@ -1,5 +1,3 @@
-/** Lets the stores run on a bbolt file. */
-
 import type { TakeStripe } from '../../formats/bbolt/file-order.js';
 import type { SyncBucket, SyncDatabase } from '../../formats/bbolt/sync-reader.js';
 import type { BucketName } from '../../formats/schema/buckets.js';

@@ -1,5 +1,3 @@
-/** The member behind `open` and `--file`. */
-
 import type { Disk } from '../../ports/disk.js';
 import { realClock } from '../../ports/real-clock.js';
 import { realEntropy } from '../../ports/real-entropy.js';

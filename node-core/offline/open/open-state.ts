@@ -22,7 +22,7 @@ import type { Salvage } from './salvage.js';
 export interface OfflineStateOptions {
   /** A snapshot, a copied database, or the data directory of a stopped member. */
   readonly path: string;
-  /** Only this user may enter it. The caller removes it. */
+  /** A directory that only this user can access. The caller removes it. */
   readonly temporaryDirectory: string;
   /** Loads the check that a salvage calls before each write there. */
   readonly loadGrowthCheck?: (() => Promise<GrowthCheck>) | undefined;

@@ -1,5 +1,3 @@
-/** Brings the data of a stopped member up to the end of its log. */
-
 import { realDisk } from '../../ports/real-disk.js';
 import type { MemberIdentity } from '../../server/member.js';
 import type { MemberState } from '../../server/state.js';

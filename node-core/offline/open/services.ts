@@ -1,5 +1,3 @@
-/** The gRPC methods of a served file. */
-
 import {
   AlarmRequest_AlarmAction as AlarmAction,
   AlarmType,

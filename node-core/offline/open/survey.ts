@@ -7,7 +7,6 @@ import { openDatabaseFile } from './database-file.js';
 import { OfflineError } from './errors.js';
 import { FileBackend } from './file-backend.js';
 
-/** How far the data of a stopped member goes. */
 export interface DirectorySurvey {
   readonly path: string;
   readonly clusterId: bigint;

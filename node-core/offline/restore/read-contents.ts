@@ -1,5 +1,3 @@
-/** Checks the database of a snapshot for a restore. */
-
 import type { DatabaseEntry } from '../../formats/bbolt/entry.js';
 import type { Bucket, Database } from '../../formats/bbolt/reader.js';
 import { LivingKeys } from '../../formats/schema/living-keys.js';

@@ -36,7 +36,6 @@ export interface Choice {
   readonly isComplete: boolean;
   /** Other states of the same cluster, which may have what the base has lost. */
   readonly others: readonly Base[];
-  /** Sentences. */
   readonly rejected: readonly string[];
 }
 

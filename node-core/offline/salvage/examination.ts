@@ -1,4 +1,4 @@
-/** Reads the files of a member, and compares its database with its log. */
+/** Reads the files of a member, and compares its database with its WAL. */
 
 import { checkHash } from '../../formats/checksum/snapshot-hash.js';
 import { type ClusterMember, decodeMemberJson } from '../../formats/membership/member-json.js';
@@ -31,7 +31,6 @@ export interface Base {
 
 export interface ExaminationOptions {
   readonly places: Places;
-  /** The database, as messages name it. */
   readonly databaseName: string;
   readonly files: SourceFiles;
   readonly progress: Progress;
@@ -44,22 +43,21 @@ export interface Examination {
   /** The transactions of the member's database, the newest first. */
   readonly bases: readonly Base[];
   readonly census: PageCensus | undefined;
-  /** Of the first base. */
+  /** The audit of the first base. */
   readonly audit: Audit | undefined;
   readonly evidence: Evidence;
   readonly snapshots: readonly RaftSnapshot[];
   /** True if older entries were left out. That suffices to find damage, but not to salvage. */
   readonly isPartial: boolean;
-  /** Sentences. */
   readonly damage: readonly string[];
-  /** Sentences, each with a reason why no key can be proven. */
+  /** The reasons why no key can be proven. */
   readonly doubts: readonly string[];
 }
 
 const phrasesMax = 5;
 /** Without its first anchors, an audit can find other false ones. */
 const retriesMax = 2;
-/** So many puts that the WAL does not know are no longer a damaged page. */
+/** This many puts that are not in the WAL cannot be explained by one damaged page. */
 const foreignRowsMin = 3;
 
 export const listMembers = ({ buckets }: StoredState): ClusterMember[] =>

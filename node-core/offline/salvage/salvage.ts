@@ -1,6 +1,9 @@
 /** Serves what damaged files of etcd still have, and says how far each key can be trusted. */
 
+import { EntryType } from '../../../proto/generated/raftpb.js';
 import { checkHash, type HashVerdict, wrongHash } from '../../formats/checksum/snapshot-hash.js';
+import { unlessMalformed } from '../../formats/unless-malformed.js';
+import type { MemberState } from '../../server/state.js';
 import { errorCode } from '../../shared/disk-error.js';
 import { ExpectedError } from '../../shared/expected-error.js';
 import { OfflineError } from '../open/errors.js';
@@ -14,6 +17,7 @@ import {
   unknownIdentity,
 } from '../open/open-state.js';
 import type { SalvageSource } from '../open/salvage.js';
+import { EntryReplay } from '../replay/replay.js';
 import { storePosition } from '../replay/store-position.js';
 import { copyBuckets, SalvagedBackend } from './backend.js';
 import { type BaseSources, type Choice, chooseBase } from './bases.js';
@@ -24,7 +28,6 @@ import { SourceFiles } from './files.js';
 import type { MemberLog } from './log/member-log.js';
 import { findPlaces, type Places } from './places.js';
 import { Progress } from './progress.js';
-import { updateMembership } from './result/membership.js';
 import { buildReconstructed } from './result/reconstructed.js';
 import { buildReplayed } from './result/replayed.js';
 
@@ -265,4 +268,34 @@ function describeSources(
     });
   }
   return sources;
+}
+
+/** Applies the WAL's changes of members and cluster version to `result`, which has them only if the choice is complete. */
+function updateMembership(
+  result: MemberState,
+  { base: { state }, isComplete }: Choice,
+  { snapshots, evidence }: Examination,
+): void {
+  const { cluster } = result;
+  const { log, outline } = evidence;
+  const isWhole = state.buckets.get('members')?.isWhole === true;
+  const reach = log?.entries.findReach(state.index) ?? state.index;
+  const snapshot = snapshots.find(
+    ({ index, contents }) => (contents?.members.length ?? 0) > 0 && (!isWhole || index > reach),
+  );
+  const members = snapshot?.contents?.members;
+  for (const { id } of cluster.members().filter(({ id }) => members?.every((member) => member.id !== id))) {
+    cluster.remove(id);
+  }
+  for (const member of members?.filter(({ id }) => cluster.member(id) === undefined) ?? []) {
+    unlessMalformed(() => cluster.add(member));
+  }
+  const known = snapshot?.index ?? (isWhole ? state.index : 0);
+  const replay = new EntryReplay(result);
+  for (const entry of isComplete ? [] : outline.clusterEntries) {
+    // The last name and version count, whatever the state has.
+    if (entry.index > (entry.type === EntryType.EntryConfChange || isWhole ? known : 0)) {
+      unlessMalformed(() => replay.apply(entry));
+    }
+  }
 }

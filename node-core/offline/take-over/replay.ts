@@ -1,5 +1,3 @@
-/** The step of a takeover that adds the last writes from the log. */
-
 import type { Clock } from '../../ports/clock.js';
 import { Turns } from '../../ports/turns.js';
 import type { Backend } from '../../storage/backend/types.js';

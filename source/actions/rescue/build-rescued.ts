@@ -1,5 +1,3 @@
-/** Builds the data directory of a rescue, and verifies it. */
-
 import { randomInt, randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';

@@ -1,5 +1,3 @@
-/** Finds out whether an etcd uses a data directory. */
-
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { FileLockedError, lockFile } from '../../../node-core/shared/file-lock.js';

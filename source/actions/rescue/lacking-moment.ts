@@ -7,9 +7,9 @@ import { describeSalvage } from '../../local/salvage/text.js';
 
 interface Circumstances {
   readonly revision: number;
-  /** A sentence that says why there is no log. */
+  /** A sentence that says why there is no WAL. */
   readonly noLog: string | undefined;
-  /** True if the member's database or its log is damaged. */
+  /** True if the member's database or its WAL is damaged. */
   readonly isDamaged: boolean;
   readonly salvage: Salvage | undefined;
 }

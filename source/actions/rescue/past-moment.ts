@@ -1,5 +1,3 @@
-/** Prepares the data of a rescue that goes back to a past moment. */
-
 import { join } from 'node:path';
 import { formatPastRevision } from '../../base/text/format-past-revision.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';

@@ -1,5 +1,3 @@
-/** Saves the data that a cluster had at a past revision. */
-
 import type { CommittedLog } from '../../../node-core/offline/history/committed-log.js';
 import type { Witness } from '../../../node-core/offline/moment/compare-keys.js';
 import type { MomentSources, SavedMoment } from '../../../node-core/offline/moment/save-moment.js';
@@ -30,7 +28,7 @@ export interface MomentRequest extends Fetching {
   readonly backups: readonly string[];
   /** The cluster, or the server of the member's data directory. Undefined if that data is damaged. */
   readonly client: EtcdClient | undefined;
-  /** Names that damage. */
+  /** Describes the damage of the member's files. */
   readonly salvage: Salvage | undefined;
 }
 

@@ -1,5 +1,3 @@
-/** Reads what a data directory or a snapshot holds. */
-
 import type { FileContents, LogOptions } from '../../../node-core/offline/open/file-contents.js';
 import type { Salvage } from '../../../node-core/offline/open/salvage.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';

@@ -46,7 +46,6 @@ const below = ({ data, wal }: DataDirectories, ...names: readonly string[]): Dat
 export const listDirectories = ({ data, wal }: DataDirectories): readonly string[] =>
   wal === undefined ? [data] : [data, wal];
 
-/** The directories in which the new data is built. */
 export const stagedDirectories = (directories: DataDirectories): DataDirectories =>
   below(directories, workName, 'new');
 

@@ -7,20 +7,19 @@ import type { KeyRanges } from '../../keyspace/history/replay-revisions.js';
 import { unaskedKeysMax } from '../../keyspace/tree/budget.js';
 import { compareMoments } from './deletions.js';
 import { findLastDeletion } from './last-deletion.js';
-import { readLastValues } from './last-values.js';
 import {
   createEmptyKeys,
   type KeyAt,
   KeysAtRevision,
   type PastKeys,
   readRanges,
+  readStoredKeys,
   type StoredKey,
 } from './past-keys.js';
 import type { UndeletePorts } from './ports.js';
 import { describeReplayCost, replayDeletions } from './replay-deletions.js';
-import { findTerminating } from './terminating.js';
+import { findTerminating, isMarkedObject } from './terminating.js';
 
-/** The keys to look for. */
 export type LostScope =
   | { readonly kind: 'key'; readonly key: ByteString }
   | ({
@@ -58,9 +57,8 @@ export type FoundKeys =
       readonly again: readonly RecreatedKey[];
       /** Keys that would be in `lost`, if the history had their value at that revision. */
       readonly withoutValue: readonly KeyAt[];
-      /** Returns the revision at which a key's value was read. */
       revisionOf(key: ByteString): number;
-      /** The revision of all values. Undefined when each is of its own. */
+      /** The revision of all values. Undefined if the values come from different revisions. */
       readonly revision: number | undefined;
       /** The oldest revision that was searched. */
       readonly since: number;
@@ -72,9 +70,9 @@ export type FoundKeys =
   /** `reason` is a safe sentence. `isCompacted` is true if an older history might help. */
   | { readonly kind: 'refused'; readonly reason: string; readonly isCompacted: boolean };
 
-/** More is not held in memory. */
+/** The limit for the values that are held in memory. */
 const valuesBytesMax = 256_000_000;
-/** Values of more keys that exist again are not compared. */
+/** At most this many re-created keys are compared with their deleted values. */
 const comparedAgainMax = 500;
 
 const refuse = (reason: string, isCompacted = false): FoundKeys => ({ kind: 'refused', reason, isCompacted });
@@ -89,7 +87,7 @@ export function findLostKeys(request: LostRequest, ports: UndeletePorts): Promis
     : compareRanges(request, ports);
 }
 
-/** @param revision the one that was asked for, if any */
+/** @param revision the requested revision, if any */
 export async function refuseCompacted(
   revision: number | undefined,
   ports: UndeletePorts,
@@ -286,7 +284,7 @@ export async function listDeletedKeys(
   return 'cost' in searched ? [] : searched.deleted;
 }
 
-/** Keys are in byte order, which is that of their characters. */
+/** Keys are in byte order, which is also the order of a ByteString's characters. */
 export const compareKeys = (one: ByteString, other: ByteString): number =>
   one < other ? -1 : Number(one > other);
 
@@ -300,7 +298,7 @@ async function findExisting(
   return new Set(keys.filter((_, index) => (responses[index]?.count ?? 0) > 0));
 }
 
-/** Returns undefined when there is more than fits. */
+/** Returns undefined if the values exceed the memory limit. */
 async function collectKeys(
   pages: AsyncIterable<readonly StoredKey[]>,
 ): Promise<readonly StoredKey[] | undefined> {
@@ -314,4 +312,36 @@ async function collectKeys(
     }
   }
   return all;
+}
+
+/** Most changes of an object between the request to delete it and its deletion. */
+const stepsMax = 50;
+
+/**
+ * Reads each key at its revision. An object that Kubernetes was deleting then is read from before that began, because
+ * it has since lost finalizers, or was stopped.
+ * @param oldest the oldest revision that can be read
+ */
+async function* readLastValues(
+  wanted: readonly KeyAt[],
+  oldest: number,
+  { reads, signal }: UndeletePorts,
+): AsyncGenerator<readonly StoredKey[], void> {
+  const canStepBack = (each: StoredKey): boolean =>
+    each.modRevision > Math.max(oldest, each.createRevision) && isMarkedObject(each);
+  for await (const page of readStoredKeys(wanted, reads, signal)) {
+    const values = new Map(page.map((each) => [each.key, each]));
+    let marked = page.filter(canStepBack);
+    for (let step = 0; step < stepsMax && marked.length > 0; step += 1) {
+      const before = marked.map(({ key, modRevision }) => ({ key, revision: modRevision - 1 }));
+      marked = [];
+      for await (const earlier of readStoredKeys(before, reads, signal)) {
+        for (const each of earlier) {
+          values.set(each.key, each);
+        }
+        marked.push(...earlier.filter(canStepBack));
+      }
+    }
+    yield [...values.values()];
+  }
 }

@@ -39,7 +39,7 @@ export interface FoundDeletion {
   readonly restoration: Restoration;
   /** Set if the search went past etcd's compaction. */
   readonly log?: LogFindings;
-  /** A safe sentence that says why it could not. */
+  /** Why the WAL could not be searched, as a sentence of safe text. */
   readonly noLog?: string;
 }
 

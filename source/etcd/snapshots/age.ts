@@ -128,9 +128,9 @@ export async function* decryptChunks(
       throw failure === undefined ? error : failure.error;
     }
     // The library's message may quote the file.
-    throw new DamagedFileError(
-      `${safeText(name)} cannot be decrypted: it is truncated or altered; use another copy.`,
-    );
+    throw new DamagedFileError(`${safeText(name)} cannot be decrypted: it is truncated or altered`, {
+      advice: 'use another copy.',
+    });
   } finally {
     await pieces.return();
   }

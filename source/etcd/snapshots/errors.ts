@@ -18,7 +18,7 @@ export class EncryptedError extends ArchiveError {
 /** A compressed file cannot be unpacked, because it is damaged. */
 export class DamagedPackingError extends DamagedFileError {
   constructor(path: string, reason: string) {
-    super(`${path} is damaged and cannot be unpacked: ${reason}; use another copy.`);
+    super(`${path} is damaged and cannot be unpacked: ${reason}`, { advice: 'use another copy.' });
   }
 }
 

@@ -1,8 +1,10 @@
 import { type FileHandle, lstat, open } from 'node:fs/promises';
+import { CorruptDatabaseError } from '../../../node-core/formats/bbolt/errors.js';
 import { findForeignFormat, formatBytes } from '../../../node-core/formats/bbolt/foreign-file.js';
 import { hasMagic } from '../../../node-core/formats/bbolt/format.js';
 import { hasMomentMark, momentMarkEnd } from '../../../node-core/formats/schema/moment-mark.js';
 import { readFlags } from '../../../node-core/shared/bounded-read.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { findLabel, fingerprintEndBytes, isAgeFile } from './age.js';
 import { parseBackupName } from './backup-name.js';
 import { findPacker, type Packer } from './compression.js';
@@ -180,12 +182,14 @@ export const toBroken = (file: ListedFile, error: unknown): ListedSnapshot => ({
   reason: describeDamage(error, file.path),
 });
 
-/** The error's sentence, without what the list says already. */
-const describeDamage = (error: unknown, path: string): string =>
-  reasonOf(error)
-    .replace(`${path} `, 'it ')
-    .replace(/^the database file is damaged at page \d+: /u, '')
-    .replace(/; use another copy(?: of it)?\.?$|\.$/u, '');
+/** Leaves out the path, the page and the advice, which a list of backups does not need. */
+function describeDamage(error: unknown, path: string): string {
+  if (error instanceof CorruptDatabaseError) {
+    return error.damage;
+  }
+  const reason = error instanceof ExpectedError ? error.messageWithoutAdvice : reasonOf(error);
+  return reason.replace(`${path} `, 'it ').replace(/\.$/u, '');
+}
 
 export const isDatabase = (beginning: Uint8Array): boolean => hasMagic(beginning);
 

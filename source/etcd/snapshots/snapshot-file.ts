@@ -113,9 +113,9 @@ export function createSnapshotFile(
     const expected = await readHash();
     return (actual: Uint8Array) => {
       if (Buffer.compare(actual, expected) !== 0) {
-        throw new ArchiveError(
-          `${path} is damaged: its data does not match the SHA-256 at its end; use another copy.`,
-        );
+        throw new ArchiveError(`${path} is damaged: its data does not match the SHA-256 at its end`, {
+          advice: 'use another copy.',
+        });
       }
     };
   };

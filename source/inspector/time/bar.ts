@@ -19,9 +19,9 @@ export interface TimeBar {
     | { readonly kind: 'running'; readonly share: number | undefined }
     | { readonly kind: 'done' }
     | { readonly kind: 'failed'; readonly reason: string };
-  /** Undefined: at the newest end. */
+  /** Undefined if the cursor is at the newest end. */
   readonly cursor: BarCursor | undefined;
-  /** The width of a column. Undefined: all fits. */
+  /** The width of a column. Undefined if the whole timeline is fitted to the bar. */
   readonly step: number | undefined;
 }
 

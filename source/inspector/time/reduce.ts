@@ -13,7 +13,6 @@ import type { SessionEvent } from '../state/session.js';
 import { type Reduce, type Step, step } from '../state/step.js';
 import { type BarEvent, openBar, reduceBar, type TimeBar } from './bar.js';
 
-/** The known revisions with their times, and the moment that is shown. */
 export interface TimeState {
   readonly moment: Moment | undefined;
   /** Set once a part of the moment has come from the write-ahead log. */
@@ -30,7 +29,7 @@ export interface TimeState {
   readonly isConnected: boolean;
   readonly nowMs: number;
   readonly oldestAskedMs: number;
-  /** Undefined while it is closed. */
+  /** Undefined while the time bar is closed. */
   readonly bar: TimeBar | undefined;
   readonly closedBar: TimeBar | undefined;
 }
@@ -135,7 +134,7 @@ function startMomentSearch(state: TimeState, text: string, use: MomentUse): Time
   ]);
 }
 
-/** Starts the log at a moment, or as far back as the log can hold. */
+/** Starts the Watch pane at a moment, or as far back as the pane can hold. */
 function watchSince({ revision }: Moment, newest: number): readonly Intent[] {
   const oldest = newest - logLimits.entries;
   if (revision >= oldest) {

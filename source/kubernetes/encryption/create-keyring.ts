@@ -36,7 +36,9 @@ const withoutSecret = ({ provider, name, position }: ConfiguredKey): ConfiguredK
 export function createKeyring(
   origin: KeyringOrigin,
   configured: readonly ConfigurationEntry[] = [],
-  connect: (provider: KmsProvider) => KeyDecipher = () => () => 'no KMS plugin can be reached',
+  connect: (provider: KmsProvider) => KeyDecipher = () => () => ({
+    explanation: 'no KMS plugin can be reached',
+  }),
 ): Keyring {
   const entries = numberNamesakes(configured);
   const isKnown = origin.kind !== 'none' && origin.kind !== 'unreadable';

@@ -1,5 +1,3 @@
-/** One run of the thread that reads a WAL. */
-
 import { Worker } from 'node:worker_threads';
 import type { ReadOptions } from '../../../node-core/offline/history/log-history.js';
 import type {

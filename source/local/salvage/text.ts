@@ -42,7 +42,9 @@ export function describeLimits({ counts, isComplete, isRenumbered, lastEntry }: 
   return [
     ...(isRenumbered ? [renumbering] : []),
     ...(counts.proven > 0 || isComplete
-      ? [`The result is valid up to entry ${lastEntry}: files cannot show writes that never reached the disk.`]
+      ? [
+          `The result is valid up to entry ${lastEntry}: files cannot show writes that never reached the disk.`,
+        ]
       : []),
     ...(counts.unverified > 0
       ? [

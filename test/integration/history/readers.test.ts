@@ -222,7 +222,7 @@ test('a value from before the log is named, and is neither empty nor absent', as
     run('top --since 2026-03-03T01:00:00Z'),
   ]);
   assert.deepEqual([top.code, /^configmaps +\d/mu.test(top.stdout)], [2, true]);
-  assert.match(top.stderr, /so this is all of it, since rev \d+/u);
+  assert.match(top.stderr, /so all of it is shown, since rev \d+/u);
   assert.match(watched.stdout, /"type":"hole"/u);
   assert.equal(watched.code, 0);
   const { kvs, history: source } = parseJson('get', all.stdout) as {

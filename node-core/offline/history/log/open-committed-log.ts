@@ -160,7 +160,7 @@ class LogFiles implements CommittedLog {
     return Segment.open(join(this.#directory, file), seq, this.#descriptors);
   }
 
-  /** Returns undefined for a file of another member, too. */
+  /** Also returns undefined if the file belongs to another member. */
   #openOwn(name: SegmentName): Segment | undefined {
     const segment = this.#open(name);
     const { memberId, clusterId } = this.identity;

@@ -28,7 +28,7 @@ const recentMs = 60_000;
 export const isDenied = (error: unknown): boolean =>
   error instanceof Error && 'kind' in error && error.kind === 'permission-denied';
 
-/** Any read has the ids in its header. */
+/** Every read response has the cluster id and the member id in its header. */
 export const readHeader = async ({ readLive }: ClusterPorts) =>
   (await readLive({ key: Uint8Array.of(0), countOnly: true, serializable: true })).header;
 

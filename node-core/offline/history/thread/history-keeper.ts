@@ -1,4 +1,4 @@
-/** Keeps the history of a cluster open while its log is purged, replaced, or left behind by its member. */
+/** Keeps the history of a cluster open while its WAL is purged, replaced, or left behind by its member. */
 
 import { errorCode } from '../../../shared/disk-error.js';
 import { errorMessage } from '../../../shared/error-message.js';
@@ -30,7 +30,7 @@ export interface OpenedLog {
 }
 
 const attemptsMax = 3;
-/** A quarter of an hour of a cluster with 100 nodes. */
+/** About 15 minutes of the WAL of a cluster with 100 nodes. */
 const tailBytes = 8 << 20;
 /** A search makes hundreds of calls in a row, and they share one check. */
 const checkedMs = 1_000;

@@ -15,7 +15,6 @@ import type { RaftSnapshot } from './raft-snapshots.js';
 export interface LogSources {
   readonly files: SourceFiles;
   readonly directory: string;
-  /** Of the files in the directory. */
   readonly names: readonly string[];
   readonly snapshots: readonly RaftSnapshot[];
   /** The last entry that the member's database has, and its members. */
@@ -39,7 +38,6 @@ export class MemberLog {
   /** All count, as in a rescue: the leader may have confirmed one whose commit this member has not stored. */
   readonly entries: EntryPlaces;
   readonly identity: MemberIdentity | undefined;
-  /** Sentences. */
   readonly damage: string[] = [];
   /** The last entry that any file of the member shows to have existed. */
   readonly knownIndex: number;

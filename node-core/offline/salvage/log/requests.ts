@@ -1,5 +1,3 @@
-/** Decodes what an entry of the log asks of keys and leases. */
-
 import {
   AlarmRequest_AlarmAction as AlarmAction,
   AlarmRequest,

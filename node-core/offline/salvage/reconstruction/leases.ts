@@ -1,5 +1,3 @@
-/** The leases that exist while a salvage follows the log. */
-
 import { decodeLease, type LeaseRecord } from '../../../formats/schema/lease-record.js';
 import type { StoredState } from '../database/stored-state.js';
 import type { LogOutline } from '../log/outline.js';

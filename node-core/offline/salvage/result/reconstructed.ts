@@ -22,7 +22,7 @@ import { Remnants } from './remnants.js';
 import type { Building, Result } from './result.js';
 import { Tally } from './tally.js';
 
-/** Each round sets aside the leaves that the one before found outdated. */
+/** Each round sets aside the leaves that the previous round found outdated. */
 const roundsMax = 4;
 /** For a lease whose record is lost. That is long enough for its owner to come back. */
 const assumedTtlSeconds = 3_600;

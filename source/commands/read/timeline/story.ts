@@ -128,7 +128,7 @@ function formatMarks(timeline: Timeline, view: StoryView): readonly string[] {
   const more = timeline.marks.length - marks.length;
   return more === 0
     ? lines
-    : [...lines, `${formatCount(more, 'less important event')} left out; --limit 0 tells all.`];
+    : [...lines, `${formatCount(more, 'less important event')} left out; --limit 0 shows all.`];
 }
 
 function formatMark(

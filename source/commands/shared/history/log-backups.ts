@@ -78,7 +78,7 @@ export class LogBackups {
     }
   }
 
-  /** The history passes over a compressed file. */
+  /** The history skips compressed files. */
   async #fetch(name: string, unpacks: boolean, signal: AbortSignal): Promise<LocalBackup> {
     const backup = await this.#fetcher.fetch(name, signal);
     const copy =

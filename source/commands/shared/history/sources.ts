@@ -23,7 +23,6 @@ import type { FlagValues } from '../command.js';
 import { backupsFlag } from '../salvage-flags.js';
 import { parseTextFlag } from '../text-flag.js';
 
-/** Says where the WAL of a connection is. */
 export type LogPlace =
   | { readonly kind: 'host' }
   /** The absolute path of `--file`. */
@@ -83,7 +82,7 @@ export async function findSources(
   return { walDirectories, backups, isServed: false, absence };
 }
 
-/** The history takes the revisions of the served keys for facts. */
+/** The history trusts the revisions of the served keys, so renumbered revisions would make it wrong. */
 function refuseRenumbered(salvage: Salvage | undefined): FoundSources | undefined {
   const absence =
     'the write-ahead log gives no history, because the salvage has renumbered the revisions: give --backups with a backup that the WAL reaches back to, or use the data directory of another member';

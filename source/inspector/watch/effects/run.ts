@@ -1,5 +1,3 @@
-/** Runs the watch, and fills its log. */
-
 import type { Event } from '../../../../proto/generated/mvccpb.js';
 import { prefixEnd, rangeEnd, rangeStart } from '../../../base/bytes/byte-string.js';
 import type { EtcdClient, WatchMessage } from '../../../etcd/client/api.js';

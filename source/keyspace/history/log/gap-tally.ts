@@ -49,7 +49,6 @@ class KeySet {
   }
 }
 
-/** All that the responses of the WAL have lacked so far. */
 export class GapTally {
   readonly #withoutValue = new KeySet();
   readonly #undecided = new KeySet();

@@ -63,7 +63,7 @@ function formatMinute(atMs: number, nowMs: number): string {
   return `${isThisWeek ? weekdays[new Date(atMs).getDay()] : calendarDay(atMs)} ${time}`;
 }
 
-/** Words an extent: `history since Tue 14:02, from this host's WAL`. */
+/** For example, `history since Tue 14:02, from this host's WAL`. */
 export function describeOrigin(extent: HistoryExtent, isFile: boolean, nowMs: number): LogOrigin {
   const { oldestRevision, isWhole, since } = extent;
   const log = nameLog(isFile);

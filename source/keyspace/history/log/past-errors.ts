@@ -3,7 +3,7 @@ import { formatNumber } from '../../../base/text/quantities.js';
 import { keyText } from '../../../base/text/safe-text.js';
 import { EtcdError } from '../../../etcd/client/errors.js';
 
-/** A revision is compacted, and no log has it. */
+/** A revision is compacted, and no WAL has it. */
 export class BeyondReachError extends EtcdError {
   /** A sentence that says why the WAL does not help, and what to do. */
   readonly reason: string;

@@ -1,4 +1,4 @@
-/** Carries the name of a client that bypassed the API server on the key, whose copies keep it. Names are safe text. */
+/** Stores the name of a client that bypassed the API server in the KeyValue, so that copies keep it. Names are safe text. */
 
 import type { KeyValue } from '../../../../proto/generated/mvccpb.js';
 

@@ -1,4 +1,4 @@
-/** Finds the writes to the registry that came under another name than an API server's. */
+/** Finds the writes to the registry whose client name does not belong to an API server. */
 
 import type { LoggedRevision } from '../../../../node-core/offline/history/log-history.js';
 import type { ByteString } from '../../../base/bytes/byte-string.js';
@@ -25,7 +25,7 @@ const keysShown = 3;
 
 export class RegistryWrites {
   readonly #servers: ApiServerNames;
-  /** Those of names that were not known as an API server's at the time. */
+  /** Writes by client names that were not yet known to belong to an API server. */
   readonly #suspects: Write[] = [];
   #hasNames = false;
 

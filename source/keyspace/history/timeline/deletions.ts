@@ -30,7 +30,7 @@ export interface DeletionsView {
 
 const kindsShown = 3;
 
-/** These expire all the time. */
+/** Objects of these resources expire constantly. */
 const expiringResources = ['events', 'masterleases', 'peerserverleases'];
 
 export class Deletions {

@@ -43,7 +43,6 @@ export function formatWrites({ puts, deletions }: Pick<Bypass, 'puts' | 'deletio
   return parts.filter(Boolean).join(' and ');
 }
 
-/** The finding about writers in one sentence. */
 export function describeWriters(writers: WritersCheck): {
   readonly severity: 'ok' | 'warning' | 'unknown';
   readonly text: string;

@@ -15,7 +15,7 @@ export interface RevisionRange {
 }
 
 export interface TimelineClock {
-  /** Revisions with the time that their value names. They ascend in both. */
+  /** Revisions with the time that their value names. Sorted by both revision and time. */
   readonly samples: RevisionClock;
   /** All later revisions were written after such a time. */
   readonly floors: RevisionClock;
@@ -77,7 +77,7 @@ export interface TimelineMark extends UntimedMark {
   readonly isUnplaced?: boolean | undefined;
 }
 
-/** All that one name wrote to the registry, bypassing the API server. Texts are safe. */
+/** Everything that one client wrote to the registry, bypassing the API server. Texts are safe. */
 export interface Bypass extends RevisionRange {
   readonly user: string;
   readonly puts: number;

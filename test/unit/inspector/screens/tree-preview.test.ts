@@ -119,6 +119,6 @@ test('a time before the log begins is refused for the tree, and shows all change
     await screen.type(':since 9h');
     await screen.press('return');
     await screen.advance(1_000);
-    assert.match(screen.frame, /this is all of it/u);
+    assert.match(screen.frame, /all of it is shown/u);
   });
 });

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { createHash, randomBytes } from 'node:crypto';
+import { chmod } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { describeValue } from '../../../../source/kubernetes/codec/describe.js';
@@ -166,6 +167,19 @@ test('values of KMS v2 that share a data key cost one call, unless it fails', as
     new Set(['decrypted']),
   );
   assert.equal(plugin.decryptCalls, 2);
+});
+
+test('a plugin whose socket refuses this user is marked as forbidden', {
+  skip: process.getuid?.() === 0 && 'root may use every socket',
+}, async (t) => {
+  const socket = join((await tree(t)).root, 'kms.sock');
+  const plugin = await startKmsPlugin(socket, { apiVersion: 'v1' });
+  t.after(() => plugin.stop());
+  await chmod(socket, 0);
+  const keyring = await openGiven({ secrets: [plugin] });
+  const failed = await keyring.decrypt(secretKey, encryptV1(plugin));
+  assert.ok(failed.kind === 'failed');
+  assert.deepEqual([failed.reason, failed.isForbidden], ['plugin-failed', true]);
 });
 
 test('a plugin that hangs costs one timeout, and is asked again later', async (t) => {
