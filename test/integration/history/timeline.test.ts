@@ -133,6 +133,6 @@ for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'], '3.5')) {
 
     await etcd.terminate();
     const ofFile = await run(`timeline --file ${join(etcd.directory, 'm1')}`, {});
-    assert.match(ofFile, /R {2}rollout.*! {2}ann went.*D {2}25 objects/su);
+    assert.match(ofFile, /R {2}rollout.*! {2}ann bypassed.*D {2}25 objects/su);
   });
 }

@@ -91,7 +91,7 @@ for (const version of oldestAndNewest) {
     await shell.see(/rev 7…7/u);
 
     shell.type(`:at ${then}\r`);
-    await shell.see(/is compacted; the oldest revision that can be read is/u);
+    await shell.see(/is compacted; the oldest that can be read is/u);
     shell.type(`:at ${Math.floor(Date.now() / 1_000)}\r`);
     await shell.see(/is the Unix time of/u);
     await shell.unsee('PAST');

@@ -231,7 +231,10 @@ describe('the marks of a timeline', () => {
       assert.match(story, line);
     }
     assert.ok(story.split('\n').every(({ length }) => length <= 80));
-    assert.match(tell(timeline, 2), /ann bypassed.*namespace shop deleted.*5 less important events left out/su);
+    assert.match(
+      tell(timeline, 2),
+      /ann bypassed.*namespace shop deleted.*5 less important events left out/su,
+    );
   });
 
   test('agree with the reference of the JSON', async () => {
