@@ -2,7 +2,18 @@
 
 /** Each folder imports only the folders before it in its list. */
 const orders = {
-  source: ['base', 'etcd', 'kubernetes', 'keyspace', 'triage', 'local', 'actions', 'inspector', 'commands'],
+  source: [
+    'base',
+    'etcd',
+    'kubernetes',
+    'keyspace',
+    'triage',
+    'local',
+    'actions',
+    'inspector',
+    'commands',
+    'startup',
+  ],
   'source/etcd': [
     'identity',
     'distributions',

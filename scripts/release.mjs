@@ -59,7 +59,7 @@ function fail(problem) {
 
 /**
  * Lists the files of `dist/` that the executable for `arch` needs, by the names that
- * `source/program-files.ts` uses.
+ * `source/startup/program-files.ts` uses.
  */
 function assetsFor(arch) {
   const parts = readdirSync(path.join(dist, 'parts'))

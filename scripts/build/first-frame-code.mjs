@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 
-/** Length of the checksum that `source/compiled-code.ts` puts before the code that it saves. */
+/** Length of the checksum that `source/startup/compiled-code.ts` puts before the code that it saves. */
 const sumBytes = 4;
 
 /** Stands in for a terminal, and ends the program at its first frame, which is before it connects. */

@@ -1,2 +1,2 @@
-/** Gives lmdb the native module that `source/parts.ts` selects. A built program has no `node_modules` to search. */
+/** Gives lmdb the native module that `source/startup/parts.ts` selects. A built program has no `node_modules` to search. */
 export default () => require('native:lmdb');

@@ -40,7 +40,7 @@ function modulesIn(folder, name) {
 
 /**
  * If a platform's package cannot be downloaded, it is left out and reported on stderr.
- * @returns each module's file, and its name in the program, which `source/parts.ts` looks for
+ * @returns each module's file, and its name in the program, which `source/startup/parts.ts` looks for
  */
 export function nativeModules() {
   const packages = platformPackages();

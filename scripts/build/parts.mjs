@@ -57,7 +57,7 @@ function areaOf({ inputs, entryPoint = 'source/base/' }) {
  * @returns the part of each chunk
  */
 function assign(outputs) {
-  const always = chunksNeededBy(['source/cli.ts', 'source/drop-in.ts'], outputs);
+  const always = chunksNeededBy(['source/startup/cli.ts', 'source/startup/drop-in.ts'], outputs);
   const first = chunksNeededBy(firstFrameEntries, outputs);
   const probe = chunksNeededBy(firstProbeEntries, outputs);
   const stageOf = (chunk) => (first.has(chunk) ? 'first-' : probe.has(chunk) ? 'probe-' : '');

@@ -79,7 +79,7 @@ export const buildEntry = (id, { define, ...options }) =>
   build({
     ...settings,
     target: 'node12.20',
-    entryPoints: ['source/main.ts'],
+    entryPoints: ['source/startup/main.ts'],
     metafile: true,
     define: {
       ...settings.define,
@@ -93,7 +93,7 @@ export const buildEntry = (id, { define, ...options }) =>
 
 /**
  * Compiles a text and all functions in it, for the version of Node that runs this (see
- * `source/compiled-code.ts`).
+ * `source/startup/compiled-code.ts`).
  */
 function compile(text) {
   setFlagsFromString('--no-lazy');
@@ -124,7 +124,7 @@ async function buildParts() {
       __ETCDSCOPE_HISTORY_WORKER__: JSON.stringify(historyWorker.outputFiles[0].text),
     },
     alias: { ...settings.alias, 'node:process': './scripts/build/process.mjs' },
-    entryPoints: { cli: 'source/cli.ts', 'drop-in': 'source/drop-in.ts' },
+    entryPoints: { cli: 'source/startup/cli.ts', 'drop-in': 'source/startup/drop-in.ts' },
     plugins: [editPackages(packageEdits)],
     outdir: root,
     outExtension: { '.js': '.mjs' },

@@ -6,7 +6,7 @@ export type Guess = readonly string[] | string;
 const restoreChoices = `choose by what was lost:
   deleted keys or Kubernetes objects   etcdscope undelete KEY
   a change made with etcdscope         etcdscope undo
-  all data, and you have a backup      etcdscope snapshot restore FILE
+  all data, and you have a backup      etcdscope rescue FILE --dry-run
   the quorum                           etcdscope recover
   one member                           etcdscope member replace MEMBER
   free space in the database           etcdscope reclaim`;

@@ -17,7 +17,6 @@ import {
 import { detectNature } from '../../keyspace/values/document.js';
 import { storedBytesOf } from '../../kubernetes/codec/decryption-record.js';
 import { describeStorage } from '../../kubernetes/codec/describe-storage.js';
-import { findLostOutput } from '../../process-io.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionRequest, withClient } from '../shared/connection.js';
 import { fileFlag, identityFlag } from '../shared/file-flag.js';
@@ -28,6 +27,7 @@ import { formatFlag } from '../shared/output/format.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
 import { CommandPast, pastBackupsFlag } from '../shared/past.js';
+import { findLostOutput } from '../shared/process-io.js';
 import { type DiffSide, type DiffSides, diffPrefix, readHistoryFields } from './diff-prefix.js';
 
 /** The exit codes of diff(1), so that a script cannot take a failure for a difference. */

@@ -10,14 +10,14 @@ const unguardedWrite =
 const ownFiles = [
   'actions/plans/audit-file.ts',
   'commands/aliases/difference-note.ts',
-  'compiled-code.ts',
+  'startup/compiled-code.ts',
   'etcd/connect/contexts/contexts-file.ts',
   'etcd/destination/save-record.ts',
   'etcd/identity/rescue-record.ts',
   'inspector/config/settings-file.ts',
   'inspector/value/effects/editor.ts',
   'local/cluster/start.ts',
-  'program-files.ts',
+  'startup/program-files.ts',
   'triage/host/known-clusters.ts',
   'triage/host/stores/store-memory.ts',
 ];

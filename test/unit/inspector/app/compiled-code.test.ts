@@ -5,7 +5,7 @@ import path from 'node:path';
 import { test } from 'node:test';
 import { cachedDataVersionTag } from 'node:v8';
 import { Script } from 'node:vm';
-import { CompiledCode } from '../../../../source/compiled-code.js';
+import { CompiledCode } from '../../../../source/startup/compiled-code.js';
 import { bundle } from '../../../support/program/bundle.js';
 
 /** V8 caches compiled code by name, and does not compare the text. So each start needs a new name. */

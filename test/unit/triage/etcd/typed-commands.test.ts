@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { Readable, Writable } from 'node:stream';
 import { test } from 'node:test';
-import { runCommandLine } from '../../../../source/cli.js';
 import { commandEntries } from '../../../../source/commands/registry.js';
 import { type CommandIo, UsageError } from '../../../../source/commands/shared/command.js';
+import { runCommandLine } from '../../../../source/startup/cli.js';
 import type { ClusterEvidence, MemberStatus } from '../../../../source/triage/etcd/evidence.js';
 import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
 import type { Finding } from '../../../../source/triage/finding.js';

@@ -1,7 +1,7 @@
 /** Loads the built program part by part, so that a command only pays for its own code. */
 
 import { createRequire } from 'node:module';
-import { ExpectedError } from '../node-core/shared/expected-error.js';
+import { ExpectedError } from '../../node-core/shared/expected-error.js';
 import { CompiledCode } from './compiled-code.js';
 import { loadNativeModule, readProgramFile } from './program-files.js';
 

@@ -1,8 +1,8 @@
 /** Runs `ctl` and `utl`. They parse their own arguments, also `--debug`, so their start needs nothing of `cli.ts`. */
 
-import { InvariantError } from './base/errors/invariant-error.js';
-import { findCommand } from './commands/registry.js';
-import { exitOnUnhandledErrors, processIo } from './process-io.js';
+import { InvariantError } from '../base/errors/invariant-error.js';
+import { findCommand } from '../commands/registry.js';
+import { exitOnUnhandledErrors, processIo } from '../commands/shared/process-io.js';
 
 /** @returns the exit code */
 export async function main([name = '', ...rest]: readonly string[]): Promise<number> {

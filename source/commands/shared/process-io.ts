@@ -1,9 +1,9 @@
 import { writeSync } from 'node:fs';
 import { constants } from 'node:os';
-import { ExpectedError } from '../node-core/shared/expected-error.js';
-import { explainDefect } from './base/errors/explain-error.js';
-import type { CommandIo } from './commands/shared/command.js';
-import { rejectStalledWrites } from './commands/shared/output/write.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
+import { explainDefect } from '../../base/errors/explain-error.js';
+import type { CommandIo } from './command.js';
+import { rejectStalledWrites } from './output/write.js';
 
 /** EX_IOERR of sysexits. It differs from the verdicts of `triage` and `diff`. */
 const writeErrorExitCode = 74;

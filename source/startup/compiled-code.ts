@@ -2,7 +2,7 @@
 
 import { createRequire } from 'node:module';
 import type { Script } from 'node:vm';
-import { userHome } from './base/files/user-home.js';
+import { userHome } from '../base/files/user-home.js';
 
 /** Loads Node's modules one by one, which is faster than `import` (see `program-files.ts`). */
 const requireFromNode = createRequire(import.meta.url);

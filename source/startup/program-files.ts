@@ -1,7 +1,7 @@
 /** Finds the program's own files, in `dist/` or inside the single executable. */
 
 import { createRequire } from 'node:module';
-import { ExpectedError } from '../node-core/shared/expected-error.js';
+import { ExpectedError } from '../../node-core/shared/expected-error.js';
 
 /** Set by the build: true in the executable with Node inside. */
 declare const __ETCDSCOPE_IS_ONE_FILE__: boolean;

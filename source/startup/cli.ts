@@ -1,0 +1,104 @@
+/** Runs a command line, and turns its failure into a message and an exit code. */
+
+import { debugLog } from '../base/debug/debug-log.js';
+import { explainError } from '../base/errors/explain-error.js';
+import { programVersion } from '../base/version.js';
+import { etcdctlNames } from '../commands/aliases/global-flags.js';
+import { listFlags, parseCommandLine } from '../commands/choose-command.js';
+import { describeCommandLine, startDebugLog } from '../commands/debug-flag.js';
+import { loadCommands } from '../commands/registry.js';
+import { restoreBytes } from '../commands/shared/argument-bytes.js';
+import { type Command, type CommandIo, UsageError } from '../commands/shared/command.js';
+import { write } from '../commands/shared/output/write.js';
+import { exitOnUnhandledErrors, findLostOutput, processIo, Stopped } from '../commands/shared/process-io.js';
+
+/** Exit code for a wrong command line: EX_USAGE of sysexits. It differs from triage's 1, 2 and 3. */
+const usageExitCode = 64;
+const failureExitCode = 1;
+
+/** Runs one command line. @returns the exit code; never rejects. */
+export async function main(argv: readonly string[]): Promise<number> {
+  const io = processIo();
+  exitOnUnhandledErrors();
+  try {
+    return await runCommandLine(await startDebugLog(argv, io), io);
+  } catch (error) {
+    return reportError(error, io);
+  }
+}
+
+/** Runs one command line. @returns the exit code. Rejects with the errors that `main` reports. */
+export async function runCommandLine(argv: readonly string[], io: CommandIo): Promise<number> {
+  // This comes first, because the parser overwrites the kernel's copy of the arguments with the title of the process.
+  const undecoded = restoreBytes(argv).findIndex((argument) => !argument.isWellFormed());
+  const { command, rest, operands, flags, repeated, topic } = await parseCommandLine(argv, io);
+  if (command.raw === true) {
+    debugLog?.event('command', { name: command.name, arguments: rest.length });
+    return command.run({ operands, flags, rest, io });
+  }
+  if (undecoded >= 0) {
+    throw new UsageError(
+      `argument ${undecoded + 1} is not UTF-8; give such a key with --hex and such a value with --file, or use etcdscope ctl`,
+    );
+  }
+  debugLog?.event('command', describeCommandLine(command, listFlags(command), { operands, flags }));
+  if (flags.has('debug')) {
+    throw new UsageError('--debug takes one file, once: --debug FILE');
+  }
+  if (flags.has('version')) {
+    return printInformation(`etcdscope ${programVersion}\n`, io);
+  }
+  if (flags.has('help')) {
+    return printInformation(await helpText(command, topic ?? operands[0], io), io);
+  }
+  const invocation = { name: command.name, operands, flags, repeated, rest, io };
+  if ('isTTY' in io.stderr && io.stderr.isTTY === true && etcdctlNames.has(command.name)) {
+    await (await import('../commands/aliases/difference-note.js')).noteDifferences(command.name, invocation);
+  }
+  const running = command.run(invocation);
+  return awaitExitCode(running, io, command.isListing?.(operands) === true);
+}
+
+function printInformation(text: string, io: CommandIo): Promise<number> {
+  return awaitExitCode(
+    write(io.stdout, text).then(() => 0),
+    io,
+    true,
+  );
+}
+
+/**
+ * A command whose output is lost may have no verdict, and may not have made its change. So it fails whatever it
+ * returns, unless it only lists something and its reader has had enough.
+ */
+async function awaitExitCode(running: Promise<number>, io: CommandIo, isListing: boolean): Promise<number> {
+  await Promise.allSettled([running]);
+  const stop = findLostOutput(io);
+  if (stop === undefined) {
+    return running;
+  }
+  if (stop.output === 'closed' && isListing) {
+    return 0;
+  }
+  throw stop;
+}
+
+async function helpText(command: Command, topic: string | undefined, { stdout }: CommandIo): Promise<string> {
+  const { commandHelp, narrowToAction, programHelp } = await import('../commands/program/help.js');
+  return command.name === ''
+    ? programHelp(await loadCommands(), command, topic, stdout.columns)
+    : commandHelp(narrowToAction(command, topic), stdout.columns);
+}
+
+/** Prints an error as one sentence on stderr. @returns the exit code */
+async function reportError(error: unknown, io: CommandIo): Promise<number> {
+  const { reason } = io.signal;
+  if (reason instanceof Stopped) {
+    debugLog?.event('stopped', { reason: reason.message });
+    debugLog?.error('error', error);
+    await write(io.stderr, `etcdscope: ${reason.message}\n`).catch(() => undefined);
+    return reason.exitCode;
+  }
+  await write(io.stderr, `etcdscope: ${explainError(error)}\n`).catch(() => undefined);
+  return error instanceof UsageError ? usageExitCode : failureExitCode;
+}
