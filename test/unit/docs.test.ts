@@ -1,21 +1,27 @@
 import assert from 'node:assert/strict';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { PassThrough } from 'node:stream';
 import { test } from 'node:test';
 import { readPages } from '../../scripts/docs/pages.js';
+import { guesses } from '../../source/commands/aliases/guesses.js';
+import { listFlags, parseCommandLine } from '../../source/commands/choose-command.js';
 import type { CommandTable } from '../../source/commands/etcdctl/command-line/command-table.js';
 import { etcdctlTable } from '../../source/commands/etcdctl/table.js';
 import { etcdutlTable } from '../../source/commands/etcdutl/table.js';
 import { findCommand, loadInspector } from '../../source/commands/registry.js';
+import type { FlagSpec } from '../../source/commands/shared/command.js';
 import { connectionFlags } from '../../source/commands/shared/connection-flags.js';
-import { informationFlags } from '../../source/commands/shared/information-flags.js';
+import { splitCommands } from '../../source/etcd/connect/discovery/shell-words.js';
 
 const root = path.join(import.meta.dirname, '../..');
-const pages = [...readdirSync(root), ...readdirSync(path.join(root, 'docs')).map((name) => `docs/${name}`)]
-  .filter((file) => file.endsWith('.md'))
-  .map((file) => ({ file, text: readFileSync(path.join(root, file), 'utf8') }));
+const pages = globSync(['*.md', 'docs/**/*.md', 'test/stress/*/README.md'], { cwd: root }).map((file) => ({
+  file,
+  text: readFileSync(path.join(root, file), 'utf8'),
+}));
+const guides = pages.filter(({ file }) => /^docs\/[^/]+$/u.test(file));
 
-test('docs/ says what the program says: keys, commands, flags, findings', async () => {
+test('docs/ says what the program says: shortcuts, commands, flags, findings', async () => {
   for (const { file, text, current } of await readPages()) {
     assert.equal(text, current, `${path.basename(file)} is out of date: npm run docs`);
   }
@@ -28,19 +34,69 @@ const anchorOf = (heading: string): string =>
     .replace(/[^\p{Letter}\p{Number}\s_-]/gu, '')
     .replaceAll(' ', '-');
 
+function listAnchors(file: string): readonly string[] {
+  const text = readFileSync(path.join(root, file), 'utf8').replace(/^ *```[\s\S]*?^ *```/gmu, '');
+  return [...text.matchAll(/^#+ (.+)$|<a id="([^"]+)">/gmu)].map(
+    ([, heading = '', id]) => id ?? anchorOf(heading),
+  );
+}
+
 test('every link between the pages leads somewhere', () => {
-  for (const { file, text } of pages) {
-    for (const [, target = ''] of text.matchAll(/\]\((?!https?:)([^)\s]+)\)/gu)) {
+  const broken = pages.flatMap(({ file, text }) =>
+    [...text.matchAll(/\]\((?!https?:)([^)\s]+)\)/gu)].flatMap(([, target = '']) => {
       const [place = '', anchor] = target.split('#');
       const linked = place === '' ? file : path.join(path.dirname(file), place);
-      assert.ok(existsSync(path.join(root, linked)), `${file} links to ${target}, which is not there`);
-      if (anchor === undefined) {
-        continue;
-      }
-      const headings = readFileSync(path.join(root, linked), 'utf8').matchAll(/^#+ (.+)$/gmu);
-      const anchors = [...headings].map(([, heading = '']) => anchorOf(heading));
-      assert.ok(anchors.includes(anchor), `${file} links to ${target}, and there is no such heading`);
+      const isThere =
+        existsSync(path.join(root, linked)) && (anchor === undefined || listAnchors(linked).includes(anchor));
+      return isThere ? [] : [`${file}: ${target}`];
+    }),
+  );
+  assert.deepEqual(broken, []);
+});
+
+test('the README lists every guide, and the index of the reference lists every page', () => {
+  for (const [index, pattern] of [
+    ['README.md', /^(docs\/[^/]+)$/u],
+    ['docs/reference/README.md', /^docs\/reference\/(?!README)(.+)$/u],
+  ] as const) {
+    const text = readFileSync(path.join(root, index), 'utf8');
+    const links = pages.flatMap(({ file }) => pattern.exec(file)?.[1] ?? []);
+    assert.deepEqual(
+      links.filter((link) => !text.includes(`](${link})`)),
+      [],
+    );
+  }
+});
+
+/** Lists the arguments of each etcdscope command in the `sh` blocks of a page. */
+function listCommands(text: string): readonly (readonly string[])[] {
+  return [...text.matchAll(/```sh\n([\s\S]*?)```/gu)]
+    .flatMap(([, script = '']) => [...splitCommands(script.replace(/ \d?[<>]+ ?\S+/gu, ''), new Map())])
+    .map((words) => (words[0] === 'sudo' ? words.slice(1) : words))
+    .flatMap(([program, ...argv]) => (program === 'etcdscope' ? [argv] : []));
+}
+
+test('every command in the guides parses as it is written', async () => {
+  for (const { file, text } of guides) {
+    assert.ok(listCommands(text).length > 0, `${file} has no command`);
+    for (const argv of listCommands(text)) {
+      const stderr = new PassThrough();
+      const line = `${file}: etcdscope ${argv.join(' ')}`;
+      const { command, operands, flags } = await parseCommandLine(argv, { stderr }).catch((error) =>
+        assert.fail(`${line}: ${error.message}`),
+      );
+      assert.equal(stderr.read(), null, `${line} is only a guess`);
+      const isOfOtherAction = ({ name, actions }: FlagSpec) =>
+        flags.has(name) && actions?.includes(operands[0] ?? '') === false;
+      assert.deepEqual(command.flags.filter(isOfOtherAction), [], line);
     }
+  }
+});
+
+test('each Chinese guide has the commands of its English guide', () => {
+  for (const { file, text } of guides) {
+    const chinese = readFileSync(path.join(root, 'docs/zh-CN', path.basename(file)), 'utf8');
+    assert.deepEqual(listCommands(chinese), listCommands(text), file);
   }
 });
 
@@ -53,7 +109,7 @@ function commandLines(text: string): readonly (readonly string[])[] {
       ...block.matchAll(/(?<=^|`|sudo |-- |\.\/|\| |\(|=\S* )etcdscope((?: [^\s`#|;)]+)+)/gmu),
     ])
     .map(([, words = '']) => words.trim().split(' '))
-    .filter(([first]) => first !== 'COMMAND' && first !== 'ARGS');
+    .filter(([first]) => !['COMMAND', 'ARGS', 'help'].includes(first ?? ''));
 }
 
 const listTableFlags = ({ flags = [], commands = [] }: CommandTable): readonly string[] => [
@@ -67,10 +123,13 @@ async function flagsOf(first: string): Promise<readonly string[]> {
     return listTableFlags(table);
   }
   const entry = findCommand(first);
-  assert.ok(entry !== undefined || /^(?:-|\[)/u.test(first), `etcdscope ${first} is no command`);
+  assert.ok(
+    entry !== undefined || guesses.has(first) || /^(?:-|\[)/u.test(first),
+    `etcdscope ${first} is no command`,
+  );
   const command = await (entry?.load() ?? loadInspector());
-  const own = (await command.loadRawFlags?.()) ?? command.flags;
-  return [...own, ...connectionFlags, ...informationFlags].map(({ name }) => `--${name}`);
+  const own = (await command.loadRawFlags?.()) ?? [];
+  return [...own, ...listFlags(command), ...connectionFlags].map(({ name }) => `--${name}`);
 }
 
 test('every command line in the pages has a command and flags that exist', async () => {
