@@ -11,7 +11,7 @@ export interface Finding<Rule extends string = string> {
   /** Names the kind of finding. It never changes, is unique among all rules, and is the anchor in the manual. */
   readonly code: string;
   /** The `subject` of the rule. It is not in the JSON. */
-  readonly group?: RuleSubject;
+  readonly group?: RuleSubject | undefined;
   readonly severity: Severity;
   /** The names of the members it is about as one text, such as `m1 and m2`, or `cluster`. */
   readonly subject: string;
@@ -131,12 +131,7 @@ export function toFinding<Id extends string>(
   { id, subject }: { readonly id: Id; readonly subject?: RuleSubject | undefined },
   { code, ...verdict }: Verdict,
 ): Finding<Id> {
-  return {
-    rule: id,
-    code: code ?? `${id}-${verdict.severity}`,
-    ...(subject && { group: subject }),
-    ...verdict,
-  };
+  return { rule: id, code: code ?? `${id}-${verdict.severity}`, group: subject, ...verdict };
 }
 
 export const runRule = <Evidence, Id extends string>(

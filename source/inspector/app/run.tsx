@@ -202,15 +202,9 @@ class Sessions {
     const { client, ownMembers, file } = this.#cluster;
     const writable = this.#options.writable && file === undefined;
     const ownCluster = ownMembers && { members: ownMembers.list(), isTemporary: ownMembers.isTemporary };
-    const ignoredFindings = this.#options.settingsStore?.settings.ignoredFindings;
-    return {
-      ...target,
-      ignoredFindings,
-      writable,
-      endpoints: client.endpoints,
-      ownCluster,
-      file: file?.current,
-    };
+    const { ignoredFindings } = this.#options.settingsStore?.settings ?? {};
+    const { endpoints } = client;
+    return { ...target, ignoredFindings, writable, endpoints, ownCluster, file: file?.current };
   }
 
   #switchTo(opened: OpenedCluster): void {

@@ -5,6 +5,7 @@ import { byteSize, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { databaseStepBytes, inodesMin } from '../../../etcd/files/reserve.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
+import type { Severity } from '../../severity.js';
 import { hostCommand } from '../../typed-command.js';
 import type { ClusterEvidence, DiskEvidence, MemberEvidence } from '../evidence.js';
 import { findMemberOnHost } from '../host.js';
@@ -60,46 +61,30 @@ export function judgeDiskSpace(evidence: ClusterEvidence): readonly Verdict<Code
 function judgeDisk(member: MemberEvidence, disk: DiskEvidence): Verdict<Code> {
   const subject = memberLabel(member);
   const name = `the ${disk.holds === 'log' ? 'WAL disk' : 'disk'} of ${subject}`;
-  const why = 'etcd exits when a write fails, and does not start until there is free space';
-  const ofBytes = { subject, why, ...describeShortage(disk, 'bytes') };
-  const ofInodes = { subject, why, ...describeShortage(disk, 'inodes') };
+  const report = (severity: Severity, code: Code, lack: string, of: 'bytes' | 'inodes' = 'bytes') => ({
+    severity,
+    code,
+    subject,
+    title: `${name} ${lack}`,
+    why: 'etcd exits when a write fails, and does not start until there is free space',
+    ...describeShortage(disk, of),
+  });
   if (usableBytes(disk) < 2 * growthBytes(disk)) {
-    const evidence = `${ofBytes.evidence}; etcd needs ${byteSize(2 * growthBytes(disk))} to grow`;
-    return {
-      ...ofBytes,
-      evidence,
-      severity: 'critical',
-      code: 'disk-almost-full',
-      title: `${name} is almost full`,
-    };
+    const full = report('critical', 'disk-almost-full', 'is almost full');
+    return { ...full, evidence: `${full.evidence}; etcd needs ${byteSize(2 * growthBytes(disk))} to grow` };
   }
   if (lacksInodes(disk)) {
-    return {
-      ...ofInodes,
-      severity: 'critical',
-      code: 'inodes-exhausted',
-      title: `${name} has almost no free inodes`,
-    };
+    return report('critical', 'inodes-exhausted', 'has almost no free inodes', 'inodes');
   }
   if (usableBytes(disk) < measureDefragment(member, disk)) {
-    return {
-      ...ofBytes,
-      severity: 'warning',
-      code: 'no-space-for-copy',
-      title: `${name} has no space for a copy of its database`,
-      why: 'a defragmentation needs that space, and so does a Raft snapshot from the leader',
-    };
+    const why = 'a defragmentation needs that space, and so does a Raft snapshot from the leader';
+    return { ...report('warning', 'no-space-for-copy', 'has no space for a copy of its database'), why };
   }
   if (disk.freeBytes < 2 * growthBytes(disk)) {
-    return {
-      ...ofBytes,
-      severity: 'warning',
-      code: 'only-root-reserve',
-      title: `${name} has only the space left that is reserved for root`,
-    };
+    return report('warning', 'only-root-reserve', 'has only the space left that is reserved for root');
   }
   return disk.inodes !== undefined && disk.inodes.free < inodeShareMin * disk.inodes.total
-    ? { ...ofInodes, severity: 'warning', code: 'few-inodes', title: `${name} has few free inodes` }
+    ? report('warning', 'few-inodes', 'has few free inodes', 'inodes')
     : reportOk(`free space on ${name}`);
 }
 

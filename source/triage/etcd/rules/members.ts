@@ -11,8 +11,13 @@ import {
 import type { ClusterEvidence, DeadEndpoint, MemberEvidence, ProbeFailure, Stranger } from '../evidence.js';
 import { commandsOf, findHostEtcd } from '../host.js';
 import { findDownMember } from '../host-member.js';
-import { findRespondingMembers, formatList, isInconclusive, memberLabel } from '../responding-members.js';
-import { judgeAdvertised } from './advertised.js';
+import {
+  advertisesLoopback,
+  findRespondingMembers,
+  formatList,
+  isInconclusive,
+  memberLabel,
+} from '../responding-members.js';
 import { clusterCodes, judgeClusters } from './clusters.js';
 import { judgeDownMember, judgeUnknownMembers, suggestWithoutQuorum } from './host-member.js';
 import { hasQuorum, isQuorumLost, measureMargin } from './quorum.js';
@@ -28,10 +33,10 @@ const responseCodes = [
   'data-of-removed-member',
   'data-ahead-of-cluster',
 ] as const;
-type ResponseCode = (typeof responseCodes)[number];
+type ResponseVerdict = Verdict<(typeof responseCodes)[number]>;
 export const memberAnswersRule = defineRule('member-answers', 'members', responseCodes, judgeMemberResponses);
 
-function judgeMemberResponses(evidence: ClusterEvidence): readonly Verdict<ResponseCode>[] {
+function judgeMemberResponses(evidence: ClusterEvidence): readonly ResponseVerdict[] {
   const { members, probedAtMs } = evidence;
   if (members.every(isUnreached)) {
     const isExplained = members.length > 0 && members.every((member) => hasBadDates(member, probedAtMs));
@@ -69,7 +74,7 @@ function isUnreached({ status }: MemberEvidence): boolean {
 }
 
 /** The title does not say that the cluster is down, because a broken network looks the same from here. */
-function reportNoResponses(evidence: ClusterEvidence): readonly Verdict<ResponseCode>[] {
+function reportNoResponses(evidence: ClusterEvidence): readonly ResponseVerdict[] {
   const { members } = evidence;
   const commands = commandsOf(evidence);
   const isTls = members.every(({ status }) => !status.known && status.why.reason === 'tls');
@@ -82,7 +87,7 @@ function reportNoResponses(evidence: ClusterEvidence): readonly Verdict<Response
     return judgeUnknownMembers(evidence);
   }
   const check = `on ${own === undefined ? 'a member’s host' : 'the other hosts'}, check etcd: ${commands.status}; read its log: ${commands.log}; then check the network to ${own === undefined ? 'it' : 'them'}`;
-  const verdict: Verdict<ResponseCode> = {
+  const verdict: ResponseVerdict = {
     severity: 'critical',
     subject: wholeCluster,
     code: 'no-member-responds',
@@ -97,7 +102,7 @@ function reportNoResponses(evidence: ClusterEvidence): readonly Verdict<Response
 }
 
 /** The members run. The problem is a certificate, or an address that the certificate does not have. */
-function reportNoTls(members: ClusterEvidence['members']): Verdict<ResponseCode> {
+function reportNoTls(members: ClusterEvidence['members']): ResponseVerdict {
   return {
     severity: 'critical',
     subject: wholeCluster,
@@ -147,10 +152,10 @@ const endpointCodes = [
   'dead-endpoint',
   'loopback-client-url',
 ] as const;
-type EndpointCode = (typeof endpointCodes)[number];
+type EndpointVerdict = Verdict<(typeof endpointCodes)[number]>;
 export const endpointsRule = defineRule('endpoints', 'members', endpointCodes, judgeEndpoints);
 
-export function judgeEndpoints(evidence: ClusterEvidence): readonly Verdict<EndpointCode>[] {
+export function judgeEndpoints(evidence: ClusterEvidence): readonly EndpointVerdict[] {
   const clusters = judgeClusters(evidence);
   const strange = evidence.strangers.map((stranger) => judgeStranger(stranger, evidence.clusterId));
   const ownUrls = findDownMember(evidence)?.etcd.clientUrls ?? [];
@@ -175,7 +180,7 @@ export function judgeEndpoints(evidence: ClusterEvidence): readonly Verdict<Endp
  * Reports that no configured endpoint responds while members do at other URLs. Keys and watches use only the
  * configured endpoints.
  */
-function judgeCutOff(evidence: ClusterEvidence, message: string): Verdict<EndpointCode> {
+function judgeCutOff(evidence: ClusterEvidence, message: string): EndpointVerdict {
   const others = findRespondingMembers(evidence).map(({ member }) => member);
   const urls = others.flatMap(({ endpoint }) => endpoint ?? []);
   return {
@@ -190,7 +195,7 @@ function judgeCutOff(evidence: ClusterEvidence, message: string): Verdict<Endpoi
   };
 }
 
-function judgeStranger(stranger: Stranger, clusterId: bigint | undefined): Verdict<EndpointCode> {
+function judgeStranger(stranger: Stranger, clusterId: bigint | undefined): EndpointVerdict {
   const endpoint = safeText(stranger.endpoint);
   return {
     severity: 'critical',
@@ -203,7 +208,7 @@ function judgeStranger(stranger: Stranger, clusterId: bigint | undefined): Verdi
   };
 }
 
-function judgeDeadEndpoint({ endpoint: url, message }: DeadEndpoint): Verdict<EndpointCode> {
+function judgeDeadEndpoint({ endpoint: url, message }: DeadEndpoint): EndpointVerdict {
   const endpoint = safeText(url);
   return {
     severity: 'warning',
@@ -216,11 +221,35 @@ function judgeDeadEndpoint({ endpoint: url, message }: DeadEndpoint): Verdict<En
   };
 }
 
-function reportOtherAddress(member: MemberEvidence): Verdict<EndpointCode> {
+function reportOtherAddress(member: MemberEvidence): EndpointVerdict {
   const name = memberLabel(member);
   const why =
     member.clientUrls.length === 0
       ? 'it advertises no client URL'
       : 'its advertised URL cannot be reached from here';
   return reportOk(`${name} is reached at ${safeText(member.endpoint ?? '')}: ${why}`, name);
+}
+
+/** Reports members that advertise a loopback URL: it leads every client to the client's own host. */
+function judgeAdvertised(evidence: ClusterEvidence): readonly EndpointVerdict[] {
+  const { members } = evidence;
+  const wrong = members.filter((member) => advertisesLoopback(member, members));
+  // k0s keeps etcd's client port to each controller by design.
+  if (wrong.length === 0 || findHostEtcd(evidence)?.installation.kind === 'k0s') {
+    return [];
+  }
+  const names = wrong.map(memberLabel);
+  const urls = [...new Set(wrong.flatMap(({ clientUrls }) => clientUrls))].map((url) => safeText(url));
+  const isOne = wrong.length === 1;
+  return [
+    {
+      severity: 'warning',
+      code: 'loopback-client-url',
+      ...buildSubject(names),
+      title: `${formatList(names)} ${isOne ? 'advertises' : 'advertise'} ${formatList(urls)}, which points each client to its own host`,
+      why: 'clients that use the member list, such as etcdscope, cannot reach members on other hosts',
+      evidence: 'client URLs in the member list',
+      next: `set --advertise-client-urls to the address of the member’s own host and restart it, one member at a time: ${commandsOf(evidence).restart}. Until then, name every member with --endpoints`,
+    },
+  ];
 }
