@@ -77,9 +77,7 @@ function fileLines({ members }: ShownFile): readonly PaneLine[] {
     span(safeText(peerUrls.join(', ')), 'dim'),
   ]);
   const text =
-    members.length === 0
-      ? 'A file has no members to query.'
-      : 'A file has no members to query. Its cluster had these members:';
+    members.length === 0 ? 'A file has no members to query.' : 'The cluster of this file had these members:';
   return [[span(text)], ...names].map((row, at) => ({ key: `file ${at}`, row }));
 }
 

@@ -43,6 +43,19 @@ test('in a split brain, the earlier cluster and its backups are still known', as
   );
 });
 
+test('a snapshot of the inspector is known at once, and never displaces the directory of a backup job', async (t) => {
+  const { home, run } = await prepareRuns(t);
+  const other = await emptyFolder(t);
+  const listDirectories = async (local: LocalEvidence) =>
+    (await local.add(whole)).backups?.map(({ path }) => path);
+  await run().addBackupDirectory(whole, home);
+  const session = run();
+  assert.deepEqual(await listDirectories(session), [home]);
+  await session.addBackupDirectory(whole, other);
+  assert.deepEqual(await listDirectories(session), [home, other]);
+  assert.deepEqual(await listDirectories(run()), [home]);
+});
+
 test('backups follow a cluster across a rescue on another host, up to the rescued revision', async (t) => {
   const { run } = await prepareRuns(t);
   await run().add(whole);

@@ -181,7 +181,7 @@ test('workloads that lack pods are followed, and the good verdict then names the
     const dns = workload('Deployment', 'coredns');
     cluster.write(keyOf(dns), dns);
     await cluster.run(3_000);
-    assert.match(cluster.top, /▲ Kubernetes: kube-system\/coredns has 0 of 2 pods/u);
+    assert.match(cluster.top, /▲ K8s: kube-.*dns has 0 of 2 pods {2}3\/3 members/u);
   });
 });
 
