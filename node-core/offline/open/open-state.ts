@@ -2,6 +2,7 @@ import { dirname } from 'node:path';
 import { WalCorruptError, WalSnapshotMissingError } from '../../formats/wal/errors.js';
 import type { GrowthCheck } from '../../ports/disk.js';
 import { realClock } from '../../ports/real-clock.js';
+import { realDisk } from '../../ports/real-disk.js';
 import type { Turns } from '../../ports/turns.js';
 import type { MemberIdentity } from '../../server/member.js';
 import { openState } from '../../server/open-state.js';
@@ -10,13 +11,15 @@ import { shellWord } from '../../shared/shell-word.js';
 import { noTokens } from '../../storage/auth/no-tokens.js';
 import type { Backend } from '../../storage/backend/types.js';
 import type { PackedIndex } from '../../storage/mvcc/change-table.js';
+import { EntryReplay } from '../replay/replay.js';
+import { storePosition } from '../replay/store-position.js';
 import { type EtcdFiles, findDataFiles, findLastWrite, type OwnFiles } from './data-files.js';
 import { type DatabaseFile, openDatabaseFile } from './database-file.js';
 import { OfflineError } from './errors.js';
+import { readEtcdLog } from './etcd-log.js';
 import { FileBackend } from './file-backend.js';
 import type { LogOptions } from './file-contents.js';
 import { readIndex } from './read-index.js';
-import { type ReplayedLog, replayLog } from './replay-log.js';
 import type { Salvage } from './salvage.js';
 
 export interface OfflineStateOptions {
@@ -181,4 +184,37 @@ function openNewest({ database, received }: EtcdFiles): DatabaseFile {
   }
   file.close();
   return openDatabaseFile(received.path);
+}
+
+interface ReplayedLog {
+  readonly identity: MemberIdentity;
+  /** Entries that the database lacked. */
+  readonly replayed: number;
+  /**
+   * Entries at the end that were not replayed, because the cluster may not have accepted them. An etcd that is
+   * started with --force-new-cluster drops them, too.
+   */
+  readonly uncertain: number;
+}
+
+/**
+ * Applies the entries of a stopped member's log that its database lacks, as that member will do at its next start.
+ * @throws WalCorruptError and others for a log that cannot be read
+ */
+async function replayLog(
+  places: { readonly member: string; readonly wal: string },
+  state: MemberState,
+  options: LogOptions | undefined,
+): Promise<ReplayedLog> {
+  const stored = state.store.applied.index;
+  const { identity, entries, uncertain } = await readEtcdLog(realDisk, places, stored, options);
+  const missing = entries.filter(({ index }) => index > stored);
+  const replay = new EntryReplay(state);
+  for (const entry of missing) {
+    replay.apply(entry);
+  }
+  if (missing.length > 0) {
+    storePosition(state.backend);
+  }
+  return { identity, replayed: missing.length, uncertain };
 }

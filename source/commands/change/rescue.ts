@@ -1,18 +1,24 @@
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
+import type { MomentChoice, MomentData } from '../../actions/rescue/past-moment.js';
 import { type PlanResource, prepareRescue } from '../../actions/rescue/prepare-rescue.js';
 import { refuseForeignFile } from '../../etcd/snapshots/snapshot-file.js';
+import type { Moment } from '../../keyspace/history/moment.js';
 import { findEtcdProgram } from '../../local/trial-restore.js';
 import type { Command, FlagSpec, Invocation } from '../shared/command.js';
 import { identityFlag } from '../shared/file-flag.js';
+import { createHistoryOpener } from '../shared/history/opener.js';
+import { createKeyringOpener } from '../shared/keyring.js';
 import { keyringFlags } from '../shared/keyring-flags.js';
-import { parseMomentFlags } from '../shared/moment-flags.js';
+import { findPastMoment, type PastMoment, parseMomentFlags } from '../shared/moment-flags.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { otherClusterFlag } from '../shared/other-cluster-flag.js';
+import { CommandPast } from '../shared/past.js';
 import { withProgress } from '../shared/progress.js';
 import { repeatArguments } from '../shared/repeat-arguments.js';
 import { backupsDescription, backupsFlag, guessesFlag } from '../shared/salvage-flags.js';
 import { parseTextFlag } from '../shared/text-flag.js';
-import { chooseMoment } from './rescue-moment.js';
 import { confirmAndRunPlan, gateFlags } from './run-maintenance.js';
+import type { MemberConnection } from './stopped-member.js';
 import { createRescuePorts, memberFlags, parseMemberFlags, withMemberClient } from './stopped-member.js';
 
 const ownFlags: readonly FlagSpec[] = [
@@ -116,4 +122,32 @@ async function runRescue(invocation: Invocation): Promise<number> {
       await Promise.all(resources.map((resource) => resource.close()));
     }
   });
+}
+
+/** Lets a rescue look up the moment of `--at` or `--rev` in the stopped member's data. */
+function chooseMoment(
+  wanted: PastMoment,
+  { registryRoot }: MemberConnection,
+  invocation: Invocation,
+): MomentChoice {
+  const { io } = invocation;
+  const find = async ({ client, ...stopped }: MomentData): Promise<Moment> => {
+    if (wanted.kind === 'revision') {
+      return { revision: wanted.revision, time: undefined };
+    }
+    if (client === undefined) {
+      throw new ExpectedError("this member's data cannot be read, so that moment is not known: give --rev");
+    }
+    const openHistory = createHistoryOpener(
+      { kind: 'stopped', ...stopped },
+      { ...invocation, choosesBase: true },
+    );
+    const target = { openHistory, openKeyring: createKeyringOpener(invocation), registryRoot };
+    try {
+      return findPastMoment(wanted, new CommandPast(client, target, io), io, target);
+    } finally {
+      await openHistory.close?.();
+    }
+  };
+  return { find };
 }

@@ -1,12 +1,15 @@
 import { explainError } from '../../base/errors/explain-error.js';
 import { byteSize, formatCount } from '../../base/text/quantities.js';
+import { EtcdError } from '../../etcd/client/errors.js';
 import { machineHostFiles } from '../../etcd/connect/discovery/host-files.js';
 import type { GapTally } from '../../keyspace/history/log/gap-tally.js';
 import { readNewestMoment } from '../../keyspace/history/newest-moment.js';
 import type { UsageProgress } from '../../keyspace/search/usage.js';
 import { createDecryptingClient } from '../../kubernetes/encryption/decrypting-client.js';
 import { EtcdObjects } from '../../kubernetes/objects/etcd-objects.js';
-import { ignoreWarnings, reportUnknown, toFinding } from '../../triage/finding.js';
+import { addStartEvidence } from '../../triage/collect/start-evidence.js';
+import { judgeCluster, triageExitCode } from '../../triage/etcd/judge.js';
+import { ignoreWarnings, reportUnknown, runRule, toFinding } from '../../triage/finding.js';
 import { collectKubernetesEvidence } from '../../triage/kubernetes/collect.js';
 import type { KubernetesFinding } from '../../triage/kubernetes/judge.js';
 import {
@@ -14,8 +17,9 @@ import {
   kubernetesExitCode,
   worstKubernetesSeverity,
 } from '../../triage/kubernetes/judge.js';
-import { createLivePorts } from '../../triage/kubernetes/live-ports.js';
+import { createLivePorts, probeEtcd } from '../../triage/kubernetes/live-ports.js';
 import { createStorageProbe } from '../../triage/kubernetes/probe-storage.js';
+import { etcdRule } from '../../triage/kubernetes/rules/etcd.js';
 import { type Invocation, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { readIgnoredNames } from '../shared/ignored-findings.js';
@@ -27,7 +31,6 @@ import { createPacedReads } from '../shared/paced-reads.js';
 import { findLostOutput } from '../shared/process-io.js';
 import { ProgressLine } from '../shared/progress.js';
 import { uncheckedExitCode } from '../shared/triage-exit-codes.js';
-import { reportEtcdOutage } from './etcd-outage.js';
 import { type OpenObjects, openObjects } from './open-objects.js';
 import { parseWholeClusterFormat } from './whole-cluster-format.js';
 
@@ -161,4 +164,31 @@ export async function examineKubernetes(
     heading: `Kubernetes, from etcd ${evidence.hostApiServer === undefined ? 'alone' : 'and this host'} (${cost} read)\n`,
   };
   return { evidence, findings, view };
+}
+
+/**
+ * Prints the finding about etcd when `error` kept `kube triage` from reading the objects, and returns the exit code.
+ * @throws `error` when nothing shows that etcd is at fault: a wrong endpoint fails in the same way
+ */
+async function reportEtcdOutage(
+  error: unknown,
+  { client, target: { readHost, commandFlags } }: Pick<OpenObjects, 'client' | 'target'>,
+  invocation: Invocation,
+  printer: Printer,
+): Promise<number> {
+  const { now, signal } = invocation.io;
+  if (!(error instanceof EtcdError) || signal.aborted) {
+    throw error;
+  }
+  const probe = await probeEtcd(client, readHost, now, signal);
+  const etcd = await addStartEvidence(probe, undefined, readHost, { isThorough: false, signal });
+  const exitCode = triageExitCode(etcd, judgeCluster(etcd));
+  const findings = runRule(etcdRule, { etcd });
+  if (findings.length === 0 || (exitCode === uncheckedExitCode && etcd.host?.isSource !== true)) {
+    throw error;
+  }
+  const heading = 'Kubernetes: its objects could not be read\n';
+  const view = { verdict: 'critical', durationMs: etcd.durationMs, commandFlags, heading } as const;
+  await printer.print(describeFindings(findings, view, invocation));
+  return exitCode;
 }

@@ -11,7 +11,6 @@ import type {
   KeyringOrigin,
   PluginFailure,
 } from './keyring.js';
-import { numberNamesakes } from './namesakes.js';
 import { findResource, listCoveringNames, normalizeResource } from './resource-names.js';
 
 interface Key extends ConfiguredKey {
@@ -199,4 +198,25 @@ function explainFailure({ origin, value }: Task, failed: FailedAttempt | undefin
   return key === undefined
     ? fail('no-such-key', `${file} has no key of this name${hint}`)
     : fail('wrong-key', `the key of this name in ${file} is a different one, or the value is damaged`);
+}
+
+function findMaterial(key: ProviderKey): string {
+  if ('secret' in key) {
+    return key.secret.toString('base64');
+  }
+  return 'socket' in key ? key.socket : '';
+}
+
+/** Gives a `position` to different keys that have one provider and name. A repeated key keeps its first one. */
+function numberNamesakes(entries: readonly ConfigurationEntry[]): readonly ConfigurationEntry[] {
+  const identify = ({ provider, name }: ProviderKey): string => `${provider}:${name}`;
+  const byName = Map.groupBy(
+    entries.flatMap(({ keys }) => keys),
+    identify,
+  );
+  const number = (key: ProviderKey): ProviderKey => {
+    const materials = (byName.get(identify(key)) ?? []).map(findMaterial);
+    return new Set(materials).size > 1 ? { ...key, position: materials.indexOf(findMaterial(key)) + 1 } : key;
+  };
+  return entries.map((entry) => ({ ...entry, keys: entry.keys.map(number) }));
 }
