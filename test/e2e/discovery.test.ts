@@ -321,6 +321,8 @@ test('if nothing is found, one message shows the places that were searched, and 
   assert.match(stderr, /127\.0\.0\.1:2379 +no etcd responds/u);
   assert.match(stderr, /etcdscope local --demo\n$/u);
   assert.doesNotMatch(stderr, /\n\s+at |undefined/u);
+  const upgrade = await runProgram(['check', 'upgrade', '3.6'], { env: environment(host) });
+  assert.match(upgrade.stdout, /evidence +found no etcd$/mu);
   const misused = await runProgram(['get', 'a', '--limit', '-1'], { env: environment(host) });
   assert.equal(misused.code, 64);
 });

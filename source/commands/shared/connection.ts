@@ -285,7 +285,9 @@ const printNotes = ({ notes }: Pick<Resolved, 'notes'>, invocation: Invocation):
 /** Escapes control characters, because the message may quote files of the host. */
 function rethrowSafely(error: unknown): never {
   if (error instanceof ConnectionError) {
-    throw new ConnectionError(error.message.split('\n').map(safeText).join('\n'), error.fault);
+    const escapeLines = (text: string): string => text.split('\n').map(safeText).join('\n');
+    const { messageWithoutAdvice, fault, advice } = error;
+    throw new ConnectionError(escapeLines(messageWithoutAdvice), fault, advice && escapeLines(advice));
   }
   throw error;
 }

@@ -7,9 +7,11 @@ export type ConnectionFault = 'missing' | 'forbidden' | 'expired' | 'not-yet-val
 export class ConnectionError extends ExpectedError {
   override readonly name = 'ConnectionError';
   readonly fault: ConnectionFault;
+  readonly advice: string | undefined;
 
-  constructor(message: string, fault: ConnectionFault = 'other', options?: { readonly advice: string }) {
-    super(message, options);
+  constructor(message: string, fault: ConnectionFault = 'other', advice?: string) {
+    super(message, advice === undefined ? undefined : { advice });
+    this.advice = advice;
     this.fault = fault;
   }
 }

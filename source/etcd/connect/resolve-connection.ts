@@ -199,7 +199,7 @@ async function searchHost(inputs: ResolveInputs): Promise<Resolved> {
       );
     }
     const advice = describeSearch(discovery, describeLoopbackProblem(state), await describeRoot(host));
-    throw new ConnectionError('found no etcd', 'other', { advice });
+    throw new ConnectionError('found no etcd', 'other', advice);
   }
   const endpoint = `${wantsTls ? 'https' : 'http'}://${loopback}`;
   const defaults: ConnectionDefaults = { source: loopback, values: new Map([['endpoints', endpoint]]) };
