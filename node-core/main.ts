@@ -52,13 +52,15 @@ export interface NodeIo {
   readonly stderr: Writable;
   /** Stops the member when it is aborted. */
   readonly signal: AbortSignal;
-  /** Finds members by DNS. The default asks as this host is set up. */
+  /** Finds members by DNS. The default is this host's resolver. */
   readonly names?: NameService;
-  /** Breaks connections with other members, for somebody who tries that out. */
+  /** Lets a test or a drill break the connections to other members. */
   readonly links?: PeerLinks;
   /** Asks the operator before new data is made next to earlier data. Without it, the member starts. */
   readonly confirm?: Confirm | undefined;
-  /** Makes the sentence about the error that ends the member. The default is the error's message. */
+  /**
+   * Returns the sentence that explains the error that ends the member. The default is the error's message.
+   */
   readonly explain?: (error: unknown) => string;
   /** The exit code when a port cannot be opened. The default is 1, as in etcd. */
   readonly listenFailureCode?: number | undefined;
@@ -238,7 +240,7 @@ async function runMember(
     void manager.stopping();
     await closeListeners(listeners);
     stopped = stop();
-    // A failed member may be unable to close its log. The first failure is the one to report.
+    // A failed member may be unable to close its WAL. The first failure is reported.
     await stopped.catch(() => undefined);
   }
   await stopped;

@@ -1,5 +1,3 @@
-/** Turns the text of settings into a checked, typed configuration. */
-
 import { isIP } from 'node:net';
 import { parseGoDuration } from '../shared/duration.js';
 import { largestBcryptCost, smallestBcryptCost } from '../storage/auth/password-hash.js';
@@ -17,11 +15,10 @@ import {
 import { type ListenUrl, requireAddresses } from './urls.js';
 import { Values } from './values.js';
 
-/** The checked configuration of a member. */
 export interface NodeConfig {
   readonly name: string;
   readonly dataDirectory: string;
-  /** Undefined if the log is in the data directory. */
+  /** Undefined if the WAL is in the data directory. */
   readonly walDirectory: string | undefined;
   readonly listenClientUrls: readonly ListenUrl[];
   /** If there are any, the client URLs serve gRPC only. */
@@ -235,7 +232,10 @@ function peerConfig(values: Values, gates: FeatureGates, urls: readonly ListenUr
   };
 }
 
-/** As in etcd, the advertised peer URLs name them. Loopback addresses do not reach other hosts. */
+/**
+ * As in etcd, the local addresses come from the advertised peer URLs. Loopback addresses do not reach other
+ * hosts.
+ */
 function listLocalAddresses(values: Values): readonly string[] {
   const hosts = values.urls('initial-advertise-peer-urls').map(({ host }) => host);
   return hosts.filter((host) => isIP(host) !== 0 && !/^(?:127\.|0\.0\.0\.0$|::1?$)/u.test(host));

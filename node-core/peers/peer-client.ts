@@ -17,11 +17,11 @@ export interface PeerClient {
 export interface PeerRequestOptions {
   readonly method?: 'GET' | 'POST';
   readonly headers?: Readonly<Record<string, string | number>>;
-  /** Ends the request when nothing was received for so long. */
+  /** Ends the request when nothing was received for this long. */
   readonly idleMs?: number;
 }
 
-/** Time for a connection, and without a response. etcd's default is the same. */
+/** The limit for connecting, and for waiting for a response. etcd's default is the same. */
 export const usualIdleMs = 5_000;
 
 /**

@@ -12,7 +12,7 @@ export interface PeerEvents {
   readonly onMessage: (message: Message) => void;
   /** Messages to this peer were lost. */
   readonly onUnreachable: (id: bigint) => void;
-  /** No process listens at any URL of this peer, and none of its connections is left. */
+  /** No process listens at any URL of this peer, and all its connections are closed. */
   readonly onStopped: (id: bigint) => void;
   /** The connection to a peer was opened, or its last one was lost. */
   readonly onActivity: (id: bigint, isActive: boolean, reason: string) => void;

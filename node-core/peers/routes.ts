@@ -160,7 +160,7 @@ async function* continueWith(head: ByteQueue, chunks: AsyncIterator<Uint8Array>)
   yield* { [Symbol.asyncIterator]: () => chunks };
 }
 
-/** Passes the chunks on. @throws Error at their end if they are not those that were sent */
+/** Passes the chunks on. @throws Error at their end if the checksum does not match */
 async function* checkSum(
   request: IncomingMessage,
   chunks: AsyncIterable<Uint8Array>,

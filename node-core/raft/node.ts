@@ -141,7 +141,6 @@ function* progressOf({ leadership, configuration }: Raft): Generator<[bigint, Pe
   }
 }
 
-/** Advances the time by one tick. */
 function tick(raft: Raft): void {
   if (raft.leadership !== undefined) {
     tickLeader(raft, raft.leadership);

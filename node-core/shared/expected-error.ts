@@ -1,4 +1,4 @@
-/** Tells failures that the operator can act on from defects of the program. */
+/** Distinguishes failures that the operator can act on from defects of the program. */
 
 /**
  * A failure that the program foresees. `message` is one sentence for the operator: what failed, where, and

@@ -10,7 +10,7 @@ export interface Argument {
 /**
  * Parses arguments exactly as Go's flag package does: one or two dashes, and `=` or a space before the value.
  * @param takesValue false for a boolean flag, which has a value only after `=`
- * @returns the flags, and the arguments from the first that is no flag
+ * @returns the flags, and the arguments from the first argument that is not a flag
  */
 export function parseGoFlags(
   args: readonly string[],

@@ -73,8 +73,9 @@ async function findCommandPosition(argv: readonly string[]): Promise<number | un
 }
 
 /**
- * Loads the flags that may stand before the command's name. They show which words are values of flags. The
- * flags of all commands are needed only when the line begins with a flag, and has others than the inspector's.
+ * Loads the flags that may stand before the command's name. They show which arguments are values of flags.
+ * The flags of all commands are needed only when the command line begins with a flag, and has flags that the
+ * inspector lacks.
  */
 async function loadFlagsBeforeCommand(argv: readonly string[]): Promise<readonly FlagSpec[]> {
   const own = [...inspectFlags, ...connectionFlags, ...informationFlags];

@@ -34,7 +34,7 @@ const reasons: Readonly<Record<string, string>> = {
 
 /**
  * Starts the debug log if the flag or the variable asks for it. A variable that cannot be used only gives a
- * warning, so that a forgotten one never blocks a repair.
+ * warning, so that a forgotten variable never blocks a repair.
  * @returns the arguments without the flag
  * @throws UsageError if the file of the flag cannot be written
  */
@@ -90,7 +90,8 @@ async function openLog(path: string): Promise<string | undefined> {
     setDebugLog(log);
     Error.stackTraceLimit = 50;
     process.once('exit', (code) => log.event('exit', { code }));
-    // Members and file servers that this process starts append to the same file. `/dev/stderr` is not theirs.
+    // Members and file servers that this process starts append to the same file. They do not share this
+    // process's `/dev/stderr`.
     process.env[variable] = log.isRegularFile ? realpathSync(path) : '';
     return undefined;
   } catch (error) {

@@ -54,8 +54,9 @@ export async function runOnTerminal(
 }
 
 /**
- * Loads the parts of the program that effects import dynamically, so that no key press waits for them, and the
- * inspector works on when an upgrade replaces its files. It bounds the heap last: V8 refuses compiled code after that.
+ * Loads the parts of the program that effects import dynamically, so that no key press waits for them, and
+ * the inspector keeps working when an upgrade replaces its files. It bounds the heap last: V8 refuses
+ * compiled code after that.
  */
 async function finishStart(): Promise<void> {
   try {
@@ -65,6 +66,6 @@ async function finishStart(): Promise<void> {
     await import('../actions/plans/find-snapshot.js');
     boundHeap();
   } catch {
-    // The program's files were replaced while it runs: it works on, but uses more memory.
+    // The program's files were replaced while it runs: it keeps working, but uses more memory.
   }
 }

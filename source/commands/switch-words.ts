@@ -19,7 +19,8 @@ const optionalTexts = new Map<string, readonly FlagName[]>([
 ]);
 
 /**
- * Makes an operand of `true` or `false` after a switch if the command lacks one. Otherwise it stays the switch's value.
+ * Treats `true` or `false` after a switch as an operand if the command lacks an operand. Otherwise it stays
+ * the switch's value.
  * @throws UsageError if a command that changes something can be read both ways
  */
 export function resolveSwitchWords(

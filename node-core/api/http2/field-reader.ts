@@ -3,8 +3,6 @@ import { withoutPadding, withoutPriority } from './frame-payload.js';
 import { type FieldList, HpackDecoder } from './hpack-decoder.js';
 import type { ConnectionLimits } from './limits.js';
 
-// Reads header and trailer fields, which can arrive in several frames.
-
 export type FieldsListener = (streamId: number, endStream: boolean, list: FieldList) => void;
 
 /** A field block whose last frame has not arrived. */

@@ -6,7 +6,7 @@ import { readPageLength, requireWhole } from './pages.js';
 import { depthMax } from './tree.js';
 
 /**
- * Reads bytes at once. @returns fewer bytes only at the end of the file
+ * Reads bytes synchronously. @returns fewer bytes only at the end of the file
  * @param into a buffer that may be used for the result
  */
 export type ReadNow = (offset: number, length: number, into?: Uint8Array) => Uint8Array;
@@ -86,7 +86,7 @@ const isLeaf = ({ read, meta }: FileOrderScan, id: number): boolean =>
 
 /** Bytes to read at once. They fit into the CPU cache. */
 const runBytesMax = 256 << 10;
-/** Reading this many bytes in vain takes less time than another read. */
+/** Reading this many unneeded bytes takes less time than a second read. */
 const gapBytesMax = 64 << 10;
 
 /** Reads pages of a level into `room`. A page is valid until `use` returns. */

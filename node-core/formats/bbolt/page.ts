@@ -137,7 +137,10 @@ export class Page {
     return isExact ? index : Math.max(0, index - 1);
   }
 
-  /** Compares a key with one of another page. @returns a negative number if it is smaller, 0 if they are the same */
+  /**
+   * Compares a key with a key of another page.
+   * @returns a negative number if it is smaller, 0 if they are the same
+   */
   compareKey(index: number, other: Page, otherIndex: number): number {
     const key = this.#locateKey(index);
     const otherKey = other.#locateKey(otherIndex);
@@ -151,7 +154,7 @@ export class Page {
     }
   }
 
-  /** Returns a page with bytes of its own. */
+  /** Returns a page that owns a copy of the bytes. */
   copy(): Page {
     return new Page(new Uint8Array(this.#bytes), this.#id);
   }

@@ -16,7 +16,7 @@ import {
 } from './tree.js';
 
 /**
- * Reads a bbolt database without giving control back, for a server that has its own process. Nothing may write to
+ * Reads a bbolt database synchronously, for a server that has its own process. Nothing may write to
  * the file meanwhile. All methods throw CorruptDatabaseError when they find damage.
  */
 export class SyncDatabase {
@@ -43,12 +43,12 @@ export class SyncDatabase {
     return root === undefined ? undefined : new SyncBucket(this, this.#meta, root);
   }
 
-  /** Runs a reading whose pages follow each other. */
+  /** Runs a read of consecutive pages. */
   run<T>(reading: PageReading<T>): T {
     return this.#runWith(reading, (part) => pageWithin(this.#blocks.find(part.offset), part));
   }
 
-  /** Runs a reading of one entry. */
+  /** Runs a read of a single entry. */
   lookUp<T>(reading: PageReading<T>): T {
     return this.#runWith(reading, (part) => this.#branches.readPage(part));
   }
@@ -117,7 +117,7 @@ export class SyncBucket {
   }
 }
 
-/** The branches of a file of 8 GB. */
+/** Enough for the branch pages of an 8 GB file. */
 const keptBytesMax = 64 << 20;
 
 /**

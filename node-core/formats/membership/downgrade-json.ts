@@ -1,6 +1,5 @@
 import { parseFields } from '../v2-store.js';
 
-/** Encodes a downgrade as etcd's JSON. */
 export function encodeDowngradeJson(isEnabled: boolean, targetVersion: string): string {
   return JSON.stringify({ 'target-version': targetVersion, enabled: isEnabled });
 }

@@ -1,6 +1,6 @@
 import { compareVersions, parseVersion } from '../../shared/etcd-version.js';
 
-/** The newest storage format that this program knows. It is the same as that of etcd 3.6. */
+/** The newest storage format that this program knows. etcd 3.6 has the same format. */
 export const newestStorageVersion = '3.7.0';
 
 /** The format of data that states no version. */

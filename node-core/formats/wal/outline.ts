@@ -12,7 +12,10 @@ import { findRecords } from './tolerant/records.js';
 export interface OutlineListener {
   /** Gets the size of each record before the record counts. It may throw to stop the reading. */
   readonly onRecord?: (sizeBytes: number) => void;
-  /** Gets every entry, also those that are replaced later. The entry's data is valid only during the call. */
+  /**
+   * Gets every entry, including entries that are replaced later. The entry's data is valid only during the
+   * call.
+   */
   readonly onEntry?: ((entry: Entry) => void) | undefined;
 }
 
@@ -122,8 +125,9 @@ export async function readSegmentOwner(segment: ReadAt): Promise<Metadata | unde
 const holeBytesMax = 1 << 20;
 
 /**
- * etcd takes any hole for the torn end of its last write, and drops all that follows. A write has entries, then a hard
- * state, and is synced before the next. So an entry after these shows that acknowledged writes would be dropped.
+ * etcd treats any hole as the torn end of its last write, and drops everything after it. A write consists of
+ * entries and then a hard state, and is synced before the next write. So entries, a hard state and another
+ * entry after the hole show that acknowledged writes would be dropped.
  */
 function hasSyncedRecords(afterEnd: Uint8Array): boolean {
   const expected: number[] = [recordType.entry, recordType.hardState, recordType.entry];

@@ -37,7 +37,10 @@ export const createLogHistory = (
   leastEntries = 8_192,
 ): LogHistory => new History(log, { ...live, id: log.identity.clusterId }, backups, leastEntries);
 
-/** Each attempt restarts with this many times the entries, so all earlier ones together cost a seventh of the last. */
+/**
+ * Each attempt restarts with this many times the entries, so all earlier attempts together cost a seventh of
+ * the last attempt.
+ */
 const growth = 8;
 /** The window grows at least by this factor, even if a request reaches only a little further back. */
 const leastGrowth = 2;
@@ -181,7 +184,7 @@ class History implements LogHistory {
     });
   }
 
-  /** Calls run one after the other. One that is cancelled while it waits rejects at once. */
+  /** Calls run one after the other. A call that is cancelled while it waits rejects at once. */
   #inTurn<T>({ signal, onProgress }: ReadOptions, work: () => Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       const cancel = () => reject(signal?.reason);
@@ -295,7 +298,7 @@ class History implements LogHistory {
     }
   }
 
-  /** Solves the newest entries. The window before stays if this is cancelled. */
+  /** Solves the newest entries. The previous window is kept if this is cancelled. */
   async #open(entries: number, options: ReadOptions): Promise<Window> {
     const log = this.#log;
     const live = await this.#readLive(options);
@@ -361,7 +364,7 @@ class History implements LogHistory {
   }
 }
 
-/** Scans older files until the WAL has an entry. @returns true if it has no older one */
+/** Scans older files until the WAL has an entry. @returns true if it has no older entry */
 function* scanBack(log: CommittedLog, index: number): Steps<boolean> {
   while (log.firstIndex >= index) {
     if (!log.extendBack()) {

@@ -26,7 +26,7 @@ export function openBase(file: DatabaseFile | undefined, temporaryDirectory: str
   return { file, backend, revision: Math.max(newest, readCompactRevision(backend)) };
 }
 
-/** A restore drops the members, and begins a new log whose first entries add the new ones. */
+/** A restore drops the members, and begins a new WAL whose first entries add the new members. */
 export function resetAsRestored({ backend }: Base): void {
   for (const bucket of ['members', 'members_removed'] as const) {
     for (const { key } of [...backend.range(bucket, {})]) {
@@ -61,7 +61,10 @@ export type Lineage = 'shared' | 'foreign' | 'unknown';
 
 const entriesAtOnce = 1_000;
 
-/** A restored cluster can have the ids and the indexes of the old one. Only the same writes show that it is not. */
+/**
+ * A restored cluster can have the same ids and indexes as the old cluster. Only matching writes tell them
+ * apart.
+ */
 export async function findLineage(
   { backend, revision }: Base,
   log: CommittedLog,

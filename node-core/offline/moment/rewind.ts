@@ -1,4 +1,4 @@
-/** Takes a copy of a member's present data back to a revision of its history. etcd keeps that only for keys. */
+/** Rewinds a copy of a member's current data to an earlier revision. etcd keeps a history only for keys. */
 
 import { KeyValue } from '../../../proto/generated/mvccpb.js';
 import type { BucketName } from '../../formats/schema/buckets.js';
@@ -51,7 +51,7 @@ export async function rewind(rewinding: Rewinding): Promise<'leases' | 'users' |
   for (const [id, ttlSeconds = 0] of [...(logged?.ttls ?? [])].filter(([id]) => !exists(id))) {
     backend.put('lease', leaseKey(id), encodeLease({ id, ttlSeconds, remainingTtlSeconds: 0 }));
   }
-  // The entry of that moment is not known, and no log may be applied to the result.
+  // The entry of that moment is not known, and no WAL may be applied to the result.
   backend.setConsistent({ index: 0, term: backend.consistent.term });
   return undefined;
 }

@@ -36,7 +36,9 @@ export interface MomentSources {
   readonly onProgress: Pace['report'];
   /** Gives `use` the path of a backup, or the path of an unpacked copy. */
   withBackup<T>(backup: string, use: (path: string) => Promise<T>): Promise<T>;
-  /** Gives `use` a snapshot of the present data. Resolves with undefined if their history lacks the revision. */
+  /**
+   * Gives `use` a snapshot of the present data. Resolves with undefined if its history lacks the revision.
+   */
   withPresent<T>(use: (path: string) => Promise<T>): Promise<T | undefined>;
   /** Rejects unless there is room for the snapshot, or for the changes of the WAL in the temporary directory. */
   requireRoom(place: 'snapshot' | 'temporary', bytes: number): Promise<void>;
@@ -65,7 +67,7 @@ export interface KnownBackup {
 /** Says why no source gives the moment. The clauses hold paths as they are. */
 export interface LackingMoment {
   readonly kind: 'lacking';
-  /** A clause for each base that the WAL does not lead from, in the order in which they were tried. */
+  /** A clause for each base that the WAL does not continue, in the order in which they were tried. */
   readonly unfit: readonly string[];
   /** The backups that are later than the moment. */
   readonly later: readonly KnownBackup[];
@@ -191,7 +193,7 @@ class MomentSearch {
     );
   }
 
-  /** Tries a backup as the one that the cluster was restored from. Only the witness can show that it is. */
+  /** Tries a backup as the origin of a restored cluster. Only the witness can confirm that. */
   async #tryRestored(path: string, base: Base, log: CommittedLog): Promise<Rebuilt | undefined> {
     const { file, revision } = base;
     if (revision > this.#sources.revision || this.#sources.witness === undefined) {
@@ -202,7 +204,7 @@ class MomentSearch {
       return undefined;
     }
     resetAsRestored(base);
-    // The backup has its clause already.
+    // `#unfit` already has a clause about this backup.
     const clauses = this.#unfit.length;
     const rebuilt = await this.#replay(base, log, 'unknown', path);
     this.#unfit.length = clauses;

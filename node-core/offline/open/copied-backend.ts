@@ -19,7 +19,7 @@ export interface CopyOptions {
   readonly onProgress: (share: number) => void;
 }
 
-/** Space that stays free, for the replay of the log and for other programs. */
+/** Space that stays free, for the replay of the WAL and for other programs. */
 const spareBytes = 256 << 20;
 const chunkBytes = 4 << 20;
 

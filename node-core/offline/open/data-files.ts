@@ -29,7 +29,7 @@ export interface EtcdFiles {
 }
 
 /**
- * Finds the data in a snapshot, a copied database, or a data directory: that of `--data-dir`, or `member` in it.
+ * Finds the data in a snapshot, a copied database, a data directory (`--data-dir`) or its `member` directory.
  * @throws OfflineError if there is none, or if an etcd runs on it
  */
 export async function findDataFiles(path: string, options: LogOptions = {}): Promise<DataFiles> {
@@ -93,8 +93,8 @@ export function findReceived(directory: string, names: readonly string[]): EtcdF
 }
 
 /**
- * Refuses a database that an etcd has open, because its pages change. etcd holds a lock on the file. One in another
- * container may not be listed; the change of the file shows that.
+ * Refuses a database that an etcd has open, because its pages change. etcd holds a lock on the file. An etcd
+ * in another container may not be listed, and is noticed only when the file changes.
  */
 export function requireNoEtcd(path: string): void {
   const holder = findLockHolder(path);

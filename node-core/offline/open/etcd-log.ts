@@ -13,7 +13,7 @@ import { errorCode } from '../../shared/disk-error.js';
 import { OfflineError } from './errors.js';
 import type { LogOptions } from './file-contents.js';
 
-/** The log of a stopped etcd, from its last snapshot on. */
+/** The WAL of a stopped etcd, from its last snapshot on. */
 export interface EtcdLog extends AcceptedLog {
   readonly identity: MemberIdentity;
   readonly hardState: HardState;
@@ -25,8 +25,8 @@ interface Places {
 }
 
 /**
- * Reads the log of a stopped etcd, and who the members of its cluster are. etcd's database does not say that for
- * certain: after a restore it may still have the members of the old cluster.
+ * Reads the WAL of a stopped etcd, and the members of its cluster. etcd's database is not reliable for the
+ * members: after a restore it may still have the members of the old cluster.
  * @param stored index of the last entry that etcd's database has
  * @throws OfflineError, and the errors of `readWal`
  */
@@ -68,13 +68,13 @@ async function readContents(
   const snapshots = findRaftSnapshots(await disk.list(join(member, 'snap')));
   const snapshotIndex = snapshots.find(({ index }) => index <= stored)?.index;
   const firstIndex = Math.min(snapshotIndex ?? 0, stored - checkedEntries);
-  // etcd writes the file of a snapshot before its record, so the log may only have an older one.
+  // etcd writes the file of a snapshot before its record, so the WAL may only have an older snapshot.
   return readWal(disk, wal, after, firstIndex).catch((error: unknown) =>
     error instanceof WalSnapshotMissingError ? readWal(disk, wal, after) : Promise.reject(error),
   );
 }
 
-/** Reads the members from the file of a snapshot, because etcd 3.4 does not write them to its log. */
+/** Reads the members from the file of a snapshot, because etcd 3.4 does not write them to its WAL. */
 async function readConfState(
   disk: Disk,
   directory: string,

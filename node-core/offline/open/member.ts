@@ -29,8 +29,8 @@ export interface OfflineMemberOptions {
 const noLimitBytes = -1;
 
 /**
- * Creates a member that responds from files. It leads for ever, nothing expires, and every change is refused.
- * Everybody may read: who can read the files needs no password of the cluster.
+ * Creates a member that responds from files. It is always the leader, nothing expires, and every change is
+ * refused. Reads need no login, because the user can read the files anyway.
  */
 export function createOfflineMember(options: OfflineMemberOptions): Member {
   const { identity, turns } = options;

@@ -176,7 +176,10 @@ export async function closeStores({ watches, store }: MemberState): Promise<void
   await store.close();
 }
 
-/** Opens the database, or the one that the member has received if that is newer. etcd does the same at its start. */
+/**
+ * Opens the database, or the database that the member has received if that is newer. etcd does the same at
+ * its start.
+ */
 function openNewest({ database, received }: EtcdFiles): DatabaseFile {
   const file = openDatabaseFile(database);
   if (received === undefined || new FileBackend(file).consistent.index >= received.index) {

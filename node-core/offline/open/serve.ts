@@ -19,7 +19,7 @@ import { offlineServices } from './services.js';
 export interface ServeOptions {
   /** A snapshot, a copied database, or the data directory of a stopped member. */
   readonly path: string;
-  /** The path as messages name it: that of the file itself, if `path` is an unpacked copy. */
+  /** The path that messages show. If `path` is an unpacked copy, this is the original file. */
   readonly name: string;
   /** Unix socket to create, in a directory that only this user can enter. */
   readonly socket: string;

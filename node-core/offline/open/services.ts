@@ -63,8 +63,8 @@ export function offlineServices(member: Member, options: OfflineServiceOptions):
 }
 
 /**
- * Responses that a running cluster would produce through its log. The member list has the file alone: the members that it
- * names may run, and clients would ask them.
+ * Responses that a running cluster would produce through its Raft log. The member list contains only the
+ * file, because the members stored in it may be running, and clients would connect to them.
  */
 function ownServices(
   member: Member,

@@ -11,11 +11,14 @@ export interface DirectorySurvey {
   readonly path: string;
   readonly clusterId: bigint;
   readonly memberId: bigint;
-  /** Empty if the member's database does not have it, or is LMDB's, which would have to be copied. */
+  /**
+   * Empty if the member's database does not store the name, or is an LMDB database, which would have to be
+   * copied.
+   */
   readonly name: string;
   /** The newest entry of the WAL. */
   readonly last: { readonly term: number; readonly index: number };
-  /** The newest entry of which the member knew that the cluster had accepted it. */
+  /** The newest entry that the member knew to be committed. */
   readonly acceptedIndex: number;
 }
 
@@ -61,8 +64,8 @@ async function surveyLog(
 }
 
 /**
- * Compares as Raft does in an election: the WAL that ends with the later term is newer, then the longer one. Of a
- * majority of the members, the newest has everything that the cluster had accepted.
+ * Compares as Raft does in an election: the WAL that ends with the later term is newer, and for equal terms
+ * the longer WAL. The newest WAL among a majority of the members has every committed entry.
  * @returns a positive number if `one` is newer
  */
 export function compareAge({ last: one }: DirectorySurvey, { last: other }: DirectorySurvey): number {

@@ -43,8 +43,8 @@ export class EntryReplay {
   }
 
   /**
-   * Applies all that an entry changes: keys, leases, alarms, users, members and versions. A password of etcd 3.4
-   * takes a tenth of a second.
+   * Applies all that an entry changes: keys, leases, alarms, users, members and versions. Hashing a password
+   * from etcd 3.4 takes a tenth of a second.
    */
   apply(entry: Entry): void {
     const applied = { index: entry.index, term: entry.term };

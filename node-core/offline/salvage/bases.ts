@@ -116,7 +116,7 @@ class BaseSearch {
     const name =
       base.kind === 'previous-transaction' ? `The transaction before the last of ${base.path}` : base.path;
     if (objection !== undefined) {
-      // The damage of the database is told elsewhere.
+      // Damage in the database is reported elsewhere.
       this.#rejected.push(...(base.kind === 'database' ? [] : [`${name} ${objection}.`]));
       return false;
     }
@@ -147,7 +147,10 @@ class BaseSearch {
       : 'has no write in common with these files: it may be of another cluster, or from before a restore';
   }
 
-  /** A restored cluster can have the ids and the indexes of the old one. Only the same writes prove that it is not. */
+  /**
+   * A restored cluster can have the same ids and indexes as the old cluster. Only matching writes tell them
+   * apart.
+   */
   #isOfCluster(base: Base, { anchors }: Audit): boolean {
     const log = this.#log;
     if (log !== undefined && this.#reach(base) > base.state.index) {
@@ -157,7 +160,7 @@ class BaseSearch {
     if (anchors > 0 || (own !== undefined && own.changes.length > 0)) {
       return anchors > 0 || (own !== undefined && sharesChange(own, base.state));
     }
-    // Nothing in it becomes proven, for entries are missing after it.
+    // Nothing in it becomes proven, because entries are missing after it.
     if (log !== undefined && log.entries.length > 0) {
       return base.state.index < log.entries.indexAt(0) - 1 && knowsMember(base.state, log);
     }
@@ -207,7 +210,7 @@ class BaseSearch {
       }
       this.#rejected.push(`${path} cannot be read: ${errorMessage(error).replace(/\.$/, '')}.`);
     } finally {
-      // An unpacked copy lasts while it is open.
+      // The unpacked copy stays readable while it is open.
       await rm(directory, { recursive: true });
     }
     if (base !== undefined && this.#isComplete(base)) {

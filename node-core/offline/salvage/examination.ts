@@ -55,7 +55,7 @@ export interface Examination {
 }
 
 const phrasesMax = 5;
-/** Without its first anchors, an audit can find other false ones. */
+/** Without its first anchors, an audit can find other false anchors. */
 const retriesMax = 2;
 /** This many puts that are not in the WAL cannot be explained by one damaged page. */
 const foreignRowsMin = 3;
@@ -194,7 +194,10 @@ function readLog(
   return { log, snapshots };
 }
 
-/** A restored cluster can have the ids of the old one, and etcd 3.4 stores no term. So the keys must disagree, too. */
+/**
+ * A restored cluster can have the ids of the old cluster, and etcd 3.4 stores no term. So the keys must
+ * disagree, too.
+ */
 function isForeign(log: MemberLog, state: StoredState, audit: Audit): boolean {
   const isStranger = !knowsMember(state, log) && listMembers(state).length > 0;
   const isUnlike = isStranger || !hasTermOf(log, state) || audit.wrongRows.length >= foreignRowsMin;

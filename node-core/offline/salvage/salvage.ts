@@ -37,7 +37,7 @@ export interface SalvageStateOptions extends OfflineStateOptions, Pick<BaseSourc
 }
 
 /**
- * Opens sound files as `openOfflineState` does, and salvages damaged ones. Nothing is written to them.
+ * Opens sound files as `openOfflineState` does, and salvages damaged files. Nothing is written to them.
  * @throws as `openOfflineState`, if nothing can be salvaged
  */
 export async function openOrSalvage(options: SalvageStateOptions): Promise<OfflineState> {
@@ -157,7 +157,10 @@ function hasData({ census, evidence }: Examination, { base }: Choice): boolean {
   );
 }
 
-/** A database that lacks entries is only sound if etcd would find them: in its log, or in a snapshot of its leader. */
+/**
+ * A database that lacks entries is only sound if etcd would find them: in its WAL, or in a snapshot of its
+ * leader.
+ */
 function describeAge(
   { bases: [newest], evidence: { log } }: Examination,
   { base, isComplete }: Choice,

@@ -18,7 +18,7 @@ export interface DescribedData {
 }
 
 /**
- * Says which etcd the data is of, and how much there is, in a clause such as `etcd 3.6, member m1 of a cluster of 3,
+ * Describes the origin and the size of the data in a clause such as `etcd 3.6, member m1 of a cluster of 3,
  * 12.4 MB up to revision 4711, last written 2026-12-23 01:07 UTC`. A few pages of the database are read.
  */
 export async function describeData(data: DescribedData): Promise<string> {
@@ -39,7 +39,7 @@ export async function describeData(data: DescribedData): Promise<string> {
 export const formatMinute = (wallMs: number): string =>
   `${new Date(wallMs).toISOString().replace('T', ' ').slice(0, 16)} UTC`;
 
-/** Names come from the database. Only those that are plain are shown. */
+/** Names come from the database, so a name is shown only if it is plain text. */
 async function readName(database: Database, id: bigint): Promise<string> {
   const members = await database.findBucket('members');
   const stored = await members?.get(Buffer.from(formatId(id)));
@@ -47,7 +47,7 @@ async function readName(database: Database, id: bigint): Promise<string> {
   return /^[\w.:-]{1,64}$/u.test(name) ? name : formatId(id);
 }
 
-/** The newest revision in the database. The log may have later ones. */
+/** The newest revision in the database. The WAL may have later revisions. */
 async function readRevision(database: Database): Promise<number> {
   const last = await (await database.findBucket('key'))?.lastEntry();
   const meta = await database.findBucket('meta');

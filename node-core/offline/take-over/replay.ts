@@ -15,7 +15,7 @@ const maxFragmentBytes = 2 << 20;
 const bytesPerCommit = 8 << 20;
 
 /**
- * Applies the entries of etcd's log that its database lacks, as etcd does when it starts.
+ * Applies the entries of etcd's WAL that its database lacks, as etcd does when it starts.
  * @param backend has what is in the database
  * @returns the number of those entries
  */

@@ -28,7 +28,7 @@ export interface MemberChangesParts {
 
 /** As in etcd, a member counts as connected after this time. */
 const healthyAfterMs = 5_000;
-/** A learner is promoted once it has this part of the leader's log. */
+/** A learner is promoted once it has this share of the leader's log. */
 const readyPart = 0.9;
 
 /** Changes the members of the cluster, with etcd's checks. */
@@ -65,7 +65,7 @@ export class MemberChanges {
       if (startedCount(others) < quorumSize(others.length)) {
         throw new RequestError('not-enough-started');
       }
-      // A member that is down takes nothing from the quorum when it leaves.
+      // Removing a member that is down does not weaken the quorum.
       const isDown = id !== transport.identity.memberId && transport.activeSinceMs(id) === undefined;
       if (!isDown && this.#connectedVoters() - 1 < quorumSize(others.length)) {
         throw new RequestError('unhealthy');
@@ -123,7 +123,10 @@ export class MemberChanges {
     return (started === 1 && voters.length === 1) || started >= quorumSize(voters.length + 1);
   }
 
-  /** Returns whether the connected members stay a quorum if the new one never starts. One alone has no choice. */
+  /**
+   * Returns whether the connected members remain a quorum if the new member never starts. A single member
+   * always passes.
+   */
   #standsAnotherMember(): boolean {
     const { length } = this.#voters();
     return length === 1 || this.#connectedVoters() >= quorumSize(length + 1);

@@ -8,7 +8,7 @@ import {
   operationBoundsSeconds,
 } from './histogram.js';
 
-/** Counts a member's operations since its start, in the same way as etcd. */
+/** Counts a member's operations since its start, as etcd does. */
 export class Activity {
   puts = 0;
   /** Total size of the keys and values of puts. */

@@ -85,7 +85,7 @@ export class ReadRequests {
     }
   }
 
-  /** Resends requests without a response, and fails those that have timed out. */
+  /** Resends requests without a response, and fails the requests that have timed out. */
   tick(node: RaftNode): void {
     const nowMs = this.#clock.monotonicMs();
     for (const [key, batch] of [...this.#batches]) {

@@ -21,8 +21,9 @@ const checkEveryMs = 4_000;
 const leastVersion = '3.0.0';
 
 /**
- * Sets the cluster's version to that of its oldest member. This is a duty of the leader. The version does not rise
- * while a member does not respond. It only falls by a downgrade, which ends when all members have its version.
+ * Sets the cluster's version to the lowest version of its members. This is a duty of the leader. The version
+ * does not rise while a member does not respond. It only falls by a downgrade, which ends when all members
+ * have its version.
  */
 export class ClusterVersion {
   readonly #parts: ClusterVersionParts;

@@ -354,7 +354,7 @@ function isPermissionRange({ key, rangeEnd }: Permission): boolean {
 
 /**
  * Adds a permission to a list in key order. As in etcd, it replaces an equal range only if that is the first
- * one with its key.
+ * permission with its key.
  */
 function withPermission(permissions: readonly Permission[], granted: Permission): Permission[] {
   const place = permissions.findIndex(({ key }) => Buffer.compare(key, granted.key) >= 0);

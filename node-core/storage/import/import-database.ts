@@ -1,4 +1,4 @@
-/** Finds etcd's database in a data directory, and imports that of a restored snapshot. */
+/** Finds etcd's database in a data directory, and imports the database of a restored snapshot. */
 
 import { join } from 'node:path';
 import { Metadata } from '../../../proto/generated/etcdserverpb.js';
@@ -21,7 +21,7 @@ import { backendName, buildBackend, readImportedTransaction } from './new-backen
 export interface EtcdPlaces {
   /** The directory `member` in the data directory. */
   readonly member: string;
-  /** The directory of the log. */
+  /** The directory of the WAL. */
   readonly wal: string;
   readonly disk: Disk;
 }
@@ -53,9 +53,9 @@ export interface RestoredCluster {
   readonly members: readonly ClusterMember[];
 }
 
-/** The term of the log entries that add the members of a restored cluster. */
+/** The term of the WAL entries that add the members of a restored cluster. */
 const foundingTerm = 1;
-/** The log of a larger cluster is not read to find out whether the cluster was restored. */
+/** The WAL of a larger cluster is not read to find out whether the cluster was restored. */
 const mostMembers = 100;
 
 /**
@@ -71,7 +71,7 @@ export async function inspectEtcdDatabase(places: EtcdPlaces): Promise<EtcdDatab
 
 /**
  * Copies etcd's database into a new backend if the data directory was restored from a snapshot and never
- * started. The database is not removed, and the log stays in etcd's format, so that etcd can still start
+ * started. The database is not removed, and the WAL stays in etcd's format, so that etcd can still start
  * there later.
  * @throws ImportError if an etcd has run on the directory
  */
@@ -126,8 +126,9 @@ export function findEtcdDatabase(member: string): string {
 }
 
 /**
- * Empties etcd's database. Call it before the log is shortened: after that, the database lacks entries that the log
- * no longer has, and etcd must not start on it. The file stays, because its lock keeps etcd away meanwhile.
+ * Empties etcd's database. Call it before the WAL is shortened: after that, the database lacks entries that
+ * the WAL no longer has, and etcd must not start on it. The file stays, because its lock keeps etcd away
+ * meanwhile.
  */
 export async function dropEtcdDatabase(disk: Disk, member: string): Promise<void> {
   if (!(await hasEtcdDatabase(disk, member))) {
@@ -155,7 +156,7 @@ async function hasEtcdDatabase(disk: Disk, member: string): Promise<boolean> {
   }
 }
 
-/** @throws ImportError for a database of a later version, and for one without its log */
+/** @throws ImportError for a database of a later version, and for a database without its WAL */
 async function inspect(database: Database, { disk, member, wal }: EtcdPlaces): Promise<EtcdDatabase> {
   const meta = await database.findBucket('meta');
   const stored = await meta?.get(metaKeys.storageVersion);
@@ -192,10 +193,10 @@ function requireKnownVersion(member: string, version: string | undefined): void 
 }
 
 /**
- * Reads the members from the log of a restored cluster, which has an entry for each, and nothing else. The database may
- * still have the members of the old cluster, if the snapshot is from etcd 3.4.
+ * Reads the members from the WAL of a restored cluster, which has an entry for each, and nothing else. The
+ * database may still have the members of the old cluster, if the snapshot is from etcd 3.4.
  * @param last index of the last entry that the database has
- * @returns undefined if the log has other entries
+ * @returns undefined if the WAL has other entries
  */
 async function readRestoredCluster(
   disk: Disk,

@@ -28,7 +28,7 @@ export interface CopyFacts extends LostSource {
   /** True when an API server keeps its objects there. */
   readonly isKubernetes: boolean;
   readonly target: TargetState;
-  /** Why this user may not write there. Safe text. */
+  /** Why this user may not write to the target. Safe text. */
   readonly writeLimit: string | undefined;
   readonly isOnce: boolean;
   readonly replaces: boolean;

@@ -30,17 +30,16 @@ export interface WriteRequest {
    * whatever is there now.
    */
   readonly expected: number | undefined;
-  /** `keep` keeps the key's lease, if it has one. A number sets another one, and 0 removes it. */
+  /** `keep` keeps the key's lease, if it has one. A number sets another lease, and 0 removes it. */
   readonly lease: 'keep' | bigint;
   /** Grants a new lease with this TTL, which the key gets in place of `lease`. */
   readonly ttlSeconds?: number | undefined;
-  /** True to change keys that Kubernetes keeps. */
+  /** True to change keys that Kubernetes manages. */
   readonly bypasses: boolean;
   /** More facts that the operator should know, one safe sentence each. */
   readonly remarks?: readonly string[];
 }
 
-/** The facts that a plan for a write needs. */
 export interface WriteFacts {
   readonly evidence: ClusterEvidence;
   /** The key as it is now. Undefined when it does not exist. */

@@ -7,7 +7,7 @@ import { findLoggedRuns, listResumedRuns } from './earlier-runs.js';
 import type { KeysPorts } from './read-keys.js';
 
 /**
- * Returns an `undo` for this run, and one for each interrupted run before it.
+ * Returns an `undo` for this run, and for each interrupted run before it.
  * @param command the command that makes the change
  */
 export async function describeUndo(

@@ -67,7 +67,7 @@ export function findLoggedRuns(
   return [...runs.values()];
 }
 
-/** Two operators may plan the same change at one revision. Their runs then have one undo. */
+/** Two operators may plan the same change at one revision. Their runs then share an undo. */
 function joinRuns(revision: number, lines: readonly Entry[]): LoggedRun {
   const ends = lines.filter((entry) => entry['action'] !== 'confirm');
   const list = (name: string) =>

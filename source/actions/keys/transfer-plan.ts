@@ -115,7 +115,7 @@ async function explainMissing({ client, signal }: KeysPorts, source: KeySelectio
   return describeMissing(source) + hint;
 }
 
-/** `/app` also takes `/app2/`. */
+/** Warns about neighbours: the prefix `/app` also matches `/app2/`. */
 async function checkNeighbours(
   { client, signal }: KeysPorts,
   { source: { kind, from }, revision, count }: Transfer,

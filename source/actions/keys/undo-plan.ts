@@ -162,10 +162,12 @@ interface LeftOut {
 
 class Undo {
   readonly puts = new PutTally();
-  /** The changes of the run that were found, and those of them that can be taken back. */
+  /**
+   * The number of changes of the run that were found. `reverted` is the number of them that can be undone.
+   */
   applied = 0;
   reverted = 0;
-  /** The changes that do so. */
+  /** The number of changes that the undo makes. */
   count = 0;
   readonly #request: UndoRequest;
   readonly #revisions: Moments<number>;

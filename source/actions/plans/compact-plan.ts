@@ -14,7 +14,6 @@ import { checkDiskSpace } from './disk-checks.js';
 import { type MaintenancePlan, type PlanMember, type PlanResult, refusePlan } from './plan.js';
 import { checkCompact } from './plan-checks.js';
 
-/** The facts that a plan for a compaction needs. */
 export interface CompactFacts {
   readonly evidence: ClusterEvidence;
   /** The oldest revision that can still be read. */

@@ -94,7 +94,7 @@ export const readSavedRevision = (path: string): Promise<number | undefined> =>
     .then((file) => readRevision(file).finally(() => file.close()))
     .catch(() => undefined);
 
-/** Undefined when there is no such file yet. @throws ArchiveError */
+/** Returns undefined if the file does not exist yet. @throws ArchiveError */
 async function readTime(path: string): Promise<number | undefined> {
   try {
     return (await stat(path)).mtimeMs;

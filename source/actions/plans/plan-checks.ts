@@ -61,8 +61,8 @@ export function checkDefragment(evidence: ClusterEvidence): readonly PlanCheck[]
 }
 
 /**
- * The other voters must run. For one that serves only its own host, its peer connection shows that. Behind a tunnel
- * that is not enough, because a load balancer may send the request to any member.
+ * The other voters must run. If a voter serves only its own host, its peer connection shows that it runs.
+ * Behind a tunnel that is not enough, because a load balancer may send the request to any member.
  */
 function checkRunning(evidence: ClusterEvidence): readonly PlanCheck[] {
   const connected = findVoters(evidence).filter(

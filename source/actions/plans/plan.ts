@@ -51,16 +51,21 @@ export interface MaintenancePlan {
   readonly happens: readonly string[];
   /** Commands that do the same by hand. Empty when there are none. */
   readonly sameAs: readonly TypedCommand[];
-  /** The checks of this action alone. `checkPlan` adds those that follow from the effects of the steps. */
+  /**
+   * The checks of this action alone. `checkPlan` adds the checks that follow from the effects of the steps.
+   */
   readonly checks: readonly PlanCheck[];
   /** Says whether the action can be undone, or what is lost. It names no command and no shortcut. */
   readonly undo: string;
   readonly undoCommands?: readonly TypedCommand[];
-  /** The age of the last backup, and the command that saves one first. Missing when no directory of backups is known. */
+  /**
+   * The age of the last backup, and the command that saves a new backup first. Missing when no directory of
+   * backups is known.
+   */
   readonly backup?: { readonly text: string; readonly command: TypedCommand } | undefined;
   /** The text that the operator types to confirm. */
   readonly confirmation: string;
-  /** The cluster that the plan is for. No step runs on another one. */
+  /** The cluster that the plan is for. No step runs on another cluster. */
   readonly clusterId: bigint;
   /** The probe that the plan rests on. Undefined for work on files, which needs no cluster. */
   readonly evidence: ClusterEvidence | undefined;
@@ -94,7 +99,7 @@ export interface PlanPreview {
 export interface PlanCheck {
   readonly result: 'passed' | 'caution' | 'failed';
   readonly text: string;
-  /** True for a failure that waiting does not end. Only the checks between the steps of a run set it. */
+  /** True for a failure that waiting does not fix. Only the checks between the steps of a run set it. */
   readonly isFinal?: boolean;
 }
 
@@ -141,7 +146,7 @@ export type PlanStep =
   | {
       readonly kind: 'remove-member';
       readonly member: PlanMember;
-      /** The member to ask. One that removes itself may stop before it responds. */
+      /** The member to ask. A member that removes itself may stop before it responds. */
       readonly through?: PlanMember | undefined;
     }
   /** A new member has no id before it is added. Its peer URL stands for it. */
@@ -265,7 +270,7 @@ export interface LoadStep {
   readonly members: readonly PlanMember[];
 }
 
-/** Creates deleted keys again. Those that exist meanwhile are left as they are. */
+/** Creates deleted keys again. Keys that exist again by then are left as they are. */
 export interface RestoreKeysStep {
   readonly kind: 'restore-keys';
   /** Few enough for one transaction. */
@@ -303,7 +308,7 @@ export interface WriteStep {
   readonly value: Uint8Array | undefined;
   /** The key as it is now. Undefined when it does not exist. */
   readonly before: StoredBefore | undefined;
-  /** `keep` keeps the key's lease. A number sets another one, and 0 removes it. */
+  /** `keep` keeps the key's lease. A number sets another lease, and 0 removes it. */
   readonly lease: 'keep' | bigint;
   /** Grants a new lease with this TTL, which the key gets in place of `lease`. */
   readonly ttlSeconds?: number;

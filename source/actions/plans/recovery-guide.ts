@@ -73,7 +73,7 @@ function describeQuorum(evidence: ClusterEvidence, flags: CommandFlags): Recover
   };
 }
 
-/** Returns the members of a cluster that responds, and that this host's data is no part of. */
+/** Returns the members of a responding cluster to which this host's data does not belong. */
 function findClusterWithoutHost(evidence: ClusterEvidence): readonly string[] | undefined {
   const { host, otherClusters, clusterId, members, membership } = evidence;
   if (
@@ -241,7 +241,7 @@ function describeFirstSteps(evidence: ClusterEvidence): readonly string[] {
       ];
 }
 
-/** The whole guide as lines. Commands stand at the margin, so that they can be copied as they are. */
+/** The whole guide as lines. Commands are not indented, so that they can be copied as they are. */
 export function recoveryLines({ title, members, first, ways }: RecoveryGuide): readonly string[] {
   const section = (heading: string, lines: readonly string[]): readonly string[] =>
     lines.length === 0 ? [] : ['', `# ${heading}`, ...lines.map((line) => `#   ${line}`)];

@@ -16,7 +16,6 @@ import { kindOf } from './step-kinds.js';
 import type { StepReport } from './step-report.js';
 import type { PerformedStep, StepOutcome, StepRun } from './steps.js';
 
-/** The I/O that a run needs. */
 export interface MaintenancePorts extends GatePorts {
   readonly client: GatePorts['client'] & StepRun['ports']['client'];
   readonly audit: AuditLog;
@@ -255,7 +254,9 @@ function stepEntry(plan: MaintenancePlan, step: PlanStep, result: StepOutcome, a
   };
 }
 
-/** Without this line, a run that ends before a step would look like one that was killed after some changes. */
+/**
+ * Without this line, a run that ends before a step would look like a run that was killed after some changes.
+ */
 function unstartedEntry(plan: MaintenancePlan, step: PlanStep, message: string, atMs: number): AuditEntry {
   const entry = stepEntry(plan, step, { outcome: 'failed', message, sizes: [], durationMs: 0 }, atMs);
   return step.kind === 'change-keys'

@@ -1,4 +1,6 @@
-/** Notices a twin or a restored cluster that takes the place of the planned one while the operator reads the plan. */
+/**
+ * Detects a clone or a restored cluster that replaces the planned cluster while the operator reads the plan.
+ */
 
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { readLiveIdentity } from '../../etcd/client/live-identity.js';
@@ -18,7 +20,7 @@ export async function addIdentity(plan: MaintenancePlan, ports: Ports): Promise<
   return { ...plan, identity: plan.evidence && (await readIdentity(plan.evidence, ports)) };
 }
 
-/** Returns the reason why the cluster that responds is not the planned one, although it has its id. */
+/** Returns the reason why the cluster that responds is not the planned cluster, although it has its id. */
 export async function findReplacedCluster(
   { identity, evidence: planned }: MaintenancePlan,
   evidence: ClusterEvidence,

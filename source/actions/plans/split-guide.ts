@@ -1,4 +1,4 @@
-/** The guide for a split brain. It has one way for each side, and recommends none. */
+/** The guide for a split brain. It has one procedure for each side, and recommends none. */
 
 import { hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
@@ -27,9 +27,9 @@ export const beforeChoice = [
 ] as const;
 
 export function describeSplitBrain(split: SplitBrain, evidence: ClusterEvidence, flags: CommandFlags) {
-  // Every host prints the ways in the same order.
+  // Every host prints the procedures in the same order.
   const sides = [split.own, ...split.rivals].sort((a, b) => nameSide(a).localeCompare(nameSide(b)));
-  // A wiped member or a cluster without a quorum is no choice, but has to join, too.
+  // A wiped member or a cluster without a quorum cannot be chosen, but must also join.
   const all = [...new Set([...sides, ...(evidence.split?.rivals ?? [])])];
   return {
     quorum: 'held',
@@ -96,7 +96,7 @@ export function describeStop(host: string, evidence: ClusterEvidence): Procedure
 export type SideMembers = Pick<ClusterSide, 'running' | 'absent'>;
 
 /**
- * etcd adds no member while a listed one is missing.
+ * etcd adds no member while a listed member is missing.
  * @param firstUrl the peer URL of the first member to join, whose `rejoin` removes its own entry
  */
 export const listRemovalSteps = (kept: SideMembers, firstUrl = ''): readonly ProcedureStep[] =>

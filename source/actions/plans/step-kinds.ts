@@ -10,7 +10,7 @@ import type { MaintenancePlan, NewMember, PlanMember, PlanStep, StepOf, WriteSte
 import type { PerformedStep, StepOutcome, StepRun } from './steps.js';
 import type { WriteOutcome } from './write-step.js';
 
-/** An effect that any step can declare, or one that belongs to a kind of step. */
+/** An effect that any step can declare, or an effect that belongs to a kind of step. */
 export type StepEffect =
   | Effect
   | { readonly kind: 'copies-member'; readonly member: PlanMember }

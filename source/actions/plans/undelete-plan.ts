@@ -6,8 +6,6 @@ import { confirmationFor } from './confirmation.js';
 import { type KeyToRestore, type PlanCheck, type PlanResult, type PlanStep, refusePlan } from './plan.js';
 import { cautionCheck, failCheck } from './plan-checks.js';
 
-/** Plans to write deleted keys back as they were. */
-
 export interface UndeleteFacts {
   readonly evidence: ClusterEvidence;
   /** The operator's name for the cluster. */
@@ -16,7 +14,7 @@ export interface UndeleteFacts {
   readonly keys: readonly KeyToRestore[];
   /** Cautions about keys that are left out for their leases, or that lose them. */
   readonly leaseChecks: readonly PlanCheck[];
-  /** The revision that the values are from. Undefined when each is of its own. */
+  /** The revision that the values are from. Undefined if each value has its own revision. */
   readonly revision: number | undefined;
   /** The number of keys that an API server of Kubernetes keeps. */
   readonly objects: number;
@@ -28,7 +26,7 @@ export interface UndeleteFacts {
   readonly terminating: readonly string[];
   /** The number of keys that exist again. They are left as they are. */
   readonly again: number;
-  /** The number of values that come from a backup, and may be older than the deleted ones. */
+  /** The number of values that come from a backup, and may be older than the deleted values. */
   readonly doubtful: number;
 }
 
@@ -87,7 +85,7 @@ function describeEffects(facts: UndeleteFacts): readonly string[] {
   ];
 }
 
-/** Objects come back with their old uid, behind the back of the API server. */
+/** Objects come back with their old uid, and bypass the API server. */
 function checkObjects({ objects, marked, terminating }: UndeleteFacts): readonly PlanCheck[] {
   const [first] = marked;
   return [

@@ -26,7 +26,6 @@ import { type PlanResult, type RefusedPlan, refusePlan } from '../plans/plan.js'
 import { planReclaim } from '../plans/reclaim-plan.js';
 import type { SnapshotChoice } from '../plans/snapshot-first.js';
 
-/** The I/O that planning needs. */
 export interface PlanningPorts {
   readonly client: EtcdClient;
   readonly signal?: AbortSignal | undefined;
@@ -82,7 +81,6 @@ async function dateTarget(
     : refusePlan(reason);
 }
 
-/** The operator’s choices for freeing space. */
 export interface ReclaimOptions {
   /** Undefined to keep as much history as fits. */
   readonly target: CompactTarget | undefined;

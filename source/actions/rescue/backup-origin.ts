@@ -31,7 +31,7 @@ export const readBackupIdentity = async (file: SnapshotFile): Promise<ClusterIde
 export interface BackupOrigin {
   readonly check: PlanCheck;
   readonly isOtherCluster: boolean;
-  /** The members in the backup that must not run. Those of another cluster may. */
+  /** The members in the backup that must not run. The members of another cluster may run. */
   readonly members: readonly MemberIdentity[];
 }
 
@@ -122,7 +122,7 @@ export const describeMembers = ({ members = [] }: ClusterIdentity): string =>
   formatList(members.map(({ name, peerUrls }) => safeText(`${name} at ${peerUrls.join()}`.trim()))) ||
   'unknown members';
 
-/** Only opens connections: another cluster must not get this one's credentials. */
+/** Only opens connections: another cluster must not get this cluster's credentials. */
 async function isAnyRunning(
   { members = [] }: ClusterIdentity,
   own: LocalMember,

@@ -100,7 +100,10 @@ interface Source {
   readonly digest?: Digest | undefined;
 }
 
-/** Saves the member's own data as a database, which then has what only its log had. Hashes the keys for an `etcd`. */
+/**
+ * Saves the member's own data as a database, including the changes that were only in its WAL. Hashes the keys
+ * for an `etcd`.
+ */
 async function readSource(
   { member: { directories }, snapshot, serveSource, planned, etcd }: RescuedData,
   task: Task,

@@ -7,8 +7,8 @@ import type { DataDirectories } from './swap.js';
 const databaseOf = ({ data }: DataDirectories): string => join(data, 'member', 'snap', 'db');
 
 /**
- * True while an etcd holds the lock of the database, also a frozen one or one in a container. The lock is not kept: an
- * etcd that waited for it would continue with the old database and the new log.
+ * True while an etcd holds the lock of the database, even if it is frozen or in a container. The lock is not
+ * kept: an etcd that waited for it would continue with the old database and the new WAL.
  */
 export async function isDatabaseLocked(directories: DataDirectories): Promise<boolean> {
   try {

@@ -31,15 +31,21 @@ export interface FoundBackups {
   readonly paths: readonly string[];
   /** The one backup that the operator has named. It is the first of `paths`. */
   readonly named: string | undefined;
-  /** That one, or the directory that the operator has named. */
+  /** The named backup, or the directory that the operator has named. */
   readonly given?: string | undefined;
-  /** The newest one in the directories to go back to. Unlike `paths`, it includes Gardener's deltas. */
+  /**
+   * The newest backup in the directories that can be restored. Unlike `paths`, this includes Gardener's
+   * deltas.
+   */
   readonly newest?: string | undefined;
-  /** All those in directories that must be downloaded or decrypted, newest first. `paths` has only the newest. */
+  /**
+   * All backups in the directories that must be downloaded or decrypted, newest first. `paths` has only the
+   * newest.
+   */
   readonly costly: readonly CostlyBackup[];
-  /** Those in the operator's local directory that may be compressed, newest first. */
+  /** The backups in the operator's local directory that may be compressed, newest first. */
   readonly packed?: readonly CostlyBackup[];
-  /** The newest one that is left out for lack of an identity. */
+  /** The newest backup that is left out for lack of an identity. */
   readonly locked?: string | undefined;
   /** Sentences about directories that could not be read. Safe text. */
   readonly problems: readonly string[];
@@ -51,13 +57,13 @@ interface StoredId {
   readonly clusterId: bigint | undefined;
 }
 
-/** The log reaches back hours or days, so older backups of a directory cannot serve as its base. */
+/** The WAL reaches back hours or days, so older backups of a directory cannot serve as its base. */
 const perDirectoryMax = 20;
 const listingMs = 10_000;
 
 /**
- * Finds the backups that may serve as a base for the member's log: those that the operator names, those that this
- * user has saved of the cluster, and those of the distribution.
+ * Finds the backups that may serve as a base for the member's WAL: the backups that the operator names, this
+ * user's saved snapshots of the cluster, and the distribution's backups.
  * @param named a snapshot or a directory. Only a store that is named here is asked
  * @throws RescueError if `named` cannot be read
  */
@@ -153,11 +159,11 @@ function mayBeBase(file: ListedSnapshot, clusterId: bigint | undefined): boolean
   return !('clusterId' in file) || mayBeSame(file.clusterId, clusterId);
 }
 
-/** Gardener's deltas have no position in the log. */
+/** Gardener's deltas have no position in the WAL. */
 const toBase = (file: ListedSnapshot): ListedSnapshot =>
   file.kind === 'chain' ? { ...file.full, kind: 'unread', clusterId: undefined } : file;
 
-/** The same for a cluster that is running. @throws RescueError if `named` cannot be read */
+/** Like `findBackups`, for a running cluster. @throws RescueError if `named` cannot be read */
 export async function findClusterBackups(
   { cluster }: Pick<EtcdClient, 'cluster'>,
   named: string | undefined,

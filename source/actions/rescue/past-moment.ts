@@ -14,7 +14,7 @@ import type { OwnDataReader } from './own-data.js';
 import { describeOrigin, describeProof, type SavedMoment, saveMoment } from './save-moment.js';
 import { type DataFacts, describeData } from './source-data.js';
 
-/** The member's data as a moment is looked up in it. */
+/** The member's data, in the form that the search for a moment needs. */
 export interface MomentData {
   /** The server of the data directory. Undefined if that cannot be read. */
   readonly client: EtcdClient | undefined;

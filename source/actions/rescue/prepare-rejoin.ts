@@ -45,7 +45,7 @@ export interface RejoinRequest extends MemberOptions {
   readonly acceptsLoss: boolean;
   readonly allowsOtherCluster: boolean;
   readonly isDryRun: boolean;
-  /** The arguments that make this request again, for the lines that are printed. */
+  /** The arguments that make this request again, for the printed commands. */
   readonly again: readonly string[];
 }
 
@@ -178,7 +178,7 @@ async function readOwnData(
 ): Promise<OwnData & { readonly fingerprint: string; readonly identity: ClusterIdentity }> {
   const reader = new OwnDataReader(member, { backups: [], includesGuesses: false });
   const { fingerprint } = reader;
-  // A learner that has not started yet has a log, but no members and no database.
+  // A learner that has not started yet has a WAL, but no members and no database.
   const isReadable = !isInUse && member.stored?.members.length !== 0;
   try {
     const data: OwnData = isReadable ? await reader.read(ports) : { kind: isInUse ? 'in-use' : 'none' };
@@ -223,8 +223,8 @@ function createRejoinStep(
 }
 
 /**
- * Writes what a new member has right after it has joined: a log with the two ids. etcd ignores its `--initial-*`
- * flags once there is a log, and the leader sends all the rest.
+ * Writes what a new member has right after it has joined: a WAL with the two ids. etcd ignores its
+ * `--initial-*` flags once there is a WAL, and the leader sends all the rest.
  */
 async function writeEmptyLog(
   { data, wal }: DataDirectories,

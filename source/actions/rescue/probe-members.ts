@@ -1,6 +1,6 @@
 /**
- * Finds out which members of a cluster run. It asks each one by itself, whichever cluster it belongs to by now, and
- * needs no quorum, no password and no valid client certificate.
+ * Finds out which members of a cluster run. It asks each member directly, whichever cluster it belongs to by
+ * now, and needs no quorum, no password and no valid client certificate.
  */
 
 import { compareNaturally } from '../../base/text/natural-order.js';
@@ -113,7 +113,7 @@ export async function probeMember(
   return { ...silent, clusterId: cluster.clusterId, revision };
 }
 
-/** Hosts that have left the cluster are usually gone, so they get less time. */
+/** Hosts that have left the cluster are usually gone, so they get a shorter timeout. */
 const hintTimeoutMs = 1_500;
 
 /** False if nothing listens at the member's peer URLs, or if another cluster uses its host under another name. */

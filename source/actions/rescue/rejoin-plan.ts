@@ -48,7 +48,9 @@ export interface RejoinFacts extends PlanFacts {
   readonly acceptsLoss: boolean;
 }
 
-/** Finds the place of this host's member in the member list. It may be that of its old data, or of an earlier run. */
+/**
+ * Finds this host's member in the member list. The entry may belong to its old data, or to an earlier run.
+ */
 export const findListed = (
   { members }: ClusterEvidence,
   { peerUrls }: LocalMember,
@@ -140,7 +142,10 @@ function isListedWithItsData(facts: RejoinFacts): boolean {
 
 type Change = Extract<PlanStep, { readonly kind: 'remove-member' | 'add-member' }>;
 
-/** A member that has started has a log in the leader's memory. Only one that never did can begin empty. */
+/**
+ * The leader remembers the log position of a member that has started. Only a member that never started can
+ * begin empty.
+ */
 function listChanges(
   listed: MemberEvidence | undefined,
   { name, peerUrls, stored }: LocalMember,

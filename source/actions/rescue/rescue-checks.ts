@@ -136,7 +136,10 @@ function findNewerMember(
     : undefined;
 }
 
-/** Sound data is better than a salvage, unless that is complete and newer. A member at revision 1 has no data. */
+/**
+ * Sound data is better than a salvage, unless the salvage is complete and newer. A member at revision 1 has
+ * no data.
+ */
 function findSoundMember(
   running: readonly ProbedMember[],
   { revision, isPartial }: RescueSource,

@@ -26,7 +26,7 @@ export function planSalvage(
   return { sections: (listsKeys ? listSalvage : outlineSalvage)(salvage, notes), json: salvageJson(salvage) };
 }
 
-/** Names better data than that of the plan, where there may be some. */
+/** Points out sources that may have better data than the plan's source. */
 export function checkSalvage(facts: RescueFacts): readonly PlanCheck[] {
   const { snapshot, source, situation, backups } = facts;
   if (snapshot !== undefined) {

@@ -47,7 +47,7 @@ export function saveMoment(request: MomentRequest, path: string, task: Task): Pr
   );
 }
 
-/** Does the same with an open file. @throws also the errors of the file system */
+/** Like `saveMoment`, for an open file. @throws also the errors of the file system */
 export async function writeMoment(
   request: MomentRequest,
   file: GuardedFile,

@@ -22,7 +22,10 @@ export interface DataFacts {
   readonly salvage: Salvage | undefined;
 }
 
-/** All of the log counts: an entry that was not known to be committed here may have been acknowledged by the leader. */
+/**
+ * All of the WAL counts: an entry that was not known to be committed here may have been acknowledged by the
+ * leader.
+ */
 export const wholeLogOf = ({ wal }: DataDirectories): LogOptions => ({
   directory: wal,
   includesUncertain: true,
@@ -37,7 +40,7 @@ export async function describeServed(
     revision,
     keys: (await countKeys(client, 0, signal)).keys,
     bytes: (await client.maintenance.status({ signal })).dbSize,
-    // The key by which a registry is recognized may be among the lost ones.
+    // The key by which a registry is recognized may be among the lost keys.
     isOfKubernetes:
       salvage?.directories.some(({ directory }) => isRegistryKey(directory)) === true ||
       (await findObjectsRoot(client, likelyRoots(undefined), signal)) !== undefined,

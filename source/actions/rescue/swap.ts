@@ -18,7 +18,7 @@ import { RescueError } from './errors.js';
 
 export interface DataDirectories {
   readonly data: string;
-  /** etcd's `--wal-dir`. Undefined when the log is in `member/wal`. */
+  /** etcd's `--wal-dir`. Undefined when the WAL is in `member/wal`. */
   readonly wal: string | undefined;
 }
 
@@ -27,7 +27,10 @@ type Rename = readonly [from: string, to: string];
 /** The renames of a group follow each other at once. Each group is durable before the next begins. */
 type Journal = readonly (readonly Rename[])[];
 
-/** Work is done inside the directories, because each may be a mount point, and a rename cannot leave one. */
+/**
+ * Work is done inside the directories, because each may be a mount point, and a rename cannot cross a mount
+ * point.
+ */
 const workName = 'etcdscope.tmp';
 const journalName = 'swap.json';
 /**
@@ -161,7 +164,7 @@ async function runRenames(journal: Journal, requireUnused: () => void): Promise<
   }
 }
 
-/** An etcd that starts in the middle of a swap creates an empty database in the place of the new one. */
+/** An etcd that starts in the middle of a swap creates an empty database in the place of the new database. */
 function requireMoved([from, to]: Rename): void {
   if (from.includes(`/${workName}/`) && existsSync(from)) {
     throw new RescueError(

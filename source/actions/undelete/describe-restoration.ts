@@ -62,7 +62,7 @@ export function describeGap({ isComplete, since }: Extract<FoundKeys, { kind: 'f
       ];
 }
 
-/** Returns what somebody should know before the objects are created again, one line each. */
+/** Returns what the operator should know before the objects are created again, one line each. */
 export function describeRemarks({ objects, terminating }: Restoration): readonly string[] {
   const defined = new Set(objects.filter(({ kind }) => kind.kind === definitionKind).map(({ name }) => name));
   const isNewKind = objects.some(({ kind }) => defined.has(`${kind.plural}.${kind.group}`));
@@ -83,7 +83,7 @@ export function describeRemarks({ objects, terminating }: Restoration): readonly
   ];
 }
 
-/** The deletion of a CRD takes its objects, and lies outside their namespace and their prefix. */
+/** Deleting a CRD also deletes its objects, but the CRD is outside their namespace and their prefix. */
 function describeLackingDefinitions(objects: Restoration['objects']): readonly string[] {
   const lacking = objects.flatMap(({ key, kind: { definition, group, plural, directory } }) => {
     if (definition !== undefined || isBuiltInGroup(group) || directory !== `${group}/${plural}/`) {

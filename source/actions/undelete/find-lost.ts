@@ -65,7 +65,7 @@ export type FoundKeys =
       /** False when etcd did not confirm that it has sent every deletion. */
       readonly isComplete: boolean;
     }
-  /** The search loads etcd so much that somebody should agree first. `cost` is a sentence. */
+  /** The search loads etcd so much that the operator should agree first. `cost` is a sentence. */
   | { readonly kind: 'costly'; readonly cost: string }
   /** `reason` is a safe sentence. `isCompacted` is true if an older history might help. */
   | { readonly kind: 'refused'; readonly reason: string; readonly isCompacted: boolean };
@@ -248,7 +248,7 @@ async function searchMoment(
   };
 }
 
-/** Finds deletions in all of the history that is kept. Values are those before each deletion. */
+/** Finds deletions in all of the history that is kept. Each key gets its last value before the deletion. */
 async function searchHistory(request: LostRequest, newest: number, ports: UndeletePorts): Promise<Searched> {
   const { client, signal, log } = ports;
   const oldest = log?.oldestStored ?? (await findOldestReadableRevision(client, newest, signal));
@@ -314,7 +314,7 @@ async function collectKeys(
   return all;
 }
 
-/** Most changes of an object between the request to delete it and its deletion. */
+/** The maximum number of changes of an object between the request to delete it and its deletion. */
 const stepsMax = 50;
 
 /**

@@ -20,9 +20,9 @@ export interface UndeletePorts {
 
 /** Knows the deletions that etcd has compacted. */
 export interface LoggedDeletions {
-  /** The oldest revision that etcd itself had when the log was opened. */
+  /** The oldest revision that etcd itself had when the WAL was opened. */
   readonly oldestStored: number;
-  /** Reads all of the log. `deletions` has the revision of each key's last one, after `since`. */
+  /** Reads the whole WAL. `deletions` has the revision of each key's last deletion after `since`. */
   findDeletions(ranges: KeyRanges): Promise<{
     readonly deletions: ReadonlyMap<ByteString, number>;
     readonly since: number;

@@ -83,7 +83,10 @@ async function searchStored(
     : found;
 }
 
-/** Older deletions may have been intended, so they are not mixed with recent ones unless a namespace joins them. */
+/**
+ * Older deletions may have been intended, so they are not mixed with recent deletions unless a namespace
+ * joins them.
+ */
 function needsLog(target: UndeleteTarget, stored: SearchResult): boolean {
   if (stored.kind !== 'found') {
     return stored.kind === 'refused' && stored.isCompacted;

@@ -1,4 +1,4 @@
-/** The commands of etcdctl and etcdutl about a cluster or a file. They print what those print. */
+/** The commands of etcdctl and etcdutl about a cluster or a file. Their output matches those tools. */
 
 import {
   DowngradeRequest_DowngradeAction as Action,

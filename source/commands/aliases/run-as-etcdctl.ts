@@ -1,4 +1,4 @@
-/** Runs a command of the drop-in on our connection, with our errors. */
+/** Runs a command of the etcdctl drop-in with etcdscope's connection and error messages. */
 
 import { InvariantError } from '../../base/errors/invariant-error.js';
 import { maskPassword } from '../../base/text/mask-password.js';
@@ -55,7 +55,7 @@ export function describeEntry(name: string, program = etcdctlTable) {
   } satisfies Partial<Command>;
 }
 
-/** Takes the values of those flags that the tables have. */
+/** Converts the values of the flags that the tables define, and drops the others. */
 export function convertFlags(values: FlagValues, tables: readonly CommandTable[]): Flags {
   const given = new Map(values);
   const flags = new Flags(listFlags(tables));

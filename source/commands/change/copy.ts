@@ -27,10 +27,10 @@ import { confirmAndRunPlan, gateFlags, type RunFrame } from './run-maintenance.j
 
 const allEqual = 0;
 const different = 1;
-/** As for `check`: a script must not take that for a difference. */
+/** As in `check`, a failure has its own exit code, so that a script does not mistake it for a difference. */
 const couldNotCopy = 3;
 
-/** The flags of the target's connection, by the flags of a connection that they stand for. */
+/** The target's connection flags. `of` names the ordinary connection flag that each corresponds to. */
 const targetFlags: readonly (FlagSpec & { readonly of: ConnectionFlagName })[] = [
   {
     name: 'to-cacert',
@@ -126,7 +126,7 @@ export const copyCommand: Command = {
   run: runCopy,
 };
 
-/** A printed copy asks first, and replaces nothing. */
+/** A suggested `copy` command asks for confirmation, and replaces nothing. */
 const repeatedFlags = copyCommand.flags.filter(
   (flag) => flag.name !== 'replace' && !gateFlags.includes(flag),
 );

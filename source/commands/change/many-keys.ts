@@ -15,7 +15,7 @@ export const bypassFlag: FlagSpec = {
   description: 'allow changing keys that belong to Kubernetes; this bypasses the API server and its checks',
 };
 
-/** Runs the reading for an action on many keys, and shows its progress. */
+/** Runs the reads of an action on many keys, and shows their progress. */
 export function withKeysPorts<T>(
   client: EtcdClient,
   { readHost, registryRoot }: ConnectionTarget,

@@ -26,7 +26,6 @@ interface Action {
   readonly plan: (facts: MembershipFacts, operands: readonly string[], waits: boolean) => PlanResult;
 }
 
-/** The actions of `member`. */
 const actions: Readonly<Record<string, Action>> = {
   replace: {
     operands: [1, 3],

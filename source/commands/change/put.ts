@@ -76,7 +76,7 @@ export const putCommand: Command = {
   },
 };
 
-/** Commands that read connect to the snapshot in `--file`. Here it was the value. */
+/** For commands that read, `--file` names a snapshot to connect to. For `put` it names the value. */
 const withoutFile = (invocation: Invocation): Invocation => ({
   ...invocation,
   flags: new Map([...invocation.flags].filter(([name]) => name !== 'file')),

@@ -88,7 +88,7 @@ export const rescueCommand: Command = {
 async function runRescue(invocation: Invocation): Promise<number> {
   const { flags, operands, io } = invocation;
   const moment = parseMomentFlags(flags, io.now());
-  // An age would mean a later time when the printed line is run.
+  // An age would mean a later time when the printed command is run.
   const repeated =
     moment?.kind === 'time' ? new Map([...flags, ['at', new Date(moment.atMs).toISOString()]]) : flags;
   const request = {

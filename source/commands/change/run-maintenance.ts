@@ -151,7 +151,7 @@ export async function confirmAndRunPlan(
 
 const isAwaited = ({ steps }: MaintenancePlan): boolean => steps.some(({ kind }) => kind === 'await-member');
 
-/** The lines stand at the margin, so that they can be copied as they are. */
+/** The lines are not indented, so that they can be copied as they are. */
 function snippetText(lines: readonly string[] = []): string {
   return lines.length === 0 ? '' : `\n${lines.join('\n')}\n\n`;
 }

@@ -49,7 +49,7 @@ const startedId = 'started';
 const hostId = 'host';
 
 /**
- * The clusters that a session can switch to: the one it started with, saved contexts, and this host's own.
+ * The clusters that a session can switch to: its first cluster, saved contexts, and this host's cluster.
  */
 export function createClusters(started: StartedCluster, flags: FlagValues, io: CommandIo): Clusters {
   const keptFlags: FlagValues = new Map([...flags].filter(([name]) => kept.includes(name)));

@@ -98,7 +98,10 @@ export interface KubernetesPart {
   readonly view: FindingsView;
 }
 
-/** Does all that `kube triage` does. Whoever asks for Kubernetes expects one, so its absence is `unknown`. */
+/**
+ * Does all that `kube triage` does. The user asked for Kubernetes, so the verdict is `unknown` if there is
+ * none.
+ */
 export async function includeKubernetes(
   { client, target, evidence, ignored }: JudgedEtcd,
   invocation: Invocation,

@@ -180,7 +180,7 @@ async function printVerdicts(
     json: () => ({ ...both.json(), ...verdicts }),
     text: () => `\n${describeFindings(kubernetes.findings, kubernetes.view, invocation).text?.()}`,
   });
-  // An etcd that does not respond has a critical finding, and still the code for unknown.
+  // An etcd that does not respond gets a critical finding, but the exit code is still the code for unknown.
   return exitCodes[worseSeverity(code === exitCodes.unknown ? 'unknown' : verdict, kubernetes.view.verdict)];
 }
 

@@ -27,7 +27,7 @@ export interface OpenObjects {
 
 /**
  * Connects, finds the registry of Kubernetes in etcd, and runs `use`.
- * @param knownRoot where the objects are, for those that are not in the registry
+ * @param knownRoot where the objects are, for objects that are not in the registry
  */
 export function withObjects(
   invocation: ConnectionRequest,
@@ -58,7 +58,7 @@ export async function openObjects(
   return { source: new EtcdObjects(reader, root, revision), client: reader, target, past };
 }
 
-/** The same for a command that shows objects: its `source` decrypts them. */
+/** Like `withObjects`, for a command that shows objects: its `source` decrypts them. */
 export function withDecryptedObjects(
   invocation: ConnectionRequest,
   use: (objects: OpenObjects) => Promise<number>,

@@ -86,7 +86,7 @@ function parseMoment({ flags, io }: Invocation): () => number {
   return moment === undefined ? io.now : () => moment.atMs;
 }
 
-/** A file is judged as of its newest data: at the time of now, all its nodes would be silent. */
+/** A file is judged as of its newest data: at the current time, all its nodes would seem silent. */
 async function findDataTime({ client, target }: OpenObjects, nowMs: number): Promise<number | undefined> {
   return target.file === undefined ? undefined : (await readNewestMoment(client, nowMs)).time?.atMs;
 }
@@ -97,7 +97,7 @@ function reportGaps(gaps: GapTally): readonly KubernetesFinding[] {
   return gaps.isEmpty ? [] : [toFinding({ id: 'reading' }, reportUnknown(title, gaps.describe(3).join(' ')))];
 }
 
-/** Only `--since` lets triage read the log. */
+/** Only `--since` lets triage read the WAL. */
 async function checkWriters({ past, target }: OpenObjects, invocation: Invocation) {
   const since = parseTimeFlag(invocation.flags, 'since', invocation.io.now());
   return (

@@ -119,7 +119,7 @@ async function runBundledServer(
 }
 
 /**
- * Runs an etcd on data that nobody needs afterwards. etcd cannot notice that the program which wanted it has ended, so
+ * Runs an etcd on data that nobody needs afterwards. etcd cannot notice that the parent program has ended, so
  * this process waits for that, and ends etcd.
  */
 async function runEtcd(

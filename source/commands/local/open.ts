@@ -126,7 +126,7 @@ async function serveForParent(path: string, socket: string, io: CommandIo): Prom
     return 0;
   } catch (error) {
     const message = explainError(error);
-    // Messages about damage name the page, and the others the file.
+    // Messages about damage name the page, and the other messages name the file.
     await report({
       failure: safeText(message.includes(path) || message.includes(name) ? message : `${path}: ${message}`),
     });

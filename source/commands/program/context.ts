@@ -185,7 +185,7 @@ function formatSavedValue(name: SavedFlagName, value: string): string {
 }
 
 /**
- * Refuses a password in a flag, because the user expects it to be saved. One in a variable is left out
+ * Refuses a password in a flag, because the user expects it to be saved. A password in a variable is left out
  * silently.
  */
 function refusePassword(name: string, { value, source, level }: Setting): void {

@@ -164,7 +164,7 @@ async function findDamaged(
   return unreadable === undefined ? 0 : unfinishedExitCode;
 }
 
-/** Most earlier revisions of a key that are read to find a sound value. */
+/** The maximum number of earlier revisions of a key that are read to find a sound value. */
 const revisionsMax = 20;
 
 /** True if the API server's keys are known, and none of them decrypts the value. Restoring it would repair nothing. */

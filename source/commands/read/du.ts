@@ -409,7 +409,7 @@ const floodShare = 2 / 3;
 const floodKeys = 10_000;
 const floodBytes = 100_000_000;
 
-/** Leads to the deletion of a directory that has most of the data. Empty if there is none. */
+/** Suggests how to delete a directory that has most of the data. Empty if there is none. */
 function describeFlood(
   rows: readonly UsageRow[],
   registryRoots: readonly ByteString[],

@@ -1,5 +1,3 @@
-/** `etcdscope get`: prints keys and values. */
-
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import type { RangeRequest, RangeResponse } from '../../../proto/generated/etcdserverpb.js';
 import {

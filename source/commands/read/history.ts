@@ -135,7 +135,7 @@ async function showHistory(past: CommandPast, { operands, flags, io }: Invocatio
     await print();
   }
   const { end } = reader;
-  // The gaps of probes are not those of the list.
+  // Gaps that the probes met are not gaps of the list.
   const tail = { end: endJson(end), ...(await past.readJsonFields(new GapTally())) };
   await list.end({ tail, text: endText(key, count, end) });
   await write(io.stderr, end?.reason === undefined ? '' : `${end.reason}\n`);

@@ -40,7 +40,7 @@ export interface FlagValues extends Iterable<[string, string | boolean]> {
   readonly get: (name: FlagName) => string | boolean | undefined;
 }
 
-/** The outside of a command: everything it reads, writes or waits for. */
+/** The I/O of a command: everything that it reads, writes or waits for. */
 export interface CommandIo {
   readonly stdin: Readable & { readonly isTTY?: boolean };
   readonly stdout: Writable & { readonly isTTY?: boolean; readonly columns?: number; readonly rows?: number };

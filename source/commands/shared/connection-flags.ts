@@ -5,7 +5,6 @@ export const connectionOrder =
   'Commands that connect to a cluster take these flags. Without them, etcdscope uses the first of these that it finds: ' +
   "ETCDCTL_ENDPOINTS, the saved context in use, the etcd that this host's files describe, and 127.0.0.1:2379.";
 
-/** The flags of every command that connects. */
 export const connectionFlags: readonly FlagSpec[] = [
   ...flagTable,
   {

@@ -59,7 +59,7 @@ export interface ConnectionTarget {
   readonly registryRoot?: Resolved['registryRoot'];
   /** Opens the keys of values that Kubernetes has encrypted. */
   readonly openKeyring: OpenKeyring;
-  /** Opens the past that a member's log has. */
+  /** Opens the history in a member's WAL. */
   readonly openHistory?: OpenHistory;
   /** Set for a file that is shown in place of a cluster. */
   readonly file?: FileContents;
@@ -88,7 +88,7 @@ export async function withClient<T>(
 ): Promise<T> {
   const target = await findCluster(invocation);
   if ((['at', 'since'] as const).some((name) => invocation.flags.has(name))) {
-    // Most times are compacted, so the thread of the log starts while the client connects.
+    // Most times are compacted, so the thread that reads the WAL starts while the client connects.
     target.openHistory?.prepare?.();
   }
   try {

@@ -84,7 +84,7 @@ async function searchMoment(
   return found;
 }
 
-/** Finds a moment, also in the log. @throws ExpectedError when it cannot be read, or its time is not known */
+/** Finds a moment, also in the WAL. @throws ExpectedError when it cannot be read, or its time is not known */
 export async function findPastMoment(...search: SearchArguments): Promise<Moment> {
   const found = await searchMoment(...search);
   if (found.kind === 'refused') {
@@ -94,8 +94,9 @@ export async function findPastMoment(...search: SearchArguments): Promise<Moment
 }
 
 /**
- * Finds the moment of `--since`. A time before the log's first known one means all of the log, which stderr says.
- * `isCut` is true if the cluster is older than that log. @throws ExpectedError
+ * Finds the moment of `--since`. A time before the WAL's first known time means the whole WAL, with a note on
+ * stderr. `isCut` is true if the cluster is older than that WAL.
+ * @throws ExpectedError
  */
 export async function findStart(
   ...search: SearchArguments

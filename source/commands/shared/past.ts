@@ -36,18 +36,18 @@ type PastTarget = Pick<ConnectionTarget, 'openHistory' | 'openKeyring' | 'regist
 
 const namedKeysMax = 10;
 
-/** The past as one command reads it: its client, and what the command has to say about the log. */
+/** The history that one command reads: its client, and the command's notes about the WAL. */
 export class CommandPast {
-  /** For the reads of the output. All that they lack is reported. Values are as stored. */
+  /** The client for reads that go into the output. Every gap in them is reported. Values are as stored. */
   readonly client: PastClient;
-  /** For searches and clocks, whose gaps are not those of the output. */
+  /** The client for searches and clocks, whose gaps do not count as gaps of the output. */
   readonly probes: PastClient;
   readonly gaps = new GapTally();
   readonly #io: CommandIo;
   readonly #target: PastTarget;
   #isAnnounced = false;
 
-  /** @param isWanted false for a command that reads the present: its pinned revision does not open the log */
+  /** @param isWanted false for a command that reads the present: its pinned revision does not open the WAL */
   constructor(
     storedClient: EtcdClient,
     target: PastTarget,
@@ -76,7 +76,7 @@ export class CommandPast {
     return createDecryptingClient(client, this.#target.openKeyring);
   }
 
-  /** The field `history`, if the output so far has come from the log. */
+  /** The field `history`, if the output so far has come from the WAL. */
   async readJsonFields(gaps = this.gaps): Promise<{ readonly history?: Json }> {
     const extent = await this.#findExtent();
     if (extent === undefined) {
@@ -86,7 +86,7 @@ export class CommandPast {
     return { history: { source: 'log', ...extentJson(extent), complete: gaps.isEmpty, ...lacks } };
   }
 
-  /** Says on stderr that the output comes from the log, if it does, and only once. */
+  /** Says on stderr that the output comes from the WAL, if it does, and only once. */
   async announce(): Promise<void> {
     const extent = this.#isAnnounced ? undefined : await this.#findExtent();
     if (extent !== undefined) {

@@ -23,13 +23,19 @@ export interface ServedFile extends FileServer {
   readonly name: string;
 }
 
-/** A power cut damages what was written last. These are a quarter of an hour of a cluster with 100 nodes. */
+/**
+ * A power cut damages what was written last. This many entries are about 15 minutes of a cluster with 100
+ * nodes.
+ */
 const checkedEntries = 10_000;
 
 const nameOf = (file: string): string => safeText(basename(resolveBackup(file)));
 
 export interface FileRequest extends Pick<Invocation, 'flags' | 'io'> {
-  /** True if the command saves or restores what the file has, and so checks a data directory against all of its log. */
+  /**
+   * True if the command saves or restores what the file has, and so checks a data directory against all of
+   * its WAL.
+   */
   readonly checksWholeLog?: boolean;
 }
 
@@ -56,13 +62,13 @@ export async function serveFile(
     const expectsDamage = named !== undefined || includesGuesses;
     log = checksWholeLog || expectsDamage ? log : { ...log, checkedEntries };
   } else if (!isChain && !isS3Url(path) && !(await canUnpack(path))) {
-    // Refuses a missing file at once, and one that only another program can unpack.
+    // Refuses a missing file at once, and a file that only another program can unpack.
     await (await openSnapshotFile(path)).close();
   }
   return { ...(await startFileServer({ path, log, signal, fetcher, onProgress })), path, name: nameOf(file) };
 }
 
-/** Does the same, and shows the progress until the server has read all of the file. */
+/** Like `serveFile`, but shows the progress until the server has read all of the file. */
 export async function serveWholeFile(file: string, invocation: FileRequest): Promise<ServedFile> {
   const name = nameOf(file);
   const progress = new ProgressLine(invocation.io);

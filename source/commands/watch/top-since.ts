@@ -1,4 +1,4 @@
-/** `top --since`: counts the changes of the past in place of those that follow. */
+/** `top --since`: counts past changes instead of future changes. */
 
 import { formatPastRevision } from '../../base/text/format-past-revision.js';
 import { bytesField, type Json } from '../../base/text/json-output.js';
@@ -49,7 +49,7 @@ export function showTopSince(
     const endMs =
       target.file === undefined ? io.now() : (await readNewestMoment(past.decrypt(), io.now())).time?.atMs;
     const span = { since, newest, endMs };
-    // Only the writer is inside of a value.
+    // Only grouping by writer needs the decrypted values.
     const reader = options.by === 'writer' ? past.decrypt() : past.client;
     const { totals, missing, isComplete } = await countSpan(reader, prefix, span, options, invocation);
     const history = await past.readJsonFields();

@@ -156,7 +156,7 @@ export interface TailOptions {
   readonly showsSecrets: boolean;
   /** A test of the command itself, before the filter. */
   readonly selects?: (change: LoggedChange) => boolean;
-  /** The name of the command, for the line that resumes it. */
+  /** The name of the command, for the suggested command that resumes the watch. */
   readonly command: string;
   readonly printer: Printer;
 }
@@ -170,7 +170,7 @@ export function printChanges(
 ): Promise<number> {
   const past = new CommandPast(storedClient, target, invocation.io);
   const tail = new Tail(invocation, options, past);
-  // Holes are records of the output, and released versions end with 0 after them.
+  // Holes are records of the output, and released versions exit with code 0 after them.
   return past.run(
     () => tail.run(target.file !== undefined),
     (code) => code,
@@ -255,7 +255,7 @@ class Tail {
     this.#left = options.eventsMax;
   }
 
-  /** @param isFile true to end at the newest revision, which no other follows */
+  /** @param isFile true to end at the newest revision, because a file gets no more revisions */
   async run(isFile: boolean): Promise<number> {
     const client = this.#past.decrypt();
     const { range, startRevision } = this.#options;
@@ -295,7 +295,7 @@ class Tail {
     return 0;
   }
 
-  /** Names the log before the first change that comes from it. */
+  /** Names the WAL before the first change that comes from it. */
   async #announceLog(): Promise<void> {
     if (this.#isAnnounced || this.#past.client.past.reach === undefined) {
       return;

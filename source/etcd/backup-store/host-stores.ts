@@ -86,7 +86,9 @@ export async function describeSecretSettings(host: HostFiles): Promise<string | 
   return undefined;
 }
 
-/** Returns a setting by the end of its name: `bucket` for `etcd-s3-bucket`. An empty one is not set. */
+/**
+ * Returns a setting by the end of its name: `bucket` for `etcd-s3-bucket`. An empty value counts as not set.
+ */
 type ReadSetting = (name: string) => string | undefined;
 
 const rancherVariables: Readonly<Record<string, string>> = {
@@ -132,7 +134,7 @@ async function findRancherStores(host: HostFiles, uploader: 'k3s' | 'rke2'): Pro
   return [{ ...store, name, resolve }];
 }
 
-/** k3s takes the Secret only then. The retention does not count. */
+/** k3s reads the Secret only if all these settings have their defaults. The retention does not count. */
 const hasOnlyDefaults = (read: ReadSetting): boolean =>
   [
     'bucket',

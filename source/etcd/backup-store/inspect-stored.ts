@@ -30,7 +30,7 @@ import { hasBackupName, isBackupName, listStoredDirectory, type StoredBackup } f
 import { describeWait } from './local-backup.js';
 import { openStore } from './open-store.js';
 
-/** So many of the newest objects are read in a few places. */
+/** This many of the newest objects are inspected with a few range requests. */
 const inspectedMax = 10;
 /** The two meta pages. */
 const beginningBytes = 8192;
@@ -80,7 +80,7 @@ export async function listStoredSnapshots(
 }
 
 /**
- * Does the same, and leaves out what is no backup.
+ * Like `listStoredSnapshots`, but leaves out objects that are not backups.
  * @param keepsUnknown true to keep the objects that were not read, whatever their names
  * @throws ArchiveError if there is none
  */
@@ -131,7 +131,7 @@ export async function explainMissing(bucket: Bucket, key: string): Promise<Archi
       );
 }
 
-/** Returns the objects in their order, but those that seem to be no backups last. */
+/** Keeps the order of the objects, but puts objects that do not look like backups last. */
 export async function inspectStored(
   bucket: Bucket,
   files: readonly StoredBackup[],

@@ -20,7 +20,10 @@ export interface CallOptions {
    * Does not ask what the user may do instead when the call is refused. Set this for calls that repeat often.
    */
   readonly unexplained?: boolean;
-  /** Set for a range that only tests whether its revision can be read. The log then does not try to close its gaps. */
+  /**
+   * Set for a range that only tests whether its revision can be read. The WAL reader then does not try to
+   * close its gaps.
+   */
   readonly isProbe?: boolean;
 }
 
@@ -67,7 +70,7 @@ export type WatchMessage =
       readonly revision: number;
       readonly events: readonly mvccpb.Event[];
       readonly receivedMs: number;
-      /** The last time that the log shows before these changes. */
+      /** The last time that the WAL shows before these changes. */
       readonly writtenAfterMs?: number | undefined;
     }
   /** All changes up to `revision` were delivered. */
@@ -235,7 +238,7 @@ export interface EtcdClient {
   readonly endpoints: readonly Endpoint[];
   /** True for a server that has no other clients, such as that of a file. */
   readonly isPrivate?: boolean;
-  /** Undefined unless the endpoints are those of this host's member. */
+  /** Undefined unless the endpoints belong to this host's member. */
   readonly readKnownMembers?: ConnectOptions['readKnownMembers'];
   /** The timeout of calls that set none. */
   readonly commandTimeoutMs: number;

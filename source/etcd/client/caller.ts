@@ -70,8 +70,9 @@ const longestPauseMs = 500;
  */
 const serverSlackMs = 500;
 /**
- * Limits for retrying a call whose connection broke. A stale connection breaks at once. One that breaks
- * later, or again and again, may mean that the request crashes members, so it is not sent to the next.
+ * Limits for retrying a call whose connection broke. A stale connection breaks at once. A connection that
+ * breaks later, or repeatedly, may mean that the request crashes members, so it is not sent to the next
+ * member.
  */
 const retryWithinMs = 1_000;
 const retriesMax = 2;
@@ -306,7 +307,7 @@ export class Caller {
     }
   }
 
-  /** @param policy that of the login when the login failed, else that of the call */
+  /** @param policy the login's policy if the login failed, else the call's policy */
   #readFailure(error: unknown, endpoint: Endpoint, policy: CallPolicy, state: CallState): CallFailure {
     if (error instanceof LoginFailed) {
       return error.failure;

@@ -41,8 +41,8 @@ import { readServedCertificate } from './served-certificate.js';
 import { WatchHub } from './watch-hub.js';
 
 /**
- * Largest response. A larger one fails with `too-large`, so that it cannot fill the memory of the operator's
- * machine. The default of grpc-js is 4 MB.
+ * Largest response. A larger response fails with `too-large`, so that it cannot fill the memory of the
+ * operator's machine. The default of grpc-js is 4 MB.
  */
 const responseBytesMax = 256 * 1024 * 1024;
 
@@ -240,7 +240,7 @@ class Dialer {
 
   async #diagnose(address: EndpointAddress): Promise<EtcdError | undefined> {
     const failure = await probe(this.#probeOptions(address));
-    // The next attempt uses renewed certificates. If they cannot be read, it uses the old ones.
+    // The next attempt uses renewed certificates. If they cannot be read, it uses the old certificates.
     const error = failure && connectError(address, failure);
     if (error?.kind === 'tls' && address.secure) {
       await this.#secure.renew().catch(() => undefined);

@@ -11,7 +11,7 @@ export interface ClusterChoiceParts {
   readonly endpoints: readonly Endpoint[];
   /** Other members that this host's files name. */
   readonly otherMembers: readonly Endpoint[];
-  /** Undefined unless the endpoints are those of this host's member. */
+  /** Undefined unless the endpoints belong to this host's member. */
   readonly readKnownMembers: ConnectOptions['readKnownMembers'];
   readonly identities: Identities;
   readonly environment: ClientEnvironment;
@@ -113,7 +113,7 @@ export class ClusterChoice {
     return this.#problem;
   }
 
-  /** URLs of other members: those in the chosen cluster's member list, and those in this host's files. */
+  /** URLs of other members, from the chosen cluster's member list and from this host's files. */
   get otherUrls(): readonly Endpoint[] {
     return this.#urlsToAsk(
       [{ members: this.#members }],
@@ -178,7 +178,6 @@ export class ClusterChoice {
     return this.#clusterId === undefined && !endpoints.includes(endpoint) && !otherMembers.includes(endpoint);
   }
 
-  /** True while the cluster is being chosen. */
   get isDeciding(): boolean {
     return this.#isSurveying && this.#clusterId === undefined;
   }
@@ -220,7 +219,7 @@ export class ClusterChoice {
     );
   }
 
-  /** True for an endpoint that the operator gave, or one of this host's member. */
+  /** True for an endpoint that the operator gave, or an endpoint of this host's member. */
   #isOwn(endpoint: Endpoint): boolean {
     return this.#parts.endpoints.includes(endpoint) && !this.#parts.otherMembers.includes(endpoint);
   }
@@ -238,7 +237,7 @@ export class ClusterChoice {
       this.#isInGracePeriod &&
       this.#links.some(
         ({ endpoint, state }) =>
-          // This host's member has had its time when the others are looked for.
+          // Once the other members are searched for, this host's member is no longer waited for.
           (this.#known === undefined || !this.#isOwn(endpoint)) &&
           (state.kind === 'connecting' || (state.kind === 'ready' && !identities.isSettled(state.client))),
       )
@@ -411,7 +410,7 @@ export class ClusterChoice {
   }
 
   /**
-   * Lists the URLs to ask. A member list can hold any URL, so those without TLS are left out when endpoints
+   * Lists the URLs to ask. A member list can hold any URL, so URLs without TLS are left out when endpoints
    * use TLS.
    */
   #urlsToAsk(

@@ -58,7 +58,7 @@ export function normalizeUrl(url: string): string {
 const isLearner = (members: readonly ListedMember[], memberId: bigint): boolean =>
   members.some((member) => member.id === memberId && member.isLearner);
 
-/** Counts the voters in all lists. One that several clusters list, by the same id or URL, counts once. */
+/** Counts the voters in all lists. A voter that several clusters list, by the same id or URL, counts once. */
 function countSeats(clusters: readonly RespondingCluster[]): number {
   const seats: (readonly string[])[] = [];
   for (const { members, responders } of clusters) {

@@ -21,7 +21,7 @@ export const grantsPolicy = quorumReadPolicy('user get');
 const grantsTimeoutMs = 2_000;
 
 /**
- * Reads what a user's roles allow. Users may ask this about themselves (etcd: applierV3 UserGet, RoleGet).
+ * Reads what a user's roles allow. Users may read their own roles (etcd: applierV3 UserGet, RoleGet).
  * undefined when the server does not respond. Each request is an entry in the Raft log, so ask only after a
  * refusal that is shown.
  */

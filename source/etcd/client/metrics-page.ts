@@ -23,8 +23,9 @@ export interface MetricsPageOptions {
 const mebibytesMax = 8;
 
 /**
- * Reads `/metrics` over a connection of its own, with the certificates of the others. It sends no token and
- * follows no redirect. @throws EtcdError whose message begins with the URL
+ * Reads `/metrics` over a connection of its own, with the certificates of the other connections. It sends no
+ * token and follows no redirect.
+ * @throws EtcdError whose message begins with the URL
  */
 export async function readMetricsPage(
   { address, secure, timeoutMs }: MetricsPageOptions,

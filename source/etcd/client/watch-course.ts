@@ -20,7 +20,7 @@ export class WatchCourse {
   #nextRevision: number;
   /** The first revision that the latest request is for. */
   #requestedFrom = 0;
-  /** A request for this revision starts with the one before it. */
+  /** A request for this revision starts with the previous revision. */
   #doubtedRevision: number | undefined;
   #fragments: Event[] = [];
   /** Set for a watch that has missed changes. Its next creation proves nothing, so that is reported with its next message. */
@@ -42,7 +42,10 @@ export class WatchCourse {
     return { key, rangeEnd };
   }
 
-  /** True if each change of the range must reach this watch. A stalled one stays on its new stream, where it may be catching up. */
+  /**
+   * True if each change of the range must reach this watch. A stalled watch stays on its new stream, where it
+   * may be catching up.
+   */
   get isVerifiable(): boolean {
     const { filters = [], onResponse } = this.#options;
     return filters.length === 0 && onResponse === undefined && this.#stall === undefined;
@@ -72,7 +75,8 @@ export class WatchCourse {
   }
 
   /**
-   * Makes a watch of the past start one revision earlier, so that etcd reports a compaction at its first one.
+   * Makes a watch of the past start one revision earlier, so that etcd reports a compaction at its first
+   * revision.
    * @returns true if the watch must be requested again for that
    */
   startEarlierIfBehind(creation: WatchResponse): boolean {
@@ -100,7 +104,7 @@ export class WatchCourse {
     return [created];
   }
 
-  /** Takes the news that keys have changed, and that nothing was delivered. */
+  /** Records that keys have changed although nothing was delivered. */
   markStalled(): void {
     this.#stall = {};
   }
@@ -115,7 +119,7 @@ export class WatchCourse {
     return [created, message];
   }
 
-  /** Takes a response without `created` and `canceled`: events, a part of them, or progress. */
+  /** Handles a response without `created` and `canceled`: events, a part of them, or progress. */
   receiveResponse(response: WatchResponse, receivedMs: number): readonly WatchMessage[] {
     if (response.events.length === 0 && this.#fragments.length === 0) {
       return this.receiveProgress(revisionOf(response));
@@ -159,14 +163,14 @@ export class WatchCourse {
     return filters.length === 0 ? events : events.filter((event) => !isFiltered(event));
   }
 
-  /** Takes the news that all changes up to `revision` were delivered. */
+  /** Records that all changes up to `revision` were delivered. */
   receiveProgress(revision: number): readonly WatchMessage[] {
     this.#nextRevision = Math.max(this.#nextRevision, revision + 1);
     return this.#endStall({ kind: 'progress', revision });
   }
 
   /**
-   * Takes the news that revisions up to `compactRevision` are compacted. Puts at that revision itself can
+   * Records that revisions up to `compactRevision` are compacted. Puts at that revision itself can
    * still be read, but its deletions are gone, so it belongs to the hole (etcd: keyIndex.doCompact drops its
    * tombstones).
    */
@@ -176,7 +180,7 @@ export class WatchCourse {
     return this.#endStall({ kind: 'hole', fromRevision, toRevision: compactRevision });
   }
 
-  /** Takes the news that the stream broke, and drops an unfinished batch. */
+  /** Records that the stream broke, and drops an unfinished batch. */
   interrupt(error: EtcdError): readonly WatchMessage[] {
     this.#fragments = [];
     if (this.#lastReport === 'interrupted' || this.#lastReport === 'refused') {

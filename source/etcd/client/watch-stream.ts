@@ -43,9 +43,12 @@ export interface WatchStreamParts {
   readonly at: ReadyEndpoint;
   readonly token: string | undefined;
   readonly environment: ClientEnvironment;
-  /** Requests batches in fragments, because a whole one was larger than a response may be. */
+  /** Requests batches in fragments, because a whole batch was larger than a response may be. */
   readonly inFragments: boolean;
-  /** True if the server may accept a watch at its compacted revision, and leave out the deletions of that one. */
+  /**
+   * True if the server may accept a watch at its compacted revision, and leave out the deletions of that
+   * revision.
+   */
   readonly mayLackDeletions: boolean;
   readonly capabilities: Capabilities;
   /** The server's revision when the stream opens. Needed only with `replayRevisionsMax`. */

@@ -112,7 +112,7 @@ function readOneOf(name: Uint8Array, sortOrder: RangeRequest_SortOrder) {
   } satisfies Partial<RangeRequest>;
 }
 
-/** Each client watches only the one before it, so a release wakes one client. */
+/** Each client watches only the client ahead of it, so a release wakes one client. */
 async function awaitDeletions(
   client: EtcdClient,
   name: Uint8Array,

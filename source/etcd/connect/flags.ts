@@ -162,7 +162,7 @@ const overruled: Partial<Record<ConnectionFlagName, readonly ConnectionFlagName[
 
 /**
  * Removes the defaults that flags and variables override. A certificate is never mixed with the key of
- * another.
+ * another certificate.
  */
 export function removeOverruled(
   defaults: ConnectionDefaults,

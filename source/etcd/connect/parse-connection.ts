@@ -53,7 +53,7 @@ export function checkConnectionFlags(flags: GivenFlags, env: Environment): void 
 }
 
 /**
- * Reads the options of a connection from flags, `ETCDCTL_*` variables, defaults, and the files that these
+ * Reads the options of a connection from flags, `ETCDCTL_*` variables, defaults, and the files that they
  * name.
  * @throws ConnectionError when any of them is not valid.
  */
@@ -96,7 +96,8 @@ function parseTimes(read: Read) {
 }
 
 /**
- * Most endpoints, because the client keeps a connection to each. A cluster has about seven members at most.
+ * The number of endpoints is limited, because the client keeps a connection to each. A cluster has about
+ * seven members at most.
  */
 const endpointsMax = 100;
 
@@ -137,7 +138,7 @@ export function parseEndpoint(text: string, source: string, secureByDefault: boo
     return text;
   }
   const withScheme = text.includes('://') ? text : `${secureByDefault ? 'https' : 'http'}://${text}`;
-  // Go dials this host for an address without one, such as `:2379`.
+  // Go dials this host for an address without a host, such as `:2379`.
   const address = parseEndpointUrl(withScheme.replace(/(?<=:\/\/)(?=:\d)/u, '127.0.0.1'));
   if (address === undefined) {
     throw new ConnectionError(
@@ -186,8 +187,8 @@ function checkClientPair(
 
 /**
  * Reads user and password as etcdctl does: `--user a:b` includes the password, unless a password is also
- * given. Then the name is all of `a:b`. If one is a flag and the other a variable, the flag wins and the name
- * ends at the colon.
+ * given. Then the name is all of `a:b`. If one of the two comes from a flag and the other from a variable,
+ * the flag wins and the name ends at the colon.
  */
 async function readUser(inputs: ConnectionInputs, read: Read): Promise<UserCredentials | undefined> {
   const user = read('user');

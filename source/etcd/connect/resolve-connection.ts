@@ -52,7 +52,7 @@ export interface ResolveInputs {
 export interface HostReport {
   /** The certificate files of etcd and its clients; undefined when the connection was not found by this host's files. */
   readonly certificateFiles: CertificateFiles | undefined;
-  /** The member on this host. It may belong to another cluster than the one that is connected to. */
+  /** The member on this host. It may belong to a different cluster than the connected cluster. */
   readonly etcd: HostEtcd | undefined;
 }
 
@@ -73,7 +73,7 @@ export interface Resolved {
    * is down. undefined: it uses only the endpoints.
    */
   readonly otherMembers?: readonly string[] | undefined;
-  /** The member on this host, when the endpoints are its own. */
+  /** The member on this host, when the endpoints belong to it. */
   readonly ownMember?: HostEtcd | undefined;
   /** The kine on this host, when its files led to it. */
   readonly sqlStore?: HostSqlStore | undefined;
@@ -86,8 +86,8 @@ export interface Resolved {
 
 /**
  * Finds the cluster to connect to. Uses the first of these that is set: --context, --endpoints,
- * ETCDCTL_ENDPOINTS, the current context, the files of this host, 127.0.0.1:2379 if it responds. `--endpoints`
- * overrides those of a `--context`.
+ * ETCDCTL_ENDPOINTS, the current context, the files of this host, 127.0.0.1:2379 if it responds.
+ * `--endpoints` overrides the endpoints of a `--context`.
  * @throws ConnectionError that lists everything that was tried, when nothing was found.
  */
 export async function resolveConnection(inputs: ResolveInputs): Promise<Resolved> {
@@ -144,7 +144,7 @@ async function resolveContext(inputs: ResolveInputs, name: string): Promise<Reso
   return {
     defaults,
     env,
-    // Other endpoints may lead to another cluster, and a confirmation must not call that by this name.
+    // Other endpoints may lead to another cluster, which a confirmation must not call by this context's name.
     contextName: isElsewhere ? undefined : name,
     source: isElsewhere ? `context ${name}, --endpoints` : 'context',
     readHost: () => readUnusedHost(inputs),

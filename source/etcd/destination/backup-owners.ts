@@ -86,7 +86,10 @@ export class BackupOwners {
     return verdict.kind === 'own';
   }
 
-  /** True for a backup whose name proves to every host that the revision went back after an earlier one. It must stay. */
+  /**
+   * True for a backup whose name proves to every host that the revision went back after an earlier backup. It
+   * must stay.
+   */
   isWitness(backup: Backup): boolean {
     return this.#witnesses.has(backup);
   }
@@ -140,11 +143,11 @@ export class BackupOwners {
         backup.savedAtMs < each.savedAtMs &&
         each.savedAtMs < savedAtMs,
     );
-    // The dates of two hosts give an order only if they differ by more than their clocks may.
+    // Timestamps from two hosts give an order only if they differ by more than the possible clock skew.
     const distant = lower.filter((each) => isFutureDated(each.savedAtMs, backup.savedAtMs));
     const local = lower.filter((each) => [backup, each].every(({ path }) => recorded.has(basename(path))));
     for (const later of new Set([...distant, ...local])) {
-      // After a second restore, the backup that shows the first one has diverged, too.
+      // After a second restore, the backup that shows the first restore has diverged, too.
       if ((await this.isOwn(later)) || this.#witnessed.has(later)) {
         this.#witnessed.add(backup);
         if (distant.includes(later)) {
@@ -194,7 +197,7 @@ export class BackupOwners {
 
 type Ownership =
   | { readonly kind: 'own' }
-  /** `reason` is a clause about the older backup and the new one. */
+  /** `reason` is a clause about the older backup and the new backup. */
   | { readonly kind: 'unrelated' | 'diverged' | 'unknown'; readonly reason: string };
 
 interface OwnershipEvidence {

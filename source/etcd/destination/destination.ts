@@ -29,7 +29,7 @@ export type ReadDepth = 'quick' | 'full';
 
 /** It is empty for a backup that is gone, is damaged, or is encrypted and has no usable fingerprint. */
 export interface StoredIdentity extends ClusterIdentity {
-  /** Set if the history is that of a fingerprint, which was made with this secret. */
+  /** Set if the history comes from a fingerprint, which was made with this secret. */
   readonly secret?: string;
   /** A clause that says why the file cannot be read. */
   readonly failure?: string;
@@ -53,7 +53,7 @@ export interface DestinationOptions extends Task {
 export interface Destination {
   /** An absolute path or a URL. */
   readonly location: string;
-  /** Refuses a snapshot of this size that does not fit on its way, before the cluster is asked for it. */
+  /** Refuses a snapshot of this size if there is no room for it, before the cluster is asked for it. */
   requireRoom(bytes: number): Promise<void>;
   /**
    * Stores what `fill` writes into an empty, private file. Nothing is left after a failure.
@@ -64,7 +64,7 @@ export interface Destination {
     fill: (file: GuardedFile) => Promise<T>,
     onStored?: OnStored<T>,
   ): Promise<Stored<T>>;
-  /** Returns undefined if the name is free, and no label unless this program has stored one. */
+  /** Returns undefined if the name is free, and no label unless this program has stored a label. */
   find(name: string): Promise<{ readonly label: SnapshotLabel | undefined } | undefined>;
   /**
    * Removes what killed saves have left.

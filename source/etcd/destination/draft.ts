@@ -33,7 +33,7 @@ export async function* readChunks(
   }
 }
 
-/** Returns the bytes to store: those of the draft, encrypted if there are recipients. */
+/** Returns the draft's bytes, encrypted if there are recipients. */
 export async function* encodeDraft(file: GuardedFile, draft: Draft, options: DestinationOptions): Chunks {
   const chunks = readChunks(file, options.signal);
   const { buffer } = await file.handle.read(Buffer.alloc(momentMarkEnd), 0, momentMarkEnd, 0);

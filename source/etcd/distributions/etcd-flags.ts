@@ -1,4 +1,4 @@
-/** The flags of etcd 3.4 to 3.7, also the hidden ones and those that etcd accepts and ignores. */
+/** The flags of etcd 3.4 to 3.7, including hidden flags and flags that etcd accepts but ignores. */
 
 import { parseLooseVersion, type Version } from '../../../node-core/shared/etcd-version.js';
 
@@ -118,7 +118,7 @@ const firstPatches = new Map<string, Readonly<Record<number, number>>>([
   ['experimental-compaction-sleep-interval', { 5: 16 }],
 ]);
 
-/** Successors whose name is not the old one without `experimental-`. */
+/** Successors whose name is not the old name without `experimental-`. */
 const successors = new Map([
   ['ca-file', 'trusted-ca-file'],
   ['peer-ca-file', 'peer-trusted-ca-file'],

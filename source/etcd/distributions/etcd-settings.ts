@@ -2,7 +2,7 @@ import { shellWord } from '../../../node-core/shared/shell-word.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { type HostEtcd, hiddenSetting } from './installation.js';
 
-/** The settings with which a member has to be started, worked out from those of another member. */
+/** The settings with which a member has to be started, derived from the settings of another member. */
 
 /** Names of etcd's flags, without dashes, with their values. */
 export type Setting = readonly [name: string, value: string];
@@ -17,8 +17,8 @@ export interface MemberAddress {
 }
 
 /**
- * Returns the settings for a member: its own name and URLs, and otherwise those of `like`, a member whose
- * settings are known. Without one, the paths of certificates are `placeholder`s.
+ * Returns the settings for a member: its own name and URLs, and the remaining settings of the member `like`.
+ * Without `like`, the paths of certificates are `placeholder`s.
  */
 export function listSettings(
   { name, peerUrls, clientUrls, quotaBytes }: MemberAddress,
@@ -93,7 +93,7 @@ function createRenaming(from: string | undefined, to: string): (value: string) =
   return (value) => value.replaceAll(name, () => to);
 }
 
-/** The parts of an URL of etcd, which always has a port. */
+/** The parts of an etcd URL, which always has a port. */
 function splitUrl(url: string): { readonly scheme: string; readonly host: string; readonly port: string } {
   const [, scheme = '', host = '', port = ''] = /^(\w+):\/\/(.+):(\d+)/u.exec(url) ?? [];
   return { scheme, host, port };
@@ -102,7 +102,7 @@ function splitUrl(url: string): { readonly scheme: string; readonly host: string
 const isAddress = (host: string): boolean => /^(?:[\d.]+|\[.*\]|localhost)$/u.test(host);
 const isLoopback = (host: string): boolean => /^(?:localhost|127\..*|\[::1\])$/u.test(host);
 
-/** etcd listens on addresses only. A URL with a name becomes one for all addresses. */
+/** etcd listens only on IP addresses, so a URL with a host name becomes a URL for all addresses. */
 function listenOn(urls: readonly string[]): readonly string[] {
   return urls.map((url) => {
     const { scheme, host, port } = splitUrl(url);
@@ -124,7 +124,7 @@ export const formatEtcdCommand = (settings: readonly Setting[]): readonly string
 
 /**
  * Writes a command with its flags for a shell. Its lines are short enough for a terminal, so that they can be
- * copied from one as they stand. A flag without a value is set to true.
+ * copied from it unchanged. A flag without a value is set to true.
  */
 export function formatCommand(
   command: string,
@@ -141,7 +141,7 @@ export function formatCommand(
   });
 }
 
-/** Splits a list after its commas. The parts begin at the margin, because the shell joins them again. */
+/** Splits a list after its commas. The parts are not indented, because the shell joins them again. */
 const splitWord = (word: string): readonly string[] => word.split(/(?<=,)/u);
 
 /** Writes the settings as environment variables, as a service reads them from a file. */

@@ -16,12 +16,14 @@ export interface StoredMember extends KnownMember {
 
 /** The cluster in a member's data directory. Its texts are hostile. */
 export interface StoredCluster {
-  /** The ids are undefined when the log cannot be read, because the database does not hold them. */
+  /** The ids are undefined when the WAL cannot be read, because the database does not hold them. */
   readonly clusterId: bigint | undefined;
   readonly memberId: bigint | undefined;
   /** Empty for a member that has not heard from its cluster yet. */
   readonly members: readonly StoredMember[];
-  /** The newest revision in the database; the log may have later ones. Undefined when it cannot be read. */
+  /**
+   * The newest revision in the database; the WAL may have later revisions. Undefined when it cannot be read.
+   */
   readonly revision?: number | undefined;
 }
 
@@ -32,12 +34,12 @@ export interface StoredCluster {
 export type MemberSource = 'cluster' | 'data' | 'configuration' | 'api-server' | 'memory';
 
 export interface KnownMembers {
-  /** A member without a known client URL has a guessed one. */
+  /** A member without a known client URL gets a guessed URL. */
   readonly members: readonly KnownMember[];
   readonly sources: readonly MemberSource[];
-  /** Client URLs of other members from all sources, also from those that the data directory overrules. */
+  /** Client URLs of other members from all sources, including sources that the data directory overrules. */
   readonly clientUrls: readonly string[];
-  /** Decides whether a cluster that responds at one of `clientUrls` is the one of this host. */
+  /** Decides whether a cluster that responds at one of `clientUrls` is this host's cluster. */
   recognize(cluster: RespondingCluster): Recognition;
 }
 
@@ -50,7 +52,7 @@ export interface RespondingCluster {
 }
 
 /**
- * `breakaway`: a few of the known members run a new cluster that lacks the data of the old one. `superseded`: members
- * without a leader still run the cluster that this host has left, as after a rescue.
+ * `breakaway`: a few of the known members run a new cluster that lacks the data of the old cluster.
+ * `superseded`: members without a leader still run the cluster that this host has left, as after a rescue.
  */
 export type Recognition = 'own' | 'breakaway' | 'superseded' | 'unrelated';

@@ -8,7 +8,9 @@ import { describeTemporary, guardTemporary } from './write-guard.js';
 
 /** A temporary file that only this user can read. */
 export interface PrivateFile extends GuardedFile {
-  /** Opens the file until `close`, also in this user's other processes. It means nothing to a person. */
+  /**
+   * A path that is valid until `close`, also in this user's other processes. It is not meant for messages.
+   */
   readonly path: string;
   close(): Promise<void>;
 }
@@ -16,8 +18,8 @@ export interface PrivateFile extends GuardedFile {
 const prefix = 'etcdscope-copy-';
 
 /**
- * Creates an empty file in `$TMPDIR`. On Linux it has no name, so it goes however the process ends. Elsewhere the next
- * call removes what a killed process has left.
+ * Creates an empty file in `$TMPDIR`. On Linux it has no name, so it disappears however the process ends.
+ * Elsewhere the next call removes what a killed process has left.
  * @param subject names the file in messages
  * @throws WriteError, and the errors of the file system
  */
@@ -42,7 +44,7 @@ export async function createPrivateFile(subject: string): Promise<PrivateFile> {
   };
 }
 
-/** Creates such a file, and removes it if `fill` fails. @throws WriteError, and the errors of `fill` */
+/** Creates a private file, and removes it if `fill` fails. @throws WriteError, and the errors of `fill` */
 export async function fillPrivateFile(
   subject: string,
   fill: (file: GuardedFile) => Promise<unknown>,
@@ -58,7 +60,7 @@ export async function fillPrivateFile(
   }
 }
 
-/** Gives `use` such a file, and removes it afterwards. @throws WriteError, and the errors of `use` */
+/** Gives `use` a private file, and removes it afterwards. @throws WriteError, and the errors of `use` */
 export async function withPrivateFile<T>(
   subject: string,
   use: (file: GuardedFile) => Promise<T>,

@@ -6,7 +6,7 @@ import { byteSize, formatCount } from '../../base/text/quantities.js';
 
 /** The step by which a large database file grows (bbolt: AllocSize). */
 export const databaseStepBytes = 16 * 1024 ** 2;
-/** etcd creates WAL segments, Raft snapshots and a copy of its database before it removes older ones. */
+/** etcd creates WAL segments, Raft snapshots and a copy of its database before it removes older files. */
 export const inodesMin = 16;
 /** A file up to this size, such as a report about the full disk, hardly changes whether a WAL segment fits. */
 const smallFileBytes = 1024 ** 2;

@@ -1,7 +1,7 @@
 import { sweepBuffers } from '../../base/heap-bounds.js';
 import type { GuardedFile } from './guarded-file.js';
 
-/** Each write waits for a thread, so small ones take longer. */
+/** Each write waits for a thread, so small writes take longer in total. */
 const batchBytes = 1 << 20;
 
 export async function writeChunks(

@@ -12,7 +12,10 @@ import { type HostFiles, machineHostFiles } from '../connect/discovery/host-file
 import { type DiskUse, findShortage } from './reserve.js';
 import { findRunningMembers, locateMemberFiles, type MemberDirectories } from './running-members.js';
 
-/** A file is not written. `message` is a sentence of safe text, and `reason` the clause in it that says why. */
+/**
+ * A file could not be written. `message` is a sentence of safe text, and `reason` the clause in it that says
+ * why.
+ */
 export class WriteError extends ExpectedError {
   override readonly name = 'WriteError';
   readonly reason: string;
@@ -104,7 +107,7 @@ export async function checkFileWrite(
   }
 }
 
-/** Leaves out a stopped member if the path is its data or WAL directory, or lies in one. */
+/** Leaves out a stopped member if the path is its data or WAL directory, or lies inside either. */
 async function dropRepaired(members: readonly HostMember[], path: string): Promise<readonly HostMember[]> {
   const others: HostMember[] = [];
   for (const member of members) {
@@ -170,8 +173,9 @@ interface HostMember extends MemberDirectories {
 }
 
 /**
- * Finds the members that a write to a path could harm: those that run on this host, the one that the host's files
- * configure, and one whose data directory contains the path. No connection flag or context has a say in this.
+ * Finds the members that a write to a path could harm: members that run on this host, the member that the
+ * host's files configure, and any member whose data directory contains the path. Connection flags and
+ * contexts have no effect on this.
  */
 async function findHostMembers(...realPaths: readonly string[]): Promise<readonly HostMember[]> {
   const host = machineHostFiles(process.env['ETCDSCOPE_ROOT'] || '/');

@@ -1,7 +1,8 @@
 /**
- * Decides whether two sets of data are of one cluster. A cluster id cannot: etcd derives it from peer URLs and a token,
- * so clusters with the same flags are twins with one id, a restore usually keeps the id, and a rescue changes it.
- * History decides where the samples overlap. Rescues, ids and members decide the rest.
+ * Decides whether two sets of data belong to the same cluster. A cluster id cannot decide that: etcd derives
+ * it from peer URLs and a token, so clusters with the same flags are twins with one id, a restore usually
+ * keeps the id, and a rescue changes it. History decides where the samples overlap. Rescues, ids and members
+ * decide the rest.
  */
 
 import { formatNumber } from '../../base/text/quantities.js';
@@ -55,16 +56,17 @@ export interface Comparison {
 }
 
 interface Evidence extends HistoryOverlap, MemberOverlap {
-  /** The cluster ids are equal or, if one is unknown, a member id is. */
+  /** The cluster ids are equal or, if either is unknown, a member id is equal. */
   readonly hasSameId: boolean;
 }
 
 const noHistory: HistorySample = { puts: [], listings: [], spans: [] };
 
 /**
- * Samples can prove a difference, but can miss one: `same` and `ancestor` do not say that all keys were compared.
+ * Samples can prove a difference, but can also miss a difference: `same` and `ancestor` do not say that all
+ * keys were compared.
  * @param earlier a backup, or the side that was not rescued
- * @param rescues this host's record. Without one, a rescue is recognized by the id of `later`
+ * @param rescues this host's record. Without a record, a rescue is recognized by the id of `later`
  */
 export function compareClusters(
   earlier: ClusterIdentity,

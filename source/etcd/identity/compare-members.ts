@@ -17,7 +17,10 @@ export interface MemberOverlap {
   readonly sharesId: boolean;
   readonly sharesName: boolean;
   readonly sharesPeerUrl: boolean;
-  /** True if a side has only loopback peer URLs. Any host can have those, and the ids that etcd derives from them. */
+  /**
+   * True if a side has only loopback peer URLs. Any host can have these URLs, and the ids that etcd derives
+   * from them.
+   */
   readonly isGeneric: boolean;
   readonly hasDefaultUrl: boolean;
 }

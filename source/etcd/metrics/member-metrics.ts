@@ -13,16 +13,16 @@ export interface MemberMetrics {
   /** The age of the member's process. Figures `sinceStart` cover this time. */
   readonly uptimeMs: number | undefined;
   /**
-   * The time that `recent` figures cover: from an earlier reading, at most five minutes ago, to this one.
+   * The time that `recent` figures cover: from an earlier reading, at most five minutes ago, to this reading.
    * Undefined when this is the first reading, or the first after a restart of the member.
    */
   readonly recentMs: number | undefined;
-  /** The time to write the log to the disk. Each write waits for that on a majority of the members. */
+  /** The time to write the WAL to the disk. Each write waits for that on a majority of the members. */
   readonly walFsync: Timing | undefined;
   /** The time to write a batch of changes to the database file. */
   readonly backendCommit: Timing | undefined;
   readonly peers: readonly PeerMetrics[];
-  /** Entries of the log that took longer than 100 ms to apply. */
+  /** Raft entries that took longer than 100 ms to apply. */
   readonly slowApplies: EventCount | undefined;
   /** Linearizable reads that waited long for the leader. */
   readonly slowReadIndexes: EventCount | undefined;
@@ -42,7 +42,7 @@ export interface MemberMetrics {
   readonly quota: number | 'none' | undefined;
   readonly dbSize: number | undefined;
   readonly dbSizeInUse: number | undefined;
-  /** This reading and those of the last fifteen minutes before it, the oldest first. */
+  /** This reading and the readings of the previous fifteen minutes, oldest first. */
   readonly readings: readonly MetricsReading[];
 }
 
@@ -69,6 +69,6 @@ export interface EventCount {
 export interface PeerMetrics {
   readonly id: bigint;
   readonly roundTrip: Timing | undefined;
-  /** False when it was not connected in this reading, nor in the one before. */
+  /** False if the peer was connected neither in this reading nor in the previous reading. */
   readonly isConnected: boolean | undefined;
 }

@@ -41,7 +41,10 @@ interface PeerReading {
   readonly id: bigint;
   readonly roundTrip: Histogram | undefined;
   readonly isConnected: boolean | undefined;
-  /** Bytes of Raft messages from it. They grow at the leader from each follower, and at followers from the leader. */
+  /**
+   * Bytes of Raft messages from this peer. They grow at the leader from each follower, and at followers from
+   * the leader.
+   */
   readonly receivedBytes: number | undefined;
 }
 
@@ -83,7 +86,7 @@ const parseSeries = createSeriesParser([
   receivedBytes,
 ]);
 
-/** Reads a metrics page. Undefined when it is not one of etcd. */
+/** Reads a metrics page. Returns undefined if the page is not from etcd. */
 export function readMetricsPage(page: string, atMs: number): MetricsReading | undefined {
   const all = parseSeries(page);
   if (all === undefined || !all.some(({ name }) => name.startsWith('etcd_'))) {
@@ -123,7 +126,7 @@ export function readMetricsPage(page: string, atMs: number): MetricsReading | un
 const finite = (value: number | undefined): number | undefined =>
   value !== undefined && Number.isFinite(value) ? value : undefined;
 
-/** More members than any cluster has, with those that were removed since the start. */
+/** More members than any cluster has, including members that were removed since the start. */
 const peersMax = 100;
 
 function readPeers(byName: ReadonlyMap<string, readonly Series[]>): readonly PeerReading[] {

@@ -6,14 +6,14 @@ import type { SettingNames } from './store-settings.js';
 export interface Failure {
   /** Undefined if no whole response came. */
   readonly status: number | undefined;
-  /** S3's code, or else Node's. Empty if the response is not one of S3. */
+  /** S3's code, or else Node's. Empty if the response is not from S3. */
   readonly code: string;
   /** The server's text, without credentials. */
   readonly message: string;
 }
 
 export interface FailureContext {
-  /** Safe text, as are the others. */
+  /** This field and the following fields are safe text. */
   readonly server: string;
   readonly bucket: string;
   readonly proxy: string | undefined;

@@ -12,14 +12,14 @@ export interface HttpRequest {
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: Uint8Array | undefined;
-  /** Without one, the connection is direct and is used once. */
+  /** Without an agent, the connection is direct and is used once. */
   readonly agent?: Agent;
   /** How long the connection may be silent, also during the response's body. */
   readonly idleMs: number;
   readonly signal: AbortSignal;
 }
 
-/** Creates an error like those of the network. */
+/** Creates an error in the form of Node's network errors. */
 export const createError = (code: string, message: string): Error =>
   Object.assign(new ExpectedError(message), { code });
 

@@ -1,7 +1,7 @@
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 
-/** An object, or the prefix of some. */
+/** An object, or a prefix of objects. */
 export interface S3Location {
   readonly bucket: string;
   /** Without a leading slash; empty for the whole bucket. */

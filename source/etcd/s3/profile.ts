@@ -5,7 +5,7 @@ import { S3Error } from './s3-error.js';
 import { readSettingsFile } from './settings-file.js';
 import type { BucketOptions } from './store-settings.js';
 
-/** Values by lower-case name. An indented one has its parent's name, too: `s3.addressing_style`. */
+/** Values by lower-case name. An indented name includes its parent's name: `s3.addressing_style`. */
 type Section = ReadonlyMap<string, string>;
 
 export interface Profile {

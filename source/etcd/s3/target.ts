@@ -12,7 +12,7 @@ export interface Target {
   readonly region: string;
   readonly addressing: StoreSettings['addressing'];
   readonly ca: string | undefined;
-  /** The host's settings, unless the operator has named another server than they do. */
+  /** The host's settings, unless the operator has named a different server. */
   readonly host: StoreSettings | undefined;
   readonly names: SettingNames;
 }
@@ -75,7 +75,7 @@ export async function findTarget(
   };
 }
 
-/** The ordinary endpoints of AWS. A bucket in another region needs another one of them. */
+/** The ordinary endpoints of AWS. A bucket in another region needs that region's endpoint. */
 const awsEndpoint = /^https:\/\/s3(?:[.-]([a-z]+(?:-[a-z]+)+-\d+))?\.amazonaws\.com(?:\.cn)?\/$/u;
 
 async function readAuthorities(path: string, signal: AbortSignal): Promise<string> {

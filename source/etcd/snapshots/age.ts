@@ -97,7 +97,7 @@ export async function* decryptChunks(
   for (const identity of identities) {
     decrypter.addIdentity(identity);
   }
-  // The last identity is asked only if no other one fits.
+  // The last identity is asked only if no other identity fits.
   decrypter.addIdentity({
     unwrapFileKey: (stanzas: Stanza[]) => {
       throw new ArchiveError(`${safeText(name)} ${describeMismatch(stanzas)}.`);
@@ -215,7 +215,8 @@ function describeNonIdentity(line: string): string {
 }
 
 /**
- * Returns the public keys that a value of `--encrypt-to` names: itself, or those in a file. No message quotes a key.
+ * Returns the public keys that a value of `--encrypt-to` names: the value itself, or the keys in a file. No
+ * message quotes a key.
  * @throws ArchiveError, and the reason of the signal
  */
 export async function readRecipients(value: string, signal?: AbortSignal): Promise<readonly string[]> {

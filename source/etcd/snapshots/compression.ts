@@ -4,7 +4,7 @@ export interface Packer {
   readonly name: string;
   /** The first bytes of its files. */
   readonly beginning: readonly number[];
-  /** The command that unpacks a file and keeps it. Missing if hosts have none. */
+  /** The command that unpacks a file and keeps it. Missing if hosts usually have no such command. */
   readonly unpack?: string;
 }
 

@@ -17,13 +17,16 @@ import { findUnpacker, unpackBeginning } from './unpacker.js';
 interface ListedFile {
   readonly path: string;
   readonly bytes: number;
-  /** Wall time in milliseconds: from the name of an own backup, otherwise when the file was last changed. */
+  /**
+   * Wall time in milliseconds: from the name of a backup that etcdscope saved, otherwise when the file was
+   * last changed.
+   */
   readonly savedAtMs: number;
   /** Set for a snapshot that was rebuilt for a past moment. Its data is older than the file. */
   readonly isPastMoment?: true;
 }
 
-/** Known from the name of an own backup. */
+/** Facts that the name of a backup gives, if etcdscope saved it. */
 interface NamedFacts {
   readonly revision: number | undefined;
   readonly clusterId: bigint | undefined;
@@ -42,7 +45,7 @@ export type ListedSnapshot =
   | (ListedFile & {
       readonly kind: 'snapshot';
       readonly revision: number;
-      /** Known for own backups only: a snapshot has no cluster id in it. */
+      /** Known only for backups that etcdscope saved: a snapshot has no cluster id in it. */
       readonly clusterId: bigint | undefined;
       /** The names of the members in it. Hostile text. */
       readonly members: readonly string[];
@@ -54,7 +57,7 @@ export type ListedSnapshot =
       readonly packer?: string;
     })
   | CompressedFile
-  /** A file of age. */
+  /** A file that is encrypted with age. */
   | (ListedFile & NamedFacts & { readonly kind: 'encrypted' })
   /** An object in a bucket. `reason` is a sentence about a read that has failed. */
   | (ListedFile & NamedFacts & { readonly kind: 'unread'; readonly reason?: string })
@@ -68,10 +71,13 @@ export type ListedSnapshot =
     })
   /** `reason` is a clause. */
   | (ListedFile & { readonly kind: 'broken'; readonly reason: string })
-  /** Something else than a snapshot. `reason` is a clause that names its format, if that is known. */
+  /** Something other than a snapshot. `reason` is a clause that names its format, if that is known. */
   | (ListedFile & { readonly kind: 'foreign'; readonly reason?: string });
 
-/** Returns true for a file that may be recommended. Of an unread object, only an own name says that it is a backup. */
+/**
+ * Returns true for a file that may be recommended. An unread object counts as a backup only if etcdscope has
+ * named it.
+ */
 export function isBackup(file: ListedSnapshot): boolean {
   switch (file.kind) {
     case 'broken':
@@ -84,7 +90,7 @@ export function isBackup(file: ListedSnapshot): boolean {
   }
 }
 
-/** @returns undefined for what is no file */
+/** @returns undefined if the path is not a file */
 export async function inspectFile(path: string, name: string): Promise<ListedSnapshot | undefined> {
   const stats = await lstat(path).catch(() => undefined);
   if (stats?.isFile() !== true) {

@@ -23,7 +23,7 @@ export interface RestoreTarget {
   readonly skipsHashCheck: boolean;
   /** Set if the file was saved for this restore, which then moves it. */
   readonly saved?: SavedDatabase | undefined;
-  /** True if the directories are staged inside those of a stopped member. */
+  /** True if the directories are staged inside the directories of a stopped member. */
   readonly isStaged?: boolean;
   /** True to turn authentication off. */
   readonly withoutAuth?: boolean;

@@ -11,7 +11,7 @@ import { readPadded } from './unpacker.js';
 
 const readBytes = 1 << 20;
 
-/** A file that messages may name by what it is a copy of. */
+/** A file that messages may call by the name of its original. */
 export interface NamedFile {
   readonly path: string;
   readonly name: string;
@@ -32,9 +32,9 @@ export interface SnapshotFile {
    */
   checkHash(signal: AbortSignal, onProgress?: (bytes: number) => void): Promise<void>;
   /**
-   * Does the same for a caller that reads the whole database anyway.
-   * @returns a function that takes the SHA-256 of the database, and throws ArchiveError when the file has
-   * another one
+   * Like `checkHash`, for a caller that reads the whole database anyway.
+   * @returns a function that takes the SHA-256 of the database, and throws ArchiveError when the file has a
+   * different hash
    * @throws ArchiveError when there is none in the file
    */
   createHashCheck(): Promise<(sha256: Uint8Array) => void>;
@@ -80,7 +80,7 @@ export function refuseForeignFormat(name: string, beginning: Uint8Array): void {
   }
 }
 
-/** Does the same for a path, before a command finds other reasons to refuse. It passes what cannot be read. */
+/** Like `refuseForeignFormat`, for a path. Call it before other checks. A file that cannot be read passes. */
 export const refuseForeignFile = async (path: string): Promise<void> =>
   refuseForeignFormat(path, await readPadded(path, 0, formatBytes));
 

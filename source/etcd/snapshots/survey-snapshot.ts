@@ -25,10 +25,10 @@ export interface SnapshotSurvey {
 }
 
 /**
- * Reads every page that is in use, and decodes every revision and key. This finds damage to the structure of the
- * database, but not to the values: only the SHA-256 of a snapshot covers those.
- * @throws CorruptDatabaseError, MalformedRevisionKeyError, MalformedMessageError, ArchiveError, and the reason of
- * the signal
+ * Reads every page that is in use, and decodes every revision and key. This finds damage to the structure of
+ * the database, but not to the values: only the SHA-256 of a snapshot covers the values.
+ * @throws CorruptDatabaseError, MalformedRevisionKeyError, MalformedMessageError, ArchiveError, and the
+ * reason of the signal
  */
 export async function surveySnapshot(
   file: Pick<SnapshotFile, 'database'>,

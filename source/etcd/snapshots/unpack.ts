@@ -25,7 +25,7 @@ type OnProgress = (share: number) => void;
 
 /**
  * Unpacks a file into a directory. Only this user can read the copy, which has the time of the file.
- * @returns the path of the copy, or that of the file itself if it is not compressed
+ * @returns the path of the copy, or the original path if it is not compressed
  * @throws ArchiveError, and the reason of the signal
  */
 export async function unpackInto(
@@ -55,7 +55,7 @@ export async function unpackInto(
 }
 
 /**
- * Unpacks a file into a private one.
+ * Unpacks a file into a private file.
  * @returns undefined if it is not compressed, or if another program has to unpack it
  * @throws ArchiveError, and the reason of the signal
  */

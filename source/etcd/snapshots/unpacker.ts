@@ -65,7 +65,7 @@ async function findGzipUnpacker(path: string): Promise<Unpacker> {
   };
 }
 
-/** k3s and RKE2 put the snapshot alone into a zip archive. So only the first file of one is read. */
+/** k3s and RKE2 put the snapshot alone into a zip archive. So only the archive's first file is read. */
 function findZipUnpacker(path: string, header: Buffer): Unpacker | undefined {
   const flags = header.readUInt16LE(6);
   if (header.readUInt16LE(8) !== deflateMethod || (flags & zipFlag.encrypted) !== 0) {

@@ -110,7 +110,7 @@ function refreshLeases(state: AccessState, nowMs: number): AccessStep {
   return isDue && !isFile && remark?.kind !== 'unread' ? read(state) : step(state);
 }
 
-/** The cursor stays on its lease, or goes to the next one. */
+/** The cursor stays on its lease, or goes to the next lease. */
 function showLeases(state: AccessState, content: LeasePage): AccessStep {
   const { list } = state;
   if (list?.kind !== 'leases') {

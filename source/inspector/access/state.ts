@@ -1,5 +1,3 @@
-/** The dialogs of etcd's leases, and of its users and roles. */
-
 import type { AuthState } from '../../actions/access/accounts.js';
 import type { AccessChange } from '../../actions/access/change.js';
 import type { Role, User } from '../../actions/access/rights.js';
@@ -12,7 +10,7 @@ import type { Step } from '../state/step.js';
 export interface LeasePage {
   /** All leases, sorted. */
   readonly ids: readonly bigint[];
-  /** Only those near the cursor are read. Undefined for one that expired during the read. */
+  /** Only the leases near the cursor are read. Undefined for a lease that expired during the read. */
   readonly leases: ReadonlyMap<bigint, Lease | undefined>;
   /** Wall time. */
   readonly readMs: number;
@@ -75,7 +73,7 @@ export type AccessEvent =
   | { readonly type: 'dialog-left' };
 
 export type AccessEffect =
-  /** Reads the leases around this id, or the first ones. */
+  /** Reads the leases around this id, or the first leases. */
   | { readonly type: 'read-leases'; readonly around: bigint | undefined }
   | { readonly type: 'read-accounts' }
   | ({ readonly type: 'plan-change'; readonly change: AccessChange } & Pick<

@@ -101,7 +101,7 @@ export function chooseAction(state: ActionsState): ActionsStep {
   }
 }
 
-/** The member that does not respond is most often the one to change. */
+/** A member that does not respond is the most likely member to change. */
 function selectLostMember({ evidence }: ActionsState): readonly Intent[] {
   const lost = evidence?.members.find(({ status }) => !status.known && !mayBeHealthy(status.why));
   return lost?.id === undefined ? [] : [{ type: 'select-member', id: lost.id }];

@@ -24,14 +24,14 @@ export type ActionsDialog =
   | { readonly kind: 'report-writing'; readonly file: string }
   /** `texts` say where the report is and what it holds. */
   | { readonly kind: 'report-written'; readonly texts: readonly string[] }
-  /** The operator types the name and the peer URL of a new member, or the new URL of an old one. */
+  /** The operator types the name and the peer URL of a new member, or the new URL of an existing member. */
   | MemberDialog
   | KeysForm
   /** The guide for a lost quorum. */
   | {
       readonly kind: 'recovery';
       readonly guide: RecoveryGuide;
-      /** The number of steps that were copied, over all ways. */
+      /** The number of steps that were copied, over all procedures. */
       readonly copied: number;
     }
   /** Evidence for the plan is being collected. */
@@ -52,7 +52,7 @@ export type ActionsDialog =
       readonly kind: 'confirm';
       readonly plan: MaintenancePlan;
       readonly typed: string;
-      /** True after return while another text than the name was typed. */
+      /** True after return was pressed with a text other than the name. */
       readonly isMistyped?: boolean;
       /** True if the changes of a secret are shown. */
       readonly showsSecrets: boolean;

@@ -231,7 +231,7 @@ function endRun(state: ActionsState, result: RunResult, load: JudgedLoad | undef
   return step({ ...state, past, dialog }, [], [{ type: 'write-ended', result }]);
 }
 
-/** Shows why there is no report, next to the name of the file, so that the operator can type another one. */
+/** Shows why there is no report, next to the name of the file, so that the operator can type another name. */
 function askAnotherFile(state: ActionsState, problem: string): ActionsStep {
   const { dialog } = state;
   return dialog?.kind === 'report-writing'

@@ -67,11 +67,11 @@ export interface InspectorOptions extends Fetching {
   readonly registryRoot?: string | undefined;
   /** Opens the keys of values that Kubernetes has encrypted. */
   readonly openKeyring?: OpenKeyring | undefined;
-  /** Opens the past that a member's log has. */
+  /** Opens the history in a member's WAL. */
   readonly openHistory?: OpenHistory | undefined;
   /** Control over the members, if this program has started them. */
   readonly ownMembers?: OwnMembers | undefined;
-  /** Set if this is a file, and no running cluster. */
+  /** Set if a file is shown instead of a running cluster. */
   readonly file?: FollowedFile | undefined;
   /** Other clusters that the operator can switch to. */
   readonly clusters?: Clusters;
@@ -146,8 +146,8 @@ function makeServices(
 }
 
 /**
- * Holds the connection to the cluster that is shown: the caller's at first, another one after a switch. The
- * caller's client is closed here only when the operator switches away from it.
+ * Holds the connection to the cluster that is shown: the caller's at first, another connection after a
+ * switch. The caller's client is closed here only when the operator switches away from it.
  */
 class Sessions {
   readonly #options: InspectorOptions;

@@ -101,13 +101,15 @@ export class Runtime {
     this.#waitForSecond();
   }
 
-  /** Runs the effects of these domains: those that have waited so far, in their order, and later ones at once. */
+  /**
+   * Runs the effects of these domains: first the waiting effects in their order, and later effects at once.
+   */
   startEffects(runners: Partial<EffectRunners>): void {
     this.#runners = runners;
     this.#update(this.#isStarting);
   }
 
-  /** Switches to another cluster. The state of the old one is dropped, and so are its late responses. */
+  /** Switches to another cluster. The state of the old cluster is dropped, and so are its late responses. */
   switchTo(services: Services, facts: SessionFacts): void {
     this.#stopFollowingConnection();
     this.#services = services;

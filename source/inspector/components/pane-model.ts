@@ -27,9 +27,9 @@ export interface PaneLine {
 
 /** The content of a pane's frame. Lines past `size.rows` are not drawn. */
 export interface PaneContent {
-  /** Stands after the pane's name in the top border: what is shown, and in what state. */
+  /** Shown after the pane's name in the top border: what is shown, and in what state. */
   readonly title: Row;
-  /** Stands at the right of the bottom border: counts, costs, what is hidden. */
+  /** Shown at the right of the bottom border: counts, costs, what is hidden. */
   readonly note?: Row;
   readonly lines: readonly PaneLine[];
   /** The open text field, drawn in place of the last line. */
@@ -41,13 +41,13 @@ export interface DialogContent {
   readonly tone: 'plain' | 'warning' | 'critical';
   /** Lines are not wrapped: make them fit `size.columns`. */
   readonly lines: readonly Row[];
-  /** The open text field, such as the one for the cluster's name. */
+  /** The open text field, such as the field for the cluster's name. */
   readonly prompt?: TextField;
 }
 
 /**
- * A plan to confirm, its progress or its result. It covers the middle of the screen, and gets all keys: first
- * the domain's `typing`, then `bindings`, which also make its hints.
+ * A plan to confirm, its progress or its result. It covers the middle of the screen, and gets all key
+ * presses: first the domain's `typing`, then `bindings`, which also make its hints.
  */
 export interface DialogModel<State, Event> extends DialogContent {
   readonly bindings: readonly Binding<State, Event>[];
@@ -63,7 +63,8 @@ export interface PaneModel<State, Event> {
   /** Returns the open dialog, if there is one. `size` is the largest room inside its border. */
   dialog?(state: State, size: PaneSize, context: ViewContext): DialogModel<State, Event> | undefined;
   /**
-   * Returns a function that takes every key while a text field is open; null leaves the keys to the bindings.
+   * Returns a function that takes every key press while a text field is open; null leaves the key presses to
+   * the bindings.
    */
   typing(state: State): ((key: KeyPress) => readonly Event[]) | null;
   /** Creates the event that sends the reducer the pane's size, so that it can page and scroll exactly. */

@@ -66,7 +66,7 @@ const diffTones: Readonly<Record<string, Tone>> = {
   '@': 'accent',
 };
 
-/** The lines of a diff, each coloured by its sign; long ones are cut. */
+/** The lines of a diff, each coloured by its sign; long lines are cut. */
 export function diffRows(lines: readonly string[], width: number): readonly Row[] {
   return lines.map((line) => [span(cutEnd(line, width), diffTones[line[0] ?? ''])]);
 }

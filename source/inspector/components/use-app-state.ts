@@ -10,8 +10,8 @@ export interface Store {
 export const StoreContext = createContext<Store | undefined>(undefined);
 
 /**
- * Subscribes a component to a part of the state. The selector runs after every event, so it must be cheap. One
- * that builds an object needs an `isEqual`.
+ * Subscribes a component to a part of the state. The selector runs after every event, so it must be cheap. A
+ * selector that builds an object needs an `isEqual`.
  */
 export function useAppState<Selected>(
   select: (state: AppState) => Selected,

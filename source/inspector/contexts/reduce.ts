@@ -23,7 +23,6 @@ export interface ClusterChoices {
   readonly problems: readonly string[];
 }
 
-/** The dialog while the user chooses another cluster. */
 export type ContextsDialog =
   | { readonly kind: 'listing'; readonly wanted: string }
   | ({ readonly kind: 'choosing'; readonly cursor: number } & ClusterChoices)

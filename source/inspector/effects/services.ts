@@ -19,15 +19,18 @@ export interface Services extends Fetching {
   readonly registryRoot?: string | undefined;
   /** Opens the keys of values that Kubernetes has encrypted. */
   readonly openKeyring?: OpenKeyring | undefined;
-  /** Opens the past that a member's log has. */
+  /** Opens the history in a member's WAL. */
   readonly openHistory?: OpenHistory | undefined;
   /** Control over the members; undefined unless this program has started them. */
   readonly ownMembers?: OwnMembers | undefined;
-  /** Only then does the runner accept a plan that changes the cluster. */
+  /** The runner accepts a plan that changes the cluster only if this is true. */
   readonly isWritable?: boolean;
-  /** True if a file is shown, and no running cluster. */
+  /** True if a file is shown instead of a running cluster. */
   readonly isFile?: boolean;
-  /** Returns the time of the newest data, if a file is shown and the time is known. It is, once a call was answered. */
+  /**
+   * Returns the time of the newest data, if a file is shown and the time is known. The time is known after
+   * the first response.
+   */
   dataTimeMs?(): number | undefined;
   readonly environment: Readonly<Record<string, string | undefined>>;
   /**

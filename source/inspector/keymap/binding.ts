@@ -7,8 +7,8 @@ export interface KeyPress {
 }
 
 /**
- * A key and what it does. The help, the footer, the manual page and docs/reference/inspector.md are made from these
- * records, so every key must be here.
+ * A shortcut and what it does. The help, the footer, the manual page and docs/reference/inspector.md are made
+ * from these records, so every shortcut must be here.
  */
 export interface Binding<State, Event> {
   readonly keys: readonly string[];
@@ -17,23 +17,24 @@ export interface Binding<State, Event> {
   /** A few words for the help: "expand, or open the value". */
   readonly description: string;
   /**
-   * One or two words for the footer that say what the key does now. Left out for keys that need no room
-   * there.
+   * One or two words for the footer that say what the shortcut does now. Left out for shortcuts that need no
+   * room there.
    */
   readonly hint?: string | ((state: State) => string | undefined);
   /**
-   * Returns false where the key does not exist, such as one that stops members, on a cluster that is not ours. Such a key
-   * is in no footer, help or palette. Left out for keys that always exist.
+   * Returns false where the shortcut does not exist. For example, members can be stopped only in a cluster
+   * that this program started. Such a shortcut is in no footer, help or palette. Left out for shortcuts that
+   * always exist.
    */
   readonly isOffered?: (state: State) => boolean;
   /**
-   * What the key changes, at once or after a plan. Running a plan on the cluster needs --write. The palette does not run such a binding
-   * for a near match.
+   * What the shortcut changes, at once or after a plan. Running a plan on the cluster needs --write. The
+   * palette does not run such a binding for a near match.
    */
   readonly changes?: 'cluster' | 'this-host';
-  /** What it needs of Kubernetes. The palette lists it only where there is one. */
+  /** What the shortcut needs from Kubernetes. The palette lists it only if the cluster has Kubernetes. */
   readonly needs?: 'registry' | 'object';
-  /** Returns why the key does nothing now, or undefined if it works. */
+  /** Returns why the shortcut does nothing now, or undefined if it works. */
   readonly disabled?: (state: State) => string | undefined;
   readonly run: (state: State) => readonly Event[];
 }

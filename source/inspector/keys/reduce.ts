@@ -130,7 +130,7 @@ function enterRow(state: KeysState, row: TreeRow | undefined): KeysStep {
   return kind === undefined ? openRow(state, row) : step(state, [], [{ type: 'kind-entered', ...kind }]);
 }
 
-/** Watches the directory of a row; for a key, the one that contains it. */
+/** Watches the directory of a row; for a key, the directory that contains it. */
 function watchRow(state: KeysState, row: TreeRow | undefined): KeysStep {
   const path = row?.kind === 'child' ? (row.child.directory?.path ?? row.parent.path) : row?.parent.path;
   return step(
@@ -154,7 +154,10 @@ function countRow(state: KeysState, row: TreeRow | undefined): KeysStep {
   return step(state, [{ type: 'count-directory', path, changedAt, revision }]);
 }
 
-/** In the past a key may be one that is gone. In the present only others in its directory can be. */
+/**
+ * In the past, the selected key itself may have been deleted. In the present, only other keys in its
+ * directory can be.
+ */
 function restoreRow(state: KeysState, row: TreeRow | undefined): KeysStep {
   const { moment } = state;
   const { leaf, directory } = row?.kind === 'child' ? row.child : {};

@@ -16,7 +16,7 @@ export interface SearchMatch {
   readonly damage?: string | undefined;
 }
 
-/** Most matches that are kept, the best ones. */
+/** The maximum number of matches that are kept. The best matches stay. */
 export const matchesMax = 1_000;
 
 /** A search on the server through all keys below a prefix, whether loaded or not. */
@@ -31,7 +31,6 @@ export interface WideSearch {
   readonly revision: number | undefined;
 }
 
-/** The progress of a search on the server. */
 export type WidePhase =
   | { readonly kind: 'planning' }
   /** The cost is known, and the user has not agreed to it yet. */
@@ -65,13 +64,12 @@ export function requestOf(
   };
 }
 
-/** The search of the Keys pane. */
 export interface KeysSearch {
   readonly text: string;
   readonly isTyping: boolean;
   /** Best match first. */
   readonly matches: readonly SearchMatch[];
-  /** Number of all matches, including those that were not kept. */
+  /** Number of all matches, including matches that were not kept. */
   readonly matchCount: number;
   /** Number of keys searched so far. */
   readonly searched: number;
@@ -97,7 +95,6 @@ export function newSearch(text: string, isTyping: boolean, isWhole: boolean): Ke
   };
 }
 
-/** The result of searching one part of the keys. */
 export interface SearchSlice extends Pick<KeysSearch, 'searched' | 'isDone' | 'isWhole'> {
   readonly found: readonly SearchMatch[];
 }
@@ -122,7 +119,7 @@ export function moveMatchSelection(search: KeysSearch, by: number): KeysSearch {
   return { ...search, selected };
 }
 
-/** Replaces the matches by those that a search on the server has found so far. */
+/** Replaces the matches with the matches that a search on the server has found so far. */
 export function withReport(
   search: KeysSearch,
   matches: readonly SearchMatch[],

@@ -17,8 +17,8 @@ import type { KeysUsage } from './usage.js';
 export type Feed =
   | { readonly kind: 'starting' }
   /**
-   * The tree has every change after `from` up to and including `revision`. `isRestricted`: only those of the ranges
-   * that the user may read, and each range may lag behind `revision`.
+   * The tree has every change after `from` up to and including `revision`. `isRestricted`: only the changes
+   * in the ranges that the user may read, and each range may lag behind `revision`.
    */
   | {
       readonly kind: 'live';
@@ -60,7 +60,7 @@ export interface KeysState {
   readonly usage: KeysUsage | undefined;
   /** The past revision that is shown; undefined while the pane shows the present. */
   readonly moment: number | undefined;
-  /** True while the tree may lack keys of that revision which older entries of the log name. */
+  /** True while the tree may lack keys of that revision which older entries of the WAL name. */
   readonly isPreview: boolean;
   /** The oldest revision that is not compacted; undefined while it is not known. */
   readonly oldest: number | undefined;
@@ -124,7 +124,7 @@ export type KeysEvent =
   | { readonly type: 'change-wanted'; readonly action: Extract<Intent, { type: 'change-keys' }>['action'] }
   | { readonly type: 'restore-wanted' }
   | { readonly type: 'reload-wanted' }
-  /** Splits keys at another separator; an empty one does not split them. */
+  /** Splits keys at another separator; an empty separator does not split them. */
   | { readonly type: 'separator-chosen'; readonly separator: ByteString }
   | { readonly type: 'sort-chosen'; readonly by: SortOrder }
   | { readonly type: 'search-begun' }
@@ -183,7 +183,9 @@ export type KeysEffect =
       /** Number of keys in the directory at `revision`; undefined unless both are known. */
       readonly total: number | undefined;
       readonly revision: number | undefined;
-      /** Keys must be read at `revision`. If it is compacted, reading fails instead of using a later one. */
+      /**
+       * Keys must be read at `revision`. If it is compacted, reading fails instead of using a later revision.
+       */
       readonly isPast: boolean;
       /** Number of children to read now. */
       readonly children: number;
@@ -193,8 +195,8 @@ export type KeysEffect =
       readonly listing: number;
       readonly children: number;
       /**
-       * The listing continues at `revision`, or at the present one if undefined. Older counts are no longer
-       * valid.
+       * The listing continues at `revision`, or at the current revision if undefined. Older counts are no
+       * longer valid.
        */
       readonly catchUp: { readonly revision: number | undefined } | undefined;
     }

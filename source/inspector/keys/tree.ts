@@ -47,7 +47,7 @@ export interface Directory {
   /** Number of the listing that reads this directory. Responses that carry another number are dropped. */
   readonly listing: number;
   /**
-   * True while the children are still those of an earlier listing, because this one has not responded yet.
+   * True while the children still come from an earlier listing, because this listing has not responded yet.
    */
   readonly isOutdated: boolean;
   /** The listing has read all children whose path sorts before this one. */

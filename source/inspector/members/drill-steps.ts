@@ -45,7 +45,7 @@ function findStatus(evidence: ClusterEvidence, name: string): MemberStatus | und
 const isSilent = (evidence: ClusterEvidence, name: string): boolean =>
   findStatus(evidence, name) === undefined;
 
-/** The leader's name, or that of the first member while there is none. */
+/** The leader's name, or the first member's name while there is no leader. */
 function nameLeader(evidence: ClusterEvidence, members: readonly OwnMember[]): string {
   return findRespondingLeader(evidence)?.member.name ?? members[0]?.name ?? '';
 }

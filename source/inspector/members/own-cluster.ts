@@ -8,7 +8,7 @@ import type { OwnCluster } from '../state/session.js';
 import { type Step, step } from '../state/step.js';
 import { type Drill, type DrillId, drills } from './drills.js';
 
-/** Members that this program has started: what their processes do, and the drill that continues. */
+/** Members that this program has started: what their processes do, and the running drill. */
 
 export interface OwnState extends OwnCluster {
   readonly dialog: OwnDialog | undefined;
@@ -18,7 +18,7 @@ export interface OwnState extends OwnCluster {
 }
 
 export type OwnDialog =
-  /** The network between one member and each other one. */
+  /** The network between one member and each other member. */
   | { readonly kind: 'network'; readonly name: string; readonly cursor: number }
   | { readonly kind: 'drills'; readonly cursor: number };
 
@@ -31,7 +31,7 @@ export interface Sign {
 export interface DrillStep {
   /** Says what happens next, and why. */
   readonly text: string;
-  /** A few words for the key that does it: `kill local3`. */
+  /** A few words for the shortcut that does it: `kill local3`. */
   readonly action: string;
   readonly orders: readonly Order[];
   readonly signs: readonly Sign[];
@@ -186,7 +186,7 @@ function beginStep(own: OwnState, evidence: ClusterEvidence | undefined, id: Dri
   );
 }
 
-/** Does what the step says, or continues to the next one. */
+/** Does what the step says, or continues to the next step. */
 function advance(own: OwnState, drill: RunningDrill, evidence: ClusterEvidence | undefined): OwnStep {
   const { id, at, phase } = drill;
   if (phase === 'ready' && drill.step !== undefined) {

@@ -26,7 +26,7 @@ import {
 } from './own-cluster.js';
 
 export interface MembersState {
-  /** The latest evidence and the one before it, to mark what changed. */
+  /** The latest evidence and the previous evidence, to mark what changed. */
   readonly evidence: ClusterEvidence | undefined;
   readonly previous: ClusterEvidence | undefined;
   readonly findings: readonly Finding[];
@@ -48,7 +48,7 @@ export interface MembersState {
    * is new.
    */
   readonly wantsCertificates: boolean;
-  /** Set if a file is shown. Its server is no cluster to judge. */
+  /** Set if a file is shown. Its server is not judged as a cluster. */
   readonly file: ShownFile | undefined;
   readonly isPast: boolean;
   /** Set if this program has started the members, and so can stop them. */
@@ -103,14 +103,14 @@ export const initialMembers: MembersState = {
 
 type MembersStep = Step<MembersState, MembersEffect>;
 
-/** The time from the end of a probe to the next one. It is longer when nothing changed for a while. */
+/** The time from the end of a probe to the next probe. It is longer when nothing changed for a while. */
 const refreshMs = 2_000;
 /** The members on this host are cheap to ask, and an election among them is over soon. */
 const ownRefreshMs = 1_000;
 const quietRefreshMs = 5_000;
 const quietAfterMs = 20_000;
 const refreshMaxMs = 30_000;
-/** Probes end between two full seconds. Without this slack the next one would be a second late. */
+/** Probes end between two full seconds. Without this slack the next probe would be a second late. */
 const slackMs = 500;
 
 export const reduceMembers: Reduce<MembersState, MembersEvent, MembersEffect> = (state, event) => {
@@ -184,7 +184,7 @@ function beginSession(
   return step(probing.state, [...probing.effects, ...follow]);
 }
 
-/** Starts a probe, unless one is running. Then the next one follows at the next full second. */
+/** Starts a probe. If a probe is running, the next probe follows at the next full second. */
 function probeNow(state: MembersState): MembersStep {
   if (state.isProbing) {
     return step({ ...state, nextProbeMs: 0 });

@@ -40,7 +40,7 @@ function compareSortKeys(one: SortKey, other: SortKey): number {
   if (one === undefined || other === undefined) {
     return Number(one === undefined) - Number(other === undefined);
   }
-  // The largest numbers are the interesting ones: restarts, sizes, the latest times.
+  // The largest numbers are the most interesting: restarts, sizes, the latest times.
   return typeof one === 'number' && typeof other === 'number'
     ? other - one
     : compareNaturally(String(one), String(other));
@@ -85,7 +85,10 @@ export function arrangeRows(
   return arrangement.sort === undefined ? shown : shown.toSorted(createCompare(table, arrangement));
 }
 
-/** The rows to show after some changed. It sorts only those, because changes come many times a second. */
+/**
+ * The rows to show after some changed. It sorts only the changed rows, because changes come many times a
+ * second.
+ */
 export function rearrangeRows(
   shown: readonly ObjectRow[],
   changes: { readonly written: readonly ObjectRow[]; readonly touched: ReadonlySet<ByteString> },

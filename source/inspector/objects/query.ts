@@ -43,8 +43,8 @@ export interface ObjectsQuery {
 }
 
 /**
- * Objects that are read at once; the user reads on, if there are more. Few of those that are read belong to one object,
- * so such a table looks at more of them. A search reads all.
+ * The number of objects that are read at once. The user can read more. Few objects belong to any one owner,
+ * so a table of related objects reads more. A search reads all objects.
  */
 export function countPart({ belonging, search }: ObjectsQuery): number {
   if (search !== undefined) {
@@ -53,10 +53,10 @@ export function countPart({ belonging, search }: ObjectsQuery): number {
   return belonging === undefined ? 5_000 : 20_000;
 }
 
-/** A search pauses when it has found so many rows, which take some 60 MB. The user searches on. */
+/** A search pauses when it has found this many rows, which take about 60 MB. The user can continue it. */
 export const foundRowsMax = 20_000;
 
-/** A table to open, by typed names. The effect finds the kind, which may be a custom one. */
+/** A table to open, by typed names. The effect finds the kind, which may be a custom resource. */
 export type QueryTarget =
   /** `argument` is a namespace, or the name of an object if the kind has no namespaces. */
   | { readonly by: 'name'; readonly name: string; readonly argument: string }
@@ -78,7 +78,7 @@ export const belongingFields: Readonly<Record<BelongingTest['kind'], readonly st
   claim: ['spec.volumes.persistentVolumeClaim'],
 };
 
-/** Creates the function that tells whether an object belongs to the one that the test names. */
+/** Creates the function that tells whether an object belongs to the owner that the test names. */
 export function createBelongingTest(test: BelongingTest): (object: KubeMap) => boolean {
   switch (test.kind) {
     case 'node':

@@ -26,7 +26,7 @@ import {
 type ObjectsStep = Step<ObjectsState, ObjectsEffect>;
 type EventOf<Type extends ObjectsEvent['type']> = Extract<ObjectsEvent, { type: Type }>;
 
-/** Most tables to go back to. */
+/** The maximum number of tables that the user can go back to. */
 const trailMax = 20;
 
 /** Time between two checks for rows that became unhealthy by waiting, in milliseconds. */
@@ -47,7 +47,7 @@ const visitOf = ({ query, cursor, arrangement, columnsSkipped }: OpenTable): Vis
 
 const notify = (text: string): Intent => ({ type: 'notify', tone: 'warning', text });
 
-/** Opens another table. The old one stays on the screen until the new one is found. */
+/** Opens another table. The old table stays on the screen until the new table is found. */
 function openTable(
   state: ObjectsState,
   root: ByteString,
@@ -60,7 +60,7 @@ function openTable(
   ]);
 }
 
-/** The tables to go back to from the next one. */
+/** The tables to go back to from the next table. */
 const trailFrom = ({ open, trail }: ObjectsState): readonly Visit[] =>
   open === undefined ? trail : [...trail, visitOf(open)].slice(-trailMax);
 
@@ -80,7 +80,7 @@ function showObjects(state: ObjectsState, event: EventOf<'show-objects'>): Objec
   return openTable(state, root, { by: 'name', name, argument }, { visit, trail: [] });
 }
 
-/** Opens a table that the current one leads to. */
+/** Opens a table that the current table leads to. */
 function goOn(state: ObjectsState, target: QueryTarget, visit = plainVisit): ObjectsStep {
   const { open } = state;
   if (open === undefined) {
@@ -128,7 +128,7 @@ function showOpened(state: ObjectsState, { run, query, selected }: EventOf<'obje
   return step(next, [], takesFocus ? [{ type: 'focus', pane: 'objects' }] : []);
 }
 
-/** Puts the cursor on its row. If the row is gone, on the one that took its place. */
+/** Puts the cursor on its row. If the row is gone, on the row that took its place. */
 function placeCursor(state: ObjectsState, open: OpenTable): ObjectsState {
   const { shown, cursor, reading } = open;
   const found = cursor === undefined ? -1 : findIndex(open, cursor);
@@ -214,7 +214,7 @@ function arrange(state: ObjectsState, open: OpenTable, change: Partial<Arrangeme
   return placeCursor(state, { ...open, arrangement, shown });
 }
 
-/** Sorts by the next column, or the previous one. After the last one the order is that of the keys again. */
+/** Sorts by the next column, or the previous one. After the last column, it sorts by key again. */
 function sortByColumn({ table, arrangement }: OpenTable, by: 1 | -1): Arrangement['sort'] {
   const columns = [undefined, ...listByPriority(table)];
   const at = columns.indexOf(arrangement.sort?.column);
@@ -326,7 +326,7 @@ export function layOutTable(
   });
 }
 
-/** The number of columns that are scrolled out after the key was pressed. */
+/** The number of columns that are scrolled out after the shortcut was pressed. */
 export const nextColumnsSkipped = ({ columns }: ObjectsState, open: OpenTable): number =>
   layOutTable(open, columns).nextSkipped;
 

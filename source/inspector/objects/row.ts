@@ -5,7 +5,6 @@ import { readLabels } from '../../kubernetes/objects/selectors.js';
 import type { Cell } from '../../kubernetes/objects/tables/table.js';
 import type { RowFilter } from './query.js';
 
-/** An object of a table. */
 export interface ObjectRow {
   readonly key: ByteString;
   readonly namespace: string;

@@ -59,7 +59,8 @@ export function createRowReader({ kind, belonging, search }: ObjectsQuery, table
         changedMs: 0,
         changedCells: [],
       };
-      // A row that may turn is kept: nothing reads it again when it does. An unreadable one is kept to be counted.
+      // A row whose health may change with time is kept, because nothing reads it again then. An unreadable
+      // row is kept to be counted.
       return isFound === undefined || row.mayTurn || row.problem !== undefined || isFound(row)
         ? row
         : undefined;

@@ -16,21 +16,19 @@ import type { RowChanges } from './rows.js';
 export type TableRead =
   | { readonly kind: 'reading'; readonly left?: number }
   | { readonly kind: 'done' }
-  /** A large kind is read in parts. `left` objects follow after those that were read. */
+  /** A large kind is read in parts. `left` objects follow after the objects that were read. */
   | { readonly kind: 'paused'; readonly left: number }
   | { readonly kind: 'failed'; readonly reason: string };
 
 /** The connection between the rows and etcd. */
 export type Following = 'starting' | 'live' | 'cut' | 'refused';
 
-/** The cost of reading a table so far. */
 export interface ReadCost {
   readonly objects: number;
   readonly bytes: number;
   readonly ms: number;
 }
 
-/** The open table. */
 export interface OpenTable {
   /** Changes and objects that carry another number are dropped. */
   readonly run: number;
@@ -65,7 +63,6 @@ export interface Visit {
   readonly columnsSkipped: number;
 }
 
-/** The open description of an object. */
 export interface Description {
   readonly key: ByteString;
   /** `pod shop/web-1` */
@@ -75,7 +72,7 @@ export interface Description {
 
 export interface ObjectsState {
   readonly open: OpenTable | undefined;
-  /** The tables that led to this one, the latest last. */
+  /** The tables that led to this table, the latest last. */
   readonly trail: readonly Visit[];
   /** The table that is being opened, and how it is to look. Undefined if none is. */
   readonly opening:
@@ -89,7 +86,7 @@ export interface ObjectsState {
   readonly description: Description | undefined;
   /** Number of the table that was asked for last. */
   readonly run: number;
-  /** The kinds of the cluster with its custom ones; undefined until they are needed. */
+  /** The kinds of the cluster, including custom resources; undefined until they are needed. */
   readonly catalog: KindCatalog | undefined;
   /** True if a file is shown, in which nothing changes. */
   readonly isFile: boolean;
@@ -212,7 +209,7 @@ export const initialObjects: ObjectsState = {
   shownKey: undefined,
 };
 
-/** The time for which ages are shown: that of the past, if it is known. */
+/** The time at which ages are computed: the shown moment's time, if it is known. */
 export const shownTimeMs = (moment: Moment | undefined, nowMs: number): number => moment?.time?.atMs ?? nowMs;
 
 export const selectedRow = ({ open }: ObjectsState): ObjectRow | undefined => open?.shown[open.cursorIndex];

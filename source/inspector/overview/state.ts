@@ -58,7 +58,7 @@ export interface OverviewState {
     | undefined;
   readonly changes: LatestChanges | undefined;
   readonly file: ShownFile | undefined;
-  /** Wall time since when no endpoint responds; undefined while one does. */
+  /** Wall time since when no endpoint responds; undefined while an endpoint responds. */
   readonly downSinceMs: number | undefined;
   /** True while the other panes show a past revision. */
   readonly isPast: boolean;
@@ -79,7 +79,7 @@ export type OverviewEvent =
   | { readonly type: 'link-followed'; readonly intents: readonly Intent[] }
   | { readonly type: 'refresh-wanted' };
 
-/** `root` is that of the registry, whose kinds are then measured apart. */
+/** `root` is the root of the registry, whose kinds are then measured separately. */
 export type OverviewEffect = { readonly type: 'measure-usage'; readonly root: ByteString | undefined };
 
 export const initialOverview: OverviewState = {

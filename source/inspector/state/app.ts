@@ -264,7 +264,7 @@ function reportRunEnd(event: AppEvent): readonly AppEvent[] {
     : [];
 }
 
-/** Shows the overview the log of Watch, so that it needs no watch of its own. */
+/** Passes the Watch pane's log to the overview, so that the overview needs no watch of its own. */
 function reportLog(
   { to, event }: AppEvent,
   { watch: { log, prefix, stream } }: AppState,
@@ -325,7 +325,10 @@ function reduceOne(state: AppState, event: AppEvent): AppStep {
   }
 }
 
-/** Most intents that one event may cause. More means that two domains keep answering each other. */
+/**
+ * The maximum number of intents that one event may cause. More means that two domains keep answering each
+ * other.
+ */
 const intentsMax = 100;
 
 /** Events that jump to another place. Moving the cursor is not a jump. */

@@ -8,7 +8,7 @@ import type { Finding } from '../../triage/finding.js';
 import type { KubernetesCheck } from '../../triage/kubernetes/check.js';
 import type { ObjectsQuery } from '../objects/query.js';
 
-/** The panes, in tab order. The index of a pane is its number key. */
+/** The panes, in tab order. The index of a pane is its number shortcut. */
 export const paneIds = [
   'overview',
   'keys',
@@ -40,7 +40,7 @@ export type Intent =
   | {
       readonly type: 'show-key';
       readonly key: Uint8Array | undefined;
-      /** The format for this value, unless the user chose another one. */
+      /** The format for this value, unless the user chose another format. */
       readonly format?: 'yaml' | 'helm';
     }
   /** Select a key in the tree, and open the directories above it. */
@@ -115,7 +115,9 @@ export type Intent =
   | { readonly type: 'kubernetes-judged'; readonly check: KubernetesCheck }
   /** The data of all members was compared. */
   | { readonly type: 'data-compared'; readonly dataCheck: DataCheck }
-  /** Offer to bring back deleted keys: this one, those around it, or those that went with it. */
+  /**
+   * Offer to bring back deleted keys: this key, the keys around it, or the keys that were deleted with it.
+   */
   | {
       readonly type: 'undelete-wanted';
       readonly key: ByteString;
@@ -140,13 +142,13 @@ export type Intent =
     }
   /** Show a plan, and carry it out after the user confirms it. */
   | { readonly type: 'confirm-plan'; readonly plan: MaintenancePlan }
-  /** Plan a change of the members. `id` is the selected one; undefined to add one. */
+  /** Plan a change of the members. `id` is the selected member; undefined to add a member. */
   | {
       readonly type: 'change-member';
       readonly change: MemberChange['kind'];
       readonly id: bigint | undefined;
     }
-  /** Select a member, such as one that does not respond. */
+  /** Select a member, such as a member that does not respond. */
   | { readonly type: 'select-member'; readonly id: bigint }
   /** Select the action that does the same as the last of these commands of etcdscope, such as `reclaim`. */
   | { readonly type: 'suggest-action'; readonly commands: readonly string[] }

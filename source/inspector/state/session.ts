@@ -8,7 +8,7 @@ import type { CommandFlags } from '../../triage/typed-command.js';
 /** A file that is shown in place of a running cluster. */
 export type ShownFile = UnreadFile | ReadFile;
 
-/** A member of the cluster that the data of a file is of. It is not asked. */
+/** A member of the cluster that a file's data comes from. It is never contacted. */
 interface FileMember {
   readonly name: string;
   readonly peerUrls: readonly string[];
@@ -29,7 +29,7 @@ export interface UnreadFile {
 
 export interface ReadFile {
   readonly kind: 'read';
-  /** Its newest revision, and the time of that if it is known. */
+  /** Its newest revision, and that revision's time if it is known. */
   readonly newest: Moment;
   /** The first revision whose changes are all there. */
   readonly firstRevision: number;

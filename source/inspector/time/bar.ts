@@ -6,7 +6,7 @@ export interface BarCursor {
   /** A position is a time or a revision, as the timeline's axis is. */
   readonly unit: 'time' | 'revision';
   readonly position: number;
-  /** Counts from the newest mark, because older ones are added while the log is read. */
+  /** Counts from the newest mark, because older marks are added while the WAL is read. */
   readonly markFromEnd: number | undefined;
 }
 
@@ -33,7 +33,7 @@ export type BarEvent =
   | { readonly type: 'timeline-read'; readonly timeline: Timeline; readonly isWhole: boolean }
   | { readonly type: 'timeline-failed'; readonly reason: string };
 
-/** The bar opens where it was left, and keeps its timeline until the new one is whole. */
+/** The bar opens where it was left, and keeps its timeline until the new timeline is complete. */
 export const openBar = (needsKeys: boolean, left: TimeBar | undefined): TimeBar => ({
   needsKeys,
   text: '',
@@ -43,7 +43,10 @@ export const openBar = (needsKeys: boolean, left: TimeBar | undefined): TimeBar 
   step: left?.step,
 });
 
-/** The last part adds the writes that bypassed the API server among the marks, so the selected one is looked up again. */
+/**
+ * The last part adds the writes that bypassed the API server among the marks, so the selected mark is looked
+ * up again.
+ */
 function keepSelection({ cursor, timeline: before }: TimeBar, { marks }: Timeline): BarCursor | undefined {
   const selected = cursor?.markFromEnd === undefined ? undefined : before?.marks.at(-1 - cursor.markFromEnd);
   const index = marks.findLastIndex(

@@ -1,4 +1,4 @@
-/** State of the Triage pane: findings, the selected one, and the comparison of all data. */
+/** State of the Triage pane: findings, the selection, and the comparison of all data. */
 
 import { clampIndex } from '../../base/text/list-window.js';
 import type { ClusterEvidence, DataCheck } from '../../triage/etcd/evidence.js';
@@ -72,9 +72,9 @@ export type TriageEffect =
   | { readonly type: 'compare-data'; readonly evidence: ClusterEvidence }
   | { readonly type: 'stop-comparing' }
   | { readonly type: 'save-store-check'; readonly isOn: boolean }
-  /** Judges Kubernetes after a probe of etcd. Only the first one reads its objects. */
+  /** Judges Kubernetes after a probe of etcd. Only the first probe reads its objects. */
   | { readonly type: 'follow-kubernetes'; readonly etcd: ClusterEvidence }
-  /** Reads its objects again. */
+  /** Reads the Kubernetes objects again. */
   | { readonly type: 'check-kubernetes' };
 
 export const initialTriage: TriageState = {
@@ -218,7 +218,10 @@ function lookAgain(state: TriageState): TriageStep {
 
 type AnyFinding = Finding<string>;
 
-/** Something that the cursor can stand on. The findings about etcd come first, then those about Kubernetes. */
+/**
+ * Something that the cursor can stand on. The findings about etcd come first, then the findings about
+ * Kubernetes.
+ */
 export interface TriageItem {
   readonly about: 'etcd' | 'kubernetes';
   /** Undefined for the lines with all that is healthy. */
@@ -263,7 +266,7 @@ export function isOpen(state: TriageState, finding: AnyFinding): boolean {
   return state.toggled.has(findingKey(state, finding)) ? !atFirst : atFirst;
 }
 
-/** Moves the cursor. Back on the worst finding, it follows that one again. */
+/** Moves the cursor. Back on the worst finding, it follows the worst finding again. */
 function moveCursorTo(state: TriageState, wanted: number): TriageState {
   const cursor = clampCursor(state, wanted);
   return { ...state, cursor, isCursorMoved: cursor > 0, scrolled: 0 };
@@ -343,7 +346,7 @@ function keepSelection(state: TriageState, next: TriageState): TriageState {
 const itemKey = (state: TriageState, { about, finding }: TriageItem): string =>
   finding === undefined ? about : `${about} ${findingKey(state, finding)}`;
 
-/** Removes findings that are new or got worse from the toggled ones, so that they are shown open. */
+/** Removes findings that are new or got worse from the toggled set, so that they are shown open. */
 function dropWorsened(state: TriageState, findings: readonly Finding[]): ReadonlySet<string> {
   const keyOfNew = (finding: Finding): string => findingKey({ ...state, findings }, finding);
   const before = new Map(state.findings.map((finding) => [findingKey(state, finding), finding.severity]));

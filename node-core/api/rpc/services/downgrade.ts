@@ -12,10 +12,10 @@ type DowngradedMember = Pick<
 >;
 
 /**
- * Checks, begins or ends the downgrade of a cluster. As in etcd, it goes to the minor version before the cluster's
- * own, and the leader carries it out: members of that version can join then.
+ * Checks, begins or ends the downgrade of a cluster. As in etcd, the target is the minor version before the
+ * cluster's version, and the leader carries out the downgrade. Members of that version can then join.
  * @returns the cluster's version, such as `3.6`
- * @throws RpcError for any other version, and in a member that runs alone for a request to begin
+ * @throws RpcError for any other version, and for a request to begin if the member runs alone
  */
 export async function downgrade(
   member: DowngradedMember,

@@ -49,7 +49,9 @@ export class GrpcStream implements StreamContext, StreamListener {
   readonly #options: GrpcOptions;
   readonly #headers: CallHeaders;
   readonly #frames: FrameReader;
-  /** Takes the client's messages. Undefined if nothing reads them, or no longer. */
+  /**
+   * Receives the client's messages. Undefined before a handler reads them, and after it has stopped reading.
+   */
   #receiver: StreamReceiver | undefined;
   readonly #closing = new CallEnd();
   #writableListener: (() => void) | undefined;

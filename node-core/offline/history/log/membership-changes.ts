@@ -1,4 +1,6 @@
-/** Tells changes of membership from the requests that etcd refused, which are in the log as well. */
+/**
+ * Distinguishes accepted membership changes from the requests that etcd refused, which are also in the WAL.
+ */
 
 import { ConfChange, type Entry } from '../../../../proto/generated/raftpb.js';
 import {
@@ -12,7 +14,7 @@ import type { CommittedLog } from '../committed-log.js';
 import type { LogMark } from '../log-history.js';
 
 type MembershipMark = Extract<LogMark, { kind: 'membership' }>;
-/** `member`: a voter or a learner. */
+/** `member` means a voter or a learner, when it is not known which. */
 type Role = 'voter' | 'learner' | 'member' | 'absent';
 
 interface Request extends MemberChange {
@@ -79,7 +81,7 @@ export class MembershipChanges {
     return marks;
   }
 
-  /** Returns undefined if the log does not show whether etcd accepted a request that was possible. */
+  /** Returns undefined if the WAL does not show whether etcd accepted a request that was possible. */
   #judge(request: Request, before: Role | undefined, isAllKnown: boolean): boolean | undefined {
     const { index, kind: change } = request;
     const memberId = request.member.id;

@@ -9,15 +9,15 @@ import { Descriptors } from './descriptors.js';
 import { type Layout, layOut } from './layout.js';
 import { Segment, unlessLost } from './segment.js';
 
-/** The term of the entries that add the first members. A snapshot of that term is a restored one. */
+/** The term of the entries that add the first members. A snapshot of that term comes from a restore. */
 const foundingTerm = 1;
 
 /**
  * Opens the WAL in a directory, and scans it back to the newest file with a committed entry.
- * @param clusterId passes over the files of other clusters
- * @param tailBytes begins with about so much of the newest file. Damage before that part then shortens the WAL's
- * beginning, not its end, which suits only the WAL of a running member.
- * @throws OfflineError if there is no log, ErrnoException
+ * @param clusterId skips the files of other clusters
+ * @param tailBytes begins with about this many bytes at the end of the newest file. Damage before that part
+ * then shortens the WAL's beginning, not its end, which suits only the WAL of a running member.
+ * @throws OfflineError if there is no WAL, ErrnoException
  */
 export function openCommittedLog(directory: string, clusterId?: bigint, tailBytes?: number): CommittedLog {
   return new LogFiles(directory, clusterId, tailBytes);
@@ -202,9 +202,9 @@ class LogFiles implements CommittedLog {
     return undefined;
   }
 
-  /** @returns false if scanned files are gone, or the newer ones do not continue them */
+  /** @returns false if scanned files are gone, or the newer files do not continue them */
   #scanNewer(): boolean {
-    // A name may stand for another file by now.
+    // A name may refer to a different file by now.
     this.#descriptors.closeAll();
     // etcd completes a file before it names the next, so the list comes before the scan.
     const names = findSegments(unlessLost(() => readdirSync(this.#directory)) ?? []);

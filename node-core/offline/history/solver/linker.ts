@@ -38,7 +38,7 @@ export class Linker {
     const step = facts.stepCount;
     const write = firstOp.get(step) + 2;
     if (guard.get(step) !== noGuard && kind.get(write) === Op.put && number.get(write) === 0) {
-      // A short cut for nearly all steps of Kubernetes.
+      // A fast path for nearly all of Kubernetes' writes.
       const before = this.#findKeyRow(key.get(write));
       facts.operand.set(write - 1, before);
       facts.lastRow.set(key.get(write), facts.addRow(Row.put, key.get(write), write, before));
@@ -259,7 +259,7 @@ export class Linker {
   }
 }
 
-/** Learns that a row is the state that a list has of its key. */
+/** Records that a row has the state that a key list shows for its key. */
 export function observe(facts: Facts, row: number, { mod, created, version }: KeyList): void {
   const key = facts.key.get(row);
   facts.learnOfRow(facts.exists, row, truthOf(mod.get(key) !== 0));

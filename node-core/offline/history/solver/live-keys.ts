@@ -35,7 +35,7 @@ export interface LiveKeys {
   readonly seenAt: Column;
   readonly lowestRevision: number;
   readonly highestRevision: number;
-  /** Undefined if the member refuses its status, or if another took over meanwhile. */
+  /** Undefined if the member refuses its status, or if another member took over meanwhile. */
   readonly brackets: { readonly first: Bracket; readonly last: Bracket } | undefined;
   /** True if authentication was seen to be off between the brackets. */
   readonly isAuthOff: boolean;
@@ -97,7 +97,10 @@ export async function readLiveKeys(
   };
 }
 
-/** A status does not read its revision and its indexes at one moment, so the revision is read between two. */
+/**
+ * A status does not read its revision and its indexes atomically, so the revision is read between two status
+ * calls.
+ */
 export async function readBracket(cluster: Cluster): Promise<{
   readonly memberId: bigint | undefined;
   readonly revision: number;

@@ -76,7 +76,10 @@ export class Program {
   readonly #caller: Column;
   readonly #callers: Caller[] = [anonymous];
   readonly #callerIds = new Map<string, number>();
-  /** By step, for large transactions: decoding one for each of its values would take quadratic time. */
+  /**
+   * By step, for large transactions: decoding the transaction for each of its values would take quadratic
+   * time.
+   */
   readonly #valueSpans = new Map<number, Uint32Array>();
   #opCount = 0;
 
@@ -160,7 +163,10 @@ export class Program {
     return copyValue(entry.data.subarray(spans[at], spans[at + 1]));
   }
 
-  /** Returns the start and the end of each operation's value in the entry's data. Decoded values are views of that. */
+  /**
+   * Returns the start and the end of each operation's value in the entry's data. Decoded values are views of
+   * that data.
+   */
   #findValueSpans(step: number, entry: Entry): Uint32Array {
     const request = decodeRequest(entry);
     const values = (request.kind === 'write' ? listValues(request.txn) : []).values();

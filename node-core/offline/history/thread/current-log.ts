@@ -1,6 +1,6 @@
 /**
- * Proves that a WAL is the one that a cluster is writing now. The cluster's id does not: a restore can keep the id,
- * and leave the old directory behind.
+ * Proves that a cluster is currently writing this WAL. The cluster id is no proof, because a restore can keep
+ * the id and leave the old directory behind.
  */
 
 import { ExpectedError } from '../../../shared/expected-error.js';
@@ -17,7 +17,7 @@ export interface ClusterPorts {
   nowMs(): number;
 }
 
-/** The WAL is of a cluster with this id, but does not end where that cluster is. */
+/** The WAL has this cluster's id, but does not end at the cluster's current position. */
 export class StaleLogError extends ExpectedError {
   override readonly name = 'StaleLogError';
 }
@@ -32,7 +32,7 @@ export const isDenied = (error: unknown): boolean =>
 export const readHeader = async ({ readLive }: ClusterPorts) =>
   (await readLive({ key: Uint8Array.of(0), countOnly: true, serializable: true })).header;
 
-/** Returns undefined for a user without the role root, whom etcd 3.6 refuses it. */
+/** Returns undefined for a user without the role root, because etcd 3.6 denies the status to such users. */
 export const readStatusIfAllowed = ({ readStatus }: ClusterPorts) =>
   readStatus().catch((error: unknown) => (isDenied(error) ? undefined : Promise.reject(error)));
 
@@ -70,7 +70,7 @@ export async function requireCurrent(
 /** Empty entries are the same in all clusters, so several are compared. */
 const comparedEntries = 16;
 
-/** Returns true if two logs have committed different requests at the end of the shorter one. */
+/** Returns true if two WALs have committed different requests at the end of the shorter WAL. */
 export function haveDiverged(one: CommittedLog, other: CommittedLog): boolean {
   const to = Math.min(one.lastIndex, other.lastIndex);
   const from = Math.max(one.firstIndex, other.firstIndex, to - comparedEntries + 1);

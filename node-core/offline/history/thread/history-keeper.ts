@@ -156,7 +156,9 @@ export class HistoryKeeper {
     }
   }
 
-  /** Returns undefined if the directory has no log of the cluster, and an error if it may have one. */
+  /**
+   * Returns undefined if the directory has no WAL of this cluster, and an error if it may have such a WAL.
+   */
   async #openLog(
     directory: string,
     clusterId: bigint | undefined,

@@ -35,7 +35,10 @@ const windowBytes = 256 << 10;
 
 export class MemberLog {
   readonly directory: string;
-  /** All count, as in a rescue: the leader may have confirmed one whose commit this member has not stored. */
+  /**
+   * All entries count, as in a rescue: the leader may have acknowledged an entry whose commit this member has
+   * not stored.
+   */
   readonly entries: EntryPlaces;
   readonly identity: MemberIdentity | undefined;
   readonly damage: string[] = [];
@@ -43,7 +46,7 @@ export class MemberLog {
   readonly knownIndex: number;
   /** True if there is evidence that the member received more than the WAL has. */
   readonly isEndLost: boolean;
-  /** True if a part of a record follows the last whole one. That alone is no damage. */
+  /** True if a part of a record follows the last complete record. That alone is no damage. */
   readonly isTorn: boolean;
   readonly hasBeginning: boolean;
   /** The newest snapshot from which etcd would start. */
@@ -98,7 +101,10 @@ export class MemberLog {
     }
   }
 
-  /** Of segments from several members, it takes those of a member that the database knows, or else of the newest. */
+  /**
+   * If the segments come from several members, uses a member that the database knows, or else the member of
+   * the newest segment.
+   */
   #openSegments({ files, directory, names, stored, firstIndex }: LogSources) {
     const all = segmentsFrom(findSegments(names), firstIndex).map(({ file: name, seq }) => {
       const file = files.open(join(directory, name));
@@ -135,7 +141,7 @@ export class MemberLog {
       this.damage.push(`The write-ahead log in ${directory} is missing.`);
       return true;
     }
-    // A repair shortens the file, and leaves a copy of the torn one.
+    // A repair shortens the file, and leaves a copy of the torn file.
     const isRepaired = names.some((name) => join(directory, name) === `${newest.path}.broken`);
     const isShort = newest.sizeBytes < walSegmentBytes;
     if (lastIndex < accepted) {

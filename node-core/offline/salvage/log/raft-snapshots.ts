@@ -7,7 +7,7 @@ import type { SourceFiles } from '../files.js';
 
 export interface RaftSnapshot {
   readonly path: string;
-  /** From the name of the file, as is the term. */
+  /** The index and the term come from the file name. */
   readonly index: number;
   readonly term: number;
   /** Undefined if the file is damaged. */
@@ -16,7 +16,7 @@ export interface RaftSnapshot {
     | undefined;
 }
 
-/** etcd keeps five. */
+/** etcd keeps five `.snap` files. */
 const snapshotsMax = 16;
 /** Only data of the v2 API makes a file larger than a few kilobytes. */
 const snapshotBytesMax = 64 << 20;

@@ -26,7 +26,7 @@ export type Request =
 
 const authChange = /^auth(?:Enable|Disable|(?:User|Role)(?:Add|Delete|Change|Grant|Revoke))/;
 
-/** A request that cannot be decoded has changed nothing, for etcd could not apply it either. */
+/** A request that cannot be decoded has changed nothing, because etcd could not apply it either. */
 export function decodeRequest(entry: Entry): Request {
   if (entry.type === EntryType.EntryConfChange) {
     return { kind: 'cluster' };

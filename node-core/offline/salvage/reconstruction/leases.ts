@@ -10,9 +10,9 @@ interface Logged {
 }
 
 export class Leases {
-  /** True if no lease exists besides those that are known. */
+  /** True if every existing lease is known. */
   areAllKnown: boolean;
-  /** True if the stored leases that the log does not grant are certain to exist. */
+  /** True if the stored leases that the WAL does not grant are certain to exist. */
   trustsStored = false;
   readonly #stored: ReadonlyMap<bigint, LeaseRecord>;
   readonly #isStoredWhole: boolean;
@@ -39,7 +39,7 @@ export class Leases {
     return [...ids].flatMap((id) => (this.#logged.get(id) ?? { record: this.#stored.get(id) }).record ?? []);
   }
 
-  /** Returns true if the database should have a lease that a key has, and the log does not show it either. */
+  /** Returns true if the database should have a lease that a key has, and the WAL does not show it either. */
   isLacking(id: bigint): boolean {
     return this.#isStoredWhole && !this.#stored.has(id) && this.#logged.get(id)?.record === undefined;
   }
@@ -86,7 +86,7 @@ export class Leases {
   /**
    * Compares with the database, after the last entry that it has.
    * @param isDoubted true if its leases are known to be outdated
-   * @returns false if they contradict the log
+   * @returns false if they contradict the WAL
    */
   settle(isDoubted: boolean): boolean {
     // etcd 3.4 may store a later change of a lease without counting its entry.

@@ -76,7 +76,7 @@ export function buildReconstructed(building: Building): Result {
   return { state: building.openStores(packed), tally, sources, doubts };
 }
 
-/** Counts the keys by their state, and lists those to serve by ascending revision. */
+/** Counts the keys by their state, and lists the keys to serve by ascending revision. */
 function sortKeys(
   { examination, choice, includesGuesses }: Building,
   { ledger }: Reconstruction,
@@ -160,7 +160,10 @@ function findNewestPut({ rows }: Pick<StoredState, 'rows'>): number {
   return newest;
 }
 
-/** The last leaf changes most often. In a damaged file it may be an older one, and only the WAL would show that. */
+/**
+ * The last leaf changes most often. In a damaged file it may be an older version, and only the WAL would show
+ * that.
+ */
 function doubtEnd(state: StoredState): StoredState {
   const { changes, rows, holes } = state;
   // No parent vouches for the root. An older page in its place hides most of the tree, on both sides.
@@ -191,7 +194,7 @@ function collectRemnants(
   remnants: Remnants,
   wrongRows: readonly number[],
 ): SalvageSource[] {
-  // The rows of the member's database that must not be offered: those that are in use, and those that are wrong.
+  // The rows of the member's database that must not be offered: the rows in use, and the wrong rows.
   const isTaken = new Uint8Array(census?.rows.length ?? 0);
   for (const row of state.rows === census?.rows ? state.changes : []) {
     isTaken[row] = 1;
@@ -269,7 +272,10 @@ function findHighestRevision(
   return revisions.reduce((most, revision) => Math.max(most, revision), highest);
 }
 
-/** Watchers must list the keys again, for the history is gone. An empty change sets the revision, as in a restore. */
+/**
+ * Watchers must list the keys again, because the history is gone. An empty change sets the revision, as in a
+ * restore.
+ */
 function markCompacted({ backend }: Building, revision: number): void {
   backend.put('meta', metaKeys.scheduledCompaction, encodeCompactRevision(revision - 1));
   backend.put('meta', metaKeys.finishedCompaction, encodeCompactRevision(revision - 1));

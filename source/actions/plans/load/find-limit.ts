@@ -3,7 +3,7 @@ import { formatList } from '../../../triage/etcd/responding-members.js';
 import type { LoadFigures } from './load-figures.js';
 
 /**
- * Reads the figures of a load test and of the members' metrics for the operator. Limits and advice are those of
+ * Interprets the results of a load test and the members' metrics. Limits and advice come from
  * etcd's documentation (FAQ, tuning, hardware).
  */
 
@@ -13,7 +13,7 @@ export interface MemberSpeed {
   readonly name: string;
   /** The p99 of WAL fsyncs, in milliseconds. The same holds for the other times. */
   readonly logMs: number | undefined;
-  /** The same from the start of the member to that of the test. */
+  /** The p99 of WAL fsyncs between the start of the member and the start of the test. */
   readonly logBeforeMs: number | undefined;
   readonly databaseMs: number | undefined;
   /** The slowest round trip to another member. */
@@ -41,21 +41,20 @@ export interface LoadLimit {
   readonly part: 'disk' | 'network' | 'way' | 'processors' | 'this-host' | 'none' | 'unknown';
   /** Safe text. */
   readonly text: string;
-  /** Advice, the best first. */
+  /** Advice, most useful first. */
   readonly help: readonly string[];
 }
 
 /** The limits of a disk that is fast enough for etcd. */
 const logMaxMs = 10;
 const databaseMaxMs = 25;
-/** Above this a program has no time left for more writes. */
+/** Above this CPU utilization, a process has no time left for more writes. */
 const busyMax = 0.8;
-/** A part that takes less than this part of a write is not what it waits for. */
+/** A part that takes less than this share of a write's time is not the bottleneck. */
 const shareMin = 0.3;
-/** Shorter round trips are those of a local network. */
+/** Shorter round trips indicate a local network. */
 const roundTripMinMs = 5;
 
-/** The evidence of a load test. */
 export interface MeasuredLoad {
   readonly figures: LoadFigures;
   readonly members: readonly MemberSpeed[];
@@ -65,7 +64,7 @@ export interface MeasuredLoad {
   readonly isPassed: boolean;
 }
 
-/** Finds what a write waited for. */
+/** Finds the bottleneck of the writes. */
 export function findLimit(load: MeasuredLoad): LoadLimit {
   const { members } = load;
   const limit = findSlowestPart(load);

@@ -19,11 +19,10 @@ export interface LoadFacts {
 
 export interface ExistingKeys {
   readonly count: number;
-  /** The seconds until etcd removes the first of them. Undefined when it has no lease. */
+  /** The seconds until etcd removes the first of these keys. Undefined when it has no lease. */
   readonly leftSeconds: number | undefined;
 }
 
-/** Plans to write a load, measure it and remove its keys. */
 export function planLoad({ evidence, contextName, existing }: LoadFacts, options: LoadOptions): PlanResult {
   const voters = { ...evidence, members: findVoters(evidence) };
   const members = listPlanMembers(voters);

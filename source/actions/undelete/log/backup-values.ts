@@ -1,4 +1,4 @@
-/** Takes values that the log lacks from the newest backup that has them. */
+/** Takes values that the WAL lacks from the newest backup that has them. */
 
 import { basename } from 'node:path';
 import type { ByteString } from '../../../base/bytes/byte-string.js';
@@ -20,13 +20,13 @@ export interface WantedValue extends KeyAt {
   readonly modRevision: number;
   /** The stored bytes, if the history has them. Only their source is wanted then. */
   readonly value?: Uint8Array;
-  /** Undefined if the log does not show the key's deletion. */
+  /** Undefined if the WAL does not show the key's deletion. */
   readonly deletedAt: number | undefined;
 }
 
 /**
- * A value of a backup is the wanted one, or is known to be older, or may be either. An `unproven` one is the wanted one
- * unless a restore has discarded the backup's history.
+ * A value from a backup is the wanted value, or is known to be older, or may be either. An `unproven` value
+ * is the wanted value unless a restore has discarded the backup's history.
  */
 export type Freshness = 'current' | 'unproven' | 'older' | 'unknown';
 

@@ -32,7 +32,6 @@ interface KeySection {
   readonly lines: readonly { readonly keys: string; readonly description: string }[];
 }
 
-/** The manual page, in the mdoc language of man pages. */
 export function manualPage(contents: ManualContents): string {
   const { version, date, inspector, commands, connectionFlags, informationFlags, keys } = contents;
   const day = new Date(date).toLocaleDateString('en-US', { dateStyle: 'long', timeZone: 'UTC' });

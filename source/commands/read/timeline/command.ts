@@ -56,7 +56,7 @@ export const timelineCommand: Command = {
     return withClient({ ...invocation, canReadFile: true }, async (client, target) => {
       const timeline = await readCommandTimeline(since, client, target, io);
       const findings = runRule(bypassRule, timeline);
-      // All suggested commands read the same past.
+      // All suggested commands must read the same history, so they repeat these flags.
       const ofPast = formatFileFlags([pastBackupsFlag, identityFlag], flags);
       const commandFlags = {
         ...target.commandFlags,

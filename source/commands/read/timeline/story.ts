@@ -99,7 +99,7 @@ function formatChart(timeline: Timeline, { columns, isAscii }: StoryView): reado
   ];
 }
 
-/** Keeps the most important marks, and of equal ones the newest. */
+/** Keeps the most important marks, and the newest among equally important marks. */
 function selectMarks({ marks }: Timeline, marksMax: number): readonly TimelineMark[] {
   const ranked = marks.toReversed().sort((one, other) => rankMark(one.kind) - rankMark(other.kind));
   const kept = new Set(ranked.slice(0, marksMax));

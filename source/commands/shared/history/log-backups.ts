@@ -67,7 +67,10 @@ export class LogBackups {
     return { ...sources, backups: paths };
   }
 
-  /** It is usual that a backup which the operator has not named is compressed, or older than a restore. */
+  /**
+   * A backup that the operator did not name is often compressed or older than a restore, so that gets no
+   * warning.
+   */
   reportFault({ path, reason }: BackupFault): void {
     const backup = this.#unreported.get(path);
     if (backup !== undefined && (backup.isGiven || (reason !== 'foreign' && reason !== 'unreadable'))) {
@@ -98,7 +101,7 @@ export class LogBackups {
   }
 }
 
-/** Returns when the oldest file of the first log that exists was last written. */
+/** Returns when the oldest file of the first WAL that exists was last written. */
 async function findReach(walDirectories: readonly string[]): Promise<number | undefined> {
   for (const directory of walDirectories) {
     const [oldest] = (await readdir(directory).catch(() => []))

@@ -109,7 +109,7 @@ function describeServed(directory: string, backups: FoundBackups, keptName?: str
 
 /**
  * A unit or manifest may name a directory that its running member does not use yet, so processes come first.
- * @returns the directories of each search, or undefined for one that did not end
+ * @returns the directories of each search, or undefined for a search that did not end
  */
 function findHostLogs(
   host: HostFiles,

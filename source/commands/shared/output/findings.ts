@@ -72,7 +72,10 @@ function findingsText(
   ].join('\n')}\n`;
 }
 
-/** After a problem only their number follows, so that its cause and remedy stay on a screen of 24 rows. */
+/**
+ * After a problem, only the number of passed checks follows, so that the cause and the remedy stay on a
+ * 24-row screen.
+ */
 function formatPassed(findings: readonly Finding<string>[], columns = 100): readonly string[] {
   const margin = '    ';
   const passed = findings.filter(isPassed);

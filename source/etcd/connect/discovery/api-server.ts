@@ -14,7 +14,6 @@ import { findService } from './system-service.js';
 const program = 'kube-apiserver';
 const source = 'API server';
 
-/** The API server of this host, and its settings. */
 export interface ApiServer {
   /** The file that describes it: `API server manifest /etc/…`. */
   readonly evidence: string;

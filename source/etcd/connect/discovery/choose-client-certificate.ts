@@ -38,7 +38,7 @@ export async function chooseClient(
 }
 
 /**
- * Lists the pairs that etcd would refuse, whichever pair is used. Missing and expired ones are reported
+ * Lists the pairs that etcd would refuse, whichever pair is used. Missing and expired pairs are reported
  * elsewhere.
  */
 export async function findPairProblems(

@@ -153,7 +153,7 @@ export async function findMember(host: HostFiles): Promise<HostEtcd | undefined>
   return undefined;
 }
 
-/** Reads how the member is started. undefined when the files do not say it. */
+/** Reads how the member is started. undefined when the files do not say. */
 export async function findMemberSetup(host: HostFiles, etcd: HostEtcd): Promise<MemberSetup | undefined> {
   for (const place of places) {
     const candidate = await ignoreUnreadable(place.detect(host));

@@ -29,7 +29,10 @@ export class RancherFlags {
     this.#prefix = `${name.toUpperCase()}_`;
   }
 
-  /** Returns the value of a flag (`--data-dir`), else of its variable (`K3S_DATA_DIR`). An empty one is not set. */
+  /**
+   * Returns the value of a flag (`--data-dir`), else of its variable (`K3S_DATA_DIR`). An empty value counts
+   * as not set.
+   */
   get(flag: string): string | undefined {
     const variable = this.#prefix + flag.toUpperCase().replaceAll('-', '_');
     return this.#values.get(flag)?.at(-1) || this.variables.get(variable) || undefined;
@@ -60,7 +63,7 @@ export async function readRancherFlags(host: HostFiles, name: 'k3s' | 'rke2'): P
       filesWithServer.push(file);
     }
   }
-  // Flags on the command line override those in files, and both override variables.
+  // Flags on the command line override flags in files, and both override variables.
   const merged = new Map([...values, ...typed]);
   const usualUnit = name === 'k3s' ? name : 'rke2-server';
   return new RancherFlags(merged, variables, name, {
@@ -98,7 +101,7 @@ async function readUsualVariables(host: HostFiles, name: 'k3s' | 'rke2'): Promis
   return parseEnvironmentFile(texts.join('\n'));
 }
 
-/** Adds the flags of a file. They override earlier ones, unless a `+` after the name adds to them. */
+/** Adds the flags of a file. They override earlier flags, unless a `+` after the name adds to them. */
 function mergeFile(values: Map<string, readonly string[]>, file: YamlValue | undefined): void {
   for (const [key, value] of file instanceof Map ? file : []) {
     const name = key.replace(/\+$/u, '');

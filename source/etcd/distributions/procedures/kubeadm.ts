@@ -20,8 +20,9 @@ const pki = '/etc/kubernetes/pki/etcd';
 const config = '--config=kubeadmcfg.yaml';
 
 /**
- * Follows "Set up a High Availability etcd Cluster with kubeadm". The guide makes all certificates on one host and
- * deletes them there in between, which would break a member that runs. So the new host makes its own.
+ * Follows "Set up a High Availability etcd Cluster with kubeadm". The guide makes all certificates on one
+ * host and deletes them there in between, which would break a running member. So the new host makes its own
+ * certificates.
  */
 export function describeExternalJoin(
   { member }: NewHost,

@@ -23,8 +23,8 @@ const tagRequests = 16;
 const clockSkewMs = 60_000;
 
 /**
- * Finds the chain that Gardener would restore from a directory, or the one that ends with a delta. The tags are read
- * of that chain only.
+ * Finds the chain that Gardener would restore from a directory, or the chain that ends with a given delta.
+ * Only that chain's tags are read.
  * @returns undefined for a directory without Gardener's files
  * @throws ArchiveError, S3Error
  */

@@ -42,19 +42,20 @@ export interface Merged extends Route<BackupPart> {
 }
 
 /**
- * Deltas have no grants, so the TTL of a lease that is younger than the full snapshot is unknown. Without its lease a key
- * would never expire, and etcd would crash at a put that keeps the lease. An hour is the TTL of Kubernetes' Events, and
- * gives other owners time to renew theirs.
+ * Deltas have no grants, so the TTL of a lease that is younger than the full snapshot is unknown. Without its
+ * lease a key would never expire, and etcd would crash at a put that keeps the lease. An hour is the TTL of
+ * Kubernetes' Events, and gives other owners time to renew their leases.
  */
 export const newLeaseSeconds = 3600;
 
-/** Deltas up to this size are fetched before their turn. Larger ones are streamed. */
+/** Deltas up to this size are fetched before their turn. Larger deltas are streamed. */
 const prefetchedBytesMax = 2 << 20;
 const prefetchedDeltas = 16;
 
 /**
- * Merges the deltas up to a revision that none has intact, or about which two disagree.
- * @param full the chain's full snapshot. The caller has checked its SHA-256; without one, the result gets none
+ * Merges the deltas up to a revision that no delta has intact, or on which two deltas disagree.
+ * @param full the chain's full snapshot. The caller has checked its SHA-256; without one, the result gets
+ * none
  * @param target an empty file in `$TMPDIR`, open for reading and writing
  * @throws ArchiveError, the errors of a damaged database and of reading a delta, and the reason of the signal
  */
@@ -169,7 +170,10 @@ class Merge {
     }
   }
 
-  /** The position in the Raft log is unknown. With that of the full snapshot, a replay would apply the deltas again. */
+  /**
+   * The position in the Raft log is unknown. With the full snapshot's position, a replay would apply the
+   * deltas again.
+   */
   async *#readMeta(): AsyncGenerator<DatabaseEntry, void> {
     for await (const { key, value } of this.#readBucket('meta')) {
       yield { key, value: metaKeys.consistentIndex.equals(key) ? encodeCounter(0) : value };
@@ -248,7 +252,7 @@ function limitSize(file: GuardedFile, roomBytes: number): OutputFile {
 class Changes {
   readonly #living = new LivingKeys();
   readonly #storedLeases: ReadonlySet<bigint>;
-  /** The leases that are not stored, by a hash of each existing key that has one. */
+  /** The leases that are not stored, by a hash of each existing key that has such a lease. */
   readonly #newLeases = new Map<string, bigint>();
   #revision = 0;
   #sub = 0;
@@ -269,7 +273,8 @@ class Changes {
 
   /**
    * Returns the record that etcd has stored for an event.
-   * @throws DamagedDeltaError if the event contradicts the earlier changes, as those of another cluster soon do
+   * @throws DamagedDeltaError if the event contradicts the earlier changes, which soon happens with another
+   * cluster's events
    */
   record({ isDeletion, kv }: DeltaEvent): DatabaseEntry {
     const { key, modRevision, createRevision, version, lease } = kv;

@@ -99,7 +99,7 @@ function refusedView(
 }
 
 /**
- * Draws the failed checks. They stand at the top, because the list of all checks is below a plan that may be
+ * Draws the failed checks. They are at the top, because the list of all checks is below a plan that may be
  * longer than the screen.
  */
 function obstacleRows({ checks }: MaintenancePlan, width: number): readonly Row[] {

@@ -56,7 +56,7 @@ export function runningView(
   };
 }
 
-/** The reason why a step waits stands below the steps, because it may be long. */
+/** The reason why a step waits is shown below the steps, because it may be long. */
 function describeWait(progress: StepProgress): readonly string[] {
   if (progress.kind === 'checking') {
     return progress.obstacle === undefined ? [] : [`Waiting for up to a minute: ${progress.obstacle}`];

@@ -32,7 +32,7 @@ function showNeighbourPane(state: AppState, by: 1 | -1): readonly AppEvent[] {
   return showPane(state, tabbed.at((tabbed.indexOf(focus) + by) % tabbed.length) ?? focus);
 }
 
-/** One number key per pane. The help lists them as a single line. */
+/** One number shortcut per pane. The help lists them as a single line. */
 export const numberedBindings: readonly AppBinding[] = paneIds.map((pane) => ({
   keys: [paneKey(pane)],
   action: `app.show-${pane}`,
@@ -51,8 +51,8 @@ const returnToNow: readonly AppEvent[] = [
 ];
 
 /**
- * The first escape dismisses the notice. The next one returns to the table of objects, if the pane was reached from
- * there. The last one ends the search for a moment, or returns from the past to now.
+ * The first escape dismisses the notice. The next escape returns to the table of objects, if the pane was
+ * reached from there. The last escape ends the search for a moment, or returns from the past to now.
  */
 function leaveNoticeOrPast(state: AppState): readonly AppEvent[] {
   const dismissed = dismissNotice(state);

@@ -24,7 +24,7 @@ import { handleQuestionKey } from './quit-question.js';
 import { handleReaderKey } from './reader.js';
 import { explainUnusedKey, findAdvice } from './unused-key.js';
 
-/** True while keys type text: a command, a filter, the name of a cluster. */
+/** True while key presses type text: a command, a filter, or the name of a cluster. */
 export function isTyping(state: AppState): boolean {
   return (
     state.ui.palette !== undefined ||
@@ -68,7 +68,8 @@ function handlePaneKey<Id extends PaneId>(
 }
 
 /**
- * Returns the events of a pane's key, whether the pane is focused or not; none if the pane has no such key.
+ * Returns the events of a pane's shortcut, whether the pane is focused or not; none if the pane has no such
+ * shortcut.
  */
 export function runPaneBinding<Id extends PaneId>(
   state: AppState,
@@ -106,7 +107,7 @@ function handleDialogKey<Id extends DialogHostId>(
   return typeIntoField(state, id, press) ?? runBinding(state, id, bindings, press) ?? scrollByLetter(press);
 }
 
-/** The other list keys scroll a dialog, unless the dialog uses them itself. */
+/** The other list shortcuts scroll a dialog, unless the dialog uses them itself. */
 function scrollByLetter(press: KeyPress): readonly AppEvent[] {
   const by = findListStep(press);
   return by === undefined ? [] : [{ to: 'ui', event: { type: 'dialog-scrolled', by } }];
@@ -164,10 +165,10 @@ function isDisabled<Id extends PaneId>(state: AppState, id: Id, press: KeyPress)
   return findBinding(offeredBindings(pane.bindings, state[id]), press)?.disabled?.(state[id]) !== undefined;
 }
 
-/** Keys that always work, also in dialogs and text fields. */
+/** Shortcuts that always work, also in dialogs and text fields. */
 const freeKeys = ['ctrl+c', 'ctrl+l', 'ctrl+z'];
 
-/** Keys that work when the terminal is too small to show anything. */
+/** Shortcuts that work when the terminal is too small to show anything. */
 const blindKeys = ['q', ...freeKeys];
 
 const escapePress: KeyPress = { name: 'escape', text: '' };

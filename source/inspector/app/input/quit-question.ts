@@ -62,7 +62,8 @@ function stopAndWait(): readonly AppEvent[] {
 }
 
 /**
- * Returns the events of a key press while the question is open. Only the keys of the answers do something.
+ * Returns the events of a key press while the question is open. Only the shortcuts for the answers have an
+ * effect.
  */
 export function handleQuestionKey(press: KeyPress): readonly AppEvent[] {
   return answers.find(({ keys: [key] }) => key === press.name)?.events() ?? [];

@@ -9,7 +9,7 @@ import type { PaneId } from '../../state/intent.js';
 import { type PaneOf, panes } from '../layout/panes.js';
 import { listTabbedPanes, paneKey } from '../layout/tabs.js';
 
-/** What a key does in one pane. */
+/** What a shortcut does in one pane. */
 interface Use {
   /** `Value (2)` */
   readonly place: string;
@@ -36,7 +36,7 @@ function findUse<Id extends PaneId>(state: AppState, id: Id, press: KeyPress): r
   return [{ place: `${name} (${paneKey(id)})`, description, condition }];
 }
 
-/** With descriptions the text may take about this many rows. A longer one names only the panes. */
+/** With descriptions the text may take about this many rows. A longer text names only the panes. */
 const rowsMax = 2;
 
 /** What to press in place of a shortcut from k9s or lazygit, by pane and shortcut. */

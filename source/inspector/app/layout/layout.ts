@@ -3,7 +3,7 @@ import type { PaneId } from '../../state/intent.js';
 import type { UiState } from '../../ui/reduce.js';
 import { listNoticeRows } from './notices.js';
 
-/** Places the panes on the screen: one at a time on small terminals, a dashboard on large ones. */
+/** Places the panes on the screen: one at a time on small terminals, a dashboard on large terminals. */
 
 /** The place of a pane with its frame, in cells from the upper left corner of the screen. */
 export interface Placement extends ScreenRoom {

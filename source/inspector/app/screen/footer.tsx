@@ -38,7 +38,7 @@ export function Footer({ columns }: FooterProps): ReactNode {
   );
 }
 
-/** The hints of these bindings always stand at the right end. */
+/** The hints of these bindings are always at the right end. */
 const isPinned = ({ action }: AppBinding): boolean =>
   ['app.command', 'app.help', 'app.quit'].includes(action);
 const pinnedBindings = globalBindings.filter(isPinned);

@@ -23,11 +23,10 @@ function DomainPane<Id extends PaneId>({ id, ...slot }: PaneSlotProps & { readon
 
 const MemoizedPane = memo(DomainPane);
 
-/** No pane has the focus while a dialog or the palette takes the keys. */
+/** No pane has the focus while a dialog or the palette takes the keyboard input. */
 const selectFocusedPane = (state: AppState): PaneId | undefined =>
   findDialogHost(state) === undefined && state.ui.palette === undefined ? state.ui.focus : undefined;
 
-/** The visible panes. */
 export function PaneGrid(): ReactNode {
   const options = useAppState(({ ui }) => selectLayoutOptions(ui), areShallowEqual);
   const focused = useAppState(selectFocusedPane);

@@ -15,7 +15,7 @@ import { Overlays } from './overlays.js';
 import { PaneGrid } from './pane-grid.js';
 import { StatusLine } from './status-line.js';
 
-/** Fills the terminal. Later children cover earlier ones. */
+/** Fills the terminal. Later children cover earlier children. */
 export function Screen(): ReactNode {
   const screen = useAppState(({ ui: { columns, rows } }) => ({ columns, rows }), areShallowEqual);
   if (arrangementFor(screen) === 'too-small') {

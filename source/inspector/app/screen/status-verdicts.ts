@@ -47,8 +47,9 @@ function verdictRow(verdict: ShownVerdict, name: string | undefined, width = Num
 }
 
 /**
- * Shows etcd's verdict, and that of Kubernetes if there is one. Where both do not fit, the worse one keeps its
- * reason, and the other only its sign. If both are equally bad, etcd keeps its reason, because Kubernetes depends on etcd.
+ * Shows etcd's verdict, and the Kubernetes verdict if there is one. If both do not fit, the worse verdict
+ * keeps its reason, and the other only its sign. If both are equally bad, etcd keeps its reason, because
+ * Kubernetes depends on etcd.
  * @param reserved cells that the reason of Kubernetes leaves free for etcd's figures
  */
 export function verdictsRow(

@@ -14,7 +14,8 @@ import type { KeysEvent } from '../reduce.js';
 import type { KeyChange } from '../tree.js';
 
 /**
- * Most changes that wait for the tree. Beyond it, they are dropped and the tree learns that it missed some.
+ * The maximum number of changes that wait for the tree. Beyond it, they are dropped and the tree learns that
+ * it missed some.
  */
 const waitingMax = 20_000;
 
@@ -61,7 +62,7 @@ export class KeysFeed {
     }
   }
 
-  /** @param isOwn true if the refusal is that of a granted range */
+  /** @param isOwn true if the refusal concerns a granted range */
   #followGrants({ grants = [], message: reason }: EtcdError, isOwn: boolean): void {
     const readable = joinGrants(grants, 'mayRead');
     const spans = JSON.stringify(readable);
@@ -85,7 +86,7 @@ export class KeysFeed {
     }
   }
 
-  /** Ends the feed. The tree is read again once the next one is live. */
+  /** Ends the feed. The tree is read again once the next feed is live. */
   #restart(reason: string): void {
     this.#flush();
     this.#granted?.ending.abort();

@@ -28,7 +28,7 @@ type Dispatch = (event: KeysEvent) => void;
 class KeysRuns {
   readonly #services: Services;
   readonly #ports: ListingPorts;
-  /** The same, but their responses about the past may be a preview. */
+  /** Like the listing ports, but responses about the past may be a preview. */
   readonly #treePorts: ListingPorts;
   readonly #roots: readonly ByteString[];
   readonly #listings = new Map<number, ListingRun>();

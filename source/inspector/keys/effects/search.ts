@@ -129,7 +129,7 @@ export class KeysSearchRun {
     }
   }
 
-  /** Starts a search on the server, or continues the one that was interrupted. */
+  /** Starts a search on the server, or continues the interrupted search. */
   async searchAll({ wide, extent, goesOn }: EffectOf<'search-all'>, dispatch: Dispatch): Promise<void> {
     const signal = this.#begin();
     const job = goesOn ? this.#job : undefined;

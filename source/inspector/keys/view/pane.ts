@@ -32,7 +32,7 @@ function costText(state: KeysState): string {
   return ` · ${duration(cost.ms)} read · ${formatCount(cost.requests, 'request')}`;
 }
 
-/** The oldest revision that can be shown, because compacted ones cannot be read. */
+/** The oldest revision that can be shown, because compacted revisions cannot be read. */
 function edgeText({ moment, oldest }: KeysState): string {
   if (moment === undefined || oldest === undefined) {
     return '';

@@ -39,7 +39,7 @@ export const runMembersEffect: RunEffect<MembersEffect, MembersEvent, Services> 
     // The first screen does not wait for a walk over all pages.
     const task = { isThorough: previous?.start !== undefined, signal: services.signal };
     const examined = await addStartEvidence(reported, known, services.readHost, task);
-    // Nor does it wait for former members, most of which are gone.
+    // The first screen does not wait for former members either, most of which are gone.
     const withHost =
       previous === undefined && listSuspects(examined).length === 0
         ? examined
@@ -78,7 +78,7 @@ async function recall(
   return { ...evidence, stores: checks.evidence };
 }
 
-/** The first verdict waits for neither the metrics nor the log. */
+/** The first verdict waits for neither the metrics nor the WAL. */
 async function reportFirstProbe(
   evidence: ClusterEvidence,
   services: Services,

@@ -37,8 +37,8 @@ export interface MemberCells {
 }
 
 /**
- * The evidence that is shown. Shortly after new evidence came, `before` has the previous one, to mark what
- * changed.
+ * The evidence that is shown. Shortly after new evidence came, `before` has the previous evidence, to mark
+ * what changed.
  */
 export interface MembersStyle {
   readonly evidence: ClusterEvidence;

@@ -4,7 +4,7 @@ import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { Description } from '../state.js';
 
-/** Longer labels stand in a line of their own. `PodReadyToStartContainers` has this width. */
+/** Longer labels get a line of their own. `PodReadyToStartContainers` has this width. */
 const labelMax = 25;
 const indentWidth = 2;
 
@@ -31,7 +31,8 @@ export function partRows({ title, rows }: Description['parts'][number], columns:
 
 /**
  * Wraps a text whose lines begin at column `at`.
- * @param hang blanks before all lines but the first, next to those that the text begins with: YAML keeps its levels
+ * @param hang blanks before all lines but the first, in addition to the text's own indentation, so that YAML
+ * keeps its levels
  */
 function textRows(text: string, hang: number, at: number, columns: number): readonly Row[] {
   const level = hang === 0 ? '' : (/^ */u.exec(text)?.[0] ?? '');

@@ -7,7 +7,7 @@ import { membersSection } from './members.js';
 import { objectSections } from './objects.js';
 import { describeAll, findWorst, listJudged, listProblems, verdictSection } from './verdicts.js';
 
-/** An item with the label of its section, which only the first one has. */
+/** An item with the label of its section, which only the section's first item has. */
 export interface PlacedItem extends Item {
   readonly label: string;
 }

@@ -5,7 +5,7 @@ import type { OverviewEvent, OverviewState } from '../state.js';
 import { type Arrangement, arrange } from './arrange.js';
 import { snapshotLink } from './verdicts.js';
 
-/** The palette also runs the keys of a pane that was never shown. */
+/** The palette also runs the shortcuts of a pane that was never shown. */
 const arrangeShown = (state: OverviewState): Arrangement =>
   arrange(state, state.room ?? { columns: 77, rows: 19 });
 

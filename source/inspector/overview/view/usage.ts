@@ -149,7 +149,7 @@ function listUnused(
 const sizeWidth = 10;
 const keysWidth = 15;
 
-/** The bars show shares of all parts, also of those without a row. */
+/** The bars show shares of all parts, including parts without a row. */
 function createRowDrawer(parts: readonly Part[], width: number): (part: Part) => Row {
   const total = sum(parts, weigh);
   const room = width - hintWidth(width) - sizeWidth - keysWidth - 2;

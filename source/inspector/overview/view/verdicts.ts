@@ -126,7 +126,7 @@ export function findWorst(all: readonly Judged[]): Judged | undefined {
     .toSorted((a, b) => severityOrder.indexOf(a.severity) - severityOrder.indexOf(b.severity))[0];
 }
 
-/** One verdict for all subjects. It names only those that it is true of. */
+/** One verdict for all subjects. It names only the subjects to which it applies. */
 export function describeAll(all: readonly Judged[]): Statement {
   const severity = findWorst(all)?.severity ?? 'unknown';
   const alike = all.filter(

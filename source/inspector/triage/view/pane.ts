@@ -28,7 +28,9 @@ import {
   type TriageState,
 } from '../reduce.js';
 
-/** Scrolls a finding that is longer than the pane, then goes to the next one. Up goes back the same way. */
+/**
+ * Scrolls a finding that is longer than the pane, then goes to the next finding. Up goes back the same way.
+ */
 const moveDown = (state: TriageState): readonly TriageEvent[] =>
   selectVisiblePart(state, state.room).isCutOff
     ? [{ type: 'finding-scrolled', by: 1 }]
@@ -37,7 +39,7 @@ const moveDown = (state: TriageState): readonly TriageEvent[] =>
 const moveUp = ({ scrolled }: TriageState): readonly TriageEvent[] =>
   scrolled > 0 ? [{ type: 'finding-scrolled', by: -1 }] : [{ type: 'cursor-moved', by: -1 }];
 
-/** Findings differ in height. Counts those that fill the pane from the cursor on, in one direction. */
+/** Findings differ in height. Counts the findings that fill the pane from the cursor on, in one direction. */
 function countFindingsOnPage(state: TriageState, direction: -1 | 1): number {
   const items = itemsOf(state, state.room.columns);
   const ahead = direction > 0 ? items.slice(state.cursor) : items.slice(0, state.cursor).toReversed();
@@ -208,7 +210,7 @@ function ageText({ probedAtMs, durationMs }: ClusterEvidence, nowMs: number): st
   return ageMs < 5_000 ? 'checked just now' : `checked ${duration(ageMs)} ago`;
 }
 
-/** Returns the lines of each item that the cursor can select. Those of Kubernetes begin with a heading. */
+/** Returns the lines of each item that the cursor can select. The Kubernetes items begin with a heading. */
 function itemsOf(state: TriageState, width: number): readonly (readonly PaneLine[])[] {
   const items = listItems(state);
   const firstOfKubernetes = items.findIndex(({ about }) => about === 'kubernetes');
@@ -258,7 +260,7 @@ function describeCheck(check: KubernetesCheck): Row {
 const indent = '  ';
 const detailIndent = '    ';
 const labelWidth = 16;
-/** Blanks between a title and its code or rule. With one, both read as a sentence. */
+/** Blanks between a title and its code or rule. With a single blank, both would read as a sentence. */
 const ruleGap = 3;
 
 function findingLines(
@@ -346,8 +348,8 @@ interface VisiblePart {
 }
 
 /**
- * Returns the lines around the selected finding. If there are earlier ones, they get the first third of the
- * room, unless the selected one needs it.
+ * Returns the lines around the selected finding. If there are earlier findings, they get the first third of
+ * the room, unless the selected finding needs it.
  */
 function selectVisiblePart(state: TriageState, { columns, rows }: PaneSize): VisiblePart {
   const above = comparisonLines(state, columns);

@@ -42,7 +42,7 @@ function keysOf(bindings: readonly Bound[], wanted: string): string {
 
 const encoder = new TextEncoder();
 
-/** Watches a prefix. Without one it only shows the log. */
+/** Watches a prefix. Without a prefix it only shows the log. */
 function watchPrefix(argument: string): readonly AppEvent[] {
   if (argument === '') {
     return [focusPane('watch')];
@@ -134,8 +134,8 @@ const explainActionsDisabled = ({ actions }: AppState): string | undefined =>
   planBinding?.disabled?.({ ...actions, cursor: 0 });
 
 /**
- * Creates a command that changes an object of Kubernetes without the API server. No key does that, only a
- * name that says so.
+ * Creates a command that changes an object of Kubernetes without the API server. No shortcut does that, only
+ * a command whose name says so.
  */
 function createBypassCommand(
   word: 'edit' | 'undo' | 'delete',

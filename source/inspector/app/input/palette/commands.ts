@@ -85,7 +85,7 @@ const argumentCommandNames = new Set(argumentCommands.map(({ name }) => name));
 const isOffered = ({ name }: Command): boolean => !argumentCommandNames.has(name) && name !== 'command';
 
 /**
- * All commands of the palette: those with an argument, every key binding, and a jump to every kind of
+ * All commands of the palette: the commands with an argument, every key binding, and a jump to every kind of
  * Kubernetes.
  */
 export const commands: readonly Command[] = [

@@ -28,7 +28,7 @@ export function parseLine(line: string): CommandLine {
 const listCommands = (state: AppState): readonly Command[] =>
   [...commands, ...listOtherKindCommands(state)].filter(({ isOffered }) => isOffered?.(state) !== false);
 
-/** Leaves out the commands of Kubernetes where there is none. */
+/** Leaves out the Kubernetes commands if the cluster has no Kubernetes. */
 function listSuggestedCommands(state: AppState): readonly Command[] {
   return hasKubernetes(state)
     ? listCommands(state)
@@ -96,8 +96,8 @@ function completeArgument(
   if (values !== undefined) {
     return fitting.map(lineOf);
   }
-  // The typed line comes first: its argument need not be a suggested one, and an optional argument may be
-  // missing.
+  // The typed line comes first: its argument need not be a suggested argument, and an optional argument may
+  // be missing.
   const typed =
     argument === '' && isRequired === true && fitting.length > 0 ? [] : [{ line, command, isRecent: false }];
   return [...typed, ...fitting.filter((value) => value !== argument).map(lineOf)];
@@ -123,8 +123,9 @@ export function suggestionsFor(state: AppState): readonly Suggestion[] {
 }
 
 /**
- * Returns the index of the suggestion that return runs: the one that the user moved to, or else the best match. The best
- * match must have exactly the typed name if it changes anything, or if an unlisted command has that name.
+ * Returns the index of the suggestion that return runs: the suggestion that the user moved to, or else the
+ * best match. The best match must have exactly the typed name if it changes anything, or if an unlisted
+ * command has that name.
  */
 export function findSelectedIndex(state: AppState, [best]: readonly Suggestion[]): number | undefined {
   const { text = '', selected } = state.ui.palette ?? {};

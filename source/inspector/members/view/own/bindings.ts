@@ -4,7 +4,7 @@ import { findSelectedProcess, isDown } from '../../own-cluster.js';
 import type { MembersEvent, MembersState } from '../../reduce.js';
 import { describeProcess } from './processes.js';
 
-/** Keys for the processes of the members. They exist only if this program has started them. */
+/** Shortcuts for the processes of the members. They exist only if this program has started them. */
 
 type OwnBinding = Binding<MembersState, MembersEvent>;
 
@@ -13,7 +13,7 @@ const isOffered = ({ own }: MembersState): boolean => own !== undefined;
 const findProcess = ({ own, evidence, cursor }: MembersState): OwnMember | undefined =>
   findSelectedProcess(own, evidence, cursor);
 
-/** Allows a key for some states of the process. */
+/** Enables a shortcut only in some states of the process. */
 const explainProcess =
   (...states: readonly OwnMember['state'][]) =>
   (state: MembersState): string | undefined => {
