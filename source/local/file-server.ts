@@ -62,7 +62,7 @@ export interface FileServer {
   stop(): Promise<void>;
 }
 
-/** LMDB does not check its pages, and crashes on damaged ones. */
+/** LMDB does not check its pages, and crashes on damaged pages. */
 const crashSignals: ReadonlySet<NodeJS.Signals | null> = new Set(['SIGSEGV', 'SIGBUS', 'SIGABRT', 'SIGFPE']);
 const stopGraceMs = 3_000;
 /** Longest path of a Unix socket in bytes, on the system that allows least. */

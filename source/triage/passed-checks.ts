@@ -39,8 +39,9 @@ export const isPassed = (finding: Finding<string>): boolean =>
   finding.severity === 'ok' && !isRemark(finding) && !finding.ignored;
 
 /**
- * Lists the checks that passed by subject. A subject has one line, with its first checks and the number of the others,
- * or with `isAll` a line for each check. Rules without a subject, such as those of an upgrade, are left out.
+ * Lists the checks that passed by subject. A subject has one line, with its first checks and the number of
+ * the others, or with `isAll` a line for each check. Rules without a subject, such as the upgrade rules, are
+ * left out.
  */
 export function listPassedChecks(
   findings: readonly Finding<string>[],

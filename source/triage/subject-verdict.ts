@@ -17,7 +17,7 @@ export interface SubjectVerdict {
   /** The title of the worst finding, or the reason why the verdict is unknown. Otherwise the same as `word`. */
   readonly text: string;
   readonly shortText?: Finding['shortTitle'];
-  /** The number of other findings that are as severe as the one in `text`. */
+  /** The number of other findings that are as severe as the finding in `text`. */
   readonly others: number;
 }
 
@@ -112,7 +112,7 @@ function summarizeKubernetes(check: KubernetesOutcome): SubjectVerdict | undefin
   }
 }
 
-/** An object that was not read, or not decrypted, may be the unhealthy one. */
+/** An object that was not read, or not decrypted, may be the unhealthy object. */
 function summarizeJudged(findings: readonly Finding<string>[]): SubjectVerdict {
   const verdict = summarizeFindings('Kubernetes', findings, essentialRules.kubernetes);
   const isPartial = findings.some(

@@ -22,7 +22,6 @@ export interface Reader {
   readonly topMax: number;
 }
 
-/** Scrolling of the open dialog. */
 export interface DialogScroll {
   /** The title identifies the dialog; undefined while none is open. */
   readonly title: string | undefined;
@@ -54,7 +53,7 @@ export interface UiState extends CommandState, CopyState, LeavingState, Settings
   readonly zoomed: boolean;
   /** True if a pane has asked for the zoom, and not the operator. It then ends with that pane's focus. */
   readonly isZoomTemporary: boolean;
-  /** True once a key was pressed. */
+  /** True after the first key press. */
   readonly hasInput: boolean;
   /** True while the mouse drags the line between the left and the right panes. */
   readonly isSplitHeld: boolean;
@@ -62,7 +61,10 @@ export interface UiState extends CommandState, CopyState, LeavingState, Settings
   readonly dialog: DialogScroll;
   /** The notice on the screen. */
   readonly toast: Notice | undefined;
-  /** Says where the last key works, if it did nothing. The next key removes it, and it displaces no notice. */
+  /**
+   * Says where the last shortcut works, if it did nothing. The next key press removes it, and it displaces no
+   * notice.
+   */
   readonly keyAdvice: Notice | undefined;
   /** The latest notices, oldest first. */
   readonly notices: readonly Notice[];
@@ -141,7 +143,10 @@ export function resetUi(ui: UiState): UiState {
   };
 }
 
-/** Time for which a notice stays on the screen, in milliseconds. A critical one stays until the next. */
+/**
+ * Time for which a notice stays on the screen, in milliseconds. A critical notice stays until the next
+ * notice.
+ */
 const toastLifeMs = { ok: 5_000, warning: 15_000, critical: Number.POSITIVE_INFINITY } as const;
 
 function focusPane(before: UiState, pane: PaneId): UiState {

@@ -13,7 +13,7 @@ import { listChoices, type UndeleteChoice } from './choices.js';
 export type UndeleteDialog =
   | { readonly kind: 'choosing'; readonly choices: readonly UndeleteChoice[]; readonly cursor: number }
   | { readonly kind: 'searching'; readonly choice: UndeleteChoice; readonly progress?: string }
-  /** The search loads etcd so much that the operator should agree first. */
+  /** The search puts so much load on etcd that the operator should agree first. */
   | { readonly kind: 'costly'; readonly choice: UndeleteChoice; readonly cost: string }
   | { readonly kind: 'refused'; readonly choice: UndeleteChoice; readonly reason: string }
   | ShownDialog
@@ -51,7 +51,7 @@ export type UndeleteEvent =
   | { readonly type: 'search-failed'; readonly choice: UndeleteChoice; readonly reason: string }
   | { readonly type: 'secrets-toggled' }
   | { readonly type: 'copy-wanted' }
-  /** The YAML for the clipboard; undefined when it is too large for one. */
+  /** The YAML for the clipboard; undefined when it is too large to copy. */
   | { readonly type: 'objects-printed'; readonly text: string | undefined; readonly bytes: number }
   | { readonly type: 'file-wanted' }
   | { readonly type: 'file-typed'; readonly text: string }

@@ -339,7 +339,7 @@ function deletionOf({ request }: Draft, revision: number): Deletion | undefined 
   return { key: fromBytes(request.key), revision, bypasses: request.bypasses };
 }
 
-/** Largest value that is merged, in bytes. A larger one would delay key presses. */
+/** Largest value that is merged, in bytes. A larger value would delay key presses. */
 const mergedMax = 1_000_000;
 
 /** Merges the user's text with the other writer's. Undefined if a value is not text or is too large. */

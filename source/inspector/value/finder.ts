@@ -3,7 +3,6 @@
 import { findFirst } from '../../../node-core/shared/binary-search.js';
 import type { ValueDocument } from '../../keyspace/values/document.js';
 
-/** The hits of a search. */
 export interface FoundHits {
   /** Start of each hit, ascending: in characters of a text, or in bytes. */
   readonly starts: Uint32Array;
@@ -16,7 +15,7 @@ export interface FoundHits {
   readonly isWhole: boolean;
 }
 
-/** Most hits that are kept. More are shown as `1,000,000+`. */
+/** The maximum number of hits that are kept. More are shown as `1,000,000+`. */
 const foundMax = 1_000_000;
 
 const special = /[\\^$.*+?()[\]{}|/-]/g;
@@ -56,7 +55,6 @@ class Starts {
   }
 }
 
-/** Searches a document in steps. */
 export class Finder {
   readonly #document: ValueDocument;
   readonly #pattern: RegExp;

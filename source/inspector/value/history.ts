@@ -58,7 +58,7 @@ export type HistoryEvent =
       readonly bypassUsers?: PastState['bypassUsers'];
     }
   | { readonly type: 'history-failed'; readonly reason: string }
-  /** Moves to older revisions, or to newer ones if negative. */
+  /** Moves to older revisions, or to newer revisions if negative. */
   | { readonly type: 'history-moved'; readonly by: number }
   /** Turns this comparison on, or off if it was on. */
   | { readonly type: 'history-compared'; readonly compare: 'older' | 'newer' };
@@ -225,7 +225,7 @@ function compareContent(
  */
 const changeCharactersMax = 64;
 
-/** Compares two values. For large ones this may take seconds. */
+/** Compares two values. For large values this may take seconds. */
 export function comparePair(
   key: ByteString,
   { before, after }: ValuePair,

@@ -37,7 +37,7 @@ export function explainNoFold(state: ValueState): string | undefined {
   return foldableDocument(state) === undefined ? 'Only JSON and YAML have blocks to fold.' : undefined;
 }
 
-/** Why no line can be copied; undefined if one can. */
+/** Why no line can be copied; undefined if a line can be copied. */
 export function explainNoLine(state: ValueState): string | undefined {
   const document = shownDocument(state);
   if (document === undefined) {
@@ -67,7 +67,7 @@ export function openLine(view: ValueView, document: ValueDocument, line: number)
 
 /**
  * Carries folds over to a new document. In another format or for another key, it starts with the default
- * ones.
+ * folds.
  */
 export function carryFolds(before: ValueState, state: ValueState): Folds {
   const document = foldableDocument(state);

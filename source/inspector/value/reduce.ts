@@ -31,7 +31,7 @@ import {
 type ValueStep = Step<ValueState, ValueEffect>;
 type EventOf<Type extends ValueEvent['type']> = Extract<ValueEvent, { type: Type }>;
 
-/** Reads a key at a moment, and drops everything that was shown of the old one. */
+/** Reads a key at a moment, and drops everything that was shown of the previous key. */
 function readKey(
   state: ValueState,
   key: ByteString | undefined,

@@ -40,15 +40,15 @@ export interface LiveValue {
   /** When the key last changed while it is shown, in wall milliseconds; 0 if it did not. */
   readonly changedMs: number;
   /**
-   * Newer values of the key that are not shown yet, because large values take time to analyse: the one being
-   * analysed, if any, and the newest. The older value stays on the screen until then.
+   * Newer values of the key that are not shown yet, because large values take time to analyse: the value
+   * being analysed, if any, and the newest. The older value stays on the screen until then.
    */
   readonly upcoming: readonly StoredValue[];
 }
 
 /** How the content is shown: its format, and the part of it that is visible. */
 export interface ValueView {
-  /** The format that the user chose. Undefined: the first one that suits the value. */
+  /** The format that the user chose. Undefined: the first format that suits the value. */
   readonly format: ValueFormat | undefined;
   /** True if another pane asked for the format. It ends with this value. */
   readonly isFormatOffered: boolean;
@@ -252,7 +252,7 @@ export function isEmpty(state: ValueState): boolean {
 /** Folding blocks of the shown value, and copying a line of it. */
 export type FoldEvent =
   | { readonly type: 'fold-toggled' }
-  /** Folds the block at the cursor, or the one around it. */
+  /** Folds the block at the cursor, or the enclosing block. */
   | { readonly type: 'fold-closed' }
   | { readonly type: 'fold-opened' }
   | { readonly type: 'folds-closed' }

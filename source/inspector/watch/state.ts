@@ -18,7 +18,7 @@ export type WatchStream =
   /** The server refuses this watch. */
   | { readonly kind: 'refused'; readonly reason: string };
 
-/** A pause: the window stays as it is, whatever comes. All numbers are those of entries in the log. */
+/** A pause: the window stays as it is, whatever comes. All numbers are entry numbers of the log. */
 export interface WatchPause {
   /** The log's `next` when the pause began. No entry from there on is shown. */
   readonly at: number;
@@ -76,7 +76,7 @@ export type WatchEvent =
       readonly log: WatchLogView;
       readonly rates: ChangeRates;
       readonly parseTerms: typeof parseTerms;
-      /** True if the log has the changes of the shown one, with what those lacked. */
+      /** True if this log has the same changes as the shown log, with the values that were missing there. */
       readonly isReplacement?: boolean;
     }
   /** The log or its stream changed. Sent at most ten times a second. */

@@ -30,7 +30,7 @@ import {
 /** The client and the options that a search for a moment needs. */
 export interface MomentPorts {
   readonly client: Pick<EtcdClient, 'kv'>;
-  /** The log from which `client` continues past the compaction. Without it the search ends there. */
+  /** The WAL from which `client` continues past the compaction. Without it the search ends there. */
   readonly past?: Past | undefined;
   /** Times of revisions that were seen while this program ran. */
   readonly clock: RevisionClock;
@@ -38,7 +38,7 @@ export interface MomentPorts {
   /** The oldest revision that etcd had at an earlier check. It saves the search for it, if it still holds. */
   readonly knownOldest?: number | undefined;
   readonly signal?: AbortSignal | undefined;
-  /** The prefixes under which a Kubernetes registry may be. The usual ones if missing. */
+  /** The prefixes under which a Kubernetes registry may be. Defaults to the usual roots. */
   readonly registryRoots?: readonly ByteString[];
   /**
    * Allows a search of all keys for the registry, when a time is wanted and no registry is at these prefixes.
@@ -54,14 +54,14 @@ type MomentResult =
       readonly kind: 'refused';
       readonly reason: string;
       readonly isCompacted: boolean;
-      /** The log's oldest revision, if no known time of the log is that early. */
+      /** The WAL's oldest revision, if no known time in the WAL is that early. */
       readonly oldestLogged?: number;
     };
 
 /** `newest` is the newest revision at the time of the search. */
 export type FoundMoment = MomentResult & { readonly newest: number };
 
-/** The same, with a key that this user may read. */
+/** `MomentPorts` with a key that this user may read. */
 type SearchPorts = MomentPorts & { readonly probeKey: Uint8Array };
 
 type PastRequest = Exclude<RequestedMoment, { kind: 'now' }>;
@@ -77,9 +77,9 @@ const closeMs = 10_000;
 
 /**
  * Finds the revision of a past moment, and makes sure that it can be read. A time is looked up in the samples
- * first, then in Kubernetes' Leases and Events, then in the log. Without the log that takes at most about sixty reads of a single key, a few
- * reads of a hundred keys, and a count of all keys if the registry has to be found. Rejects as the client
- * does.
+ * first, then in Kubernetes' Leases and Events, then in the WAL. Without the WAL that takes at most about
+ * sixty reads of a single key, a few reads of a hundred keys, and a count of all keys if the registry has to
+ * be found. Rejects as the client does.
  */
 export async function findMoment(wanted: PastRequest, ports: MomentPorts): Promise<FoundMoment> {
   const { key, revision: newest } = await findProbeKey(ports.client, ports.signal);

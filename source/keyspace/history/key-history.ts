@@ -16,7 +16,7 @@ export type HistoryStep =
       readonly revision: number;
       /** The number of revisions after it that were not checked, until the key existed again or until now. */
       readonly unseen: number;
-      /** Only the log tells the end of a lease from a deletion. */
+      /** Only the WAL distinguishes the end of a lease from a deletion. */
       readonly isLeaseEnd?: boolean;
     };
 
@@ -31,7 +31,10 @@ type EndKind =
   | { readonly kind: 'compacted'; readonly oldest: number }
   /** The key did not exist before, as far as was checked. `unseen` revisions were not checked. */
   | { readonly kind: 'created'; readonly oldest: number; readonly unseen: number; readonly isLogged?: true }
-  /** The log does not have the state at `revision`. If `isPresent`, the key existed, with a value from before the log. */
+  /**
+   * The WAL does not have the state at `revision`. If `isPresent`, the key existed, with a value from before
+   * the WAL.
+   */
   | { readonly kind: 'unknown'; readonly revision: number; readonly isPresent: boolean }
   /** The limit for requests was reached. */
   | { readonly kind: 'stopped'; readonly requests: number };
@@ -46,14 +49,14 @@ export interface HistoryCost {
 
 export interface HistoryStart {
   readonly key: ByteString;
-  /** The newest revision to read. The current one if missing. */
+  /** The newest revision to read. Defaults to the current revision. */
   readonly revision?: number | undefined;
   /** No further step begins after this number of requests. One step takes at most about a hundred. */
   readonly requestsMax: number;
 }
 
 export interface HistoryPorts extends ListingPorts {
-  /** The log from which `range` continues past the compaction. */
+  /** The WAL from which `range` continues past the compaction. */
   readonly past?: Past | undefined;
 }
 
@@ -78,7 +81,7 @@ export class KeyHistory {
   /** The oldest revision that was read. */
   #readable = 0;
   #head: number | undefined;
-  /** The reason why the log could not respond to a read. */
+  /** The reason why the WAL could not respond to a read. */
   #reason: string | undefined;
 
   constructor({ key, revision = 0, requestsMax }: HistoryStart, ports: HistoryPorts) {
@@ -175,7 +178,7 @@ export class KeyHistory {
     return { kind: 'deleted', revision: lifeEnd + 1, unseen, ...logged };
   }
 
-  /** Probes revisions of etcd. Once the log is open and covers them, it is searched instead. */
+  /** Probes revisions of etcd. Once the WAL is open and covers them, it is searched instead. */
   async #searchEarlierLife(at: number, signal: AbortSignal | undefined): Promise<AbsenceFound> {
     const { past } = this.#ports;
     const search = new AbsenceSearch(at);
@@ -188,7 +191,7 @@ export class KeyHistory {
     return search.found;
   }
 
-  /** A state that the log does not prove counts as present, so that the next step ends there and says so. */
+  /** A state that the WAL does not prove counts as present, so that the next step ends there and says so. */
   async #probe(revision: number, signal: AbortSignal | undefined): Promise<Presence> {
     try {
       return presenceOf(await this.#read(revision, true, signal));

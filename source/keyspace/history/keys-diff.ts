@@ -29,7 +29,7 @@ export interface SortedKeys {
   readonly keysRead: number;
   /** The next key. Undefined when there is none. */
   peek(signal: AbortSignal | undefined): Promise<KeyVersion | undefined>;
-  /** Continues to the key after the next one. */
+  /** Moves past the key that `peek` returns. */
   advance(): void;
 }
 

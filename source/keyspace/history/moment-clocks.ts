@@ -23,8 +23,8 @@ import type { RevisionClock, RevisionSample } from './revision-clock.js';
 type Reading = Pick<EtcdClient, 'kv'>;
 
 /**
- * Directories of Kubernetes Leases. Controllers and nodes renew those every few seconds, as long as the
- * cluster runs.
+ * Directories of Kubernetes Leases. Controllers and nodes renew their Leases every few seconds, as long as
+ * the cluster runs.
  */
 const leaseDirectories: readonly ByteString[] = ['leases/kube-system/', 'leases/kube-node-lease/'];
 

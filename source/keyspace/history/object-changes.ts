@@ -18,7 +18,7 @@ export interface LeafChange {
   readonly after: string | undefined;
 }
 
-/** The differences between two stored Kubernetes objects. Those of `metadata.managedFields` come last. */
+/** The differences between two stored Kubernetes objects. Changes of `metadata.managedFields` come last. */
 export interface ObjectChanges {
   readonly changes: readonly LeafChange[];
   /** False when there are more changes than are listed. */
@@ -83,7 +83,7 @@ function* listLeaves(
   }
 }
 
-/** A leaf that replaces a leaf is one change. Otherwise each removed and each added leaf is one. */
+/** A leaf that replaces a leaf is one change. Otherwise each removed and each added leaf is a change. */
 function* flattenChanges(changes: readonly Change[], notation: Notation): Generator<LeafChange> {
   for (const { path, before, after } of changes) {
     if (isLeaf(before, notation) && isLeaf(after, notation)) {
@@ -139,7 +139,7 @@ const isOfManagers = ({ path }: LeafChange): boolean => path.startsWith('metadat
 
 /**
  * Compares two objects field by field, if the API server stored one of them in a binary format. Undefined
- * when one is no object, or when the bytes differ but no field does.
+ * if either value is not an object, or when the bytes differ but no field does.
  */
 export function objectChanges(before: Uint8Array, after: Uint8Array): ObjectChanges | undefined {
   if (!isBinaryObject(before) && !isBinaryObject(after)) {

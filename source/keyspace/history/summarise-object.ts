@@ -80,7 +80,10 @@ function shortImage(image: string): string {
   return cutToLine(`…${image.slice(image.lastIndexOf('/'))}`);
 }
 
-/** Compares images one by one when their number is the same. Otherwise it lists those added and removed. */
+/**
+ * Compares images one by one when their number is the same. Otherwise it lists the added and the removed
+ * images.
+ */
 function describeImages(label: string, old: string, now: string): readonly string[] {
   const [was, is] = [old, now].map((images) => images.split(' ').filter((image) => image !== ''));
   if (was === undefined || is === undefined) {
@@ -134,7 +137,10 @@ function isCovered(place: string, facets: readonly Facet[]): boolean {
   );
 }
 
-/** The first label or annotation creates their map, and the last one removes it. This names them instead. */
+/**
+ * The first label or annotation creates the map, and deleting the last removes it. This names the entries
+ * instead of the map.
+ */
 function splitMap(change: Change): readonly Change[] {
   const { path, before, after } = change;
   const whole = before ?? after;

@@ -2,8 +2,6 @@ import { formatCount } from '../../base/text/quantities.js';
 import { type HunkLine, linesOf } from './hunks.js';
 import { findLineEdits } from './line-edits.js';
 
-/** Describes in a few words how a text changed. */
-
 /** Two texts that together have no more characters than this are shown whole. */
 const wholeMax = 40;
 /** The number of characters that are shown of each side when the texts are longer. */

@@ -18,7 +18,7 @@ export interface UsageGroup {
   readonly path: ByteString | undefined;
   /** The ranges of these keys. The ranges of all groups of a survey do not overlap. */
   readonly spans: readonly CountedSpan[];
-  /** Number of all keys in the group, also of those outside the spans. */
+  /** Number of all keys in the group, including keys outside the spans. */
   readonly keys: number;
 }
 
@@ -27,7 +27,9 @@ export interface UsageSurvey {
   readonly by: UsageBy;
   readonly separator: ByteString;
   readonly prefix: ByteString;
-  /** Other prefixes that also belong to the survey: OpenShift keeps its kinds next to those of Kubernetes. */
+  /**
+   * Other prefixes that also belong to the survey: OpenShift keeps its kinds next to the Kubernetes kinds.
+   */
   readonly otherPrefixes: readonly ByteString[];
   /** True when the survey is about only one kind or one namespace. */
   readonly isPart: boolean;
@@ -72,7 +74,6 @@ export class Thinned {
   }
 }
 
-/** Finds the group of a key. */
 export class GroupFinder {
   readonly #spans: readonly { readonly span: CountedSpan; readonly group: UsageGroup }[];
   readonly #rest: UsageGroup;

@@ -16,10 +16,9 @@ const largestKept = 5;
 /** Values may be all different, and memory is bounded. */
 const groupsMax = 200;
 
-/** The writers of so many values of a kind are looked up, approximately. */
+/** The writers of about this many values of a kind are looked up. */
 const writersSampled = 500;
 
-/** Counts values by what they have in common. */
 class Groups<T> {
   readonly #groups = new Map<string, { facts: T; count: number; keys: ByteString[] }>();
   readonly #rest: (facts: T) => T;

@@ -14,7 +14,7 @@ export const defaultRates: BudgetRates = {
   savedSeconds: 20,
 };
 
-/** The most keys that a command reads or compares without `--limit` or a confirmation. */
+/** The maximum number of keys that a command reads or compares without `--limit` or a confirmation. */
 export const unaskedKeysMax = 100_000;
 
 /** More than a server can send. */
@@ -32,7 +32,7 @@ export interface BudgetClock {
 
 /**
  * A token bucket that rate-limits requests. The cost of a request is known only after its response, so a
- * request may exceed the budget. The next one then waits longer.
+ * request may exceed the budget. The next request then waits longer.
  */
 export class Budget {
   readonly #rates: BudgetRates;

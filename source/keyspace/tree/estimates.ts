@@ -23,14 +23,16 @@ const numberVisits = 35;
 const wholeChild = 40;
 /** Factor for the number of parts when names are spread unevenly, because many parts are empty then. */
 const unevenShare = 0.4;
-/** Most parts of one stretch. */
+/** The maximum number of parts of one stretch. */
 const partsMax = 1_000;
 /** Assumed cost of a query before the first response, in key visits. */
 const firstVisits = 4_000;
 
-/** Estimates the size of a directory's children from those that were counted, and the cost of queries. */
+/**
+ * Estimates the size of a directory's children from the children that were counted, and the cost of queries.
+ */
 export class Estimates {
-  /** Number of counted children, and the sum of the logarithms of their sizes. Recent ones weigh most. */
+  /** Number of counted children, and the sum of the logarithms of their sizes. Recent children weigh most. */
   #countedChildren = 0;
   #countedKeysLog = 0;
   /** Number of stretches whose size was not known when they were queried, and of their keys. */
@@ -42,7 +44,7 @@ export class Estimates {
     return this.#unknownKeys / this.#unknownParts;
   }
 
-  /** Takes the count of a stretch whose size was not known. */
+  /** Records the count of a stretch whose size was not known. */
   addUnknownPart(count: number): void {
     this.#unknownParts += 1;
     this.#unknownKeys += count;

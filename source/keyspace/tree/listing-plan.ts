@@ -66,7 +66,7 @@ export interface RangeQuery {
 
 /** A directory with at most this many keys is simply read in pages. */
 const smallMax = 2_000;
-/** Most children that wait in memory because earlier ones are not known yet. */
+/** The maximum number of children that wait in memory because earlier children are not known yet. */
 const aheadMax = 2_000;
 /** Probable share of the limit that is sent when the remaining keys mostly belong to the child before. */
 const restShare = 0.1;
@@ -357,7 +357,7 @@ export class ListingPlan {
     this.#insert(part, all, new Account(undefined, count, 0, all.length), 0, open);
   }
 
-  /** Inserts parts after another one. @param counts the directory that the first new part counts */
+  /** Inserts parts after another part. @param counts the directory that the first new part counts */
   #insert(
     after: ListingPart,
     stretches: readonly Stretch[],
@@ -386,7 +386,7 @@ export class ListingPlan {
     }
   }
 
-  /** Returns the children that can be reported in order now, and new counts of earlier ones. */
+  /** Returns the children that can be reported in order now, and new counts of earlier children. */
   takeDiscoveries(): readonly Discovery[] {
     const discoveries: Discovery[] = [];
     let passed = 0;

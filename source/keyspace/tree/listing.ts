@@ -40,7 +40,6 @@ export interface ListingPorts {
   nowMs(): number;
 }
 
-/** The cost of reading so far. */
 export interface ListingCost {
   readonly requests: number;
   readonly keysVisited: number;
@@ -67,15 +66,15 @@ export class UnreadableRangeError extends ExpectedError {
   override readonly name = 'UnreadableRangeError';
 }
 
-/** Most requests at the same time. A member serves about as many in parallel as it has cores. */
+/** The maximum number of concurrent requests. A member serves about as many in parallel as it has cores. */
 const inFlightMax = 3;
 /**
- * Most keys that the server visits and sends for one request, approximately. This takes it 20 to 40 ms. A put
- * waits for one range of the request at most, never for all.
+ * The approximate limit for the keys that the server visits and sends for one request. This takes it 20 to 40
+ * ms. A put waits for one range of the request at most, never for all.
  */
 const visitsInOne = 100_000;
 const keysInOne = 1_024;
-/** Fewest visits that are worth a request of their own, instead of a place in another one. */
+/** The minimum number of visits that justifies a separate request. */
 const visitsWorthOne = 8_000;
 /** Cost of a query in addition to the keys that the server visits, in visits. */
 const queryVisits = 20;

@@ -74,7 +74,7 @@ export function listGaps(prefix: ByteString, spans: readonly Span[]): readonly S
   }));
 }
 
-/** Makes consecutive spans that begin at the sorted `bounds`. Empty ones are left out. */
+/** Makes consecutive spans that begin at the sorted `bounds`. Empty spans are left out. */
 export function spansBetween(bounds: readonly ByteString[], to: ByteString): readonly Span[] {
   return bounds
     .map((from, index) => ({ from, to: bounds[index + 1] ?? to }))
@@ -101,7 +101,7 @@ export function partition(remainder: Remainder, most: number): readonly Stretch[
   return spansBetween([from, ...whole], to);
 }
 
-/** The directories that probably follow one whose name ends in a number. */
+/** The directories that probably follow a directory whose name ends in a number. */
 export interface Numbered {
   /** The directories with the next numbers of the same length, and the gaps between them. */
   readonly stretches: readonly Stretch[];
@@ -233,7 +233,7 @@ const numberDigits = '0123456789';
 const hexDigits = `${numberDigits}abcdef`;
 const anyDigits = `${hexDigits}ghijklmnopqrstuvwxyz`;
 
-/** Finds the digits of a name: those of a number, or of a hash. */
+/** Finds the digits of a name: decimal for a number, or hexadecimal for a hash. */
 function findDigits(path: ByteString, nameStart: number): Digits {
   const name = path.slice(nameStart);
   if (!isHash(name)) {
@@ -286,7 +286,7 @@ function addBelow(name: ByteString, top: number, digits: Digits, bounds: Bounds)
   }
 }
 
-/** Adds bounds for longer numbers, when only names that begin with this one can follow. */
+/** Adds bounds for longer numbers, when only names that begin with this name can follow. */
 function addLonger(name: ByteString, { all }: Digits, bounds: Bounds): void {
   let stretches = isDigit(name.charCodeAt(name.length - 1)) ? [name] : [];
   for (let more = 0; more < digitsMax && stretches.length > 0; more += 1) {
@@ -297,7 +297,7 @@ function addLonger(name: ByteString, { all }: Digits, bounds: Bounds): void {
   }
 }
 
-/** Most digits of a number that is counted up. Longer ones are probably random. */
+/** The maximum number of digits of a counter. Longer numbers are probably random. */
 const digitsMax = 6;
 
 function countTailDigits(name: ByteString): number {
@@ -309,8 +309,8 @@ function countTailDigits(name: ByteString): number {
 }
 
 /**
- * Orders levels from both ends: first, last, second, last but one, … If not all fit, those in the middle are
- * left out.
+ * Orders levels from both ends: first, last, second, last but one, … If not all fit, the levels in the middle
+ * are left out.
  */
 function orderFromBothEnds(levels: readonly number[]): readonly number[] {
   return levels.map((_, index) => {

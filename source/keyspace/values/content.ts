@@ -68,7 +68,7 @@ export const isStored = (
   content.kind === 'present' || content.kind === 'preparing';
 
 /**
- * Prepares a value for display, in the requested format or else in its best one. A large value has to wait
+ * Prepares a value for display, in the requested format or else in its best format. A large value has to wait
  * until its nature is known.
  */
 export function prepareContent(

@@ -35,7 +35,7 @@ export const showAll: WatchFilter = {
 };
 
 /**
- * Returns the rules that fold noise by default, except those that would hide what the watched prefix is
+ * Returns the rules that fold noise by default, except rules that would hide what the watched prefix is
  * about.
  */
 export function chooseFolds(prefix: ByteString): ReadonlySet<string> {

@@ -12,11 +12,11 @@ import type { WatchLogView } from './watch-log.js';
 const marks = { shown: 1, filtered: 2, folded: 3, unchecked: 4 } as const;
 
 /**
- * The most that one pass over the log may cost, in bytes read and steps of patterns. That is about 5 ms. The
+ * The maximum cost of one pass over the log, in bytes read and steps of patterns. That is about 5 ms. The
  * rest waits for the next tick, and the pane says so.
  */
 const passCostMax = 500_000;
-/** The cost of testing any entry, and what it costs more to read one that the filter asks about. */
+/** The cost of testing any entry, and the extra cost of reading an entry for the filter. */
 const entryCost = 20;
 const readCost = 100;
 
@@ -30,7 +30,7 @@ export function findWriterOfChange(change: LoggedChange): string {
 
 function findStoredWriter({ type, before, after }: LoggedChange): string {
   // Without the previous value, the result would be the writer of the latest change to the object, not of
-  // this one.
+  // this change.
   if (after === undefined || (type === 'updated' && before === undefined)) {
     return '';
   }
@@ -109,7 +109,7 @@ export class IncrementalFilter {
     return number >= this.#log.first && number < this.#log.next && this.#markOf(number) === marks.shown;
   }
 
-  /** Judges new entries, then older ones, until the cost reaches its limit. */
+  /** Judges new entries, then older entries, until the cost reaches its limit. */
   judgeEntries(): void {
     this.#forgetDropped();
     this.#cost = 0;

@@ -26,7 +26,7 @@ export interface ChangeWords {
 export interface ChangeNotes {
   /** The writer of the change; empty if no writer was found. */
   writer?: string;
-  /** Set if the log shows that the change bypassed the API server. `writer` is then the client's name. */
+  /** Set if the WAL shows that the change bypassed the API server. `writer` is then the client's name. */
   isBypass?: true;
   /** `words` is undefined if nothing can be said about the change. */
   described?: { readonly words: ChangeWords | undefined };
@@ -57,7 +57,7 @@ export interface LoggedChange {
    * etcd does not store when a change happened.
    */
   readonly isReplayed?: true;
-  /** For a change from the write-ahead log: the last time that the log shows before it. */
+  /** For a change from the write-ahead log: the last time that the WAL shows before it. */
   readonly writtenAfterMs?: number | undefined;
   readonly notes: ChangeNotes;
 }

@@ -59,8 +59,8 @@ function treeOf(value: unknown): KubeTree {
 }
 
 /**
- * Reads CBOR as a tree like that of JSON. Returns a text that says what is wrong when the bytes cannot be
- * read.
+ * Reads CBOR into the same kind of tree as JSON. Returns a text that says what is wrong when the bytes cannot
+ * be read.
  */
 export function readCbor(value: Uint8Array): { readonly tree: KubeTree } | string {
   try {

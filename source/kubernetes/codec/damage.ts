@@ -73,7 +73,7 @@ const isBinary = (bytes: Buffer): boolean => plainText(bytes) === undefined;
 
 /**
  * Says why a value is damaged, whatever its key is: a Kubernetes object that its API server cannot read, or
- * JSON that does not parse. Undefined for all other values, also for encrypted ones.
+ * JSON that does not parse. Undefined for all other values, including encrypted values.
  */
 export function findDamage(value: Uint8Array): string | undefined {
   const bytes = bufferOf(value);

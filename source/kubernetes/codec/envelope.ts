@@ -57,7 +57,7 @@ function textIn(bytes: Buffer, fields: Fields | string | undefined, number: numb
 
 type ObjectType = Pick<Envelope, 'apiVersion' | 'kind'>;
 
-/** The type that was read last, with its bytes as text. All objects of a list have the same. */
+/** The type that was read last, with its bytes as text. All objects of a list have the same type. */
 let lastType: { readonly text: string; readonly type: ObjectType } = {
   text: '',
   type: { apiVersion: '', kind: '' },
@@ -179,7 +179,7 @@ export const isEncrypted = (value: Uint8Array): boolean => beginsWith(value, enc
 
 /** The name that k3s and RKE2 give a key at a rotation: `aescbckey-2025-03-09T09:46:54Z`. */
 const nameWithTime = /^[^:]*T\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)(?=:)/;
-/** Random bytes look like so many characters of a name, and a colon, once in ten million times. */
+/** Random bytes look like this many characters of a name, and a colon, once in ten million times. */
 const nameWithLongRest = /^[^:]+:[\w.+:-]{8,}?(?=:)/;
 
 /**

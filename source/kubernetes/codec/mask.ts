@@ -10,7 +10,7 @@ const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
 export const helmReleaseKind = 'Helm release';
 
 /**
- * Kinds whose objects hold secrets. Those of OpenShift have field numbers in place of names when they are
+ * Kinds whose objects hold secrets. OpenShift's kinds have field numbers in place of names when they are
  * stored as protobuf.
  */
 const secretKinds = [

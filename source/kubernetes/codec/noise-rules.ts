@@ -116,8 +116,8 @@ interface Exclusions {
 }
 
 /**
- * Returns the bytes of an object, without the fields that change with every write and those that are to be
- * left out.
+ * Returns the bytes of an object, without the fields that change with every write and the fields that the
+ * caller leaves out.
  */
 function listComparedParts(
   value: Uint8Array,

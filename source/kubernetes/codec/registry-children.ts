@@ -1,10 +1,9 @@
 import { usualRoots } from './resources.js';
 
 /**
- * The directories of the built-in kinds below a registry's root, for Kubernetes 1.16 to 1.36. Their names are
- * those of the resources, except `minions`, `controllers`, `ingress`, `services` (specs and endpoints) and
- * the two groups that have their group in the path. A name that is missing here only costs a few more
- * requests.
+ * The directories of the built-in kinds below a registry's root, for Kubernetes 1.16 to 1.36. They are named
+ * after their resources, except `minions`, `controllers`, `ingress`, `services` (specs and endpoints) and the
+ * two groups that have their group in the path. A name that is missing here only costs a few more requests.
  */
 const kindDirectories = `apiextensions.k8s.io apiregistration.k8s.io certificatesigningrequests
   clusterrolebindings clusterroles clustertrustbundles configmaps controllerrevisions controllers cronjobs

@@ -165,8 +165,8 @@ export function likelyRegistryKey(key: string): RegistryKey | undefined {
 }
 
 /**
- * True for keys that are named like those of an API server, whether they hold an object or its internal data. That
- * is enough to label a key, but not to blame or refuse it. `value` is that of `registryKey`.
+ * True for keys that are named like an API server's keys, whether they hold an object or its internal data.
+ * That is enough to label a key, but not to blame or refuse it. `value` is as in `registryKey`.
  */
 export function isRegistryKey(key: string, value?: Uint8Array): boolean {
   return key === 'compact_rev_key' || rootOf(key, value) !== undefined;
@@ -174,7 +174,7 @@ export function isRegistryKey(key: string, value?: Uint8Array): boolean {
 
 /**
  * True for keys whose value an API server gives only to users who may read Secrets. The root does not matter,
- * so a key that merely looks like one is hidden too.
+ * so a key that merely looks like a Secret's key is hidden too.
  */
 export function isSecretKey(key: string): boolean {
   return key.split('/').slice(0, -1).includes('secrets');

@@ -42,14 +42,14 @@ export const openShiftRoot = '/openshift.io/';
 /** The default root of an API server. Other programs keep keys there, too. */
 export const defaultRoot = '/registry/';
 
-/** The default root of an API server, and that of OpenShift. Any other prefix can be configured. */
+/** The default root of an API server, and OpenShift's root. Any other prefix can be configured. */
 export const usualRoots: readonly string[] = [defaultRoot, openShiftKubernetesRoot];
 
 export const knownRoots: readonly string[] = [...usualRoots, openShiftRoot];
 
 /**
- * Returns the roots at which to look for a registry first: the configured one, then the usual ones. As bytes
- * of keys.
+ * Returns the roots at which to look for a registry first, as key bytes: the configured root, then the usual
+ * roots.
  */
 export function likelyRoots(configured: string | undefined): readonly string[] {
   const root = configured === undefined ? undefined : Buffer.from(configured).toString('latin1');

@@ -117,7 +117,7 @@ const decodeIntOrString: SpecialRule = (context, pieces) => {
   return integer === undefined ? 0 : int32(context.bytes, integer);
 };
 
-/** Field 1 is JSON text. An empty one means null. */
+/** Field 1 is JSON text. An empty text means null. */
 const decodeRawJson: SpecialRule = (context, pieces) => {
   const field = findLastField(decodeFields(context, pieces, { 1: 2 }), 1);
   if (field === undefined || field.start === field.end) {

@@ -19,7 +19,7 @@ export function valueAt(tree: KubeTree | undefined, ...path: readonly string[]):
   return findValue(tree, path);
 }
 
-/** Does the same for a path in one piece. Indexed loop: tables call it a hundred times for each row. */
+/** Like `valueAt`, for a path in an array. Indexed loop: tables call it a hundred times for each row. */
 export function findValue(tree: KubeTree | undefined, path: readonly string[]): KubeTree | undefined {
   let current = tree;
   for (let at = 0; at < path.length; at += 1) {

@@ -83,8 +83,8 @@ export class FieldScanner implements FieldCursor {
   }
 
   /**
-   * Reads a field as nearly all are: one that has a length below 16 kB, and a tag of one or two bytes. A row needs few of
-   * an object's fields, so those that are not wanted cost no call. Stops before a field of another kind.
+   * Reads the most common form of a field: a length below 16 kB, and a tag of one or two bytes. A row needs
+   * few of an object's fields, so unwanted fields cost no call. Stops before a field of another kind.
    */
   #readUsual(): boolean {
     const bytes = this.#bytes;

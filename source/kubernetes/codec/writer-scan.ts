@@ -57,7 +57,7 @@ function managersIn(bytes: Buffer, raw: Range): readonly ManagerEntry[] {
 /** Kinds that name their source themselves, outside their managedFields. */
 const kindsWithSource: ReadonlySet<string> = new Set(['Event']);
 
-/** Texts of which every JSON or CBOR value that names its writer has one. */
+/** Every JSON or CBOR value that names its writer contains at least one of these texts. */
 const writerMarks = ['managedFields', 'Event'];
 
 /** Finds the writer with `findWriter`, after decoding both values. */
@@ -71,7 +71,7 @@ function findDecodedWriter(before: Uint8Array | undefined, after: Uint8Array): s
 }
 
 /**
- * Returns the writer of `after`, as `findWriter` does, or an empty text. Of protobuf it first reads only
+ * Returns the writer of `after`, as `findWriter` does, or an empty text. For protobuf, it first reads only
  * the managedFields, which is several times cheaper than decoding both values, and mostly enough.
  */
 export function findWriterOfValues(before: Uint8Array | undefined, after: Uint8Array): string {

@@ -86,7 +86,7 @@ const hasChanged = (before: KubeMap, after: KubeMap, ...path: readonly string[])
 const isEvicted = (pod: KubeMap): boolean =>
   listAt(pod, 'status', 'conditions').some((each) => textAt(each, 'reason') === 'EvictionByEvictionAPI');
 
-/** Whoever binds a pod to a node acts as its scheduler. The name of that program is not stored. */
+/** The program that binds a pod to a node acts as its scheduler. The name of that program is not stored. */
 export const bindingWriter = 'scheduler';
 
 /** Finds the writer of an update that stamped no entry. */
@@ -131,7 +131,10 @@ function selectChild(value: KubeTree | undefined, step: string): KubeTree | unde
     : undefined;
 }
 
-/** A scalar or a list that was added or replaced. A map can change without its owner, and so can anything vanish. */
+/**
+ * True for a scalar or a list that was added or replaced. Maps and removals do not count, because they can
+ * happen without the field's owner.
+ */
 function isSet(before: KubeTree | undefined, after: KubeTree | undefined): boolean {
   if (after === undefined || after === null || isMap(after)) {
     return false;

@@ -75,8 +75,9 @@ export function createSeedDecipher(seed: KeyObject): KeyDecipher {
 const blockBytes = 16;
 
 /**
- * One stream serves all values, because setting one up costs more than a value. In CBC a block depends only on the block
- * before it, so a value's IV restarts the chain, and yields one block to drop.
+ * One stream serves all values, because setting up a stream costs more than decrypting a value. In CBC a
+ * block depends only on the block before it, so a value's IV restarts the chain, and yields one block to
+ * drop.
  */
 export function createCbcDecipher(secret: Uint8Array): Decipher {
   const stream = createDecipheriv(`aes-${secret.length * 8}-cbc`, secret, Buffer.alloc(blockBytes));

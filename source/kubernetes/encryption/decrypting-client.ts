@@ -147,7 +147,7 @@ function deliver(kv: KeyValue, decryption: Decryption): void {
 
 type Listener = (message: WatchMessage) => void;
 
-/** A message without encrypted values is passed on at once, unless an earlier one still waits. */
+/** A message without encrypted values is passed on at once, unless an earlier message still waits. */
 function decryptInOrder(
   listener: Listener,
   open: Open,

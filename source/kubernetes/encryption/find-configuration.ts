@@ -15,7 +15,7 @@ import type { KeyringOrigin } from './keyring.js';
 export interface FoundConfiguration {
   readonly origin: KeyringOrigin;
   readonly text?: string;
-  /** Maps the API server's paths, such as that of a KMS plugin's socket. */
+  /** Maps the API server's paths, such as the path of a KMS plugin's socket. */
   readonly hostPath?: HostPath;
 }
 

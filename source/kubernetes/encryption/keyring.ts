@@ -79,5 +79,8 @@ export interface Keyring {
   wouldRead(etcdKey: Uint8Array, decryption: Decryption): boolean | undefined;
 }
 
-/** Lazy and cached. `client` is the plain one: k3s and RKE2 keep their keys in etcd. Rejects only with its errors. */
+/**
+ * Lazy and cached. `client` is the client without decryption: k3s and RKE2 keep their keys in etcd. Rejects
+ * only with its errors.
+ */
 export type OpenKeyring = (client: EtcdClient) => Promise<Keyring>;

@@ -40,7 +40,7 @@ const isListed = ({ apiVersion, kind, last }: Lifetime): boolean =>
   kind !== 'ComponentStatus' &&
   (last === Number.POSITIVE_INFINITY || kind === 'PodSecurityPolicy');
 
-/** Kubernetes maintains three releases, and clusters often run the one before them. */
+/** Kubernetes maintains three releases, and clusters often run the release before them. */
 const oldestUsualMinor = newestMinor - 3;
 
 const versionOf = ({ apiVersion }: Lifetime): string => apiVersion.slice(apiVersion.indexOf('/') + 1);

@@ -6,10 +6,13 @@ import type { ObjectKind } from './kind.js';
 import { helmKinds } from './tables/helm.js';
 import { compareVersions, isStableVersion } from './versions/lifetime.js';
 
-/** The kinds of one cluster: built-in ones, and those that its CustomResourceDefinitions add. */
+/** The kinds of one cluster: the built-in kinds, and the kinds that its CustomResourceDefinitions add. */
 export class KindCatalog {
   readonly kinds: readonly ObjectKind[];
-  /** Says how many definitions could not be read, and why: their kinds are missing. Undefined when all were. */
+  /**
+   * Says how many definitions could not be read, and why: their kinds are missing. Undefined if all were
+   * read.
+   */
   readonly gap: string | undefined;
   readonly #byName = new Map<string, ObjectKind>();
 
@@ -17,7 +20,7 @@ export class KindCatalog {
   constructor(definitions?: readonly KubeMap[], unreadable?: UnreadableTally) {
     this.gap = unreadable?.count ? unreadable.describe('CustomResourceDefinition') : undefined;
     this.kinds = [...builtInKinds, ...(definitions ?? []).flatMap(readDefinition)];
-    // Full names come first: a custom kind may not take the place of a built-in one.
+    // Full names come first: a custom kind may not take the place of a built-in kind.
     const all = [...this.kinds, ...helmKinds];
     const previews = definitions === undefined ? [] : all.filter(isPreview);
     for (const [names, kinds] of [

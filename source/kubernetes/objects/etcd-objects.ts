@@ -74,7 +74,7 @@ export class EtcdObjects implements ObjectSource {
         const { kvs, revision, total } = await next;
         const isLast = pages.isDone;
         if (!isLast) {
-          // The next page arrives while the reader works on this one.
+          // The next page arrives while the reader works on this page.
           next = pages.read(signals);
           next.catch(() => undefined);
         }

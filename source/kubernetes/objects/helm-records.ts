@@ -59,7 +59,10 @@ async function listRecords(
   return { records, revision: request.revision };
 }
 
-/** A failed revision keeps its status after a later one succeeds, so only the latest says how a release is. */
+/**
+ * A failed revision keeps its status after a later revision succeeds, so only the latest revision shows the
+ * state of a release.
+ */
 function keepLatest(records: readonly HelmRecord[]): readonly HelmRecord[] {
   const latest = new Map<string, HelmRecord>();
   for (const record of records.toSorted(compareNumbers)) {
@@ -71,7 +74,10 @@ function keepLatest(records: readonly HelmRecord[]): readonly HelmRecord[] {
 
 const compareNumbers = (one: HelmRecord, other: HelmRecord): number => one.number - other.number;
 
-/** The records of a range of one of Helm's kinds. Those of one named release are in the order of their revisions. */
+/**
+ * The records of a range of one of Helm's kinds. The records of a single named release are in the order of
+ * their revisions.
+ */
 export async function* readRecordPages(
   kv: EtcdClient['kv'],
   root: ByteString,

@@ -3,7 +3,9 @@ import { KindCatalog } from './catalog.js';
 import type { ObjectSource } from './object-source.js';
 import { readStoredObject } from './read-stored-object.js';
 
-/** All kinds of a cluster. Reads its CustomResourceDefinitions, a few hundred kilobytes in a usual one. */
+/**
+ * All kinds of a cluster. Reads its CustomResourceDefinitions, a few hundred kilobytes in a typical cluster.
+ */
 export async function readCatalog(source: ObjectSource, signal?: AbortSignal): Promise<KindCatalog> {
   const definitions = new KindCatalog().findServed('apiextensions.k8s.io', 'customresourcedefinitions');
   const trees = [];
@@ -20,7 +22,7 @@ export async function readCatalog(source: ObjectSource, signal?: AbortSignal): P
         }
       }
     }
-    // Past the compaction, a key whose value is older than the log is only counted.
+    // Past the compaction, a key whose value is older than the WAL is only counted.
     const count = source.revision === undefined ? 0 : await source.count({ kind: definitions }, signal);
     while (trees.length + unreadable.count < count) {
       unreadable.add('its value is from before the WAL begins');

@@ -15,7 +15,7 @@ export interface UnreadableObject {
   readonly object: undefined;
   /** Words about the object, such as `damaged: …`. They may contain text from the cluster. */
   readonly problem: string;
-  /** False for an encrypted value, which is as it should be. A damaged one breaks each list of its kind. */
+  /** False for an encrypted value, which is as it should be. A damaged value breaks each list of its kind. */
   readonly isDamaged: boolean;
 }
 
@@ -39,7 +39,7 @@ export function readStoredObject(
   return tree === undefined ? toUnreadable(value) : { object: nameObject(kind, stored, tree) };
 }
 
-/** Says why an object lacks the fields after its damage. Undefined for an intact one. */
+/** Says why an object lacks the fields after its damage. Undefined for an intact object. */
 export const explainPartialObject = ({ problems }: KubeObject): string | undefined =>
   problems.length === 0 ? undefined : `damaged: ${problems[0]}`;
 

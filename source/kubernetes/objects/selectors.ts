@@ -32,7 +32,7 @@ export function matchUnreadable(selectors: readonly Selector[], place: Place): b
 
 type Test = (object: KubeMap) => boolean;
 
-/** @param placeTests those of `tests` that read only the name or the namespace */
+/** @param placeTests the subset of `tests` that read only the name or the namespace */
 const toSelector = (
   paths: readonly string[],
   tests: readonly Test[],

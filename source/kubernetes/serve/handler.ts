@@ -65,7 +65,7 @@ const bodyBytesMax = 100_000;
 /** A watch with more unsent bytes than this is closed; the client reconnects with its last version. */
 const unsentBytesMax = 16_000_000;
 const watchSeconds = 1_800;
-/** New kinds are rare, and a client that finds one missing asks again. */
+/** New kinds are rare, and a client that misses a kind asks again. */
 const catalogMs = 5_000;
 
 /** Responds as a Kubernetes API server does, from the objects of a source. It only reads. */

@@ -1,5 +1,3 @@
-/** The two forms in which the API returns a list: objects, or a table. */
-
 import { type FieldSelection, mergeSelections, selectFields } from '../codec/field-selection.js';
 import { removeManagedFields } from '../codec/managed-fields.js';
 import { compactJson } from '../codec/print-json.js';
@@ -40,7 +38,7 @@ export interface ObjectWriter {
   readonly tail: string;
   /** One object, or the object of an event. */
   single(object: KubeMap): string;
-  /** The object of the event that ends the initial ones: kubectl 1.36 waits for it. */
+  /** The object of the event that ends the initial events: kubectl 1.36 waits for it. */
   initialEnd(revision: number): string;
 }
 

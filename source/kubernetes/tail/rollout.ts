@@ -6,7 +6,9 @@ import type { PodFacts } from './pod-facts.js';
 import type { WorkloadFacts } from './workload-facts.js';
 
 export interface Rollout {
-  /** The version that has the workload's template. Undefined until its controller has made one. */
+  /**
+   * The version that has the workload's template. Undefined until its controller has created that version.
+   */
   readonly current: WorkloadFacts | undefined;
   /** The images before the change. Undefined for the first template. */
   readonly previous: Images | undefined;
@@ -38,7 +40,7 @@ export function findRollout(workload: WorkloadFacts, versions: readonly Workload
   const current = newest && hasImages(newest, workload) ? newest : undefined;
   const previous = current === undefined ? newest : second;
   const isRollback = (current?.createdMs ?? Number.POSITIVE_INFINITY) < (previous?.createdMs ?? 0);
-  // A manager's time is that of its last write of any field. It counts only if it fits the new version.
+  // A manager's time is the time of its last write of any field. It counts only if it fits the new version.
   const madeMs = isRollback ? undefined : (current ?? (previous ? undefined : workload))?.createdMs;
   const { writer, progressedMs = Number.POSITIVE_INFINITY } = workload;
   const earliestMs = Math.max(previous?.createdMs ?? 0, (madeMs ?? 0) - minuteMs);

@@ -149,7 +149,7 @@ export class TailModel {
     this.#remove(kind, key);
   }
 
-  /** Returns false if there is no room for another object of the kind. An event replaces the oldest one. */
+  /** Returns false if there is no room for another object of the kind. An event replaces the oldest event. */
   #admit(kind: ObjectKind, key: string): boolean {
     const keys = this.#keys.get(kind.kind) ?? new Set();
     if (keys.size >= limitOf(kind)) {

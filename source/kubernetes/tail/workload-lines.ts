@@ -43,7 +43,7 @@ interface Detail extends TailLine {
   readonly crowdedRow?: Row;
 }
 
-/** The lines of one workload. `wanted` has the most important ones first, and the first `shown` get room. */
+/** The lines of one workload. `wanted` has the most important lines first, and the first `shown` get room. */
 interface Block {
   readonly head: readonly TailLine[];
   readonly wanted: readonly Detail[];
@@ -159,7 +159,7 @@ function needsSum(view: WorkloadView): boolean {
 
 const messageLinesMax = 3;
 
-/** Causes come first, then their messages, then pods that start and those that have just become ready. */
+/** Causes come first, then their messages, then pods that start and pods that have just become ready. */
 function listDetails(
   view: WorkloadView,
   { columns, rows }: TailRoom,
@@ -205,7 +205,10 @@ function listDetails(
 const isNews = ({ stage, facts, isOutdated }: PodView, nowMs: number): boolean =>
   stage === 'ready' ? !isOutdated && nowMs - (facts.createdMs ?? 0) < recentMs : stage !== 'succeeded';
 
-/** Alternates between the pods that became ready last and those that wait longest, so that both kinds are seen. */
+/**
+ * Alternates between the pods that became ready last and the pods that wait longest, so that both kinds are
+ * seen.
+ */
 function sortByNews(pods: readonly PodView[]): readonly PodView[] {
   const readyMs = ({ facts }: PodView): number => facts.observedMs.ready ?? facts.reachedMs.ready ?? 0;
   const {
@@ -238,7 +241,7 @@ const measureNames = (names: readonly string[]): number =>
 const narrowNames = (width: number, columns: number): number =>
   Math.min(width, Math.max(nameWidthMin, columns - timesAndNodeWidth));
 
-/** The name of a pod begins with that of its workload, which stands above it. */
+/** The name of a pod begins with the name of its workload, which is shown above it. */
 const fitName = (name: string, width: number): string =>
   fit(cellWidth(name) > width ? `…${takeLastCells(name, width - 1)}` : name, width);
 
@@ -247,7 +250,7 @@ const noteWidthMin = 20;
 
 /**
  * The state is cut last: first the note goes, then the node, then the beginning of the name.
- * @param room `width` is that of the column of names
+ * @param room `width` is the width of the name column
  */
 function drawPods(
   workload: WorkloadView,
@@ -288,7 +291,7 @@ function drawMessage(
   }));
 }
 
-/** Returns every pod of one workload, the troubled ones first, with whole messages. */
+/** Returns every pod of one workload, troubled pods first, with whole messages. */
 export function layOutPods(view: WorkloadView, columns: number, nowMs: number): readonly TailLine[] {
   const pods = [
     ...foldTroubles(view.pods).flatMap((fold) => fold.pods),

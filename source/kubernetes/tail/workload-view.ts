@@ -25,7 +25,7 @@ export interface PodView {
   readonly stage: PodStage | 'gone';
   readonly isOutdated: boolean;
   readonly trouble: Trouble | undefined;
-  /** The kubelet's last word on a pod that runs and is not ready yet. */
+  /** The kubelet's last message about a pod that runs and is not ready yet. */
   readonly waitsFor: string | undefined;
 }
 
@@ -48,7 +48,7 @@ export interface WorkloadView {
   /** Undefined for the pods of a namespace that have no workload. */
   readonly workload: ObjectName | undefined;
   readonly namespace: string;
-  /** Undefined if the workload's own object is missing, or of another kind than the built-in ones. */
+  /** Undefined if the workload's own object is missing, or is not of a built-in kind. */
   readonly facts: WorkloadFacts | undefined;
   readonly state: WorkloadState;
   readonly replicas: Replicas;
@@ -142,7 +142,7 @@ const isTarget = (
 function isAskedFor(group: Group, model: TailModel, targets: readonly TailTarget[]): boolean {
   const { workload, facts, cronJob } = group;
   const wantsPods = facts === undefined ? listWantedSets(group).length > 0 : facts.kind !== 'CronJob';
-  // All pods include those that a workload fails to create.
+  // "All pods" includes the pods that a workload fails to create.
   return (
     (isTarget(targets, 'Pod', undefined) && wantsPods && model.selectsAll) ||
     (cronJob?.isSelected === true && isTarget(targets, 'CronJob', cronJob.name)) ||

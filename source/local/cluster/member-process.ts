@@ -40,11 +40,11 @@ export interface MemberOptions {
   readonly dataDirectory: string;
   readonly clientPort: number;
   readonly peerPort: number;
-  /** All members of the cluster, this one too. Undefined for a member that runs alone. */
+  /** All members of the cluster, including this member. Undefined for a member that runs alone. */
   readonly peers?: readonly { readonly name: string; readonly peerPort: number }[] | undefined;
   /** True when the member deletes the data if this program ends first, such as by SIGKILL. */
   readonly isTemporary: boolean;
-  /** The size at which the database is full; the usual one if undefined. */
+  /** The size at which the database is full; the default quota if undefined. */
   readonly quotaBytes: number | undefined;
 }
 
@@ -73,7 +73,7 @@ export function spawnMember(options: MemberOptions): MemberProcess {
   };
   const node = spawnNode(flags, isTemporary ? { ETCDSCOPE_NODE_DATA: 'until-orphaned' } : {});
   const ready = waitUntilReady(node, name);
-  // A member that is stopped while it starts has nobody who waits for it.
+  // Nobody awaits `ready` if the member is stopped while it starts.
   ready.catch(() => undefined);
   return controlProcess(node, ready);
 }

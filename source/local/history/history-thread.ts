@@ -16,7 +16,10 @@ import { EtcdError, type EtcdErrorKind } from '../../etcd/client/errors.js';
 /** The program of the thread. The build sets it. Without a build, the thread loads the module. */
 declare const __ETCDSCOPE_HISTORY_WORKER__: string | undefined;
 
-/** A log that needs more ends the thread, and not the program. A small young generation keeps the peak low. */
+/**
+ * A WAL that needs more memory ends the thread, and not the program. A small young generation keeps the peak
+ * low.
+ */
 const resourceLimits = { maxOldGenerationSizeMb: 2_048, maxYoungGenerationSizeMb: 16 };
 
 /** Node parses the text of `eval` twice, to learn its kind of module. So the program comes as data. */
@@ -30,7 +33,10 @@ const startWorker = (): Worker =>
         resourceLimits,
       });
 
-/** An inspector may stay open for days, so a thread ends after this time without a call. The next builds its index again. */
+/**
+ * An inspector may stay open for days, so a thread ends after this time without a call. The next thread
+ * builds its index again.
+ */
 export const idleMs = 10 * 60_000;
 
 let spare: { readonly worker: Worker; readonly timer: NodeJS.Timeout } | undefined;

@@ -13,7 +13,7 @@ const meanings: Readonly<Record<UncertainState, string>> = {
     'only unreachable pages have them, so they may have been deleted long ago. Only open --include-guessed shows them',
 };
 
-/** The most groups, and the most keys, that a finding names. */
+/** The maximum number of groups, and of keys, that a finding names. */
 const namesMax = 20;
 
 /** Returns the salvage as the findings of the inspector's triage pane. */

@@ -56,7 +56,7 @@ export function describeLimits({ counts, isComplete, isRenumbered, lastEntry }: 
 
 /**
  * Returns the lines that a command prints before it shows salvaged data.
- * @param flags those that `open` needs for the same salvage
+ * @param flags the flags that `open` needs for the same salvage
  */
 export function warnOfSalvage(salvage: Salvage, path: string, flags: readonly string[]): readonly string[] {
   const words = [path, ...flags].map(shellWord).join(' ');
@@ -72,7 +72,7 @@ export function warnOfSalvage(salvage: Salvage, path: string, flags: readonly st
   ];
 }
 
-/** The most sentences of a kind, and the most groups or keys of a state, in the short form. */
+/** The short form's limit for the sentences of a kind, and for the groups or keys of a state. */
 const shortListMax = 3;
 
 /** The short form, which fits a small terminal. @param notes follow the result */

@@ -291,8 +291,8 @@ function statusOf(
 }
 
 /**
- * The ages at which a certificate is read again. Certificates are valid for months, but one that expires soon
- * is about to be renewed.
+ * The ages at which a certificate is read again. Certificates are valid for months, but a certificate that
+ * expires soon is about to be renewed.
  */
 const certificateAgeMaxMs = 10 * 60_000;
 const endingAgeMaxMs = 30_000;

@@ -119,7 +119,8 @@ export function listStartCommands({ etcd, data, causes, isRunning }: DownMember)
   if (control === undefined || wouldFail || data !== 'intact' || etcd.forceNewClusterIn !== undefined) {
     return [];
   }
-  // The kubelet starts a pod when its manifest appears, so one that is in place has to leave first.
+  // The kubelet starts a pod when its manifest appears, so a manifest that is in place must be moved away
+  // first.
   const needsStop = 'manifest' in etcd.installation ? etcd.parkedManifest === undefined : isRunning;
   return [...(needsStop ? [control.stop] : []), control.start].map((line) => shellCommand(line));
 }
@@ -131,8 +132,8 @@ export function listStopCommands(etcd: HostEtcd): readonly TypedCommand[] {
 }
 
 /**
- * Says why the cluster that responds may be the wrong one, in sentences. Undefined if this host has its data, or data
- * that a rescue has replaced.
+ * Says why the cluster that responds may be the wrong cluster, in sentences. Undefined if this host has its
+ * data, or data that a rescue has replaced.
  */
 export function describeDoubt({ host, clusterId }: ClusterEvidence): string | undefined {
   const stored = host?.stored?.known === true ? host.stored.value : undefined;

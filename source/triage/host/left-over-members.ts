@@ -36,7 +36,7 @@ async function search(
   const paths = await findDataPaths(host, dataDirectory, walDirectory);
   const names = await readdir(paths.snap);
   const newest = await readRaftSnapshot(paths.snap, names);
-  // A member that is merely down costs no reading of the log. A restore always writes a snapshot.
+  // A member that is merely down costs no reading of the WAL. A restore always writes a snapshot.
   if (newest.index === 0 || silentIds.every((id) => newest.members.some((member) => member.id === id))) {
     return undefined;
   }

@@ -22,7 +22,7 @@ export interface LocalEvidenceOptions {
   readonly endpoints: readonly string[];
   /** A directory of backups that the operator named. */
   readonly backups?: string | undefined;
-  /** Reads samples of the cluster's history where ids do not show whose a backup is. */
+  /** Reads samples of the cluster's history where ids do not show which cluster a backup belongs to. */
   readonly client?: EtcdClient;
 }
 
@@ -76,7 +76,10 @@ export class LocalEvidence {
     return { ...evidence, ...recalled };
   }
 
-  /** Takes the cluster as it is now for the right one. @throws the errors of the file system */
+  /**
+   * Records the cluster in its current state as the expected cluster.
+   * @throws the errors of the file system
+   */
   async accept(evidence: ClusterEvidence): Promise<void> {
     const now = this.#describe(evidence);
     if (now !== undefined) {
@@ -115,7 +118,7 @@ export class LocalEvidence {
       : this.#clusters.find(now);
   }
 
-  /** After an accident, the backups of the cluster before are the ones that count. */
+  /** After an accident, the backups of the previous cluster count. */
   async findBackupOwner(
     evidence: ClusterEvidence,
     known: KnownCluster | undefined,
@@ -266,7 +269,7 @@ export class LocalEvidence {
     return machineHostFiles(this.#options.environment['ETCDSCOPE_ROOT'] || '/');
   }
 
-  /** undefined when no member responds, or when peer URLs are loopback ones, which many clusters have. */
+  /** undefined when no member responds, or when peer URLs are loopback URLs, which many clusters have. */
   #describe(evidence: ClusterEvidence): KnownCluster | undefined {
     const { clusterId, isUndecided, membership, members, probedAtMs, durationMs } = evidence;
     // A restored member may be listed with localhost. The peer URL in its host's files still identifies it.

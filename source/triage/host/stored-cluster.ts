@@ -12,7 +12,7 @@ import { type Membership, readDatabase, readRaftSnapshot } from './stored/member
 
 /**
  * Takes the members from the database or the newest Raft snapshot, whichever is newer, and applies the later
- * configuration changes of the log. A damaged part is left out.
+ * configuration changes of the WAL. A damaged part is left out.
  * @param walDirectory `--wal-dir`. Both paths are as this process sees them.
  * @returns undefined when there is no data
  * @throws Error with a sentence when there is data, but no part of it can be read
@@ -49,7 +49,7 @@ const haveSameIds = (one: Membership, other: Membership): boolean =>
   one.members.length === other.members.length &&
   one.members.every(({ id }) => other.members.some((each) => each.id === id));
 
-/** A member publishes its name and client URLs at each start, in entries that are not read from the log. */
+/** A member publishes its name and client URLs at each start, in entries that are not read from the WAL. */
 function addPublished(
   member: StoredMember,
   database: Membership | undefined,

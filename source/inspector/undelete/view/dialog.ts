@@ -182,7 +182,7 @@ function choosingView(
   };
 }
 
-/** More lines are only in the file. */
+/** Further lines are not shown, but are saved to the file. */
 const shownLinesMax = 2_000;
 
 function shownView({ deletion, showsSecrets }: ShownDialog, isFile: boolean, columns: number): UndeleteView {
@@ -234,7 +234,10 @@ function shownView({ deletion, showsSecrets }: ShownDialog, isFile: boolean, col
   };
 }
 
-/** Names the kinds, and first the way that has the API server check the objects. */
+/**
+ * Names the kinds, and how to restore them. The method in which the API server checks the objects comes
+ * first.
+ */
 function describeWays({ restoration }: FoundDeletion, isFile: boolean, columns: number): readonly Row[] {
   const kinds = countKinds(restoration.objects.map(({ kind }) => kind));
   const direct = isFile ? '' : ' Only if there is no API server, write the keys back with w.';

@@ -84,7 +84,7 @@ const addPrefix = (prefix: string, [first, ...others]: Texts): Texts => [
   ...others.map((each) => `${prefix}${each}`),
 ];
 
-/** The beginning of the log takes the place of the compaction. Any other end keeps its words. */
+/** The beginning of the WAL takes the place of the compaction. The text of any other end is unchanged. */
 function addOrigin(texts: Texts, end: PastState['end'], origin: PastState['origin']): Texts {
   if (origin === undefined) {
     return texts;

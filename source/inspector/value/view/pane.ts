@@ -68,7 +68,7 @@ function formText(state: ValueState): readonly [text: string, tone: Tone] | unde
   return [`${storedAs === undefined ? '' : `${storedAs} → `}${formatNames[format]}`, 'plain'];
 }
 
-/** Fewest cells for the key, enough to recognise it. */
+/** The minimum number of cells for the key, enough to recognise it. */
 const keyMin = 12;
 
 /** A warning that the past is shown. It comes first in the title, where it is never cut. */

@@ -119,7 +119,7 @@ class LoggedWatch {
     return createDecryptingClient(client, this.#services.openKeyring);
   }
 
-  /** Lets keys and frames pass between two pages of the write-ahead log. */
+  /** Lets key presses and frames be handled between two pages of the write-ahead log. */
   #pace(): Promise<void> {
     return new Promise((resolve) => this.#services.after(0, resolve));
   }
@@ -145,7 +145,7 @@ class LoggedWatch {
     }
   }
 
-  /** Shows this watch's log in place of the first one's, once it has reached the same revision. */
+  /** Shows this watch's log in place of the first watch's log, once it has reached the same revision. */
   #takeOver(revision: number): void {
     const replaced = this.#replaced;
     if (replaced !== undefined && revision >= replaced.watch.#lastRevision) {

@@ -116,7 +116,7 @@ function headRows(change: LoggedChange, columns: number): readonly Row[] {
 }
 
 /**
- * Draws the differences between the two values. The log does not keep large values, so those cannot be
+ * Draws the differences between the two values. The log does not keep large values, so they cannot be
  * compared.
  */
 function comparisonRows(

@@ -13,7 +13,7 @@ const createLeaveBinding = (keys: readonly string[]): WatchBinding => ({
   run: () => [{ type: 'watch-dialog-left' }],
 });
 
-/** Keys of the dialog with one change. Arrows scroll it, as in every dialog. */
+/** Shortcuts of the dialog that shows one change. Arrows scroll it, as in every dialog. */
 export const changeBindings: readonly WatchBinding[] = [
   {
     keys: ['left', 'p'],

@@ -164,7 +164,7 @@ function noMatchLines({ incrementalFilter, filter }: WatchState, size: PaneSize)
     : messageLines(explainNoMatch(filter.text, hidden, 'change', true), 'dim', size.columns);
 }
 
-/** Returns the last lines that fit, with the selected one among them. An entry can have several lines. */
+/** Returns the last lines that fit, with the selected line among them. An entry can have several lines. */
 function fitLines(lines: readonly PaneLine[], rows: number): readonly PaneLine[] {
   const selected = lines.findIndex((line) => line.selected === true);
   const end = selected < 0 ? lines.length : Math.min(lines.length, Math.max(selected + rows, rows));

@@ -65,7 +65,7 @@ export class GapTally {
     return this.#withoutValue.count + this.#undecided.count;
   }
 
-  /** True if this key was left out, or if keys were whose names are not known. */
+  /** True if this key was left out, or if keys with unknown names were left out. */
   mayLack(key: ByteString): boolean {
     return this.#withoutValue.mayHave(key) || this.#undecided.mayHave(key);
   }

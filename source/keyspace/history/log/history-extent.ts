@@ -15,7 +15,7 @@ export interface HistoryExtent {
   readonly since: { readonly atMs: number; readonly isFirst: boolean } | undefined;
 }
 
-/** A sample within so many revisions of the oldest one dates the beginning. */
+/** A sample within this many revisions of the oldest revision dates the beginning. */
 const nearRevisions = 64;
 
 /** Dates the beginning of the WAL without reading more of it. Call it after a read of `past`. */

@@ -22,7 +22,10 @@ interface PastWatchOptions extends WatchOptions {
   readonly onPartial: (() => void) | undefined;
 }
 
-/** Watches etcd, and fills each hole from the log. etcd's watch is closed meanwhile, so that no changes queue up. */
+/**
+ * Watches etcd, and fills each hole from the WAL. etcd's watch is closed meanwhile, so that no changes queue
+ * up.
+ */
 export function watchPast(past: Past, options: PastWatchOptions, listener: Listener): WatchSubscription {
   const ended = new AbortController();
   const signal = AbortSignal.any([ended.signal, ...(options.signal ? [options.signal] : [])]);
@@ -59,7 +62,7 @@ export function watchPast(past: Past, options: PastWatchOptions, listener: Liste
 const firstPageChanges = 500;
 const unproven = 'The write-ahead log does not prove what they changed.';
 
-/** Turns the changes of the log into the messages of one watch. */
+/** Turns the changes of the WAL into the messages of one watch. */
 class LogWatchReplay {
   readonly #past: Past;
   readonly #options: PastWatchOptions;
@@ -72,7 +75,7 @@ class LogWatchReplay {
     this.#listener = listener;
   }
 
-  /** Delivers the revisions of a hole. Those that cannot be read stay a hole, with the reason. */
+  /** Delivers the revisions of a hole. Revisions that cannot be read stay a hole, with the reason. */
   async fill({ fromRevision, toRevision }: Hole): Promise<void> {
     const { signal, pace, openTicks, onPartial } = this.#options;
     // An empty store is at revision 1, which no change made.
@@ -175,7 +178,7 @@ class LogWatchReplay {
   }
 }
 
-/** A previous value that is not known is left out, as etcd does with one that is compacted. */
+/** A previous value that is not known is left out, as etcd does with a compacted value. */
 const toEvent = ({ isDeletion, kv, previous }: LoggedChange, withPrevious: boolean): Event => ({
   type: isDeletion ? Event_EventType.DELETE : Event_EventType.PUT,
   kv,

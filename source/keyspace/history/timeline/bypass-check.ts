@@ -13,7 +13,9 @@ import { formatUser } from './describe-timeline.js';
 import { findRegistryPlace, leaseNamespaces } from './registry-places.js';
 import type { RevisionRange } from './timeline.js';
 
-/** The work of API servers is read in windows of so many revisions: that of a change, and its neighbours. */
+/**
+ * API server activity is read in windows of this many revisions: the window of a change, and its neighbours.
+ */
 const windowRevisions = 5_000;
 
 interface Registry {
@@ -32,7 +34,7 @@ function listSigns(roots: readonly ByteString[]): KeySelection[] {
   ];
 }
 
-/** Its calls reject as those of the past do. */
+/** Its methods reject with the same errors as the methods of `Past`. */
 export class BypassCheck {
   readonly #past: Past;
   readonly #reader: ChangeReader;
@@ -60,7 +62,7 @@ export class BypassCheck {
     return { ...page, revisions };
   }
 
-  /** Finds the writers of one key by revision. Empty unless the log is open already. */
+  /** Finds the writers of one key by revision. Empty unless the WAL is open already. */
   async findUsers(key: ByteString, range: RevisionRange): Promise<ReadonlyMap<number, string>> {
     const users = new Map<number, string>();
     const isCheckable = this.#past.reach !== undefined && likelyRegistryKey(key) !== undefined;

@@ -83,7 +83,7 @@ function describeMark(mark: PlacedLogMark, nameOf: (id: bigint | number) => stri
   }
 }
 
-/** Returns the marks in the order of the log. */
+/** Returns the marks in the order of the WAL. */
 export function findRaftMarks(
   marks: readonly PlacedLogMark[],
   names: MemberNames,
@@ -99,7 +99,7 @@ export function findRaftMarks(
   return joinElections(all, clock);
 }
 
-/** More elections in a row are told as one mark. */
+/** More elections in a row are reported as one mark. */
 const singleElectionsMax = 8;
 
 function joinElections(marks: readonly TimelineMark[], clock: TimelineClock): readonly TimelineMark[] {
@@ -134,7 +134,7 @@ export function findHoleMarks(holes: readonly RevisionRange[], clock: TimelineCl
 const silenceMs = 40_000;
 const silentRevisionsMax = 20;
 
-/** A Kubernetes that works renews its Leases every few seconds. */
+/** A working Kubernetes renews its Leases every few seconds. */
 export function findClockMarks(
   clock: TimelineClock,
   end: { readonly revision: number; readonly atMs: number } | undefined,

@@ -1,4 +1,7 @@
-/** Reads a timeline from a member's log, newest first, or without one from what the cluster still has. */
+/**
+ * Reads a timeline from a member's WAL, newest first. Without a WAL, it uses the history that the cluster
+ * still has.
+ */
 
 import type { Reach, ReadOptions } from '../../../../node-core/offline/history/log-history.js';
 import { type ByteString, prefixEnd, rangeEnd, rangeStart } from '../../../base/bytes/byte-string.js';
@@ -42,7 +45,7 @@ export interface TimelinePorts {
 
 /** The first block is small, so that the last minutes are shown at once. */
 const blockRevisions = { first: 2_000, most: 32_000 } as const;
-/** About ten minutes of a cluster with 100 nodes. A preview takes no more than the log has read already. */
+/** About ten minutes of a cluster with 100 nodes. A preview takes no more than the WAL has read already. */
 const previewRevisions = 8_000;
 const partEveryMs = 400;
 /** Every API server shows its name within this time, and a mass deletion may have begun earlier. */
@@ -51,7 +54,7 @@ const versionsMax = 100;
 
 /**
  * @param since undefined for all that can be read
- * @throws EtcdError, or ExpectedError if the log cannot be read
+ * @throws EtcdError, or ExpectedError if the WAL cannot be read
  */
 export async function readTimeline(since: Since | undefined, ports: TimelinePorts): Promise<Timeline> {
   const { signal, onProgress, onPart, reads } = ports;
@@ -63,7 +66,7 @@ export async function readTimeline(since: Since | undefined, ports: TimelinePort
     onPart(await readPreview(source, createCollector({ changes }), reach.oldestRevision, options));
   }
   if (since === undefined) {
-    // One pass over the whole log costs less than a growing number of them.
+    // One pass over the whole WAL costs less than several passes of growing size.
     await source.reach(0, options);
   }
   const collector = createCollector(source);
@@ -94,7 +97,7 @@ export async function readTimeline(since: Since | undefined, ports: TimelinePort
   }
 }
 
-/** The gaps of the newest block may need all of the log. Until then the block is shown with them. */
+/** The gaps of the newest block may need all of the WAL. Until then the block is shown with them. */
 async function readPreview(
   source: ChangeSource,
   collector: TimelineCollector,
@@ -152,7 +155,7 @@ async function prepare(ports: TimelinePorts) {
   const [log, root, list] = await Promise.all([
     openLog(ports),
     searchRegistry(client, reads, { likelyRoot: registryRoot, signal }).catch(ignoreDenied),
-    // The server of a file is called after the file.
+    // The server of a file is named after the file.
     ports.isFile ? undefined : client.cluster.memberList({}, { signal }).catch(() => undefined),
   ]);
   const roots = [
@@ -188,7 +191,7 @@ interface OpenSource {
   readonly reach: Reach;
 }
 
-/** The history of the log is used directly. Its first call shows whether it can be read. */
+/** The history of the WAL is used directly. Its first call shows whether it can be read. */
 function openLog({
   openHistory,
   client,

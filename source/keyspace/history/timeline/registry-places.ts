@@ -9,7 +9,7 @@ export interface RegistryPlace {
   readonly name: ByteString;
 }
 
-/** Undefined for a key outside the directories of kinds, such as one of Calico or k3s. */
+/** Undefined for a key outside the directories of kinds, such as a key of Calico or k3s. */
 export function findRegistryPlace(roots: readonly ByteString[], key: ByteString): RegistryPlace | undefined {
   const root = roots.find((each) => key.startsWith(each));
   const directory = root === undefined ? undefined : findKindDirectory(root, key);

@@ -1,4 +1,4 @@
-/** The history that a cluster itself still has, in place of a member's log. */
+/** The history that a cluster itself still has, in place of a member's WAL. */
 
 import type {
   ChangesRequest,

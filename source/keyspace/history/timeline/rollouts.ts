@@ -32,10 +32,10 @@ export interface RolloutPorts {
 }
 
 const generationFields = selectFields(['metadata.generation', 'status.observedGeneration']);
-/** The old ReplicaSet is scaled down within so many revisions, if it is at all. */
+/** The old ReplicaSet is scaled down within this many revisions, if it is at all. */
 const laterRevisionsMax = 20_000;
 
-/** @param directory that of a kind of workloads */
+/** @param directory the directory of a workload kind */
 export async function readRollouts(
   directory: ByteString,
   range: RevisionRange,

@@ -44,7 +44,10 @@ const revisionSteps = Array.from({ length: 12 }, (_, power) =>
 export const countSlices = ({ first, last }: Axis, step: number): number =>
   Math.floor(last / step) - Math.floor(first / step) + 1;
 
-/** Lists the widths of a slice: the finest that the times allow first, and last the one at which all fits. */
+/**
+ * Lists the widths of a slice, from the finest width that the times allow to the width at which everything
+ * fits.
+ */
 export function listSteps(timeline: Timeline, axis: Axis, columns: number): readonly number[] {
   const all = axis.unit === 'time' ? timeSteps : revisionSteps;
   const finest = axis.unit === 'time' ? 0.9 * timeline.clock.intervalMs : 1;
@@ -80,7 +83,7 @@ function findRevisionFrom(timeline: Timeline, axis: Axis, position: number): num
   return Math.min(toRevision + 1, Math.max(fromRevision, revision));
 }
 
-/** So few revisions at unknown times do not make a pause look busy. */
+/** Up to this many revisions at unknown times do not make a pause look busy. */
 const strayRevisionsMax = 20;
 const coarseMs = 30_000;
 

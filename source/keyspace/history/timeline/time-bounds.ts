@@ -58,7 +58,7 @@ const closeMs = 15_000;
 
 const dropSeconds = (time: string): string => time.slice(0, -3);
 
-/** `10:32:05`, `10:32 to 11:47`, `before 11:47`. The day is left out where it is that of `dayMs`. */
+/** `10:32:05`, `10:32 to 11:47`, `before 11:47`. The day is left out if it is the day of `dayMs`. */
 export function formatBounds({ earliestMs, latestMs }: TimeBounds, dayMs: number | undefined): string {
   const formatLatest = (atMs: number, ofDay: number | undefined): string =>
     dropSeconds(formatDatedTime(Math.ceil(atMs / minuteMs) * minuteMs, ofDay));
@@ -74,6 +74,6 @@ export function formatBounds({ earliestMs, latestMs }: TimeBounds, dayMs: number
     : `${dropSeconds(earliest)} to ${formatLatest(latestMs, earliestMs)}`;
 }
 
-/** `2 s`, `5 m`: in whole seconds, and one at least. */
+/** `2 s`, `5 m`: in whole seconds, and at least one second. */
 export const formatSpan = (ms: number): string =>
   duration(Math.max(1, Math.round(ms / secondMs)) * secondMs).replace('.0', '');

@@ -82,7 +82,7 @@ export interface Bypass extends RevisionRange {
   readonly user: string;
   readonly puts: number;
   readonly deletions: number;
-  /** The first few. */
+  /** The first few keys. */
   readonly keys: readonly string[];
   readonly time: TimeBounds;
   readonly command: readonly string[];
@@ -93,21 +93,23 @@ export type WritersCheck =
   | { readonly kind: 'unknown'; readonly reason: string }
   | {
       readonly kind: 'checked';
-      /** Safe text. An empty name is that of an API server whose requests have none. */
+      /** Safe text. An empty name stands for an API server whose requests have no client name. */
       readonly apiServers: readonly string[];
       readonly bypasses: readonly Bypass[];
-      /** Revisions that the log does not prove, and whose writer is therefore not known. */
+      /** Revisions that the WAL does not prove, and whose writer is therefore not known. */
       readonly unknownRevisions: number;
     };
 
 export interface Timeline extends RevisionRange {
-  /** `reason` is a sentence that says why there is no log. `isCut` is true if the cluster has older revisions. */
+  /**
+   * `reason` is a sentence that says why there is no WAL. `isCut` is true if the cluster has older revisions.
+   */
   readonly origin:
     | { readonly kind: 'log' }
     | { readonly kind: 'cluster'; readonly reason: string; readonly isCut: boolean };
   /** True if the history that can be read begins at `fromRevision`. */
   readonly isAtBeginning: boolean;
-  /** At the beginning of a log: the number of earlier writes, whose revisions it does not prove. */
+  /** At the beginning of a WAL: the number of earlier writes, whose revisions it does not prove. */
   readonly unplacedWrites?: number | undefined;
   /** At `index`, the number of changed keys of the revisions from `fromRevision` to before `fromRevision + index`. */
   readonly totals: Float64Array;

@@ -69,7 +69,9 @@ export function customResourceTable(kind: ObjectKind, definition: KubeMap): Obje
   };
 }
 
-/** The columns stand in the version, or for all versions in `spec` where the definition is stored as v1beta1. */
+/**
+ * The columns are in the version, or for all versions in `spec` where the definition is stored as v1beta1.
+ */
 function declaredColumns({ version }: ObjectKind, definition: KubeMap): readonly KubeTree[] {
   const served = listAt(definition, 'spec', 'versions').find((each) => textAt(each, 'name') === version);
   const ofVersion = listAt(served, 'additionalPrinterColumns');
@@ -98,7 +100,7 @@ function readColumn(declared: KubeTree): readonly CustomColumn[] {
   }
 }
 
-/** The value as a cell of its column's type; null for one of another type. */
+/** The value as a cell of its column's type; null for a value of another type. */
 function toCell(type: TableColumn['type'], value: KubeTree | undefined, nowMs: number): Cell {
   if (value === undefined || value === null) {
     return null;

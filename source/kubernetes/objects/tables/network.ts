@@ -106,7 +106,7 @@ const ingresses = defineTable({
   ],
 });
 
-/** The API server counts rules without a host among those that are left out. */
+/** The API server counts rules without a host among the hosts that are left out. */
 function ingressHosts(ingress: KubeMap): string {
   const rules = listAt(ingress, 'spec', 'rules').map((rule) => textAt(rule, 'host'));
   const shown = [...rules.entries()].filter(([, host]) => host !== '').slice(0, 3);

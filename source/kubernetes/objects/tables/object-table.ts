@@ -13,7 +13,7 @@ export interface TableColumn {
   /** `name` for the column that names the object. */
   readonly format: string;
   readonly description: string;
-  /** 0 is shown always, above it with `-o wide`. */
+  /** A column with priority 0 is always shown, and the others only with `-o wide`. */
   readonly priority: number;
 }
 
@@ -22,22 +22,31 @@ export interface ObjectTable {
   readonly columns: readonly TableColumn[];
   /** The fields that `cells` and `isHealthy` read, for `describeValue(value, selection)`; undefined: the whole object. */
   readonly selection: FieldSelection | undefined;
-  /** The same without what only wide columns need. Their cells then say that there is nothing. Not enough for `isHealthy`. */
+  /**
+   * `selection` without the fields that only wide columns need. Their cells then say that there is nothing.
+   * Not enough for `isHealthy`.
+   */
   readonly narrowSelection: FieldSelection | undefined;
-  /** Cells in the order of `columns`, wide ones included, exactly as an API server prints them: ages as text at `nowMs`. */
+  /**
+   * Cells in the order of `columns`, wide columns included, exactly as an API server prints them: ages as
+   * text at `nowMs`.
+   */
   cells(object: KubeMap, nowMs: number): readonly Cell[];
   /** False for an unhealthy object: a pod that crashes, a node that is not ready. */
   isHealthy(object: KubeMap, nowMs: number): boolean;
 }
 
 export interface TableDefinition {
-  /** `Name, Desired:integer, Age, +Images`: a plus stands before a wide column, and a type that is not `string` after it. */
+  /**
+   * `Name, Desired:integer, Age, +Images`: a plus marks a wide column, and a type other than `string` follows
+   * the name.
+   */
   readonly columns: string;
   /** The fields that are read, by path; the name and the times of creation and deletion always are. */
   readonly reads: readonly string[];
   /** Fields that only wide columns read. */
   readonly wideReads?: readonly string[];
-  /** Fields that are only read of few objects. */
+  /** Fields that are read for only a few objects. */
   readonly readsMore?: { readonly fields: readonly string[]; isNeeded(object: KubeMap): boolean };
   readonly cells: ObjectTable['cells'];
   /** An object whose deletion is stuck is unhealthy, whatever this returns. */

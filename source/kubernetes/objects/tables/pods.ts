@@ -174,7 +174,7 @@ function endingStatus(pod: KubeMap): string | undefined {
   return ['Succeeded', 'Failed'].includes(textAt(pod, 'status', 'phase')) ? undefined : 'Terminating';
 }
 
-/** Init containers up to the first that is not done, and what that one waits for. */
+/** Init containers up to the first that is not done, and what that container waits for. */
 function tallyInitContainers(pod: KubeMap, sidecars: ReadonlySet<string>, count: number) {
   const all = new Tally();
   const containers = listAt(pod, 'status', 'initContainerStatuses');
@@ -219,8 +219,9 @@ function endReason(state: KubeMap): string | undefined {
 }
 
 /**
- * Adds the containers to `tally`. Returns what the first of them waits for or why it ended; undefined when all run.
- * A first container that completed does not hide one that failed; API servers before 1.36 show `Completed` then.
+ * Adds the containers to `tally`. Returns what the first of them waits for or why it ended; undefined when
+ * all run. A first container that completed does not hide a container that failed; API servers before 1.36
+ * show `Completed` then.
  */
 function tallyContainers(pod: KubeMap, tally: Tally): string | undefined {
   let status: string | undefined;

@@ -39,7 +39,7 @@ function rankVersion(version: string): readonly number[] {
   return [stageRank, Number(major ?? 0), Number(minor ?? 0)];
 }
 
-/** Sorts versions as `kubectl` prefers them: a stable one before beta before alpha, and of those the highest. */
+/** Sorts versions as `kubectl` prefers them: stable before beta before alpha, and higher numbers first. */
 export function compareVersions(one: string, other: string): number {
   const [left, right] = [rankVersion(one), rankVersion(other)];
   const at = left.findIndex((each, index) => each !== right[index]);

@@ -23,7 +23,7 @@ export function parseMinor(text: string): number | undefined {
   return minor === undefined ? undefined : Number(minor);
 }
 
-/** @param image that of the API server in this host's manifest, which is the only exact source */
+/** @param image the API server's image in this host's manifest, which is the only exact source */
 export async function readRelease(read: ReadFirstValues, image: string | undefined): Promise<Release> {
   const exact = parseMinor(image ?? '');
   if (exact !== undefined) {

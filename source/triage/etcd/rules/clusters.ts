@@ -36,7 +36,7 @@ const suggestDecision: Pick<Verdict, 'next' | 'commands'> = {
   commands: [etcdscopeCommand('recover')],
 };
 
-/** The members of this cluster that respond for the other one. */
+/** The members of this cluster that respond for the other cluster. */
 function findStrays({ members }: ClusterEvidence, { responses }: OtherCluster): readonly MemberEvidence[] {
   const ids = new Set(responses.map(({ insteadOf }) => insteadOf));
   return members.filter(({ id }) => id !== undefined && ids.has(id));

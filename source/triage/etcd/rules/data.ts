@@ -137,7 +137,8 @@ function reportDifference(
     title: 'members hold different data',
     why: 'the same read returns different data on different members, and every write may add to the difference. The majority is not automatically right',
     evidence: `${texts.join('; ')}; ${how}`,
-    // Neither a revision nor a hash shows which data is right: members that started empty can overtake a restored one.
+    // Neither a revision nor a hash shows which data is right: members that started empty can overtake a
+    // restored member.
     next: 'stop the clients, such as API servers, and save each side before you restart or replace a member. Then choose which data to keep: the recover command shows what each side has, and the steps for each choice',
     commands: [
       ...groups.map((group) => saveGroupCommand(evidence, group)),

@@ -105,7 +105,7 @@ function judgeLate(
   };
 }
 
-/** Compares the lag with that of the previous probe. */
+/** Compares the lag with the lag at the previous probe. */
 function describeTrend(evidence: ClusterEvidence, status: MemberStatus, entries: number): string {
   const before = evidence.history.samples.at(-2);
   const own = before?.members.find(({ id }) => id === status.memberId);

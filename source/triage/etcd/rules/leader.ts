@@ -139,8 +139,8 @@ export const leaderStabilityRule = defineRule(
 );
 
 /**
- * Counts the elections of the last ten minutes that have no known cause. A single one may be a planned move.
- * Until the session has lasted that long, the members' own counts say whether elections are frequent.
+ * Counts the elections of the last ten minutes that have no known cause. A single election may be a planned
+ * move. Until the session has lasted that long, the members' own counts say whether elections are frequent.
  */
 function judgeLeaderStability(evidence: ClusterEvidence): readonly Verdict<'frequent-elections'>[] {
   const { history, probedAtMs } = evidence;
@@ -201,7 +201,7 @@ function findElectionCount(evidence: ClusterEvidence): ElectionCount | undefined
   return counts.toSorted((one, other) => other.uptimeMs - one.uptimeMs)[0];
 }
 
-/** Restarting all members, one after the other, causes fewer. */
+/** A rolling restart of all members causes fewer elections than this. */
 const electionsMin = 6;
 const electionsPerHour = 4;
 

@@ -20,10 +20,9 @@ import { suggestWithoutQuorum } from './host-member.js';
 import { learnerProgress } from './learner.js';
 import { promotionCommand } from './repair-commands.js';
 
-/** Counts of the voting members. */
 interface Margin {
   readonly voters: number;
-  /** Those that respond, and are not cut off from the others. */
+  /** Voters that respond, and are not cut off from the other voters. */
   readonly responding: number;
   readonly needed: number;
   /** The number of voters that may still fail. Negative when fewer respond than a quorum needs. */
@@ -185,7 +184,7 @@ function judgeMemberCount(evidence: ClusterEvidence): readonly Verdict<CountCode
   if (all.length % 2 === 1) {
     return [reportOk(formatCount(all.length, 'voting member'))];
   }
-  // If one of an even number is missing, it was probably replaced already. The finding about it says to
+  // If one voter of an even number is missing, it was probably replaced already. The finding about it says to
   // remove it.
   return all.every(isRunning) ? [judgeEven(evidence, all.length)] : [];
 }

@@ -14,8 +14,9 @@ const revisionSlack = 1_000;
 export const isFarBelow = (revision: number, seen: number): boolean => revision + revisionSlack < seen;
 
 /**
- * Says whether the cluster is not the one that was seen before at the same members: `re-initialized` when it has another id,
- * `rolled-back` when a rescue has left out revisions that were seen, and `older` when its data went back.
+ * Says whether the cluster differs from the cluster that was seen before at the same members:
+ * `re-initialized` when it has another id, `rolled-back` when a rescue has left out revisions that were seen,
+ * and `older` when its data went back.
  */
 export function findReplacement(
   evidence: ClusterEvidence,
@@ -43,7 +44,10 @@ export function findReplacement(
   return isBehind ? 'older' : undefined;
 }
 
-/** Other hosts and users have no record of a rescue. A rescued cluster continues the one that had its members before. */
+/**
+ * Other hosts and users have no record of a rescue. A rescued cluster continues the cluster that had its
+ * members before.
+ */
 export function assumeRescue(
   clusterId: bigint | undefined,
   previousId: bigint | undefined,
@@ -63,8 +67,8 @@ type Code = (typeof codes)[number];
 export const sameClusterRule = defineRule('same-cluster', 'members', codes, judgeSameCluster);
 
 /**
- * Reports a cluster that took the place of another one. An empty etcd is healthy by all other rules. Returns nothing
- * when nothing is known about the members' past.
+ * Reports a cluster that took the place of another cluster. An empty etcd is healthy by all other rules.
+ * Returns nothing when nothing is known about the members' past.
  */
 export function judgeSameCluster(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   const seen = evidence.seenBefore;

@@ -105,8 +105,9 @@ function judgeDownVoters(evidence: ClusterEvidence, down: readonly MemberEvidenc
 }
 
 /**
- * True for a member that does not respond here, but runs: others hear from it. Also true when the cluster has a
- * quorum that those that respond cannot form: some of the silent ones run then, and the metrics may say which.
+ * True for a member that does not respond here, but runs: others hear from it. Also true when the cluster has
+ * a quorum that the responding members cannot form: some silent members must then be running, and the metrics
+ * may say which.
  */
 function mayRun(evidence: ClusterEvidence, { id }: MemberEvidence): boolean {
   const peers = findMeasuredMembers(evidence).flatMap(({ metrics }) => metrics.readings.at(-1)?.peers ?? []);

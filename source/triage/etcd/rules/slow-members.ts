@@ -11,7 +11,7 @@ import { diskCheck } from './lag.js';
 
 /** etcd's default heartbeat interval. A leader that is this slow is close to losing its followers. */
 const heartbeatMs = 100;
-/** No network path takes this long, so a member that does is slow itself. */
+/** No network path takes this long, so a longer latency means that the member itself is slow. */
 const longestPathMs = 400;
 const timesOthers = 5;
 
@@ -65,7 +65,9 @@ export function hasStall(rounds: readonly LatencyRound[]): boolean {
 
 export const responseTimesRule = defineRule('response-times', 'latency', ['slow-member'], judgeSlowMembers);
 
-/** Compares the latency of each member with that of the others and with the heartbeat interval. */
+/**
+ * Compares the latency of each member with the latency of the other members and with the heartbeat interval.
+ */
 function judgeSlowMembers(evidence: ClusterEvidence): readonly Verdict<'slow-member'>[] {
   const all = findRespondingMembers(evidence);
   if (all.length === 0) {

@@ -37,7 +37,7 @@ export interface QuotaUse {
 
 /**
  * Returns undefined when there is no quota to compare with: it is turned off, or it is unknown and the size
- * of the file contradicts the one that would be assumed.
+ * of the file contradicts the quota that would be assumed.
  */
 export function measureQuotaUse({ status }: RespondingMember): QuotaUse | undefined {
   const { quota, dbSize } = status;

@@ -1,4 +1,4 @@
-/** The rules about a store without Raft. None of etcd's applies to it. */
+/** The rules about a store without Raft. None of the etcd rules applies to it. */
 
 import { byteSize, duration, formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';

@@ -69,7 +69,10 @@ export interface LastRun {
   readonly source: string;
   /** The line with which the run failed. Undefined if it has none: etcd runs, or was stopped or killed. */
   readonly fatal: { readonly text: string; readonly atMs: number | undefined } | undefined;
-  /** The number of runs in a row that have failed, and the wall time of the first one that the log still has. */
+  /**
+   * The number of runs in a row that have failed, and the wall time of the first of these runs that the log
+   * still has.
+   */
   readonly failures: { readonly count: number; readonly sinceMs: number | undefined };
   /** True if a later run has begun, and has neither served nor failed yet. */
   readonly isRetried?: boolean;

@@ -1,4 +1,4 @@
-/** Lists the members that this host's cluster had, and has no more. Any one source may lack them. */
+/** Lists the former members of this host's cluster. Any single source may lack them. */
 
 import { readdir } from 'node:fs/promises';
 import { isIP } from 'node:net';

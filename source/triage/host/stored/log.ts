@@ -18,14 +18,14 @@ import { withFile } from './read-file.js';
 export interface StoredLog extends Pick<WalOutline, 'changes' | 'commitIndex'> {
   readonly clusterId: bigint;
   readonly memberId: bigint;
-  /** The index of the newest Raft snapshot that the log records as committed. */
+  /** The index of the newest Raft snapshot that the WAL records as committed. */
   readonly snapshotIndex: number;
   /** False when some of the wanted entries were not read. */
   readonly isComplete: boolean;
 }
 
 export interface LogOptions extends Pick<OutlineListener, 'onEntry'> {
-  /** Most segments that are read. Each has 64 MB. */
+  /** The maximum number of segments that are read. Each has 64 MB. */
   readonly segmentsMax?: number;
   readonly signal?: AbortSignal;
   readonly onSegment?: (segmentsLeft: number) => void;
@@ -71,7 +71,7 @@ export async function readLog(
   };
 }
 
-/** Lists every member that the log adds, also those that it removes later. */
+/** Lists every member that the WAL adds, including members that it removes later. */
 export const listAddedMembers = ({ changes }: StoredLog): readonly StoredMember[] =>
   changes
     .map(decodeMemberChange)

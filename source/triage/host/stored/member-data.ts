@@ -1,4 +1,7 @@
-/** Reads a member's files as the next start of etcd does: the newest Raft snapshot, the log after it, and the database. */
+/**
+ * Reads a member's files as the next start of etcd does: the newest Raft snapshot, the WAL after it, and the
+ * database.
+ */
 
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -21,7 +24,9 @@ export interface MemberData {
   readonly snapshot: RaftSnapshot;
   readonly log: StoredLog;
   readonly database: StoredDatabase;
-  /** The members that Raft counts. etcd up to 3.5 lists these, and later versions those of the database. */
+  /**
+   * The members that Raft counts. etcd up to 3.5 lists these, and later versions the members in the database.
+   */
   readonly raftMembers: readonly StoredMember[];
 }
 
@@ -36,18 +41,21 @@ export async function findDataPaths(
   };
 }
 
-/** A running etcd may write a snapshot meanwhile, and a crash may leave one that the log lacks. etcd ignores that one. */
+/**
+ * A running etcd may write a snapshot meanwhile, and a crash may leave a snapshot that the WAL lacks. etcd
+ * ignores such a snapshot.
+ */
 const attemptsMax = 3;
 
 /**
- * @param createOptions is called for each reading of the log
+ * @param createOptions is called for each reading of the WAL
  * @throws unless all of it was read: ExpectedError, CorruptDatabaseError and the errors of the file system
  */
 export async function readMemberData(
   { snap, wal }: DataPaths,
   createOptions: () => LogOptions,
 ): Promise<MemberData> {
-  // The database comes first, so that the log has every change that it has.
+  // The database comes first, so that the WAL has every change that the database has.
   const database = await readDatabase(join(snap, 'db'));
   let orphanIndex = Infinity;
   for (let attempt = 1; attempt <= attemptsMax; attempt += 1) {

@@ -14,7 +14,7 @@ import { parseV2Store, readV2Member } from '../../../../node-core/formats/v2-sto
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import { withFile } from './read-file.js';
 
-/** The members after the log entry with this index. */
+/** The members after the WAL entry with this index. */
 export interface Membership {
   readonly index: number;
   readonly members: readonly ClusterMember[];
@@ -22,7 +22,7 @@ export interface Membership {
 
 export interface StoredDatabase extends Membership {
   readonly revision: number | undefined;
-  /** Such as `3.5.0`. Empty until the members have agreed on one. */
+  /** Such as `3.5.0`. Empty until the members have agreed on a version. */
   readonly clusterVersion: string;
   readonly downgradeTo: string | undefined;
   readonly isAuthEnabled: boolean;

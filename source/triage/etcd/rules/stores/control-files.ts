@@ -9,9 +9,9 @@ const marker = 'etcd-cluster-created';
 const spec = 'etcd-cluster-spec';
 
 /**
- * Reports the files that etcd-manager's `control/` has lost. Without the marker, it replaces the cluster by an empty one
- * as soon as it finds a spec. `kops update cluster` writes the specs of all etcd clusters, so it is advised only when
- * every store is known to have its marker.
+ * Reports the files that etcd-manager's `control/` has lost. Without the marker, it replaces the cluster with
+ * an empty cluster as soon as it finds a spec. `kops update cluster` writes the specs of all etcd clusters,
+ * so it is advised only when every store is known to have its marker.
  */
 export function judgeControlFiles(
   stores: readonly StoreEvidence[],

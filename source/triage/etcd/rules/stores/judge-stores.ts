@@ -28,8 +28,8 @@ type Code = (typeof codes)[number];
 export const backupStoreRule = defineRule('backup-store', 'storage', codes, judgeStores);
 
 /**
- * Judges the stores off this host. One that cannot be read now is unknown. The problems of its last result still
- * count, so that a monitor does not flap.
+ * Judges the stores off this host. A store that cannot be read now is unknown. The problems of its last
+ * result still count, so that a monitor does not flap.
  */
 export function judgeStores(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   const { stores = [], probedAtMs } = evidence;

@@ -78,7 +78,7 @@ export function judgeUploads(
     };
   }
   const title = `the last backup in ${url} is ${duration(Math.max(0, evidence.probedAtMs - newest.savedAtMs))} old`;
-  // k3s keeps so few for all nodes together that only the local ones may show the interval.
+  // k3s keeps so few uploads for all nodes together that only the local backups may show the interval.
   const usualGapMs = contents.usualGapMs ?? directories.find((each) => isOfUploader(each, store))?.usualGapMs;
   if (contents.checkedAtMs - newest.savedAtMs > limitOf({ usualGapMs })) {
     const usual = usualGapMs === undefined ? '' : `; the usual interval is ${duration(usualGapMs)}`;
@@ -124,7 +124,7 @@ function findMissingUpload(
   if (local === undefined) {
     return undefined;
   }
-  // The result may be older than the local backup. With frequent backups, the one before it is overdue.
+  // The result may be older than the local backup. With frequent backups, the previous backup is overdue.
   const isOverdue = checkedAtMs - local.savedAtMs > uploadMs;
   const dueAtMs = isOverdue
     ? local.savedAtMs

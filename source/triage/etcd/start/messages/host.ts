@@ -1,4 +1,6 @@
-/** The messages of what starts etcd: the kubelet, the container runtime, systemd and the kernel. */
+/**
+ * The messages of the programs that start etcd: the kubelet, the container runtime, systemd and the kernel.
+ */
 
 import type { Catalogue } from './message.js';
 
@@ -136,7 +138,7 @@ export const systemdMessages = {
   },
 } as const satisfies Catalogue;
 
-/** Messages of the kernel, and systemd's about the same event. */
+/** Messages of the kernel, and systemd's messages about the same event. */
 export const kernelMessages = {
   'oom-killed': {
     texts: [

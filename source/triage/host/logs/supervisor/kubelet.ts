@@ -104,7 +104,8 @@ function explainKubeletFailure({ unit, failed }: Service): StartCause | undefine
     return undefined;
   }
   const { source, entries, fatal } = failed;
-  // The fatal line only names the missing bootstrap kubeconfig, which is normal. An earlier one has the reason.
+  // The fatal line only names the missing bootstrap kubeconfig, which is normal. An earlier line has the
+  // reason.
   const expiry = fatal.message.includes('bootstrap kubeconfig')
     ? entries.findLast(({ message }) => matchesMessage(kubeletMessages['kubelet-certificate'], message))
     : undefined;
@@ -132,8 +133,8 @@ const unitDirectories = ['/etc', '/usr/local/lib', '/usr/lib', '/lib'].map((at) 
 const stateDirectory = '/run/systemd/units';
 
 /**
- * Says whether a service runs, without asking systemd: it keeps a link for each unit that does. Undefined when
- * the host has no such unit, or its `/run` is not that of a running systemd.
+ * Says whether a service runs, without asking systemd: it keeps a link for each unit that does. Undefined
+ * when the host has no such unit, or its `/run` does not belong to a running systemd.
  */
 async function isUnitActive(host: HostFiles, unit: string): Promise<boolean | undefined> {
   const files = await Promise.all(unitDirectories.map((at) => host.exists(`${at}/${unit}.service`)));

@@ -23,7 +23,7 @@ export interface Member extends MemberSetup {
   readonly sources: Sources;
   /** True when a distribution writes etcd's settings, makes its certificates and sets owners at each start. */
   readonly isManaged: boolean;
-  /** True when the values in `settings` are those that etcd gets. */
+  /** True when the values in `settings` are exactly what etcd gets. */
   readonly isLiteral: boolean;
   /** True when etcd also gets no other settings. */
   readonly isComplete: boolean;

@@ -116,7 +116,7 @@ function findLogCause(scans: DataScans): StartCause | undefined {
   return findEarlyEnd(scans, log) ?? findMissingStart(scans, log) ?? findTornEnd(scans, log);
 }
 
-/** Without a log etcd takes the directory for a new one, and would apply other entries under the same indexes. */
+/** Without a WAL, etcd treats the directory as new, and would apply other entries under the same indexes. */
 function findMissingLog({ files, database }: DataScans): StartCause | undefined {
   const hasData = (database?.state?.index ?? 0) > 0 || files.raftSnapshots.length > 0;
   return hasData
@@ -161,8 +161,8 @@ function findMissingSegment({ segments, walDirectory }: MemberFiles): StartCause
 }
 
 /**
- * etcd starts on a log that ends before its database. But it gives the lost indexes to new entries, and does not apply
- * those. One lost index does no harm: it goes to the empty entry of the next leader.
+ * etcd starts on a WAL that ends before its database. But it gives the lost indexes to new entries, and does
+ * not apply them. One lost index does no harm: it goes to the empty entry of the next leader.
  */
 function findEarlyEnd(scans: DataScans, log: LogOutline): StartCause | undefined {
   const { files, database, owners } = scans;

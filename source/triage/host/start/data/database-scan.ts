@@ -8,7 +8,7 @@ import { quickBytesMax, type ReadOptions, readMemberFile } from './file-access.j
 import type { MemberFile } from './member-files.js';
 
 export interface DatabaseState {
-  /** The index of the last log entry that it has: `consistent_index`. */
+  /** The index of the last WAL entry that it has: `consistent_index`. */
   readonly index: number;
   /** The cluster's version, such as 6 for 3.6. Undefined before the first election. */
   readonly minorVersion: number | undefined;

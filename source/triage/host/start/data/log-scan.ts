@@ -17,7 +17,7 @@ export interface LogOutline
 export type LogScan =
   | LogOutline
   | { readonly kind: 'damaged'; readonly place: LogPlace; readonly damage: string }
-  /** The log is too long to be read without `isThorough`. */
+  /** The WAL is too long to be read without `isThorough`. */
   | { readonly kind: 'unread' };
 
 /**

@@ -1,4 +1,6 @@
-/** Judges a certificate that etcd can load as its peers and clients do. etcd keeps running while they refuse it. */
+/**
+ * Judges a loadable certificate as etcd's peers and clients would. etcd keeps running while they refuse it.
+ */
 
 import type { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
@@ -76,7 +78,10 @@ async function checkValidity(
   ];
 }
 
-/** Members trust the same CA for peers. Clients may trust another CA than the one for their own certificates, except with kubeadm. */
+/**
+ * Members trust the same CA for peers. Clients may trust a different CA than the CA of their own
+ * certificates, except with kubeadm.
+ */
 function checkAuthority(
   member: Member,
   role: Role,

@@ -21,7 +21,7 @@ async function checkRole(member: Member, role: Role): Promise<readonly Result[]>
     ({ flag, scheme }) => scheme === 'https' && flag.includes('peer') === (role === 'peer'),
   );
   const hasPair = isSet('cert-file') || isSet('key-file');
-  // etcd loads the files for peers also when no URL has TLS, and those for clients only when one has.
+  // etcd loads the peer files even if no URL has TLS, and the client files only if a client URL has TLS.
   if ((role === 'server' && secure === undefined) || (!hasPair && isEnabled(member, `${prefix}auto-tls`))) {
     return [];
   }

@@ -55,7 +55,7 @@ export async function checkManifests(
   const names = (await listNames(host, directory)).filter((name) => !name.startsWith('.')).slice(0, 50);
   const files = await Promise.all(names.map((name) => readYaml(host, `${directory}/${name}`)));
   const own = files.find(({ path }) => path === installation?.manifest);
-  // A copy runs in place of a manifest that cannot be parsed, so that one is no cause then.
+  // A copy runs in place of a manifest that cannot be parsed, so that manifest is then not a cause.
   const usual = files.find(({ path }) => baseName(path) === 'etcd.yaml');
   return own === undefined ? (usual === undefined ? [] : checkSyntax(usual)) : findCopies(own, files);
 }
@@ -75,7 +75,7 @@ function checkSyntax(file: YamlFile): readonly Cause[] {
       ];
 }
 
-/** The kubelet runs only one of the pods with the same name, and any of them. */
+/** The kubelet runs only one of the pods with the same name, and which pod it picks is undefined. */
 function findCopies(own: YamlFile, files: readonly YamlFile[]): readonly Cause[] {
   const identify = (file: YamlFile) => {
     const [name, namespace] = ['name', 'namespace'].map((key) =>
@@ -152,7 +152,7 @@ const reportMissingFile = (what: string, path: string, { files }: Launch): Cause
     next: 'put the file back, or correct the path',
   });
 
-/** Explains why discovery found no member although a unit or manifest starts one. */
+/** Explains why discovery found no member although a unit or manifest starts a member. */
 export async function checkUnreadableSetup(host: HostFiles): Promise<readonly Result[]> {
   const found =
     (await ignoreUnreadable(findStaticPod(host, 'etcd', 'kubelet'))) ??

@@ -23,7 +23,7 @@ const spell = ({ word }: Argument): string => word.replace(/[=\s].*/su, '');
 const describeArgument = ({ sources }: Member, flag: Argument): string =>
   `${spell(flag)} in ${locateWord(sources, spell(flag))}`;
 
-/** Each one is searched in all files. */
+/** Each flag is searched for in all files, so their number is limited. */
 const flagsMax = 40;
 
 async function checkNames(member: Member, flags: readonly Argument[]): Promise<readonly Result[]> {

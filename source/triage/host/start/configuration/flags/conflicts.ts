@@ -26,7 +26,7 @@ function reportConflict({ sources }: Member, flags: readonly string[], title: st
   return configurationCause('conflicting-flags', { title, evidence, next });
 }
 
-/** etcd also refuses an empty variable, and one with the flag's own value. */
+/** etcd also refuses an empty variable, and a variable with the flag's own value. */
 async function findShadowedVariables(member: Member): Promise<readonly Cause[]> {
   const { launch, sources } = member;
   const flags = sources.configFile === undefined ? parseCommandLine(launch?.args ?? []).flags : [];
@@ -118,7 +118,7 @@ function checkAdvertisedUrls(member: Member): readonly Cause[] {
 
 function findOverlappingListeners(member: Member): readonly Cause[] {
   const listeners = isEnabled(member, 'socket-reuse-port') ? [] : listListeners(member);
-  // etcd binds an address once that one flag repeats, and serves clients with and without TLS on it.
+  // etcd binds an address only once if one flag repeats it, and serves clients with and without TLS on it.
   const isRepeated = (one: FlagUrl, other: FlagUrl) => one.flag === other.flag && one.host === other.host;
   for (const [index, one] of listeners.entries()) {
     const other = listeners
