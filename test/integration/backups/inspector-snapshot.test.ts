@@ -36,6 +36,8 @@ test('a read-only inspector saves a snapshot from the Backups row, and never rep
     return;
   }
   const { terminal, backups } = await openInspector(t, 1);
+  // At first, a row about checks that need more time is between the two.
+  await terminal.see(/❯etcd .*\n.*Backups/u);
   terminal.type('j');
   await terminal.see('❯Backups');
   terminal.type('\r');
@@ -54,7 +56,7 @@ test('a read-only inspector saves a snapshot from the Backups row, and never rep
 
   const before = await readFile(file);
   terminal.type(':backup ~/backups/one.db\r');
-  await terminal.see(/exists already/u);
+  await terminal.see(/name a new file|exists already/u);
   assert.deepEqual(await readFile(file), before);
   assert.deepEqual(await readdir(backups), ['one.db']);
 });
