@@ -207,7 +207,7 @@ async function findEarlierData(directory: string): Promise<readonly EarlierData[
   const earlier: EarlierData[] = [];
   for (const name of names) {
     const path = join(parent, name);
-    // The data in `m10` is not that of `m1`.
+    // The data in `m10` does not belong to `m1`.
     const isNamedAfter = name.startsWith(base) && /^[^\p{L}\p{N}]/u.test(name.slice(base.length));
     if (isNamedAfter && (await isDataDirectory(path))) {
       earlier.push({ path, writtenMs: await findLastChange(join(path, 'member')) });

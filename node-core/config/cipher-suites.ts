@@ -1,4 +1,4 @@
-/** Translates Go's names of cipher suites to those of OpenSSL. */
+/** Translates Go's names of cipher suites to OpenSSL's names. */
 
 import { ConfigError } from './errors.js';
 

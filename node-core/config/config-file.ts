@@ -112,7 +112,7 @@ function requireMapping(value: unknown, what: string): [string, unknown][] {
   if (typeof value !== 'object' || Array.isArray(value)) {
     throw new ConfigError(`${what} must contain keys with values`);
   }
-  // etcd sorts the keys before it matches them, so the one in lower case wins over another spelling.
+  // etcd sorts the keys before it matches them, so the key in lower case wins over another spelling.
   const sorted = Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));
   return sorted.map(([key, item]) => [key.toLowerCase(), item]);
 }

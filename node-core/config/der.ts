@@ -8,7 +8,7 @@ function element(tag: number, ...contents: readonly Uint8Array[]): Buffer {
   return Buffer.concat([Buffer.of(tag), lengthBytes(length), ...contents]);
 }
 
-/** A length below 128 is one byte. A longer one is the number of its bytes, then the bytes. */
+/** A length below 128 is one byte. A larger length is the number of its bytes, then the bytes. */
 function lengthBytes(length: number): Buffer {
   if (length < 0x80) {
     return Buffer.of(length);

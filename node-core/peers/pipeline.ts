@@ -9,7 +9,7 @@ export interface PipelineOptions {
   readonly client: PeerClient;
   readonly chooseUrl: () => string;
   readonly headers: () => Readonly<Record<string, string>>;
-  /** A message of so many bytes has arrived. */
+  /** A message of this many bytes has arrived. */
   readonly onSent: (bytes: number) => void;
   readonly onFailure: () => void;
 }

@@ -20,7 +20,7 @@ export const formatHeader = 'X-Etcdscope-Database-Format';
 export const checksumTrailer = 'X-Etcdscope-Database-Crc32';
 
 const chunkBytes = 1 << 20;
-/** The receiver stores the database before it responds, which takes a while for a large one. */
+/** The receiver stores the database before it responds, which takes a while for a large database. */
 const longestSilenceMs = 600_000;
 
 /**

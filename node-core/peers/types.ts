@@ -15,7 +15,7 @@ export interface PeerAddress {
 export interface PeerRequestOptions {
   readonly method?: 'GET' | 'POST';
   readonly body?: Uint8Array;
-  /** One of the member's URLs. The default is the one that worked last, if the member is connected. */
+  /** One of the member's URLs. The default is the URL that worked last, if the member is connected. */
   readonly url?: string;
   /** Time for a connection, and without a response. */
   readonly idleMs?: number;
@@ -62,7 +62,7 @@ export interface PeerTransport {
   readonly identity: PeerIdentity;
   /** Begins to take what other members send. */
   open(): Promise<void>;
-  /** Connects with a member, or changes the URLs of one that is connected. */
+  /** Connects with a member, or changes the URLs of a connected member. */
   setPeer(address: PeerAddress): void;
   removePeer(id: bigint): void;
   /** Sends messages without waiting. Messages to unknown members are dropped. */

@@ -11,7 +11,7 @@ export interface Disk {
   rename(from: string, to: string): Promise<void>;
   /** Removes one file. */
   remove(path: string): Promise<void>;
-  /** Removes a directory with all that is in it. A missing one is no error. */
+  /** Removes a directory with all that is in it. A missing directory is not an error. */
   removeDirectory(path: string): Promise<void>;
   /** After this, created, renamed and removed files in the directory survive a power cut. */
   syncDirectory(path: string): Promise<void>;

@@ -35,7 +35,7 @@ export class InFlightMap<Key, Value> {
     this.#entries.clear();
   }
 
-  /** Skips entries that are deleted during the iteration, and may miss those that are added. */
+  /** Skips entries that are deleted during the iteration, and may miss entries that are added. */
   *entries(): Generator<[Key, Value]> {
     for (const entry of this.#entries) {
       if (this.#entries.has(entry[0])) {

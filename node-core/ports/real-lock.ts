@@ -33,7 +33,7 @@ export const realLocker: DirectoryLocker = {
 /** The file that shows a lock to other containers. */
 export const lockFileName = 'etcdscope.lock';
 
-/** Looks for a process that has locked a directory, without locking it. Only Linux shows one. */
+/** Looks for a process that has locked a directory, without locking it. This works only on Linux. */
 export async function isDirectoryLocked(path: string): Promise<boolean> {
   if (process.platform !== 'linux') {
     return false;

@@ -12,7 +12,7 @@ export class UnavailableError extends Error {
   override readonly name = 'UnavailableError';
 }
 
-/** The snapshot is not newer than the current one. */
+/** The snapshot is not newer than the current snapshot. */
 export class SnapshotOutOfDateError extends Error {
   override readonly name = 'SnapshotOutOfDateError';
 

@@ -6,7 +6,7 @@ import { type NodeId, noNode } from './types.js';
 
 /** State that only a leader has. It begins and ends with the leader's term. */
 export interface Leadership {
-  /** All members, including this one, in ascending order of ids. */
+  /** All members, including this member, in ascending order of ids. */
   progress: ReadonlyMap<NodeId, Progress>;
   /** A configuration change may be proposed only after this index is applied. */
   pendingConfIndex: number;
@@ -39,7 +39,7 @@ export function newLeadership(progress: ReadonlyMap<NodeId, Progress>, lastIndex
   };
 }
 
-/** Returns the progress of each member of a configuration: the known one, or one from `create`. */
+/** Returns the progress of each member of a configuration: its known progress, or the result of `create`. */
 export function trackMembers(
   configuration: Configuration,
   known: ReadonlyMap<NodeId, Progress>,

@@ -1,5 +1,3 @@
-/** The storage from which Raft reads its entries. */
-
 import {
   ConfState,
   type Entry,

@@ -25,7 +25,7 @@ export class ReadQueue {
   /** The read that arrived last. */
   #newest: PendingRead | undefined;
 
-  /** Adds a read, unless one with the same context is waiting. */
+  /** Adds a read, unless a read with the same context is waiting. */
   add(request: ReadRequest, index: number): void {
     const key = contextKey(request.context);
     if (!this.#pending.has(key)) {

@@ -41,7 +41,7 @@ export function* peers(raft: Raft, leadership: Leadership): Generator<[NodeId, P
   }
 }
 
-/** Sends one append to a peer that may receive one, with entries if it lacks any. */
+/** Sends one append to a peer that may receive it, with entries if it lacks any. */
 export function sendAppend(raft: Raft, to: NodeId, progress: Progress): void {
   trySendAppend(raft, to, progress, true);
 }

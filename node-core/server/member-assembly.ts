@@ -250,7 +250,7 @@ export class MemberAssembly {
     return { member: this.member, watches, tokens: this.#tokens, auth, elections: this.#elections, storage };
   }
 
-  /** Fails open requests and closes all files, even if the last write to the log has failed. */
+  /** Fails open requests and closes all files, even if the last write to the WAL has failed. */
   async #closeFiles(): Promise<void> {
     this.#proposals.failAll('stopped');
     await this.#others?.close();
@@ -363,7 +363,7 @@ export class MemberAssembly {
         : {
             send: (messages) => others.send(messages),
             replaceState: async (snapshot, hardState) => {
-              // No older snapshot record may follow the new one into the log.
+              // No older snapshot record may follow the new record into the WAL.
               this.#isReplaced = true;
               await this.#compaction.waitUntilIdle();
               await others.snapshots.adopt(snapshot, hardState);

@@ -1,5 +1,3 @@
-/** Builds the state of a member from its backend. */
-
 import { AlarmStore } from '../storage/alarm/alarm-store.js';
 import { AuthStore } from '../storage/auth/auth-store.js';
 import type { TokenProvider } from '../storage/auth/types.js';

@@ -30,7 +30,7 @@ export interface StorageOptions {
   readonly walDirectory?: string | undefined;
   /** Opens the databases. The default is LMDB, which is always on the real disk. */
   readonly openEngine?: OpenEngine | undefined;
-  /** Size of the log's segments. The default is etcd's 64 MB. */
+  /** Size of the WAL's segments. The default is etcd's 64 MB. */
   readonly segmentBytes?: number;
   /** Makes this member the only one of its cluster, as etcd's `--force-new-cluster`. */
   readonly forcesNewCluster?: boolean;
@@ -54,7 +54,7 @@ export interface KeptStorage {
 export interface MemberStorage extends KeptStorage {
   readonly backend: Backend;
   readonly log: OpenedLog;
-  /** Removes files that are only valid with the whole log. Call it before a part of the log is removed. */
+  /** Removes files that are only valid with the whole WAL. Call it before a part of the WAL is removed. */
   beforeRelease(): Promise<void>;
   /** Makes everything durable and closes the files. */
   close(): Promise<void>;

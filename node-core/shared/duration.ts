@@ -1,4 +1,4 @@
-/** Parses durations: those in the flags of etcd and etcdctl, and with other units, ages. */
+/** Parses durations in the flags of etcd and etcdctl, and ages, which have additional units. */
 
 /** Milliseconds by the name of a unit. Names are case-sensitive. */
 export type DurationUnits = ReadonlyMap<string, number>;

@@ -45,7 +45,7 @@ export function plainPem(bytes: Buffer): Buffer {
   return text.includes('-----BEGIN ') ? Buffer.from(text) : bytes;
 }
 
-/** Detects UTF-16 by its NUL bytes: in ASCII text, every second byte is one. UTF-8 text has none. */
+/** Detects UTF-16 by its NUL bytes: in ASCII text, every second byte is NUL. UTF-8 text has none. */
 function encodingOf([first, second, third, fourth]: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
   if (first === 0xff && second === 0xfe) {
     return 'utf-16le';

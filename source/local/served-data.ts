@@ -53,7 +53,7 @@ export async function serveData(
   return { client, contents, checksum: server.checksum, close };
 }
 
-/** Does the same while `use` runs. */
+/** Serves the data while `use` runs. */
 export async function withServedData<T>(
   path: string,
   log: LogOptions,
@@ -95,7 +95,7 @@ export async function countKeys(
 export async function readDigest(client: EtcdClient, revision: number, signal: AbortSignal): Promise<Digest> {
   const options = { signal, timeoutMs: wholeReadTimeoutMs };
   const counted = await countKeys(client, revision, signal);
-  // etcd before 3.6 refuses the revision of the last compaction, unless it is asked for the newest one.
+  // etcd before 3.6 refuses the revision of the last compaction, unless it is asked for the newest revision.
   const newest = await client.maintenance.hashKv(0, options);
   const { hash } =
     newest.header?.revision === revision ? newest : await client.maintenance.hashKv(revision, options);

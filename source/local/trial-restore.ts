@@ -121,7 +121,7 @@ async function runMember(file: SnapshotFile | undefined, options: TrialOptions):
     const dataDirectory = join(directory, 'data');
     member = prepareThrowAwayMember({ directory, name, dataDirectory, peerUrl, etcd: options.etcd });
     const target = {
-      // The token makes the cluster's id unlike that of any other, so that no member can join it.
+      // The token makes the cluster's id unique, so that no member can join it.
       member: { name, peerUrls: new Map([[name, [peerUrl]]]), clusterToken: randomUUID() },
       bumpRevision: 0,
       dataDirectory,

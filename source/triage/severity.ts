@@ -37,7 +37,7 @@ export function findWorstSeverity<Rule>(
   return worst === 'ok' && isIncomplete ? 'unknown' : worst;
 }
 
-/** The exit codes of `triage` and `kube triage`, which are those of Nagios plugins. */
+/** The exit codes of `triage` and `kube triage`, which follow the convention of Nagios plugins. */
 export const exitCodes = { ok: 0, warning: 1, critical: 2, unknown: 3 } as const;
 
 export type TriageExitCode = (typeof exitCodes)[Severity];

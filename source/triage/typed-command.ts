@@ -6,7 +6,7 @@ import { safeText } from '../base/text/safe-text.js';
 export interface EtcdscopeCommand {
   readonly program: 'etcdscope';
   readonly words: readonly string[];
-  /** Endpoints for this command alone, in place of those of the session. */
+  /** Endpoints for this command alone, in place of the session's endpoints. */
   readonly endpoints?: readonly string[];
 }
 
@@ -23,7 +23,7 @@ export type TypedCommand =
     }
   /** Any other program. The finding says on which host to type it. */
   | { readonly program: 'host'; readonly words: readonly string[] }
-  /** The same, with patterns that the shell has to read. The words must hold no text from a cluster. */
+  /** A command with patterns that the shell has to read. The words must hold no text from a cluster. */
   | { readonly program: 'shell'; readonly words: readonly string[] };
 
 /**

@@ -4,7 +4,7 @@ export const textHeaders = { 'content-type': 'text/plain; charset=utf-8' };
 /** Headers that Go's `http.Error` sets. */
 export const errorHeaders = { ...textHeaders, 'x-content-type-options': 'nosniff' };
 
-/** A reply like that of Go's `http.Error`: the text and a newline. */
+/** A reply in the format of Go's `http.Error`: the text and a newline. */
 export function textError(status: number, text: string): HttpReply {
   return { status, headers: errorHeaders, body: `${text}\n` };
 }

@@ -124,7 +124,7 @@ export class FrameWriter {
     this.#end += bytes.length;
   }
 
-  /** A connection with little traffic has a small buffer. One that fills it gets large buffers. */
+  /** A connection with little traffic has a small buffer. A connection that fills it gets large buffers. */
   #reserve(bytes: number): void {
     if (this.#slab.length - this.#end >= bytes) {
       return;

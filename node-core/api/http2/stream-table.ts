@@ -2,7 +2,7 @@ import { ConnectionError, ErrorCode } from '../../formats/http2.js';
 import { InFlightMap } from '../../ports/in-flight-map.js';
 import type { ServerStream } from './stream.js';
 
-/** Number of closed streams to remember. Late frames rarely belong to older ones. */
+/** Number of closed streams to remember. Late frames rarely belong to older streams. */
 const remembered = 10_000;
 
 /**

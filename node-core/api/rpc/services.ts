@@ -1,5 +1,3 @@
-/** Joins the gRPC services into one table. */
-
 import type { Member } from '../../server/member.js';
 import { rpcError } from './errors.js';
 import { authService } from './services/auth-service.js';

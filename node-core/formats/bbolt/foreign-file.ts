@@ -1,4 +1,4 @@
-/** Tells a file of another format from a damaged database. */
+/** Distinguishes a file of another format from a damaged database. */
 
 import { shellWord } from '../../shared/shell-word.js';
 import { hasMagic, pageHeaderBytes, pageSizes } from './format.js';

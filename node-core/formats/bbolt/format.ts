@@ -64,7 +64,7 @@ export function writePageHeader(view: DataView, header: PageHeader): void {
 /** True if the page has bbolt's magic number, as each of the two first pages has. */
 export const hasMagic = (page: Uint8Array): boolean => readUint32(page, pageHeaderBytes) === magic;
 
-/** @returns undefined if the page has no meta, or one with a wrong checksum */
+/** @returns undefined if the page has no meta, or a meta with a wrong checksum */
 export function readMeta(page: Uint8Array): Meta | undefined {
   if (page.length < pageHeaderBytes + metaBytes) {
     return undefined;

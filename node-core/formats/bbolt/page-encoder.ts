@@ -54,7 +54,7 @@ export function encodeLeaf(
   }
 }
 
-/** @param bytes like those of `encodeLeaf` */
+/** @param bytes as in `encodeLeaf` */
 export function encodeBranch(
   bytes: Uint8Array,
   id: number,

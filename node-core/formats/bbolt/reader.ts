@@ -99,12 +99,15 @@ export class Bucket {
     }
   }
 
-  /** Reads the entry with the largest key, without those before it. @returns undefined for an empty bucket */
+  /**
+   * Reads the entry with the largest key, without reading the entries before it.
+   * @returns undefined for an empty bucket
+   */
   async lastEntry(): Promise<DatabaseEntry | undefined> {
     return (await this.lastEntries(1))[0];
   }
 
-  /** Reads whole pages from the end until they have at least so many bytes. The largest key comes first. */
+  /** Reads whole pages from the end until they have at least this many bytes. The largest key comes first. */
   async lastEntries(bytes: number): Promise<readonly DatabaseEntry[]> {
     const leaves = await this.#pages.run(readLastLeaves(this.#pages.meta, this.#root, bytes));
     return leaves.flatMap((page) => listEntries(page, 0).toReversed());

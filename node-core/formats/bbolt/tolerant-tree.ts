@@ -16,12 +16,15 @@ export interface PageFile {
 
 /** The keys that a page must have according to its parents. Both are undefined for a root. */
 export interface KeyBounds {
-  /** bbolt files a page under exactly its first key, so a page with another one is from another transaction. */
+  /**
+   * bbolt files a page under exactly its first key, so a page with a different first key is from another
+   * transaction.
+   */
   readonly first: Uint8Array | undefined;
   readonly end: Uint8Array | undefined;
 }
 
-/** Reads the meta pages at the start of pages 0 and 1. A damaged one is undefined. */
+/** Reads the meta pages at the start of pages 0 and 1. A damaged page is undefined. */
 export function readMetas(read: ReadNow, pageBytes: number): readonly (Meta | undefined)[] {
   return [0, pageBytes].map((offset) => {
     const meta = readMeta(read(offset, pageBytes));

@@ -93,7 +93,7 @@ export class LeafCursor {
     this.#order = new OrderCheck(meta.highWater);
   }
 
-  /** Goes to the leaf where keys from `start` on begin; without it, to the first one. Call this once. */
+  /** Goes to the leaf where keys from `start` on begin; without it, to the first leaf. Call this once. */
   *begin(start: Uint8Array | undefined): PageReading<LeafPosition> {
     return yield* this.#enter(yield* readRoot(this.#meta, this.#root), start);
   }
@@ -125,7 +125,7 @@ export class LeafCursor {
   }
 }
 
-/** Reads the leaves at the end of a bucket, the last one first, until they have at least so many bytes. */
+/** Reads the leaves at the end of a bucket, the last one first, until they have at least this many bytes. */
 export function* readLastLeaves(meta: Meta, root: BucketRoot, bytes: number): PageReading<readonly Page[]> {
   const leaves: Page[] = [];
   let left = bytes;

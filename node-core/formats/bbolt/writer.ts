@@ -133,7 +133,7 @@ class OrderedKeys {
     this.#what = what;
   }
 
-  /** @throws DatabaseInputError if the key is invalid, or not greater than the previous one */
+  /** @throws DatabaseInputError if the key is invalid, or not greater than the previous key */
   requireNextKey(key: Uint8Array): void {
     if (key.length === 0 || key.length > keyBytesMax) {
       throw new DatabaseInputError(`${this.#what} have 1 to ${keyBytesMax} bytes, not ${key.length}`);

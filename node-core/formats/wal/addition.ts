@@ -3,7 +3,7 @@ import type * as walpb from '../../../proto/generated/walpb.js';
 import { WalGapError } from './errors.js';
 import type { RecordEncoder } from './record-encoder.js';
 
-/** The records that one call asks the log to write. */
+/** The records that one call asks the WAL to write. */
 export interface Addition {
   readonly entries: readonly raftpb.Entry[];
   readonly hardState: raftpb.HardState | undefined;

@@ -17,7 +17,7 @@ interface PlacedSnapshot {
   readonly place: RecordPosition;
 }
 
-/** Collects the content of the log from its records, in the order they were written. */
+/** Collects the content of the WAL from its records, in the order they were written. */
 export class ContentsBuilder {
   #metadata: Uint8Array | undefined;
   #hardState = raftpb.HardState.create();

@@ -2,7 +2,7 @@ import { errorCode } from '../../shared/disk-error.js';
 import { errorMessage } from '../../shared/error-message.js';
 import { ExpectedError } from '../../shared/expected-error.js';
 
-/** The log has records that no writer wrote. A torn end, which a power cut leaves, is not an error. */
+/** The WAL has records that no writer wrote. A torn end, which a power cut leaves, is not an error. */
 export class WalCorruptError extends ExpectedError {
   override readonly name = 'WalCorruptError';
   readonly file: string;
@@ -39,7 +39,7 @@ export class WalExistsError extends ExpectedError {
   }
 }
 
-/** The log begins after the state that it should continue. */
+/** The WAL begins after the state that it should continue. */
 export class WalSnapshotMissingError extends ExpectedError {
   override readonly name = 'WalSnapshotMissingError';
 
@@ -52,7 +52,7 @@ export class WalSnapshotMissingError extends ExpectedError {
   }
 }
 
-/** The disk refused a save. The log holds nothing of it and can still be used. */
+/** The disk refused a save. The WAL holds nothing of it and can still be used. */
 export class WalWriteError extends ExpectedError {
   override readonly name = 'WalWriteError';
   readonly code: string | undefined;

@@ -12,7 +12,7 @@ import { ReservedSegment } from './reserved-segment.js';
 import { type SegmentName, segmentName } from './segment-name.js';
 import type { Wal } from './types.js';
 
-/** The newest segment, and the end of the log in it. */
+/** The newest segment, and the end of the WAL in it. */
 export interface AppendPosition {
   readonly file: DiskFile;
   /** All segments, oldest first; the last one is `file`. */
@@ -28,7 +28,7 @@ interface Waiting {
   reject(error: Error): void;
 }
 
-/** A log open for appending. It writes one batch at a time; calls made meanwhile form the next batch. */
+/** A WAL open for appending. It writes one batch at a time; calls made meanwhile form the next batch. */
 export class FileWal implements Wal {
   readonly #disk: Disk;
   readonly #directory: string;

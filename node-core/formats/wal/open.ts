@@ -1,4 +1,4 @@
-/** Creates a write-ahead log, or opens an existing one. */
+/** Creates a write-ahead log, or opens an existing WAL. */
 
 import { join } from 'node:path';
 import type * as walpb from '../../../proto/generated/walpb.js';

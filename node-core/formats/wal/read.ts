@@ -7,7 +7,7 @@ import { contiguousTail, findSegments, type SegmentName, segmentName, segmentsFr
 import { readSegment, type SegmentEnd } from './segment-reader.js';
 import type { TornTail, WalContents } from './types.js';
 
-/** The content of a log, and the position for appending to it. */
+/** The content of a WAL, and the position for appending to it. */
 export interface ReadLog {
   readonly builder: ContentsBuilder;
   readonly contents: WalContents;

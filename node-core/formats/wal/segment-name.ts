@@ -1,7 +1,7 @@
-/** One file of the log, named `<seq>-<index>.wal`. Both numbers have 16 hexadecimal digits. */
+/** One file of the WAL, named `<seq>-<index>.wal`. Both numbers have 16 hexadecimal digits. */
 export interface SegmentName {
   readonly file: string;
-  /** 0 for the first segment of the log, then one more for each. */
+  /** 0 for the first segment of the WAL, then one more for each. */
   readonly seq: number;
   /** Index that the next entry had when the segment was begun; 0 for the first segment. */
   readonly index: number;

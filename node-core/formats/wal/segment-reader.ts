@@ -23,7 +23,7 @@ export interface SegmentEnd {
   /** Offset after the last good record. */
   readonly offset: number;
   readonly crc: number;
-  /** True when the last good record is followed by an incomplete one. */
+  /** True when the last good record is followed by an incomplete record. */
   readonly torn: boolean;
 }
 
@@ -112,7 +112,7 @@ class SegmentReader {
     }
   }
 
-  /** @returns false when the window does not hold the whole record, or when the log ends here */
+  /** @returns false when the window does not hold the whole record, or when the WAL ends here */
   #visitRecord(header: FrameHeader, at: number, visit: RecordVisitor): boolean {
     const frameBytes = frameHeaderBytes + header.recordBytes + header.paddingBytes;
     const frame = this.#window.subarray(at + frameHeaderBytes, at + frameBytes);

@@ -35,7 +35,7 @@ export interface WalContents {
   /** Encoded `etcdserverpb.Metadata`. */
   readonly metadata: Uint8Array;
   readonly hardState: raftpb.HardState;
-  /** The snapshot record before `entries`. Its index may be lower than the requested one. */
+  /** The snapshot record before `entries`. Its index may be lower than the requested index. */
   readonly start: walpb.Snapshot;
   /**
    * Entries after `start`, in index order and without a gap. For an index written twice, the last one counts.

@@ -1,4 +1,7 @@
-/** Snapshots of the cluster. One inside the log's reach is a base; any has the values of keys at rest. */
+/**
+ * Snapshots of the cluster. A snapshot within the WAL's reach can be a base, and any snapshot has the values
+ * of unchanged keys.
+ */
 
 import { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { checkHash, hasHash } from '../../formats/checksum/snapshot-hash.js';
@@ -30,7 +33,7 @@ export const comparedWrites = 8;
 
 const hashFaults = { right: undefined, none: 'unchecked', wrong: 'damaged', ragged: 'damaged' } as const;
 
-/** A backup that is missing, damaged, or of another history is passed over: the log then has its gaps. */
+/** A backup that is missing, damaged, or of another history is skipped, so the WAL's gaps remain. */
 export class Backups {
   readonly #paths: readonly string[];
   readonly #memberId: bigint;
@@ -81,7 +84,7 @@ export class Backups {
     this.#isOpen = true;
   }
 
-  /** Lists those whose last entry is in a range, oldest first. */
+  /** Lists the backups whose last entry is in a range, oldest first. */
   listWithin(fromIndex: number, toIndex: number): Backup[] {
     const indexOf = ({ backend }: Backup) => backend.consistent.index;
     return this.#opened
@@ -100,7 +103,7 @@ export class Backups {
       : undefined;
   }
 
-  /** @param base the backup that the log continues: all of its writes are of this history */
+  /** @param base the backup that the WAL continues: all of its writes are of this history */
   find(key: Uint8Array, modRevision: number, base: Backup | undefined): KeyValue | undefined {
     const rank = ({ file }: Backup) => (hasHash(file.sizeBytes) ? 0 : 1);
     for (const backup of this.#opened.toSorted((one, other) => rank(one) - rank(other))) {

@@ -17,7 +17,7 @@ import { replayAuthEntry } from './solver/admission.js';
 import type { Base } from './solver/base.js';
 import { Op, type Program } from './solver/program.js';
 
-/** A backup that is further ahead of its index contradicts the log, and is no base. */
+/** A backup that is further ahead of its index contradicts the WAL, and cannot be a base. */
 const searchedStepsMax = 100;
 
 /** Lists the entries that may be the last one of a backup, ascending. Some may lie after the next change of a key. */

@@ -47,7 +47,10 @@ export async function listChanges(
   return { revisions: await page.finish(signal), holes, nextRevision };
 }
 
-/** Walks from one exact position to the next. A stretch without one is a hole if it may have touched the range. */
+/**
+ * Walks from one exact position to the next. A stretch without an exact position is a hole if it may have
+ * touched the range.
+ */
 function* walk(facts: Facts, request: ChangesRequest): Generator<Found | Hole, void> {
   // Revision 1 is the empty store.
   const first = Math.max(2, request.fromRevision);
@@ -135,7 +138,7 @@ class Page {
   readonly #values: ChangesRequest['values'];
   readonly #limit: number;
   readonly #found: Found[] = [];
-  /** By row. Undefined for one whose value the log lacks. */
+  /** By row. Undefined for a row whose value the WAL lacks. */
   readonly #versions = new Map<number, KeyValue | undefined>();
   #changeCount = 0;
   #bytes = 0;

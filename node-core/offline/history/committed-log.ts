@@ -28,7 +28,7 @@ export interface CommittedLog {
   readonly snapshots: readonly Snapshot[];
   /** Lists the indexes of the entries that are no requests about keys or leases, ascending. */
   listRareEntries(): number[];
-  /** The time of modification of the oldest file, scanned or not. Undefined while there is only one. */
+  /** The time of modification of the oldest file, scanned or not. Undefined while there is only one file. */
   readonly oldestFileEndMs?: number | undefined;
   /** Scans the next older file. Returns false at the oldest, and at a gap or damage that older entries cannot bridge. */
   extendBack(): boolean;

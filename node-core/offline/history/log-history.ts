@@ -4,10 +4,10 @@ import type { RangeRequest, RangeResponse, StatusResponse } from '../../../proto
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import type { KeyRange } from '../../storage/mvcc/key-range.js';
 
-/** Reads the cluster that the log belongs to, or the server of its data directory. Values are as stored. */
+/** Reads the cluster that the WAL belongs to, or the server of its data directory. Values are as stored. */
 export type ReadLive = (request: Partial<RangeRequest>) => Promise<RangeResponse>;
 
-/** Asks the member that `ReadLive` reads. Its Raft indexes tie a live revision to an entry of the log. */
+/** Asks the member that `ReadLive` reads. Its Raft indexes tie a live revision to an entry of the WAL. */
 export type ReadStatus = () => Promise<StatusResponse>;
 
 export interface LivePorts {
@@ -21,11 +21,11 @@ export interface LivePorts {
 export interface LogProgress {
   readonly readBytes: number;
   readonly totalBytes: number;
-  /** True while the bytes are those of a backup whose SHA-256 is checked. */
+  /** True while the bytes come from a backup whose SHA-256 is checked. */
   readonly isOfBackup?: boolean;
 }
 
-/** A `foreign` backup contradicts the live keys. Only an `unchecked` one is used: it has no SHA-256. */
+/** A `foreign` backup contradicts the live keys. Only an `unchecked` backup is used: it has no SHA-256. */
 export interface BackupFault {
   readonly path: string;
   readonly reason: 'unreadable' | 'foreign' | 'damaged' | 'changed' | 'unchecked';
@@ -41,13 +41,13 @@ export interface Reach {
   /** The oldest revision at which `range` responds. `changes` begins with the next. */
   readonly oldestRevision: number;
   readonly newestRevision: number;
-  /** False while older parts of the log are unread. */
+  /** False while older parts of the WAL are unread. */
   readonly isWhole: boolean;
   /** Once all is read: the number of requests up to `oldestRevision` that may have changed keys. */
   readonly unplacedWrites?: number;
   /** The state from which the replay began, if there is one. The history after it has no gaps. */
   readonly base: { readonly revision: number; readonly backup: string | undefined } | undefined;
-  /** The size of all files of the log, without their reserved room if that is known. */
+  /** The size of all files of the WAL, without their reserved room if that is known. */
   readonly logBytes: number;
   /** The time of the last write to the oldest file. It shows about how far unread files go back. */
   readonly oldestFileEndMs?: number | undefined;
@@ -55,13 +55,13 @@ export interface Reach {
 
 /** All that a response lacks. Whatever is not listed here is exact. */
 export interface Gaps {
-  /** The first keys that existed, and whose value was written before the log begins. */
+  /** The first keys that existed, and whose value was written before the WAL begins. */
   readonly withoutValue: readonly Uint8Array[];
   readonly withoutValueCount: number;
-  /** The first keys of which the log does not show whether they existed, or with which value. */
+  /** The first keys of which the WAL does not show whether they existed, or with which value. */
   readonly undecided: readonly Uint8Array[];
   readonly undecidedCount: number;
-  /** The number of later revisions that may have deleted keys of the range which the log never names. */
+  /** The number of later revisions that may have deleted keys of the range which the WAL never names. */
   readonly unnamedDeletions: number;
 }
 
@@ -84,7 +84,7 @@ export interface LoggedRevision {
   readonly changes: readonly LoggedChange[];
   /** False if the revision may have changed more keys of the range than these. */
   readonly isComplete: boolean;
-  /** A range that the revision has deleted, if that may have had keys which the log never names. */
+  /** A range that the revision has deleted, if that may have had keys which the WAL never names. */
   readonly blindRange?: KeyRange;
 }
 
@@ -127,14 +127,16 @@ export interface ChangesPage {
   readonly nextRevision: number | undefined;
 }
 
-/** An entry or a file of the log that changes no key, but tells what happened or when. */
+/** An entry or a file of the WAL that changes no key, but tells what happened or when. */
 export type LogMark = {
   readonly index: number;
   /** True before the oldest proven revision, which the mark then has in place of its own. */
   readonly isUnplaced?: boolean;
 } & (
   | { readonly kind: 'election'; readonly term: number }
-  /** `startedMs` is the member's own clock, from its request ids. Those hold the low 16 bits of its id. */
+  /**
+   * `startedMs` is the member's own clock, from its request ids. Request ids hold the low 16 bits of its id.
+   */
   | {
       readonly kind: 'start';
       readonly memberBits: number;
@@ -146,7 +148,7 @@ export type LogMark = {
       readonly kind: 'membership';
       readonly change: 'added' | 'learner-added' | 'promoted' | 'removed' | 'updated';
       readonly memberId: bigint;
-      /** True if the log does not show whether etcd accepted the request. */
+      /** True if the WAL does not show whether etcd accepted the request. */
       readonly isRequestOnly?: boolean;
     }
   /** `index` is the last entry of a file, which was written at `modifiedMs` or before. */
@@ -158,14 +160,14 @@ export type LogMark = {
  * Calls reject with an ExpectedError if the log cannot be read, or belongs to another cluster.
  */
 export interface LogHistory {
-  /** Reads back to a revision, or to the beginning of the log if that comes first. 0 reads all of it. */
+  /** Reads back to a revision, or to the beginning of the WAL if that comes first. 0 reads all of it. */
   reach(revision: number, options?: ReadOptions): Promise<Reach>;
   /**
    * Responds as etcd would have before its compaction, in ascending order of keys. Keys without a known value are only
    * in counts and in `keysOnly` responses; undecided keys are in none. Undefined if the log does not reach that far.
    */
   range(request: PastRangeRequest, options?: ReadOptions): Promise<PastRange | undefined>;
-  /** Revisions before the log's reach are a hole. */
+  /** Revisions before the WAL's reach are a hole. */
   changes(request: ChangesRequest, options?: ReadOptions): Promise<ChangesPage>;
   /** The marks since a revision, ascending. Each has the revision that was the newest then, or the nearest known. */
   marks(

@@ -24,7 +24,7 @@ export class Moment {
   readonly #undecided = { rows: [] as number[], places: [] as number[] };
   /** By key: its row at this moment, or 0. */
   readonly #rows: Int32Array;
-  /** The revisions between the end of the log and the live keys. A base names all keys without these. */
+  /** The revisions between the end of the WAL and the live keys. A base names all keys without these. */
   readonly #unread: number;
 
   /**

@@ -1,4 +1,4 @@
-/** What follows from the newest part of a log. */
+/** The facts that can be deduced from the newest part of a WAL. */
 
 import type { Steps } from '../../ports/turns.js';
 import type { KeyRange } from '../../storage/mvcc/key-range.js';
@@ -24,7 +24,7 @@ export interface Evidence {
   readonly hasBeginning: boolean;
   /** True if it begins with the first entry of a restored cluster. */
   readonly beginsWithRestore: boolean;
-  /** Reading a backup takes longer than solving a short part of the log. */
+  /** Reading a backup takes longer than solving a short part of the WAL. */
   readonly usesBackups: boolean;
 }
 
@@ -138,7 +138,7 @@ export class Solution implements ValueSources {
   }
 }
 
-/** Tries the strongest premises first. Returns undefined if even the log and the live keys disagree. */
+/** Tries the strongest premises first. Returns undefined if even the WAL and the live keys disagree. */
 export function* solve(evidence: Evidence): Steps<Solution | undefined> {
   const own = listDialects(evidence.live.brackets?.last.version ?? '');
   /** A base that fits, and waits for the result of a later index of the same backup. */

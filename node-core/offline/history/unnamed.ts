@@ -1,4 +1,4 @@
-/** Deletions of keys that the log never names: a lease's end and a range deletion do not list their keys. */
+/** Deletions of keys that the WAL never names: a lease's end and a range deletion do not list their keys. */
 
 import { type KeyRange, keyRange } from '../../storage/mvcc/key-range.js';
 import type { ChangesRequest } from './log-history.js';
@@ -32,7 +32,10 @@ export function listUnplacedWrites(program: Program, facts: Facts | undefined): 
   return steps;
 }
 
-/** Counts those that may have deleted keys of a range. The end of a lease counts if a put has given it such a key. */
+/**
+ * Counts the unplaced deletions that may have deleted keys of a range. The end of a lease counts if a put has
+ * given it such a key.
+ */
 export function countUnplacedDeletions(
   program: Program,
   facts: Facts | undefined,

@@ -1,4 +1,4 @@
-/** Turns rows into key-values. A value comes from the log, else from the live cluster, else from a backup. */
+/** Turns rows into key-values. A value comes from the WAL, else from the live cluster, else from a backup. */
 
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { emptyBytes } from '../../../proto/wire.js';
@@ -92,7 +92,7 @@ function readLoggedValue(facts: Facts, row: number): Uint8Array | undefined {
     : undefined;
 }
 
-/** Returns true if the log proves the value and the lease of a row, but not the revision of its put. */
+/** Returns true if the WAL proves the value and the lease of a row, but not the revision of its put. */
 export const isUnplacedPut = (facts: Facts, row: number): boolean =>
   facts.modOf(row) === 0 && facts.lease.get(row) !== unknownLease && isLoggedPut(facts, facts.sourceOf(row));
 

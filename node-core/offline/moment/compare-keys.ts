@@ -6,7 +6,7 @@ import type { ReadLive } from '../history/log-history.js';
 import type { LogReplay } from './log-replay.js';
 import type { Pace } from './pace.js';
 
-/** The cluster that a log belongs to, or the server of its data directory. */
+/** The cluster that a WAL belongs to, or the server of its data directory. */
 export interface Witness {
   /** Resolves with undefined if the revision is compacted, or does not exist yet. */
   range(request: Parameters<ReadLive>[0]): Promise<Awaited<ReturnType<ReadLive>> | undefined>;

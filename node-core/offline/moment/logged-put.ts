@@ -1,4 +1,4 @@
-/** Relates a stored put to the entry of the log that asked for it. */
+/** Relates a stored put to the entry of the WAL that asked for it. */
 
 import type { PutRequest } from '../../../proto/generated/etcdserverpb.js';
 import { KeyValue } from '../../../proto/generated/mvccpb.js';

@@ -22,7 +22,7 @@ export interface MomentKeys {
 /** A revision key, the header of a leaf's element, and a share of the unused room in pages. */
 const overheadBytes = 64;
 
-/** Leaves out the later changes of a backend, and those that its last compaction removes. */
+/** Leaves out the later changes of a backend, and the changes that its last compaction removes. */
 export async function selectKeys(backend: MomentBackend, revision: number, pace: Pace): Promise<MomentKeys> {
   const compactRevision = readCompactRevision(backend);
   const readAll = () => backend.range('key', { end: encodeRevisionKey(revision + 1, 0, false) });

@@ -2,7 +2,7 @@ import type { Salvage, SalvageOptions } from './salvage.js';
 
 /** Says how to read the write-ahead log of a data directory. */
 export interface LogOptions {
-  /** etcd's `--wal-dir`. Without it, the log is in the data directory. */
+  /** etcd's `--wal-dir`. Without it, the WAL is in the data directory. */
   readonly directory?: string | undefined;
   /**
    * True to apply the entries after the last known commit, too. A follower learns of a commit only with the leader's
@@ -29,9 +29,9 @@ export interface FileContents {
   readonly writtenMs: number;
   /** The members of the cluster that the data is of. They are not asked. */
   readonly members: readonly { readonly name: string; readonly peerUrls: readonly string[] }[];
-  /** Entries of the log that the database lacked. */
+  /** Entries of the WAL that the database lacked. */
   readonly replayed: number;
-  /** Entries at the end of the log that are left out, because the cluster may not have accepted them. */
+  /** Entries at the end of the WAL that are left out, because the cluster may not have accepted them. */
   readonly uncertain: number;
   /** True for a snapshot that matches its SHA-256. That is checked only with `LogOptions.salvage`. */
   readonly isVerified?: boolean | undefined;

@@ -8,7 +8,7 @@ import { openDatabase } from './database-file.js';
 import { FileBackend } from './file-backend.js';
 
 export interface IndexWork {
-  /** Of the open file. */
+  /** The file descriptor of the open database file. */
   readonly descriptor: number;
   /** The memory for `countStripes`. */
   readonly counter: SharedArrayBuffer;

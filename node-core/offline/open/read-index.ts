@@ -63,7 +63,7 @@ async function readOnTwoThreads(
     const upper = await receive<PackedIndex>();
     return upper && { ...lower, chunks: [...lower.chunks, ...upper.chunks] };
   } finally {
-    // It must not read once the file is closed.
+    // The worker must not read once the file is closed.
     await worker.terminate();
   }
 }

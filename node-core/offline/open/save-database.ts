@@ -57,7 +57,7 @@ export async function saveDatabase(
   }
 }
 
-/** Returns the same checksum for a backend that no log has changed. */
+/** Returns the same checksum for a backend that no WAL has changed. */
 export function readChecksum(backend: Backend, onProgress: (bytes: number) => void): number {
   const checksum = new Checksum();
   const count = countBytes(onProgress);

@@ -3,7 +3,7 @@ import { encodeCounter, metaKeys } from '../../formats/schema/meta.js';
 import type { Backend } from '../../storage/backend/types.js';
 import { Cluster } from '../../storage/membership/cluster.js';
 
-/** etcd 3.4 stores no term, and never updates one that a restore has stored. */
+/** etcd 3.4 stores no term, and never updates a term that a restore has stored. */
 export const storesTerm = (cluster: Cluster): boolean => cluster.version?.startsWith('3.4.') !== true;
 
 /** Records the last replayed entry in `meta`. Otherwise a later replay onto the saved file would apply entries twice. */

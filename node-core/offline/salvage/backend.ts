@@ -29,7 +29,10 @@ export function copyBuckets(buckets: SmallBuckets, backend: FileBackend): void {
   }
 }
 
-/** Changes can only be appended. Those that no file has go to a temporary one, for a log may be larger than the memory. */
+/**
+ * Changes can only be appended. Changes that no file has go to a temporary file, because a WAL may be larger
+ * than the memory.
+ */
 export class SalvagedBackend extends FileBackend {
   readonly #changes = new NumberTable(5);
   readonly #files: Extent['file'][] = [];
@@ -190,7 +193,7 @@ class SpillFile {
   #open(): number {
     if (this.#descriptor === undefined) {
       this.#descriptor = openSync(this.#path, 'w+', 0o600);
-      // The file has deleted values of the log, so it must go however the process ends.
+      // The file has deleted values of the WAL, so it must disappear however the process ends.
       unlinkSync(this.#path);
     }
     return this.#descriptor;

@@ -1,5 +1,3 @@
-/** Opens the files of a salvage, for reading only. */
-
 import { closeSync, fstatSync, openSync } from 'node:fs';
 import type { ReadNow } from '../../formats/bbolt/file-order.js';
 import { readFlags } from '../../shared/bounded-read.js';

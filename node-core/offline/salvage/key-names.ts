@@ -184,7 +184,7 @@ export class KeyNames {
     return this.#places[id * fields + which] ?? 0;
   }
 
-  /** Returns the slot of an equal key, or the empty slot for this one. */
+  /** Returns the slot of an equal key, or the empty slot for this key. */
   #findSlot(id: number): number {
     const mask = this.#slots.length - 1;
     const hash = this.#read(id, field.hash);

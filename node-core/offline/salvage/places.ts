@@ -15,7 +15,7 @@ export interface Listing {
 export interface Places {
   readonly database: string;
   readonly hasDatabase: boolean;
-  /** `member/snap` and the directory of the log. Undefined for a single file. */
+  /** `member/snap` and the directory of the WAL. Undefined for a single file. */
   readonly member: { readonly snapshots: Listing; readonly log: Listing } | undefined;
 }
 

@@ -1,7 +1,7 @@
 /** Each step takes this share of what is left, because it is not known beforehand how many a salvage needs. */
 const stepShare = 0.25;
 
-/** Joins the progress of steps into one that never goes back. */
+/** Joins the progress of steps into a single value that never goes back. */
 export class Progress {
   readonly #onProgress: (share: number) => void;
   #done = 0;

@@ -19,9 +19,9 @@ export interface TakeOverOptions extends ImportOptions, ReplayOptions {
 
 /** Counts of the entries and members that a takeover kept or dropped. */
 export interface TakenOver {
-  /** Entries of the log that etcd's database lacked. */
+  /** Entries of the WAL that etcd's database lacked. */
   readonly replayed: number;
-  /** Entries at the end of the log that were dropped, because the other members may not have had them. */
+  /** Entries at the end of the WAL that were dropped, because the other members may not have had them. */
   readonly dropped: number;
   /** Number of members that the cluster has lost. */
   readonly removedMembers: number;

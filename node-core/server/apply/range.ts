@@ -1,5 +1,3 @@
-/** Serves a range request from the store. */
-
 import {
   type RangeRequest,
   RangeRequest_SortOrder as SortOrder,

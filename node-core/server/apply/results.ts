@@ -5,7 +5,7 @@ import type { PackedKeyValues, StoredKeyValue } from '../../storage/mvcc/types.j
 /** Results of requests, before they are encoded. Stored key-values keep their bytes. */
 
 export interface RangeResult {
-  /** The store's revision, not the requested one. */
+  /** The store's revision, not the requested revision. */
   readonly revision: number;
   readonly kvs: PackedKeyValues;
   readonly more: boolean;

@@ -1,5 +1,3 @@
-/** The sort orders of a range request. */
-
 import {
   type RangeRequest,
   RangeRequest_SortOrder as SortOrder,

@@ -43,7 +43,7 @@ export function* planTxn(reader: RangeReader, request: TxnRequest): Steps<TxnPla
   return { succeeded, operations };
 }
 
-/** Ignores an empty operation. Requests with one are refused earlier, but a log from etcd may hold one. */
+/** Ignores an empty operation. Such requests are refused earlier, but a WAL from etcd may contain them. */
 function* planOperation(reader: RangeReader, operation: RequestOp): Steps<PlannedOperation[]> {
   if (operation.requestRange !== undefined) {
     return [{ kind: 'range', request: operation.requestRange }];

@@ -266,7 +266,10 @@ export class PeerCoordinator {
     );
   }
 
-  /** Stops a member whose start cannot succeed. One that has served before continues, because its data can still be read. */
+  /**
+   * Stops a member whose start cannot succeed. A member that has served before continues, because its data
+   * can still be read.
+   */
   #stopAlone(others: readonly ClusterMember[]): void {
     const { dataDirectory, onOutnumbered } = this.#parts;
     if (!this.#hasHadLeader) {

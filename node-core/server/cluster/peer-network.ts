@@ -37,7 +37,7 @@ export interface PeerNetworkParts {
   readonly onUnreachable: (id: bigint) => void;
   readonly onStopped: (id: bigint) => void;
   readonly onRemoved: () => void;
-  /** Called when so many members have other data that the rest is no majority. */
+  /** Called when so many members have other data that the rest is not a majority. */
   readonly onOutnumbered: (others: readonly ClusterMember[]) => void;
   readonly handleRequest: PeerService['handleRequest'];
 }
@@ -49,7 +49,7 @@ const farewellMs = 1_000;
 export class PeerNetwork {
   readonly transport: PeerTransport;
   readonly #parts: PeerNetworkParts;
-  /** Members that refuse this one, because their data is of another cluster or snapshot. */
+  /** Members that refuse this member, because their data is of another cluster or snapshot. */
   readonly #withOtherData = new Set<bigint>();
 
   constructor(parts: PeerNetworkParts) {

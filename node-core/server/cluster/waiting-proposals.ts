@@ -23,7 +23,7 @@ export class WaitingProposals {
 
   /** Proposes now, or once there is a leader. The outcome is `accepted` in both cases. */
   propose(propose: () => ProposalOutcome): ProposalOutcome {
-    // A proposal must not overtake those that wait.
+    // A proposal must not overtake waiting proposals.
     const outcome = this.#held.length > 0 ? 'no-leader' : propose();
     if (outcome !== 'no-leader' && outcome !== 'transferring') {
       return outcome;

@@ -2,7 +2,10 @@ import { noNode, type SoftState } from '../../raft/types.js';
 import { formatId } from '../../storage/membership/member-id.js';
 import type { Logger } from '../logger.js';
 
-/** Logs and counts the elections that a member sees. The messages are those of etcd, which people search for. */
+/**
+ * Logs and counts the elections that a member sees. The messages are the same as etcd's, because people
+ * search for them.
+ */
 export class Elections {
   readonly #id: string;
   readonly #logger: Logger;

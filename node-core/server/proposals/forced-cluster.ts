@@ -15,7 +15,7 @@ import type { ConsistentPoint } from '../../storage/backend/types.js';
 export interface AcceptedLog {
   /** A member alone accepts all of its own. */
   readonly entries: readonly Entry[];
-  /** Number of entries after those, which the other members may not have. */
+  /** Number of entries after the accepted entries, which the other members may not have. */
   readonly uncertain: number;
   /** The last accepted entry. */
   readonly last: ConsistentPoint;
@@ -70,7 +70,7 @@ function changeMembers({ type, nodeId }: ConfChange, voters: Set<bigint>, learne
   }
 }
 
-/** Returns the members besides this one, by ascending id. */
+/** Returns the members besides this member, by ascending id. */
 export function listOthers(
   { voters, learners }: Pick<AcceptedLog, 'voters' | 'learners'>,
   memberId: bigint,
@@ -78,7 +78,10 @@ export function listOthers(
   return [...voters, ...learners].filter((id) => id !== memberId).sort((a, b) => (a < b ? -1 : 1));
 }
 
-/** Creates the entries that make this member the only one, as with etcd's --force-new-cluster. None if it is. */
+/**
+ * Creates the entries that make this member the only member, as with etcd's --force-new-cluster. Empty if it
+ * already is.
+ */
 export function leaveOthers(log: AcceptedLog, memberId: bigint, hardState: HardState): readonly Entry[] {
   const { last, voters } = log;
   const changes = listOthers(log, memberId).map((nodeId) =>

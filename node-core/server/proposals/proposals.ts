@@ -26,7 +26,7 @@ export interface ProposalOptions {
   readonly timeoutMs: number;
   /** Passes an encoded request to Raft. */
   readonly submit: (data: Uint8Array) => ProposalOutcome | 'disk-full';
-  /** Does the same, but only while this member leads. */
+  /** Like `submit`, but only while this member leads. */
   readonly submitAsLeader: (data: Uint8Array) => ProposalOutcome | 'disk-full';
   /** Passes a change of the members to Raft. */
   readonly submitChange: (change: ConfChange) => ProposalOutcome | 'disk-full';

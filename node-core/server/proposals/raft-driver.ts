@@ -23,7 +23,10 @@ export interface RaftDriverOptions {
   readonly node: RaftNode;
   readonly storage: MemoryStorage;
   readonly wal: Wal;
-  /** Generates an id for each read, so that its response can be recognized among those of all members. */
+  /**
+   * Generates an id for each read, so that its response can be recognized among the responses for all
+   * members.
+   */
   readonly ids: RequestIds;
   readonly clock: Clock;
   /**
@@ -264,7 +267,9 @@ export class RaftDriver {
     return true;
   }
 
-  /** Handles a Ready. Committed entries are applied and acknowledged while the disk writes the new ones. */
+  /**
+   * Handles a Ready. Committed entries are applied and acknowledged while the disk writes the new entries.
+   */
   async #handle(ready: Ready): Promise<void> {
     this.#commitTimer?.cancel();
     this.#commitTimer = undefined;
@@ -280,7 +285,7 @@ export class RaftDriver {
         await this.#applying;
       }
       await replaceState(ready.snapshot, ready.hardState);
-      // An older commit index must not follow the snapshot's into the log.
+      // An older commit index must not follow the snapshot's into the WAL.
       this.#hardState = ready.hardState ?? this.#hardState;
       this.#writtenHardState = this.#hardState;
       this.#halt();

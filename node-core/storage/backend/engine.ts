@@ -1,4 +1,4 @@
-/** The interface between the write buffer and a database: LMDB, or a simulated one. */
+/** The interface between the write buffer and a database: LMDB, or a simulated database. */
 
 import type { BucketName } from '../../formats/schema/buckets.js';
 import type { BackendFile, TakeLent, VisitEntry } from './types.js';

@@ -121,7 +121,7 @@ export class LmdbEnvironment implements EngineReader {
       noSubdir: true,
       permissionsMode: fileMode,
       overlappingSync: false,
-      // Windows syncs each write by itself, and a later commit does not sync the earlier ones.
+      // Windows syncs each write by itself, and a later commit does not sync the earlier writes.
       noSync: isDraft && process.platform !== 'win32',
       eventTurnBatching: false,
       mapSize: mapBytes,

@@ -31,7 +31,7 @@ export async function openLmdbFile(path: string, { totalBytes, pageBytes }: File
   }
 }
 
-/** Creates the file of an LMDB environment from that of another one. */
+/** Creates the file of an LMDB environment from the bytes of another environment's file. */
 export async function writeLmdbFile(path: string, bytes: AsyncIterable<Uint8Array>): Promise<void> {
   const file = await realDisk.open(path, 'create');
   try {

@@ -6,7 +6,7 @@ import { dirname } from 'node:path';
 import { promisify } from 'node:util';
 import { ExpectedError } from '../../shared/expected-error.js';
 
-/** Space that stays free for other files on the same disk, above all for the log; bytes. */
+/** Space that stays free for other files on the same disk, above all for the WAL, in bytes. */
 const othersBytes = 8 << 20;
 /**
  * Bounds for the growth of the file, in bytes. It grows by an eighth, so that few commits need to extend it.
@@ -109,7 +109,7 @@ async function fillWithZeros(file: number, from: number, to: number): Promise<vo
   }
 }
 
-/** Returns buffers with so many zeros in all. A single write of them waits only once for a thread. */
+/** Returns buffers with this many zeros in all. A single write of them waits only once for a thread. */
 function listZeros(bytes: number): Uint8Array[] {
   const whole = new Array<Uint8Array>(Math.floor(bytes / zeros.length)).fill(zeros);
   return [...whole, zeros.subarray(0, bytes % zeros.length)];

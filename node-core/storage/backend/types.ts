@@ -140,6 +140,6 @@ export interface BackendOptions {
   readonly commitBytes: number;
   /** Called when a batch is on disk, with the duration of write and sync. */
   readonly onCommit?: (durationMs: number) => void;
-  /** Called when an automatic commit fails. The batch is kept and written with the next one. */
+  /** Called when an automatic commit fails. The batch is kept and written with the next batch. */
   readonly onWriteError: (error: Error) => void;
 }

@@ -90,7 +90,7 @@ async function copyBuckets(database: Database, target: CopyTarget, options: Copy
   }
 }
 
-/** Reads the next batch while the engine writes the last one. */
+/** Reads the next batch while the engine writes the previous batch. */
 class Copier {
   readonly #engine: Engine;
   readonly #options: CopyOptions;

@@ -22,7 +22,7 @@ const unknownText = 'unknown';
 /** @param member the directory `member` in the data directory. It is created if it is missing. */
 export async function saveOrigin(disk: Disk, member: string, origin: DataOrigin): Promise<void> {
   const isStored = (await disk.list(member)).includes(fileName);
-  // A cluster without a restored snapshot has no such file, as before there was one.
+  // A cluster that was not restored from a snapshot has no such file, as in releases before the file existed.
   if (origin !== foundedOrigin) {
     await disk.makeDirectory(member);
     await writeFile(disk, join(member, fileName), Buffer.from(`${origin ?? unknownText}\n`));

@@ -1,4 +1,7 @@
-/** Replaces the data of a member by the leader's, so that a cut leaves the old state or the new one. */
+/**
+ * Replaces a member's data with the leader's data, so that a power cut leaves either the old or the new
+ * state.
+ */
 
 import { join } from 'node:path';
 import type { SnapshotMetadata } from '../../../proto/generated/raftpb.js';
@@ -51,7 +54,7 @@ export async function storeReceived(
   try {
     await store(stopAtSignal(database, options.signal), metadata, options);
   } catch (error) {
-    // The log may need its space: perhaps the disk is full.
+    // The WAL may need its space: perhaps the disk is full.
     await disk.removeDirectory(unfinished);
     throw error;
   }
@@ -110,17 +113,17 @@ async function* stopAtSignal(
   }
 }
 
-/** Marks the received state as the one that the log will continue from. */
+/** Marks the received state as the state that the WAL will continue from. */
 export async function chooseReceived(disk: Disk, member: string, index: number): Promise<void> {
   await disk.rename(join(member, receivedName + index), join(member, `backend.chosen-${index}`));
   await disk.syncDirectory(member);
 }
 
-/** Replaces the member's state by the one that was chosen, if the log continues from there. */
+/** Replaces the member's state with the chosen state, if the WAL continues from there. */
 export async function adoptReceived(disk: Disk, member: string, wal: string): Promise<void> {
   const name = await findChosen(disk, member, wal);
   if (name !== undefined) {
-    // The log has a gap now, so that no etcd can start on its older database.
+    // The WAL has a gap now, so that no etcd can start on its older database.
     await dropEtcdDatabase(disk, member);
     await disk.removeDirectory(join(member, 'backend'));
     await disk.rename(join(member, name), join(member, 'backend'));
@@ -129,14 +132,14 @@ export async function adoptReceived(disk: Disk, member: string, wal: string): Pr
   await removeReceived(disk, member);
 }
 
-/** Returns the name of the directory with the state that was chosen, if the log continues from there. */
+/** Returns the name of the directory with the state that was chosen, if the WAL continues from there. */
 export async function findChosen(disk: Disk, member: string, wal: string): Promise<string | undefined> {
   const [name, index] =
     (await disk.list(member)).map((entry) => chosenPattern.exec(entry)).find(Boolean) ?? [];
   return name !== undefined && (await isInLog(disk, wal, Number(index))) ? name : undefined;
 }
 
-/** Returns whether the log continues from this snapshot. */
+/** Returns whether the WAL continues from this snapshot. */
 async function isInLog(disk: Disk, wal: string, index: number): Promise<boolean> {
   if (!(await hasWal(disk, wal))) {
     return false;

@@ -13,7 +13,7 @@ export interface LeaseCheckpoint {
 }
 
 export interface LessorOptions {
-  /** Minimum for stored TTLs. An etcd with shorter election timeouts may have stored lower ones. */
+  /** Minimum for stored TTLs. An etcd with shorter election timeouts may have stored lower TTLs. */
   readonly minTtlSeconds?: number;
   /**
    * Interval between checkpoints of long leases. Without it there are none, and a new leader restarts every

@@ -27,7 +27,7 @@ export const wordBytes = 4;
 /** Memory for changes. */
 export interface Block {
   readonly numbers: Float64Array;
-  /** The same memory, as is `view`. */
+  /** `bytes` and `view` share their memory with `numbers`. */
   readonly bytes: Uint8Array;
   readonly view: DataView;
   /** Count of used numbers. */
@@ -200,7 +200,10 @@ export class ChangeBlocks {
     return this.blockOf(place).view.getInt32(startOfKey(place) - wordBytes, true);
   }
 
-  /** Returns a block with room for a change. One that is longer than a block gets a longer block for itself. */
+  /**
+   * Returns a block with room for a change. A change that is longer than a block gets a longer block for
+   * itself.
+   */
   #findRoom(length: number): Block {
     const last = this.#blocks.at(-1);
     if (last !== undefined && last.used + length <= blockLength) {
@@ -240,7 +243,7 @@ export const startOfKey = (place: number): number => ((place & indexMask) + head
 /** Returns the length of the key that begins at `start`. */
 export const keyBytesAt = (view: DataView, start: number): number => view.getInt32(start - numberBytes, true);
 
-/** Does the same as `set` with `subarray`, but faster for short keys. */
+/** Equivalent to `set` with `subarray`, but faster for short keys. */
 function copyBytes(source: Uint8Array, from: number, to: number, target: DataView, at: number): void {
   const shift = at - from;
   let i = from;

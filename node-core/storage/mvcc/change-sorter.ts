@@ -5,7 +5,7 @@ import { DigitOrder } from './digit-order.js';
 
 /** Bytes of a key that are sorted at once. */
 const digitBytes = 3;
-/** So many changes fit into the L1 cache. */
+/** This many changes fit into the L1 cache. */
 const batchLength = 128;
 
 /** A part of the order whose keys have the first `depth` bytes in common. */

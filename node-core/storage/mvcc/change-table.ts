@@ -21,7 +21,7 @@ export interface PackedIndex {
   readonly newestRevision: number;
 }
 
-/** About half of the keys. Tables with the same blocks divide their keys at the same one. */
+/** About half of the keys. Tables with the same blocks divide their keys at the same key. */
 export type KeyHalf = 'lower' | 'upper';
 
 /**

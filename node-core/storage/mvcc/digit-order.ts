@@ -82,7 +82,7 @@ export class DigitOrder {
     }
   }
 
-  /** Places with the same byte keep their order, which is that of the lower bytes. */
+  /** Places with the same byte keep their order, which the lower bytes have determined. */
   #moveByByte(from: number, to: number, shift: number): void {
     for (let i = from; i < to; i += 1) {
       const digit = this.digits[i] ?? 0;

@@ -38,7 +38,7 @@ export class IndexChunk {
   #aliveCount = 0;
   #newestRevision = 0;
 
-  /** @param contents the chunk keeps and changes these arrays; undefined for an empty one */
+  /** @param contents the chunk keeps and changes these arrays; undefined for an empty chunk */
   constructor(contents?: ChunkContents) {
     this.#keys = new PackedKeys(contents?.keys, contents?.ends);
     this.#rows = contents?.rows ?? new Float64Array(smallestCapacity * rowLength);
@@ -63,7 +63,7 @@ export class IndexChunk {
     return this.#aliveCount;
   }
 
-  /** Newest change of any key in the chunk. From this revision on, the living keys are the current ones. */
+  /** Newest change of any key in the chunk. From this revision on, the living keys are the current keys. */
   get newestRevision(): number {
     return this.#newestRevision;
   }
@@ -142,7 +142,7 @@ export class IndexChunk {
     return true;
   }
 
-  /** Creates an empty chunk for the keys after this one's, with room for as many keys. */
+  /** Creates an empty chunk for the keys after this chunk's keys, with room for as many keys. */
   successor(): IndexChunk {
     const next = new IndexChunk();
     next.#reserve(this.length);

@@ -230,7 +230,7 @@ export class KeyIndex {
     );
   }
 
-  /** Counts the keys of one chunk. An undefined bound means that of the chunk. */
+  /** Counts the keys of one chunk. An undefined bound means the chunk's own bound. */
   #countWithin(
     at: number,
     revision: number,

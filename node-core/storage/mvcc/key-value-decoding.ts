@@ -2,9 +2,9 @@ import { DamagedStoreError } from './errors.js';
 import { fieldTag } from './key-value-encoding.js';
 import type { StoredKeyValue } from './types.js';
 
-/** The lowest first byte of a varint that has more than one. */
+/** The lowest first byte of a varint that has more than one byte. */
 const longVarint = 0x80;
-/** The bits of so many bytes fit into a small integer. */
+/** The bits of this many bytes fit into a small integer. */
 const shortBytesMax = 4;
 const wireVarint = 0;
 const wireBytes = 2;
@@ -224,5 +224,8 @@ class FieldReader {
   }
 }
 
-/** One for all calls. V8 drops the optimized code of a class whenever a collection finds no object of it. */
+/**
+ * All calls share one instance. V8 drops the optimized code of a class whenever a collection finds no object
+ * of it.
+ */
 const reader = new FieldReader();

@@ -6,7 +6,7 @@ const growth = 1.5;
 /** Sorted keys, packed into one array of bytes. Places count from 0. */
 export class PackedKeys {
   #bytes: Buffer;
-  /** End of each key, which is the start of the next one. */
+  /** End of each key, which is the start of the next key. */
   #ends: Uint32Array;
   #length: number;
 

@@ -68,7 +68,7 @@ export interface RangeReader {
   range(key: Uint8Array, rangeEnd: Uint8Array, options: RangeOptions): StoreRangeResult;
   /** Does the same as `range` in steps, for ranges that may be large. */
   rangeInSteps(key: Uint8Array, rangeEnd: Uint8Array, options: RangeOptions): Steps<StoreRangeResult>;
-  /** Does the same in steps, for responses that contain the stored bytes or only the keys. */
+  /** Like `range` in steps, for responses that contain the stored bytes or only the keys. */
   packRange(key: Uint8Array, rangeEnd: Uint8Array, options: PackOptions): Steps<PackedRange>;
 }
 

@@ -1,5 +1,3 @@
-/** Puts and deletes keys within one revision. */
-
 import { Event_EventType } from '../../../proto/generated/mvccpb.js';
 import { type ByteString, fromBytes, toBytes } from '../../formats/schema/byte-string.js';
 import type { Steps } from '../../ports/turns.js';

@@ -1,5 +1,3 @@
-/** Writes the backend as a snapshot in etcd's format. */
-
 import { join } from 'node:path';
 import type { Disk } from '../../ports/disk.js';
 import type { Backend, BackendSnapshot } from '../backend/types.js';

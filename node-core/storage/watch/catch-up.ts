@@ -1,4 +1,4 @@
-/** Brings slow watchers, and those with an old start revision, up to the present. */
+/** Brings slow watchers, and watchers with an old start revision, up to the present. */
 
 import type { Clock, Timer } from '../../ports/clock.js';
 import { runToEnd } from '../../ports/turns.js';
@@ -165,7 +165,7 @@ export class CatchUp {
     return cohort;
   }
 
-  /** Reads whole revisions from the `nextRevision` of `first` on. `upTo` is the last one. */
+  /** Reads whole revisions from the `nextRevision` of `first` on. `upTo` is the last revision. */
   #collect(first: Watcher, collector: EventCollector): { readonly upTo: number; readonly read: number } {
     let read = 0;
     let bytes = 0;

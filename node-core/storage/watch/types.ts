@@ -5,7 +5,7 @@ import type { Steps } from '../../ports/turns.js';
 export interface WatchSpec {
   readonly key: Uint8Array;
   readonly rangeEnd: Uint8Array;
-  /** First revision to watch; 0 means the next one. */
+  /** First revision to watch; 0 means the next revision. */
   readonly startRevision: number;
   readonly filters: readonly etcdserverpb.WatchCreateRequest_FilterType[];
   readonly prevKv: boolean;

@@ -22,7 +22,10 @@ export interface KeyCopyOptions {
   readonly sample?: CopyMark['sample'];
   /** The source as the plan saw it. */
   readonly position: SourcePosition;
-  /** Operations in a transaction, with that of the mark. The target's `--max-txn-ops` limits them. */
+  /**
+   * Operations in a transaction, including the operation for the mark. The target's `--max-txn-ops` limits
+   * them.
+   */
   readonly operationsMax: number;
   /** True to end as soon as all is copied, in place of following the source. */
   readonly isOnce: boolean;
@@ -47,7 +50,7 @@ export interface CopyResult {
   /** Keys that have the same value on both sides. */
   readonly equal: number;
   readonly different: number;
-  /** The first of those that differ, with the source's key. */
+  /** The first keys that differ, with the source's key. */
   readonly examples: readonly CopyDifference[];
   /** Keys of the target that are locks or candidates on the source. Without their lease, nothing releases them. */
   readonly locks: readonly ByteString[];

@@ -7,7 +7,7 @@ import { type CommandFlags, commandText, etcdscopeCommand, hostCommand } from '.
 import { formatSteps } from '../plans/recovery-steps.js';
 import { markName } from './copy-mark.js';
 
-/** What the operator has to type to reach each side, and to repeat the copy. */
+/** The arguments that the operator types to reach each side, and to repeat the copy. */
 export interface CopyCommands {
   readonly source: CommandFlags;
   readonly target: CommandFlags;

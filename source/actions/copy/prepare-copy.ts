@@ -20,7 +20,7 @@ import { measureSource } from './source-volume.js';
 import { readTargetState } from './target-state.js';
 import { CopyFailure } from './target-writer.js';
 
-/** The cluster that is read, or the one that is written, with the operator's name for it. */
+/** The source or the target cluster, with the operator's name for it. */
 export type NamedSide = CopySide & { readonly name: string };
 
 export interface CopyRequest {
@@ -135,7 +135,7 @@ export async function hasObjects(
     const { kvs } = await client.kv.range({ ...rangeOf({ prefix: each }), limit: 1 }, { signal });
     const [kv] = kvs;
     const isKept = kv !== undefined && (await probe.isKept(fromBytes(kv.key), kv.value, roots));
-    // An application's keys may come before those of the API server.
+    // An application's keys may come before the API server's keys.
     if (isKept || (roots.includes(each) && kv !== undefined && (await probe.hasApiServer(each)))) {
       return true;
     }

@@ -1,4 +1,4 @@
-/** Tells the source of a copy from its twins, which have the same cluster id. */
+/** Distinguishes the source of a copy from its twins, which have the same cluster id. */
 
 import { readLiveIdentities, readLiveIdentity } from '../../etcd/client/live-identity.js';
 import { type ClusterIdentity, compareClusters } from '../../etcd/identity/compare-clusters.js';

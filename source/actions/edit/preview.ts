@@ -5,7 +5,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import { diffLines, diffValues } from '../../keyspace/history/value-diff.js';
 import { estimateContentBytes } from '../../kubernetes/codec/formats/recognize.js';
 
-/** A preview is for a dialog: more lines, or longer ones, do not help there. */
+/** A preview is for a dialog: more lines, or longer lines, do not help there. */
 const linesMax = 300;
 const charactersMax = 400;
 /** A longer change is cut to the part that differs, because a dialog may be this narrow. */

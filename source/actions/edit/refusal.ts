@@ -16,7 +16,7 @@ export interface Subject {
   readonly key: Uint8Array;
   /** The current value. Undefined when the key does not exist. */
   readonly value: Uint8Array | undefined;
-  /** True when other keys show that an API server keeps this one. The plan of a write reads them. */
+  /** True when other keys show that an API server manages this key. The plan of a write reads them. */
   readonly isKept?: boolean | undefined;
 }
 

@@ -17,7 +17,7 @@ export type AccessAction =
   | 'enable-auth'
   | 'disable-auth';
 
-/** etcd's response. Only those that grant or renew a lease have `id` and `ttl`. */
+/** etcd's response. Only responses that grant or renew a lease have `id` and `ttl`. */
 export interface AccessResponse {
   readonly header: ResponseHeader | undefined;
   readonly id?: bigint;

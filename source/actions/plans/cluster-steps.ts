@@ -22,7 +22,10 @@ interface Outcome {
   readonly message: string;
 }
 
-/** Clears alarms of one kind and no other: that of one member, or all that are raised now. @throws EtcdError */
+/**
+ * Clears alarms of one kind and no other: the alarm of one member, or all alarms that are raised now.
+ * @throws EtcdError
+ */
 export async function disarm(
   { alarm, member }: Step<'disarm'>,
   client: Pick<EtcdClient, 'maintenance'>,
@@ -90,7 +93,9 @@ export async function compareData(
   };
 }
 
-/** Combines the hash with the last compaction, because hashes are only comparable after the same one. */
+/**
+ * Combines the hash with the last compaction, because hashes are only comparable after the same compaction.
+ */
 function hashText(response: HashKVResponse | undefined): string {
   return `${(response?.hash ?? 0).toString(16)}/${response?.compactRevision ?? 0}`;
 }

@@ -1,4 +1,7 @@
-/** The guide for members of one cluster that hold different data. It has one way for each side, and recommends none. */
+/**
+ * The guide for members of one cluster that hold different data. It has one procedure for each side, and
+ * recommends none.
+ */
 
 import { byteSize, formatCount, formatNumber } from '../../base/text/quantities.js';
 import type { ProcedureStep } from '../../etcd/distributions/procedures/procedure.js';

@@ -62,7 +62,7 @@ function checkCopy(member: MemberEvidence, disk: DiskEvidence, snapshotBytes: nu
     : passCheck(`space for the copy on the disk of ${name}`);
 }
 
-/** A compaction writes new pages before it frees the old ones. It uses the free pages of the file first. */
+/** A compaction writes new pages before it frees the old pages. It uses the free pages of the file first. */
 function checkCompaction(member: MemberEvidence, disk: DiskEvidence): readonly PlanCheck[] {
   const { dbSize = 0, dbSizeInUse = dbSize } = member.status.known ? member.status.value : {};
   const neededBytes = Math.min(databaseStepBytes, dbSizeInUse) - (dbSize - dbSizeInUse);

@@ -61,7 +61,7 @@ function describeAddition({ name, peerUrls }: NewMember, isAdded: boolean): stri
     : `Waits for a new member at ${safeText(peerUrls.join())}: the tool that provisions its host adds it to etcd.`;
 }
 
-/** Returns the lines that start the new member. Its cluster has all members but the one that is removed. */
+/** Returns the commands that start the new member. Its cluster has all members except the removed member. */
 export function describeStart(
   evidence: ClusterEvidence,
   member: NewMember,

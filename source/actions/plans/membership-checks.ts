@@ -71,7 +71,7 @@ function measureRemoval(evidence: ClusterEvidence, id: bigint): Removal {
   };
 }
 
-/** Counts those that respond, and that have contact with the leader: only they form a quorum. */
+/** Counts the members that respond, and that have contact with the leader: only they form a quorum. */
 function countSupporters(evidence: ClusterEvidence, members: readonly MemberEvidence[]): number {
   const cutOff = findCutOffVoters(evidence);
   return members.filter((member) => isRunning(member) && !cutOff.includes(member)).length;

@@ -1,4 +1,4 @@
-/** Plans for one change of the members. `replacement-plan.ts` has the one that makes several. */
+/** Plans for one change of the members. `replacement-plan.ts` has the plan that makes several changes. */
 
 import { hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';

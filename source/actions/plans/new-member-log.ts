@@ -10,9 +10,9 @@ import type { NewMember, Replacement } from './plan.js';
 /** A new member in the audit log. */
 export interface RememberedMember {
   readonly member: NewMember;
-  /** The member that it replaces. Undefined for one that was only added. */
+  /** The member that it replaces. Undefined for a member that was only added. */
   readonly old: Replacement['old'] | undefined;
-  /** Empty when they are not in the log. */
+  /** Empty when they are not in the audit log. */
   readonly clientUrls: readonly string[];
 }
 

@@ -74,7 +74,8 @@ export function planReclaim(facts: ReclaimFacts, target: DatedTarget | undefined
   }
   const defragment = defragmentation.steps;
   const isFull = hasAlarm(evidence, 'NOSPACE');
-  // After a revision bump, the newest revision in a complete snapshot can be far below that of the compaction.
+  // After a revision bump, the newest revision in a complete snapshot can be far below the compaction's
+  // revision.
   const promised = snapshot.kind === 'none' ? undefined : { path: snapshot.path, revision: 0 };
   const compact = compaction?.steps.map((step) => ({ ...step, snapshot: promised })) ?? [];
   const changes: readonly PlanStep[] = [...compact, ...defragment];
@@ -166,7 +167,7 @@ const findNewestRevision = (evidence: ClusterEvidence): number =>
 
 type DefragmentSteps = { readonly kind: 'steps'; readonly steps: readonly PlanStep[] } | RefusedPlan;
 
-/** A compaction leaves free pages in all files. Without one, only some files may have them. */
+/** A compaction leaves free pages in all files. Without a compaction, only some files may have them. */
 function planDefragmentation(facts: ReclaimFacts, isCompacted: boolean): DefragmentSteps {
   const voting = findRespondingMembers(facts.evidence).filter(({ member }) => !member.isLearner);
   const largestBytes = Math.max(...voting.map(({ status }) => status.dbSize));

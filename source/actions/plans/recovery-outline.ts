@@ -19,7 +19,7 @@ export interface RecoveryGuide {
   readonly best: string | undefined;
   /** Things to try before anything is given up, one sentence each. Empty when nothing is lost. */
   readonly first: readonly string[];
-  /** At most one, unless members hold different data: the operator then chooses one. */
+  /** At most one procedure, unless members hold different data. The operator then chooses between them. */
   readonly ways: readonly RecoveryWay[];
 }
 

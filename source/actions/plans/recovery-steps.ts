@@ -1,4 +1,7 @@
-/** The lines that `recover`, `rescue` and `rejoin` print. They only run etcdscope, and stop and start a service. */
+/**
+ * The commands that `recover`, `rescue` and `rejoin` print. They only run etcdscope, and stop and start a
+ * service.
+ */
 
 import { safeText } from '../../base/text/safe-text.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
@@ -7,7 +10,7 @@ import { chain } from '../../etcd/distributions/procedures/script.js';
 import { serviceControl } from '../../etcd/distributions/service-control.js';
 import { commandText, etcdscopeCommand, noCommandFlags } from '../../triage/typed-command.js';
 
-/** Commands stand at the margin, so that they can be copied as they are. */
+/** Commands are not indented, so that they can be copied as they are. */
 export const formatSteps = (steps: readonly ProcedureStep[]): readonly string[] =>
   steps.flatMap(({ text, lines }, at) => [...(at === 0 ? [] : ['']), `# ${at + 1}. ${text}:`, ...lines]);
 

@@ -16,7 +16,7 @@ function mayHaveData({ host }: ClusterEvidence): boolean {
   return host?.stored?.known !== true || host.stored.value !== undefined;
 }
 
-/** @param best the member with the newest data among those that respond */
+/** @param best the member with the newest data among the responding members */
 export function describeWays(
   evidence: ClusterEvidence,
   best: MemberEvidence | undefined,

@@ -24,7 +24,7 @@ export type SnapshotChoice =
       /** The newest revision in it. */
       readonly revision: number;
     }
-  /** The operator does not want one. */
+  /** The operator does not want a snapshot. */
   | { readonly kind: 'none' };
 
 export function planSnapshot(evidence: ClusterEvidence, snapshot: SnapshotChoice): readonly PlanStep[] {

@@ -17,7 +17,7 @@ export interface GatePorts extends CheckPorts {
 }
 
 export interface StepObstacle {
-  /** The run waits only for a `transient` one. After `obsolete`, the plan has no purpose any more. */
+  /** The run waits only for a `transient` obstacle. After `obsolete`, the plan has no purpose any more. */
   readonly kind: 'transient' | 'final' | 'obsolete';
   readonly text: string;
 }

@@ -1,8 +1,8 @@
-/** Chooses among backups that must be downloaded or decrypted, so that few of them are. */
+/** Chooses among backups that must be downloaded or decrypted, so that only a few are fetched. */
 
 import type { CostlyBackup, FoundBackups } from './find-backups.js';
 
-/** Two more, in case the newest one before a moment is damaged. */
+/** Two more, in case the newest backup before a moment is damaged. */
 const earlierMax = 3;
 
 function listOthers({ paths, costly }: FoundBackups): readonly string[] {

@@ -28,7 +28,7 @@ export function checkStopped({ own, isInUse, member }: Situation, isDryRun: bool
     : passCheck(`${own.label} is stopped`);
 }
 
-/** @param dataBytes the space that the new data needs while it is built, without its log */
+/** @param dataBytes the space that the new data needs while it is built, without its WAL */
 export async function checkDisk(
   { directories: { data, wal }, ownership }: LocalMember,
   dataBytes: number,

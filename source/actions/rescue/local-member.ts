@@ -12,7 +12,7 @@ import { RescueError } from './errors.js';
 import { findOwnership, type Ownership } from './ownership.js';
 import { type DataDirectories, isSwapInterrupted } from './swap.js';
 
-/** Settings that the operator gives in place of those in this host's files. */
+/** Settings that the operator gives in place of the settings in this host's files. */
 export interface MemberOptions {
   readonly dataDirectory?: string | undefined;
   readonly walDirectory?: string | undefined;
@@ -80,7 +80,7 @@ export async function findLocalMember(
     (cluster) => ({ stored: cluster, damage: undefined }),
     (error: unknown) => ({ stored: undefined, damage: safeText(errorMessage(error)) }),
   );
-  // Only the log says which member this is, unless the cluster has no other.
+  // Only the WAL says which member this is, unless the cluster has no other member.
   const isAlone = stored?.memberId === undefined && stored?.members.length === 1;
   const own = stored?.members.find(({ id }) => isAlone || id === stored.memberId);
   const peerUrls = [options.peerUrls, etcd?.peerUrls, own?.peerUrls, etcd && [defaultPeerUrl]].find(

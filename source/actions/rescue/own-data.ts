@@ -15,7 +15,10 @@ import { type DataFacts, describeServed, wholeLogOf } from './source-data.js';
 /** The state of the data of this host's member. */
 export type OwnData =
   | { readonly kind: 'none' }
-  /** An etcd had the files open, or changed them while they were read. One that fails at each start does that, too. */
+  /**
+   * An etcd had the files open, or changed them while they were read. An etcd that fails at each start does
+   * that, too.
+   */
   | { readonly kind: 'in-use' }
   /** `reason` is safe text. */
   | { readonly kind: 'unreadable'; readonly reason: string }

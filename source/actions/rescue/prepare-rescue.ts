@@ -50,11 +50,11 @@ import { describeUploadedBackup } from './uploaded-backup.js';
 export interface RescueRequest extends MemberOptions {
   /** Undefined for the member's own data. */
   readonly snapshot?: string | undefined;
-  /** Set to go back to a past moment. `snapshot` is then the first base to try for the log. */
+  /** Set to go back to a past moment. `snapshot` is then the first base to try for the WAL. */
   readonly moment?: MomentChoice | undefined;
   readonly skipsHashCheck?: boolean;
   readonly allowsOtherCluster?: boolean;
-  /** A snapshot or a directory of them, as bases for the log of damaged data. */
+  /** A snapshot or a directory of them, as bases for the WAL of damaged data. */
   readonly backups?: string | undefined;
   readonly includesGuesses?: boolean;
   /** True to show the whole salvage in the plan, in place of its outline. */
@@ -64,7 +64,7 @@ export interface RescueRequest extends MemberOptions {
   /** An `etcd` that must serve the data, too. */
   readonly etcd?: string | undefined;
   readonly isDryRun?: boolean;
-  /** The arguments that make this request again, for the lines that are printed. */
+  /** The arguments that make this request again, for the printed commands. */
   readonly again: readonly string[];
 }
 
@@ -229,7 +229,7 @@ async function checkSpace(
   return [...(await checkDisk(member, bytes)), ...(lack === undefined ? [] : [failCheck(safeText(lack))])];
 }
 
-/** Checks the file before the plan, so that nothing is stopped or confirmed for a damaged one. */
+/** Checks the file before the plan, so that nothing is stopped or confirmed for a damaged file. */
 async function readSnapshot(
   given: string,
   { skipsHashCheck = false }: Partial<RescueRequest>,

@@ -1,5 +1,3 @@
-/** The record of a salvage that stays after the rescue. */
-
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Salvage } from '../../../node-core/offline/open/salvage.js';

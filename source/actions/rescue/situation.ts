@@ -85,7 +85,7 @@ export async function locateStoppedMember(ports: RescuePorts, options: MemberOpt
     ports.onProgress('waiting until the kubelet has stopped etcd');
     await pause(pollMs, undefined, { signal: ports.signal });
   }
-  // The log may have grown until etcd ended.
+  // The WAL may have grown until etcd ended.
   return locateMember(ports, options);
 }
 

@@ -3,7 +3,10 @@ import { KeysDiff } from '../../keyspace/history/keys-diff.js';
 import type { KeyRanges } from '../../keyspace/history/replay-revisions.js';
 import type { PastKeys, StoredKey } from './past-keys.js';
 
-/** Finds the keys of one moment that were deleted by a later one, even if they exist again. Rejects with an EtcdError. */
+/**
+ * Finds the keys of one moment that were deleted by a later moment, even if they exist again. Rejects with an
+ * EtcdError.
+ */
 export async function compareMoments(
   past: PastKeys,
   later: PastKeys,

@@ -6,7 +6,7 @@ import { describeReplayCost, replayDeletions } from './replay-deletions.js';
 
 export type LastDeletion =
   | { readonly kind: 'exists' }
-  /** `revision` is that of a deletion that reads have found. There may be a later one. */
+  /** `revision` belongs to a deletion that reads have found. There may be a later deletion. */
   | { readonly kind: 'costly'; readonly cost: string; readonly revision: number | undefined }
   | {
       readonly kind: 'searched';

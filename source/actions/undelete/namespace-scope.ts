@@ -11,7 +11,10 @@ import { readStoredMap } from './past-keys.js';
 import type { LoggedDeletions, UndeletePorts } from './ports.js';
 import { isMarkedForDeletion, namespaceKey } from './terminating.js';
 
-/** The kinds are those that the cluster had at `revision`, or without one at any time of its history. */
+/**
+ * The kinds are the kinds that the cluster had at `revision` or, without a revision, at any time of its
+ * history.
+ */
 export async function findNamespaceScope(
   root: ByteString,
   namespace: string,
@@ -36,7 +39,7 @@ export async function findNamespaceScope(
   };
 }
 
-/** A definition is named `<plural>.<group>`, so one that cannot be read hides no objects. */
+/** A definition is named `<plural>.<group>`, so a definition that cannot be read hides no objects. */
 function toDirectory(definition: ByteString): ByteString {
   const [plural, ...group] = definition.split('.');
   return `${group.join('.')}/${plural}/`;
@@ -99,7 +102,10 @@ export async function findRevisionBeforeDeletion(
   return undefined;
 }
 
-/** The log often lacks the value that the Namespace had before its deletion began. The first marked one shows when. */
+/**
+ * The WAL often lacks the value that the Namespace had before its deletion began. The first value that is
+ * marked for deletion shows when.
+ */
 async function findInLog(
   key: ByteString,
   log: LoggedDeletions,

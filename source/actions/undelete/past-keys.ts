@@ -1,4 +1,4 @@
-/** Reads keys at a past revision, so that deleted ones can be restored. */
+/** Reads keys at a past revision, so that deleted keys can be restored. */
 
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import {
@@ -166,7 +166,7 @@ class ListedKeys implements SortedKeys {
   }
 }
 
-/** A key at a revision; 0 is the current one. */
+/** A key at a revision; 0 is the current revision. */
 export interface KeyAt {
   readonly key: ByteString;
   readonly revision: number;
@@ -195,11 +195,14 @@ export async function readRanges(
   return responses;
 }
 
-/** Most values in one request. etcd allows 128 operations in a transaction. */
+/** Limits for the number of values in one request. etcd allows 128 operations in a transaction. */
 const valuesFirst = 16;
 const valuesMost = 128;
 
-/** Reads each key at its own revision. Keys that did not exist are left out, and so are values that the log lacks. */
+/**
+ * Reads each key at its own revision. Keys that did not exist are left out, and so are values that the WAL
+ * lacks.
+ */
 export async function* readStoredKeys(
   wanted: readonly KeyAt[],
   reads: ListingPorts,
@@ -231,7 +234,7 @@ export async function* readStoredKeys(
   }
 }
 
-/** Does the same, and returns all of them by key. */
+/** Like `readStoredKeys`, but returns a map by key. */
 export async function readStoredMap(
   ...reading: Parameters<typeof readStoredKeys>
 ): Promise<ReadonlyMap<ByteString, StoredKey>> {

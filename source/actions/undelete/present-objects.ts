@@ -14,7 +14,7 @@ import { readRelease } from '../../kubernetes/objects/versions/release.js';
 import { readStoredKeys, type StoredKey } from './past-keys.js';
 import type { UndeletePorts } from './ports.js';
 
-/** By key. One that is still there does not count as present, because it goes with its namespace. */
+/** By key. An object that is still there does not count as present, because it goes with its namespace. */
 type DeletedObjects = ReadonlyMap<ByteString, KubeObject>;
 
 export async function readPresentObjects(

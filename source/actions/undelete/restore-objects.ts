@@ -40,7 +40,10 @@ export interface Restoration {
   readonly objects: readonly RestoredObject[];
   /** Objects that are left out, because nobody misses them. */
   readonly needless: readonly { readonly reason: NeedlessReason; readonly kind: ObjectKind }[];
-  /** Objects that only their keys can restore, such as those whose encryption key is missing. `problem` is not safe text. */
+  /**
+   * Objects that only their keys can restore, such as objects whose encryption key is missing. `problem` is
+   * not safe text.
+   */
   readonly unreadable: readonly { readonly key: ByteString; readonly problem: string }[];
   /** Deleted objects that exist again. `differs` is undefined when they were not compared. */
   readonly again: readonly { readonly key: ByteString; readonly differs: boolean | undefined }[];
@@ -178,7 +181,7 @@ export function chooseKeys(
   return withNeedless ? lost : lost.filter(({ key }) => chosen.has(key));
 }
 
-/** The kinds that exist now, and those whose definitions were deleted, too. */
+/** The kinds that exist now, and the kinds whose definitions were deleted. */
 async function readKinds(
   root: ByteString,
   described: readonly (readonly [ByteString, KubeValue])[],

@@ -10,7 +10,7 @@ export type UndeleteTarget =
   | { readonly kind: 'prefix'; readonly prefix: ByteString }
   /** Everything below the prefix that this revision deleted. */
   | { readonly kind: 'deletion'; readonly revision: number; readonly prefix: ByteString }
-  /** A namespace of Kubernetes with everything in it. `root` is that of the registry. */
+  /** A namespace of Kubernetes with everything in it. `root` is the registry's root. */
   | { readonly kind: 'namespace'; readonly namespace: string; readonly root: ByteString };
 
 /**

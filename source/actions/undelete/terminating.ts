@@ -20,7 +20,7 @@ export function isMarkedForDeletion(value: Uint8Array): boolean {
 export const isMarkedObject = ({ key, content }: StoredKey): boolean =>
   isRegistryKey(key, content) && isMarkedForDeletion(content);
 
-/** Returns those of the namespaces that are Terminating now. */
+/** Returns the given namespaces that are Terminating now. */
 export async function findTerminating(
   root: ByteString,
   namespaces: readonly string[],

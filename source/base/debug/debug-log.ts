@@ -1,4 +1,4 @@
-/** The log of `--debug FILE`. It is one for the process, so that any module can write to it. */
+/** The log of `--debug FILE`. There is one log for the process, so that any module can write to it. */
 
 /** A field holds a name, an address or a number. Never pass a key, a value, a secret or free text. */
 export type DebugFields = Readonly<Record<string, string | number | undefined>>;

@@ -21,7 +21,7 @@ const frame = /^ {4}(at .*(?::\d+:\d+\)?|\((?:<anonymous>|native|index \d+)\)))$
 const identifier = /^[\w-]{1,64}$/u;
 const causesMax = 8;
 
-/** Returns the trace of the error, then those of its causes. */
+/** Returns the trace of the error, then the traces of its causes. */
 export function traceError(error: unknown): readonly ErrorTrace[] {
   const chain = [error];
   for (const each of chain) {

@@ -14,7 +14,7 @@ const signature = /^\d{4}-\d\d-\d\dT[\d:.]+Z etcdscope\[\d+\] /u;
 export class FileLog implements DebugLog {
   readonly path: string;
   readonly #file: BoundedFile;
-  /** Events that could not be written since the last one that could. */
+  /** The number of events that could not be written since the last successful write. */
   #lostCount = 0;
 
   /** Opens the file and writes the first line. @throws if either fails */

@@ -1,5 +1,3 @@
-/** Finds the certificate authorities of this host. */
-
 import { readdirSync, readlinkSync } from 'node:fs';
 import path from 'node:path';
 import { readBoundedFileSync, smallFileBytesMax } from '../../../node-core/shared/bounded-read.js';

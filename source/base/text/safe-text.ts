@@ -9,7 +9,7 @@ export const invisible =
 const combining = /[\p{Mn}\p{Mc}]/u;
 const plainAscii = /^[\x20-\x7e]*$/;
 
-/** Most combining marks on one character. More of them would reach into other rows. */
+/** The maximum number of combining marks on one character. More of them would reach into other rows. */
 export const marksMax = 3;
 
 const namedEscapes: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t' };

@@ -31,7 +31,7 @@ export function parseWriteFlags(
   };
 }
 
-/** The new value, the present one, or the revision of the key that has it. */
+/** The new value, the current value, or the revision of the key that has it. */
 type GivenValue = WriteRequest['value'] | 'keep' | { readonly revision: number };
 
 /** Plans the change from the current state of the key, shows the plan, asks and writes. */
@@ -56,7 +56,7 @@ export function changeKey(
   });
 }
 
-/** A deleted key comes back with its lease, unless a flag names another one. */
+/** A deleted key comes back with its lease, unless a flag names another lease. */
 async function readKeyAt(
   client: EtcdClient,
   { key, lease, ttlSeconds }: Omit<WriteRequest, 'value'>,

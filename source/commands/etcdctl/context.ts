@@ -21,7 +21,7 @@ export interface Context extends Call {
   warn(text: string): Promise<void>;
   /** Finds the cluster, once. It may ask for a password, and sends no request. */
   findSettings(): Promise<Settings>;
-  /** Does the same, and loads the client. */
+  /** Like `findSettings`, and also loads the client. */
   connect(): Promise<Cluster>;
 }
 

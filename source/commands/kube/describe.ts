@@ -137,7 +137,7 @@ function formatPart({ title, rows }: DescribedPart): string {
   return `${title === '' ? '' : `\n${safeText(title)}:\n`}${table}`;
 }
 
-/** Events about the object, the last one at the end. Those of objects without a namespace are in `default`. */
+/** Events about the object, newest last. Events of objects without a namespace are in `default`. */
 async function describeEvents(
   { kind, stored, object }: ReadObject,
   source: ObjectSource,

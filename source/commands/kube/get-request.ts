@@ -19,7 +19,7 @@ import { parseOutputForm, parsePath } from './output-form.js';
 import type { ObjectPrinter, PrintOptions } from './printers.js';
 import { parseTargets, type Targets } from './targets.js';
 
-/** Rows that are aligned together in a pipe or a file, where nobody waits for the first one. */
+/** Rows that are aligned together in a pipe or a file, where nobody waits for the first row. */
 const alignedRowsMax = 10_000;
 
 /** The options of `kube get`, as far as they can be checked without the cluster. */

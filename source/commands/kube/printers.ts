@@ -214,7 +214,10 @@ function toShownTree({ kind, stored, object }: ReadObject, options: PrintOptions
   return options.showsManagedFields ? tree : removeManagedFields(tree);
 }
 
-/** A pipe gets the private key of a ConfigMap, because kubectl would store its mask. It refuses that of a Secret. */
+/**
+ * A pipe gets the private key of a ConfigMap, because kubectl would store its mask. kubectl refuses the mask
+ * in a Secret.
+ */
 export function maskObject(object: KubeObject, { showsSecrets, isTerminal }: PrintOptions): KubeObject {
   const isSecret = isSecretKind(object.objectKind) || hasSecret(object.tree);
   return showsSecrets || !(isTerminal || isSecret) ? object : maskSecrets(object);
@@ -340,5 +343,5 @@ class DocumentPrinter implements ObjectPrinter {
   }
 }
 
-/** All lines but the first one and empty ones. */
+/** Indents all lines except the first line and empty lines. */
 const indent = (text: string, by: string): string => text.replace(/\n(?=[^\n])/gu, `\n${by}`);

@@ -8,7 +8,7 @@ import type { ObjectRange, ObjectSource, StoredObject } from '../../kubernetes/o
 import { explainPartialObject, readStoredObject } from '../../kubernetes/objects/read-stored-object.js';
 import { matchUnreadable, type Selector } from '../../kubernetes/objects/selectors.js';
 
-/** An object that was read, or the key of one whose value cannot be decoded. */
+/** An object that was read, or the key of an object whose value cannot be decoded. */
 export interface ReadObject {
   readonly kind: ObjectKind;
   readonly stored: StoredObject;
@@ -38,7 +38,7 @@ export function readObject(
     : { kind, stored, object: reading.object, problem: explainPartialObject(reading.object) };
 }
 
-/** A batch takes a few milliseconds to decode. It is printed before the next one, which bounds memory. */
+/** A batch takes a few milliseconds to decode. It is printed before the next batch, which bounds memory. */
 const objectsAtOnce = 200;
 
 /** The objects of a range that all selectors match, in small pages. */

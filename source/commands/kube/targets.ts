@@ -48,7 +48,7 @@ type Kinds = Pick<KindCatalog, 'find' | 'listCategory'> & { readonly gap?: strin
 const typedKinds = (targets: Targets): readonly string[] =>
   targets.form === 'kinds' ? targets.kinds : targets.objects.map(([kind]) => kind);
 
-/** True when the kinds can be told without the definitions of custom ones. */
+/** True when the kinds can be resolved without the definitions of custom resources. */
 export function areBuiltIn(targets: Targets, builtIn: KindCatalog): boolean {
   return typedKinds(targets).every((word) => builtIn.find(word) !== undefined);
 }

@@ -13,7 +13,7 @@ import { type GetRequest, type KindReading, planReading } from './get-request.js
 import { createPrinter, type ObjectPrinter } from './printers.js';
 import { describeUnchecked, isSelected, type ReadObject, readObject, readPages } from './read-objects.js';
 
-/** `kube get -w`: the objects, then each one again when it changes, until the operator stops it. */
+/** `kube get -w`: the objects, then each object again when it changes, until the operator stops it. */
 export async function watchObjects(
   { io }: Invocation,
   request: GetRequest,
@@ -69,7 +69,9 @@ async function printAll(
 const uncheckedText = (unchecked: UnreadableTally): string =>
   unchecked.count === 0 ? '' : `${describeUnchecked(unchecked)}\n`;
 
-/** An object that changed and fits, and the last state of one that was deleted or no longer fits. */
+/**
+ * An object that changed and matches, or the last state of an object that was deleted or no longer matches.
+ */
 function readChange(
   change: ObjectChange,
   { kind }: ObjectRange,

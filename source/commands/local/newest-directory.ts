@@ -38,7 +38,7 @@ export async function showNewest({ operands, flags, io }: Invocation): Promise<n
   return 0;
 }
 
-/** A log of an earlier term is older even if it is longer. */
+/** A WAL of an earlier term is older even if it is longer. */
 const describeLag = (entries: number): string =>
   entries > 0 ? `${formatCount(entries, 'entry', 'entries')} behind` : 'older';
 

@@ -101,7 +101,7 @@ const findText = (entry: Entry, name: string): string | undefined => {
   return typeof value === 'string' ? value : undefined;
 };
 
-/** Reads bytes from JSON. etcdctl writes them all in base64, etcdscope only those that are not text. */
+/** Reads bytes from JSON. etcdctl writes them all in base64, etcdscope only values that are not text. */
 function findBytes(entry: Entry, name: string, isEtcdctl: boolean): Buffer | undefined {
   const text = findText(entry, name);
   const base64 = isEtcdctl ? text : findText(entry, `${name}Base64`);

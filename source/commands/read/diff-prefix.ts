@@ -111,7 +111,10 @@ export async function readHistoryFields({
   return fields.history === undefined ? to.past.readJsonFields() : fields;
 }
 
-/** False for a key that one side lacks only because the log does not have it: it was neither added nor removed. */
+/**
+ * False for a key that one side lacks only because the WAL does not have it: it was neither added nor
+ * removed.
+ */
 async function isProven(
   { key, before, after }: KeyChange,
   { from, to }: Pick<DiffSides, 'from' | 'to'>,
@@ -206,7 +209,7 @@ function changeText({ before, after }: KeyChange): string {
   return `rev ${formatKnown(before.modRevision)} → ${formatKnown(after.modRevision)}  version ${formatKnown(before.version)} → ${formatKnown(after.version)}${again}`;
 }
 
-/** A revision of creation that the log does not show is 0. */
+/** A revision of creation that the WAL does not show is 0. */
 const isCreatedAgain = (before: KeyVersion, after: KeyVersion): boolean =>
   before.createRevision === 0
     ? before.modRevision > 0 && after.createRevision > before.modRevision

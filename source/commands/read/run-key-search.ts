@@ -36,7 +36,7 @@ export async function confirmExtent(
   return extent;
 }
 
-/** Most consecutive retries while the cluster is unreachable. */
+/** The maximum number of consecutive retries while the cluster is unreachable. */
 const retriesMax = 5;
 const retryDelayMs = 1_000;
 

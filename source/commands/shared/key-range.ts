@@ -10,7 +10,7 @@ export interface KeyRange {
 
 const zeroByte = Uint8Array.of(0);
 
-/** Every key that begins with `prefix`; all keys for an empty one. */
+/** Every key that begins with `prefix`; all keys for an empty prefix. */
 export function prefixRange(prefix: Uint8Array): KeyRange {
   const end = prefixEnd(fromBytes(prefix));
   return {

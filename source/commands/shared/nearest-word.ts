@@ -1,4 +1,7 @@
-/** Finds the word that was probably meant: one with a letter or two wrong, or longer or shorter. undefined: none. */
+/**
+ * Finds the word that was probably meant: it has one or two wrong, missing or extra letters. Undefined if
+ * there is none.
+ */
 export function findNearestWord(typed: string, words: readonly string[]): string | undefined {
   const [nearest] = words
     .map((word) => ({ word, edits: countEdits(typed, word) }))
@@ -9,7 +12,7 @@ export function findNearestWord(typed: string, words: readonly string[]): string
   return nearest?.word ?? words.find(isRest);
 }
 
-/** Number of letters to add, remove, replace or exchange with the next one. */
+/** Number of letters to add, remove, replace or swap with the next letter. */
 function countEdits(from: string, to: string): number {
   let beforeLast: readonly number[] = [];
   let last = Array.from({ length: to.length + 1 }, (_, index) => index);

@@ -1,6 +1,6 @@
 import type { FlagSpec, Invocation } from './command.js';
 
-/** Returns the arguments that run the command again. Those that skip its confirmation are left out. */
+/** Returns the arguments that run the command again. Flags that skip its confirmation are left out. */
 export function repeatArguments(
   name: string,
   specs: readonly FlagSpec[],

@@ -43,7 +43,7 @@ async function listEarlierData(dataDirectory: string | undefined, io: CommandIo)
   );
 }
 
-/** Finds out who has written to the registry. A log that cannot be read leaves that unknown. */
+/** Finds out who has written to the registry. A WAL that cannot be read leaves that unknown. */
 export async function checkWriters(
   since: Since,
   client: EtcdClient,

@@ -65,7 +65,7 @@ export async function runDrill(invocation: Invocation, path: string): Promise<nu
 /** A restore fails with these if the disk does, or if the snapshot is of a newer etcd than this program knows. */
 const restoreErrors: ReadonlySet<string> = new Set(['RestoreError', 'WalWriteError']);
 
-/** Errors of the system, such as a full disk, and of the program itself are not expected ones. */
+/** Errors of the system, such as a full disk, and defects of the program are not expected errors. */
 const isOwnFailure = (error: unknown): boolean =>
   !(error instanceof ExpectedError) ||
   error instanceof ServerFailureError ||

@@ -93,7 +93,7 @@ const isUnchecked = (file: ListedSnapshot): boolean =>
       file.kind === 'chain' ||
       (file.kind === 'compressed' && isS3Url(file.path));
 
-/** Compressed files are read whole. Older ones are left unread once so many bytes were. */
+/** Compressed files are read whole. Older files are left unread once this many bytes have been read. */
 const compressedBytesMax = 1e9;
 /** Less is read before the operator could react. */
 const announcedBytesMin = 50e6;

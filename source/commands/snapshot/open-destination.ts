@@ -30,7 +30,7 @@ export async function openDestination(
     import('../../etcd/destination/prefix.js'),
   ]);
   const { bucket, key } = await openStore(directory, { environment: io.env, signal: io.signal });
-  // Servers disagree on such a key: MinIO stores it under another one.
+  // Servers disagree on such a key: MinIO stores it under a different key.
   if (/(?:^|\/)\.{0,2}\//u.test(toDirectoryPrefix(key))) {
     throw new UsageError(`${safeText(directory)} has //, ./ or ../ in its path: write it without`);
   }

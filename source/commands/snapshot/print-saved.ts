@@ -4,7 +4,7 @@ import type { Invocation } from '../shared/command.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { linesText } from '../shared/output/write.js';
 
-/** The snapshot is stored, but there is a warning about it or about older ones. */
+/** The snapshot is stored, but there is a warning about it or about older backups. */
 const warningExitCode = 2;
 
 /** Prints the result of a save, and its problems. @returns the exit code */

@@ -72,7 +72,7 @@ export function checkRestoreOnHost(
       }
       const known = addSnapshotMembers(await listKnownMembers(member, ports), members, member);
       const { others } = await probeSituation(member, known, ports);
-      // A member that runs and does not say whether it has a leader may have one.
+      // A member that runs and does not say whether it has a leader may have a leader.
       const working = others.filter(
         (each) => each.hasLeader || (isRunning(each) && each.endpoint === undefined),
       );

@@ -58,7 +58,7 @@ export async function runSavePast(invocation: Invocation, path: string, wanted: 
     }
     const request = {
       revision,
-      // The history refuses such a log, but a backup may still lead to a moment before its damage.
+      // The history refuses such a WAL, but a backup may still lead to a moment before its damage.
       log: findLogWithoutBase(target.file?.salvage) ?? (await findLog(client, target)),
       backups: chooseBases(backups, revision, wanted.kind === 'time' ? wanted.atMs : undefined),
       fetcher: ports.fetcher,
@@ -93,7 +93,7 @@ export async function runSavePast(invocation: Invocation, path: string, wanted: 
   }).finally(() => named?.close());
 }
 
-/** The history has found the log, and has checked that it is this cluster's. */
+/** The history has found the WAL, and has checked that it is this cluster's. */
 async function findLog(client: EtcdClient, { openHistory }: ConnectionTarget): Promise<MomentRequest['log']> {
   const history = await openHistory?.(client);
   const log = history === undefined || 'reason' in history ? history : history.walDirectory;

@@ -20,7 +20,10 @@ interface SharedCopy {
   users: number;
 }
 
-/** One for each run of a command, so that a backup is copied once, and an identity in a pipe is read once. */
+/**
+ * Create one instance for each run of a command, so that a backup is copied once, and an identity in a pipe
+ * is read once.
+ */
 export class BackupFetcher {
   readonly ports: FetchPorts;
   readonly #copies = new Map<string, SharedCopy>();
@@ -91,7 +94,7 @@ export const fetchBackup = (
 ): Promise<LocalBackup> =>
   fetcher?.fetch(name, signal, onProgress, needsWhole) ?? Promise.resolve(keepInPlace(name));
 
-/** Does the same while `use` runs. */
+/** Fetches a backup, and keeps it available while `use` runs. */
 export async function withBackup<T>(
   name: string,
   task: Fetching & Pick<Task, 'signal'>,

@@ -13,7 +13,7 @@ export interface StoredBackup {
   /** Hostile text. */
   readonly url: string;
   readonly object: ListedObject;
-  /** Wall time in milliseconds: from the name if that has one, otherwise when the object was stored. */
+  /** Wall time in milliseconds: from the name if it has a time, otherwise when the object was stored. */
   readonly savedAtMs: number;
   /** Known for own backups only. */
   readonly revision?: number;
@@ -26,7 +26,7 @@ const managerDirectory = /(?:^|\/)(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ)-\d+\/$/u;
 /** k3s and RKE2 end any name with the node and Unix seconds. */
 const rancherName = /-(1\d{9})(?:\.zip)?(?:\.age)?$/u;
 const k0sName = /^k0s_backup_[^.]+\.tar\.gz(?:\.age)?$/u;
-/** What people and other tools call a snapshot. */
+/** The usual names that people and other tools give a snapshot. */
 const usualName =
   /(?:\.(?:db|snap|snapshot|backup)|(?:etcd|snapshot|backup)[^.]*)(?:\.(?:gz|zip|zst|xz|bz2))?(?:\.age)?$/iu;
 
@@ -54,7 +54,10 @@ export const hasBackupName = ({ object: { key, bytes }, chain }: StoredBackup): 
 export interface StoredDirectory {
   /** Newest first. */
   readonly files: readonly StoredBackup[];
-  /** The URLs of the directories in it, apart from those of k3s, etcd-manager and Gardener. Hostile text. */
+  /**
+   * The URLs of the directories in it, except the directories of k3s, etcd-manager and Gardener. Hostile
+   * text.
+   */
   readonly directories: readonly string[];
 }
 

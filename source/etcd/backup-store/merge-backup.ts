@@ -91,7 +91,7 @@ async function writeMerged(
   }
 }
 
-/** Checks the SHA-256 if there is one, because the merged snapshot then gets a new one. */
+/** Checks the SHA-256 if there is one, because the merged snapshot then gets a new hash. */
 async function openFull(chain: FoundChain, ports: CopyPorts): Promise<SnapshotFile> {
   const { full } = chain;
   const { signal } = ports;

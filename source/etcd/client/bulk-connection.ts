@@ -209,7 +209,7 @@ class Http2Connection implements BulkConnection {
   #flush(): void {
     if (this.#outputEnd > 0) {
       this.#socket.write(this.#output.subarray(0, this.#outputEnd));
-      // The socket may still read the bytes, so the next calls get other ones.
+      // The socket may still read the bytes, so the next calls get a new buffer.
       this.#output = Buffer.allocUnsafe(outputBytes);
       this.#outputEnd = 0;
     }

@@ -36,11 +36,11 @@ export interface PoolParts {
 /** The error to show first, when the endpoints fail for different reasons. */
 const reportOrder: readonly EtcdErrorKind[] = ['other-cluster', 'tls', 'not-etcd', 'unreachable'];
 
-/** Keeps the links to the cluster's endpoints, and chooses the one that calls go to. */
+/** Keeps the links to the cluster's endpoints, and chooses the endpoint that calls go to. */
 export class Pool {
   readonly #parts: PoolParts;
   readonly #choice: ClusterChoice;
-  /** Links to the endpoints and, once none of those served, to other members. */
+  /** Links to the endpoints and, once none of them serves, to other members. */
   #links: readonly Link[];
   /** Links to members outside the endpoints, opened when asked for and forgotten when they fail. */
   readonly #extraLinks = new Map<Endpoint, Link>();
@@ -164,7 +164,10 @@ export class Pool {
     return this.#firstReady(tried) !== undefined;
   }
 
-  /** Moves calls that may go anywhere from an endpoint that does not serve to the next one that may. */
+  /**
+   * Moves calls that may go anywhere from an endpoint that does not serve to the next endpoint that may
+   * serve.
+   */
   demote(endpoint: Endpoint): void {
     const index = this.#links.findIndex((link) => link.endpoint === endpoint);
     if (this.#current?.endpoint === endpoint) {
@@ -178,7 +181,7 @@ export class Pool {
     }
   }
 
-  /** Does the same for an endpoint that did not respond in time, and tells the watches to leave it, too. */
+  /** Like `demote`, for an endpoint that did not respond in time, and tells the watches to leave it, too. */
   leaveSilent(endpoint: Endpoint): void {
     this.demote(endpoint);
     if (!this.hasOtherReady(new Set([endpoint]))) {

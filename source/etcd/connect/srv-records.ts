@@ -11,7 +11,7 @@ interface SrvQuery {
 
 interface SrvEndpoints {
   readonly endpoints: readonly string[];
-  /** Those without TLS, if that is required. */
+  /** The endpoints without TLS, if TLS is required. */
   readonly ignored: readonly string[];
   /** DNS is not authenticated, so a host outside the domain must have a certificate for the domain. */
   readonly serverName: string | undefined;

@@ -42,7 +42,7 @@ const revisionField = 'etcdscope-revision';
 const historyField = 'etcdscope-history';
 /** The samples of a history are in a few hundred pages. */
 const identityRequestsMax = 2_000;
-/** An upload shows only when it began, and that of another master may be slow. */
+/** An upload shows only when it began, and another master's upload may be slow. */
 const abandonedMs = dayMs;
 
 /** The credentials are valid, but lack a right. They may still be good for an upload. */
@@ -192,7 +192,7 @@ export class PrefixDestination implements Destination {
       return findEncryptedIdentity(beginning, this.#options) ?? (await readSnapshotIdentity({ database }));
     } catch (error) {
       this.#options.signal.throwIfAborted();
-      // An archived object has only its metadata, and another master may just have removed this one.
+      // An archived object has only its metadata, and another master may just have removed this object.
       if (error instanceof S3Error && error.status !== 404 && error.code !== 'InvalidObjectState') {
         throw error;
       }

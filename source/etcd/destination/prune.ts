@@ -64,7 +64,7 @@ const concurrentMs = 15 * 60_000;
 const isConcurrent = ({ path, savedAtMs }: Backup, saved: NewBackup): boolean =>
   !saved.recorded.has(basename(path)) && Math.abs(saved.savedAtMs - savedAtMs) < concurrentMs;
 
-/** Another master may have saved after us. Its revision is then one that the cluster has reached by now. */
+/** Another master may have saved after us. The cluster has then reached that backup's revision by now. */
 async function findAhead(backups: readonly Backup[], saved: NewBackup): Promise<readonly Backup[]> {
   const ahead = findBackupsAhead(backups, saved);
   return ahead.length === 0
@@ -98,7 +98,7 @@ async function chooseExpired(
     ((await owners.isProven(backup)) ? expired : spared).push(backup);
   }
   await saved.recordDiverged(listNames(owners.listDiverged()));
-  // One that another master has removed meanwhile could not be read.
+  // A backup that another master has removed meanwhile could not be read.
   const left = new Set((spared.length === 0 ? [] : await destination.listBackups()).map(({ path }) => path));
   return {
     expired: expired.filter((each) => !owners.isWitness(each)),

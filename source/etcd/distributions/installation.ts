@@ -50,7 +50,7 @@ export interface HostEtcd {
   readonly quotaBytes: number | 'none' | undefined;
   /** The absolute path of its data directory on the host, not below `ETCDSCOPE_ROOT`; undefined when it is not known. */
   readonly dataDirectory?: string | undefined;
-  /** The same for `--wal-dir`; undefined when the log is in the data directory. */
+  /** The absolute path of `--wal-dir` on the host; undefined when the WAL is in the data directory. */
   readonly walDirectory?: string | undefined;
   /** The unit's `User=`, or a pod's `runAsUser` as digits; undefined when the files set none. */
   readonly user?: string | undefined;

@@ -9,7 +9,7 @@ import { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
 import { findConflict, type SampledPut, samplePut } from './history-sample.js';
 
-/** Counts of the later snapshot's puts to keys that existed at the revision of the earlier one. */
+/** Counts of the later snapshot's puts to keys that existed at the revision of the earlier snapshot. */
 export interface KeyComparison {
   /** The earlier snapshot has the same put. */
   readonly shared: number;

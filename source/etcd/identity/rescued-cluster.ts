@@ -17,7 +17,10 @@ export function createRescuedClusterId(sourceRevision: number, nonce: number): b
   return (head << checkBits) | checksum(head);
 }
 
-/** Returns undefined for a cluster that no rescue has made. One in a million other ids passes for one. */
+/**
+ * Returns undefined for a cluster that no rescue has made. One in a million other ids is mistaken for a
+ * rescued cluster's id.
+ */
 export function findRescuedRevision(clusterId: bigint | undefined): number | undefined {
   const head = (clusterId ?? 0n) >> checkBits;
   const isRescued = head > 0n && BigInt.asUintN(Number(checkBits), clusterId ?? 0n) === checksum(head);

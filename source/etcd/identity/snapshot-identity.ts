@@ -12,7 +12,7 @@ import { type HistorySample, type KeyListing, type SampledPut, samplePut } from 
 
 /** The limits of one run of consecutive entries. */
 const runMax = { entries: 256, bytes: 512 << 10 };
-/** The number of revisions up to that of the other side that are sampled. */
+/** The number of revisions up to the other side's revision that are sampled. */
 const overlapRevisions = 16;
 
 /**

@@ -7,7 +7,7 @@ const keptMs = 15 * 60_000;
 /** The time that etcd's alert rules take the 99th percentile of. */
 const recentMaxMs = 5 * 60_000;
 
-/** Makes a member's figures from the latest reading and those before it, the oldest first. */
+/** Makes a member's figures from the latest reading and the earlier readings, the oldest first. */
 export function summarizeReadings(
   url: string,
   latest: MetricsReading,

@@ -26,7 +26,7 @@ export function measureTrend(
   });
 }
 
-/** Joins the trends of several members: the slowest counts, and the latest figures stand below each other. */
+/** Joins the trends of several members: the slowest counts, and the latest figures are aligned. */
 export function joinTrends(trends: readonly (readonly number[])[]): readonly number[] {
   const length = Math.max(0, ...trends.map((trend) => trend.length));
   return Array.from({ length }, (_, index) =>

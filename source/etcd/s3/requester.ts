@@ -65,7 +65,7 @@ const firstContact = { idleMs: 10_000, attempts: 3 };
 const pauseMs = { first: 100, most: 10_000 };
 /** The SDKs' threshold. S3 refuses a request from 15 minutes on. */
 const skewMaxMs = 4 * minuteMs;
-/** One for the region, one for the clock, and one to spare. */
+/** One correction for the region, one for the clock, and one to spare. */
 const correctionsMax = 3;
 
 export class Requester {

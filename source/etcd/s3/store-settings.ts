@@ -17,7 +17,7 @@ export interface StoreSettings {
   readonly region?: string | undefined;
   readonly credentials?: Credentials | undefined;
   readonly addressing?: 'path' | 'virtual' | undefined;
-  /** PEM certificates that are trusted in addition to the usual ones. */
+  /** PEM certificates that are trusted in addition to the usual authorities. */
   readonly ca?: string | undefined;
   readonly skipsVerification?: boolean | undefined;
   /** A URL. Empty for none, whatever the variables say. */

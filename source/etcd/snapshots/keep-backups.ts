@@ -36,10 +36,10 @@ export async function readNames(directory: string): Promise<readonly string[]> {
 export const findBackupsAhead = (backups: readonly Backup[], saved: BackupFacts): readonly Backup[] =>
   backups.filter((each) => each.clusterId === saved.clusterId && each.revision > saved.revision);
 
-/** A save writes all the time. One that was killed does not. */
+/** A running save writes constantly, but a killed save does not. */
 const abandonedMs = 3_600_000;
 
-/** Removes unfinished files of saves that were killed, because a full disk would stop the next one. */
+/** Removes unfinished files of saves that were killed, because a full disk would stop the next save. */
 export async function removeAbandonedDrafts(directory: string, nowMs: number): Promise<void> {
   for (const name of (await readNames(directory)).filter(isDraftName)) {
     const path = join(directory, name);

@@ -36,7 +36,7 @@ export async function listSnapshots(
 export const compareListed = (a: ListedSnapshot, b: ListedSnapshot): number =>
   Number(a.kind === 'foreign') - Number(b.kind === 'foreign') || b.savedAtMs - a.savedAtMs;
 
-/** The newest good file in a directory of backups, and how often there is one. */
+/** The newest good file in a directory of backups, and how often backups are made. */
 export interface NewestSnapshot {
   /** undefined when there is none. */
   readonly file: Extract<ListedSnapshot, { kind: 'snapshot' | 'compressed' | 'encrypted' }> | undefined;
@@ -46,7 +46,7 @@ export interface NewestSnapshot {
   readonly futureDated: string | undefined;
 }
 
-/** Fewer backups do not show how often there is one. */
+/** Fewer backups do not show how often backups are made. */
 const backupsForGap = 4;
 
 /** Returns the median time between backups whose times are sorted newest first. Undefined when there are too few. */

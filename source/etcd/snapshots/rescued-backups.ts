@@ -4,7 +4,7 @@ import { readSnapshotIdentity } from '../identity/snapshot-identity.js';
 import type { ListedSnapshot } from './listed-file.js';
 import { openSnapshotFile } from './snapshot-file.js';
 
-/** The cluster that a rescue has made of an earlier one, from its data up to `revision`. */
+/** The cluster that a rescue has made from an earlier cluster, from its data up to `revision`. */
 export type Successor = Pick<Rescue, 'clusterId' | 'revision'>;
 
 /**

@@ -10,7 +10,7 @@ import type { Backup } from './keep-backups.js';
 export type Keep =
   { readonly kind: 'count'; readonly count: number } | { readonly kind: 'age'; readonly ageMs: number };
 
-/** `unknown` for an encrypted backup without a label, and undefined for a damaged one. */
+/** `unknown` for an encrypted backup without a label, and undefined for a damaged backup. */
 export type KeyCount = number | 'unknown' | undefined;
 
 export interface Retention {
@@ -69,7 +69,10 @@ export async function planRetention(
   };
 }
 
-/** @param candidates the newest first @returns in `older` all but those that were found to be of other clusters */
+/**
+ * @param candidates the newest first
+ * @returns in `older` all except the backups that were found to be of other clusters
+ */
 async function findExpired(
   candidates: readonly Backup[],
   saved: Backup,
@@ -77,7 +80,8 @@ async function findExpired(
   isOwn: BackupReader['isOwn'],
 ) {
   const [older, expired]: [Backup[], Backup[]] = [[], []];
-  // Backups of one second count as one, such as a backup and its encrypted copy, or those of two masters.
+  // Backups of one second count as one, such as a backup and its encrypted copy, or the backups of two
+  // masters.
   const keptTimes = new Set([saved.savedAtMs]);
   for (const backup of candidates) {
     const isSurplus =
@@ -95,7 +99,10 @@ async function findExpired(
   return { older, expired };
 }
 
-/** The clock is behind, or was ahead. Only revisions show which backups were saved after those from the future. */
+/**
+ * The clock is behind, or was ahead. Only revisions show which backups were saved after the future-dated
+ * backups.
+ */
 function findFutureBackups(own: readonly Backup[], saved: Backup): Hold | undefined {
   const future = own.filter(({ savedAtMs }) => isFutureDated(savedAtMs, saved.savedAtMs));
   const [first] = future;

@@ -4,7 +4,7 @@ import { parseTtl, ttlForms } from '../../actions/edit/parse-ttl.js';
 import { fromBytes, prefixEnd, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
 import type { Question } from './state.js';
 
-/** An answer leads to a change, or to a question: the next one, or the same one with a problem. */
+/** An answer leads to a change, or to a question: the next question, or the same question with a problem. */
 type Answered =
   { readonly change: AccessChange } | { readonly question: Question; readonly problem?: string };
 

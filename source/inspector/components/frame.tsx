@@ -11,7 +11,7 @@ export interface FrameProps extends ScreenRoom {
   readonly name?: string;
   /** Follows the name in the top border. */
   readonly title?: Row;
-  /** Stands at the right of the bottom border: counts, hints, what is hidden. */
+  /** Shown at the right of the bottom border: counts, hints, what is hidden. */
   readonly note?: Row | undefined;
   /** The colour of the border. */
   readonly tone: Tone;

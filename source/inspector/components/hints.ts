@@ -3,7 +3,7 @@ import type { Row, Span } from '../../base/text/row.js';
 import { span } from '../../base/text/rows.js';
 import { type Hint, keyLabel } from '../keymap/labels.js';
 
-/** Draws key hints such as `⏎ open  / filter`. */
+/** Draws shortcut hints such as `⏎ open  / filter`. */
 
 /** Blanks between two hints. */
 const gap = 2;

@@ -91,7 +91,7 @@ interface PaletteProps {
   readonly screen: ScreenRoom;
 }
 
-/** The matching commands, the description of the selected one if there is room, and the text field. */
+/** The matching commands, the description of the selected command if there is room, and the text field. */
 export function Palette({ content, screen }: PaletteProps): ReactNode {
   const { text, problem } = content;
   const columns = Math.min(columnsMax, screen.columns - 2) - frameColumns;

@@ -2,7 +2,7 @@ import { formatCount } from '../../base/text/quantities.js';
 import type { Row, Tone } from '../../base/text/row.js';
 import { span } from '../../base/text/rows.js';
 
-/** How many lines of a text are hidden above and below the visible ones. */
+/** How many lines of a text are hidden above and below the visible lines. */
 export interface HiddenLines {
   readonly above: number;
   readonly below: number;

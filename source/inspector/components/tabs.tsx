@@ -76,7 +76,7 @@ export function Tabs({ tabs, columns }: TabsProps): ReactNode {
   return <Line row={cutRow(layOutTabs(tabs, columns).flat(), columns)} />;
 }
 
-/** Returns the tab at a column; undefined past the last one. */
+/** Returns the tab at a column; undefined past the last tab. */
 export function findTabAt(tabs: readonly Tab[], columns: number, column: number): Tab | undefined {
   let right = 0;
   const index = layOutTabs(tabs, columns).findIndex((row) => {

@@ -10,7 +10,7 @@ export function titleRoom(name: string, columns: number): number {
   return columns - corners - cellWidth(name);
 }
 
-/** Returns the first text that fits, or the last one if none does. */
+/** Returns the first text that fits, or the last text if none does. */
 export function chooseFittingText(texts: readonly [string, ...string[]], room: number): string {
   return texts.find((text) => cellWidth(text) <= room) ?? texts.at(-1) ?? texts[0];
 }

@@ -25,9 +25,12 @@ export interface SessionPastListener {
 const reportMs = 150;
 const namedKeysMax = 5;
 
-/** The past of one session. The log is opened only for the moment that is shown, and for readers that ask for it. */
+/**
+ * The past of one session. The WAL is opened only for the moment that is shown, and for readers that ask for
+ * it.
+ */
 export class SessionPast {
-  /** The client of all panes. A revision that a pane of the present has pinned does not open the log. */
+  /** The client of all panes. A revision that a pane of the present has pinned does not open the WAL. */
   readonly shownClient: PastClient;
   listener: SessionPastListener | undefined;
   readonly #services: Services;
@@ -67,7 +70,10 @@ export class SessionPast {
     });
   }
 
-  /** The client of the tree's listings. Their first responses may be a preview, which the listener is told. */
+  /**
+   * The client of the tree's listings. Their first responses may be a preview, and the listener is notified
+   * of that.
+   */
   get treeClient(): PastClient {
     return this.#preview?.isOver === false ? this.#previews : this.shownClient;
   }
@@ -104,7 +110,7 @@ export class SessionPast {
     });
   }
 
-  /** Undefined if this client has not needed the log, or the log cannot be read any more. */
+  /** Undefined if this client has not needed the WAL, or the WAL cannot be read any more. */
   async findOrigin({ past: { reach } }: PastClient): Promise<LogOrigin | undefined> {
     if (reach === undefined) {
       return undefined;

@@ -36,7 +36,7 @@ class SharedTicks {
     }
   }
 
-  /** Sets the time until the next tick by the number of changes that this one has brought. */
+  /** Sets the time until the next tick by the number of changes that this tick has brought. */
   pace(changes: number): void {
     this.#ticker.intervalMs = changes < floodChanges ? tickMs : floodTickMs;
   }

@@ -3,13 +3,16 @@ import type { KvApi } from '../../etcd/client/api.js';
 import type { Services } from './services.js';
 
 export interface PreviewPorts extends Pick<Services, 'after' | 'signal'> {
-  /** Reads as much of the log as a request needs. */
+  /** Reads as much of the WAL as a request needs. */
   readonly range: KvApi['range'];
   /** Called with true before the tree gets its first partial response, and with false when it should list again. */
   onChange(isPreview: boolean): void;
 }
 
-/** The log responds to one call at a time, so older entries are read once the tree has asked nothing for this long. */
+/**
+ * The WAL reader responds to one call at a time, so older entries are read once the tree has asked nothing
+ * for this long.
+ */
 const quietMs = 150;
 
 /**

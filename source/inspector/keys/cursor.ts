@@ -22,7 +22,7 @@ export function cursorRow(state: KeysState): TreeRow | undefined {
   return index === undefined ? undefined : rowAt(state.tree, index);
 }
 
-/** The open directory under the cursor, or else the one that contains the cursor's row. */
+/** The open directory under the cursor, or else the directory that contains the cursor's row. */
 export function cursorDirectory(state: KeysState): ByteString {
   const row = cursorRow(state);
   if (row?.kind === 'child' && row.isOpen) {
@@ -97,7 +97,7 @@ function isAtStart(before: KeysState, { cursor, tree }: KeysState): boolean {
   );
 }
 
-/** Puts the cursor on an existing row: its old one, or the row that took its place. */
+/** Puts the cursor on an existing row: its old row, or the row that took its place. */
 function placeCursor(before: KeysState, after: KeysState): KeysState {
   const state = followArrivals(before, after);
   const count = rowCount(state.tree);
@@ -173,7 +173,7 @@ export function settleCursor(
   return step(shown.state, [...effects, ...wanted.effects], shown.intents);
 }
 
-/** Moves the cursor to the row at an index, or to the nearest one. */
+/** Moves the cursor to the row at an index, or to the nearest row. */
 export function moveCursorTo(state: KeysState, index: number): KeysState {
   const row = rowAt(state.tree, clampIndex(index, rowCount(state.tree)));
   return row === undefined ? state : { ...state, cursor: rowName(row) };

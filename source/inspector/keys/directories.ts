@@ -103,7 +103,7 @@ export function closeDirectory(state: KeysState, path: ByteString): UnsettledSte
   return { state: { ...state, tree: withDirectory(state.tree, { ...known, isOpen: false }) }, effects };
 }
 
-/** Reads all open directories again, and forgets the closed ones. */
+/** Reads all open directories again, and forgets the closed directories. */
 export function reloadTree(state: KeysState): KeysStep {
   if (state.earlyKeys !== undefined) {
     return step(state);

@@ -1,4 +1,4 @@
-// The holder of a lock or election, and the order of those who wait.
+// The holder of a lock or election, and the order of the waiting clients.
 
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import {

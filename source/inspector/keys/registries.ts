@@ -32,7 +32,7 @@ export function findRegistryRoots(directories: Directories): readonly ByteString
   return [...usual, ...findListedRegistries(directories)];
 }
 
-/** Kinds with a directory of their own below that of their group. */
+/** Kinds with a directory of their own below their group's directory. */
 const groupedKind = /^(?:services\/(?:specs|endpoints)|[a-z0-9-]+\.[a-z0-9.-]+\/[a-z][a-z0-9-]*)\/$/u;
 
 function isKind(directory: ByteString): boolean {

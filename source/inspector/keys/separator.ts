@@ -40,7 +40,7 @@ function guessTreeSeparator({ tree, isSeparatorChosen }: KeysState): ByteString 
   return guessSeparator(keys);
 }
 
-/** Reloads the tree with another separator if the root's keys, just read, suggest one. */
+/** Reloads the tree with another separator if the root's keys, just read, suggest it. */
 export function applyGuessedSeparator(before: KeysStep, path: ByteString): KeysStep {
   const separator = path === '' ? guessTreeSeparator(before.state) : undefined;
   if (separator === undefined || separator === before.state.tree.separator) {

@@ -1,4 +1,4 @@
-// Opens the only directory of the root by itself, and the only one in that, until the user takes over.
+// Automatically opens the root's only directory, and the only directory in that, until the user takes over.
 
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { directoriesAbove } from '../../keyspace/tree/child.js';

@@ -180,7 +180,7 @@ export interface ChildChange {
 /** If more than one in this many children changed, sorting all of them again is as fast. */
 const fewOf = 16;
 
-/** Carries an order over to the changed children, by moving only those that changed. */
+/** Carries an order over to the changed children, by moving only the children that changed. */
 export function keepOrder(before: Children, after: Children, changes: readonly ChildChange[]): void {
   const ordered = known.get(before);
   if (ordered === undefined || changes.length * fewOf > after.length) {

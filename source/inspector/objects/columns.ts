@@ -75,7 +75,7 @@ export interface ColumnChoice {
   readonly columns: readonly ShownColumn[];
   /** True if the name column has the namespace, too, because there is no room for two columns. */
   readonly isNameJoined: boolean;
-  /** The number of columns to skip next, to see those without room; 0 to start again. */
+  /** The number of columns to skip next, to see the columns without room; 0 to start again. */
   readonly nextSkipped: number;
 }
 
@@ -241,7 +241,10 @@ function widenLast(columns: readonly Candidate[], room: number): readonly Candid
   });
 }
 
-/** Gives each column its least width, then its good one, then its full one, each time from the left. */
+/**
+ * Gives each column its minimum width, then its preferred width, then its full width, each time from the
+ * left.
+ */
 function shareRoom(columns: readonly Candidate[], room: number): readonly ShownColumn[] {
   const shown = columns.map((column) => ({ ...column, width: column.least }));
   let left = room - totalWidth(columns, 'least');

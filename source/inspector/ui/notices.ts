@@ -8,7 +8,7 @@ export interface Notice {
   readonly sinceMs: number;
 }
 
-/** Most notices that are kept, the latest ones. */
+/** The maximum number of notices that are kept. The latest notices stay. */
 export const noticesMax = 200;
 
 /** Adds a notice at the end, so that the oldest is first. */

@@ -89,7 +89,7 @@ export function recordJump(places: Places, from: VisitedPlace, to: VisitedPlace)
   return { back: [...places.back, from].slice(-placesMax), forward: [] };
 }
 
-/** Goes back (-1) or forward (1). Returns the place, and the remaining ones; undefined if there is none. */
+/** Goes back (-1) or forward (1). Returns the place, and the remaining places; undefined if there is none. */
 export function stepThroughPlaces(
   { back, forward }: Places,
   by: -1 | 1,

@@ -5,7 +5,7 @@ import { keyText, safeText } from '../../base/text/safe-text.js';
 import { likelyRegistryKey, type RegistryKey, registryKey } from '../../kubernetes/codec/registry-key.js';
 import type { Intent } from '../state/intent.js';
 
-/** Offers what can be brought back from the place at which somebody asks. */
+/** Offers what can be restored from the place where the user asks. */
 
 export interface UndeleteChoice {
   readonly target: UndeleteTarget;

@@ -1,5 +1,3 @@
-// Cursor and scrolling of the Value pane.
-
 import { lineCount, type ValueDocument } from '../../keyspace/values/document.js';
 import { shownLine } from './folds.js';
 import type { ValueView } from './state.js';

@@ -137,7 +137,7 @@ function insertNumber(numbers: Uint32Array, index: number, value: number): Uint3
   return longer;
 }
 
-/** Adds a fold, and removes those inside it. */
+/** Adds a fold, and removes the folds inside it. */
 function withFold(folds: Folds, head: number, last: number): Folds {
   const { heads, lasts } = removeFolds(folds, (each) => each >= head && each <= last);
   const index = countUpTo(heads, head);
@@ -181,7 +181,7 @@ export function foldAll(document: TextDocument): Folds {
   return { heads: Uint32Array.from(heads), lasts: Uint32Array.from(lasts) };
 }
 
-/** Most folds that are carried over to a changed value. Only "fold all" makes more. */
+/** The maximum number of folds that are carried over to a changed value. Only "fold all" makes more. */
 const keptMax = 10_000;
 
 /** Carries folds over to a changed value, if their first line is still the same. */

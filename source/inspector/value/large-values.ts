@@ -10,7 +10,7 @@ import { type Step, step } from '../state/step.js';
 import { isSamePair, largePair, pastContent } from './history.js';
 import type { ValueEffect, ValueEvent, ValueState } from './state.js';
 
-/** The shown content first, then the live one if the history hides it. */
+/** The shown content first, then the live content if the history hides it. */
 const listContents = (state: ValueState): readonly ValueContent[] =>
   state.past === undefined ? [state.live.content] : [state.past.content, state.live.content];
 
@@ -59,7 +59,7 @@ export function addUpcoming({ live, large }: ValueState, stored: StoredValue): r
   return [...live.upcoming.filter(({ value }) => value === large.preparing), stored];
 }
 
-/** Shows an analysed value, unless another one is needed by now. */
+/** Shows an analysed value, unless another value is needed by now. */
 export function showPreparedValue(
   state: ValueState,
   { value, nature }: Extract<ValueEvent, { type: 'value-prepared' }>,
@@ -80,7 +80,7 @@ export function showPreparedValue(
   return past === undefined ? next : { ...next, past: { ...past, content: pastContent(past, next) } };
 }
 
-/** Shows a finished comparison, unless another one is needed by now. */
+/** Shows a finished comparison, unless another comparison is needed by now. */
 export function showComparison(
   state: ValueState,
   { comparison }: Extract<ValueEvent, { type: 'values-compared' }>,

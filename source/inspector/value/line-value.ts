@@ -59,7 +59,7 @@ function removeIndent(lines: readonly string[], indent: number): string {
   return lines.map((line) => line.slice(Math.min(indent, line.length - line.trimStart().length))).join('\n');
 }
 
-/** Most lines of a block that are joined. A longer block never fits into the clipboard. */
+/** The maximum number of lines of a block that are joined. A longer block never fits into the clipboard. */
 const blockLinesMax = clipboardBytesMax;
 
 function blockOf(document: TextDocument, line: number, last: number): LineValue {

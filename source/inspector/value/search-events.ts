@@ -17,12 +17,12 @@ export type SearchEvent =
   | { readonly type: 'search-typed'; readonly text: string }
   | { readonly type: 'search-entered' }
   | { readonly type: 'search-left' }
-  /** Selects the next hit, or the previous one. */
+  /** Selects the next hit, or the previous hit. */
   | { readonly type: 'search-stepped'; readonly by: 1 | -1 }
   | { readonly type: 'search-progressed'; readonly found: FoundHits };
 
 export type SearchEffect =
-  /** Starts a search and stops the previous one. */
+  /** Starts a search and stops the previous search. */
   | {
       readonly type: 'find';
       readonly document: ValueDocument;

@@ -14,7 +14,7 @@ export function shownEntries(state: WatchState): readonly number[] {
   return findLastShown(incrementalFilter, pause?.bottom ?? log.next - 1, rows);
 }
 
-/** Returns the number of the entry that keys act on: the selected one, or the newest that is shown. */
+/** Returns the number of the entry that shortcuts act on: the selected entry, or the newest that is shown. */
 export function currentEntry(state: WatchState): number | undefined {
   const { log, incrementalFilter, pause } = state;
   if (log === undefined || incrementalFilter === undefined) {
@@ -77,7 +77,7 @@ export function moveSelection(state: WatchState, by: number): WatchState {
   return selectEntry(state, selected);
 }
 
-/** Selects the oldest entry if the selected one was dropped from the log. */
+/** Selects the oldest entry if the selected entry was dropped from the log. */
 export function keepSelectionInLog(state: WatchState): WatchState {
   const { log, pause, incrementalFilter } = state;
   if (log === undefined || incrementalFilter === undefined || pause === undefined) {
@@ -93,7 +93,7 @@ export function keepSelectionInLog(state: WatchState): WatchState {
   return selectEntry(state, oldest);
 }
 
-/** Selects an entry that a new filter shows, as near as possible to the wanted one. */
+/** Selects an entry that a new filter shows, as near as possible to the wanted entry. */
 export function reselectEntry(state: WatchState): WatchState {
   const { log, pause, incrementalFilter } = state;
   if (log === undefined || incrementalFilter === undefined || pause === undefined) {
@@ -142,7 +142,7 @@ function findSameChange(from: WatchLogView, number: number, log: WatchLogView): 
   return log.first;
 }
 
-/** Makes the selected entry the wanted one. */
+/** Makes the selected entry the wanted entry. */
 export function settleSelection(state: WatchState): WatchState {
   const { pause } = state;
   return pause === undefined ? state : { ...state, pause: { ...pause, wanted: pause.selected } };

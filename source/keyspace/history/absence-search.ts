@@ -13,7 +13,7 @@ export interface AbsenceFound {
   readonly oldest: number;
   /** The number of revisions in between that were not checked. A short life could hide there. */
   readonly unseen: number;
-  /** Set if the log was searched. It shows whether the life ended with its lease. */
+  /** Set if the WAL was searched. It shows whether the life ended with its lease. */
   readonly logged?: { readonly isLeaseEnd: boolean };
 }
 

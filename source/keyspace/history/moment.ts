@@ -23,7 +23,7 @@ export interface LogOrigin {
 export interface LoggedMoment {
   readonly revision: number;
   readonly hasGaps: boolean;
-  /** Sentences about the keys that the log has lacked since the last report. */
+  /** Sentences about the keys that the WAL has lacked since the last report. */
   readonly newGaps: readonly string[];
   readonly origin: LogOrigin | undefined;
 }

@@ -45,7 +45,7 @@ export async function readLease(
 /** The leader responds to each of these requests. */
 const inFlightMax = 8;
 
-/** Reads leases a few at a time, and leaves out those that have expired meanwhile. @throws EtcdError */
+/** Reads leases a few at a time, and leaves out leases that have expired meanwhile. @throws EtcdError */
 export async function readLeases(
   api: LeaseApi,
   ids: readonly bigint[],

@@ -43,7 +43,7 @@ export class BestMatches<Match extends RankedKey> {
     return [...this.#kept];
   }
 
-  /** Drops the worst matches. The sort is stable, so earlier ones win among equals. */
+  /** Drops the worst matches. The sort is stable, so earlier matches win among equals. */
   #cut(): void {
     this.#kept = this.#kept.toSorted((one, other) => other.score - one.score).slice(0, this.#most);
     if (this.#kept.length === this.#most) {

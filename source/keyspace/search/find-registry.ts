@@ -57,7 +57,7 @@ export async function findRegistry(
   );
   for (const { path, firstKey } of largest.slice(0, directoriesMax)) {
     await ports.budget.waitForRequest(signal);
-    // The next key stands in for a past one whose value the write-ahead log lacks.
+    // The next key stands in for a past key whose value the write-ahead log lacks.
     const keys = {
       key: toBytes(firstKey),
       ...(revision && { rangeEnd: rangeEnd(prefixEnd(path)), limit: 1 }),

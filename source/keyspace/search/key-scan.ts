@@ -30,7 +30,9 @@ export interface ScanCost {
   readonly bytes: number;
 }
 
-/** A change of revision: from `key` on, keys are from a later one, because `fromRevision` was compacted. */
+/**
+ * A change of revision: from `key` on, keys are from a later revision, because `fromRevision` was compacted.
+ */
 export interface ScanShift {
   readonly key: ByteString;
   readonly fromRevision: number;
@@ -56,7 +58,7 @@ export class KeyScan {
   #revision: number | undefined;
   #shifts: readonly ScanShift[] = [];
   #searched = 0;
-  /** Requests in addition to those of the listing. */
+  /** Requests in addition to the listing's requests. */
   #requests = 0;
   #bytes = 0;
   #streaming: 'on' | 'off' | 'done';

@@ -67,7 +67,7 @@ export interface SearchReport {
   /** Values that may hide the wanted text or a damage: their number, and a clause with the reasons. */
   readonly unreadable?: { readonly count: number; readonly text: string } | undefined;
   readonly cost: ScanCost;
-  /** undefined before the first response, and after a compaction before the next one. */
+  /** Undefined before the first response, and between a compaction and the next response. */
   readonly revision: number | undefined;
   readonly shifts: readonly ScanShift[];
   /** The first key that was not searched yet. */

@@ -27,7 +27,7 @@ const valuesMost = 1_000;
 const partsLeast = 64;
 /** A part with this share of its group's keys or bytes is read in several places. */
 const heavyShare = 1 / 8;
-/** Most places into which a part is divided at once. */
+/** The maximum number of places into which a part is divided at once. */
 const placesMax = 16;
 /** Values to read in one place. Their differences show the error of the estimate. */
 const valuesOfPlace = 3;
@@ -76,12 +76,14 @@ export class UsageSampler {
     return { requests: this.#requests, bytes: this.#bytes };
   }
 
-  /** The most parts that are read of a group with so many keys. */
+  /** The maximum number of parts that are read for a group with this many keys. */
   countParts(keys: number): number {
     return Math.max(partsLeast, Math.floor(keys / this.#start.keysPerPart));
   }
 
-  /** Estimates a group of `keys` keys. Each of its parts is read, and those that weigh much are read in several places. */
+  /**
+   * Estimates a group of `keys` keys. Each of its parts is read, and large parts are read in several places.
+   */
   async estimate(parts: readonly UsageSpan[], keys: number): Promise<UsageEstimate> {
     const { values } = this.#start;
     if (keys <= values) {

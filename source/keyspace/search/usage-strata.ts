@@ -1,4 +1,7 @@
-/** Divides a group of `du` into its directories. Values of one directory are alike, and those of two often are not. */
+/**
+ * Divides a group of `du` into its directories. Values in one directory are alike, but values in different
+ * directories often are not.
+ */
 
 import { type ByteString, prefixEnd } from '../../base/bytes/byte-string.js';
 import { registrySign } from '../../kubernetes/codec/registry-children.js';
@@ -19,7 +22,10 @@ export interface UncountedSpan extends Span {
 /** A directory, the keys between two directories, or some namespaces of a kind. */
 export type UsageSpan = CountedSpan | UncountedSpan;
 
-/** Below the group's own directory, only those with this share of all surveyed keys are listed, at most 500 a level. */
+/**
+ * Below the group's own directory, only directories with this share of all surveyed keys are listed, at most
+ * 500 a level.
+ */
 const listedShareMin = 0.002;
 const depthMax = 6;
 /** After this many keys were listed, a directory is listed only if its first key is in another one. */

@@ -212,7 +212,7 @@ export class UsageSurveyor {
     return keys === 0 ? [] : [openShiftRoot];
   }
 
-  /** Lists the directories of all kinds, or of the wanted one. */
+  /** Lists the directories of all kinds, or of the wanted kind. */
   async #kinds(): Promise<readonly Directory[]> {
     const { kind, namespace } = this.#query;
     const kinds: Directory[] = [];
@@ -235,7 +235,10 @@ export class UsageSurveyor {
     return found;
   }
 
-  /** Lists the kinds in a directory. Most directories are one kind; those of an API group contain several. */
+  /**
+   * Lists the kinds in a directory. Most directories are one kind; the directory of an API group contains
+   * several kinds.
+   */
   async #kindsIn(directory: Directory): Promise<readonly Directory[]> {
     const first = directory.name;
     if (countKindParts(first) === 1) {

@@ -11,7 +11,7 @@ import { findPlaintext } from './kind-tally.js';
 
 export interface RegistryPorts extends UsagePorts {
   readonly root: ByteString;
-  /** A past revision; undefined for the current one. */
+  /** A past revision; undefined for the current revision. */
   readonly pastRevision?: number | undefined;
   /** The reads must deliver the stored bytes. */
   readonly keyring: Keyring;

@@ -26,7 +26,7 @@ export class Account {
   #filled = 0;
   #filledKeys = 0;
   #uncounted: number;
-  /** Number of parts in requests that are in flight, without those that are probably empty. */
+  /** Number of parts in requests that are in flight, without the parts that are probably empty. */
   inFlight = 0;
 
   constructor(directory: FoundDirectory | undefined, count: number, seen: number, parts: number) {
@@ -36,7 +36,7 @@ export class Account {
     this.#uncounted = parts;
   }
 
-  /** Most keys that the uncounted parts can have together. */
+  /** The maximum number of keys that the uncounted parts can have together. */
   get unread(): number {
     return Math.max(0, this.#left - this.#seen);
   }
@@ -59,7 +59,7 @@ export class Account {
     return this.#directory;
   }
 
-  /** Takes the count of a part. @returns the directory whose count is now known, if there is one */
+  /** Records the count of a part. @returns the directory whose count is now known, if there is one */
   deductKeys(count: number): FoundDirectory | undefined {
     this.#left -= count;
     if (count > 0) {

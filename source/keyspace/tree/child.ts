@@ -2,7 +2,7 @@ import type { ByteString } from '../../base/bytes/byte-string.js';
 
 /** A child of a directory: a key, or another directory. */
 export interface ChildPath {
-  /** The whole path. That of a directory ends with the separator. */
+  /** The whole path. A directory's path ends with the separator. */
   readonly path: ByteString;
   readonly directory: boolean;
 }

@@ -18,7 +18,7 @@ export function toFoundKey({ key, createRevision, modRevision, version, lease }:
   return { key: fromBytes(key), createRevision, modRevision, version, lease };
 }
 
-/** A result of a listing: a new child, in byte order, or the count of one that was reported before. */
+/** A result of a listing: a new child, in byte order, or the count of a child that was reported before. */
 export type Discovery =
   | { readonly kind: 'leaf'; readonly found: FoundKey }
   /** `count` is undefined while it is not known. `firstKey` is there when the listing was asked for it. */

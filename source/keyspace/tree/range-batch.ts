@@ -18,7 +18,7 @@ export interface RangeCalls {
   txn(request: Partial<TxnRequest>, options: ReadOptions): Promise<TxnResponse>;
 }
 
-/** Most operations in a transaction, by etcd's default (`--max-txn-ops`). */
+/** The maximum number of operations in a transaction, by etcd's default (`--max-txn-ops`). */
 const mostInOne = 128;
 
 /**
@@ -35,7 +35,7 @@ export class RangeBatch {
     this.#calls = calls;
   }
 
-  /** Most ranges in one request. */
+  /** The maximum number of ranges in one request. */
   get most(): number {
     return this.#most;
   }

@@ -13,7 +13,7 @@ const usual: readonly ByteString[] = ['/', ':', '.', '|', '\0', '\x1f', '\x1e', 
 /** The separators that the inspector's key switches between. */
 export const offeredSeparators: readonly [ByteString, ...ByteString[]] = ['/', ':', '.', noSeparator];
 
-/** Fewest keys for a guess. */
+/** The minimum number of keys for a guess. */
 const guessedFrom = 3;
 
 /**

@@ -98,7 +98,7 @@ const countRingBytes = ({ key, before, after, head }: LoggedChange): number =>
 const countCiphertext = (value: Uint8Array | undefined): number =>
   (value && findStoredForm(value)?.stored.length) ?? 0;
 
-/** Returns the bytes that a change takes in the log: those of its key and of the values that are kept. */
+/** Returns the bytes that a change takes in the log: its key and the values that are kept. */
 export const countBytes = (change: LoggedChange): number =>
   countRingBytes(change) + countCiphertext(change.before) + countCiphertext(change.after);
 
@@ -109,7 +109,7 @@ function withRecord(value: Uint8Array, record: SavedRecord | undefined): Uint8Ar
   return value;
 }
 
-/** Makes an object of a packed change. `bytes` are those of its key and values. */
+/** Makes an object of a packed change. `bytes` holds its key and values. */
 function unpack(packed: PackedChange, bytes: Uint8Array): LoggedChange {
   const { keyBytes, beforeBytes, isWhole } = packed;
   const after = bytes.subarray(keyBytes + (beforeBytes ?? 0));

@@ -34,7 +34,7 @@ const depthMax = 200;
 /** Further problems are only counted. */
 const problemsMax = 20;
 
-/** The value of a map entry that comes without one. */
+/** The value of a map entry that comes without a value. */
 function zeroValue(scalar: ScalarType): KubeTree {
   return scalar === 's' || scalar === 'y' ? '' : scalar === 'b' ? false : 0;
 }

@@ -19,7 +19,7 @@ export function explainUnreadable(value: Exclude<KubeValue, KubeObject>): string
   }
 }
 
-/** The same for an encrypted value, without the beginning `it is`. */
+/** Explains why an encrypted value cannot be read, as a phrase that can follow `it is`. */
 export function explainEncryption({ provider, keyName, keyId, failure }: EncryptedValue): string {
   const key = keyId === undefined ? keyName : `${keyName} (${keyId})`;
   return `encrypted at rest with ${provider}, key ${key}; ${failure ?? 'only an API server that has the key can read it'}`;

@@ -4,7 +4,7 @@ import type { KubeMap } from './tree.js';
 export interface FieldSelection {
   /** undefined for a field that is wanted whole. */
   readonly fields: ReadonlyMap<string, FieldSelection | undefined>;
-  /** More fields that only a few objects need. Those are decoded twice. */
+  /** More fields that only a few objects need. These objects are decoded twice. */
   readonly more?: MoreFields | undefined;
   /**
    * True to check also the bytes after the last wanted field of each message, for a reader who looks for damaged objects.

@@ -5,8 +5,6 @@ import { kubectlKind } from './kind-path.js';
 import { isInternalDirectory } from './registry-children.js';
 import type { RegistryKey } from './registry-key.js';
 
-/** Builds kubectl commands for stored objects. */
-
 export type KubectlVerb = 'get' | 'edit' | 'patch' | 'delete';
 
 /**

@@ -11,7 +11,10 @@ export interface MessagePlan {
   readonly fields: readonly FieldPlan[];
   /** The index in `fields` for each field number. */
   readonly positions: FieldPositions;
-  /** The same for a selection, whose other fields are skipped. Undefined if all fields of the message are decoded. */
+  /**
+   * Like `positions`, for a selection. Other fields are skipped. Undefined if all fields of the message are
+   * decoded.
+   */
   readonly wanted: FieldPositions | undefined;
   /** The highest number that a selection has. API servers write fields in the order of their numbers. */
   readonly numberMax: number;
@@ -29,7 +32,7 @@ export class FieldPlan {
   readonly shape: FieldFacts['shape'];
   readonly scalar: ScalarType | undefined;
   readonly isInline: boolean;
-  /** The wire type of the field; a packed list may have another one. */
+  /** The wire type of the field; a packed list may have a different wire type. */
   readonly wireType: WireType;
   /** The names that are printed as null when the field is absent. An inline field may have several. */
   readonly nulls: readonly string[];

@@ -13,7 +13,7 @@ export interface OwnerReference {
 export interface Owners {
   /** The first owners. Real objects have one or two. */
   readonly references: readonly OwnerReference[];
-  /** The number of all owners, including those that are not in `references`. */
+  /** The number of all owners, including owners that are not in `references`. */
   readonly total: number;
 }
 

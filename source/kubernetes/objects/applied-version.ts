@@ -53,7 +53,10 @@ export function toAppliedVersion(
       );
 }
 
-/** A stable version is served from the release that brings it. Before that, the one that clients wrote was. */
+/**
+ * A stable version is served from the release that introduces it. Earlier releases served the version that
+ * clients wrote.
+ */
 function chooseBuiltInVersion(
   { group, kind }: ObjectKind,
   { apiVersion, tree }: KubeObject,
@@ -74,7 +77,8 @@ function chooseBuiltInVersion(
   if (stable.first <= minor || written.includes(stable.apiVersion)) {
     return { to: stable.apiVersion, remarks: [] };
   }
-  // Without nodes, a cluster shows only the release before its own: that is the one whose versions it stores.
+  // Without nodes, a cluster shows only the release before its own: it is the release whose versions it
+  // stores.
   return written.length === 0 && stable.first === minor + 1
     ? {
         to: stable.apiVersion,

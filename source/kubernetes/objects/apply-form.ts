@@ -15,7 +15,7 @@ export interface PresentObjects {
   readonly owners: ReadonlyMap<string, string>;
   /** The reclaim policy of each PersistentVolume that exists now, by its name. */
   readonly volumes: ReadonlyMap<string, string>;
-  /** The names of those that are created again together with their claims. */
+  /** The names of the volumes that are created again together with their claims. */
   readonly returningVolumes: ReadonlySet<string>;
   /** Cluster IPs and node ports that Services have now. */
   readonly addresses: ReadonlySet<string>;
@@ -204,7 +204,7 @@ function cleanPod(tree: KubeMap): KubeMap {
 
 const tokenType = 'kubernetes.io/service-account-token';
 
-/** A controller fills in a new token. The old one is not valid any more. */
+/** A controller fills in a new token. The old token is not valid any more. */
 function cleanSecret(tree: KubeMap): KubeMap {
   return textAt(tree, 'type') === tokenType ? removeAt(tree, 'data') : tree;
 }

@@ -6,7 +6,7 @@ export class JsonPathError extends ExpectedError {
   override readonly name = 'JsonPathError';
 }
 
-/** From the values that were found so far to those one step further down. */
+/** Maps the values that were found so far to the values one step further down. */
 type Step = (values: readonly KubeTree[]) => readonly KubeTree[];
 
 /** Finds values in a tree by a path; nothing where the path leads nowhere. */

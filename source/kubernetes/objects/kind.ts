@@ -4,7 +4,7 @@ import type { KubeMap } from '../codec/tree.js';
 export interface ObjectKind {
   /** Empty for Kubernetes' core group. */
   readonly group: string;
-  /** The version that is served; objects may be stored in an older one. */
+  /** The version that is served; objects may be stored in an older version. */
   readonly version: string;
   /** Set if `version` is so new that many clusters serve only one of these. Objects then keep their stored version. */
   readonly earlierVersions?: readonly string[];

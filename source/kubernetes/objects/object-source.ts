@@ -2,7 +2,7 @@ import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { EtcdError } from '../../etcd/client/errors.js';
 import type { ObjectKind } from './kind.js';
 
-/** Objects of one kind: all, those of a namespace, or one. */
+/** Objects of one kind: all objects, the objects of a namespace, or a single object. */
 export interface ObjectRange {
   readonly kind: ObjectKind;
   /** undefined for all namespaces, and for kinds that have none. */

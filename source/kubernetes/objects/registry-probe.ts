@@ -22,17 +22,20 @@ import { defaultRoot, knownRoots } from '../codec/resources.js';
 
 export interface ProbeOptions {
   readonly range: (request: Partial<RangeRequest>) => Promise<RangeResponse>;
-  /** What a range counts as that the user may not read: a write must stay refused, a value must not be blamed. */
+  /**
+   * Whether a range that the user may not read counts as evidence: a write must stay refused, but a value
+   * must not be blamed.
+   */
   readonly isDenialEvidence?: boolean;
 }
 
 /** Small directories that every API server fills when it starts. */
 const otherSigns = ['ranges/', 'masterleases/', 'apiregistration.k8s.io/'];
 
-/** Values to read of a directory. The first one may be the damaged one. */
+/** The number of values to read from a directory, because the first value may be damaged. */
 const sampledValues = 3;
 
-/** Most ranges that one probe reads. Keys can suggest any number of roots. */
+/** The maximum number of ranges that one probe reads. Keys can suggest any number of roots. */
 const requestsMax = 2_000;
 
 /** Reads evidence of an API server, each range once. Its promises reject with an EtcdError. */

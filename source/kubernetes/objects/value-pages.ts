@@ -27,7 +27,7 @@ const listedKeysMin = 8_000;
 export interface ValueRange {
   readonly from: ByteString;
   readonly to: ByteString;
-  /** 0 for the current one. */
+  /** 0 for the current revision. */
   readonly revision: number;
   readonly limit: number;
 }

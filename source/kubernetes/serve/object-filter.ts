@@ -12,7 +12,7 @@ import { withStoredNames } from '../objects/served-form.js';
 import { findProblem } from './read-object.js';
 import { ApiError } from './status.js';
 
-/** Most versions that warnings name; a stored value can claim any. */
+/** The maximum number of versions that warnings name; a stored value can claim any. */
 const storedFormsMax = 5;
 
 /** Applies the selectors of one request, and keeps what the client has to be told about the objects. */

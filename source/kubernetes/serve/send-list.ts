@@ -3,7 +3,7 @@ import type { ListText } from './list-objects.js';
 import type { ObjectFilter } from './object-filter.js';
 import { addWarning } from './status.js';
 
-/** So many characters of a list are held back, because warnings are headers and must precede it. */
+/** This many characters of a list are held back, because warnings are headers and must precede it. */
 const heldMax = 8_000_000;
 
 /**

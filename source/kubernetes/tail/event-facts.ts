@@ -8,7 +8,7 @@ export interface EventFacts extends Explanation {
   readonly key: string;
   /** The `objectId` of the object that it is about. */
   readonly subject: string;
-  /** Tells a pod from an earlier one with its name. Empty if the event has none. */
+  /** Distinguishes a pod from an earlier pod with the same name. Empty if the event has none. */
   readonly uid: string;
   readonly atMs: number;
 }

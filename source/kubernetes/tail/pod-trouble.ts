@@ -20,7 +20,7 @@ export const graceMs = 2 * minuteMs;
 /** A restart, a rollout or a pod that is gone stays in view for this time. */
 export const recentMs = 10 * minuteMs;
 
-/** @param events those about the pod, newest first */
+/** @param events the events about the pod, newest first */
 export function findPodTrouble(
   pod: PodFacts,
   events: readonly EventFacts[],
@@ -156,7 +156,7 @@ function explainStarting(pod: PodFacts, events: readonly EventFacts[], nowMs: nu
 
 const blocksStart = /^(?:Failed(?!Scheduling|ToRetrieveImagePullSecret)|NetworkNotReady|NodeNotReady)/u;
 
-/** Probes fail during a usual start, so those of a young pod are no trouble yet. */
+/** Probes fail during a usual start, so failed probes of a young pod are not a problem yet. */
 function explainUnready(pod: PodFacts, events: readonly EventFacts[], nowMs: number): Trouble | undefined {
   const { unreadyMs = 0, reachedMs, createdMs } = pod;
   const wasReady = unreadyMs > (reachedMs.started ?? Number.POSITIVE_INFINITY);

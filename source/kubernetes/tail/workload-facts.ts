@@ -29,9 +29,9 @@ export interface WorkloadFacts extends ObjectFacts {
   readonly hold: string | undefined;
   readonly failure: (Explanation & { readonly atMs: number | undefined }) | undefined;
   readonly isFinished: boolean;
-  /** Since when its spec is newer than the one that its controller has observed. */
+  /** Since when its spec is newer than the spec that its controller has observed. */
   readonly unobservedMs: number | undefined;
-  /** Of a StatefulSet that starts its pods in order: the last version that all of them had. */
+  /** For a StatefulSet that starts its pods in order: the last version that all of them had. */
   readonly ordered: { readonly currentRevision: string } | undefined;
   /** When a Job of a CronJob last succeeded. */
   readonly succeededMs: number | undefined;

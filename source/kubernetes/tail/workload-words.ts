@@ -109,7 +109,7 @@ export function describePod({ facts, stage }: PodView, nowMs: number): string {
   return [...times, ...(stage === 'ready' && times.length > 0 ? [] : [waiting])].join(' · ');
 }
 
-/** Pods that fail alike. `trouble` is that of the first. */
+/** Pods that fail alike. `trouble` belongs to the first pod. */
 export interface Fold {
   readonly id: string;
   readonly trouble: Trouble;
@@ -124,7 +124,7 @@ export const compareNames = (one: PodView, other: PodView): number =>
 export const areOutdated = (pods: readonly PodView[]): boolean =>
   pods.length > 0 && pods.every(({ isOutdated }) => isOutdated);
 
-/** Returns the worst first, but new pods before old ones: they decide whether a rollout goes on. */
+/** Returns the worst first, but new pods before old pods: they decide whether a rollout goes on. */
 export function foldTroubles(pods: readonly PodView[]): readonly Fold[] {
   const troubled = pods.filter(({ trouble }) => trouble !== undefined).sort(compareNames);
   const groups = Map.groupBy(

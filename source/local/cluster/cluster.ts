@@ -96,7 +96,7 @@ export class LocalCluster {
     return ends.includes(undefined) ? undefined : ends[0];
   }
 
-  /** Ends all members, also paused ones, and deletes temporary data. */
+  /** Ends all members, including paused members, and deletes temporary data. */
   async close(): Promise<void> {
     await Promise.all(this.members.map((member) => member.close()));
     if (this.isTemporary) {

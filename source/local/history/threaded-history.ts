@@ -28,7 +28,7 @@ export class ThreadedHistory implements OpenedHistory {
   #idle: NodeJS.Timeout | undefined;
   #isClosed = false;
 
-  /** @param findSources is called whenever the log must be opened */
+  /** @param findSources is called whenever the WAL must be opened */
   constructor(
     storedClient: Pick<EtcdClient, 'kv' | 'maintenance' | 'auth'>,
     findSources: (signal: AbortSignal) => Promise<LogSources>,

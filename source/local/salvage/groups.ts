@@ -16,18 +16,21 @@ export const stateNames: Readonly<Record<KeyState, string>> = {
 /** Returns true if no entry is missing, and every key is proven. */
 export const isExact = ({ isComplete, counts }: Salvage): boolean => isComplete && counts.unverified === 0;
 
-/** Returns the directory of the log that a renumbered salvage has used. Its entries do not lead to those revisions. */
+/**
+ * Returns the directory of the WAL that a renumbered salvage has used. Its entries do not lead to those
+ * revisions.
+ */
 export const findLogWithoutBase = (salvage: Salvage | undefined): string | undefined =>
   salvage?.isRenumbered === true ? salvage.sources.find(({ kind }) => kind === 'log')?.path : undefined;
 
-/** The keys of one directory. For Kubernetes, those are the objects of one kind in one namespace. */
+/** The keys of one directory. For Kubernetes, these are the objects of one kind in one namespace. */
 export interface KeyGroup extends KeyCounts {
   readonly directory: string;
   readonly resource: string | undefined;
   readonly namespace: string | undefined;
 }
 
-/** Returns the groups, those with the worst losses first. */
+/** Returns the groups, sorted by their losses, worst first. */
 export function listGroups({ directories }: Salvage): readonly KeyGroup[] {
   return directories
     .map((counts) => {

@@ -6,7 +6,7 @@ import type { MemberEvidence, MemberStatus, OtherCluster, ProbeResult } from '..
 import { callOptions, type EndpointResult, type ProbeContext } from './asked-members.js';
 import { buildProbeFailure, captureResult } from './status.js';
 
-/** Separates the members of the probed cluster from those of other clusters. */
+/** Separates the members of the probed cluster from the members of other clusters. */
 
 export function requestMemberList(
   context: ProbeContext,

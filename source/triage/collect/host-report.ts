@@ -35,7 +35,7 @@ export interface HostReport {
   readonly readDisks?: (etcd: HostEtcd) => Promise<HostEvidence['disks']>;
   /** Never rejects. */
   readonly findLeftOver?: (etcd: HostEtcd, silentIds: readonly bigint[]) => Promise<HostEvidence['leftOver']>;
-  /** Reads the ids at the head of the member's log. Never rejects. */
+  /** Reads the ids at the head of the member's WAL. Never rejects. */
   readonly readIds?: (etcd: HostEtcd) => Promise<Pick<MemberStatus, 'clusterId' | 'memberId'> | undefined>;
   /** Reads the index of the last entry in the database of the running member. Never rejects. */
   readonly readAppliedIndex?: (dataDirectory: string) => Promise<number | undefined>;
@@ -129,7 +129,7 @@ export async function addHostReport(
       certificateFiles: certificateFiles && { ...certificateFiles, readAtMs },
     });
   } catch {
-    // The search for this host's files has already reported the ones that cannot be read.
+    // The search for this host's files has already reported the files that cannot be read.
     return evidence;
   }
 }
@@ -165,7 +165,7 @@ function listDoubtfulIds(evidence: ClusterEvidence): readonly bigint[] {
     : [];
 }
 
-/** A follower's database is ahead of its log while it catches up. A leader's never is. */
+/** A follower's database is ahead of its WAL while it catches up. A leader's never is. */
 async function findIndexAheadOfLog(
   evidence: ClusterEvidence,
   read: HostReport['readAppliedIndex'],

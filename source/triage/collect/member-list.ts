@@ -89,7 +89,7 @@ export function toListedMember(member: etcd.Member): Listed {
   return { id, name, clientUrls: clientURLs, peerUrls: peerURLs, isLearner };
 }
 
-/** Sorts members by name, and those without a name last. etcd sorts them by id. */
+/** Sorts members by name, and members without a name last. etcd sorts them by id. */
 function compareByName(one: Listed, other: Listed): number {
   if (one.name === '' || other.name === '') {
     return Number(one.name === '') - Number(other.name === '');
@@ -104,7 +104,10 @@ interface Listing {
   readonly isUndecided: boolean;
 }
 
-/** Without a member list: the one that was read last, else the members that this host knows, else the endpoints. */
+/**
+ * Without a member list: the list that was read last, else the members that this host knows, else the
+ * endpoints.
+ */
 export async function recallMembers({
   client,
   previous,

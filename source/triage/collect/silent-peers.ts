@@ -72,7 +72,7 @@ function listHeard(before: MetricsReading, after: MetricsReading, heartbeats: nu
   const connected = listConnected(before);
   const intervals = Math.ceil((after.atMs - before.atMs) / linkHeartbeatMs);
   if (heartbeats > (connected.length - 1) * streamsPerPeer * intervals) {
-    // All peers but one cannot have sent so many.
+    // This many heartbeats are possible only if every connected peer has sent some.
     return connected;
   }
   const bytesOf = ({ peers }: MetricsReading, id: bigint) =>

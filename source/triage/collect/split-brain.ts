@@ -25,7 +25,7 @@ export async function addSplitEvidence(
   ) {
     return { ...evidence, split: previous.split };
   }
-  // The search for this host's files has already reported the ones that cannot be read.
+  // The search for this host's files has already reported the files that cannot be read.
   const report = await read?.().catch(() => undefined);
   const split = await report
     ?.findSplit?.(evidence, signal)

@@ -82,7 +82,10 @@ async function recallHistory(context: ProbeContext, newest: number): Promise<Sql
     : { ...(await captureResult(readHistory(context, newest))), readAtMs };
 }
 
-/** The number of revisions alone does not tell a busy store from one that is not compacted, but their age does. */
+/**
+ * The number of revisions alone does not distinguish a busy store from a store that is not compacted, but
+ * their age does.
+ */
 async function readHistory(context: ProbeContext, newest: number): Promise<KeptHistory> {
   const { client, signal, nowMs } = context;
   await visitAllKeys(context);

@@ -55,7 +55,7 @@ const withStalledLeader = {
   isRare: true,
 } as const;
 
-/** The numbers in the comments are those of etcd's pull requests. */
+/** The numbers in the comments refer to etcd's pull requests. */
 const defects: readonly Defect[] = [
   // 11613
   {

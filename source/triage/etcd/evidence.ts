@@ -96,7 +96,7 @@ export interface SeenCluster {
 
 export interface BackupDirectory {
   readonly path: string;
-  /** Undefined when there is no good one. */
+  /** Undefined when there is no good backup. */
   readonly newest:
     | {
         readonly path: string;
@@ -191,7 +191,7 @@ export interface LeftOverMembers {
 }
 
 export interface DiskEvidence extends Pick<FreeSpace, 'freeBytes' | 'inodes' | 'device'> {
-  /** The data directory, or that of the log. */
+  /** The data directory, or the WAL directory. */
   readonly directory: string;
   readonly holds: 'database' | 'log' | 'both';
   /** The bytes that etcd can write beyond `freeBytes`, because it runs as root. */
@@ -274,7 +274,7 @@ export interface MemberStatus {
    */
   readonly respondedAtMs: number;
   readonly latencyMs: number;
-  /** Wall time since when the connection has lasted. A member that was restarted has a new one. */
+  /** Wall time since when the connection has lasted. A member that was restarted has a new connection. */
   readonly connectedSinceMs: number | undefined;
   readonly version: string;
   readonly revision: number;
@@ -415,7 +415,7 @@ export interface ClusterHistory {
   readonly leader: LeaderSeen | undefined;
   readonly leaderChanges: readonly LeaderChange[];
   readonly memberChanges: readonly MemberChange[];
-  /** Members that responded over a new connection in place of the one before. */
+  /** Members that responded over a new connection in place of the previous connection. */
   readonly reconnections: readonly Reconnection[];
   readonly samples: readonly Sample[];
   /** The sizes of the database files, about once a minute for the last hours. */

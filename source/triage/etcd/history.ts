@@ -30,7 +30,7 @@ export interface Before {
   readonly members: readonly MemberEvidence[];
 }
 
-/** Adds one probe to the history: what changed since the previous probe, and the figures of this one. */
+/** Adds one probe to the history: what changed since the previous probe, and the figures of this probe. */
 export function extendHistory(before: Before | undefined, probe: MembersProbe): ClusterHistory {
   const statuses = probe.members.flatMap((member) => (member.status.known ? [member.status.value] : []));
   const history = before?.history;

@@ -10,7 +10,10 @@ export interface LogEvidence {
 
 export const failureWindowMs = 24 * 3_600_000;
 export const slowWindowMs = 10 * 60_000;
-/** etcd logs requests from 100 ms on, and healthy clusters have those. This is slow enough for clients to notice. */
+/**
+ * etcd logs requests from 100 ms on, and healthy clusters have such requests. This is slow enough for clients
+ * to notice.
+ */
 export const verySlowMs = 500;
 
 export interface FailedRun {

@@ -4,8 +4,6 @@ import type { MemberMetrics, Timing, TimingFigures } from '../../etcd/metrics/me
 import type { ClusterEvidence, MemberEvidence } from './evidence.js';
 import { memberLabel } from './responding-members.js';
 
-/** Functions that the rules about metrics share. */
-
 export interface MeasuredMember {
   readonly member: MemberEvidence;
   /** Safe text. */
@@ -48,7 +46,7 @@ export interface CurrentFigures extends TimingFigures {
 const recentMinMs = 9_000;
 const recentMinCount = 5;
 
-/** The figures of the last minutes. Those since the start if too little happened in that time. */
+/** The figures of the last minutes, or the figures since the start if too little happened in that time. */
 export function chooseFigures(
   { recentMs = 0 }: MemberMetrics,
   timing: Timing | undefined,

@@ -16,7 +16,7 @@ export function findRespondingMembers(evidence: ClusterEvidence): readonly Respo
   );
 }
 
-/** True when the member responds, or cannot be asked but is connected to one that responds. */
+/** True when the member responds, or cannot be asked but is connected to a member that responds. */
 export const isRunning = ({ status, contact }: MemberEvidence): boolean =>
   status.known || contact?.isConnected === true;
 

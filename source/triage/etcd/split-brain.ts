@@ -119,7 +119,7 @@ function describeWrites({ written, deleted }: SideWrites, { isComplete, revision
   return `${revision === undefined ? '' : 'then '}${changes || nothing}`;
 }
 
-/** The name has the revision, so that a later run does not meet the file of an earlier one. */
+/** The name has the revision, so that a later run does not collide with the file of an earlier run. */
 export const nameSnapshot = ({ running, revision }: ClusterSide): string =>
   `split-${(running[0]?.name ?? '').replaceAll(/[^\w.-]/gu, '_')}${revision === undefined ? '' : `-rev${revision}`}.db`;
 

@@ -10,7 +10,7 @@ export interface StoreEvidence {
   readonly isMain: boolean;
   readonly state:
     | { readonly kind: 'not-asked' | 'pending' | 'read' }
-    /** It is this host's, whose member is not known to be of the cluster. */
+    /** The store belongs to this host, whose member is not known to belong to the cluster. */
     | { readonly kind: 'unmatched' }
     /** It is certain that no upload works. */
     | { readonly kind: 'unusable'; readonly reason: string }

@@ -114,7 +114,7 @@ export async function findOwnDirectory(
     return flags.get('etcd-snapshot-dir') ?? `${data}/server/db/snapshots`;
   }
   if (kind === 'kops') {
-    // Most have a bucket of a cloud here, which etcdscope does not read.
+    // Most kops clusters name a cloud bucket here, which this function does not read.
     const manager = await findStaticPod(host, 'etcd-manager', 'kops');
     const path = /^file:\/\/(\/.+)$/u.exec(manager?.settings.get('backup-store') ?? '')?.[1];
     return path === undefined ? undefined : manager?.hostPath(path);

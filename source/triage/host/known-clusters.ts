@@ -24,7 +24,10 @@ export interface KnownCluster {
   readonly seenAtMs: number;
   /** The directory in which this user saved backups of it. */
   readonly backups: string | undefined;
-  /** The same for an S3 URL, which earlier releases would take for a directory. Empty if it was forgotten. */
+  /**
+   * The S3 URL at which this user saved backups. Earlier releases would take it for a directory in `backups`.
+   * Empty if it was forgotten.
+   */
   readonly store?: string | undefined;
 }
 
@@ -47,7 +50,7 @@ export class KnownClusters {
     this.#directory = join(stateDirectory, 'clusters');
   }
 
-  /** Finds the cluster, or the one that was there before. */
+  /** Finds the cluster, or the cluster that was there before. */
   async find(cluster: KnownCluster): Promise<KnownCluster | undefined> {
     const all = (await this.#readAll()).filter((each) => isSamePlace(each, cluster));
     const found = all.find(({ clusterId }) => clusterId === cluster.clusterId) ?? all[0];
@@ -59,7 +62,7 @@ export class KnownClusters {
     return (await this.#readAll()).find((each) => each.peers.some((peer) => peers.includes(peer)));
   }
 
-  /** Remembers the cluster, in place of those that were there before. */
+  /** Remembers the cluster, in place of the clusters that were there before. */
   async remember(cluster: KnownCluster): Promise<void> {
     const before = (await this.#readAll()).filter((each) => isSamePlace(each, cluster));
     const endpoints = [...cluster.endpoints, ...before.flatMap((each) => each.endpoints)];
@@ -78,7 +81,7 @@ export class KnownClusters {
     }
   }
 
-  /** Reads all files, the last seen first, and leaves out those that are damaged. */
+  /** Reads all files, the last seen first, and leaves out damaged files. */
   async #readAll(): Promise<readonly Stored[]> {
     const names = await readdir(this.#directory).catch(() => []);
     const texts = names

@@ -58,7 +58,10 @@ export const createMember = (fields: Partial<KnownMember>): KnownMember => ({
   ...fields,
 });
 
-/** Lists this host's member and those of `--initial-cluster`, where a name is repeated for each of its URLs. */
+/**
+ * Lists this host's member and the members of `--initial-cluster`, where a name is repeated for each of its
+ * URLs.
+ */
 export function listConfigured({
   name = '',
   peerUrls,
@@ -126,7 +129,10 @@ export function listReachableUrls({ peerUrls, clientUrls }: KnownMember): readon
   return peerUrls.every(isLoopbackUrl) ? clientUrls : clientUrls.filter((url) => !isLoopbackUrl(url));
 }
 
-/** Gives a member without client URLs those of another source, or else its peer host with our client port. */
+/**
+ * Gives a member without client URLs the URLs from another source, or else its peer host with our client
+ * port.
+ */
 export function addClientUrls(
   member: KnownMember,
   hinted: readonly KnownMember[],
@@ -148,7 +154,7 @@ export function addClientUrls(
   return { ...member, clientUrls: named.length > 0 ? named : guessed };
 }
 
-/** A guessed URL may lead to another etcd on a member's host, such as one for Kubernetes' events. */
+/** A guessed URL may lead to another etcd on a member's host, such as the etcd for Kubernetes' events. */
 function recognizeCluster(
   { endpoint, clusterId, revision, hasLeader, peerUrls }: RespondingCluster,
   members: readonly KnownMember[],
@@ -166,7 +172,8 @@ function recognizeCluster(
   if (!isRelated) {
     return 'unrelated';
   }
-  // A member that has lost its data may have bootstrapped a cluster by accident. Nobody has accepted that one.
+  // A member that has lost its data may have bootstrapped a cluster by accident. Nobody has accepted that
+  // cluster.
   const isChosen = stored?.members.length === 0 || stored?.clusterId === remembered?.clusterId;
   if (!hasLeader && isChosen && (stored?.clusterId ?? clusterId) !== clusterId) {
     return 'superseded';

@@ -42,7 +42,9 @@ export interface PeerTls {
   readonly key: Buffer | undefined;
 }
 
-/** Reads the files with which this host's member talks to the others. Those that cannot be read are left out. */
+/**
+ * Reads the files with which this host's member talks to the others. Files that cannot be read are left out.
+ */
 export async function readPeerTls(host: HostFiles, etcd: HostEtcd | undefined): Promise<PeerTls> {
   const [ca, cert, key] = await Promise.all(
     ['peer-trusted-ca-file', 'peer-cert-file', 'peer-key-file'].map((flag) => {
@@ -70,7 +72,7 @@ export async function readPeerCluster(url: string, options: PeerOptions): Promis
   if (response === undefined || !/^[0-9a-f]{1,16}$/u.test(response.clusterId)) {
     return undefined;
   }
-  // Each member is an object without nested ones. JSON.parse would round their ids.
+  // Each member is an object without nested objects. JSON.parse would round their ids.
   const objects = response.body.match(/\{[^{}]*\}/gu) ?? [];
   try {
     return {

@@ -8,7 +8,7 @@ import type { Report } from './report.js';
 import { reportJson } from './report-json.js';
 import { reportPage } from './report-page.js';
 
-/** The files of a report: for `--report FILE` both, for a name with `.md` or `.json` only that one. */
+/** The files of a report: for `--report FILE` both, for a name with `.md` or `.json` only that file. */
 export interface ReportFiles {
   readonly paths: readonly string[];
   /** True when files with these names may be replaced. */
@@ -18,7 +18,7 @@ export interface ReportFiles {
 export const listReportPaths = (name: string): readonly string[] =>
   /\.(?:md|json)$/iu.test(name) ? [name] : [`${name}.md`, `${name}.json`];
 
-/** Returns those paths, as safe text, at which something is already. */
+/** Returns the paths that already exist, as safe text. */
 export async function findExisting(paths: readonly string[]): Promise<readonly string[]> {
   const areThere = await Promise.all(paths.map(exists));
   return paths.filter((_, index) => areThere[index]).map((path) => safeText(path));

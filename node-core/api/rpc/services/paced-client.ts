@@ -1,6 +1,6 @@
 import type { StreamContext } from '../transport/call.js';
 
-/** The client of a stream. It gets the next message only after it has taken the last one. */
+/** The client of a stream. It gets the next message only after it has taken the previous message. */
 export class PacedClient {
   readonly #context: StreamContext;
   #isGone = false;

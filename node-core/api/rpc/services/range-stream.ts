@@ -1,5 +1,3 @@
-/** Serves the method `RangeStream` of the KV service. */
-
 import {
   type RangeRequest,
   RangeRequest_SortOrder as SortOrder,

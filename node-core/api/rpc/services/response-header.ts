@@ -3,7 +3,7 @@ import type { Member } from '../../../server/member.js';
 import { sizeOfVarint, writeVarint } from '../../../storage/mvcc/varint.js';
 import type { HeaderEncoder } from './encode-response.js';
 
-/** The header of a response. @param revision 0 for the store's current one */
+/** The header of a response. @param revision 0 for the store's current revision */
 export function responseHeader(member: Member, revision = 0): ResponseHeader {
   return {
     ...member.identity,

@@ -21,7 +21,7 @@ import { headerEncoder, responseHeader } from './response-header.js';
  * watches of a stream.
  */
 const noWatchId = -1n;
-/** A request with this id lets the stream choose one. */
+/** A request with this id lets the stream choose the id. */
 const anyWatchId = 0n;
 const smallestKey = Uint8Array.of(0);
 

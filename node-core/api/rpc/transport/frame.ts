@@ -15,7 +15,7 @@ export function frameMessage(message: Message): Uint8Array {
   return prependPrefix(sizeOfMessage(message), piecesOf(message));
 }
 
-/** Frames a message. A large one is not copied: its pieces follow the prefix unchanged. */
+/** Frames a message. A large message is not copied: its pieces follow the prefix unchanged. */
 export function frameParts(message: Message): readonly Uint8Array[] {
   const size = sizeOfMessage(message);
   if (size < copiedBelowBytes) {
@@ -108,7 +108,9 @@ export class FrameReader {
     this.#gatheredBytes = neededBytes;
   }
 
-  /** Returns all bytes so far. Messages will be views of this buffer, so the next bytes go into a new one. */
+  /**
+   * Returns all bytes so far. Messages will be views of this buffer, so the next bytes go into a new buffer.
+   */
   #joinedWith(chunk: Buffer): Buffer {
     this.#gather(chunk);
     const joined = this.#gathered.subarray(0, this.#gatheredBytes);

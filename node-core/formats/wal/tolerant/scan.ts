@@ -1,4 +1,4 @@
-/** Reads what is left of a damaged log. It keeps the places of the entries, not their data. */
+/** Reads what is left of a damaged WAL. It keeps the places of the entries, not their data. */
 
 import * as walpb from '../../../../proto/generated/walpb.js';
 import { MalformedMessageError } from '../../../../proto/wire.js';
@@ -28,7 +28,7 @@ export interface ScannedLog {
    * - `lost`: entries may have followed.
    */
   readonly end: 'clean' | 'torn' | 'unreserved' | 'lost';
-  /** True if the log has the first entries of a cluster that began without keys, and not from a snapshot. */
+  /** True if the WAL has the first entries of a cluster that began without keys, and not from a snapshot. */
   readonly hasBeginning: boolean;
 }
 

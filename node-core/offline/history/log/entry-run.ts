@@ -1,4 +1,7 @@
-/** The places of the entries in one file that no later one has replaced, from the last gap on. 8 bytes for each. */
+/**
+ * The places of the entries in one file that no later entry has replaced, from the last gap on. 8 bytes for
+ * each.
+ */
 export class EntryRun {
   first = 0;
   length = 0;
@@ -26,7 +29,7 @@ export class EntryRun {
     return this.#terms.findLast((start) => start.index <= index)?.term;
   }
 
-  /** An entry replaces that of the same index, and all after it. */
+  /** An entry replaces the entry with the same index, and all entries after it. */
   add(index: number, term: number, offset: number, crc: number, isRare: boolean): void {
     if (this.length === 0 || index !== this.last + 1) {
       this.#continueAt(index);

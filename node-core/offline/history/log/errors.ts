@@ -1,6 +1,6 @@
 import { ExpectedError } from '../../../shared/expected-error.js';
 
-/** Entries that were scanned are gone. The log must be opened again. */
+/** Entries that were scanned are gone. The WAL must be opened again. */
 export class LogChangedError extends ExpectedError {
   override readonly name = 'LogChangedError';
 

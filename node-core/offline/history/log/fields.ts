@@ -8,7 +8,7 @@ const continues = 0x80;
  * The generated codecs make objects and views, which takes twice as long as the checksums.
  */
 export class Fields {
-  /** The place of the field of bytes. Both are 0 without one. */
+  /** The position of the bytes field. Both numbers are 0 if there is no such field. */
   start = 0;
   end = 0;
   readonly #numbers = new Float64Array(fieldsMax + 1);

@@ -53,7 +53,7 @@ function findCommit(parts: readonly SegmentRange[], applied: EntryId): number {
   return findTerm(parts, index) === applied.term ? index : 0;
 }
 
-/** The entries of a file replace those of older files from the same index on. */
+/** The entries of a file replace the entries of older files from the same index on. */
 function joinRuns(segments: readonly Segment[]): Pick<Layout, 'parts' | 'isAfterGap'> {
   const parts: SegmentRange[] = [];
   for (const segment of segments.toReversed()) {

@@ -66,7 +66,7 @@ function readMetadata(frames: Frames, offset: number, startCrc: number): Head | 
   return { identity: { memberId: nodeID, clusterId: clusterID }, startCrc, last };
 }
 
-/** One file of the log or a piece of it, up to its first record that is missing, half written or damaged. */
+/** One file of the WAL or a piece of it, up to its first record that is missing, half written or damaged. */
 export class Segment {
   readonly path: string;
   readonly seq: number;
@@ -95,7 +95,10 @@ export class Segment {
     this.#last = head.last;
   }
 
-  /** Reads only the head. Returns undefined if that is not one of a log. @throws ErrnoException */
+  /**
+   * Reads only the head. Returns undefined if that is not the head of a WAL segment.
+   * @throws ErrnoException
+   */
   static open(path: string, seq: number, descriptors: Descriptors): Segment | undefined {
     const open = () => descriptors.get(path);
     const head = unlessLost(() => readHead(new Frames(open, headBytes)));
@@ -152,7 +155,7 @@ export class Segment {
     return unlessLost(() => frames.read(offset)) === true && frames.crc === crc;
   }
 
-  /** Scans the records after those of the last call. */
+  /** Scans the records that were appended since the last call. */
   scan(): void {
     this.#singles = undefined;
     const frames = new Frames(this.#open, windowBytes);
@@ -175,7 +178,7 @@ export class Segment {
     for (let index = from; index <= to; index += 1) {
       const isRead =
         index >= entries.first && unlessLost(() => frames.read(entries.offsetOf(index))) === true;
-      // The scan has verified the data. A file that took this one's name has other checksums.
+      // The scan has verified the data. A file that took this file's name has other checksums.
       if (!isRead || frames.crc !== entries.crcOf(index) || !frames.readData(fields, entryField.data)) {
         throw new LogChangedError(this.path);
       }

@@ -30,7 +30,7 @@ import { comparedPutsMax, type LivePut } from './live-puts.js';
 import { Op, type Program } from './program.js';
 import { and, no, type Truth, truthOf, unknown, yes } from './truth.js';
 
-/** Lists the keys that have a lease now, and those that may have it. */
+/** Lists the keys that have a lease now, and the keys that may have it. */
 export type ListLeased = (lease: number) => { readonly certain: number[]; readonly possible: number[] };
 
 /**
@@ -62,13 +62,16 @@ export class Admission {
   readonly #currentGates = new Map<number, number>();
   readonly #disarmSteps: number[] = [];
   readonly #compactions: number[] = [];
-  /** Before a base, only the alarms that the log has raised. */
+  /** Before a base, only the alarms that the WAL has raised. */
   #alarms = new AlarmStore(new FileBackend({ database: undefined }));
   #gravestAlarm: AlarmType = AlarmType.NONE;
   /** The type of alarm that a release enforces which does not stack them. */
   #lastAlarm: AlarmType = AlarmType.NONE;
   #auth: AuthStore | undefined;
-  /** From `fromStep` on, authentication is off and no alarm from before the log is left. It was seen after `seenIndex`. */
+  /**
+   * From `fromStep` on, authentication is off and no alarm from before the WAL is left. It was seen after
+   * `seenIndex`.
+   */
   #unrestricted: { readonly fromStep: number; readonly seenIndex: number } | undefined;
   #base: { readonly step: number; readonly compactRevision: number } | undefined;
 
@@ -110,7 +113,7 @@ export class Admission {
     }
   }
 
-  /** True if a write since the last change of rules may have been refused, for all that the log shows. */
+  /** True if a write since the last change of rules may have been refused, as far as the WAL shows. */
   get isNewestUnadmitted(): boolean {
     const program = this.#program;
     const { passes, stepCount } = this.#facts;
@@ -146,7 +149,7 @@ export class Admission {
     return gate !== undefined && step >= gate.openFrom ? yes : this.#verdict.get(step);
   }
 
-  /** A put that was carried out shows that no alarm from before the log was left. */
+  /** A put that was carried out shows that no alarm from before the WAL was left. */
   notePassedPut(step: number): void {
     const gate = this.#gates[this.#gate.get(step)];
     if (gate !== undefined && step < gate.openFrom && this.#facts.trial?.isSupposed !== true) {

@@ -7,7 +7,7 @@ import { and, no, type Truth, unknown, yes } from './truth.js';
 /** Returns the value of a row if a file of this host has it. */
 export type ReadValue = (row: number) => Uint8Array | undefined;
 
-/** Sets of the orders that a key's field can have to the expected one. */
+/** Sets of the orders that a key's field can have to the expected value. */
 const less = 1;
 const equal = 2;
 const greater = 4;

@@ -42,7 +42,7 @@ interface Candidate {
   isClear: boolean;
 }
 
-/** Calls back with the bounds of the revision at each landmark from a step on, and at the log's beginning. */
+/** Calls back with the bounds of the revision at each landmark from a step on, and at the WAL's beginning. */
 export function findLandmarks(
   program: Program,
   live: { readonly keys: KeyList; readonly puts: readonly LivePut[]; readonly revision: number },

@@ -33,7 +33,7 @@ const roundsMax = 100;
 /** New steps get this many older ones as their context. */
 const overlapSteps = 5_000;
 
-/** All methods throw a ContradictionError if the premises do not fit the log. The solver is useless then. */
+/** All methods throw a ContradictionError if the premises do not fit the WAL. The solver is useless then. */
 export class Solver {
   readonly facts: Facts;
   readonly #premises: Premises;
@@ -248,7 +248,7 @@ export class Solver {
     }
   }
 
-  /** A key that the log finds was written before the log's first position. */
+  /** A key that the WAL finds already present was written before the WAL's first position. */
   #boundInitialRows(): void {
     const { facts } = this;
     const high = facts.high.get(0);

@@ -3,19 +3,19 @@
 import type { RangeRequest } from '../../../../proto/generated/etcdserverpb.js';
 import type { BackupFault, ChangesRequest, LogProgress, PastRangeRequest } from '../log-history.js';
 
-/** The places where the log of a cluster may be. */
+/** The places where the WAL of a cluster may be. */
 export interface LogSources {
   /** The best first. */
   readonly walDirectories: readonly string[];
   readonly backups: readonly string[];
-  /** True if the server shows these very files. Otherwise a log must prove to be that of the cluster. */
+  /** True if the server shows these very files. Otherwise a WAL must be proven to belong to the cluster. */
   readonly isServed: boolean;
-  /** The sentence for the case that no directory has a log of the cluster. */
+  /** The sentence for the case that no directory has a WAL of the cluster. */
   readonly absence: string;
 }
 
 export type HistoryCall =
-  /** Its result is the directory of the log. */
+  /** Its result is the directory of the WAL. */
   | { readonly method: 'open' }
   | { readonly method: 'reach' | 'marks'; readonly revision: number }
   | { readonly method: 'range'; readonly request: PastRangeRequest }

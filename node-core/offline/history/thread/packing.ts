@@ -1,4 +1,7 @@
-/** Packs long lists for another thread. A structured clone of their objects takes several times as long as one of columns. */
+/**
+ * Packs long lists for another thread. A structured clone of their objects takes several times as long as a
+ * clone of columns.
+ */
 
 import type { RangeResponse } from '../../../../proto/generated/etcdserverpb.js';
 import type { KeyValue } from '../../../../proto/generated/mvccpb.js';

@@ -1,4 +1,4 @@
-/** The program of the thread that reads a log. It asks the program for all that needs etcd's client. */
+/** The program of the thread that reads a WAL. It asks the program for all that needs etcd's client. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parentPort } from 'node:worker_threads';

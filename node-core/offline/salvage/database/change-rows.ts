@@ -36,7 +36,7 @@ export const column = {
 /** `zeroed`: sound, but a value has zeros as a lost sector leaves them. */
 export const leafState = { other: 0, sound: 1, zeroed: 2, damaged: 3 } as const;
 
-/** No database has so many keys for one transaction to change. */
+/** No transaction changes this many keys. */
 const subsMax = 2 ** 26;
 const kubernetesPrefix = 0x0073_386b;
 
@@ -140,7 +140,7 @@ export class ChangeRows extends NumberTable {
     return lease >= 0 && this.#isValueWhole(valueStart, valueEnd);
   }
 
-  /** Reads a number or a length. etcd writes the fields in order, and leaves out those that are 0. */
+  /** Reads a number or a length. etcd writes the fields in order, and leaves out fields that are 0. */
   #readField(tag: number, end: number): number {
     const bytes = this.#bytes;
     if (this.#at >= end || bytes[this.#at] !== tag) {
@@ -179,7 +179,7 @@ export class ChangeRows extends NumberTable {
         this.#noteZeros(at > start && bytes[at - 1] === 0, end - at);
       }
     }
-    // The end of a torn page can be what followed the entries of an older one.
+    // The end of a torn page can be what followed the entries of an older page.
     if (!hasZeros && end - start > 4 && readUint32(bytes, end - 4) === 0 && isText(bytes, start)) {
       this.#noteZeros(firstSector >= end || !isZero(bytes, end, bytes.length), sectorBytes);
     }

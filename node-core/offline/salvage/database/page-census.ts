@@ -19,7 +19,7 @@ const leafBytesMax = 256 << 20;
 /** Bytes to read for each byte of the file. Crafted overflow counts would make the census quadratic. */
 const effortPerByte = 8;
 const branchState = 4;
-/** The root of all buckets begins with this one. */
+/** The root of all buckets begins with this bucket. */
 const firstBucket = 'alarm';
 
 export class PageCensus implements PageFile {

@@ -23,7 +23,7 @@ export interface StoredState {
   /** Leaves of the tree that are damaged or outdated. Their rows were true once. */
   readonly doubtedLeaves: readonly Leaf[];
   readonly buckets: SmallBuckets;
-  /** The last entry of the log that it has. Its term is 0 in etcd 3.4. */
+  /** The last entry of the WAL that this state has. Its term is 0 in etcd 3.4. */
   readonly index: number;
   readonly term: number;
   /** Changes up to this revision may have been compacted away. */
@@ -34,7 +34,7 @@ export interface StoredState {
   readonly damage: readonly string[];
 }
 
-/** The state of a cluster before its first entry, or that of a member whose database is gone. */
+/** The state of a cluster before its first entry, or the state of a member whose database is gone. */
 export function createEmptyState(kind: 'new' | 'lost'): StoredState {
   return {
     file: { read: () => new Uint8Array(0) },
@@ -66,7 +66,7 @@ export function findHoleEnd(state: StoredState, position: number): number {
     : cellAt(state, position, column.main) - Number(cellAt(state, position, column.sub) === 0);
 }
 
-/** Returns the last entry of the log that a transaction has, or undefined if its root does not say. */
+/** Returns the last entry of the WAL that a transaction has, or undefined if its root does not say. */
 export function readIndexAt(census: PageCensus, rootPage: number): number | undefined {
   const root = readRoot(census, rootPage);
   const meta = readBucket(census, root, 'meta');
@@ -205,7 +205,7 @@ class KeyBucket {
     this.#addHole(`page ${id} ${what}`);
   }
 
-  /** After the compaction, no revision and no change of one is ever left out. */
+  /** After the compaction, no revision and no change within a revision is ever left out. */
   #addChange(row: number): void {
     const { rows } = this.#census;
     const main = rows.get(row, column.main);

@@ -18,7 +18,10 @@ export interface Transactions {
   readonly damage: readonly string[];
 }
 
-/** A file in use has a few pages that were the root once. So many are looked at, and so many are followed. */
+/**
+ * A file in use has a few pages that were once the root. These are the limits for the pages that are
+ * examined, and for the pages that are followed.
+ */
 const rootsMax = 1_000;
 const treesMax = 8;
 /** A restore sets the index to the number of members. */
@@ -83,7 +86,10 @@ function compareIndexes({ state: one }: Transaction, { state: other }: Transacti
 const dropForeign = (all: readonly Transaction[]): Transaction[] =>
   all.filter(({ state }) => state.index <= (all[0]?.state.index ?? 0) || state.damage.length > 0);
 
-/** The revision never goes back, so a newest transaction with a lower one has an outdated page at its end. */
+/**
+ * The revision never goes back, so a newest transaction with a lower revision has an outdated page at its
+ * end.
+ */
 function checkEnd([newest, ...older]: readonly Transaction[]): Transaction[] {
   if (newest === undefined) {
     return [];

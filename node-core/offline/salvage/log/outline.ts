@@ -1,4 +1,4 @@
-/** What a salvage must know of the whole log before it follows the entries. */
+/** What a salvage must know of the whole WAL before it follows the entries. */
 
 import type { PutRequest } from '../../../../proto/generated/etcdserverpb.js';
 import type { Entry } from '../../../../proto/generated/raftpb.js';
@@ -27,7 +27,10 @@ export class LogOutline {
   readonly authEntries = new Map<number, Entry>();
   readonly alarmEntries = new Map<number, Entry>();
   readonly clusterEntries: Entry[] = [];
-  /** The positions of the entries that do not follow the one before them, ascending. The first entry is one. */
+  /**
+   * The positions of the entries that do not follow their predecessor, ascending. They include the first
+   * entry.
+   */
   readonly runStarts: number[] = [];
   readonly #names: Names;
 

@@ -1,4 +1,7 @@
-/** The log has no revisions. A put that is once in the log and once in the database gives its entry one. */
+/**
+ * The WAL has no revisions. A put that occurs once in the WAL and once in the database gives its entry a
+ * revision.
+ */
 
 import { findFirst } from '../../../shared/binary-search.js';
 import { column } from '../database/change-rows.js';
@@ -7,7 +10,7 @@ import type { LogOutline } from '../log/outline.js';
 import { fingerprint } from '../names.js';
 
 export interface Anchor {
-  /** Position of the entry in the log. */
+  /** Position of the entry in the WAL. */
   readonly entry: number;
   /** Position of the change in the stored state. */
   readonly change: number;
@@ -15,7 +18,7 @@ export interface Anchor {
   readonly fingerprint: number;
 }
 
-/** The positions `[from, to)` of the log, whose entries follow each other. */
+/** The positions `[from, to)` of the WAL, whose entries follow each other. */
 export interface Run {
   readonly from: number;
   readonly to: number;
@@ -51,7 +54,7 @@ export function findAnchors(
   );
 }
 
-/** @returns one for each revision at most, in their order */
+/** @returns at most one put for each revision, in their order */
 function listUniquePuts(
   state: StoredState,
   { firstPuts, secondPuts, putKeys, inheritingKeys }: LogOutline,
@@ -77,7 +80,9 @@ function listUniquePuts(
     .filter(({ revision }, at, all) => revision !== all[at - 1]?.revision);
 }
 
-/** Finds the longest increasing subsequence. It drops a refused put that repeats one from outside the log. */
+/**
+ * Finds the longest increasing subsequence. It drops a refused put that repeats a put from outside the WAL.
+ */
 function findLongestChain(anchors: readonly Anchor[]): Anchor[] {
   const ends: number[] = [];
   const previous = new Int32Array(anchors.length);

@@ -4,13 +4,13 @@ import { column } from '../database/change-rows.js';
 import type { StoredState } from '../database/stored-state.js';
 import { type Extent, readExtent } from '../files.js';
 
-/** What is known or guessed of a key at one point of the log. */
+/** What is known or guessed of a key at one point of the WAL. */
 export interface KeyVersion {
   /** True if its presence, value and lease are facts. */
   readonly isCertain: boolean;
   /** True if `modRevision` is a fact, too. Otherwise it is an estimate. */
   readonly hasRevision: boolean;
-  /** The same for `createRevision` and `version`. */
+  /** True if `createRevision` and `version` are facts, too. */
   readonly hasVersion: boolean;
   readonly modRevision: number;
   /** `modRevision` is probably at least this. */
@@ -66,7 +66,7 @@ export function storedVersion(
 
 export const exists = ({ version }: KeyVersion): boolean => version > 0;
 
-/** Returns false if the log and a stored change differ in a number that the log is certain of. */
+/** Returns false if the WAL and a stored change differ in a number that the WAL is certain of. */
 export const hasSameNumbers = (logged: KeyVersion, stored: KeyVersion): boolean =>
   !exists(logged) ||
   ((!logged.hasRevision || logged.modRevision === stored.modRevision) &&

@@ -23,7 +23,7 @@ import {
 
 interface Claim {
   version: KeyVersion;
-  /** The gaps of the log before it. A later gap makes it uncertain. */
+  /** The number of gaps in the WAL before this claim. A later gap makes the claim uncertain. */
   gaps: number;
   /** True if the key's last change may be in a hole. */
   isInHole: boolean;
@@ -60,11 +60,11 @@ export class Ledger {
   #position = 0;
   #nextHole = 0;
   #gaps = 0;
-  /** True from a gap in the log to the next anchor: any key may have changed. */
+  /** True from a gap in the WAL to the next anchor: any key may have changed. */
   #isAdrift = false;
   /** True if a key without a change that was passed does not exist. */
   #isComplete = true;
-  /** Changes before this position may have been replaced in a hole that the log does not cover. */
+  /** Changes before this position may have been replaced in a hole that the WAL does not cover. */
   #trustedFrom = 0;
 
   constructor(state: StoredState, names: Names) {
@@ -86,7 +86,7 @@ export class Ledger {
     return claim.gaps === this.#gaps ? claim.version : { ...claim.version, isCertain: false };
   }
 
-  /** Returns true if the key's version comes from the log. */
+  /** Returns true if the key's version comes from the WAL. */
   mayHaveWritten(key: number): boolean {
     return this.#claims.has(key);
   }

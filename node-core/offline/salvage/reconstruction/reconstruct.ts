@@ -1,4 +1,7 @@
-/** Follows the whole log over a stored state. That checks the state, fills its holes, and adds the later writes. */
+/**
+ * Follows the whole WAL over a stored state. That checks the state, fills its holes, and adds the later
+ * writes.
+ */
 
 import type { Entry } from '../../../../proto/generated/raftpb.js';
 import { decodeProposal } from '../../../server/proposals/proposal-codec.js';
@@ -23,7 +26,7 @@ export interface Evidence {
   readonly log: MemberLog | undefined;
   readonly outline: LogOutline;
   readonly names: Names;
-  /** True if the log's first entry found a store without keys. */
+  /** True if the WAL's first entry found a store without keys. */
   readonly hasBeginning: boolean;
   /** The entries before this position are no anchors. */
   readonly anchorsFrom: number;
@@ -32,18 +35,21 @@ export interface Evidence {
   readonly progress: Progress;
 }
 
-/** Where a stored state and the log disagree. */
+/** Where a stored state and the WAL disagree. */
 export interface Audit {
   /** Number of puts that both have. */
   readonly anchors: number;
-  /** Rows that the log rules out. */
+  /** Rows that the WAL rules out. */
   readonly wrongRows: readonly number[];
   /** These, and the rows next to writes that the state lacks. Their leaves may be outdated. */
   readonly doubtedRows: readonly number[];
   readonly isContradicted: boolean;
-  /** True if the state had keys before the log's first entry. */
+  /** True if the state had keys before the WAL's first entry. */
   readonly predatesLog: boolean;
-  /** The position after the first anchors that may be refused repeats of writes from before the log. 0 if none may. */
+  /**
+   * The position after the first anchors that may be refused repeats of writes from before the WAL. 0 if none
+   * may.
+   */
   readonly repeatsEnd: number;
 }
 
@@ -55,9 +61,9 @@ export class Reconstruction {
   readonly ledger: Ledger;
   readonly leases: Leases;
   readonly interpreter: Interpreter;
-  /** The users and alarms of the stored state, and later those after the log. */
+  /** The users and alarms of the stored state, and later as they are after the WAL. */
   readonly rules: Rules;
-  /** Entries after the stored state that the log lacks. */
+  /** Entries after the stored state that the WAL lacks. */
   skippedEntries = 0;
   readonly #evidence: Evidence;
   /** The position after the last entry that the state has. */
@@ -188,7 +194,7 @@ export class Reconstruction {
     let next = 0;
     for (const logged of log?.read(run.from, run.to) ?? []) {
       const { position } = logged;
-      // After their last change, users and alarms are those of the state.
+      // After their last change, users and alarms equal the stored state's users and alarms.
       rules.areKnown = isBeginning || (run.isLast && position > lastChange && this.#hasRules);
       if (isBeginning) {
         rules.apply(outline.authEntries.get(position) ?? outline.alarmEntries.get(position));
@@ -315,7 +321,10 @@ export class Reconstruction {
     return [...state.changes.subarray(from, to).filter((_, at) => isUnexplained(from + at))];
   }
 
-  /** A revocation deletes the keys with their lease, so the leaf of such a key or that of its lease is outdated. */
+  /**
+   * A revocation deletes the keys with their lease, so the leaf of such a key or the leaf of its lease is
+   * outdated.
+   */
   #listRowsWithoutLease(): number[] {
     const { leases } = this.#evidence.names;
     return this.ledger

@@ -46,7 +46,7 @@ export function carryOverAccess(
   return doubts;
 }
 
-/** Applies all changes that the log has to a cluster without users. Their callers cannot be checked there. */
+/** Applies all changes that the WAL has to a cluster without users. Their callers cannot be checked there. */
 function replayAlone({ outline, openStores }: Evidence): MemberState {
   const rules = new Rules(openStores(new Map()));
   const { auth, backend } = rules.state;

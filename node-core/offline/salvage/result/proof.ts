@@ -7,7 +7,10 @@ import type { Evidence } from '../reconstruction/reconstruct.js';
 export class Proof {
   readonly #hasChecksum: boolean;
   readonly #outline: Evidence['outline'];
-  /** The log has no gap from this position on. A gap may hide a later write, which only the database would show. */
+  /**
+   * The WAL has no gap from this position on. A gap may hide a later write, which only the database would
+   * show.
+   */
   readonly #gaplessFrom: number;
 
   constructor({ hasChecksum, state }: Base, { log, outline }: Evidence) {
@@ -17,12 +20,14 @@ export class Proof {
     this.#gaplessFrom = (reachesBase ? outline.runStarts.at(-1) : undefined) ?? Number.POSITIVE_INFINITY;
   }
 
-  /** For a value that the log has written. A put that keeps the value or the lease takes them from the base. */
+  /**
+   * For a value that the WAL has written. A put that keeps the value or the lease takes them from the base.
+   */
   coversLogged(key: number): boolean {
     return this.#hasChecksum || !this.#outline.inheritingKeys.has(key);
   }
 
-  /** For a record of the base. The log must have the same put. */
+  /** For a record of the base. The WAL must have the same put. */
   coversStored(key: number, { checksum, lease }: Pick<KeyVersion, 'checksum' | 'lease'>): boolean {
     const { putKeys, firstPuts, secondPuts } = this.#outline;
     if (this.#hasChecksum || !putKeys.has(key)) {

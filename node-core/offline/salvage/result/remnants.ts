@@ -13,7 +13,7 @@ interface Remnant {
   readonly isGuess: boolean;
 }
 
-/** The best version of each key: that of the reconstruction, or a newer remnant. */
+/** The best version of each key: the reconstructed version, or a newer remnant. */
 export class Remnants {
   readonly #reconstruction: Reconstruction;
   readonly #names: Names;

@@ -12,7 +12,7 @@ export interface Building {
   readonly choice: Choice;
   /** Empty. */
   readonly backend: SalvagedBackend;
-  /** True if writes may have followed the last one that the files have. No key is proven then. */
+  /** True if writes may have followed the last write that the files have. No key is proven then. */
   readonly isEndLost: boolean;
   readonly includesGuesses: boolean;
   openStores(index: PackedIndex): MemberState;
@@ -21,7 +21,7 @@ export interface Building {
 export interface Result {
   readonly state: MemberState;
   readonly tally: Tally;
-  /** Besides the base and the log. */
+  /** Besides the base and the WAL. */
   readonly sources: readonly SalvageSource[];
   readonly doubts: readonly string[];
 }

@@ -21,7 +21,7 @@ export async function checkPlan(plan: MaintenancePlan, ports: CheckPorts): Promi
     listEffects(first, plan),
     effects,
   );
-  // A plan of several steps also predicts the state for the later ones, partly with the same checks.
+  // A plan of several steps also predicts the state for the later steps, partly with the same checks.
   const checks = new Map([...derived, ...plan.checks].map((check) => [check.text, check]));
   const { next: _, ...withoutNext } = plan;
   // The lines that follow a successful run must not be taken for the remedy of a failed check.

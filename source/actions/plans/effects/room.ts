@@ -26,7 +26,10 @@ const quotaReserveShare = 0.05;
 /** A smaller change is worth neither a line for a passed check, nor a search of this host's processes. */
 export const notableBytes = 10_000;
 
-/** A small change needs only part of a reserve, because it may be the one that stops the client that fills the cluster. */
+/**
+ * A small change needs only part of a reserve, because it may be the change that stops the client that fills
+ * the cluster.
+ */
 const scaleReserve = (reserveBytes: number, { storedBytes }: WriteVolume): number =>
   Math.min(reserveBytes, 100 * storedBytes);
 

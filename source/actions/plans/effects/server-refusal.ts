@@ -15,7 +15,7 @@ interface Ports {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Each lease costs a request. If a later one has ended, etcd refuses that batch as a whole. */
+/** Each lease costs a request. If a later lease has ended, etcd refuses that batch as a whole. */
 const leasesMax = 100;
 
 export async function checkLeases(

@@ -112,7 +112,7 @@ function buildKey({ prefix }: LoadStep): Buffer {
   return Buffer.from(prefix + random.padEnd(keyBytes, '0'));
 }
 
-/** One run of a load. Times are those of `performance.now()`. */
+/** One run of a load. Times come from `performance.now()`. */
 class LoadRun {
   readonly #step: LoadStep;
   readonly #ports: LoadPorts;

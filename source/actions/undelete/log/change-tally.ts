@@ -7,9 +7,9 @@ export class ChangeTally {
   readonly deletions = new Map<ByteString, number>();
   /** The revision of each key's first change, if that is a put. */
   readonly firstPuts = new Map<ByteString, number>();
-  /** The number of entries before the log's first known revision that may have deleted keys. */
+  /** The number of entries before the WAL's first known revision that may have deleted keys. */
   unplaced = 0;
-  /** The last revision of each run of unproven ones, by its first. */
+  /** The last revision of each run of unproven revisions, by the run's first revision. */
   readonly #unproven = new Map<number, number>();
   readonly #oldestStored: number;
 

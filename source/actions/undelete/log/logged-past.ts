@@ -33,18 +33,20 @@ export interface OlderSources extends Fetching {
 
 export interface KnownBackups {
   readonly paths: readonly string[];
-  /** Those that must be downloaded or decrypted. */
+  /** The backups that must be downloaded or decrypted. */
   readonly costly?: readonly { readonly path: string; readonly revision?: number | undefined }[];
   readonly problems: readonly string[];
 }
 
-/** Reads a cluster's past from etcd, and from its log where etcd has compacted it. Rejects with a NoLogError. */
+/**
+ * Reads a cluster's past from etcd, and from its WAL where etcd has compacted it. Rejects with a NoLogError.
+ */
 export class LoggedPast implements LoggedDeletions {
   readonly oldestStored: number;
-  /** Values that the log lacks are left out. */
+  /** Values that the WAL lacks are left out. */
   readonly ports: UndeletePorts;
   readonly past: Past;
-  /** The keys of which a read has found that the log does not prove their state. */
+  /** The keys of which a read has found that the WAL does not prove their state. */
   readonly undecided = new Set<ByteString>();
   readonly #newest: number;
 
@@ -107,7 +109,7 @@ export class LoggedPast implements LoggedDeletions {
   }
 }
 
-/** The read of one key fails if the log lacks its value. A range that holds only that key leaves it out. */
+/** The read of one key fails if the WAL lacks its value. A range that holds only that key leaves it out. */
 function tolerateGaps(kv: RangeCalls): RangeCalls {
   const widen = <Request extends Partial<RangeRequest>>(request: Request): Request =>
     request.key === undefined || (request.rangeEnd?.length ?? 0) > 0

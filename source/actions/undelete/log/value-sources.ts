@@ -1,4 +1,4 @@
-/** Completes what a search in the log has found, and knows where each value comes from. */
+/** Completes what a search in the WAL has found, and knows where each value comes from. */
 
 import type { ByteString } from '../../../base/bytes/byte-string.js';
 import { describeValue } from '../../../kubernetes/codec/describe.js';
@@ -20,24 +20,29 @@ type Found = Extract<FoundKeys, { kind: 'found' }>;
 
 export type ValueSource =
   | { readonly kind: 'etcd' }
-  /** `isLater` is true for the first value after the wanted one, which the log lacks. */
+  /** `isLater` is true for the first value after the wanted value, which the WAL lacks. */
   | { readonly kind: 'log'; readonly isLater: boolean }
   | { readonly kind: 'backup'; readonly path: string; readonly freshness: Freshness };
 
 /** The part of a search that went past etcd's compaction. */
 export interface LogFindings {
   readonly sources: ReadonlyMap<ByteString, ValueSource>;
-  /** Deleted keys whose value is neither in the log nor in a backup. Those of controllers come last. */
+  /** Deleted keys whose value is neither in the WAL nor in a backup. Keys of controllers come last. */
   readonly missing: readonly ByteString[];
-  /** Keys of which the log does not prove whether they existed, and that neither the cluster nor a backup has. */
+  /**
+   * Keys of which the WAL does not prove whether they existed, and that neither the cluster nor a backup has.
+   */
   readonly undecided: readonly ByteString[];
-  /** The number of revisions that may have deleted keys which the log does not name. */
+  /** The number of revisions that may have deleted keys which the WAL does not name. */
   readonly unproven: number;
-  /** The number of deletions in the log that were not searched, because their revisions are unknown. */
+  /** The number of deletions in the WAL that were not searched, because their revisions are unknown. */
   readonly unplaced: number;
-  /** True if the deletion of the namespace began before the log does. */
+  /** True if the deletion of the namespace began before the WAL does. */
   readonly isCut: boolean;
-  /** The known backups that were not rejected, newest first. They are only looked for if the log lacks something. */
+  /**
+   * The known backups that were not rejected, newest first. They are only looked for if the WAL lacks
+   * something.
+   */
   readonly backups: readonly string[];
   /** The file of `--identity`, which these may need. */
   readonly identity?: string | undefined;
@@ -158,7 +163,7 @@ function nameSource(
     : { kind: 'log', isLater: false };
 }
 
-/** The exact value is best, then the next one, then an older one. */
+/** The exact value is best, then the next value, then an older value. */
 function chooseSubstitute(
   backup: BackupValue | undefined,
   later: StoredKey | undefined,

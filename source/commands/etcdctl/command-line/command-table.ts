@@ -8,13 +8,13 @@ export interface Call {
   /** The full names that lead to the command, without the program's: `['lease', 'grant']`. */
   readonly path: readonly string[];
   readonly operands: readonly string[];
-  /** Number of operands before `--`; undefined without one. */
+  /** Number of operands before `--`; undefined without `--`. */
   readonly dashAt: number | undefined;
   readonly flags: Flags;
   readonly io: CommandIo;
-  /** Replaces the flags of the connection, when one of our own commands runs this one. */
+  /** Replaces the flags of the connection, when one of our own commands runs this command. */
   readonly connection?: ConnectOptions;
-  /** Hides a secret value before it is printed, when one of our own commands runs this one. */
+  /** Hides a secret value before it is printed, when one of our own commands runs this command. */
   readonly mask?: (kv: KeyValue) => KeyValue;
 }
 

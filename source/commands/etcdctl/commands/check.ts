@@ -133,7 +133,7 @@ export async function datascale(context: Context): Promise<number> {
   await context.say(
     `Start data scale check for work load [${datascaleKeys[load]} key-value pairs, ${2 * datascaleBytes} bytes per key-value, ${loadSizes[load].writers} concurrent clients].`,
   );
-  // Another client may write below the prefix meanwhile, but not below this one.
+  // Another client may write below the prefix meanwhile, but not below this longer prefix.
   const prefix = test.prefix + randomBytes(runIdBytes / 2).toString('hex');
   const failure = await writeKeys({ ...test, prefix }, context);
   const after = await readMemory(cluster);

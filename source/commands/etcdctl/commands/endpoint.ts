@@ -85,7 +85,7 @@ function describeAlarms(member: Cluster): Promise<string> {
     );
 }
 
-/** Asks one endpoint after the other, and reports those that fail. */
+/** Asks one endpoint after the other, and reports the endpoints that fail. */
 async function askEach<Response>(context: Context, what: string, send: Send<Response>) {
   const responses: EndpointResponse<Response>[] = [];
   let failure: string | undefined;

@@ -82,7 +82,7 @@ export async function readBackups(
 
 const refuse = (path: string, problem: string): Found => ({ path, bytes: 0, problem });
 
-/** The given place, those that `snapshot save --dir` has used, and those of the distribution. */
+/** The given place, the places that `snapshot save --dir` has used, and the distribution's places. */
 async function findPlaces(
   { client, target }: OpenObjects,
   { flags, io }: Invocation,
@@ -118,7 +118,7 @@ async function listPlace(place: string, io: CommandIo): Promise<readonly Found[]
     });
 }
 
-/** An object that is passed over might be the one that needs a key. */
+/** Keeps objects with unknown names, because a skipped object might need a key. */
 async function listStore(url: string, io: CommandIo) {
   const { requireStoredSnapshots } = await import('../../../etcd/backup-store/inspect-stored.js');
   return (

@@ -19,6 +19,6 @@ export interface StorageReport {
 
 export const countPlain = ({ protections }: KindStorage): number => sumCounts(protections.filter(isPlain));
 
-/** Secrets, the kinds that the configuration names, and those that have encrypted values. */
+/** Secrets, the kinds that the configuration names, and the kinds that have encrypted values. */
 export const isMeantEncrypted = (kind: KindStorage): boolean =>
   kind.resource === 'secrets' || isCovered(kind) || !kind.protections.every(isPlain);

@@ -137,7 +137,7 @@ const joinParts = (...parts: readonly string[]): string => parts.filter((part) =
 /** Each line names its workload, so that it can be found with grep. */
 function describeNews(view: WorkloadView, news: readonly PodView[], nowMs: number): readonly string[] {
   const name = rowText(nameWorkload(view));
-  // A fold is told with all its pods once one of them is new in it.
+  // A fold is printed with all its pods once one of them is new in it.
   const folds = listFolds(view).filter(
     ({ pods }) => pods.length === 0 || pods.some((pod) => news.includes(pod)),
   );

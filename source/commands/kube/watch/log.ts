@@ -93,7 +93,10 @@ function listParts(range: ObjectRange, { root, labels }: LogRequest): readonly P
 
 const selection = selectFields(['metadata.labels', 'metadata.ownerReferences']);
 
-/** An object counts if it matches before or after the change. One that cannot be read may match, so it is shown. */
+/**
+ * An object counts if it matches before or after the change. An object that cannot be read may match, so it
+ * is shown.
+ */
 function isInPart({ key, before, after }: LoggedChange, { from, to, hasKey, matches }: Part): boolean {
   if (key < from || key >= to || !hasKey(key)) {
     return false;

@@ -15,7 +15,7 @@ export type Completion = readonly Suggestion[] | 'files' | 'directories';
  * The commands, flags and names to complete. Contexts and members are looked up only when one is completed.
  */
 export interface Vocabulary {
-  /** Suggests every command, for a line without one. */
+  /** Suggests every command, for a command line that has no command yet. */
   readonly listCommands: () => Promise<readonly Suggestion[]>;
   /** undefined when there is no command of that name. */
   readonly findCommand: (name: string) => Promise<TypedCommand | undefined>;

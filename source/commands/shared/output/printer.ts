@@ -10,7 +10,7 @@ import { write } from './write.js';
 
 type JsonFields = { readonly [name: string]: Json | undefined };
 
-/** The views of a result. Only the printed one is built. Text must be safe, and include its line ends. */
+/** The views of a result. Only the printed view is built. Text must be safe, and include its line ends. */
 export interface Result {
   readonly json: () => Json;
   /** `text` and `table` stand in for each other when one is missing. */

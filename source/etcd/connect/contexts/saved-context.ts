@@ -11,7 +11,7 @@ export interface SavedContext {
 
 export type SavedFlagName = Exclude<ConnectionFlagName, 'password'>;
 
-/** The saved contexts, and the one that is used by default. */
+/** The saved contexts, and the default context. */
 export interface SavedContexts {
   readonly current: string | undefined;
   readonly contexts: ReadonlyMap<string, SavedContext>;
@@ -54,7 +54,7 @@ export function withContext(all: SavedContexts, name: string, context: SavedCont
   return { ...all, contexts: new Map([...all.contexts, [name, context]]) };
 }
 
-/** Removes a context. If it was the current one, there is none afterwards. */
+/** Removes a context. If it was the current context, no context is current afterwards. */
 export function withoutContext(all: SavedContexts, name: string): SavedContexts {
   findContext(all, name);
   return {

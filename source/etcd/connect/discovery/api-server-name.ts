@@ -14,7 +14,7 @@ export async function readApiServerName(host: HostFiles): Promise<string | undef
       new X509Certificate(await host.read(apiServer.hostPath(path))).toLegacyObject().subject ?? {};
     return typeof name === 'string' ? name : undefined;
   } catch {
-    // The log shows the name, too, and triage reports files that cannot be read.
+    // The WAL shows the name, too, and triage reports files that cannot be read.
     return undefined;
   }
 }

@@ -9,7 +9,7 @@ export interface ClientPair {
   readonly name: string;
   readonly certificate: string;
   readonly key: string;
-  /** The command line that renews an expired one. */
+  /** The command line that renews an expired certificate. */
   readonly renewal?: string | undefined;
 }
 

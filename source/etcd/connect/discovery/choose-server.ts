@@ -12,7 +12,7 @@ import type { HostFiles } from './host-files.js';
 
 /** The endpoints to connect to, and how to verify their certificates. */
 export interface ServerChoice {
-  /** The endpoint of this host's member, or those of all members on other hosts. */
+  /** The endpoint of this host's member, or the endpoints of all members on other hosts. */
   readonly endpoints: readonly string[];
   /** The CA file; undefined without TLS, or when only the system's authorities are left. */
   readonly authority: string | undefined;

@@ -82,7 +82,7 @@ export async function readDiskCertificates(candidate: Candidate, host: HostFiles
   return { certificates, problems };
 }
 
-/** Returns false for client certificates: their paths are guesses, so a missing one is not a problem. */
+/** Returns false for client certificates: their paths are guesses, so a missing file is not a problem. */
 function isExpected(path: string, { clients = [] }: Candidate): boolean {
   return !clients.some(({ certificate }) => certificate === path);
 }

@@ -24,7 +24,7 @@ export interface ServerContext {
   readonly hostPath: HostPath;
   /** Client certificates with less privilege than the server's own. */
   readonly clients: readonly ClientPair[];
-  /** True when etcd's real settings are not known, and these are the usual ones. */
+  /** True when etcd's real settings are not known, and these are the usual settings. */
   readonly isGuess?: boolean;
   readonly user?: string | undefined;
   readonly parkedManifest?: string | undefined;

@@ -1,4 +1,4 @@
-/** Tells kubeadm's external etcd from its stacked one. The manifests of both look the same. */
+/** Distinguishes kubeadm's external etcd from its stacked etcd. The manifests of both look the same. */
 
 import type { HostFiles } from './host-files.js';
 import { ignoreUnreadable } from './optional-files.js';

@@ -24,7 +24,10 @@ export interface HostFiles {
 
 /** Largest file that is read. Manifests and certificates have a few kilobytes. */
 export const fileBytesMax = 256 * 1024;
-/** Most names that are read of a directory. Those with manifests or certificates have fewer. */
+/**
+ * The maximum number of names that are read from a directory. Directories of manifests or certificates have
+ * fewer.
+ */
 const namesMax = 1_000;
 
 /**
@@ -69,7 +72,7 @@ export function listNames(host: HostFiles, directory: string): Promise<readonly 
   return host.list(directory).catch(() => []);
 }
 
-/** Most symbolic links in one path, as in Linux. */
+/** The maximum number of symbolic links in one path, as in Linux. */
 const linksMax = 40;
 
 /** Follows symbolic links as a process with the root directory `root` would: absolute links begin there. */

@@ -14,7 +14,9 @@ export interface VolumeMount {
 
 /** How a unit or a static pod starts a program. It can hold secrets. */
 export interface Launch {
-  /** The manifest; or the unit, its drop-ins and its environment files. Later files override earlier ones. */
+  /**
+   * The manifest; or the unit, its drop-ins and its environment files. Later files override earlier files.
+   */
   readonly files: readonly string[];
   readonly args: readonly string[];
   readonly variables: Variables;
@@ -37,7 +39,7 @@ export interface Launch {
 
 /** All that a host's files say about the start of its member. Unlike `HostEtcd`, it can hold secrets. */
 export interface MemberSetup {
-  /** The settings that count: those of the configuration file, or else flags and variables. */
+  /** The settings that count: the configuration file's settings, or else flags and variables. */
   readonly settings: Settings;
   readonly hostPath: HostPath;
   /** Undefined when no unit or manifest is known that starts etcd itself. */

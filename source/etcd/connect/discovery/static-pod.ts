@@ -74,7 +74,10 @@ export async function findStaticPod(
   return undefined;
 }
 
-/** The same, but a copy such as `kube-apiserver.yaml.bak` wins if the kubelet runs it in place of the original. */
+/**
+ * Like `findStaticPod`, but a copy such as `kube-apiserver.yaml.bak` wins if the kubelet runs it in place of
+ * the original.
+ */
 export async function findRunningPod(
   host: HostFiles,
   program: string,
@@ -140,7 +143,7 @@ async function listManifestNames(
   return [...new Set([`${program}.yaml`, ...names.toSorted((one, other) => rank(one) - rank(other))])];
 }
 
-/** Reads the kubelet's directory for static pods. undefined when it is the usual one. */
+/** Reads the kubelet's directory for static pods. undefined when it is the usual directory. */
 export async function readConfiguredDirectory(host: HostFiles): Promise<string | undefined> {
   const file = { value: '/var/lib/kubelet/config.yaml', source: 'kubelet' };
   const configuration = await readYamlFile(host, file, 'staticPodPath').catch(() => null);

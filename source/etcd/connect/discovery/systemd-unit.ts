@@ -8,7 +8,7 @@ export interface ServiceUnit {
   readonly environment: Variables;
   /** `EnvironmentFile=`, without the `-` that allows it to be missing. */
   readonly environmentFiles: readonly string[];
-  /** Those of them that must exist. */
+  /** The environment files that must exist. */
   readonly requiredFiles: readonly string[];
   readonly user: string | undefined;
   /** `Group=` and `SupplementaryGroups=` */

@@ -2,7 +2,7 @@
 
 import { type LostQuorum, onSurvivor, type Procedure, toWord } from './script.js';
 
-/** @param backupStore that of the cluster `main`. kops keeps that of `events` next to it */
+/** @param backupStore the store of the cluster `main`. kops keeps the store of `events` next to it */
 export function describeKopsRecovery(backupStore: string | undefined, lost: LostQuorum): Procedure {
   const parent = /^(.+)\/main\/?$/u.exec(backupStore ?? '')?.[1];
   const control = (cluster: string): string =>

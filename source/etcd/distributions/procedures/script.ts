@@ -8,7 +8,7 @@ import { hiddenSetting, type UnitFlag } from '../installation.js';
 export interface ProcedureStep {
   /** Begins with the place, such as `Here: ` or `On the host of m2: `. Has no final colon. */
   readonly text: string;
-  /** Commands and `#` comments, as safe text. They can be copied as they stand. */
+  /** Commands and `#` comments, as safe text. They can be copied unchanged. */
   readonly lines: readonly string[];
 }
 
@@ -49,14 +49,17 @@ export const peerHostOf = ({ peerUrls: [url = ''] }: MemberAddress): string =>
 
 export const peerAddressOf = (member: MemberAddress): string => peerHostOf(member).replace(/^\[|\]$/gu, '');
 
-/** Joins commands, so that each runs only when those before it succeeded. A list is one command of several lines. */
+/**
+ * Joins commands, so that each runs only when the commands before it succeeded. A list is one command of
+ * several lines.
+ */
 export const chain = (...commands: readonly (string | readonly string[])[]): readonly string[] =>
   commands.flatMap((command, index) => {
     const lines = [command].flat();
     return index === commands.length - 1 ? lines : [...lines.slice(0, -1), `${lines.at(-1)} && \\`];
   });
 
-/** One command with an argument a line. */
+/** Formats one command with each argument on its own line. */
 export const continueLines = (command: string, args: readonly string[]): readonly string[] =>
   [command, ...args.map((each) => `  ${each}`)].map((line, index) =>
     index < args.length ? `${line} \\` : line,

@@ -1,7 +1,7 @@
 import { formatNumber } from '../../../base/text/quantities.js';
 import { compareParts, type PartName } from './part-name.js';
 
-/** A full snapshot with the deltas up to the next one, in order. */
+/** A full snapshot with the deltas up to the next full snapshot, in order. */
 export interface Chain<Part extends PartName> {
   readonly full: Part;
   readonly deltas: readonly Part[];

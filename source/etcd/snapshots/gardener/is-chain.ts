@@ -9,7 +9,7 @@ export const isChainPath = async (path: string): Promise<boolean> =>
 
 async function hasParts(directory: string, depth: number): Promise<boolean> {
   const names = await readdir(directory).catch((): string[] => []);
-  // A data directory stays one, even if somebody has copied a snapshot into it.
+  // A data directory is still a data directory, even if somebody has copied a snapshot into it.
   if (names.includes('member') || names.includes('snap')) {
     return false;
   }

@@ -35,7 +35,7 @@ export async function* decodeLzw(packed: AsyncIterable<Uint8Array>): AsyncGenera
 
 class Decoder {
   hasEnded = false;
-  /** The text of a code is that of its prefix, and then its last byte. */
+  /** The text of a code is the text of its prefix, followed by its last byte. */
   readonly #prefixes = new Uint16Array(codesMax);
   readonly #lastBytes = Uint8Array.from({ length: codesMax }, (_, code) => code);
   readonly #lengths = new Uint16Array(codesMax).fill(1);
@@ -97,7 +97,8 @@ class Decoder {
       throw new LzwError('invalid code');
     }
     const start = this.#outputBytes;
-    // A code may be used in the step that defines it. Its text is then the previous one, and that one's first byte.
+    // A code may be used in the step that defines it. Its text is then the previous text, followed by that
+    // text's first byte.
     this.#write(code === added ? previous : code);
     const firstByte = this.#output[start] ?? 0;
     if (code === added) {

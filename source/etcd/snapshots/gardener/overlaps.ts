@@ -34,7 +34,7 @@ export class Overlaps {
     }
   }
 
-  /** Compares the revisions that the delta has had so far. Returns the first one that differs. */
+  /** Compares the revisions that the delta has had so far. Returns the first revision that differs. */
   findDifference(): { readonly revision: number; readonly other: string } | undefined {
     for (const [revision, digest] of this.#current) {
       const known = this.#known.get(revision);

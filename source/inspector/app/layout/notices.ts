@@ -3,7 +3,7 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { noticeRows } from '../../components/notice.js';
 import type { UiState } from '../../ui/reduce.js';
 
-/** The advice about a key, the latest notice, and below it the connection's error while there is one. */
+/** The advice about a shortcut, the latest notice, and below it the connection's error while there is one. */
 export function listNoticeRows(
   ui: Pick<UiState, 'keyAdvice' | 'toast' | 'connection' | 'columns'>,
 ): readonly Row[] {

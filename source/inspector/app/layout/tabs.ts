@@ -1,4 +1,4 @@
-/** The tab of each pane, with a count of what needs a look there. */
+/** The tab of each pane, with a count of what needs attention there. */
 
 import { memberSeverity } from '../../../triage/etcd/member-severity.js';
 import { isProblem, type Severity } from '../../../triage/severity.js';

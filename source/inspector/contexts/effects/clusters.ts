@@ -24,7 +24,7 @@ export interface OpenedCluster {
   readonly registryRoot?: string | undefined;
   /** Opens the keys of values that Kubernetes has encrypted. */
   readonly openKeyring?: OpenKeyring | undefined;
-  /** Opens the past that a member's log has. */
+  /** Opens the history in a member's WAL. */
   readonly openHistory?: OpenHistory | undefined;
   /** Set if this program has started the members. */
   readonly ownMembers?: OwnMembers | undefined;

@@ -1,4 +1,4 @@
-/** Lists the known clusters, and switches to another one. */
+/** Lists the known clusters, and switches to another cluster. */
 
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import { explainError } from '../../../base/errors/explain-error.js';
@@ -22,7 +22,7 @@ const noneKnown: ClusterChoices = {
   problems: ['This session knows no other cluster.'],
 };
 
-/** Listing clusters, connecting to one and stopping that replace each other. */
+/** Listing the clusters, connecting to a cluster, and cancelling the connection replace each other. */
 export const contextsSlots: EffectSlots<ContextsEffect> = {
   'list-clusters': 'switch',
   connect: 'switch',

@@ -1,5 +1,3 @@
-// The dialog for switching to another cluster.
-
 import { cellWidth, cutMiddle, fit } from '../../../base/text/cells.js';
 import { listWindow } from '../../../base/text/list-window.js';
 import type { Row } from '../../../base/text/row.js';

@@ -26,7 +26,10 @@ const manyChildren = 10_000;
 /** A longer wait for the budget is shown to the user, in milliseconds. */
 const pacedMs = 300;
 
-/** Most directories that are opened because the user's roles allow them. More would fill the screen. */
+/**
+ * The maximum number of directories that are opened because the user's roles allow them. More would fill the
+ * screen.
+ */
 const grantedMax = 5;
 
 /** Finds directories that the user's roles allow to read, when reading the root was denied. */

@@ -18,7 +18,7 @@ export class KeysUsageRun {
     this.#stop.abort();
   }
 
-  /** Stops the previous measurement and starts this one. */
+  /** Stops the previous measurement and starts a new measurement. */
   async measure(
     { question }: Extract<KeysEffect, { type: 'measure-usage' }>,
     dispatch: (event: KeysEvent) => void,

@@ -48,7 +48,7 @@ function pastTitle({ moment, tree }: KeysState): Row {
   return [span(isRead ? text : `${text}, reading …`, 'warning', true), span(' ─ ', 'dim')];
 }
 
-/** The order in words: the full text, then shorter ones for narrow panes. */
+/** The order in words: the full text, then shorter texts for narrow panes. */
 const sortTitles: Readonly<Record<SortOrder, readonly [string, ...string[]] | undefined>> = {
   name: undefined,
   revision: ['loaded keys by mod revision, latest first', 'loaded by rev, latest first', 'latest first'],
@@ -58,7 +58,7 @@ const sortTitles: Readonly<Record<SortOrder, readonly [string, ...string[]] | un
 
 const join = span(' ─ ', 'dim');
 
-/** The order and the separator, unless they are the default ones. */
+/** The order and the separator, unless they are the defaults. */
 function arrangementRow({ tree }: KeysState, room: number): Row {
   const between =
     tree.separator === defaultSeparator
@@ -72,7 +72,7 @@ function arrangementRow({ tree }: KeysState, room: number): Row {
   return [...between, join, span(text, 'accent')];
 }
 
-/** Fewest cells for the path, whatever follows it. */
+/** The minimum number of cells for the path, whatever follows it. */
 const pathMin = 16;
 
 interface Title {

@@ -33,7 +33,10 @@ export interface DescribedKey {
   readonly moment: Moment | undefined;
 }
 
-/** The events are read up to this number. In a namespace with more, only those that are named after the object. */
+/**
+ * The events are read up to this number. In a namespace with more, only the events that are named after the
+ * object are read.
+ */
 const eventsMax = 2_000;
 
 const events = new KindCatalog().findServed('', 'events');
@@ -70,7 +73,7 @@ export async function describeKey(
   return insertEvents(parts, { title: 'Events', rows: describeEvents(found, nowMs) });
 }
 
-/** Events say why something happens, so they stand before the long parts in YAML. */
+/** Events say why something happens, so they come before the long parts in YAML. */
 function insertEvents(
   parts: readonly DescribedPart[],
   ...added: readonly DescribedPart[]
@@ -99,7 +102,7 @@ async function readEvents(source: EtcdObjects, subject: Subject, signal: AbortSi
   const isLarge = (await source.count(range, signal)) > eventsMax;
   const found: KubeMap[] = [];
   const unreadable = new UnreadableTally();
-  // An event's name begins with that of its object.
+  // An event's name begins with its object's name.
   const start = `${source.root}events/${range.namespace}/${subject.name}.`;
   const options = isLarge ? { signal, limit: eventsMax, after: start } : { signal };
   for await (const { objects } of source.readPages(range, options)) {

@@ -33,7 +33,7 @@ function withoutSchemas(value: Uint8Array): Uint8Array {
 
 const openingBrace = 0x7b;
 
-/** Reads the custom kinds of a cluster, which are a few megabytes in a large one. */
+/** Reads the custom kinds of a cluster, which are a few megabytes in a large cluster. */
 export async function readKinds(
   services: Services,
   root: ByteString,

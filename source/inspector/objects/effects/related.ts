@@ -43,7 +43,7 @@ interface Subject {
 const builtIn = new KindCatalog();
 const pods = builtIn.find('pods');
 
-/** Kinds that are made by owners of any kind. Those that have owned objects themselves come first. */
+/** Kinds that are made by owners of any kind. Kinds that have owned objects themselves come first. */
 const ownedKinds = ['deployments', 'statefulsets', 'daemonsets', 'replicasets', 'cronjobs', 'jobs', 'pods'];
 
 /** Objects of one kind that are searched for their owner. */

@@ -125,7 +125,7 @@ export class TableRun {
     const part = new Part(isAfresh ? noCost : this.#cost, this.#limitPart(isAfresh), () =>
       this.#services.nowMs(),
     );
-    /** Rows that replace the old ones, which stay on the screen until the last page. */
+    /** Rows that replace the old rows, which stay on the screen until the last page. */
     const collected: ObjectRow[] = [];
     const hasStarted = !isAfresh && this.#frontier !== this.#keys.from;
     const options = { signal, limit: part.limit.read, ...(hasStarted ? { after: this.#frontier } : {}) };
@@ -302,7 +302,7 @@ export class TableRun {
 
 const noCost: ReadCost = { objects: 0, bytes: 0, ms: 0 };
 
-/** A part ends after so many objects, or after so many rows for the table. */
+/** A part ends after this many objects, or after this many rows for the table. */
 interface PartLimit {
   readonly read: number;
   readonly found: number;
@@ -311,7 +311,7 @@ interface PartLimit {
 /** One reading, page by page. */
 class Part {
   readonly limit: PartLimit;
-  /** Objects that follow after those that were read. */
+  /** The number of objects that follow the objects that were read. */
   left = 0;
   cost: ReadCost;
   readonly #earlier: ReadCost;

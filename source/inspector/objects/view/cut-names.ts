@@ -1,4 +1,4 @@
-/** Shortens names so that the part stays in which they differ. */
+/** Shortens names, and keeps the part in which they differ. */
 
 import { cellWidth, cutEnd, cutMiddle } from '../../../base/text/cells.js';
 import { builtInKinds } from '../../../kubernetes/objects/built-in-kinds.js';

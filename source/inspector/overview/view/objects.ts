@@ -1,4 +1,4 @@
-/** The nodes, pods and workloads of Kubernetes, with the unhealthy ones. */
+/** The nodes, pods and workloads of Kubernetes, with the unhealthy objects. */
 
 import { fitMiddle } from '../../../base/text/cells.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';

@@ -70,7 +70,7 @@ export function findWindow(
 export const getSelectedMark = ({ timeline, selected }: BarWindow): TimelineMark | undefined =>
   selected === undefined ? undefined : timeline.marks[selected];
 
-/** Returns the revision that the cursor stands for: the last one before its mark or its column. */
+/** Returns the revision that the cursor stands for: the last revision before its mark or its column. */
 export function findCursorRevision(window: BarWindow): number {
   const { fromRevision, toRevision } = window.timeline;
   const revision = (getSelectedMark(window) ?? window.slice).fromRevision - 1;

@@ -143,7 +143,7 @@ function describeCursor(window: BarWindow, dayMs: number): Row {
   ];
 }
 
-/** Lists the marks around the cursor. The selected one is wrapped, and the others are cut. */
+/** Lists the marks around the cursor. The selected mark is wrapped, and the others are cut. */
 function drawMarks(window: BarWindow, { columns, rows }: PaneSize, dayMs: number): readonly Row[] {
   const { timeline, selected, marksBefore } = window;
   const height = Math.max(0, Math.min(rows, timeline.marks.length + 2));
@@ -164,7 +164,7 @@ function drawMarks(window: BarWindow, { columns, rows }: PaneSize, dayMs: number
     const row = [...lead, drawSign(kind), span(' '), ...first];
     return [row, ...rest.map((more) => [span(' '.repeat(timeWidth + 6)), ...more])];
   });
-  // The lines of the selected mark push out those at the far end.
+  // The lines of the selected mark push out the marks at the far end.
   const drop =
     selected !== undefined && selected - top >= height / 2 ? Math.max(0, lines.length - height) : 0;
   return Array.from({ length: height }, (_, index) => lines[drop + index] ?? []);

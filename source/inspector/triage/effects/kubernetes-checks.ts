@@ -52,7 +52,7 @@ class KubernetesChecks {
     }
   }
 
-  /** Takes what the log has shown, once somebody has asked for the past. */
+  /** Records what the WAL has shown, once the user has asked for the past. */
   noteWriters(writers: WritersCheck): void {
     this.#writers = writers;
     this.#followed?.judgeAgain();

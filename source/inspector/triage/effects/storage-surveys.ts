@@ -23,7 +23,7 @@ const outageRules: readonly KubernetesRule[] = ['encryption', 'stored-versions',
 interface Survey {
   readonly storage: StorageEvidence;
   readonly atMs: number;
-  /** The state of this host's API server. After it changes, the configuration may be another one. */
+  /** The state of this host's API server. After it changes, the configuration may have changed. */
   readonly readiness: string | undefined;
   readonly isReused: boolean;
 }

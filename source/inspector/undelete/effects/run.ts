@@ -19,7 +19,7 @@ import type { UndeleteEffect, UndeleteEvent } from '../reduce.js';
 
 type Dispatch = (event: UndeleteEvent) => void;
 
-/** The search of each session. The next one, or the operator, stops it. */
+/** The search of each session. The next search, or the operator, stops it. */
 const searches = new WeakMap<Services, AbortController>();
 
 export const runUndeleteEffect: RunEffect<UndeleteEffect, UndeleteEvent, Services> = (

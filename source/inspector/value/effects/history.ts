@@ -12,13 +12,13 @@ import type { HistoryEvent } from '../history.js';
 /** Fast enough for a user who steps through a history. */
 const rates: BudgetRates = { requestsPerSecond: 50, keysPerSecond: 50, savedSeconds: 2 };
 
-/** Most revisions of a history that are kept, and their size. */
+/** The maximum number of revisions of a history that are kept, and their size. */
 const stepsMax = 200;
 const bytesMax = 32_000_000;
-/** One for each revision, and some to find the oldest revision and earlier lives of the key. */
+/** One request for each revision, and some to find the oldest revision and earlier lives of the key. */
 const requestsMax = 500;
 
-/** Reads the history of a key, newest revision first, and reports each one. */
+/** Reads the history of a key, newest revision first, and reports each revision. */
 export class HistoryRun {
   readonly #services: Services;
   readonly #dispatch: (event: HistoryEvent) => void;

@@ -21,9 +21,11 @@ import type { OwnerEffect, OwnerEvent, OwnerFate } from '../owner-search.js';
 
 type Search = Extract<OwnerEffect, { type: 'find-owners' }>;
 
-/** Most definitions of custom kinds (CRDs) whose keys are read. Clusters have a few hundred. */
+/**
+ * The maximum number of definitions of custom kinds (CRDs) whose keys are read. Clusters have a few hundred.
+ */
 const definitionsMax = 2_000;
-/** Most definitions of one API group whose values are read. */
+/** The maximum number of definitions of one API group whose values are read. */
 const readDefinitionsMax = 20;
 
 /** Reads all owners in one request. Custom kinds may need two more. */

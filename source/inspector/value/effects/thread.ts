@@ -48,7 +48,7 @@ interface ThreadResult {
   readonly last: LastPart;
 }
 
-/** Memory limit. A value that needs more, perhaps a hostile one, is shown as bytes. */
+/** Memory limit. A value that needs more, perhaps a hostile value, is shown as bytes. */
 const resourceLimits = { maxOldGenerationSizeMb: 768 };
 
 function startThread(options: WorkerOptions): Worker {

@@ -1,5 +1,3 @@
-// The dialog that lists the owners of a Kubernetes object.
-
 import { cutEnd, wrap } from '../../../base/text/cells.js';
 import { listWindow } from '../../../base/text/list-window.js';
 import { formatNumber } from '../../../base/text/quantities.js';

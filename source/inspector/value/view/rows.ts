@@ -39,7 +39,7 @@ interface Token {
   readonly text: string;
 }
 
-/** The hits of a search, and the index of the selected one. */
+/** The hits of a search, and the index of the selected hit. */
 export interface Hits {
   readonly starts: Uint32Array;
   readonly length: number;

@@ -37,7 +37,7 @@ function describeExport(file: string, entries: readonly LogEntry[], hidden: numb
 /** Writes the entries that the log shows at this moment to a new file. */
 export async function exportLog(effect: ExportEffect, services: Services): Promise<WatchEvent> {
   const file = resolveUserPath(effect.file, services.environment);
-  // Collect the entries first: while the file is written, the log takes new ones and drops its oldest.
+  // Collect the entries first: while the file is written, the log takes new entries and drops its oldest.
   const entries = effect.numbers.flatMap((number) => effect.log.at(number) ?? []);
   try {
     await writeUserText(file, 'new', formatChunks(entries));

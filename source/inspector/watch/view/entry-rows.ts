@@ -69,7 +69,7 @@ function wordsBesideName(
   return { row, needs: rowWidth(row) };
 }
 
-/** Words that do not fit next to the name stand below it, in at most this many lines. */
+/** Words that do not fit next to the name are shown below it, in at most this many lines. */
 const linesBelowMax = 2;
 
 /** Puts as many parts on a line as fit. The last line gets all that is left, and may be too long. */
@@ -159,7 +159,7 @@ function changeRows(change: LoggedChange, width: number, wordsOf: WordsOf): read
 
 interface MarkText {
   readonly tone: Tone;
-  /** The same message from long to short. The first one that fits is shown. */
+  /** The same message from long to short. The first text that fits is shown. */
   readonly texts: readonly string[];
 }
 

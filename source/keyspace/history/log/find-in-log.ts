@@ -4,7 +4,7 @@ import type { Past } from './past.js';
 
 export type LogBracket =
   | { readonly kind: 'between'; readonly before: RevisionSample; readonly after: RevisionSample }
-  /** No known time of the log is that early. `first` is the earliest. */
+  /** No known time of the WAL is that early. `first` is the earliest. */
   | { readonly kind: 'too-old'; readonly first: RevisionSample; readonly oldestRevision: number };
 
 const firstStep = 256;
@@ -32,7 +32,7 @@ export async function findInLog(
     : searchBack(atMs, later, ports, signal);
 }
 
-/** Goes back in growing steps, so that the log is read little further than the time. */
+/** Goes back in growing steps, so that the WAL is read little further than the time. */
 async function searchBack(
   atMs: number,
   later: RevisionSample,
@@ -50,7 +50,7 @@ async function searchBack(
       after = tick;
     }
     if (isBefore || wanted === 1 || wanted < oldestRevision) {
-      // A tick from before the log does not show that the log reaches back to the time.
+      // A tick from before the WAL's beginning does not show that the WAL reaches back to the time.
       const isInLog = isBefore && tick.revision >= oldestRevision;
       const start = isInLog ? tick : { revision, atMs: Number.NEGATIVE_INFINITY };
       const found = await narrowBracket({ before: start, after }, atMs, ticks.at);

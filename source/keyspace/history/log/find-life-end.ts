@@ -37,7 +37,7 @@ export async function findLifeEnd(
   }
 }
 
-/** Keeps only deletions, and revisions that may hide one. */
+/** Keeps only deletions, and revisions that may hide a deletion. */
 async function readWindow(
   past: Past,
   key: Uint8Array,

@@ -24,7 +24,10 @@ export class LeaseRenewals {
     this.#signal = signal;
   }
 
-  /** Finds the last renewal as of a revision. Undefined if its block does not prove one, or if that is encrypted. */
+  /**
+   * Finds the last renewal as of a revision. Undefined if its block does not prove a renewal, or if the
+   * renewal is encrypted.
+   */
   async findLast(revision: number): Promise<RevisionSample | undefined> {
     const { oldestRevision, newestRevision } = await this.#past.reachBack(revision, this.#signal);
     if (revision <= oldestRevision || revision > newestRevision) {
@@ -50,7 +53,7 @@ export class LeaseRenewals {
     return block;
   }
 
-  /** A deletion has no value, and so no time. The list is empty unless the log proves all changes. */
+  /** A deletion has no value, and so no time. The list is empty unless the WAL proves all changes. */
   async #readBlock(fromRevision: number, toRevision: number): Promise<readonly KeyValue[]> {
     const keys = { key: this.#key, rangeEnd: new Uint8Array() };
     const request = { ...keys, fromRevision, toRevision, values: 'new', isPreview: true } as const;

@@ -1,4 +1,4 @@
-/** Finds the times of revisions in the log, whose entries have none. */
+/** Finds the times of revisions in the WAL, whose entries have none. */
 
 import type { LoggedChange, LogMark } from '../../../../node-core/offline/history/log-history.js';
 import { type ByteString, prefixEnd, rangeEnd, rangeStart } from '../../../base/bytes/byte-string.js';
@@ -23,7 +23,7 @@ export interface TickPorts {
 }
 
 export interface LogTicks {
-  /** Finds a recent sample at or before a revision of the log's reach. Undefined if there is none. */
+  /** Finds a recent sample at or before a revision of the WAL's reach. Undefined if there is none. */
   at(revision: number): Promise<RevisionSample | undefined>;
 }
 
@@ -62,10 +62,13 @@ function chooseMark(
   return same.findLast(({ atMs }) => atMs <= wantedMs) ?? same[0];
 }
 
-/** So many revisions are searched for an object that shows the time. */
+/** This many revisions are searched for an object that shows the time. */
 const windowRevisions = 32;
 
-/** The newest time of several objects decides, because one that was put back from a backup has old times. */
+/**
+ * The newest time of several objects decides, because an object that was put back from a backup has old
+ * times.
+ */
 async function readObjectTick(
   toRevision: number,
   { past, roots, signal }: TickPorts,
@@ -94,7 +97,7 @@ export function readChangeTime({ isDeletion, kv, previous }: LoggedChange): numb
   return atMs !== undefined && atMs > (beforeMs ?? 0) ? atMs : undefined;
 }
 
-/** The marks are read again only after older parts of the log were. */
+/** The marks are read again only after older parts of the WAL have been read. */
 function createMarkReader({ past, signal }: TickPorts): (revision: number) => Promise<RevisionClock> {
   let known: { readonly from: number; readonly clock: RevisionClock } | undefined;
   return async (revision) => {
@@ -107,10 +110,13 @@ function createMarkReader({ past, signal }: TickPorts): (revision: number) => Pr
   };
 }
 
-/** No member writes a whole file of the log in this time, but `cp` and `scp` do. */
+/** No member writes a whole file of the WAL in this time, but `cp` and `scp` do. */
 const copiedWithinMs = 10_000;
 
-/** A copy of a directory may have new times on its files. Such a time is next to, or after, that of a later mark. */
+/**
+ * A copy of a directory may have new times on its files. Such a time is next to, or after, the time of a
+ * later mark.
+ */
 export function sampleMarks(marks: readonly (LogMark & { readonly revision: number })[]): RevisionClock {
   const samples: RevisionSample[] = [];
   let nextFileMs = Number.POSITIVE_INFINITY;

@@ -2,7 +2,7 @@ import type { LogHistory } from '../../../../node-core/offline/history/log-histo
 import type { EtcdClient } from '../../../etcd/client/api.js';
 
 export interface OpenedHistory extends LogHistory {
-  /** The directory of the log, as this process sees it. Undefined for a history that has no files. */
+  /** The directory of the WAL, as this process sees it. Undefined for a history that has no files. */
   readonly walDirectory?: string | undefined;
 }
 
@@ -13,7 +13,7 @@ export interface OpenedHistory extends LogHistory {
 export interface OpenHistory {
   /** @param storedClient delivers values as they are stored, so it does not decrypt */
   (storedClient: EtcdClient): Promise<OpenedHistory | { readonly reason: string }>;
-  /** Makes the first call faster. It reads nothing, and does not look for the log. */
+  /** Makes the first call faster. It reads nothing, and does not look for the WAL. */
   readonly prepare?: () => void;
   /** Sets the listener for safe sentences about faults of backups. Without a screen they go to stderr. */
   readonly onWarning?: (listener: (sentence: string) => void) => void;

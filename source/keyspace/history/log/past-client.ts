@@ -10,7 +10,7 @@ export interface PastClient extends EtcdClient {
 }
 
 export interface PastOptions extends PastListener {
-  /** Limits the revisions that may open the log, for a client that also serves the present. */
+  /** Limits the revisions that may open the WAL, for a client that also serves the present. */
   isWanted?(revision: number): boolean;
   /** Makes watches read no older entries for what their changes lack. Called for each page that lacks something. */
   onPartial?: (() => void) | undefined;

@@ -17,10 +17,10 @@ import { BeyondReachError, explainLogBeginning, UnknownPastError } from './past-
 
 type Request = Partial<RangeRequest>;
 
-/** Reads whose revision is compacted continue from the log. Writes go to etcd as they are. */
+/** Reads whose revision is compacted continue from the WAL. Writes go to etcd as they are. */
 export function createPastKv(past: Past, isWanted: (revision: number | undefined) => boolean): KvApi {
   const stored = () => past.storedClient.kv;
-  /** Returns etcd's refusal if the log is to respond in its place, and throws any other error. */
+  /** Returns etcd's refusal if the WAL is to respond in its place, and throws any other error. */
   const takeRefusal = (error: unknown, requests: readonly Request[]): EtcdError => {
     const isCompacted = error instanceof EtcdError && error.kind === 'compacted';
     if (!isCompacted || !requests.some(({ revision }) => isWanted(revision))) {
@@ -68,7 +68,7 @@ export function createPastKv(past: Past, isWanted: (revision: number | undefined
   };
 }
 
-/** Empty unless the transaction only reads, and has no comparison: those are about the present. */
+/** Empty unless the transaction only reads, and has no comparison: comparisons are about the present. */
 function listPlainRanges({ compare = [], success = [] }: Partial<TxnRequest>): readonly Request[] {
   const ranges = success.flatMap(({ requestRange }) => requestRange ?? []);
   return compare.length === 0 && ranges.length === success.length ? ranges : [];
@@ -106,7 +106,7 @@ async function* readChunks(
   }
 }
 
-/** The first range finds the reach of the log for the others. */
+/** The first range finds the reach of the WAL for the others. */
 async function readRanges(
   past: Past,
   [first = {}, ...others]: readonly Request[],
@@ -180,7 +180,7 @@ const orders: Readonly<Record<SortTarget, Order>> = {
   [SortTarget.VALUE]: (one, other) => Buffer.compare(one.value, other.value),
 };
 
-/** Undefined for ascending keys, the order of the log's responses. */
+/** Undefined for ascending keys, the order of the WAL's responses. */
 function findOrder({ sortTarget = SortTarget.KEY, sortOrder, countOnly }: Request): Order | undefined {
   const order = orders[sortTarget];
   if (countOnly || (sortTarget === SortTarget.KEY && sortOrder !== SortOrder.DESCEND)) {

@@ -19,9 +19,9 @@ export const describeProgress = ({ readBytes, totalBytes, isOfBackup }: LogProgr
 export interface PastListener {
   /** Called with undefined when the call that reported progress has ended. */
   onProgress?(progress: LogProgress | undefined): void;
-  /** Called when the log is first read, and whenever older parts of it were. */
+  /** Called when the WAL is first read, and whenever older parts of it have been read. */
   onReach?(reach: Reach): void;
-  /** Called for each response to a range that comes from the log. */
+  /** Called for each response to a range that comes from the WAL. */
   onResponse?(): void;
   /** Called for each response that lacks something. The gaps of two responses can overlap. */
   onGaps?(gaps: Gaps): void;
@@ -30,11 +30,11 @@ export interface PastListener {
    * each such request to whose response older entries may add.
    */
   readonly onPartialRange?: (request: Partial<RangeRequest>) => void;
-  /** True if the reader can use values whose `modRevision` is 0, because the log does not prove it. */
+  /** True if the reader can use values whose `modRevision` is 0, because the WAL does not prove it. */
   readonly withUnplaced?: boolean;
 }
 
-/** There is no log, or it cannot be read. The message is a sentence that says why, and what to do. */
+/** There is no WAL, or it cannot be read. The message is a sentence that says why, and what to do. */
 export class NoLogError extends ExpectedError {
   override readonly name = 'NoLogError';
 }
@@ -43,7 +43,7 @@ const withoutOpener = 'No write-ahead log is known for this connection.';
 const withoutPermission =
   'The write-ahead log is checked against all keys, which this user may not read: connect as a user with the role root.';
 
-/** The log of one connection, for one reader. It is opened by the first read. */
+/** The WAL of one connection, for one reader. It is opened by the first read. */
 export class Past {
   /** The client whose reads end at the compaction. */
   readonly storedClient: EtcdClient;
@@ -66,12 +66,12 @@ export class Past {
     return this.#listener.onPartialRange;
   }
 
-  /** Undefined until this reader has needed the log. */
+  /** Undefined until this reader has needed the WAL. */
   get reach(): Reach | undefined {
     return this.#reach;
   }
 
-  /** Reads back to a revision, or to the beginning of the log. Rejects as `read` does. */
+  /** Reads back to a revision, or to the beginning of the WAL. Rejects as `read` does. */
   async reachBack(revision: number, signal: AbortSignal | undefined): Promise<Reach> {
     // A listing begins with several reads of one revision, which the history would serve in turn anyway.
     const known = this.#reach ?? (this.#firstReach && (await this.#firstReach));
@@ -83,7 +83,7 @@ export class Past {
     return await reading;
   }
 
-  /** Does the same, and asks again: any call of the history may have read more of the log. */
+  /** Like `reachBack`, but asks again, because any call of the history may have read more of the WAL. */
   async readReach(revision: number, signal: AbortSignal | undefined): Promise<Reach> {
     const reach = await this.read((history, options) => history.reach(revision, options), signal);
     this.#reach = reach;

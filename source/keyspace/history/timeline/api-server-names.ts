@@ -23,12 +23,12 @@ export class ApiServerNames {
     this.#names = new Set(configured === undefined ? [] : [configured]);
   }
 
-  /** An empty name stands for requests without one. */
+  /** An empty name stands for requests without a client name. */
   get names(): ReadonlySet<string> {
     return this.#names;
   }
 
-  /** True once the log has shown an API server at work. */
+  /** True once the WAL has shown an API server at work. */
   get isProven(): boolean {
     return this.#isProven;
   }

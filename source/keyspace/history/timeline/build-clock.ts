@@ -102,7 +102,7 @@ function findSkew(clock: TimelineClock, checks: ClockReadings['checks']): Timeli
     : { ms: worst.ms, key: keyText(toBytes(worst.key)) };
 }
 
-/** The time of a copied file may be that of the copy, which still shows what came before. */
+/** The time of a copied file may be the time of the copying, which still shows what came before. */
 function listCeilings(marks: readonly PlacedLogMark[], end: RevisionSample | undefined): RevisionClock {
   const ends = marks.flatMap((mark) =>
     mark.kind === 'file-end' && mark.isUnplaced !== true

@@ -7,7 +7,7 @@ import { type Axis, placeMark, type Slice } from './slices.js';
 import { formatDatedTime, formatSpan } from './time-bounds.js';
 import type { MarkKind, Timeline } from './timeline.js';
 
-/** The most important first. Of several marks in a column, that one is drawn. */
+/** The most important first. If a column has several marks, the most important mark is drawn. */
 const signs: Readonly<Record<MarkKind, readonly [sign: string, tone: Tone]>> = {
   bypass: ['!', 'critical'],
   deletion: ['D', 'removed'],
@@ -71,7 +71,7 @@ export function drawSigns({ axis, step, slices }: Chart, { marks }: Timeline): R
   });
 }
 
-/** `10:32`, `10:32:05` or `rev 1,200`. The day is left out where it is that of `dayMs`. */
+/** `10:32`, `10:32:05` or `rev 1,200`. The day is left out if it is the day of `dayMs`. */
 export function formatPosition({ axis, step }: Chart, position: number, dayMs: number | undefined): string {
   if (axis.unit === 'revision') {
     return `rev ${formatNumber(Math.min(axis.last, Math.max(axis.first, position)))}`;

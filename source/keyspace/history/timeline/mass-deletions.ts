@@ -1,4 +1,4 @@
-/** Finds mass deletions: those of one request, of a namespace, and bursts. */
+/** Finds mass deletions: deletions by one request, deletions of a namespace, and bursts. */
 
 import type { ByteString } from '../../../base/bytes/byte-string.js';
 import { findCommonPrefix } from './key-commands.js';
@@ -23,11 +23,11 @@ export interface MassDeletion extends Run<Deletion> {
   readonly whole?: { readonly namespace: ByteString; readonly isGone: boolean };
   /** The name of a CustomResourceDefinition that was deleted. Its own deletion is the last item. */
   readonly definition?: ByteString;
-  /** Set if the log cannot name all keys. `prefix` is that of the deleted ranges. */
+  /** Set if the WAL cannot name all keys. `prefix` is the prefix of the deleted ranges. */
   readonly unnamed?: Pick<UnnamedDeletion, 'prefix' | 'isLeaseEnd'>;
 }
 
-/** The deletion of a range or the end of a lease, with keys that may be older than the log. */
+/** The deletion of a range or the end of a lease, with keys that may be older than the WAL. */
 export interface UnnamedDeletion extends RevisionRange {
   readonly prefix: ByteString;
   readonly isLeaseEnd: boolean;
@@ -91,7 +91,7 @@ export function findDefinitions(
   });
 }
 
-/** Such a deletion may be of any size, however few of its keys the log names. */
+/** Such a deletion may be of any size, however few of its keys the WAL names. */
 export function findUnnamed(
   deletions: readonly Deletion[],
   unnamed: readonly UnnamedDeletion[],
@@ -167,7 +167,7 @@ function dropStragglers(run: MassDeletion): MassDeletion {
     : { ...run, fromRevision: large.fromRevision, items: run.items.slice(at) };
 }
 
-/** Selects the deletions that lie in a window with at least so many keys. */
+/** Selects the deletions that lie in a window with at least this many keys. */
 function selectDense(
   deletions: readonly Deletion[],
   places: readonly number[],

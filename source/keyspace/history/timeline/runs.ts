@@ -5,7 +5,7 @@ const pauseMs = 30_000;
 /** Decides where the times are too coarse. */
 const pauseRevisions = 50;
 
-/** Events that follow each other closely, and are told as one. */
+/** Events that follow each other closely, and are reported as one event. */
 export interface Run<Item> extends RevisionRange {
   readonly items: readonly Item[];
 }

@@ -1,5 +1,4 @@
 import { onlyKeys } from '../../codec/field-selection.js';
-/** kubectl's columns for the kinds that hold configuration. */
 
 import { type KubeMap, listAt, textAt, valueAt } from '../../codec/tree.js';
 import { ageOf, formatDuration } from './age.js';

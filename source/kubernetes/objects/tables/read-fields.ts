@@ -14,7 +14,7 @@ export function findCondition(object: KubeMap, type: string): KubeTree | undefin
 export const isConditionTrue = (object: KubeMap, type: string): boolean =>
   textAt(findCondition(object, type), 'status') === 'True';
 
-/** True if a pointer of the Go type is set. Kubernetes prints null for an unset one, or leaves it out. */
+/** True if a pointer of the Go type is set. Kubernetes prints null for an unset pointer, or leaves it out. */
 export function isSet(value: KubeTree | undefined): value is KubeTree {
   return value !== undefined && value !== null;
 }

@@ -1,4 +1,6 @@
-/** Converts the fields that Kubernetes has moved or renamed on the way from a beta version to a later one. */
+/**
+ * Converts the fields that Kubernetes has moved or renamed on the way from a beta version to a later version.
+ */
 
 import { isMap, type KubeMap, type KubeTree, listAt, mapAt, valueAt } from '../../codec/tree.js';
 import { changeAt, changeItems, removeAt, withoutMembers } from '../change-tree.js';

@@ -5,9 +5,9 @@ import { listAt, textAt, valueAt } from '../../codec/tree.js';
 export interface Definition {
   /** The directory of its objects below the registry's root: `acme.io/widgets/`. */
   readonly directory: string;
-  /** As in `apiVersion`. Those that are not served are read, too. */
+  /** As in `apiVersion`. Versions that are not served are read, too. */
   readonly apiVersions: readonly string[];
-  /** The one in which objects are written. */
+  /** The version in which objects are written. */
   readonly storageVersion: string;
 }
 

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { ApiError } from '../status.js';
 
-/** A user, as an authorizer sees one. */
+/** A user, as an authorizer sees it. */
 export interface Identity {
   readonly user: string;
   readonly groups: readonly string[];

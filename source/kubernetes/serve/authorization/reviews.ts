@@ -13,7 +13,7 @@ export interface ReviewRequest {
   readonly plural: string;
   /** JSON, or Kubernetes' protobuf. */
   readonly body: Uint8Array;
-  /** The user of `--as`. Without one, a client asks about its own rights on this server. */
+  /** The user of `--as`. Without it, a client asks about its own rights on this server. */
   readonly identity: Identity | undefined;
   readonly warn: (text: string) => void;
   readonly signal: AbortSignal;

@@ -35,7 +35,7 @@ export function selectCauses(
   if (start === undefined) {
     return [];
   }
-  // Waiting for a quorum is a fault of this host only while the others have one.
+  // Waiting for a quorum is a fault of this host only while the others have a quorum.
   const isCutOff = quorumRead.known && host?.isListening === true;
   const corrections = start.causes.filter(
     (cause) =>
@@ -52,7 +52,8 @@ export function selectCauses(
     const logged = start.causes.find(({ id }) => id === refusal.id)?.evidence;
     const parts = [describeData(), logged].filter((part) => part !== undefined);
     const member = findMemberOnHost(evidence);
-    // A member that has run and lost its data cannot join by its flags: with correct ones, it panics at the first heartbeat.
+    // A member that has run and lost its data cannot join by its flags: with correct flags, it panics at the
+    // first heartbeat.
     const moot = ['no-quorum', ...(member === undefined || isUnstarted(member) ? [] : ['member-list'])];
     return [
       ...corrections.filter(({ id }) => !moot.includes(id)),

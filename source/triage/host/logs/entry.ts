@@ -14,7 +14,7 @@ export interface Entry {
   readonly fields?: Readonly<Record<string, unknown>>;
 }
 
-/** No message that matters is longer. A longer one is cut, so that each search in it is cheap. */
+/** No message that matters is longer. A longer message is cut, so that each search in it is cheap. */
 const messageLengthMax = 8_192;
 
 /** Go's package `flag` prints one of these, and then the usage. */
@@ -105,7 +105,8 @@ function parseKlog(text: string): Entry | undefined {
   const body = text.slice(head.length, messageLengthMax);
   const [whole = '', said, error] = /^"((?:[^"\\]|\\.)*)"(?: err="((?:[^"\\]|\\.)*)")?/u.exec(body) ?? [];
   const message = joinError(unquote(said ?? ''), error && unquote(error)) + body.slice(whole.length);
-  // klog writes no year. A day that is still to come is of the last one; time zones differ by less than a day.
+  // klog writes no year. A day that is still to come belongs to the previous year; time zones differ by less
+  // than a day.
   const latest = new Date(Date.now() + dayMs);
   const atMs = [latest.getFullYear(), latest.getFullYear() - 1]
     .map((year) => parseTime(`${year}-${month}-${day} ${time}`))

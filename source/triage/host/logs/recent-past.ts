@@ -26,7 +26,7 @@ export async function readRecentPast(
   return {
     failedRuns: runs
       .filter((run) => (run !== last || run.fatal !== undefined) && hasFailed(run))
-      // A run without times ended before the next one that has them.
+      // A run without times ended before the next run that has them.
       .map((run) =>
         run.endMs === undefined && run.fatal !== undefined
           ? { ...run, endMs: findNextStart(runs, run) }
@@ -42,7 +42,7 @@ export async function readRecentPast(
 const findNextStart = (runs: readonly Run[], run: Run): number | undefined =>
   runs.slice(runs.indexOf(run)).find(({ startMs }) => startMs !== undefined)?.startMs;
 
-/** Without its lines of level info, a run that was stopped looks like one that was killed. */
+/** Without its lines of level info, a run that was stopped looks like a run that was killed. */
 const hasCrashed = ({ fatal, isStopped, isQuiet }: Run): boolean =>
   fatal !== undefined || (!isStopped && !isQuiet);
 

@@ -73,7 +73,10 @@ function addTimes(entries: readonly Entry[]): readonly Entry[] {
   });
 }
 
-/** kops, Talos, k0s and Docker append all runs to one log. etcd writes a few lines before the one that marks a start. */
+/**
+ * kops, Talos, k0s and Docker append all runs to one log. etcd writes a few lines before the line that marks
+ * a start.
+ */
 function splitAtStarts(entries: readonly Entry[]): readonly (readonly Entry[])[] {
   const runs: Entry[][] = [[]];
   let hasBegun = false;
@@ -122,10 +125,12 @@ function findFatal(entries: readonly Entry[]): Entry | undefined {
   );
 }
 
-/** The time by which a run may outlast the failed one before it, and still be about to fail in the same way. */
+/**
+ * The time by which a run may outlast the failed run before it, and still be about to fail in the same way.
+ */
 const marginMs = 5_000;
 
-/** The last run if it failed, or the one before it if the last has not come further yet. */
+/** The last run if it failed, or the previous run if the last has not come further yet. */
 export function findFailedRun(runs: readonly Run[]): Run | undefined {
   const [last, before] = [runs.at(-1), runs.at(-2)];
   if (last === undefined || last.fatal !== undefined) {

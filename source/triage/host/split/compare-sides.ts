@@ -1,4 +1,4 @@
-/** Groups members by the cluster that they run in, and compares each other cluster with this one. */
+/** Groups members by the cluster that they run in, and compares each other cluster with this cluster. */
 
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { compareNaturally } from '../../../base/text/natural-order.js';
@@ -26,7 +26,7 @@ interface Ports extends Pick<ProbePorts, 'signal' | 'nowMs'> {
 
 interface Group {
   readonly side: ClusterSide;
-  /** The member that is read: one with a leader, if there is any. */
+  /** The member that is read: a member with a leader, if there is any. */
   readonly best: MemberResponse;
 }
 

@@ -79,7 +79,7 @@ const isListedMember = ({ clusterId, itself, members }: MemberResponse, evidence
 const isUnreadable = ({ status }: MemberEvidence): boolean =>
   !status.known && (status.why.reason === 'not-asked' || status.why.reason === 'not-permitted');
 
-/** Gives a listed member the URLs that lead to it, which may not be the listed ones. */
+/** Gives a listed member the URLs that lead to it, which may not be the listed URLs. */
 function addReachableUrls(member: MemberEvidence, evidence: ClusterEvidence): KnownMember {
   const configured = member === findMemberOnHost(evidence) ? (evidence.host?.etcd?.peerUrls ?? []) : [];
   const { endpoint, status, peerUrls } = member;

@@ -25,7 +25,7 @@ export interface SeriesOptions {
 }
 
 export interface ExaminedSeries {
-  /** The newest good backup and all older ones. Empty if none was found. */
+  /** The newest good backup and all older backups. Empty if none was found. */
   readonly backups: readonly StoredBackup[];
   /** The newest broken upload after them. */
   readonly broken: BrokenUpload | undefined;
@@ -111,7 +111,9 @@ function keepS3Error(error: unknown): S3Error {
   throw error;
 }
 
-/** Only a denial is passed over. No key can read an archived object, or one whose KMS key is unusable. */
+/**
+ * Only a denial is passed over. No key can read an archived object, or an object whose KMS key is unusable.
+ */
 function judgeFailedRead({ code, status = 500, message }: S3Error, isArchived = false): Quality {
   if (code === 'AccessDenied') {
     return isArchived

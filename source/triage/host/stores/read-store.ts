@@ -122,7 +122,8 @@ export async function readStore(
     clusterId: request.clusterId,
     clusterUid,
     newest: newest.map(toUploaded),
-    // The nodes upload at about the same time. An earlier failure is of a node that has gone, or was a single one.
+    // The nodes upload at about the same time. An earlier failure belongs to a removed node, or was an
+    // isolated failure.
     broken: sortByTime(series.flatMap(({ broken }) => broken ?? [])).find(
       ({ savedAtMs }) => savedAtMs > (last?.savedAtMs ?? 0) - uploadMs,
     ),

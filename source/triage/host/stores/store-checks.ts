@@ -22,9 +22,9 @@ interface StoreCheckOptions extends StorePorts {
 const defaultBudgetMs = 30_000;
 /** The age at which a store is asked again. Requests cost money, and few clusters are saved more often. */
 const resultAgeMaxMs = 15 * minuteMs;
-/** The same after a failure. The files are read again at this age, too. */
+/** The age at which a store is asked again after a failure. The files are read again at this age, too. */
 const retryAgeMs = minuteMs;
-/** The same when the operator refreshes. A connection that flaps does so, too. */
+/** The age at which a store is asked again when the operator refreshes, or when a connection flaps. */
 const refreshAgeMs = 10_000;
 
 interface StartOptions {
@@ -67,7 +67,10 @@ export class StoreChecks {
     return [...this.#checks.values()].map(({ evidence }) => evidence);
   }
 
-  /** Reads which stores there are, and begins to ask those that are due. It waits for none, and never rejects. */
+  /**
+   * Reads which stores there are, and begins to ask the stores that are due. It waits for none, and never
+   * rejects.
+   */
   async start(evidence: ClusterEvidence, { isNow = false, onResult }: StartOptions = {}): Promise<void> {
     if (isNow || evidence.probedAtMs - this.#listedAtMs >= retryAgeMs) {
       this.#onResult = onResult;

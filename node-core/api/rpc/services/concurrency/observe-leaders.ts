@@ -1,5 +1,3 @@
-/** Serves the method `Observe` of the election service. */
-
 import { Event, Event_EventType as EventType, type KeyValue } from '../../../../../proto/generated/mvccpb.js';
 import { LeaderResponse } from '../../../../../proto/generated/v3electionpb.js';
 import type { Member } from '../../../../server/member.js';

@@ -93,7 +93,7 @@ export class Queue {
   }
 }
 
-/** Returns the lease that the caller brings, or grants a new one if that is 0. */
+/** Returns the lease that the caller brings, or grants a new lease if it is 0. */
 export async function leaseFor(lease: bigint, calls: OwnCalls, context: CallContext): Promise<bigint> {
   if (lease !== 0n) {
     return lease;

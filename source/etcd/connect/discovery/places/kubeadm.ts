@@ -25,7 +25,7 @@ const manifestPath = `${manifestDirectory}/etcd.yaml`;
  */
 export const kubeadm: DiscoveryPlace = { source, searchedPaths: manifestPath, detect };
 
-/** The same, while its manifest is outside the kubelet's directory, so that it does not run. */
+/** The static pod, while its manifest is outside the kubelet's directory, so that it does not run. */
 export const parkedPod: DiscoveryPlace = {
   source: 'stopped pod',
   searchedPaths: `${parking.directory}/etcd.yaml${parking.suffix}`,
@@ -43,7 +43,7 @@ async function detect(host: HostFiles): Promise<Candidate | undefined> {
   return createPodCandidate(host, pod, pod.path);
 }
 
-/** A manifest that this program's commands have moved away, then those that people move by hand. */
+/** A manifest that this program's commands have moved away, then manifests that people move by hand. */
 async function findParked(host: HostFiles): Promise<Candidate | undefined> {
   const names = (await listNames(host, parking.directory)).filter((name) => name.endsWith(parking.suffix));
   const stopped = names

@@ -2,7 +2,7 @@ import { PassThrough } from 'node:stream';
 import type { TerminalInput } from '../../terminal/terminal.js';
 import { type MouseReport, siftReports } from './reports.js';
 
-/** Reads the terminal, and separates mouse reports from typed keys. */
+/** Reads the terminal, and separates mouse reports from key presses. */
 
 /**
  * True for input that may be a key of its own: escape, or alt with a bracket. A sequence that continues with

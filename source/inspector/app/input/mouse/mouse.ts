@@ -114,12 +114,12 @@ function isOnClusterName(state: AppState, column: number): boolean {
   return name >= 0 && column >= name && column < text.indexOf('  ', name);
 }
 
-/** Returns the directory whose name stands at a column in the title of Keys, or undefined. */
+/** Returns the directory whose name is at a column in the title of Keys, or undefined. */
 function directoryAt({ keys }: AppState, placement: Placement, column: number): string | undefined {
   return findTitleDirectory(keys, paneRoom(placement).columns, column - titleStart);
 }
 
-/** The width of `╭ Keys ─ `, which stands before the title. */
+/** The width of `╭ Keys ─ `, which comes before the title. */
 const titleStart = `╭ ${panes.keys.name} ─ `.length;
 
 const tabsRow = 1;

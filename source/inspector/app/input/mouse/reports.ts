@@ -7,7 +7,10 @@ export type MouseReport = { readonly column: number; readonly row: number } & (
   | { readonly kind: 'wheel'; readonly by: -1 | 1 }
 );
 
-/** Turns reports on (buttons and motion while one is down, SGR coordinates) and off; xterm's ctlseqs, "Mouse Tracking". */
+/**
+ * Turns reports on (buttons and motion while a button is down, SGR coordinates) and off; xterm's ctlseqs,
+ * "Mouse Tracking".
+ */
 export const mouseOnSequence = '\x1b[?1002h\x1b[?1006h';
 export const mouseOffSequence = '\x1b[?1006l\x1b[?1002l';
 

@@ -21,7 +21,10 @@ export interface Command {
   readonly keys: string;
   /** True if it changes the cluster, a process or a file, at once or after a plan. A near match does not run it. */
   readonly isChange?: boolean;
-  /** Set if it is listed only where there is Kubernetes. One for an `object` also runs on a value under any prefix. */
+  /**
+   * Set if it is listed only where there is Kubernetes. A command for an `object` also runs on a value under
+   * any prefix.
+   */
   readonly needs?: 'registry' | 'object' | undefined;
   /** Returns false where the command does not exist. Left out for commands that always exist. */
   readonly isOffered?: ((state: AppState) => boolean) | undefined;

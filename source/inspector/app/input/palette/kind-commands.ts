@@ -65,7 +65,7 @@ const commonNames: ReadonlySet<string> = new Set(
   kindCommands.flatMap(({ name, aliases = [] }) => [name, ...aliases]),
 );
 
-/** Names come from the cluster. Only those that can be typed and are not taken become commands. */
+/** Names come from the cluster. Only names that can be typed and are not taken become commands. */
 const isFree = (name: string): boolean => isTypeable(name) && !commonNames.has(name);
 
 function listOtherKinds({ kinds }: KindCatalog): readonly Command[] {
@@ -82,7 +82,9 @@ function listOtherKinds({ kinds }: KindCatalog): readonly Command[] {
 
 const otherKinds = new WeakMap<KindCatalog, readonly Command[]>();
 
-/** Commands for the kinds that the definitions of the cluster add, and for those that are seldom asked for. */
+/**
+ * Commands for the kinds that the definitions of the cluster add, and for kinds that are seldom asked for.
+ */
 export function listOtherKindCommands({ objects: { catalog } }: AppState): readonly Command[] {
   if (catalog === undefined) {
     return [];

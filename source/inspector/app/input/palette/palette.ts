@@ -1,4 +1,4 @@
-/** The command palette that `:` opens: its keys and its lines. */
+/** The command palette that `:` opens: its shortcuts and its lines. */
 
 import { clampIndex } from '../../../../base/text/list-window.js';
 import { safeText } from '../../../../base/text/safe-text.js';

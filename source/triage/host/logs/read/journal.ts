@@ -112,7 +112,10 @@ function runJournalctl(
 
 type JournalRecord = Readonly<Record<string, unknown>>;
 
-/** journald cannot look up the invocation of a process that has already ended. Such lines stay with the current one. */
+/**
+ * journald cannot look up the invocation of a process that has already ended. Such lines stay with the
+ * current invocation.
+ */
 function groupByInvocation(records: readonly JournalRecord[]): readonly LogLine[][] {
   const groups = new Map<string, LogLine[]>();
   const textOf = (value: unknown): string | undefined => (typeof value === 'string' ? value : undefined);

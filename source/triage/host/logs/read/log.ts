@@ -13,7 +13,7 @@ export interface LogLine {
 export interface LogPart {
   /** A file, or a unit. */
   readonly source: string;
-  /** The pod's directory. A changed manifest makes a new one. */
+  /** The pod's directory. A changed manifest makes a new directory. */
   readonly pod?: string;
   readonly lines: readonly LogLine[];
   /** True when earlier lines were not read. */

@@ -7,7 +7,7 @@ import type { Log, LogPart } from './log.js';
 import { describeFailure, readLogFile, readWriteTime, usualBytes } from './log-file.js';
 
 const podsMax = 100;
-/** Of earlier runs only the end matters. */
+/** Only the end of an earlier run matters. */
 const earlierBytes = 128 * 1024;
 
 export interface PodQuery {
@@ -42,7 +42,7 @@ export async function readPodLog(host: HostFiles, query: PodQuery): Promise<Log>
       files.map((file, index) => readFile(host, file, index === files.length - 1 ? bytes : earlierBytes)),
     );
     const problem = files.length === 0 ? `${root} has no log of ${program}` : logs.at(-1)?.problem;
-    // Earlier runs alone would pass for the last one.
+    // Earlier runs alone would be mistaken for the last run.
     return { parts: problem === undefined ? logs.flatMap(({ parts }) => parts) : [], problem };
   } catch (error) {
     return { parts: [], problem: describeFailure(root, error) };

@@ -60,7 +60,7 @@ function isContinuedBy(request: SlowLine, line: SlowLine): boolean {
     order.indexOf(request.kind) < order.indexOf(line.kind) &&
     request.operation === line.operation &&
     line.endMs - request.endMs < slackMs &&
-    // Each line measures the time of the one before it, and more.
+    // Each line measures the time of the previous line, and more.
     line.tookMs >= request.tookMs - 5 &&
     (request.key === undefined || line.key === undefined || plain(request.key) === plain(line.key))
   );

@@ -30,7 +30,10 @@ function inHostNetwork(check: Check): Check {
   };
 }
 
-/** The most decisive first. A disk that is not mounted makes a member look new, so it precedes the checks of one. */
+/**
+ * The most decisive first. A disk that is not mounted makes a member look new, so it precedes the checks of a
+ * new member.
+ */
 const checks: readonly (readonly [subject: string, check: Check])[] = [
   ['the files that start etcd', checkNamedFiles],
   ['flags', checkArguments],

@@ -17,7 +17,7 @@ export interface Sources {
   readonly configFile: string | undefined;
   /** All files that decide how etcd starts. */
   readonly paths: readonly string[];
-  /** Their lines, without comments. Later lines override earlier ones. */
+  /** Their lines, without comments. Later lines override earlier lines. */
   readonly lines: readonly Line[];
 }
 

@@ -81,7 +81,10 @@ export async function describeReissue(member: Member, flag: string, next: string
   };
 }
 
-/** The installed kubeadm says which version of its API it reads. With its own version, it asks no server for one. */
+/**
+ * The installed kubeadm says which version of its API it reads. With its own version, it asks no server for a
+ * version.
+ */
 function writeConfiguration(node: string, address: string, etcd: string): TypedCommand {
   const quote = (line: string) => shellWord(safeText(line));
   return shellCommand(

@@ -86,7 +86,7 @@ async function isLinkedOutOfVolumes(member: Member, inside: string): Promise<boo
   return !tops.some((top) => isWithin(target, top)) && lacksVolume(member, target);
 }
 
-/** Go finds a PEM block only at the start of a line, so a byte-order mark hides the first one. */
+/** Go finds a PEM block only at the start of a line, so a byte-order mark hides the first block. */
 const listBlocks = ({ bytes }: TlsFile): readonly string[] =>
   bytes.toString('latin1').match(/^-----BEGIN [^\n]*\n(?:(?!-----)[\s\S])*-----END .*/gmu) ?? [];
 

@@ -24,7 +24,9 @@ export async function checkAddresses(member: Member): Promise<readonly Result[]>
   return results;
 }
 
-/** k3s and RKE2 write the present address into etcd's settings, and then refuse data that has another one. */
+/**
+ * k3s and RKE2 write the present address into etcd's settings, and then refuse data that has another address.
+ */
 async function listNeededUrls(member: Member): Promise<readonly FlagUrl[]> {
   const { kind } = member.etcd.installation;
   return kind === 'k3s' || kind === 'rke2'
@@ -46,7 +48,7 @@ function canBind(address: string): Promise<boolean> {
   });
 }
 
-/** The addresses at which other hosts may reach this one. Those of container networks are left out. */
+/** The addresses at which other hosts may reach this host. Addresses of container networks are left out. */
 function listPresentAddresses(): readonly string[] {
   return Object.entries(networkInterfaces())
     .filter(

@@ -41,7 +41,10 @@ export async function listListeningSockets(): Promise<readonly ListeningSocket[]
     .map(({ local, port, inode }) => ({ host: parseAddress(local), port, link: `socket:[${inode}]` }));
 }
 
-/** Lists the addresses at both ends of the connections to a local port, also of those that have just closed. */
+/**
+ * Lists the addresses at both ends of the connections to a local port, including connections that have just
+ * closed.
+ */
 export async function listHostsAtPort(wanted: number): Promise<readonly string[]> {
   const addresses = (await listSockets())
     .filter(({ port, state }) => port === wanted && state !== listenState)
@@ -60,7 +63,7 @@ function parseAddress(hex: string): string {
     : canonicalHost(bytes.toString('hex').replaceAll(/.{4}(?!$)/gu, '$&:'));
 }
 
-/** Finds a process for each socket. Those of other users and other pid namespaces stay unknown. */
+/** Finds a process for each socket. Processes of other users and other pid namespaces stay unknown. */
 export async function findSocketHolders(links: readonly string[]): Promise<ReadonlyMap<string, HostProcess>> {
   const holders = new Map<string, HostProcess>();
   const pids = links.length === 0 ? [] : (await readdir('/proc')).map(Number).filter(Number.isInteger);
