@@ -7,8 +7,9 @@ import type { NodeConfig } from './node-config.js';
 import { parseUrls } from './urls.js';
 
 /**
- * Finds the first members of a cluster by their SRV records, as etcd does: `_etcd-server-ssl._tcp` names members
- * with TLS, and `_etcd-server._tcp` those without. The record that leads to an advertised peer URL is this member.
+ * Finds the first members of a cluster by their SRV records, as etcd does: `_etcd-server-ssl._tcp` names
+ * members with TLS, and `_etcd-server._tcp` members without TLS. The record that leads to an advertised peer
+ * URL is this member.
  * @throws ConfigError when DNS has no records, or none for this member
  */
 export async function discoverCluster(

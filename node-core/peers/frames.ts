@@ -94,8 +94,8 @@ function positionAfter({ term, index, entries }: Message): Position {
 }
 
 /**
- * The stream `msgapp`, etcd's msgappv2: appends only. One that continues the previous append is sent as its
- * entries and the commit index.
+ * The stream `msgapp`, etcd's msgappv2: appends only. An append that continues the previous append is sent as
+ * its entries and the commit index.
  */
 class AppendEncoder implements FrameEncoder {
   readonly #sent: SentEntries;

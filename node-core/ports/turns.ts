@@ -7,9 +7,9 @@ export type Steps<T> = Generator<undefined, T>;
 const sliceMs = 3;
 
 /**
- * Number of slices before the next work in the line gets its turn. If the works changed places after each
- * slice, works of the same length would all finish late, at nearly the same time. This way the first response
- * is sent while the next one is computed.
+ * The number of slices before the next job in the queue gets its turn. If jobs changed places after each
+ * slice, jobs of the same length would all finish late, at nearly the same time. This way the first response
+ * is sent while the next response is computed.
  */
 const slicesInARow = 10;
 

@@ -4,9 +4,9 @@ import type { Raft } from './raft.js';
 import { releasePostponedReads } from './read-index.js';
 
 /**
- * Commits the entries that a quorum holds, and releases the reads that waited for it. The next Ready sends the
- * new commit index. Only entries of the leader's own term are counted; older ones are committed along with
- * them (Raft thesis §3.6.2, figure 3.7).
+ * Commits the entries that a quorum holds, and releases the reads that waited for it. The next Ready sends
+ * the new commit index. Only entries of the leader's own term are counted; older entries are committed along
+ * with them (Raft thesis §3.6.2, figure 3.7).
  */
 export function tryCommit(raft: Raft, leadership: Leadership): void {
   const index = quorumIndex(raft.configuration, (id) => leadership.progress.get(id)?.match ?? 0);

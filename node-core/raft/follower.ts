@@ -35,8 +35,9 @@ function handleAppend(raft: Raft, { from: to, index, logTerm, entries, commit }:
   const { committed } = log;
   const lastNew = log.tryAppend({ index, term: logTerm }, entries, commit);
   if (lastNew !== undefined) {
-    // An append that only brings a commit index needs no response, if the leader had one for all its entries. In case
-    // that one was lost, the leader asks again after a heartbeat, and then the commit index is not new.
+    // An append that only brings a commit index needs no response, if the leader got a response for all its
+    // entries. If that response was lost, the leader asks again after a heartbeat, and then the commit index
+    // is not new.
     const isOnlyCommit = entries.length === 0 && log.committed > committed;
     if (!isOnlyCommit || lastNew > raft.acknowledged) {
       raft.acknowledged = lastNew;

@@ -33,7 +33,7 @@ export class Inflights {
   }
 
   /**
-   * @param lastIndex higher than the one added before
+   * @param lastIndex higher than the index that was added before
    * @param bytes size of the payload
    */
   add(lastIndex: number, bytes: number): void {

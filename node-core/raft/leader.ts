@@ -50,9 +50,9 @@ export function handleHeartbeatResponse(raft: Raft, leadership: Leadership, resp
 }
 
 /**
- * Handles the driver's report about a snapshot. Probing continues after the entries that the peer has received,
- * but only once the peer has sent a message. The driver may have sent a newer snapshot than Raft asked for, and
- * the log may have dropped the entries after the older one since.
+ * Handles the driver's report about a snapshot. Probing continues after the entries that the peer has
+ * received, but only once the peer has sent a message. The driver may have sent a newer snapshot than Raft
+ * asked for, and the log may have dropped the entries after the older snapshot since.
  */
 export function handleSnapshotReport(
   leadership: Leadership,

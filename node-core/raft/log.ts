@@ -132,7 +132,7 @@ export class RaftLog {
 
   /**
    * Returns the highest index at or below `index` where this log's term is at most `term`. A log that holds
-   * the entry (index, term) can match this one at that index at best. The returned term is 0 where it is
+   * the entry (index, term) can match this log at that index at best. The returned term is 0 where it is
    * unknown.
    */
   findConflictByTerm(index: number, term: number): LogPoint {

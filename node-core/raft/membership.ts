@@ -25,7 +25,8 @@ export function applyConfChange(raft: Raft, change: AnyConfChange | undefined): 
 }
 
 /**
- * Switches to the configuration of a snapshot at once, because the protocol no longer needs the older one.
+ * Switches to the configuration of a snapshot at once, because the protocol no longer needs the older
+ * configuration.
  */
 export function restoreConfiguration(raft: Raft, configuration: Configuration): void {
   raft.replacedConfiguration ??= raft.configuration;
@@ -33,9 +34,9 @@ export function restoreConfiguration(raft: Raft, configuration: Configuration): 
 }
 
 /**
- * Makes `configuration` the current one. As in etcd, a leader that was removed continues leading, but accepts
- * no proposals: the others must learn from it that its removal is committed. Its driver stops it after a
- * while.
+ * Makes `configuration` the current configuration. As in etcd, a leader that was removed continues leading,
+ * but accepts no proposals: the others must learn from it that its removal is committed. Its driver stops it
+ * after a while.
  */
 function switchConfiguration(raft: Raft, configuration: Configuration): void {
   raft.configuration = configuration;

@@ -11,8 +11,9 @@ export function readContext(request: Message): Uint8Array | undefined {
 }
 
 /**
- * Registers a read. A new leader does not know the commit index of the previous one until it has committed an
- * entry itself (Raft thesis §6.4), so reads wait for that. Then they wait until a quorum confirms the leader.
+ * Registers a read. A new leader does not know the commit index of the previous leader until it has committed
+ * an entry itself (Raft thesis §6.4), so reads wait for that. Then they wait until a quorum confirms the
+ * leader.
  */
 export function requestRead(raft: Raft, leadership: Leadership, request: Message): void {
   if (raft.log.term(raft.log.committed) !== raft.term) {

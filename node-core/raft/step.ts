@@ -82,8 +82,8 @@ function isInLease(raft: Raft, message: Message): boolean {
 }
 
 /**
- * Follows a message into its higher term. A pre-vote and a granted one do not count, because they name a term
- * that no member has entered yet.
+ * Follows a message into its higher term. A pre-vote and a granted pre-vote do not count, because they name a
+ * term that no member has entered yet.
  */
 function adoptTerm(raft: Raft, { type, term, from, reject }: Message): void {
   if (type === MsgPreVote || (type === MsgPreVoteResp && !reject)) {
@@ -93,10 +93,10 @@ function adoptTerm(raft: Raft, { type, term, from, reject }: Message): void {
 }
 
 /**
- * Responds to the few messages of an older term that need it. A leader of an older term must learn of the newer
- * one (Raft thesis §3.3). Otherwise a member with a higher term than the group could never rejoin it while
- * leases block its vote requests. The same holds for a pre-candidate, and for a candidate: this member may ask
- * only members for votes that are removed by now, and so never tell its term otherwise.
+ * Responds to the few messages of an older term that need it. A leader of an older term must learn of the
+ * newer term (Raft thesis §3.3). Otherwise a member with a higher term than the group could never rejoin it
+ * while leases block its vote requests. The same holds for a pre-candidate, and for a candidate: this member
+ * may ask only members for votes that are removed by now, and so never tell its term otherwise.
  */
 function handleStaleMessage(raft: Raft, { type, from: to }: Message): void {
   if (type === MsgHeartbeat || type === MsgApp) {

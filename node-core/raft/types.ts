@@ -18,7 +18,7 @@ export interface RaftStorage {
   entries(low: number, high: number, maxBytes: number): raftpb.Entry[];
   /**
    * Returns the term of an entry in `[firstIndex - 1, lastIndex]`. Storage keeps the term of the entry before
-   * the first one.
+   * the first entry.
    * @throws CompactedError below that range
    * @throws UnavailableError above it
    */
@@ -70,7 +70,7 @@ export interface ReadState {
 /**
  * Work for the disk and the network. The header of `node.ts` has the order in which the driver does it.
  * `entries` replace all stored entries from their first index on. In a `MsgSnap` the driver replaces the
- * snapshot by a current one, because the stored one may be older than the receiver's membership.
+ * snapshot with a current snapshot, because the stored snapshot may be older than the receiver's membership.
  */
 export interface Ready {
   readonly softState: SoftState | undefined;
@@ -88,7 +88,7 @@ export interface Ready {
 /**
  * 'accepted' does not guarantee a commit. A change of leader can still lose the proposal, and a leader that
  * refuses a forwarded configuration change commits an empty entry in its place.
- * 'conf-change-refused' means that another change is not applied yet, or that this one does not fit the
+ * 'conf-change-refused' means that another change is not applied yet, or that this change does not fit the
  * configuration.
  */
 export type ProposalOutcome =
@@ -157,7 +157,7 @@ export interface RaftNode {
   advance(ready: Ready): void;
   /**
    * Returns the next committed entries for the state machine. They are durable on this member. Returns none
-   * until `markApplied` is called for the last ones, and none while a snapshot waits in a Ready.
+   * until `markApplied` is called for the previous entries, and none while a snapshot waits in a Ready.
    */
   takeCommitted(): readonly raftpb.Entry[];
   /** Records that the state machine holds the entries that `takeCommitted` returned last. */

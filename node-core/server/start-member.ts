@@ -12,7 +12,7 @@ export interface StartedMember {
 }
 
 /**
- * Starts a member on its data, or creates a new one in an empty directory. Resolves when the member has
+ * Starts a member on its data, or creates a new member in an empty directory. Resolves when the member has
  * published its name and client URLs, and so can serve.
  * @throws the reason of `options.signal`, if that is aborted before
  * @throws DataDirectoryError, and the errors of backend, store and log for data that cannot be used

@@ -74,8 +74,8 @@ let unsweptBytes = 0;
 let collectGarbage: ((options: { readonly type: 'minor' }) => void) | undefined;
 
 /**
- * Counts the bytes of a stream's buffers, and frees the used ones every few megabytes. They live outside the heap, and
- * a transfer allocates so little inside it that V8 would keep about 100 MB of them.
+ * Counts the bytes of a stream's buffers, and frees the used buffers every few megabytes. They live outside
+ * the heap, and a transfer allocates so little inside it that V8 would keep about 100 MB of them.
  */
 export function sweepBuffers(bytes: number): void {
   unsweptBytes += bytes;

@@ -75,8 +75,8 @@ export class CompiledCode {
   }
 
   /**
-   * Saves all parts, also unchanged ones: code that another command saved has only the functions which that
-   * one called.
+   * Saves all parts, including unchanged parts: code that another command saved has only the functions which
+   * that command called.
    */
   saveAll(): void {
     // The settings of V8 have changed since the start. They are part of the file's name, so no start would

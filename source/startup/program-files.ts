@@ -50,8 +50,8 @@ function readNextToEntry(file: string): Buffer | undefined {
 }
 
 /**
- * @throws Error that names the C library when the system's is too old. The module needs a newer one than Node
- * does.
+ * @throws Error that names the C library when the system's is too old. The module needs a newer C library
+ * than Node does.
  */
 function openNativeModule(file: string): unknown {
   const native = { exports: {} };
@@ -79,7 +79,7 @@ function loadNextToEntry(file: string): unknown {
 
 /**
  * Loads a native module from inside the executable. The system loads such modules only from files, so this
- * writes one, and deletes it after loading.
+ * writes a file, and deletes it after loading.
  * @throws Error when no folder allows it. Some hosts mount /tmp so that no program there can run.
  */
 function loadExtracted(file: string): unknown {

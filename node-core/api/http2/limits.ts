@@ -30,8 +30,8 @@ export interface RateBound {
 }
 
 /**
- * The limits are far above the needs of a busy client, but stop a hostile one. Clients may cancel many calls
- * at once when a context ends, and grpc-go measures its bandwidth with a ping for each round trip.
+ * The limits are far above the needs of a busy client, but stop a hostile client. Clients may cancel many
+ * calls at once when a context ends, and grpc-go measures its bandwidth with a ping for each round trip.
  */
 export const defaultLimits: ConnectionLimits = {
   maxStreams: 65_536,

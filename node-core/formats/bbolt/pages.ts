@@ -21,8 +21,8 @@ import type { PageReading } from './reading.js';
 const pageBytesMax = 256 << 20;
 
 /**
- * Reads both meta pages, at the start of pages 0 and 1, and returns the valid one with the higher transaction
- * id.
+ * Reads both meta pages, at the start of pages 0 and 1, and returns the valid page with the higher
+ * transaction id.
  * @throws CorruptDatabaseError
  */
 export function* readNewestMeta(fileBytes: number): PageReading<Meta> {

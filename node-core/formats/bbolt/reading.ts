@@ -7,7 +7,7 @@ export interface FilePart {
 }
 
 /**
- * Work that reads a file in steps: it yields the part that it needs next, and gets the bytes, fewer at the end of
- * the file. The same code can so read at once, or while other work continues.
+ * Work that reads a file in steps: it yields the part that it needs next, and gets the bytes, fewer at the
+ * end of the file. The same code can thus read synchronously or asynchronously.
  */
 export type PageReading<T> = Generator<FilePart, T, Uint8Array>;

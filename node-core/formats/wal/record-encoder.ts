@@ -60,7 +60,7 @@ export class RecordEncoder {
   }
 
   /**
-   * Encodes an entry without `raftpb`, so that the payload, which is most of the log, is copied only once.
+   * Encodes an entry without `raftpb`, so that the payload, which is most of the WAL, is copied only once.
    */
   entry(entry: raftpb.Entry): void {
     const head = this.#entryHead;

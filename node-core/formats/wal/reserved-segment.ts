@@ -4,7 +4,7 @@ import { reservedFile, type SegmentName } from './segment-name.js';
 
 /**
  * A file of zeros that can become the next segment. Reserving the space is slow, so it happens ahead of need,
- * while the log still writes to the current segment.
+ * while the WAL still writes to the current segment.
  */
 export class ReservedSegment {
   readonly #disk: Disk;

@@ -19,7 +19,7 @@ export function hasZeroSector(bytes: Uint8Array, fileOffset: number): boolean {
 }
 
 /**
- * Returns whether the rest of the sector is zeros. The log ends with a zero length only if nothing follows in
+ * Returns whether the rest of the sector is zeros. The WAL ends with a zero length only if nothing follows in
  * that sector. Sectors are written whole, so any data after a zero length means damage, not a torn write.
  */
 export function isRestOfSectorZero(bytes: Uint8Array, fileOffset: number): boolean {
@@ -27,7 +27,7 @@ export function isRestOfSectorZero(bytes: Uint8Array, fileOffset: number): boole
 }
 
 /**
- * Returns whether the two lengths of a record contradict each other: the length in the frame, and the one
+ * Returns whether the two lengths of a record contradict each other: the length in the frame, and the length
  * that follows from the data inside. If both lie in one sector that was written, a bit has flipped and the
  * record is not torn. Without this check a flipped length in the newest segment would pass as a torn write,
  * and durable records would be dropped.
@@ -48,7 +48,7 @@ export function lengthsDisagree(bytes: Uint8Array, fileOffset: number, recordByt
 }
 
 /**
- * Reads a tag and its varint. Returns undefined when the tag is another one, or when the bytes end within the
+ * Reads a tag and its varint. Returns undefined when the tag differs, or when the bytes end within the
  * varint.
  */
 function readField(

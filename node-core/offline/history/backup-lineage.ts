@@ -1,6 +1,6 @@
 /**
- * Decides whether the log continues a backup whose replay fits the live keys. A backup of a history that a restore has
- * discarded can fit, too: it has the same ids, and may have the same index and revision.
+ * Decides whether the WAL continues a backup whose replay fits the live keys. A backup of a history that a
+ * restore has discarded can fit, too: it has the same ids, and may have the same index and revision.
  */
 
 import { toBytes } from '../../formats/schema/byte-string.js';
@@ -11,9 +11,10 @@ import { Flag } from './solver/program.js';
 import { no, yes } from './solver/truth.js';
 
 /**
- * Returns false if the newest values of a backup are not those that the log put before it. The log's first puts may have
- * been refused, or may have lost against a write before it.
- * @param isAfterRestore true if there is a discarded history: those puts then count, too, unless another one is shared
+ * Returns false if the newest values of a backup are not the values that the WAL put before it. The WAL's
+ * first puts may have been refused, or may have lost against a write before it.
+ * @param isAfterRestore true if there is a discarded history: those puts then count, too, unless another put
+ * is shared
  */
 export function sharesLoggedPuts(facts: Facts, backup: Backup, base: Base, isAfterRestore: boolean): boolean {
   const { program } = facts;
@@ -51,8 +52,9 @@ function listPossiblePuts(facts: Facts, key: number, revision: number, position:
 }
 
 /**
- * A later backup than the one that was restored fits only if its surplus revisions take the place of writes of the log,
- * which then seem to fail. Returns true if a write fails on a version that only the backup vouches for.
+ * A backup that is later than the restored backup fits only if its surplus revisions take the place of writes
+ * of the WAL, which then seem to fail. Returns true if a write fails on a version that only the backup
+ * vouches for.
  */
 export function mayReplaceWrites(facts: Facts, { sharedRevision }: Backup, { revision }: Base): boolean {
   const { program } = facts;

@@ -15,7 +15,7 @@ export interface CopyOptions {
 
 /**
  * Copies a snapshot's database into an empty file. It reads the next chunk while it hashes and writes the
- * present one.
+ * current chunk.
  */
 export async function copyDatabase(source: ReadAt, file: DiskFile, options: CopyOptions): Promise<void> {
   const { signal, onProgress, checkHash } = options;

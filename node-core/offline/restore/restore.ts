@@ -38,7 +38,7 @@ export interface RestoreOptions {
   /** Must not exist, or be empty. */
   readonly dataDirectory: string;
   /**
-   * A separate directory for the log, which must not exist or be empty. Undefined if the log goes into the
+   * A separate directory for the WAL, which must not exist or be empty. Undefined if the WAL goes into the
    * data directory.
    */
   readonly walDirectory?: string | undefined;
@@ -76,7 +76,7 @@ const noValue = new Uint8Array(0);
 
 /**
  * Creates etcd's data directory from a snapshot, as `etcdutl snapshot restore` does. It has the database with
- * the new members, a log that begins with them, and a Raft snapshot that connects the two. If the restore
+ * the new members, a WAL that begins with them, and a Raft snapshot that connects the two. If the restore
  * fails, nothing remains of it.
  * @throws RestoreError, CorruptDatabaseError, errors of `checkHash`, and errors about invalid changes in the
  * database
@@ -214,7 +214,7 @@ function requireKnownVersion(meta: readonly DatabaseEntry[]): void {
 }
 
 /**
- * Replaces the members and the position in the log by those of the new cluster. To raise the revision, it
+ * Replaces the members and the position in the WAL with the new cluster's values. To raise the revision, it
  * appends an empty change with the new revision, and marks everything before it as compacted. Clients that
  * have seen revisions after the snapshot then start again, instead of missing changes.
  */
@@ -257,7 +257,7 @@ function sortEntries(entries: readonly DatabaseEntry[]): DatabaseEntry[] {
 }
 
 /**
- * Creates the log. It begins with the same committed entries on all members, and with a vote for the first
+ * Creates the WAL. It begins with the same committed entries on all members, and with a vote for the first
  * member.
  */
 async function makeLog(directory: string, place: SnapshotPlace, options: RestoreOptions): Promise<void> {

@@ -15,7 +15,7 @@ export interface StoppedEtcd {
 }
 
 /**
- * Opens the data with which etcd would start: its database and its log. Nothing is changed.
+ * Opens the data with which etcd would start: its database and its WAL. Nothing is changed.
  * @throws ImportError, TakeOverError, and the errors of `readWal`
  */
 export function withStoppedEtcd<T>(places: EtcdPlaces, use: (etcd: StoppedEtcd) => Promise<T>): Promise<T> {

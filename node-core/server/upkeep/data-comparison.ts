@@ -42,8 +42,8 @@ export interface DataComparisonParts {
 }
 
 /**
- * Compares the keys of this member with those of the others, by etcd's rules. While a member runs, this is a duty
- * of the leader.
+ * Compares the keys of this member with the keys of the other members, by etcd's rules. While a member runs,
+ * this is a duty of the leader.
  */
 export class DataComparison {
   readonly #parts: DataComparisonParts;

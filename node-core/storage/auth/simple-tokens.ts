@@ -11,9 +11,9 @@ interface HeldToken {
 }
 
 /**
- * etcd's simple tokens: 16 random letters, a dot, and the index of the log entry before the login's. The letters
- * are part of the login's entry, so every member creates the same token. A token expires when it is not used. A
- * restart loses all tokens, except those in log entries that it applies again.
+ * etcd's simple tokens: 16 random letters, a dot, and the index of the log entry before the login's. The
+ * letters are part of the login's entry, so every member creates the same token. A token expires when it is
+ * not used. A restart loses all tokens, except the tokens in log entries that it applies again.
  */
 export class SimpleTokens implements TokenProvider {
   readonly #clock: Clock;

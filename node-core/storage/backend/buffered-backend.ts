@@ -250,7 +250,7 @@ export class BufferedBackend implements Backend {
   }
 
   /**
-   * Ends the batch that gathers writes, and begins the next one.
+   * Ends the batch that gathers writes, and begins the next batch.
    * @returns undefined while a Raft entry is only partly in it
    */
   #cutBatch(): Batch | undefined {
@@ -272,8 +272,8 @@ export class BufferedBackend implements Backend {
   }
 
   /**
-   * Cuts the batch at the moment at which the entry is whole, because the next entry may begin right after it. If the
-   * backend closes before, the batch is empty: the log replays the entry at the next start.
+   * Cuts the batch at the moment at which the entry is whole, because the next entry may begin right after
+   * it. If the backend closes before, the batch is empty: the WAL replays the entry at the next start.
    */
   #waitForBatch(): Promise<Batch> {
     return new Promise((resolve) => {

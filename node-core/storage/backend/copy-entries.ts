@@ -12,8 +12,8 @@ const bucketStart = new Uint8Array(0);
 const batchBytes = 512 * 1024;
 
 /**
- * Copies all entries of an environment, in order, into a new one, which is compact. LMDB has its own
- * compacting copy, but that of lmdb 3.5.6 has a damaged free list, and later writes to it crash.
+ * Copies all entries of an environment, in order, into a new environment, which is compact. LMDB has its own
+ * compacting copy, but in lmdb 3.5.6 that copy has a damaged free list, and later writes to it crash.
  * @returns the new environment, with all entries synced
  */
 export async function copyEntries(from: LmdbEnvironment, path: string): Promise<LmdbEnvironment> {

@@ -4,7 +4,7 @@ import { openLmdbEngine } from './lmdb-engine.js';
 import type { Backend, BackendOptions } from './types.js';
 
 /**
- * Opens the backend in a directory, or creates an empty one there.
+ * Opens the backend in a directory, or creates an empty backend there.
  * @param openEngine the default is LMDB, which is always on the real disk
  */
 export async function openBackend(

@@ -3,7 +3,7 @@ import type { EngineEntry } from './engine.js';
 import type { BufferedBucket, BufferedValue } from './write-buffer.js';
 
 /**
- * Merges a stored range with buffered writes. `layers` are sorted from new to old, and the first one with a
+ * Merges a stored range with buffered writes. `layers` are sorted from new to old, and the first layer with a
  * write of a key decides. The layers are read at once, so the result does not contain writes made during the
  * iteration.
  */

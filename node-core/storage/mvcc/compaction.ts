@@ -24,7 +24,7 @@ const batchChunks = 64;
 const firstKey = fromBytes(new Uint8Array(0));
 
 /**
- * Removes old revisions from the index and the backend, batch by batch. The index knows which ones, so
+ * Removes old revisions from the index and the backend, batch by batch. The index knows which revisions, so
  * nothing is read.
  * A crash between two commits is harmless. A key's revisions are removed oldest first, and a crash loses one
  * batch at most, so a deletion never vanishes from disk before the put that it deleted. The next compaction

@@ -20,7 +20,7 @@ const costPerEntryBytes = 1024;
  * `revision`. No compaction may run meanwhile.
  * Up to the compacted revision it includes only the changes that a compaction at `revision` would keep, even
  * if the disk still holds others. It always leaves out a deletion at the compacted revision itself, because
- * etcd before 3.4.34 and 3.5.16 removed those.
+ * etcd before 3.4.34 and 3.5.16 removed such deletions.
  */
 export async function hashKeyBucket(
   scope: BackgroundScope,

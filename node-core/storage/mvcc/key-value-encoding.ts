@@ -1,9 +1,9 @@
 import type { StoredKeyValue } from './types.js';
 import { sizeOfVarint, sizeOfVarint64, writeVarint, writeVarint64 } from './varint.js';
 
-/*
- * Encodes mvccpb.KeyValue without a library, because every put needs it. The bytes are those that etcd
- * stores, so that HashKV agrees: fields in the order of their numbers, without fields that are zero.
+/**
+ * Encodes mvccpb.KeyValue without a library, because every put needs it. The bytes are the same as etcd's, so
+ * that HashKV agrees: fields in the order of their numbers, without fields that are zero.
  */
 
 /** Tags on the wire: field number and wire type. */

@@ -21,7 +21,7 @@ const kvsPerStep = 128;
 
 /**
  * Copies stored key-values into the form of the response, without an object for each. Ten thousand objects
- * would outlive a collection of young objects, and collecting old ones took a third of the time of such a
+ * would outlive a collection of young objects, and collecting old objects took a third of the time of such a
  * range.
  */
 export class KeyValuePacker {

@@ -69,7 +69,7 @@ export class RevisionReader implements RangeReader {
   }
 
   /**
-   * @param begin called with the number of changes, before the first one is read
+   * @param begin called with the number of changes, before the first change is read
    * @returns the number of keys in the whole range
    */
   *#visit(
@@ -123,7 +123,7 @@ function* takePuts(puts: readonly number[], take: TakePut): Steps<void> {
 }
 
 /**
- * Checks a requested revision; 0 means the current one.
+ * Checks a requested revision; 0 means the current revision.
  * @throws CompactedError, FutureRevisionError
  */
 export function readableRevision(requested: number, { revision, compactRevision }: RevisionBounds): number {

@@ -1,6 +1,6 @@
 /*
  * Protobuf varints. Revisions exceed 2^31, the limit of JavaScript's shifts, so larger numbers are handled as
- * two 32-bit halves. An int64 is encoded as unsigned, so a negative one takes ten bytes.
+ * two 32-bit halves. An int64 is encoded as unsigned, so a negative number takes ten bytes.
  */
 
 const half = 4_294_967_296;

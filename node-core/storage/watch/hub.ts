@@ -59,8 +59,8 @@ export class StoreWatchHub implements WatchHub {
   }
 
   /**
-   * Stops reading the store, which must not change any more, and whose events must be delivered. Watches stay open,
-   * and new ones can be created.
+   * Stops reading the store, which must not change any more, and whose events must be delivered. Watches stay
+   * open, and new watches can be created.
    */
   detach(): void {
     this.#unsubscribe();

@@ -9,7 +9,7 @@ import type { WatchSink, WatchSpec } from './types.js';
 
 /**
  * State of a watcher:
- * - `synced`: has every event so far, and receives new ones as they happen.
+ * - `synced`: has every event so far, and receives new events as they happen.
  * - `behind`: still reads the history.
  * - `parked`: is behind, and waits for its slow reader.
  * - `ended`: was cancelled, or its history was compacted. As in etcd, a compacted watch keeps its id until

@@ -56,7 +56,7 @@ const findField = ({ fields }: Entry, name: string) => fields.find((field) => fi
 const hasValue = ({ fields }: Entry): boolean => fields.some(({ name }) => name.startsWith('value'));
 
 /**
- * Reads the JSON of etcdctl, which has a `header` and base64, or that of our `get`, which has text.
+ * Reads the JSON of etcdctl, which has a `header` and base64, or the JSON of our `get`, which has text.
  * @throws ExpectedError with a clause about the file. It never quotes a value.
  */
 export function parseKeyFile(bytes: Uint8Array, allowsEmpty = false): KeyFile {

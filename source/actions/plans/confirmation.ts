@@ -9,7 +9,7 @@ const usualPort = '2379';
 const unnamed = 'default';
 
 /**
- * Returns the name that the operator types to confirm an action: that of the context, or the address of the
+ * Returns the name that the operator types to confirm an action: the context's name, or the address of the
  * cluster. Every master reaches its own etcd at 127.0.0.1:2379, so such an address does not say which cluster
  * it is. The name of the cluster's first member replaces it, or the cluster's id when the members have no
  * names. The result is never empty.

@@ -1,5 +1,5 @@
 /**
- * Plans to replace a lost member: remove it, add the new one as a learner, wait until it has caught up,
+ * Plans to replace a lost member: remove it, add the new member as a learner, wait until it has caught up,
  * promote it. Only the steps that the cluster still needs are planned. So a plan that is made after an
  * interrupted run has the steps that are left.
  */
@@ -198,7 +198,7 @@ const sameAsAddition = (steps: readonly PlanStep[], member: NewMember) =>
   steps.some(({ kind }) => kind === 'add-member') ? [addCommand(member)] : [];
 
 /**
- * The lost member would be removed by the time that etcd refuses the new one, so this is checked before.
+ * The lost member would be removed by the time that etcd refuses the new member, so this is checked before.
  */
 function checkOthers(
   evidence: ClusterEvidence,

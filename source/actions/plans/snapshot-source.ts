@@ -21,9 +21,9 @@ export type SnapshotSource =
   | { readonly kind: 'none'; readonly reason: string };
 
 /**
- * Chooses the member to ask for a snapshot: a follower that is up to date, because reading a whole database slows the
- * leader down for all. A member without contact to the leader is asked only when the cluster has no quorum. Then the
- * one with the newest data is asked.
+ * Chooses the member to ask for a snapshot: a follower that is up to date, because reading a whole database
+ * slows the leader down for all. A member without contact to the leader is asked only when the cluster has no
+ * quorum. Then the member with the newest data is asked.
  */
 export function chooseSnapshotSource(evidence: ClusterEvidence): SnapshotSource {
   if (evidence.isUndecided) {

@@ -43,7 +43,7 @@ export function chooseForHistory(found: FoundBackups, reachMs: number | undefine
   return [...listOthers(found), ...chooseAround(found.costly, reachMs)];
 }
 
-/** Chooses those two of some backups that are sorted newest first. */
+/** Chooses the two backups around `reachMs`. `backups` must be sorted newest first. */
 export function chooseAround(
   backups: readonly CostlyBackup[],
   reachMs: number | undefined,

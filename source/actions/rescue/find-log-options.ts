@@ -14,8 +14,8 @@ export function splitDataPath(path: string): { readonly data: string; readonly k
 }
 
 /**
- * Returns the options that show a data directory as a rescue reads it. If it is that of this host's member, they have
- * its `--wal-dir` and its backups. Kept data gets the log that was kept with it.
+ * Returns the options that show a data directory as a rescue reads it. If it belongs to this host's member,
+ * they have its `--wal-dir` and its backups. Kept data gets the WAL that was kept with it.
  * @param named a snapshot or a directory of them
  * @throws RescueError if `named` cannot be read
  */

@@ -40,7 +40,7 @@ export class ByteRing {
 
   /**
    * Returns bytes that were added. The caller knows that they are not overwritten yet. The next `add` may
-   * overwrite them, so copy those that stay.
+   * overwrite them, so copy any bytes that you keep.
    */
   read(start: number, length: number): Uint8Array {
     const end = start + length;

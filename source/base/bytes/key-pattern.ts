@@ -12,8 +12,8 @@ export class PatternError extends ExpectedError {
 const bytesMax = 8_192;
 
 /**
- * Most instructions of a compiled pattern. In the worst case the time for a character grows with them. A
- * typed pattern has fewer than a hundred.
+ * The maximum number of instructions of a compiled pattern. In the worst case the time for a character grows
+ * with them. A typed pattern has fewer than a hundred.
  */
 const sizeMax = 500;
 

@@ -44,8 +44,8 @@ const findOpenEnd = (text: string): string =>
   text.replace(/^(?:'[^']*'|"(?:\\.|[^"\\])*"|\\.|[^'"\\])*/su, '');
 
 /**
- * Takes a line from a word that is too long. A backslash joins no lines between single quotes, so those are closed
- * and opened again. Double quotes stay whole, because they may hold a command.
+ * Takes a line from a word that is too long. A backslash joins no lines between single quotes, so these
+ * quotes are closed and opened again. Double quotes stay whole, because they may hold a command.
  * @returns undefined if the word cannot be broken
  */
 function breakWord(

@@ -5,7 +5,7 @@ import { requireYes } from '../shared/ask-line.js';
 import { type CommandIo, UsageError } from '../shared/command.js';
 
 /**
- * Chooses the files before the cluster is probed, and asks whether existing ones may be replaced.
+ * Chooses the files before the cluster is probed, and asks whether existing files may be replaced.
  * @throws UsageError when nobody can answer, and Error when the answer is no
  */
 export async function chooseReportFiles(

@@ -38,8 +38,8 @@ async function confirm(text: string, io: CommandIo): Promise<void> {
 function isInForeground(): boolean {
   try {
     const status = readFileSync('/proc/self/stat', 'utf8');
-    // The name in parentheses may have spaces. The process group and the one in the foreground are the third and the
-    // sixth field after it.
+    // The name in parentheses may have spaces. The process group and the foreground process group are the
+    // third and the sixth field after it.
     const fields = status.slice(status.lastIndexOf(')') + 2).split(' ');
     return fields[2] === fields[5];
   } catch {

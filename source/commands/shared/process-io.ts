@@ -60,8 +60,8 @@ export function processIo(): CommandIo {
   for (const signal of ['SIGTERM', 'SIGHUP'] as const) {
     process.once(signal, () => rejectStalledWrites(stalledMs, Stopped.bySignal(signal)));
   }
-  // A container's terminal gets its size when a client attaches, which `kubectl debug -it` does after the start.
-  // Node emits no `resize` if that size is the one assumed below.
+  // A container's terminal gets its size when a client attaches, which `kubectl debug -it` does after the
+  // start. Node emits no `resize` if that size is the size assumed below.
   if (process.stdout.isTTY && process.stdout.columns === 0) {
     process.once('SIGWINCH', () => process.stdout.emit('attach'));
   }

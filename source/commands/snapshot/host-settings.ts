@@ -49,7 +49,7 @@ export interface FittedRestore {
 }
 
 /**
- * A restore into the data directory of this host's member gets that member's log directory and owner.
+ * A restore into the data directory of this host's member gets that member's WAL directory and owner.
  * @param peerUrlsBefore the peer URLs of the members in the snapshot
  */
 export async function fitToHost(

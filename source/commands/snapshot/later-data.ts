@@ -9,9 +9,9 @@ import type { Invocation } from '../shared/command.js';
 import { linesText, write } from '../shared/output/write.js';
 
 /**
- * Says so when this host has data with later revisions than the snapshot, because the new cluster will lack them. On a
- * terminal, it asks whether to continue. Scripts continue.
- * @param revision that of the snapshot
+ * Says so when this host has data with later revisions than the snapshot, because the new cluster will lack
+ * them. On a terminal, it asks whether to continue. Scripts continue.
+ * @param revision the snapshot's revision
  * @returns true if it has asked
  * @throws Error when the response is no
  */

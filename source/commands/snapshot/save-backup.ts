@@ -48,8 +48,8 @@ interface Outcome {
 }
 
 /**
- * `snapshot save --dir DIR`: saves a backup under a name of its own, reads all of it again, and only then removes
- * older ones.
+ * `snapshot save --dir DIR`: saves a backup under a name of its own, reads all of it again, and only then
+ * removes older backups.
  */
 export async function runSaveBackup(invocation: Invocation, directory: string): Promise<number> {
   const keep = parseKeep(invocation.flags);

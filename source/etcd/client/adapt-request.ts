@@ -86,8 +86,8 @@ function asText(bound: ByteString): ByteString {
 const compactionKey = 'compact_rev_key';
 
 /**
- * kine stores the API server's `compact_rev_key` under a longer name, next to its own, and sends both under the short
- * one. A range then has that key twice, and the page after it has it again.
+ * kine stores the API server's `compact_rev_key` under a longer name, next to its own, and sends both under
+ * the short name. A range then has that key twice, and the page after it has it again.
  * @param from the start of the range, or undefined if kine's own key is not among the keys
  * @returns a function that restores the long name. It must get the keys of one range in order
  */

@@ -170,7 +170,7 @@ function asEtcdError(error: unknown): EtcdError {
 }
 
 /**
- * Creates an API whose methods wait for the real one, then call it. `streams` names the methods that return a
+ * Creates an API whose methods wait for the real API, then call it. `streams` names the methods that return a
  * stream.
  */
 function createLazyApi<Api extends object>(

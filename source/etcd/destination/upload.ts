@@ -36,7 +36,8 @@ export async function uploadObject(
 }
 
 /**
- * Reads the object back and compares its SHA-256. An object that differs is removed, and one that cannot be read stays.
+ * Reads the object back and compares its SHA-256. An object that differs is removed, and an object that
+ * cannot be read stays.
  * @returns a sentence if it could not be compared
  * @throws ArchiveError if it differs or is missing, and the reason of the bucket's signal
  */

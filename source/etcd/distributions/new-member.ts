@@ -30,7 +30,7 @@ export function addsMembersItself(installation: Installation | undefined): boole
 }
 
 /**
- * @param like the member on this host, whose settings the new one gets. undefined when they are not known
+ * @param like the member on this host, whose settings the new member gets. undefined when they are not known
  */
 export function describeNewHost(like: HostEtcd | undefined, host: NewHost): readonly string[] {
   const installation = like?.installation;

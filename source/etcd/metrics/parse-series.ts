@@ -10,8 +10,8 @@ export interface Series {
 const seriesMax = 20_000;
 
 /**
- * Makes a parser for the series with one of these names. It skips all others unread, and returns undefined when a
- * wanted one is malformed, or when there are too many: nothing on such a page can be trusted.
+ * Makes a parser for the series with one of these names. It skips all others unread, and returns undefined
+ * when a wanted series is malformed, or when there are too many: nothing on such a page can be trusted.
  */
 export function createSeriesParser(
   names: readonly string[],

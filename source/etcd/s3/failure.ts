@@ -13,7 +13,7 @@ export interface Failure {
 }
 
 export interface FailureContext {
-  /** This field and the following fields are safe text. */
+  /** Safe text, as are the other texts here. */
   readonly server: string;
   readonly bucket: string;
   readonly proxy: string | undefined;

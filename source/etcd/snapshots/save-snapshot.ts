@@ -20,7 +20,7 @@ export interface SaveProgress {
 
 /**
  * Writes a snapshot stream to a file that only its owner can read, and checks its SHA-256. The file gets its
- * name, and replaces an older one, only when it is complete and synced to disk. Otherwise nothing is left.
+ * name, and replaces an older file, only when it is complete and synced to disk. Otherwise nothing is left.
  * @param place `new` refuses an existing file
  * @returns the size of the file
  * @throws ArchiveError, WriteError, and what the stream throws

@@ -9,7 +9,7 @@ const inputBytesMax = 64 * 2 ** 20;
 
 /**
  * Reads etcdctl's text of a transaction: comparisons, requests on success, and requests on failure. An empty
- * line ends each part. Nothing after the third one is awaited.
+ * line ends each part. Nothing after the third part is awaited.
  * @param prompt gets etcdctl's prompt before each part, without a line feed.
  * @throws RequestTextError; its message is `EOF` if the input ends early.
  */

@@ -11,7 +11,7 @@ type Listener = (message: WatchMessage) => void;
 const everything = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0), prevKv: true };
 
 /**
- * Distributes all changes of the cluster to its listeners. One shared watch is enough, because a second one
+ * Distributes all changes of the cluster to its listeners. One shared watch is enough, because a second watch
  * would make the server send every value twice. The watch is open while there are listeners.
  */
 export class ChangeFeed {

@@ -31,7 +31,7 @@ function pressOf(character: string): KeyPress | undefined {
 }
 
 /**
- * Splits a chunk of input into key presses: `jjj` is three. Control characters and invisible ones, which a
+ * Splits a chunk of input into key presses: `jjj` is three. Control and invisible characters, which a
  * paste may bring, are dropped, because typed text is drawn and quoted in messages.
  */
 export function pressesOf(chunk: string): readonly KeyPress[] {

@@ -14,8 +14,8 @@ const cyrillic = [
 ] as const;
 
 /**
- * Signs that Chinese and Japanese input methods type in place of ASCII ones. Full-width forms are not among
- * them: `fullWidth` has those.
+ * Signs that Chinese and Japanese input methods type in place of ASCII signs. Full-width forms are not among
+ * them: `fullWidth` has them.
  */
 const eastAsian = [
   ['/[]', '、【】'],

@@ -1,4 +1,4 @@
-// The tree as numbered rows. Only open directories are measured: a closed one with a million keys costs
+// The tree as numbered rows. Only open directories are measured: a closed directory with a million keys costs
 // nothing.
 
 import type { ByteString } from '../../base/bytes/byte-string.js';

@@ -18,8 +18,8 @@ export type RunEffect<Effect, Event, Services> = (
 ) => void;
 
 /**
- * Names the slot of each type of effect that replaces an earlier one. Effects that share a slot replace each
- * other: once the next one runs, the runtime drops all further events of the earlier ones.
+ * Names the slot of each type of effect that replaces an earlier effect. Effects that share a slot replace
+ * each other: once the next effect runs, the runtime drops all further events of the earlier effects.
  */
 export type EffectSlots<Effect extends { readonly type: string }> = {
   readonly [Type in Effect['type']]?: string;

@@ -1,13 +1,14 @@
 import { byteSize } from '../../base/text/quantities.js';
 
 /**
- * Most bytes that terminals accept for the clipboard. The limit of xterm is 100,000 characters of base64.
+ * The maximum number of bytes that terminals accept for the clipboard. The limit of xterm is 100,000
+ * characters of base64.
  */
 export const clipboardBytesMax = 74_994;
 
 /**
  * Says why a text is not copied. It is never cut, because half a value in the clipboard looks like a whole
- * one.
+ * value.
  * @param isMore true if `bytes` does not count all of the text.
  */
 export function explainCopyLimit(bytes: number, isMore = false): string {

@@ -3,7 +3,7 @@ import type { Intent } from '../state/intent.js';
 import { storedValue, type ValueState } from './state.js';
 
 /**
- * Returns the shown key if it is one that may be gone: a past moment is shown, or the key does not exist. Undefined
+ * Returns the shown key if it may be gone: a past moment is shown, or the key does not exist. Undefined
  * when `u` can write an earlier value itself, which it does for keys that Kubernetes does not keep.
  */
 export function findLostKey(state: ValueState): Extract<Intent, { type: 'undelete-wanted' }> | undefined {

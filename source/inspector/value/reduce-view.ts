@@ -39,8 +39,8 @@ type ViewEvent = Extract<
 >;
 
 /**
- * The view of another key: only the format that the user chose and the layout of the pane stay. Without a choice the
- * format is the offered one.
+ * The view of another key: only the format that the user chose and the layout of the pane stay. Without a
+ * choice the format is the offered format.
  */
 export function resetView(view: ValueView, offered: ValueFormat | undefined): ValueView {
   const { viewport, paneRows } = view;

@@ -28,7 +28,7 @@ export type UsageSpan = CountedSpan | UncountedSpan;
  */
 const listedShareMin = 0.002;
 const depthMax = 6;
-/** After this many keys were listed, a directory is listed only if its first key is in another one. */
+/** After this many keys were listed, a directory is listed only if its first key is in a subdirectory. */
 const leavesInAll = 10_000;
 /** Smaller directories are not worth a listing. */
 const listedKeysMin = 4;

@@ -37,7 +37,7 @@ const valuesLeast = 6;
 const valuesMost = 48;
 /**
  * With at most this many keys all values are read. A sample would read nearly as many, and could miss large
- * ones.
+ * values.
  */
 const readWholeMax = 300;
 /** Groups and values of each for a rough estimate. */

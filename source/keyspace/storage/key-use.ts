@@ -47,7 +47,7 @@ function countUses(kind: KindStorage, key: ConfiguredKey): number {
 }
 
 /**
- * Lists the configured keys and those that values name, with all that needs them.
+ * Lists the configured keys and the keys that values name, with everything that needs them.
  * @param backups undefined when no place of backups is known
  */
 export function listKeyUses(

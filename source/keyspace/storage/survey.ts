@@ -35,8 +35,8 @@ interface KindReading {
 }
 
 /**
- * Reads and judges the values of a registry, page by page. The next page is always of the kind that has cost least
- * so far: small kinds are read whole, and the large ones share the rest of the budget evenly.
+ * Reads and judges the values of a registry, page by page. The next page is always of the kind that has cost
+ * least so far: small kinds are read whole, and the large kinds share the rest of the budget evenly.
  * @param known values that the caller has read; they are not requested again
  */
 export async function surveyStorage(

@@ -233,7 +233,7 @@ const numberDigits = '0123456789';
 const hexDigits = `${numberDigits}abcdef`;
 const anyDigits = `${hexDigits}ghijklmnopqrstuvwxyz`;
 
-/** Finds the digits of a name: decimal for a number, or hexadecimal for a hash. */
+/** Finds the digits that a name counts with, which differ between a number and a hash. */
 function findDigits(path: ByteString, nameStart: number): Digits {
   const name = path.slice(nameStart);
   if (!isHash(name)) {

@@ -3,7 +3,7 @@ import type { LoggedChange } from './log-entry.js';
 
 /**
  * Returns the value that best identifies the object of a key: the new value, or for a deletion the previous
- * one.
+ * value.
  */
 export function findIdentifyingValue({ type, head, before }: LoggedChange): Uint8Array | undefined {
   return type === 'deleted' ? before : head;

@@ -11,8 +11,8 @@ const keepWhole = (value: Uint8Array | undefined, wholeMax: number): Uint8Array 
 
 /**
  * Turns an event into an entry of the log; undefined for an event without a key, which no server sends.
- * Values of more than `wholeMax` bytes are not kept. The others are views of the event's bytes, which keep the
- * whole message in memory: copy those that stay.
+ * Values of more than `wholeMax` bytes are not kept. The others are views of the event's bytes, which keep
+ * the whole message in memory: copy any value that you keep.
  */
 export function toLoggedChange(event: Event, atMs: number, wholeMax: number): LoggedChange | undefined {
   const { kv, prevKv } = event;

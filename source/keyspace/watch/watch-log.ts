@@ -31,8 +31,8 @@ export interface WatchLogView {
   /** Returns an entry; undefined if it is not kept. */
   at(number: number): LogEntry | undefined;
   /**
-   * Returns an entry whose values are only valid until the log gets another one. `at` copies them, which takes
-   * several times as long.
+   * Returns an entry whose values are only valid until the log gets another entry. `at` copies them, which
+   * takes several times as long.
    */
   peek(number: number): LogEntry | undefined;
   /** Returns the noise rule that an entry matches, without reading the rest of it. */

@@ -156,7 +156,7 @@ function nameItems(before: readonly KubeTree[], after: readonly KubeTree[]): rea
 }
 
 /**
- * Finds the differences between two trees, in the order of the older one. By default, the items of a list of
+ * Finds the differences between two trees, in the order of the older tree. By default, the items of a list of
  * objects are matched by name, type or another merge key, so one more container is one change, and lists of
  * scalars are compared as a whole. Equal trees can come from different bytes.
  */

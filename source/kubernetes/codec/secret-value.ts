@@ -62,8 +62,9 @@ export function isKubernetesSecret(key: string, value: Uint8Array | undefined): 
 }
 
 /**
- * True for values that are shown only on request: those of `isKubernetesSecret`, also if they are compressed, and
- * private keys. `value` may be the beginning of a larger one, and is undefined when there is none.
+ * True for values that are shown only on request: values for which `isKubernetesSecret` is true, even if they
+ * are compressed, and private keys. `value` may be the beginning of a larger value, and is undefined when
+ * there is none.
  */
 export function isSecretValue(key: string, value: Uint8Array | undefined): boolean {
   if (isKubernetesSecret(key, value) || (value !== undefined && hasPrivateKey(value))) {

@@ -7,7 +7,7 @@ import { RegistryProbe } from './registry-probe.js';
 /**
  * Returns the first of these roots below which an API server keeps its objects. It costs a key for each root.
  * Rejects with an EtcdError.
- * @param revision the current one when it is 0
+ * @param revision 0 for the current revision
  */
 export async function findObjectsRoot(
   client: Pick<EtcdClient, 'kv'>,

@@ -25,8 +25,8 @@ const records: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Kinds of which a controller makes new ones that are as good. Others that it owns may hold data which it cannot
- * make again, such as a generated password.
+ * Kinds whose objects a controller can replace with equivalent new objects. Other objects that it owns may
+ * hold data which it cannot make again, such as a generated password.
  */
 const replaceable: ReadonlySet<string> = new Set([
   '/pods',

@@ -18,8 +18,8 @@ export function findProblem(served: KubeMap): string | undefined {
 }
 
 /**
- * An object as an API server serves it. One that is encrypted or damaged is served with its name and the reason, so
- * that it does not hide all others, as it does with a real API server.
+ * An object as an API server serves it. An object that is encrypted or damaged is served with its name and
+ * the reason, so that it does not hide all others, as it does with a real API server.
  */
 export function readObject(
   kind: ObjectKind,

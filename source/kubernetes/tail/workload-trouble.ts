@@ -8,7 +8,7 @@ import type { WorkloadFacts } from './workload-facts.js';
 
 /**
  * @param cronJob the owner of a Job
- * @param pods the number of those that have not ended
+ * @param pods the number of pods that have not ended
  */
 export function findWorkloadTrouble(
   facts: WorkloadFacts,

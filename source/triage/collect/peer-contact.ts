@@ -20,7 +20,7 @@ const contactAgeMaxMs = 5_000;
 const startingMs = 10_000;
 
 /**
- * Adds `contact` to those members. One without a connection counts as unreachable.
+ * Adds `contact` to these members. A member without a connection counts as unreachable.
  * @param configured the responses at the endpoints that no member advertises
  */
 export async function addPeerContact(

@@ -14,9 +14,9 @@ export interface LatencyPorts {
 const intervalMs = 50;
 
 /**
- * Sends a Status request to every responding member every 50 ms. A round does not wait for the one before it:
- * that would skip the time in which a member stalls (coordinated omission). Returns nothing for a single member,
- * because there is no other one to compare it with.
+ * Sends a Status request to every responding member every 50 ms. A round does not wait for the previous
+ * round: that would skip the time in which a member stalls (coordinated omission). Returns nothing for a
+ * single member, because there is no other member to compare it with.
  */
 export async function probeLatency(
   ports: LatencyPorts,

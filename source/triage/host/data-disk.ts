@@ -9,7 +9,7 @@ import { waitAtMost } from './wait-at-most.js';
 type MemberFiles = Pick<HostEtcd, 'dataDirectory' | 'walDirectory'> & Partial<Pick<HostEtcd, 'user'>>;
 
 /**
- * Reads the file systems of a member's database and log, that of the database first. Never rejects.
+ * Reads the file systems of a member's database and WAL, the database's first. Never rejects.
  * @returns no disk when the data directory is missing or not known
  */
 export function readDisks(host: HostFiles, etcd: MemberFiles): Promise<ProbeResult<readonly DiskEvidence[]>> {

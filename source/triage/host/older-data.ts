@@ -35,8 +35,8 @@ interface Search {
 }
 
 /**
- * Finds data directories on this host that have later revisions than `revision`, the newest first. A few pages of each
- * are read. Those that this user may not read are left out.
+ * Finds data directories on this host that have later revisions than `revision`, the newest first. A few
+ * pages of each are read. Directories that this user may not read are left out.
  */
 export async function findOlderData(
   host: HostFiles,

@@ -1,6 +1,6 @@
 /**
- * Encodes responses of the KV service as protobuf. Stored key-values are copied as bytes; the generated codecs
- * would have to decode them first. Field numbers are those of proto/rpc.proto.
+ * Encodes responses of the KV service as protobuf. Stored key-values are copied as bytes; the generated
+ * codecs would have to decode them first. Field numbers come from proto/rpc.proto.
  */
 
 import { emptyBytes, newWriter, write64 } from '../../../../proto/wire.js';
@@ -140,8 +140,8 @@ function encodeField(field: number, parts: readonly Uint8Array[]): Uint8Array {
 }
 
 /**
- * Returns the header field for the ranges of a transaction. It keeps the last one, because nearly all ranges
- * have the same revision.
+ * Returns the header field for the ranges of a transaction. It keeps the last header, because nearly all
+ * ranges have the same revision.
  */
 function rangeHeads(): HeaderEncoder {
   let last = { revision: -1, head: encodeHeader(emptyBytes) };

@@ -36,7 +36,7 @@ export function checkDeleteRange(request: DeleteRangeRequest): void {
 }
 
 /**
- * @param maxOperations limit for this transaction. A transaction nested in it may use what this one leaves.
+ * @param maxOperations limit for this transaction. A transaction nested in it may use the remainder.
  */
 export function checkTxn(request: TxnRequest, maxOperations: number): void {
   const used = Math.max(request.compare.length, request.success.length, request.failure.length);

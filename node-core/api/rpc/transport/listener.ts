@@ -164,7 +164,7 @@ class PortListener implements Listener {
   }
 
   /**
-   * Records an open stream. One that the client starts during a shutdown is ended at once, because it
+   * Records an open stream. A stream that the client starts during a shutdown is ended at once, because it
    * would delay the shutdown.
    */
   #track(call: GrpcStream): void {

@@ -29,8 +29,8 @@ const effortPerByte = 8;
 const typeTag = 0x08;
 
 /**
- * Each checksum continues the one before it. So after damage, a record counts once it continues the checksum that is
- * stored in the frame before it, whose own data may be damaged.
+ * Each checksum continues the previous checksum. So after damage, a record counts once it continues the
+ * checksum that is stored in the frame before it, whose own data may be damaged.
  */
 export function findRecords(bytes: Uint8Array, visitor: RecordVisitor): RecordsEnd {
   const frames = new Frames(bytes);

@@ -21,8 +21,8 @@ const alarmNames: ReadonlyMap<number, string> = new Map([
 ]);
 
 /**
- * Returns the marks from `fromIndex` to `toIndex`, ascending. It reads only the rare entries, but all of them, because
- * earlier ones decide whether a request has changed anything.
+ * Returns the marks from `fromIndex` to `toIndex`, ascending. It reads only the rare entries, but all of
+ * them, because earlier entries decide whether a request has changed anything.
  * @throws LogChangedError
  */
 export function findMarks(log: CommittedLog, fromIndex: number, toIndex: number): LogMark[] {

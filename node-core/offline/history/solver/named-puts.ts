@@ -1,7 +1,8 @@
 /**
- * Takes the guard of an API server for the revision of a put of its key, even if the guard lost: its storage compares only
- * with revisions that it has read from that key. Another client may compare with any number. So may a cache from before
- * a restore, so the log must also show many guards that won, and none that was invented.
+ * Takes the guard of an API server for the revision of a put of its key, even if the guard lost: its storage
+ * compares only with revisions that it has read from that key. Another client may compare with any number. So
+ * may a cache from before a restore, so the WAL must also show many guards that won, and none that was
+ * invented.
  */
 
 import { fromBytes } from '../../../formats/schema/byte-string.js';

@@ -24,9 +24,9 @@ export class Trials {
   }
 
   /**
-   * Tries both outcomes of each undecided step, newest first, because each proof helps the older ones. No step may be
-   * waiting to be settled.
-   * @returns true if one was decided
+   * Tries both outcomes of each undecided step, newest first, because each proof helps the older steps. No
+   * step may be waiting to be settled.
+   * @returns true if a step was decided
    */
   *run(fromStep: number): Steps<boolean> {
     const facts = this.#facts;

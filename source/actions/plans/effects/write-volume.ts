@@ -32,7 +32,7 @@ function measureRecord(keyAndValueBytes: number): number {
 
 /**
  * Measures a put, or a deletion, which stores a record without a value.
- * @param requestBytes by default, that of a guarded write, which names its key three times
+ * @param requestBytes by default, the size of a guarded write, which names its key three times
  */
 export const measureWrite = (
   key: Uint8Array | string,

@@ -1,9 +1,9 @@
 const isFixed = (word: string): boolean => /^[a-z]/u.test(word);
 
 /**
- * Returns the operands that can follow those `given`. `operands` is the text of the help: `KEY [RANGE_END]`,
- * `[MEMBER...]` or `save FILE | status FILE`. Words in lower case stand for themselves, others for a kind of
- * value.
+ * Returns the operands that can follow the `given` operands. `operands` is the text of the help: `KEY
+ * [RANGE_END]`, `[MEMBER...]` or `save FILE | status FILE`. Words in lower case stand for themselves, others
+ * for a kind of value.
  */
 export function nextOperands(operands: string, given: readonly string[]): readonly string[] {
   const forms = operands.replace(/^\[(.* \| .*)\]$/su, '$1').split(' | ');

@@ -1,7 +1,7 @@
 /**
  * Completion scripts. At each Tab the shell runs the program, which prints one suggestion a line. `:files`
- * and `:directories` ask the shell to list those itself. The typed line goes through the environment, because
- * other users can read arguments.
+ * and `:directories` ask the shell to list files or directories itself. The typed line goes through the
+ * environment, because other users can read arguments.
  */
 const bash = `# Tab completion of etcdscope for bash. To load it: source <(etcdscope completion bash)
 _etcdscope() {

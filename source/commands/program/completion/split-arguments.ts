@@ -2,7 +2,7 @@
 const piece = /'([^']*)'?|"((?:\\.|[^"\\])*)"?|\\(.?)|([^\s'"\\]+)|(\s+)/gsu;
 
 /**
- * Splits a command line into words as a shell does, but without expansion. The last word is the one at the
+ * Splits a command line into words as a shell does, but without expansion. The last word is the word at the
  * cursor: it is empty after a blank, and its quote may still be open.
  */
 export function splitWords(line: string): readonly string[] {

@@ -3,8 +3,8 @@
 import { findYamlValue, itemsOf, textOf, type YamlValue } from './yaml/yaml-value.js';
 
 /**
- * The kubelet keeps the pods of its directory in a map by namespace and name, which it fills again every 20 s. So of
- * several valid manifests the last one wins (kubelet: pkg/kubelet/config/file.go).
+ * The kubelet keeps the pods of its directory in a map by namespace and name, which it fills again every 20
+ * s. So of several valid manifests the last manifest wins (kubelet: pkg/kubelet/config/file.go).
  */
 export function identifyPod(manifest: YamlValue): string | undefined {
   const [name, namespace = 'default'] = ['name', 'namespace'].map((key) =>

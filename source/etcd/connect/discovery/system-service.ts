@@ -27,7 +27,7 @@ export interface SystemService {
 }
 
 /**
- * The directories of units, the most important first. A unit hides those with the same name in later
+ * The directories of units, the most important first. A unit hides units with the same name in later
  * directories.
  */
 const unitDirectories = [

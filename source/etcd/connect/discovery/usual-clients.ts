@@ -16,8 +16,8 @@ const usualNames = [
 ];
 
 /**
- * Finds client certificates when no file names one: etcdctl's, those next to the server's, and the API
- * server's.
+ * Finds client certificates when no file names any: etcdctl's, the certificates next to the server's, and the
+ * API server's.
  */
 export async function findUsualClients(
   host: HostFiles,

@@ -70,7 +70,7 @@ export function describeRancherRecovery(installation: RancherInstallation, lost:
 
 /**
  * Succeeds only on the member's own host. A reset and a join both give the member a new name, so the commands
- * after this one do nothing when they are typed again.
+ * after this check do nothing when they are typed again.
  */
 const checkMember = ({ db }: Rancher, { name }: MemberAddress): readonly string[] =>
   name === '' ? [] : [`grep -qxF -e ${toWord(name)} ${toWord(`${db}/etcd/name`)}`];

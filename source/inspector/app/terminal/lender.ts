@@ -76,7 +76,7 @@ export class TerminalLender {
 
   /**
    * True for an interrupt that was meant for the program that has the terminal, or just had it. Ctrl+C
-   * reaches that program and this one.
+   * reaches that program and the inspector.
    */
   isForBorrower(interruption: Interruption): boolean {
     const hadTerminal = this.#isAway || performance.now() - this.#returnedMs < lateInterruptMs;

@@ -78,8 +78,8 @@ function statusDetails(status: MemberStatus): readonly Detail[] {
 }
 
 /**
- * Returns the alarms of this member, and those that belong to no member. Each member reports the alarms of
- * all.
+ * Returns the alarms of this member, and the alarms that belong to no member. Each member reports the alarms
+ * of all.
  */
 function ownAlarms({ alarms, memberId }: MemberStatus): string {
   const own = alarms.filter((each) => isAboutMember(each, memberId));

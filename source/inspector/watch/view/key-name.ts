@@ -15,7 +15,7 @@ function endsOf(key: ByteString): ByteString {
 
 /**
  * Draws a key in exactly `width` cells: `pods default/web-1` for objects of Kubernetes, else the key itself.
- * `value` is that of `keyName`.
+ * `value` is as in `keyName`.
  */
 export function nameSpans(key: ByteString, width: number, value?: Uint8Array): readonly Span[] {
   const { resource, name } = keyName(endsOf(key), value);

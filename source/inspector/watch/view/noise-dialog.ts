@@ -38,7 +38,7 @@ export function noiseTitle(state: WatchState): Row {
 
 /**
  * Draws every rule: whether it folds, and how many changes it had since the log began. Below them is the
- * reason for the selected one.
+ * reason for the selected rule.
  */
 export function noiseLines(state: WatchState, dialog: NoiseDialog, { columns }: PaneSize): readonly Row[] {
   const head: Row = [span(`      ${fit('FOLD', nameWidth)}${fitRight('CHANGES', countWidth)}`, 'dim')];

@@ -20,8 +20,8 @@ export interface PastSpan {
 const pageKeys = 200;
 
 /**
- * Finds what the log lacks of some keys, for a reader that must say so before its first key. Undefined while etcd has
- * the revision. Rejects as a read of the keys does.
+ * Finds what the WAL lacks of some keys, for a reader that must say so before its first key. Undefined while
+ * etcd has the revision. Rejects as a read of the keys does.
  */
 export async function readGaps(
   storedClient: EtcdClient,

@@ -51,8 +51,8 @@ export const removalCommand = (id: bigint): EtcdscopeCommand =>
   etcdscopeCommand('member', 'remove', hexId(id));
 
 /**
- * Removes a lost member, adds a new one, shows how to start it, waits for it and promotes it. A member whose
- * name is unknown can only be removed.
+ * Removes a lost member, adds a new member, shows how to start it, waits for it and promotes it. A member
+ * whose name is unknown can only be removed.
  */
 export const replacementCommand = ({ id = 0n, name, peerUrls }: MemberEvidence): EtcdscopeCommand =>
   name === '' || peerUrls.length === 0

@@ -9,7 +9,7 @@ export class YamlError extends ExpectedError {
 
 /**
  * Parses the first document that is not empty, as etcd and the kubelet do. Scalars stay text. When a key is
- * repeated, the last one counts, as for them. Takes linear time.
+ * repeated, its last value counts, as it does for them. Takes linear time.
  * @throws YamlError
  */
 export function parseYaml(text: string): YamlValue {
