@@ -2,9 +2,9 @@
 const renewAfterDeletions = 256;
 
 /**
- * A map for requests in flight, in the order of insertion. Each table that a `Map` of V8 has outgrown keeps its
- * values, and points to the next table. Once one table is in the old generation, all later ones survive each scavenge,
- * and so does every finished request. A new `Map` now and then breaks that chain.
+ * A map for requests in flight, in the order of insertion. Each table that a `Map` of V8 has outgrown keeps
+ * its values, and points to the next table. Once one table is in the old generation, all later tables survive
+ * each scavenge, and so does every finished request. A new `Map` now and then breaks that chain.
  */
 export class InFlightMap<Key, Value> {
   #entries = new Map<Key, Value>();

@@ -7,7 +7,7 @@ import type { PeerProgress } from './types.js';
 /**
  * The leader's view of one member's log, which decides how it sends to that member.
  * - `probe`: the leader guesses where the logs match. It sends one append at a time, and waits for its response
- *   or that of a heartbeat.
+ *   or a heartbeat's response.
  * - `replicate`: the logs match. Appends are sent ahead of the responses, up to the window.
  * - `snapshot`: the member needs compacted entries. Nothing is sent until the snapshot has arrived.
  * Invariant: match < next. Entries between them are on the way.

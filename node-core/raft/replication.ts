@@ -8,7 +8,7 @@ import type { NodeId } from './types.js';
 
 /**
  * Sends each peer the entries and the commit index that it lacks. This happens once per Ready, so that all
- * that has come up since the last one shares messages.
+ * that has come up since the last Ready shares messages.
  */
 export function sendDueAppends(raft: Raft, leadership: Leadership): void {
   if (!leadership.appendsDue) {

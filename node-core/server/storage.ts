@@ -25,7 +25,7 @@ export interface StorageOptions {
   readonly dataDirectory: string;
   readonly founder: Founder;
   /**
-   * Path of the log, if it is not in the data directory. It must exist, and the caller must hold its lock.
+   * Path of the WAL, if it is not in the data directory. It must exist, and the caller must hold its lock.
    */
   readonly walDirectory?: string | undefined;
   /** Opens the databases. The default is LMDB, which is always on the real disk. */

@@ -6,8 +6,8 @@ import type { ServerStream } from './stream.js';
 const remembered = 10_000;
 
 /**
- * The streams of a connection: the open ones, and the ids that are needed to judge frames for closed ones
- * (RFC 9113 §5.1).
+ * The streams of a connection: the open streams, and the ids that are needed to judge frames for closed
+ * streams (RFC 9113 §5.1).
  */
 export class StreamTable {
   readonly #open = new InFlightMap<number, ServerStream>();

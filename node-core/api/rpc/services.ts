@@ -46,7 +46,7 @@ function waitForMember(member: Member, context: CallContext): Promise<void> | un
 }
 
 /**
- * Refuses calls instead of serving them stale data: those with the metadata `hasleader` while this member
+ * Refuses calls instead of serving them stale data: calls with the metadata `hasleader` while this member
  * has no leader, and most calls to a learner.
  */
 function refuseWhileBehind(member: Member, path: string, handler: MethodHandler): MethodHandler {

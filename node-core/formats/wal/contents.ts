@@ -27,8 +27,8 @@ export class ContentsBuilder {
   #runPlace: RecordPosition = { path: '', offset: 0 };
   #lastIndex = 0;
   /**
-   * A snapshot from a leader that replaces this log, because the log holds another entry at its index. It counts
-   * once a hard state says that its index was committed.
+   * A snapshot from a leader that replaces this WAL, because the WAL holds another entry at its index. It
+   * counts once a hard state says that its index was committed.
    */
   #replacement: walpb.Snapshot | undefined;
   readonly #firstPath: string;
@@ -117,7 +117,7 @@ export class ContentsBuilder {
   }
 
   /**
-   * Returns the log from the newest snapshot record at or before `after`, or from the oldest one without
+   * Returns the WAL from the newest snapshot record at or before `after`, or from the oldest record without
    * `after`. As in etcd, a snapshot record counts only if its index was committed.
    * @throws WalSnapshotMissingError, WalCorruptError
    */

@@ -67,7 +67,7 @@ export class WalWriteError extends ExpectedError {
 }
 
 /**
- * A sync failed. The content of the disk is unknown, and a second sync would not reveal it, so the log
+ * A sync failed. The content of the disk is unknown, and a second sync would not reveal it, so the WAL
  * accepts no more writes until it is opened again.
  */
 export class WalBrokenError extends ExpectedError {

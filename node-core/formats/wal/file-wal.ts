@@ -171,7 +171,7 @@ export class FileWal implements Wal {
   }
 
   /**
-   * Rejects the batch and all calls that wait. Those calls assume that the batch is in the log, so they fail,
+   * Rejects the batch and all calls that wait. Those calls assume that the batch is in the WAL, so they fail,
    * too.
    */
   #rejectAll(batch: readonly Waiting[], error: Error): void {
@@ -239,8 +239,8 @@ export class FileWal implements Wal {
   }
 
   /**
-   * Begins the next segment. If the disk has no space for it, the log continues in the current one, beyond its
-   * size, and retries a little later. `save` reports a disk that is full.
+   * Begins the next segment. If the disk has no space for it, the WAL continues in the current segment,
+   * beyond its size, and retries a little later. `save` reports a disk that is full.
    */
   async #cut(): Promise<void> {
     const name = segmentName((this.#segments.at(-1)?.seq ?? -1) + 1, this.#state.lastIndex + 1);

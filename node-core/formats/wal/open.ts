@@ -16,8 +16,8 @@ import type { Wal, WalContents, WalOptions } from './types.js';
 const zeros = new Uint8Array(1 << 20);
 
 /**
- * Creates a log that holds the metadata and a snapshot record at index 0. The log and its directory are
- * durable when this resolves. An interrupted call leaves no log.
+ * Creates a WAL that holds the metadata and a snapshot record at index 0. The WAL and its directory are
+ * durable when this resolves. An interrupted call leaves no WAL.
  * @param metadata encoded `etcdserverpb.Metadata`
  * @throws WalExistsError, WalWriteError
  */
@@ -54,8 +54,8 @@ export async function createWal(
 }
 
 /**
- * Opens a log for appending and returns its content from the newest snapshot record at or before `after`, or
- * from the oldest one without `after`. A torn end is cleared, durably, before the log accepts writes.
+ * Opens a WAL for appending and returns its content from the newest snapshot record at or before `after`, or
+ * from the oldest record without `after`. A torn end is cleared, durably, before the WAL accepts writes.
  * @throws WalNotFoundError, WalCorruptError, WalSnapshotMissingError, WalWriteError
  */
 export async function openWal(

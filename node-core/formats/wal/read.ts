@@ -18,7 +18,7 @@ export interface ReadLog {
 }
 
 /**
- * Reads a log without changing it. A server may be appending to it meanwhile.
+ * Reads a WAL without changing it. A server may be appending to it meanwhile.
  * @param after as for `openWal`
  * @param firstIndex skips the segments that end before this entry
  * @throws WalNotFoundError, WalCorruptError, WalSnapshotMissingError

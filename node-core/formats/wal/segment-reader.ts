@@ -187,7 +187,7 @@ class SegmentReader {
   }
 
   /**
-   * Ends the log before a torn record.
+   * Ends the WAL before a torn record.
    * @throws WalCorruptError when the record is damaged in another way, or the segment is not the newest
    */
   #giveUp(header: FrameHeader, frame: Uint8Array, damage: string): void {

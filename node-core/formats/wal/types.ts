@@ -7,11 +7,11 @@ import type * as walpb from '../../../proto/generated/walpb.js';
 export interface Wal {
   /**
    * Appends entries, then the hard state, and syncs when `mustSync` is true. Calls made during a sync share
-   * the next one. Resolves when everything is durable or, without `mustSync`, written. An entry whose index
+   * the next sync. Resolves when everything is durable or, without `mustSync`, written. An entry whose index
    * exists already replaces that entry and all after it.
    * @throws WalWriteError when the disk refused the write. This call and all that wait are dropped, and the
-   *   log can still be used.
-   * @throws WalBrokenError when the log cannot be used any more
+   *   WAL can still be used.
+   * @throws WalBrokenError when the WAL cannot be used any more
    */
   save(
     hardState: raftpb.HardState | undefined,
@@ -38,7 +38,8 @@ export interface WalContents {
   /** The snapshot record before `entries`. Its index may be lower than the requested index. */
   readonly start: walpb.Snapshot;
   /**
-   * Entries after `start`, in index order and without a gap. For an index written twice, the last one counts.
+   * Entries after `start`, in index order and without a gap. For an index written twice, the last entry
+   * counts.
    */
   readonly entries: readonly raftpb.Entry[];
   /** Every snapshot record at or before the last commit, oldest first. */

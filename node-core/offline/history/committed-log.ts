@@ -8,8 +8,8 @@ export interface EntryId {
 }
 
 /**
- * The committed entries of a member's log, which is read without locks while etcd appends, cuts and purges it. The
- * entries from `firstIndex` to `lastIndex` follow each other without a gap, and never change.
+ * The committed entries of a member's WAL, which is read without locks while etcd appends, cuts and purges
+ * it. The entries from `firstIndex` to `lastIndex` follow each other without a gap, and never change.
  */
 export interface CommittedLog {
   readonly identity: MemberIdentity;
@@ -33,9 +33,10 @@ export interface CommittedLog {
   /** Scans the next older file. Returns false at the oldest, and at a gap or damage that older entries cannot bridge. */
   extendBack(): boolean;
   /**
-   * Scans what etcd has committed since the last call. Returns false, then and ever after, if a scanned file was purged
-   * or replaced, or if the new entries do not continue the others: the log must be opened again.
-   * @param applied the last entry that a member has applied. The files learn of a commit only with the next write.
+   * Scans what etcd has committed since the last call. Returns false, then and ever after, if a scanned file
+   * was purged or replaced, or if the new entries do not continue the others: the WAL must be opened again.
+   * @param applied the last entry that a member has applied. The files learn of a commit only with the next
+   * write.
    */
   follow(applied?: EntryId): boolean;
   /**

@@ -156,15 +156,16 @@ export type LogMark = {
 );
 
 /**
- * Each call reads as much of the log as it needs, newest first, and what etcd has appended since the last call.
- * Calls reject with an ExpectedError if the log cannot be read, or belongs to another cluster.
+ * Each call reads as much of the WAL as it needs, newest first, and what etcd has appended since the last
+ * call. Calls reject with an ExpectedError if the WAL cannot be read, or belongs to another cluster.
  */
 export interface LogHistory {
   /** Reads back to a revision, or to the beginning of the WAL if that comes first. 0 reads all of it. */
   reach(revision: number, options?: ReadOptions): Promise<Reach>;
   /**
-   * Responds as etcd would have before its compaction, in ascending order of keys. Keys without a known value are only
-   * in counts and in `keysOnly` responses; undecided keys are in none. Undefined if the log does not reach that far.
+   * Responds as etcd would have before its compaction, in ascending order of keys. Keys without a known value
+   * are only in counts and in `keysOnly` responses; undecided keys are in none. Undefined if the WAL does not
+   * reach that far.
    */
   range(request: PastRangeRequest, options?: ReadOptions): Promise<PastRange | undefined>;
   /** Revisions before the WAL's reach are a hole. */

@@ -114,8 +114,8 @@ export class Moment {
   }
 
   /**
-   * Reads until the limit is reached. The keys without a value are those before the last key of the page, so that a
-   * scan meets each of them once.
+   * Reads until the limit is reached. The keys without a value are limited to the keys before the last key of
+   * the page, so that a scan meets each of them once.
    */
   async #readPage(
     request: RangeRequest,

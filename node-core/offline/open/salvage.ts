@@ -15,7 +15,7 @@ export interface SalvageOptions {
 /**
  * - `proven`: the key has the value of its last write up to `lastEntry`, and a checksum covers that value.
  * - `unverified`: no file shows a later write, but only a record without a checksum has the value.
- * - `stale`: it may have been changed or deleted since it had this value. If only the log has the value, the files may
+ * - `stale`: it may have been changed or deleted since it had this value. If only the WAL has the value, the files may
  *   not show whether etcd accepted that write.
  * - `lost`: it is known to have existed, and its value is gone.
  * - `guessed`: only an unreachable page has it.

@@ -28,10 +28,10 @@ export interface TakenOver {
 }
 
 /**
- * Makes this server's backend from the data of a stopped etcd: its database, and what only its log has. The member
- * keeps its ids. Other members leave the cluster by entries in the log, as with etcd's --force-new-cluster. etcd's
- * database stays as it is, and its log only grows, so that etcd can still start there.
- * The caller must hold the locks, and have the consent of the operator.
+ * Makes this server's backend from the data of a stopped etcd: its database, and what only its WAL has. The
+ * member keeps its ids. Other members leave the cluster by entries in the WAL, as with etcd's
+ * --force-new-cluster. etcd's database stays as it is, and its WAL only grows, so that etcd can still start
+ * there. The caller must hold the locks, and have the consent of the operator.
  * @throws TakeOverError and others for data that cannot be used. The directory is as before then.
  */
 export function takeOver(options: TakeOverOptions): Promise<TakenOver> {

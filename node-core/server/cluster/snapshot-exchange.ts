@@ -141,7 +141,7 @@ export class SnapshotExchange {
   }
 
   /**
-   * Lets the log continue from a snapshot. The member's next start adopts the state that belongs to it.
+   * Lets the WAL continue from a snapshot. The member's next start adopts the state that belongs to it.
    * The hard state comes last, because a snapshot record counts only once its index is committed.
    */
   async adopt({ metadata }: Snapshot, hardState: HardState | undefined): Promise<void> {

@@ -24,8 +24,8 @@ export interface AcceptedLog {
 }
 
 /**
- * Finds the accepted part of the log of a stopped member.
- * @param confState members at the start of the log, or later
+ * Finds the accepted part of the WAL of a stopped member.
+ * @param confState members at the start of the WAL, or later
  * @param stored index of the last entry that the member's database has
  */
 export function findAcceptedLog(

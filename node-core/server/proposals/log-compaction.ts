@@ -30,7 +30,7 @@ export interface LogCompactionOptions {
 }
 
 /**
- * Shortens the log once the backend has its entries on disk. It writes a snapshot record, and removes the
+ * Shortens the WAL once the backend has its entries on disk. It writes a snapshot record, and removes the
  * segments with only older entries. A restart reads from the newest snapshot record that the backend has
  * reached.
  */

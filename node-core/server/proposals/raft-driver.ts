@@ -78,9 +78,9 @@ export class RaftDriver {
   #leader = noNode;
   #hardState: HardState;
   /**
-   * The hard state in the log. A commit index alone is not written at once, because a new leader finds it again:
-   * it is written with the next entries, or at the next tick. Undefined after a start, because the log may then
-   * lack the commit index of entries that the backend has.
+   * The hard state in the WAL. A commit index alone is not written at once, because a new leader finds it
+   * again: it is written with the next entries, or at the next tick. Undefined after a start, because the WAL
+   * may then lack the commit index of entries that the backend has.
    */
   #writtenHardState: HardState | undefined;
 

@@ -7,10 +7,10 @@ import { readBoundedFileSync, smallFileBytesMax } from '../../shared/bounded-rea
 import { errorCode } from '../../shared/disk-error.js';
 
 /**
- * The data with which a cluster began: a hash of the restored snapshot, or `founded` for a cluster that began without
- * keys. Members of one cluster have the same. Ids do not show a difference, because etcd computes them from URLs and a
- * token only, and so does the log, which begins with the same entries. Undefined if a real etcd was asked, which does
- * not know it.
+ * The data with which a cluster began: a hash of the restored snapshot, or `founded` for a cluster that began
+ * without keys. Members of one cluster have the same origin. Ids do not show a difference, because etcd
+ * computes them from URLs and a token only, and neither does the log, which begins with the same entries.
+ * Undefined if a real etcd was asked, which does not know it.
  */
 export type DataOrigin = string | undefined;
 

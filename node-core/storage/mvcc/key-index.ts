@@ -56,7 +56,7 @@ export class KeyIndex {
 
   /**
    * Visits, in key order, the puts that set the values of the range's keys as of `revision`. It stops when
-   * `visit` returns false, or after about `most` keys, including those without a value.
+   * `visit` returns false, or after about `most` keys, including keys without a value.
    * @returns the key to continue with; undefined at the end of the range, or after `visit` returned false
    */
   visitPuts(

@@ -118,7 +118,7 @@ export class PackedKeys {
   }
 
   /**
-   * Counts how many bytes from `start` on equal those of `key`, up to `most`. The first `known` bytes are
+   * Counts how many bytes from `start` on equal the bytes of `key`, up to `most`. The first `known` bytes are
    * equal.
    */
   #countShared(key: ByteString, start: number, most: number, known: number): number {

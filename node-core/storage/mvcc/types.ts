@@ -138,7 +138,7 @@ export interface MvccStore extends RangeReader {
    */
   compact(revision: number, entry: AppliedEntry): { readonly done: Promise<void> };
   /**
-   * Computes etcd's HashKV at `revision`; 0 means the current one.
+   * Computes etcd's HashKV at `revision`; 0 means the current revision.
    * @throws CompactedError, FutureRevisionError
    */
   hashKv(revision: number): Promise<Omit<HashKVResponse, 'header'>>;

@@ -138,7 +138,7 @@ export class RevisionTransaction implements WriteTransaction {
   }
 
   /**
-   * Attaches the key to its new lease and detaches it from the previous one. A put without a lease only
+   * Attaches the key to its new lease and detaches it from the previous lease. A put without a lease only
    * detaches it, as a deletion does.
    */
   #moveLease(key: Uint8Array, lease: bigint): void {

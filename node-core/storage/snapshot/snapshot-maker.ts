@@ -47,7 +47,8 @@ export class SnapshotMaker {
   /**
    * Writes the current state to a database file, which the caller must remove.
    * @param inspect reads the state that the file will hold
-   * @param known another format that the receiver can read. If it is that of the backend, nothing is converted.
+   * @param known another format that the receiver can read. If it is the backend's format, nothing is
+   * converted.
    * @throws BackendWriteError, ErrnoException
    */
   async make(

@@ -103,8 +103,8 @@ export class CatchUp {
   }
 
   /**
-   * Returns the watcher whose turn it is. It parks watchers with slow readers, and ends those whose history
-   * is compacted.
+   * Returns the watcher whose turn it is. It parks watchers with slow readers, and ends watchers whose
+   * history is compacted.
    */
   #next(): Watcher | undefined {
     for (const watcher of this.#behind) {

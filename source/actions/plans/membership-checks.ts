@@ -206,8 +206,8 @@ export function checkOtherNewMembers(evidence: ClusterEvidence, planned: NewMemb
 }
 
 /**
- * etcd adds no member while a voting one is not connected to the others. That is a caution, because a member
- * that does not respond here may be connected.
+ * etcd adds no member while a voting member is not connected to the others. That is a caution, because a
+ * member that does not respond here may be connected.
  */
 function checkSilentVoters(evidence: ClusterEvidence): readonly PlanCheck[] {
   const silent = findSilentVoter(evidence);

@@ -3,8 +3,9 @@ import { safeText } from '../../base/text/safe-text.js';
 import type { NewMember, Replacement } from './plan.js';
 
 /**
- * The audit log remembers the names of new members, and which lost ones they replace. After an interruption
- * the cluster does not show that: the lost member is removed, and the new one has no name before it starts.
+ * The audit log remembers the names of new members, and which lost members they replace. After an
+ * interruption the cluster does not show that: the lost member is removed, and the new member has no name
+ * before it starts.
  */
 
 /** A new member in the audit log. */

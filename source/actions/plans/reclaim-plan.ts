@@ -186,7 +186,7 @@ const sameSizePart = 0.9;
 /**
  * True when a member needs a defragmentation without a compaction before it. In a full cluster its free pages
  * do not say so, because a member counts the pages that a compaction freed only at its next write. There a
- * large file is one that was not defragmented yet. `largestBytes` is the largest file of all members.
+ * large file has not been defragmented yet. `largestBytes` is the largest file of all members.
  */
 function isFragmented(responding: RespondingMember, largestBytes: number): boolean {
   const { status } = responding;

@@ -69,7 +69,7 @@ export interface FormerMember {
 }
 
 /**
- * Returns the step that brings a member of the old cluster into the rescued one.
+ * Returns the step that brings a member of the old cluster into the rescued cluster.
  * @param rescuedUrls the peer URLs of the rescued member, which a host without data may not know
  * @param flags the flags of `rejoin` that repeat the operator's choices for the rescue
  */

@@ -35,9 +35,9 @@ export function chooseBases(
 }
 
 /**
- * Lists the backups for the history of a log. The oldest one inside the log is its best base, and the one before that
- * has the values that were at rest when the log began.
- * @param reachMs a wall time from which on the log has all entries. Undefined to choose no costly backup
+ * Lists the backups for the history of a WAL. The oldest backup inside the WAL is its best base, and the
+ * backup before that has the values that were at rest when the WAL began.
+ * @param reachMs a wall time from which on the WAL has all entries. Undefined to choose no costly backup
  */
 export function chooseForHistory(found: FoundBackups, reachMs: number | undefined): readonly string[] {
   return [...listOthers(found), ...chooseAround(found.costly, reachMs)];

@@ -116,8 +116,8 @@ export async function listHostMembers(
 }
 
 /**
- * Adds the members of the connection's cluster to those that this host knows. A context or a variable may lead to any
- * cluster, so its members count only if it is this host's, or if this host knows no cluster.
+ * Adds the members of the connection's cluster to the members that this host knows. A context or a variable
+ * may lead to any cluster, so its members count only if it is this host's, or if this host knows no cluster.
  * @param keepsStrangers true to list the members of another cluster as hints
  */
 export async function listKnownMembers(

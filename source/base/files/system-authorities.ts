@@ -4,7 +4,7 @@ import { readBoundedFileSync, smallFileBytesMax } from '../../../node-core/share
 import { loadTls } from '../lazy-builtins.js';
 
 /**
- * Files in which distributions keep the trusted authorities. etcdctl reads the same ones (Go: crypto/x509).
+ * Files in which distributions keep the trusted authorities. etcdctl reads the same files (Go: crypto/x509).
  */
 const bundleFiles = [
   '/etc/ssl/certs/ca-certificates.crt',
@@ -19,8 +19,8 @@ const certificateDirectories = ['/etc/ssl/certs', '/etc/pki/tls/certs'];
 const certificateBlock = /-----BEGIN CERTIFICATE-----[\s\S]+?-----END CERTIFICATE-----/gu;
 
 /**
- * Reads the authorities to trust when no CA file is given: those of the system, as etcdctl does, and those of
- * `NODE_EXTRA_CA_CERTS`. Node's own list is used only on a system without any.
+ * Reads the authorities to trust when no CA file is given: the system's authorities, as etcdctl does, and the
+ * authorities in `NODE_EXTRA_CA_CERTS`. Node's own list is used only on a system without any.
  */
 export function readSystemAuthorities(
   environment: Readonly<Record<string, string | undefined>> = process.env,

@@ -110,7 +110,7 @@ export function safeText(input: string | Uint8Array): string {
 }
 
 /**
- * Does the same as `safeText`, but no two keys look the same. A backslash in the key itself is doubled, so
+ * Like `safeText`, but no two keys look the same. A backslash in the key itself is doubled, so
  * `\x00` is a zero byte and `\\x00` the four characters.
  */
 export function keyLine(key: Uint8Array): string {

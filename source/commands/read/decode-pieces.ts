@@ -150,8 +150,8 @@ function withoutNotes(bytes: Buffer): Buffer {
 }
 
 /**
- * Reads values in base64, which programs such as jq take out of the JSON of etcdctl: one on each line, or one
- * that is wrapped. undefined for anything else.
+ * Reads values in base64, which programs such as jq take out of the JSON of etcdctl: one value on each line,
+ * or a single wrapped value. undefined for anything else.
  */
 function splitBase64(bytes: Buffer): readonly Piece[] | undefined {
   // These are the first characters of the values that an API server writes.

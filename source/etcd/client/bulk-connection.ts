@@ -79,8 +79,8 @@ const grpcPrefixBytes = 5;
 const windowUpdateBytes = 1024 * 1024;
 
 /**
- * Writes the frames of calls itself, and those of one turn of the event loop at once. It does not decode responses or
- * headers. So it takes about a tenth of the CPU time that grpc-js takes.
+ * Writes the frames of calls itself, and writes all frames of one turn of the event loop at once. It does not
+ * decode responses or headers. So it takes about a tenth of the CPU time that grpc-js takes.
  */
 class Http2Connection implements BulkConnection {
   readonly #socket: Socket;

@@ -17,8 +17,8 @@ export interface Pruning {
 }
 
 /**
- * Compares a new backup with the older ones, and removes those that it replaces. A failure is only a problem, because
- * the new backup is good.
+ * Compares a new backup with the older backups, and removes the backups that it replaces. A failure is only a
+ * problem, because the new backup is good.
  * @param keep undefined to remove nothing
  * @throws the reason of the signal
  */

@@ -16,9 +16,10 @@ const runMax = { entries: 256, bytes: 512 << 10 };
 const overlapRevisions = 16;
 
 /**
- * Reads the members and the oldest and newest changes of a snapshot or of a member's `snap/db`: a megabyte or two. A
- * database has no cluster id, so add one that is known from the file's name or the WAL.
- * @param against an identity with a lower revision that this one will be compared with. It makes the samples overlap
+ * Reads the members and the oldest and newest changes of a snapshot or of a member's `snap/db`: a megabyte or
+ * two. A database has no cluster id, so add an id that is known from the file's name or the WAL.
+ * @param against an identity with a lower revision that this identity will be compared with. It makes the
+ * samples overlap
  * @throws CorruptDatabaseError, and other errors for records that are not etcd's
  */
 export async function readSnapshotIdentity(

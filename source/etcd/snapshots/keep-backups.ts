@@ -30,8 +30,8 @@ export async function readNames(directory: string): Promise<readonly string[]> {
 }
 
 /**
- * Finds earlier backups that have later revisions than this one. Revisions only grow, so the cluster was restored
- * or re-initialized under the same id, and these files have data that it lost.
+ * Finds earlier backups that have later revisions than this backup. Revisions only grow, so the cluster was
+ * restored or re-initialized under the same id, and these files have data that it lost.
  */
 export const findBackupsAhead = (backups: readonly Backup[], saved: BackupFacts): readonly Backup[] =>
   backups.filter((each) => each.clusterId === saved.clusterId && each.revision > saved.revision);

@@ -1,6 +1,7 @@
 /**
- * Decides which backups a new one replaces. After an accident the older ones are all that is left, and cron continues
- * saving. So the signs of an accident are read from the directory at every run, and hold back all backups from before it.
+ * Decides which backups a new backup replaces. After an accident the older backups are all that is left, and
+ * cron continues saving. So the signs of an accident are read from the directory at every run, and hold back
+ * all backups from before it.
  */
 
 import { dayMs, duration, formatCount } from '../../base/text/quantities.js';
@@ -40,8 +41,9 @@ export interface BackupReader {
 }
 
 /**
- * Chooses the backups to remove after `saved` was proved good. Backups of other clusters are neither chosen nor counted.
- * Only those with an earlier time and no later revision are chosen, so two runs never remove each other's backups.
+ * Chooses the backups to remove after `saved` was proved good. Backups of other clusters are neither chosen
+ * nor counted. Only backups with an earlier time and no later revision are chosen, so two runs never remove
+ * each other's backups.
  */
 export async function planRetention(
   backups: readonly Backup[],
@@ -116,8 +118,9 @@ function findFutureBackups(own: readonly Backup[], saved: Backup): Hold | undefi
 }
 
 /**
- * A pause that is longer than the age to keep, and far longer than usual, may be a clock that jumped ahead. The hold
- * ends once the backups after the pause span that age, because the earlier ones are then too old by either clock.
+ * A pause that is longer than the age to keep, and far longer than usual, may be a clock that jumped ahead.
+ * The hold ends once the backups after the pause span that age, because the earlier backups are then too old
+ * by either clock.
  */
 function findTimeJump(
   older: readonly Backup[],
@@ -139,8 +142,8 @@ function findTimeJump(
 }
 
 /**
- * Looks for a backup with more than twice the keys. Each one is read before it is removed. The previous one shows a loss
- * at once, and the oldest one at the runs that follow.
+ * Looks for a backup with more than twice the keys. Each backup is read before it is removed. The previous
+ * backup shows a loss at once, and the oldest backup at the runs that follow.
  */
 async function findLostKeys(
   older: readonly Backup[],

@@ -29,8 +29,9 @@ export const describeNoKubernetes = ({ triage }: AppState): string =>
     : 'No keys of Kubernetes have been read so far.';
 
 /**
- * Returns why nothing can be read from a registry. A copy of some kinds has no sign of an API server, and can still be read.
- * @param directory that of a kind below the root, if only this kind is wanted
+ * Returns why nothing can be read from a registry. A copy of some kinds has no sign of an API server, and can
+ * still be read.
+ * @param directory the directory of a kind below the root, if only this kind is wanted
  */
 export function explainNoRegistry(state: AppState, directory = ''): string | undefined {
   if (hasKubernetes(state)) {

@@ -36,8 +36,8 @@ const labelsWidth = (tabs: readonly Tab[]): number =>
   tabs.reduce((sum, tab) => sum + rowWidth(labelRow(tab)), 0);
 
 /**
- * Shortens names until the tabs fit, first to three letters and then to nothing. Long names go before short ones, and
- * those of tabs with a count go last. Numbers, counts and the name of the active tab stay.
+ * Shortens names until the tabs fit, first to three letters and then to nothing. Long names go before short
+ * names, and the names of tabs with a count go last. Numbers, counts and the name of the active tab stay.
  */
 function fitNames(tabs: readonly Tab[], columns: number): readonly Tab[] {
   const order = [...tabs.entries()]

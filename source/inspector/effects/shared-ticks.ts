@@ -7,8 +7,8 @@ import { Ticker } from './ticker.js';
 /** Shortest time between two updates of the screen that no key press caused, in milliseconds. */
 const tickMs = 100;
 /**
- * The same time in a flood: when a tick brings more changes than a screen has rows. Every frame then replaces the
- * whole log, which nobody can read, and a key press would mostly wait for such a frame.
+ * The time between ticks in a flood: when a tick brings more changes than a screen has rows. Every frame then
+ * replaces the whole log, which nobody can read, and a key press would mostly wait for such a frame.
  */
 const floodTickMs = 250;
 const floodChanges = 60;

@@ -16,8 +16,8 @@ export interface PreviewPorts extends Pick<Services, 'after' | 'signal'> {
 const quietMs = 150;
 
 /**
- * The first listings of a moment from the log. Keys that have ended with a lease since then may need an hour more of
- * the log, so the tree is shown without them, and listed again when those entries are read.
+ * The first listings of a moment from the WAL. Keys that have ended with a lease since then may need an hour
+ * more of the WAL, so the tree is shown without them, and listed again when those entries are read.
  */
 export class TreePreview {
   readonly revision: number;

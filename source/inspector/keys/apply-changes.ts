@@ -7,8 +7,8 @@ import { ChildrenDraft, withChildren } from './children-draft.js';
 import { type Directory, directoryName, type KeyChange, type KeyTree } from './tree.js';
 
 /**
- * Most changes that are kept for children that are not read yet. Beyond it, they are dropped and the listing
- * continues at the present revision.
+ * The maximum number of changes that are kept for children that are not read yet. Beyond it, they are dropped
+ * and the listing continues at the present revision.
  */
 const beyondMax = 20_000;
 

@@ -57,8 +57,8 @@ function knownTotal(
 const noListing = 0;
 
 /**
- * Begins to read a directory. One that was read before is only shown again. While a file is read, a directory shows
- * its early keys.
+ * Begins to read a directory. A directory that was read before is only shown again. While a file is read, a
+ * directory shows its early keys.
  */
 export function openDirectory(
   state: KeysState,
@@ -256,8 +256,8 @@ export function retryFailedDirectories(state: KeysState): KeysStep {
 }
 
 /**
- * Shows directories at once, without a count. It skips those that the root's listing has found or has already
- * passed.
+ * Shows directories at once, without a count. It skips directories that the root's listing has found or has
+ * already passed.
  */
 export function addSeenDirectories(
   state: KeysState,

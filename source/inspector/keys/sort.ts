@@ -95,8 +95,8 @@ function leaseRank(lease: bigint): Rank {
 }
 
 /**
- * The latest revision comes first, or the most changes. Keys of one lease are together; those without come
- * last.
+ * The latest revision comes first, or the most changes. Keys of one lease are together; keys without a lease
+ * come last.
  */
 function rankOf({ leaf, directory }: Child, by: RankedOrder): Rank {
   if (leaf === undefined || directory !== undefined) {

@@ -90,7 +90,8 @@ interface Candidate {
 }
 
 /**
- * Columns with longer texts may be cut to this width, which `CrashLoopBackOff` has. Names may be cut to the other one.
+ * Columns with longer texts may be cut to this width, which `CrashLoopBackOff` has. Names may be cut to the
+ * width below.
  */
 const cutTo = 16;
 const nameCutTo = 24;
@@ -105,14 +106,16 @@ const goodWidths: ReadonlyMap<string | undefined, number> = new Map([
 ]);
 
 /**
- * Events are told by their texts, not by their names. All texts are shown on any terminal, and the last one, the
- * message, gets the room that is left. The namespace is only shown if the message then still has this much more.
+ * Events are identified by their texts, not by their names. All texts are shown on any terminal, and the last
+ * text, the message, gets the room that is left. The namespace is only shown if the message then still has
+ * this much more.
  */
 const textCutTo = 13;
 const messageRoom = 32;
 
 /**
- * With less room than this, the message of an event takes that of its type: a warning has a sign before its row.
+ * With less room than this, the message of an event takes the room of its type: a warning has a sign before
+ * its row.
  */
 const typeRoom = 100;
 
@@ -135,8 +138,8 @@ export interface ColumnSpec {
 }
 
 /**
- * Chooses the columns that fit. Those of `kubectl get` come first, then the wide ones, as long as no text is
- * cut for them. Only the node of a pod is worth a cut.
+ * Chooses the columns that fit. The columns of `kubectl get` come first, then the wide columns, as long as no
+ * text is cut for them. Only the node of a pod is worth a cut.
  */
 export function chooseColumns({ table, widths, showsNamespace, skipped, room }: ColumnSpec): ColumnChoice {
   const nameAt = findNameColumn(table);

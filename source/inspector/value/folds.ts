@@ -145,8 +145,8 @@ function withFold(folds: Folds, head: number, last: number): Folds {
 }
 
 /**
- * Folds the block that begins at a line, or else the one that contains it. If that is folded already, folds
- * the one around it.
+ * Folds the block that begins at a line, or else the block that contains it. If that is folded already, folds
+ * the block around it.
  */
 export function foldBlock(document: TextDocument, folds: Folds, line: number): Folds {
   const isFolded = foldEnd(folds, line) !== undefined;

@@ -15,7 +15,8 @@ const listContents = (state: ValueState): readonly ValueContent[] =>
   state.past === undefined ? [state.live.content] : [state.past.content, state.live.content];
 
 /**
- * Large values to analyse, the shown one first. While the history is shown, newer values of the key can wait.
+ * Large values to analyse, the shown value first. While the history is shown, newer values of the key can
+ * wait.
  */
 function listAwaitedValues(state: ValueState): readonly Uint8Array[] {
   const shown = listContents(state).flatMap((each) => (each.kind === 'preparing' ? [each.stored.value] : []));

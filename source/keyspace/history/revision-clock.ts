@@ -17,7 +17,7 @@ export interface RevisionSample {
 export type RevisionClock = readonly RevisionSample[];
 
 /**
- * Enough for all samples of the last quarter of an hour, at one every two seconds. Older ones are thinned
+ * Enough for all samples of the last quarter of an hour, at one every two seconds. Older samples are thinned
  * out.
  */
 const samplesMax = 512;

@@ -8,8 +8,8 @@ export interface RankedKey {
 }
 
 /**
- * Keeps the best of any number of matches in bounded memory. Among equals it keeps those that were found
- * first.
+ * Keeps the best of any number of matches in bounded memory. Among equals it keeps the matches that were
+ * found first.
  */
 export class BestMatches<Match extends RankedKey> {
   readonly #most: number;

@@ -43,7 +43,7 @@ export async function searchRegistry(
 /**
  * Finds the root of a Kubernetes registry that is not at a usual place, by the first value in each of the
  * largest directories. Costs a count of all keys and a few reads of one key.
- * @param revision undefined: the current one
+ * @param revision undefined: the current revision
  * @param isEvidence a further test of that value; by default the name of a kind below a usual root is enough
  */
 export async function findRegistry(

@@ -32,8 +32,8 @@ const placesMax = 16;
 /** Values to read in one place. Their differences show the error of the estimate. */
 const valuesOfPlace = 3;
 /**
- * Most rounds of dividing places. A place is divided again while it has more than `largePart` of its group's
- * keys.
+ * The maximum number of rounds of dividing places. A place is divided again while it has more than
+ * `largePart` of its group's keys.
  */
 const roundsMax = 3;
 const usualCut = { parts: placesMax, largePart: 0.25 };

@@ -202,7 +202,7 @@ export class UsageSurveyor {
   }
 
   /**
-   * Finds the root of OpenShift's own kinds, which is next to that of Kubernetes. Empty on other clusters.
+   * Finds the root of OpenShift's own kinds, which is next to the Kubernetes root. Empty on other clusters.
    */
   async #findOtherPrefixes(root: ByteString): Promise<readonly ByteString[]> {
     if (this.#query.prefix !== '' || root !== openShiftKubernetesRoot) {

@@ -42,8 +42,8 @@ export class Account {
   }
 
   /**
-   * Probable number of parts for the remaining keys, if those are as large as earlier ones. undefined before
-   * the first.
+   * Probable number of parts for the remaining keys, if these parts are as large as earlier parts. undefined
+   * before the first.
    */
   get expected(): number | undefined {
     return this.#filled === 0 ? undefined : Math.ceil((this.unread * this.#filled) / this.#filledKeys);

@@ -17,7 +17,7 @@ function skipSeparators(key: ByteString, from: number, separator: ByteString): n
 
 /**
  * Returns the child of the directory `prefix` that contains `key`, which must begin with `prefix`. A name is
- * never empty: a separator after another one belongs to the next name, so the children of the root are
+ * never empty: a separator after another separator belongs to the next name, so the children of the root are
  * `/registry/` and `//a/`, not `/`. With an empty separator every key is its own child.
  */
 export function childOf(prefix: ByteString, key: ByteString, separator: ByteString): ChildPath {

@@ -189,7 +189,8 @@ class MessageDecoder implements SpecialContext {
   }
 
   /**
-   * Adds the field at which the cursor stands, and continues to the next one. All occurrences of a field follow each other.
+   * Adds the field at which the cursor stands, and continues to the next field. All occurrences of a field
+   * follow each other.
    * @returns false if there is no next field
    */
   #takeField(

@@ -28,7 +28,7 @@ function referenceOf(tree: KubeTree): OwnerReference {
 }
 
 /**
- * Lists the owners of an object. The controller comes first, because that is the one people mean by the
+ * Lists the owners of an object. The controller comes first, because that is what people mean by the
  * owner.
  */
 export function ownersOf(tree: KubeTree | undefined): Owners {

@@ -9,8 +9,8 @@ import { toServedObject } from './served-form.js';
 /** The objects that a deleted one refers to, as far as they exist now. */
 export interface PresentObjects {
   /**
-   * The uids of owners, and the uids that objects of the same kind and name have now. An owner that was created
-   * again has a new one.
+   * The uids of owners, and the uids that objects of the same kind and name have now. An owner that was
+   * created again has a new uid.
    */
   readonly owners: ReadonlyMap<string, string>;
   /** The reclaim policy of each PersistentVolume that exists now, by its name. */
@@ -93,8 +93,8 @@ const ownFinalizers: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Kubernetes sets its own finalizers again when it has to. Those of other controllers may come from the author of
- * the object, as Argo CD's `resources-finalizer.argocd.argoproj.io` does.
+ * Kubernetes sets its own finalizers again when it has to. Finalizers of other controllers may come from the
+ * author of the object, as Argo CD's `resources-finalizer.argocd.argoproj.io` does.
  */
 const isOwnFinalizer = (name: string): boolean =>
   ownFinalizers.has(name) || /^(?:[^/]*\.)?kubernetes\.io\//u.test(name);

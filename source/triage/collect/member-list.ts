@@ -35,7 +35,8 @@ function listingOf({ header, members }: etcd.MemberListResponse, isUndecided: bo
 
 /**
  * Asks each endpoint and each member that this host knows, when the client finds none or refuses to choose
- * between clusters. It takes the cluster with the most members. That does not mean that this is the real one.
+ * between clusters. It takes the cluster with the most members. That does not mean that this is the real
+ * cluster.
  */
 async function listDirectly(
   context: ProbeContext,

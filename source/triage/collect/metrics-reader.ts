@@ -42,9 +42,9 @@ export class MetricsReader {
   }
 
   /**
-   * Adds the metrics of the members that respond. Those read less than twelve seconds ago are not read again, unless
-   * `isNow` is set. Those that could not be read are left alone for a minute in any case. `deadline` ends the wait:
-   * a page that arrives later is in the next evidence.
+   * Adds the metrics of the members that respond. Metrics that were read less than twelve seconds ago are not
+   * read again, unless `isNow` is set. Metrics that could not be read are left alone for a minute in any
+   * case. `deadline` ends the wait: a page that arrives later is in the next evidence.
    */
   async addMetrics(
     evidence: ClusterEvidence,

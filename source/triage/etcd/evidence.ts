@@ -137,8 +137,8 @@ export interface HostEvidence {
   /** True when the member's client port accepts connections. Checked when `stored` is read. */
   readonly isListening?: boolean | undefined;
   /**
-   * The last entry in the database of a leader whose log, in the probe before, ended earlier. Only a later probe shows
-   * whether the log has grown meanwhile.
+   * The last entry in the database of a leader whose WAL, in the probe before, ended earlier. Only a later
+   * probe shows whether the WAL has grown meanwhile.
    */
   readonly indexAheadOfLog?: number | undefined;
   /** The members before the rescue on this host, as long as their data is kept here. */
@@ -356,8 +356,8 @@ export interface Stranger {
 }
 
 /**
- * A cluster other than the one that the evidence describes, such as a member that was re-initialized on its
- * own.
+ * A cluster other than the cluster that the evidence describes, such as a member that was re-initialized on
+ * its own.
  */
 export interface OtherCluster {
   readonly clusterId: bigint;

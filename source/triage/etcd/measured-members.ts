@@ -18,8 +18,8 @@ export function findMeasuredMembers({ members }: ClusterEvidence): readonly Meas
 }
 
 /**
- * The members that received Raft messages from a silent one, between two readings of their metrics since it fell
- * silent.
+ * The members that received Raft messages from a silent member, between two readings of their metrics since
+ * it fell silent.
  */
 export function findMembersInContact(evidence: ClusterEvidence, id: bigint | undefined): readonly string[] {
   const { memberChanges, sinceMs } = evidence.history;
@@ -62,7 +62,7 @@ export function chooseFigures(
 const uptimeMinMs = 10 * 60_000;
 
 /**
- * True when the p99 is above the limit, and at least `slowMin` samples are. A few slow ones prove nothing,
+ * True when the p99 is above the limit, and at least `slowMin` samples are. A few slow samples prove nothing,
  * and neither does the start of a member.
  */
 export function areSlow(

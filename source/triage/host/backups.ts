@@ -20,7 +20,7 @@ const samplingMaxMs = 1_000;
 
 /**
  * Looks for the newest backup in each directory.
- * @param directories those that the operator has named, or saved backups in
+ * @param directories the directories that the operator has named, or saved backups in
  * @param etcd the member on this host, whose installation may save backups by itself
  */
 export async function readBackups(

@@ -33,7 +33,7 @@ export function checkRangeStream(request: RangeRequest): void {
 }
 
 /**
- * Sends a range in chunks, which all show the revision of the first one. Only the last chunk has a header,
+ * Sends a range in chunks, which all show the revision of the first chunk. Only the last chunk has a header,
  * the count and `more`. Joined together, the chunks are the response of a Range.
  * @param chunkBytes size to aim for in a chunk, within a factor of two
  */

@@ -19,7 +19,8 @@ export class Fields {
   }
 
   /**
-   * @param bytesField the number of the field of bytes. Those before it are numbers, and there is none after it.
+   * @param bytesField the number of the field of bytes. The fields before it are numbers, and there is none
+   * after it.
    * @returns false if the bytes are no such message
    */
   read(bytes: Uint8Array, start: number, end: number, bytesField: number): boolean {

@@ -86,7 +86,8 @@ export class Frames {
 
   /**
    * Passes over records by their lengths, without reading them.
-   * @returns the offset of the first record that begins `bytes` or more after `offset`, or that of the first non-record
+   * @returns the offset of the first record that begins `bytes` or more after `offset`, or the offset of the
+   * first non-record
    */
   skip(offset: number, bytes: number): number {
     let at = offset;

@@ -34,8 +34,8 @@ import { and, no, type Truth, truthOf, unknown, yes } from './truth.js';
 export type ListLeased = (lease: number) => { readonly certain: number[]; readonly possible: number[] };
 
 /**
- * Requests that etcd's users treat alike, whatever their keys are: those of root, or those that only pass while
- * authentication is off. One put that passed shows that all pass, unless an alarm refuses them.
+ * Requests that etcd's users treat alike, whatever their keys are: root's requests, or requests that only
+ * pass while authentication is off. One put that passed shows that all pass, unless an alarm refuses them.
  */
 interface Gate {
   readonly firstStep: number;
@@ -158,8 +158,8 @@ export class Admission {
   }
 
   /**
-   * Assumes that the newest puts passed a gate if the live values are theirs. Else they would all be refused copies of
-   * the requests right before the log. The member must have no alarm.
+   * Assumes that the newest puts passed a gate if the live values are theirs. Else they would all be refused
+   * copies of the requests right before the WAL. The member must have no alarm.
    */
   noteLivePuts(livePuts: readonly LivePut[]): void {
     const lastDisarm = this.#disarmSteps.at(-1) ?? -1;

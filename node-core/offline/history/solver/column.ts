@@ -2,8 +2,8 @@
  * One number for each of millions of rows. A column grows when it is written, and a row that never was reads as 0.
  * Its capacity may be generous: the system backs only the pages that are written.
  *
- * Each type of array has a class of its own. V8 compiles a shared one for all three, which is measurably slower. A row
- * is made an integer and checked first, because one read outside an array would slow down those of all columns.
+ * Each type of array has a class of its own. V8 compiles a shared class for all three, which is measurably slower. A row
+ * is made an integer and checked first, because one read outside an array would slow down all columns.
  */
 export interface Column<T extends number = number> {
   get(row: number): T;

@@ -7,7 +7,7 @@ import { ContradictionError, no, type Truth, unknown, yes } from './truth.js';
 
 /**
  * A row is the state of a key or a lease after something that may have changed it.
- * - `initial`: the state right before the log first names it. If it exists then, it is the same since position 0.
+ * - `initial`: the state right before the WAL first names it. If it exists then, it is the same since position 0.
  * - `keep`: a step only reads it. `use`: a put needs this lease.
  * - `expire`: the key goes if it has the lease that the step revokes.
  * - `decay`: the key's lease is unknown, and since its last row a lease with unknown keys has ended.

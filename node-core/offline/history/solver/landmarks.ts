@@ -1,6 +1,6 @@
 /**
  * Finds positions whose revision many independent numbers agree on. This is an assumption: by logic
- * alone, a log of guarded writes could have failed from its first entry to its last.
+ * alone, a WAL of guarded writes could have failed from its first entry to its last.
  */
 
 import { FloatColumn, IntColumn } from './column.js';
@@ -14,15 +14,17 @@ import { noGuard, Op, type Program } from './program.js';
  */
 const witnessesPerSide = 5;
 /**
- * The first requests may be a failed rerun of those right before them, whose claims are all true. So the first claims
- * give no landmark: as many as a whole log can spare, and the most where older entries can still be read.
+ * The first requests may be a failed rerun of the requests right before them, whose claims are all true. So
+ * the first claims give no landmark: as many as a whole WAL can spare, and the most where older entries can
+ * still be read.
  */
 const margin = { share: 1 / 2_000, most: 200 };
 const none = -1;
 
 /**
- * A step is presumed to write, unless its guard repeats that of its key's last winner or is older. A twin repeats the last
- * presumed writer of all, so the two make one revision at most. A loser may make one more, if its winner was refused.
+ * A step is presumed to write, unless its guard repeats the guard of its key's last winner or is older. A
+ * twin repeats the last presumed writer of all, so the two make one revision at most. A loser may make one
+ * more, if its winner was refused.
  */
 const Role = { writer: 0, twin: 1, loser: 2 } as const;
 type Role = (typeof Role)[keyof typeof Role];
@@ -71,8 +73,9 @@ export function findLandmarks(
 }
 
 /**
- * Returns the last revision of the first chain of claims, each above the one before by at most the steps between them.
- * If only one of them is true, the log begins before that revision. Lost races and empty leases break a run, but no chain.
+ * Returns the last revision of the first chain of claims, each above the previous claim by at most the steps
+ * between them. If only one of them is true, the WAL begins before that revision. Lost races and empty leases
+ * break a run, but no chain.
  */
 function findFirstChain(
   program: Program,

@@ -18,8 +18,9 @@ import { fieldTag } from '../../../storage/mvcc/key-value-encoding.js';
 import { checksumOf, type Names } from '../names.js';
 
 /**
- * `offset` and `length` are those of the encoded KeyValue in the file. `length` is −1 if its value is damaged.
- * `version` is 0 for a deletion. `key` and `lease` are ids of `Names`, and `checksum` is 0 until `addChecksums` sets it.
+ * `offset` and `length` locate the encoded KeyValue in the file. `length` is −1 if its value is damaged.
+ * `version` is 0 for a deletion. `key` and `lease` are ids of `Names`, and `checksum` is 0 until
+ * `addChecksums` sets it.
  */
 export const column = {
   main: 0,

@@ -34,9 +34,9 @@ export const fingerprintAt = (state: StoredState, change: number): number =>
   );
 
 /**
- * @param runs the part of the log that the database has
+ * @param runs the part of the WAL that the database has
  * @param firstEntry the entries before this position are no anchors
- * @returns for each run its anchors, ascending in both the log and the database
+ * @returns for each run its anchors, ascending in both the WAL and the database
  */
 export function findAnchors(
   state: StoredState,

@@ -1,7 +1,7 @@
 /**
- * The state of each key while a salvage follows the log, and whether it is certain.
+ * The state of each key while a salvage follows the WAL, and whether it is certain.
  *
- * The stored changes are the record of what happened, except in their holes. The log says what was asked for. What it
+ * The stored changes are the record of what happened, except in their holes. The WAL says what was asked for. What it
  * does to a key is kept as a claim until the next anchor, and then settled: where the database is whole, its change
  * replaces the claim. Where it has a hole, the claim stays.
  */
@@ -179,7 +179,8 @@ export class Ledger {
   }
 
   /**
-   * A hole right after an anchor may have changes of both the anchor's entry and later ones, so it counts twice.
+   * A hole right after an anchor may have changes of both the anchor's entry and later entries, so it counts
+   * twice.
    * @returns the last hole among the changes that were just passed
    */
   #passHoles(to: number, revision: number): number | undefined {

@@ -147,7 +147,7 @@ export class Reconstruction {
 
   /**
    * Damage among the doubted anchors stays hidden, so only a few are doubted. All are if the state has more
-   * records after them than the log has writes, because damage changes records and adds none.
+   * records after them than the WAL has writes, because damage changes records and adds none.
    */
   #findRepeatsEnd(anchors: readonly Anchor[], wrongRows: readonly number[]): number {
     const { outline, hasBeginning } = this.#evidence;

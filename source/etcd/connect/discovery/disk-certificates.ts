@@ -50,7 +50,8 @@ export async function readReadableCertificates(
 }
 
 /**
- * Reads every certificate that etcd's configuration names, each once, and lists those that cannot be read.
+ * Reads every certificate that etcd's configuration names, each once, and lists the certificates that cannot
+ * be read.
  */
 export async function readDiskCertificates(candidate: Candidate, host: HostFiles): Promise<CertificateFiles> {
   const paths = new Set([

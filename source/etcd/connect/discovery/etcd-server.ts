@@ -154,7 +154,7 @@ export function splitUrls(list: string): readonly string[] {
 
 /**
  * Guesses the client URLs of the other members: the hosts of `--initial-cluster`, with the client port of
- * this one. Only done with TLS, where certificates show who responds.
+ * this member. Only done with TLS, where certificates show who responds.
  */
 function listOtherMembers(settings: Settings): readonly string[] {
   const [advertised] = splitUrls(settings.get('advertise-client-urls') ?? '');

@@ -6,7 +6,7 @@ import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 /** The files of the inspected host. Rejects with the errors of `node:fs`, which have a `code`. */
 export interface HostFiles {
   /**
-   * Reads a whole file of at most `fileBytesMax` bytes. Rejects with `EFBIG` for a larger one, `EISDIR` for
+   * Reads a whole file of at most `fileBytesMax` bytes. Rejects with `EFBIG` for a larger file, `EISDIR` for
    * no file.
    */
   read(path: string): Promise<Buffer>;

@@ -4,8 +4,9 @@ import { cellWidth, cutEnd, cutMiddle } from '../../../base/text/cells.js';
 import { builtInKinds } from '../../../kubernetes/objects/built-in-kinds.js';
 
 /**
- * Names of one workload differ in their ends. Those of machines, such as `ip-10-12-0-7.eu-central-1.compute.internal`,
- * differ before the first dot, so that their domain is cut. No domain ends with a digit, but Helm's releases do.
+ * Names of one workload differ in their ends. Names of machines, such as
+ * `ip-10-12-0-7.eu-central-1.compute.internal`, differ before the first dot, so that their domain is cut. No
+ * domain ends with a digit, but Helm's releases do.
  */
 export function cutName(name: string, width: number): string {
   const [host = ''] = name.split('.', 1);

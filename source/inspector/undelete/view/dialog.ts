@@ -234,10 +234,7 @@ function shownView({ deletion, showsSecrets }: ShownDialog, isFile: boolean, col
   };
 }
 
-/**
- * Names the kinds, and how to restore them. The method in which the API server checks the objects comes
- * first.
- */
+/** Names the kinds. It recommends `kubectl apply` first, because the API server then checks the objects. */
 function describeWays({ restoration }: FoundDeletion, isFile: boolean, columns: number): readonly Row[] {
   const kinds = countKinds(restoration.objects.map(({ kind }) => kind));
   const direct = isFile ? '' : ' Only if there is no API server, write the keys back with w.';

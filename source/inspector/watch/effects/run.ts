@@ -32,7 +32,7 @@ const completingText = 'incomplete: reading older parts of the WAL for earlier v
  * most ten a second.
  *
  * Earlier values may need all of the write-ahead log. So the first watch shows changes without them, and a hidden
- * second watch replaces it once that has the same changes.
+ * second watch replaces it once it has the same changes.
  */
 class LoggedWatch {
   readonly #services: Services;

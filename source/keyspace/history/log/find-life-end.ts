@@ -5,8 +5,8 @@ import type { Past } from './past.js';
 const firstWindow = 4_096;
 
 /**
- * Finds the last deletion of a key up to a revision at which it was absent. Unlike etcd, the log has all changes of a
- * key, so a short life is found too. It is read in growing windows, newest first.
+ * Finds the last deletion of a key up to a revision at which it was absent. Unlike etcd, the WAL has all
+ * changes of a key, so a short life is found too. It is read in growing windows, newest first.
  */
 export async function findLifeEnd(
   past: Past,

@@ -8,8 +8,9 @@ const blockRevisions = 2_048;
 const blocksKept = 32;
 
 /**
- * Reads the renewals of a Lease from the log, a block of revisions at a time. Dating ten minutes of changes takes
- * hundreds of samples, and a read of the key costs each a refusal from etcd and a call of the log's thread.
+ * Reads the renewals of a Lease from the WAL, a block of revisions at a time. Dating ten minutes of changes
+ * takes hundreds of samples, and a read of the key costs each a refusal from etcd and a call of the WAL
+ * reader's thread.
  */
 export class LeaseRenewals {
   readonly #past: Past;

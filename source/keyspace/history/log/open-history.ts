@@ -7,8 +7,8 @@ export interface OpenedHistory extends LogHistory {
 }
 
 /**
- * Finds the log of a connection's cluster. Nothing is read before the first call, and all calls get the same history.
- * `reason` is a sentence that says why there is no log, and what to do. It is safe text.
+ * Finds the WAL of a connection's cluster. Nothing is read before the first call, and all calls get the same
+ * history. `reason` is a sentence that says why there is no WAL, and what to do. It is safe text.
  */
 export interface OpenHistory {
   /** @param storedClient delivers values as they are stored, so it does not decrypt */

@@ -19,9 +19,9 @@ export interface PastOptions extends PastListener {
 }
 
 /**
- * Wraps a client so that reads and watches which meet the compaction continue from the write-ahead log. Each call goes
- * to etcd first, so etcd checks the user's permissions, and the log stays closed while etcd has the answer. Values are
- * as stored: a decrypting client goes around this one.
+ * Wraps a client so that reads and watches which meet the compaction continue from the write-ahead log. Each
+ * call goes to etcd first, so etcd checks the user's permissions, and the WAL stays closed while etcd has the
+ * answer. Values are as stored: a decrypting client goes around this client.
  */
 export function createPastClient(
   storedClient: EtcdClient,

@@ -55,8 +55,9 @@ export class ApiServerNames {
   }
 
   /**
-   * A configured name alone does not show that the log has names, so it blames no request without one. In an etcd
-   * that has only Events, just one of the API servers writes the compaction mark, and the others show no sign.
+   * A configured name alone does not show that the WAL has names, so it blames no request without a name. In
+   * an etcd that has only Events, just one of the API servers writes the compaction mark, and the others show
+   * no sign.
    */
   isBypass(user: string, resource: string): boolean {
     const canTell = this.#isProven || (user !== '' && this.#names.size > 0);

@@ -47,7 +47,7 @@ export interface SiftedInput {
 
 /**
  * Separates mouse reports from the other input of a terminal. `chunk` begins with the `rest` of the previous
- * one.
+ * chunk.
  */
 export function siftReports(chunk: string): SiftedInput {
   const reports: MouseReport[] = [];

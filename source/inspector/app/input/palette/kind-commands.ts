@@ -9,8 +9,8 @@ import type { Command } from './command.js';
 /** A command for each kind of Kubernetes, which shows its objects as a table: `:pods kube-system`. */
 
 /**
- * Shows the objects of a kind, or with an argument those of a namespace. For a cluster-wide kind the argument is the
- * name of an object.
+ * Shows the objects of a kind, or with an argument the objects of a namespace. For a cluster-wide kind the
+ * argument is the name of an object.
  */
 export function showKind(state: AppState, name: string, argument: string): readonly AppEvent[] {
   const root = findRegistryRoot(state) ?? '';

@@ -77,8 +77,8 @@ function runSelected(state: AppState, text: string): readonly AppEvent[] {
 }
 
 /**
- * Completes the typed text with the selected suggestion, or with the next one if the text is that suggestion
- * already.
+ * Completes the typed text with the selected suggestion, or with the next suggestion if the text is that
+ * suggestion already.
  */
 function completeText(state: AppState): readonly AppEvent[] {
   const { text = '', selected: at = 0 } = state.ui.palette ?? {};
