@@ -98,7 +98,7 @@ function copyOf(source: Buffer, start: number, end: number): Buffer {
 
 /**
  * One LMDB file. Reads never wait for commits, which run on a worker thread.
- * A commit writes new pages next to the old ones and syncs them. Then it writes one of two alternating root
+ * A commit writes new pages next to the old pages and syncs them. Then it writes one of two alternating root
  * pages and syncs that. The old tree stays intact until the new root is on the disk, so a kill or a power cut
  * at any moment leaves the last complete commit. A commit's promise resolves when the commit is durable. LMDB
  * guarantees this only while `overlappingSync` is off.

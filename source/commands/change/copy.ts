@@ -238,7 +238,7 @@ const sharedFlags: ReadonlySet<string> = new Set([
   'keepalive-timeout',
 ]);
 
-/** Returns the invocation whose connection is that of `--to`. The flags and variables of the source do not count. */
+/** Returns the invocation that connects to the cluster of `--to`. The flags and variables of the source do not count. */
 function connectToTarget(invocation: Invocation): Invocation {
   const { flags, io } = invocation;
   const to = flags.get('to');

@@ -185,7 +185,7 @@ function withSource(
   });
 }
 
-/** With a file, the flags of a connection are those of the other side. */
+/** With a file, the connection flags apply to the other side. */
 function connectTo(source: Source, invocation: ConnectionRequest): ConnectionRequest {
   const flags = new Map(invocation.flags);
   flags.delete(fileFlag.name);

@@ -203,7 +203,7 @@ async function resolveRancher(
   };
 }
 
-/** A service does not have the variables of a shell, nor a shell those of the service. */
+/** A service and a shell do not share their variables. */
 async function findUnitProxy(server: string, variables: Variables): Promise<string | undefined> {
   const { findProxy } = await import('../s3/agent.js');
   const url = URL.parse(server);

@@ -236,7 +236,7 @@ export interface BulkConnection {
  */
 export interface EtcdClient {
   readonly endpoints: readonly Endpoint[];
-  /** True for a server that has no other clients, such as that of a file. */
+  /** True for a server that has no other clients, such as the server of a file. */
   readonly isPrivate?: boolean;
   /** Undefined unless the endpoints belong to this host's member. */
   readonly readKnownMembers?: ConnectOptions['readKnownMembers'];

@@ -59,7 +59,7 @@ function isLocal({ success = [], failure = [] }: Partial<TxnRequest>): boolean {
   return [...success, ...failure].every(({ requestRange }) => requestRange?.serializable === true);
 }
 
-/** Lists the operations of both branches, with those of nested transactions in their place. */
+/** Lists the operations of both branches, with nested transactions replaced by their operations. */
 function listOperations({ success = [], failure = [] }: Partial<TxnRequest>): readonly RequestOp[] {
   return [...success, ...failure].flatMap((operation) =>
     operation.requestTxn === undefined ? operation : listOperations(operation.requestTxn),

@@ -1,5 +1,5 @@
 /**
- * Locks and elections are one protocol, that of Go's `concurrency` package. Each client puts the key `NAME/LEASE`,
+ * Locks and elections share the protocol of Go's `concurrency` package. Each client puts the key `NAME/LEASE`,
  * and the key with the lowest create revision holds the lock, or leads.
  */
 

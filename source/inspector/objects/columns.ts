@@ -90,8 +90,8 @@ interface Candidate {
 }
 
 /**
- * Columns with longer texts may be cut to this width, which `CrashLoopBackOff` has. Names may be cut to the
- * width below.
+ * Columns with longer texts may be cut to this width, which `CrashLoopBackOff` has. Names may be cut to
+ * `nameCutTo`.
  */
 const cutTo = 16;
 const nameCutTo = 24;

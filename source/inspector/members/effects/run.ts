@@ -78,7 +78,7 @@ async function recall(
   return { ...evidence, stores: checks.evidence };
 }
 
-/** The first verdict waits for neither the metrics nor the WAL. */
+/** The first verdict waits for neither the metrics nor the log of this host's member. */
 async function reportFirstProbe(
   evidence: ClusterEvidence,
   services: Services,
