@@ -58,9 +58,7 @@ export interface NodeIo {
   readonly links?: PeerLinks;
   /** Asks the operator before new data is made next to earlier data. Without it, the member starts. */
   readonly confirm?: Confirm | undefined;
-  /**
-   * Returns the sentence that explains the error that ends the member. The default is the error's message.
-   */
+  /** Returns the sentence that explains the error that ends the member. The default is the error's message. */
   readonly explain?: (error: unknown) => string;
   /** The exit code when a port cannot be opened. The default is 1, as in etcd. */
   readonly listenFailureCode?: number | undefined;

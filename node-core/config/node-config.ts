@@ -232,10 +232,7 @@ function peerConfig(values: Values, gates: FeatureGates, urls: readonly ListenUr
   };
 }
 
-/**
- * As in etcd, the local addresses come from the advertised peer URLs. Loopback addresses do not reach other
- * hosts.
- */
+/** As in etcd, the local addresses come from the advertised peer URLs. Loopback addresses do not reach other hosts. */
 function listLocalAddresses(values: Values): readonly string[] {
   const hosts = values.urls('initial-advertise-peer-urls').map(({ host }) => host);
   return hosts.filter((host) => isIP(host) !== 0 && !/^(?:127\.|0\.0\.0\.0$|::1?$)/u.test(host));

@@ -1,6 +1,4 @@
-/**
- * Merges settings under their present names, and notes the settings that are deprecated or have no effect.
- */
+/** Merges settings under their present names, and notes the settings that are deprecated or have no effect. */
 
 import { parseBoolean } from './boolean.js';
 import { ConfigError } from './errors.js';

@@ -65,10 +65,7 @@ export function findMismatch(identity: PeerIdentity, headers: IncomingHttpHeader
   return hasOtherData(identity, headers) ? 'data origin mismatch' : undefined;
 }
 
-/**
- * Returns whether the headers come from a member of another cluster, or of a cluster that began with other
- * data.
- */
+/** Returns whether the headers come from a member of another cluster, or of a cluster that began with other data. */
 export function hasOtherData({ clusterId, origin }: PeerIdentity, headers: IncomingHttpHeaders): boolean {
   const theirCluster = textHeader(headers, clusterIdHeader);
   const theirOrigin = textHeader(headers, originHeader);

@@ -21,9 +21,7 @@ export interface PeerListener {
   close(): Promise<void>;
 }
 
-/**
- * Requests have no time limit: a stream is a response that never ends, and sending a database takes a while.
- */
+/** Requests have no time limit: a stream is a response that never ends, and sending a database takes a while. */
 const serverOptions = { requestTimeout: 0, noDelay: true };
 
 /** Opens a peer port, which speaks HTTP/1.1 only. @throws Node's errors, such as `EADDRINUSE` */

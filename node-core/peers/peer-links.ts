@@ -9,9 +9,7 @@ export class PeerLinks {
   readonly #requests = new Map<ClientRequest, string>();
   #cutUrls: ReadonlySet<string> = new Set();
 
-  /**
-   * Breaks the connections to these URLs, and refuses new connections. All other URLs can be reached again.
-   */
+  /** Breaks the connections to these URLs, and refuses new connections. All other URLs can be reached again. */
   cut(urls: readonly string[]): void {
     this.#cutUrls = new Set(urls);
     for (const [request, url] of this.#requests) {

@@ -59,9 +59,7 @@ interface Tree {
   readonly claim: (id: number) => void;
 }
 
-/**
- * Reads the tree level by level, each level in file order. Like bbolt, it accepts leaves on different levels.
- */
+/** Reads the tree level by level, each level in file order. Like bbolt, it accepts leaves on different levels. */
 async function checkTree(tree: Tree, root: number): Promise<void> {
   let branches = await checkLevel(tree, Level.ofRoot(root));
   for (let depth = 1; branches.length > 0; depth += 1) {

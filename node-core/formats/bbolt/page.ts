@@ -137,10 +137,7 @@ export class Page {
     return isExact ? index : Math.max(0, index - 1);
   }
 
-  /**
-   * Compares a key with a key of another page.
-   * @returns a negative number if it is smaller, 0 if they are the same
-   */
+  /** Compares a key with a key of another page. @returns a negative number if it is smaller, 0 if they are the same */
   compareKey(index: number, other: Page, otherIndex: number): number {
     const key = this.#locateKey(index);
     const otherKey = other.#locateKey(otherIndex);

@@ -1,6 +1,4 @@
-/**
- * CRC-32C (Castagnoli), the checksum of etcd's WAL and of its hashes. zlib's `crc32` has another polynomial.
- */
+/** CRC-32C (Castagnoli), the checksum of etcd's WAL and of its hashes. zlib's `crc32` has another polynomial. */
 
 const reversedPolynomial = 0x82f63b78;
 const stepBytes = 16;

@@ -12,10 +12,7 @@ import { findRecords } from './tolerant/records.js';
 export interface OutlineListener {
   /** Gets the size of each record before the record counts. It may throw to stop the reading. */
   readonly onRecord?: (sizeBytes: number) => void;
-  /**
-   * Gets every entry, including entries that are replaced later. The entry's data is valid only during the
-   * call.
-   */
+  /** Gets every entry, including entries that are replaced later. The entry's data is valid only during the call. */
   readonly onEntry?: ((entry: Entry) => void) | undefined;
 }
 

@@ -134,9 +134,7 @@ export type LogMark = {
   readonly isUnplaced?: boolean;
 } & (
   | { readonly kind: 'election'; readonly term: number }
-  /**
-   * `startedMs` is the member's own clock, from its request ids. Request ids hold the low 16 bits of its id.
-   */
+  /** `startedMs` is the member's own clock, from its request ids. Request ids hold the low 16 bits of its id. */
   | {
       readonly kind: 'start';
       readonly memberBits: number;

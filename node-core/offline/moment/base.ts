@@ -61,10 +61,7 @@ export type Lineage = 'shared' | 'foreign' | 'unknown';
 
 const entriesAtOnce = 1_000;
 
-/**
- * A restored cluster can have the same ids and indexes as the old cluster. Only matching writes tell them
- * apart.
- */
+/** A restored cluster can have the same ids and indexes as the old cluster. Only matching writes tell them apart. */
 export async function findLineage(
   { backend, revision }: Base,
   log: CommittedLog,

@@ -36,9 +36,7 @@ export interface MomentSources {
   readonly onProgress: Pace['report'];
   /** Gives `use` the path of a backup, or the path of an unpacked copy. */
   withBackup<T>(backup: string, use: (path: string) => Promise<T>): Promise<T>;
-  /**
-   * Gives `use` a snapshot of the present data. Resolves with undefined if its history lacks the revision.
-   */
+  /** Gives `use` a snapshot of the present data. Resolves with undefined if its history lacks the revision. */
   withPresent<T>(use: (path: string) => Promise<T>): Promise<T | undefined>;
   /** Rejects unless there is room for the snapshot, or for the changes of the WAL in the temporary directory. */
   requireRoom(place: 'snapshot' | 'temporary', bytes: number): Promise<void>;

@@ -1,10 +1,7 @@
 /** The request for a salvage of damaged files, and its result. Both travel between processes as JSON. */
 
 export interface SalvageOptions {
-  /**
-   * Snapshots that may serve as a base for the WAL, newest first. They may be compressed, damaged or of
-   * another cluster.
-   */
+  /** Snapshots that may serve as a base for the WAL, newest first. They may be compressed, damaged or of another cluster. */
   readonly backups: readonly string[];
   /** True to serve the keys that only unreachable pages have. They may have been deleted long ago. */
   readonly includesGuesses: boolean;
@@ -39,19 +36,13 @@ export interface Salvage {
   readonly sources: readonly SalvageSource[];
   /** Sentences that say why a better source could not be used. */
   readonly rejected: readonly string[];
-  /**
-   * True if the base shows no damage, and the WAL has every entry after it. Each key is then proven or
-   * unverified.
-   */
+  /** True if the base shows no damage, and the WAL has every entry after it. Each key is then proven or unverified. */
   readonly isComplete: boolean;
   /** True if the keys were pieced together, not replayed on a sound base. Revisions and versions may then be estimates. */
   readonly isRenumbered: boolean;
   /** The index of the last entry that the result has. No file can show that there was no later entry. */
   readonly lastEntry: number;
-  /**
-   * Sentences about losses that no key names: unknown keys of a lost page, writes after the WAL's end, users,
-   * leases.
-   */
+  /** Sentences about losses that no key names: unknown keys of a lost page, writes after the WAL's end, users, leases. */
   readonly doubts: readonly string[];
   readonly counts: KeyCounts;
   /** The counts by the key up to its last `/`. Beyond 10,000 directories, the rest is counted under ''. */

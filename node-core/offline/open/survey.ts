@@ -11,10 +11,7 @@ export interface DirectorySurvey {
   readonly path: string;
   readonly clusterId: bigint;
   readonly memberId: bigint;
-  /**
-   * Empty if the member's database does not store the name, or is an LMDB database, which would have to be
-   * copied.
-   */
+  /** Empty if the member's database does not store the name, or is an LMDB database, which would have to be copied. */
   readonly name: string;
   /** The newest entry of the WAL. */
   readonly last: { readonly term: number; readonly index: number };

@@ -147,10 +147,7 @@ class BaseSearch {
       : 'has no write in common with these files: it may be of another cluster, or from before a restore';
   }
 
-  /**
-   * A restored cluster can have the same ids and indexes as the old cluster. Only matching writes tell them
-   * apart.
-   */
+  /** A restored cluster can have the same ids and indexes as the old cluster. Only matching writes tell them apart. */
   #isOfCluster(base: Base, { anchors }: Audit): boolean {
     const log = this.#log;
     if (log !== undefined && this.#reach(base) > base.state.index) {

@@ -157,10 +157,7 @@ function hasData({ census, evidence }: Examination, { base }: Choice): boolean {
   );
 }
 
-/**
- * A database that lacks entries is only sound if etcd would find them: in its WAL, or in a snapshot of its
- * leader.
- */
+/** A database that lacks entries is only sound if etcd would find them: in its WAL, or in a snapshot of its leader. */
 function describeAge(
   { bases: [newest], evidence: { log } }: Examination,
   { base, isComplete }: Choice,

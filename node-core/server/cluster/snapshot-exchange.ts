@@ -66,10 +66,7 @@ export class SnapshotExchange {
     this.#parts = parts;
   }
 
-  /**
-   * Last entry of the oldest database whose receiver may need the entries after it; infinity if there is
-   * none.
-   */
+  /** Last entry of the oldest database whose receiver may need the entries after it; infinity if there is none. */
   get oldestSent(): number {
     return Math.min(...[...this.#deliveries].map(({ index }) => index));
   }

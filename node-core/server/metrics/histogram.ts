@@ -54,9 +54,7 @@ export const roundTripBoundsSeconds = createDoublingBounds(0.0001, 16);
 export const leaseBoundsSeconds = createDoublingBounds(1, 24);
 /** etcd's buckets for hashes of the data: from 10 ms up to 163.84 s. */
 export const hashBoundsSeconds = createDoublingBounds(0.01, 15);
-/**
- * etcd's buckets for one step of a compaction, and for a whole compaction. Their metrics are in milliseconds.
- */
+/** etcd's buckets for one step of a compaction, and for a whole compaction. Their metrics are in milliseconds. */
 export const compactionStepBoundsMs = createDoublingBounds(1, 13);
 export const compactionBoundsMs = createDoublingBounds(100, 14);
 

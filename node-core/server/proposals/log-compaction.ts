@@ -17,9 +17,7 @@ export interface LogCompactionOptions {
   readonly snapshotIndex: number;
   /** Entries that stay in memory behind the snapshot, for members that are a little behind. */
   readonly catchUpEntries?: number | undefined;
-  /**
-   * Returns the last entry of the oldest database that another member receives; infinity if there is none.
-   */
+  /** Returns the last entry of the oldest database that another member receives; infinity if there is none. */
   readonly oldestSent?: () => number;
   readonly confState: () => ConfState | undefined;
   /** Writes the commit index to the WAL, because a snapshot record counts only up to it. */

@@ -23,10 +23,7 @@ export interface RaftDriverOptions {
   readonly node: RaftNode;
   readonly storage: MemoryStorage;
   readonly wal: Wal;
-  /**
-   * Generates an id for each read, so that its response can be recognized among the responses for all
-   * members.
-   */
+  /** Generates an id for each read, so that its response can be recognized among the responses for all members. */
   readonly ids: RequestIds;
   readonly clock: Clock;
   /**
@@ -267,9 +264,7 @@ export class RaftDriver {
     return true;
   }
 
-  /**
-   * Handles a Ready. Committed entries are applied and acknowledged while the disk writes the new entries.
-   */
+  /** Handles a Ready. Committed entries are applied and acknowledged while the disk writes the new entries. */
   async #handle(ready: Ready): Promise<void> {
     this.#commitTimer?.cancel();
     this.#commitTimer = undefined;

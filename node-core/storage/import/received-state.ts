@@ -1,7 +1,4 @@
-/**
- * Replaces a member's data with the leader's data, so that a power cut leaves either the old or the new
- * state.
- */
+/** Replaces a member's data with the leader's data, so that a power cut leaves either the old or the new state. */
 
 import { join } from 'node:path';
 import type { SnapshotMetadata } from '../../../proto/generated/raftpb.js';

@@ -200,10 +200,7 @@ export class ChangeBlocks {
     return this.blockOf(place).view.getInt32(startOfKey(place) - wordBytes, true);
   }
 
-  /**
-   * Returns a block with room for a change. A change that is longer than a block gets a longer block for
-   * itself.
-   */
+  /** Returns a block with room for a change. A change that is longer than a block gets a longer block for itself. */
   #findRoom(length: number): Block {
     const last = this.#blocks.at(-1);
     if (last !== undefined && last.used + length <= blockLength) {

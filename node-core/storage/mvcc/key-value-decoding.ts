@@ -224,8 +224,5 @@ class FieldReader {
   }
 }
 
-/**
- * All calls share one instance. V8 drops the optimized code of a class whenever a collection finds no object
- * of it.
- */
+/** All calls share one instance. V8 drops the optimized code of a class whenever a collection finds no object of it. */
 const reader = new FieldReader();

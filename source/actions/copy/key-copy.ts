@@ -22,10 +22,7 @@ export interface KeyCopyOptions {
   readonly sample?: CopyMark['sample'];
   /** The source as the plan saw it. */
   readonly position: SourcePosition;
-  /**
-   * Operations in a transaction, including the operation for the mark. The target's `--max-txn-ops` limits
-   * them.
-   */
+  /** Operations in a transaction, including the operation for the mark. The target's `--max-txn-ops` limits them. */
   readonly operationsMax: number;
   /** True to end as soon as all is copied, in place of following the source. */
   readonly isOnce: boolean;

@@ -39,8 +39,7 @@ export async function readTargetState(
 ): Promise<TargetState> {
   const [kv] = (await target.client.kv.range({ key: toBytes(target.prefix + markName) }, { signal })).kvs;
   const mark = kv && parseMark(kv.value);
-  // A source below the mark's revision may be the re-initialized source. The plan refuses that even with
-  // --replace.
+  // A source below the mark's revision may be the re-initialized source. The plan refuses that even with --replace.
   const isOfSource =
     mark?.clusterId === source.clusterId &&
     mark.prefix === source.prefix &&

@@ -171,9 +171,7 @@ export async function planDeletion(
   };
 }
 
-/**
- * @param total the number of keys, for a run. A run continues after a compaction, because it guards each key
- */
+/** @param total the number of keys, for a run. A run continues after a compaction, because it guards each key */
 export const recallDeletion = (selection: KeySelection, revision: number, total?: number) =>
   ({
     identity: { change: 'delete', selection: describeSelection(selection) },

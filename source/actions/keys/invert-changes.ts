@@ -110,10 +110,7 @@ function traceKey(
   return { key, before: at('before'), after: at('after'), now: at('now') };
 }
 
-/**
- * A key that is created and a key that is deleted are one change, so that a move goes back in one
- * transaction.
- */
+/** A key that is created and a key that is deleted are one change, so that a move goes back in one transaction. */
 export function toChanges(reverted: readonly KeyCourse[]): readonly KeyChange[] {
   const remove = reverted.find(({ before }) => before === undefined)?.key;
   const puts = reverted.flatMap(({ key, before }) =>

@@ -162,9 +162,7 @@ interface LeftOut {
 
 class Undo {
   readonly puts = new PutTally();
-  /**
-   * The number of changes of the run that were found. `reverted` is the number of them that can be undone.
-   */
+  /** The number of changes of the run that were found. `reverted` is the number of them that can be undone. */
   applied = 0;
   reverted = 0;
   /** The number of changes that the undo makes. */

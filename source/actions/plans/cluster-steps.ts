@@ -93,9 +93,7 @@ export async function compareData(
   };
 }
 
-/**
- * Combines the hash with the last compaction, because hashes are only comparable after the same compaction.
- */
+/** Combines the hash with the last compaction, because hashes are only comparable after the same compaction. */
 function hashText(response: HashKVResponse | undefined): string {
   return `${(response?.hash ?? 0).toString(16)}/${response?.compactRevision ?? 0}`;
 }

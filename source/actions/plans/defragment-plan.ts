@@ -133,10 +133,7 @@ function planSteps(
   });
 }
 
-/**
- * The follower with the most complete log, else a follower that is connected and cannot be reached from this
- * host.
- */
+/** The follower with the most complete log, else a follower that is connected and cannot be reached from this host. */
 export function findSuccessor(evidence: ClusterEvidence, leader: RespondingMember): PlanMember | undefined {
   const voterIds = new Set(findVoters(evidence).map(({ id }) => id));
   const [best] = findRespondingMembers(evidence)

@@ -51,9 +51,7 @@ export interface MaintenancePlan {
   readonly happens: readonly string[];
   /** Commands that do the same by hand. Empty when there are none. */
   readonly sameAs: readonly TypedCommand[];
-  /**
-   * The checks of this action alone. `checkPlan` adds the checks that follow from the effects of the steps.
-   */
+  /** The checks of this action alone. `checkPlan` adds the checks that follow from the effects of the steps. */
   readonly checks: readonly PlanCheck[];
   /** Says whether the action can be undone, or what is lost. It names no command and no shortcut. */
   readonly undo: string;

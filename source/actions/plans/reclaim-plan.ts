@@ -74,8 +74,7 @@ export function planReclaim(facts: ReclaimFacts, target: DatedTarget | undefined
   }
   const defragment = defragmentation.steps;
   const isFull = hasAlarm(evidence, 'NOSPACE');
-  // After a revision bump, the newest revision in a complete snapshot can be far below the compaction's
-  // revision.
+  // After a revision bump, the newest revision in a complete snapshot can be far below the compaction's revision.
   const promised = snapshot.kind === 'none' ? undefined : { path: snapshot.path, revision: 0 };
   const compact = compaction?.steps.map((step) => ({ ...step, snapshot: promised })) ?? [];
   const changes: readonly PlanStep[] = [...compact, ...defragment];

@@ -56,10 +56,7 @@ function chooseKept(facts: SpaceFacts, range: RevisionRange): number {
   return isLarge(facts, Math.min(1, usual / readable)) ? Math.min(usual, tenthOf(range)) : usual;
 }
 
-/**
- * Estimates whether a share of the history takes much of the database. In a nearly full database, all data
- * counts.
- */
+/** Estimates whether a share of the history takes much of the database. In a nearly full database, all data counts. */
 function isLarge({ evidence, liveBytes = 0 }: SpaceFacts, share: number): boolean {
   const usedBytes = Math.min(
     ...findRespondingMembers(evidence).map(({ status }) => status.dbSizeInUse ?? status.dbSize),

@@ -1,7 +1,4 @@
-/**
- * The commands that `recover`, `rescue` and `rejoin` print. They only run etcdscope, and stop and start a
- * service.
- */
+/** The commands that `recover`, `rescue` and `rejoin` print. They only run etcdscope, and stop and start a service. */
 
 import { safeText } from '../../base/text/safe-text.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';

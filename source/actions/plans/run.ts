@@ -254,9 +254,7 @@ function stepEntry(plan: MaintenancePlan, step: PlanStep, result: StepOutcome, a
   };
 }
 
-/**
- * Without this line, a run that ends before a step would look like a run that was killed after some changes.
- */
+/** Without this line, a run that ends before a step would look like a run that was killed after some changes. */
 function unstartedEntry(plan: MaintenancePlan, step: PlanStep, message: string, atMs: number): AuditEntry {
   const entry = stepEntry(plan, step, { outcome: 'failed', message, sizes: [], durationMs: 0 }, atMs);
   return step.kind === 'change-keys'

@@ -1,6 +1,4 @@
-/**
- * Detects a clone or a restored cluster that replaces the planned cluster while the operator reads the plan.
- */
+/** Detects a clone or a restored cluster that replaces the planned cluster while the operator reads the plan. */
 
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { readLiveIdentity } from '../../etcd/client/live-identity.js';

@@ -33,15 +33,9 @@ export interface FoundBackups {
   readonly named: string | undefined;
   /** The named backup, or the directory that the operator has named. */
   readonly given?: string | undefined;
-  /**
-   * The newest backup in the directories that can be restored. Unlike `paths`, this includes Gardener's
-   * deltas.
-   */
+  /** The newest backup in the directories that can be restored. Unlike `paths`, this includes Gardener's deltas. */
   readonly newest?: string | undefined;
-  /**
-   * All backups in the directories that must be downloaded or decrypted, newest first. `paths` has only the
-   * newest.
-   */
+  /** All backups in the directories that must be downloaded or decrypted, newest first. `paths` has only the newest. */
   readonly costly: readonly CostlyBackup[];
   /** The backups in the operator's local directory that may be compressed, newest first. */
   readonly packed?: readonly CostlyBackup[];

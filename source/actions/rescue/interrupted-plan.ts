@@ -5,10 +5,7 @@ import { formatSteps, startLines } from '../plans/recovery-steps.js';
 import type { LocalMember } from './local-member.js';
 import { createFinishingStep } from './replace-data.js';
 
-/**
- * Plans the rest of a swap that a crash of the host interrupted. The new data was already verified and
- * confirmed.
- */
+/** Plans the rest of a swap that a crash of the host interrupted. The new data was already verified and confirmed. */
 export function planInterruptedSwap(
   action: Extract<MaintenancePlan['action'], 'rescue' | 'rejoin'>,
   member: LocalMember,

@@ -37,10 +37,7 @@ export function explainLack(
   return sentences.map((sentence) => `${dropPeriod(sentence)}.`).join(' ');
 }
 
-/**
- * The first base that was tried is the named or the newest backup. The clauses about older bases repeat its
- * clause.
- */
+/** The first base that was tried is the named or the newest backup. The clauses about older bases repeat its clause. */
 function explainBases({ unfit: [first, ...others], later }: LackingMoment): string {
   if (first !== undefined) {
     return others.length === 0 ? first : `${first}; ${formatCount(others.length, 'other base')} failed, too`;

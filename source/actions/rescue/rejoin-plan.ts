@@ -48,9 +48,7 @@ export interface RejoinFacts extends PlanFacts {
   readonly acceptsLoss: boolean;
 }
 
-/**
- * Finds this host's member in the member list. The entry may belong to its old data, or to an earlier run.
- */
+/** Finds this host's member in the member list. The entry may belong to its old data, or to an earlier run. */
 export const findListed = (
   { members }: ClusterEvidence,
   { peerUrls }: LocalMember,

@@ -22,10 +22,7 @@ export interface DataFacts {
   readonly salvage: Salvage | undefined;
 }
 
-/**
- * All of the WAL counts: an entry that was not known to be committed here may have been acknowledged by the
- * leader.
- */
+/** All of the WAL counts: an entry that was not known to be committed here may have been acknowledged by the leader. */
 export const wholeLogOf = ({ wal }: DataDirectories): LogOptions => ({
   directory: wal,
   includesUncertain: true,

@@ -27,10 +27,7 @@ type Rename = readonly [from: string, to: string];
 /** The renames of a group follow each other at once. Each group is durable before the next begins. */
 type Journal = readonly (readonly Rename[])[];
 
-/**
- * Work is done inside the directories, because each may be a mount point, and a rename cannot cross a mount
- * point.
- */
+/** Work is done inside the directories, because each may be a mount point, and a rename cannot cross a mount point. */
 const workName = 'etcdscope.tmp';
 const journalName = 'swap.json';
 /**

@@ -199,10 +199,7 @@ export async function readRanges(
 const valuesFirst = 16;
 const valuesMost = 128;
 
-/**
- * Reads each key at its own revision. Keys that did not exist are left out, and so are values that the WAL
- * lacks.
- */
+/** Reads each key at its own revision. Keys that did not exist are left out, and so are values that the WAL lacks. */
 export async function* readStoredKeys(
   wanted: readonly KeyAt[],
   reads: ListingPorts,

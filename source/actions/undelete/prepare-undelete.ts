@@ -56,10 +56,7 @@ export async function prepareUndelete(
   });
 }
 
-/**
- * Only this host's configuration is known to belong to the cluster. A given configuration may belong to a
- * backup.
- */
+/** Only this host's configuration is known to belong to the cluster. A given configuration may belong to a backup. */
 async function checkEncrypted(
   lost: readonly StoredKey[],
   { client, openKeyring }: KeyWritingPorts,

@@ -38,10 +38,7 @@ export const nameDraft = (path: string): string => `${path}.${loadCrypto().rando
 /** A temporary file that was not modified for this long belongs to a killed process. */
 const abandonedMs = 600_000;
 
-/**
- * Removes the temporary files that killed processes left for the same path, so that they do not fill the
- * disk.
- */
+/** Removes the temporary files that killed processes left for the same path, so that they do not fill the disk. */
 export async function removeAbandonedDrafts(path: string, nowMs: number): Promise<void> {
   const [directory, name] = [dirname(path), basename(path)];
   for (const other of await readdir(directory).catch(() => [])) {

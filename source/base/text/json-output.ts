@@ -26,10 +26,7 @@ export function leaseField(lease: bigint): { readonly lease?: string } {
   return lease === 0n ? {} : { lease: hexLease(lease) };
 }
 
-/**
- * The revisions and the version of a key. Fields that the write-ahead log does not show are 0, and are left
- * out.
- */
+/** The revisions and the version of a key. Fields that the write-ahead log does not show are 0, and are left out. */
 export function versionFields(facts: {
   readonly createRevision: number;
   readonly modRevision: number;

@@ -15,10 +15,7 @@ import { ignoreFlag } from '../shared/triage-exit-codes.js';
 import { createLoadReport } from './load-report.js';
 import { confirmAndRunPlan, gateFlags } from './run-maintenance.js';
 
-/**
- * As in `triage`, exit code 3 means that no verdict was possible. A script must not mistake it for a slow
- * cluster.
- */
+/** As in `triage`, exit code 3 means that no verdict was possible. A script must not mistake it for a slow cluster. */
 const couldNotTest = 3;
 
 export const checkCommand: Command = {

@@ -51,8 +51,7 @@ export async function defragFile(directory: string, invocation: Invocation): Pro
       { kind: 'request', action: 'defragment-file', effects: [{ kind: 'replaces-member-files' }], perform },
     ],
   };
-  // A run needs a client. This client has no endpoint that anything listens on, and the step sends no
-  // request.
+  // A run needs a client. This client has no endpoint that anything listens on, and the step sends no request.
   const client = await openClient({ ...localConnection(path), socketPath: path });
   return confirmAndRunPlan(
     client,

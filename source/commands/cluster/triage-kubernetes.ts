@@ -98,10 +98,7 @@ export interface KubernetesPart {
   readonly view: FindingsView;
 }
 
-/**
- * Does all that `kube triage` does. The user asked for Kubernetes, so the verdict is `unknown` if there is
- * none.
- */
+/** Does all that `kube triage` does. The user asked for Kubernetes, so the verdict is `unknown` if there is none. */
 export async function includeKubernetes(
   { client, target, evidence, ignored }: JudgedEtcd,
   invocation: Invocation,

@@ -133,9 +133,7 @@ function describeService(name: string, revision: number | undefined, showsSecret
 const kubeletVersion = ['status', 'nodeInfo', 'kubeletVersion'] as const;
 const usualVersion = 'v1.34.0';
 
-/**
- * etcd does not store the API server's version. A kubelet's version is close, and stops clients from warning.
- */
+/** etcd does not store the API server's version. A kubelet's version is close, and stops clients from warning. */
 async function findVersion(source: ObjectSource): Promise<string> {
   const kind = new KindCatalog().find('nodes');
   if (kind !== undefined) {

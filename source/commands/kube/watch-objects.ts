@@ -69,9 +69,7 @@ async function printAll(
 const uncheckedText = (unchecked: UnreadableTally): string =>
   unchecked.count === 0 ? '' : `${describeUnchecked(unchecked)}\n`;
 
-/**
- * An object that changed and matches, or the last state of an object that was deleted or no longer matches.
- */
+/** An object that changed and matches, or the last state of an object that was deleted or no longer matches. */
 function readChange(
   change: ObjectChange,
   { kind }: ObjectRange,

@@ -111,10 +111,7 @@ export async function readHistoryFields({
   return fields.history === undefined ? to.past.readJsonFields() : fields;
 }
 
-/**
- * False for a key that one side lacks only because the WAL does not have it: it was neither added nor
- * removed.
- */
+/** False for a key that one side lacks only because the WAL does not have it: it was neither added nor removed. */
 async function isProven(
   { key, before, after }: KeyChange,
   { from, to }: Pick<DiffSides, 'from' | 'to'>,

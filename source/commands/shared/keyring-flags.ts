@@ -20,9 +20,7 @@ export const tokenFlag: FlagSpec = {
 /** The flags of the commands that read values. */
 export const keyringFlags: readonly FlagSpec[] = [configurationFlag, tokenFlag];
 
-/**
- * Formats the given file flags for suggested commands. A pipe is left out, because it cannot be read again.
- */
+/** Formats the given file flags for suggested commands. A pipe is left out, because it cannot be read again. */
 export const formatFileFlags = (specs: readonly FlagSpec[], flags: FlagValues): string[] =>
   specs.flatMap(({ name }) => {
     const path = flags.get(name);

@@ -1,10 +1,7 @@
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { formatNumber } from '../../base/text/quantities.js';
 
-/**
- * The maximum number of events that wait while the reader of the output is slow. More than this end the
- * command.
- */
+/** The maximum number of events that wait while the reader of the output is slow. More than this end the command. */
 const waitingEventsMax = 500_000;
 
 export interface Queued<Message> {

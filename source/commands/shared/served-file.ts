@@ -23,19 +23,13 @@ export interface ServedFile extends FileServer {
   readonly name: string;
 }
 
-/**
- * A power cut damages what was written last. This many entries are about 15 minutes of a cluster with 100
- * nodes.
- */
+/** A power cut damages what was written last. This many entries are about 15 minutes of a cluster with 100 nodes. */
 const checkedEntries = 10_000;
 
 const nameOf = (file: string): string => safeText(basename(resolveBackup(file)));
 
 export interface FileRequest extends Pick<Invocation, 'flags' | 'io'> {
-  /**
-   * True if the command saves or restores what the file has, and so checks a data directory against all of
-   * its WAL.
-   */
+  /** True if the command saves or restores what the file has, and so checks a data directory against all of its WAL. */
   readonly checksWholeLog?: boolean;
 }
 

@@ -86,9 +86,7 @@ export async function describeSecretSettings(host: HostFiles): Promise<string | 
   return undefined;
 }
 
-/**
- * Returns a setting by the end of its name: `bucket` for `etcd-s3-bucket`. An empty value counts as not set.
- */
+/** Returns a setting by the end of its name: `bucket` for `etcd-s3-bucket`. An empty value counts as not set. */
 type ReadSetting = (name: string) => string | undefined;
 
 const rancherVariables: Readonly<Record<string, string>> = {

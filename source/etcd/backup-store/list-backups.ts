@@ -54,10 +54,7 @@ export const hasBackupName = ({ object: { key, bytes }, chain }: StoredBackup): 
 export interface StoredDirectory {
   /** Newest first. */
   readonly files: readonly StoredBackup[];
-  /**
-   * The URLs of the directories in it, except the directories of k3s, etcd-manager and Gardener. Hostile
-   * text.
-   */
+  /** The URLs of the directories in it, except the directories of k3s, etcd-manager and Gardener. Hostile text. */
   readonly directories: readonly string[];
 }
 

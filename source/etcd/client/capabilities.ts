@@ -10,9 +10,7 @@ export interface Capabilities {
   readonly servesLocalReads: boolean;
   /** False if a progress request gets no response, or can harm the server. */
   readonly takesProgressRequests: boolean;
-  /**
-   * The maximum number of past revisions that a watch may ask for, on a server that loads them all at once.
-   */
+  /** The maximum number of past revisions that a watch may ask for, on a server that loads them all at once. */
   readonly replayRevisionsMax?: number;
   /** How a range is read: as bytes, by a comparison in SQL, only to the end of a directory, or not reliably. */
   readonly ranges: 'bytes' | 'sql' | 'directories' | 'none';

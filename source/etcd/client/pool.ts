@@ -164,10 +164,7 @@ export class Pool {
     return this.#firstReady(tried) !== undefined;
   }
 
-  /**
-   * Moves calls that may go anywhere from an endpoint that does not serve to the next endpoint that may
-   * serve.
-   */
+  /** Moves calls that may go anywhere from an endpoint that does not serve to the next endpoint that may serve. */
   demote(endpoint: Endpoint): void {
     const index = this.#links.findIndex((link) => link.endpoint === endpoint);
     if (this.#current?.endpoint === endpoint) {

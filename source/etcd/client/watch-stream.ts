@@ -45,10 +45,7 @@ export interface WatchStreamParts {
   readonly environment: ClientEnvironment;
   /** Requests batches in fragments, because a whole batch was larger than a response may be. */
   readonly inFragments: boolean;
-  /**
-   * True if the server may accept a watch at its compacted revision, and leave out the deletions of that
-   * revision.
-   */
+  /** True if the server may accept a watch at its compacted revision, and leave out the deletions of that revision. */
   readonly mayLackDeletions: boolean;
   readonly capabilities: Capabilities;
   /** The server's revision when the stream opens. Needed only with `replayRevisionsMax`. */

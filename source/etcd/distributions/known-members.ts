@@ -21,9 +21,7 @@ export interface StoredCluster {
   readonly memberId: bigint | undefined;
   /** Empty for a member that has not heard from its cluster yet. */
   readonly members: readonly StoredMember[];
-  /**
-   * The newest revision in the database; the WAL may have later revisions. Undefined when it cannot be read.
-   */
+  /** The newest revision in the database; the WAL may have later revisions. Undefined when it cannot be read. */
   readonly revision?: number | undefined;
 }
 

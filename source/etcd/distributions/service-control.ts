@@ -2,10 +2,7 @@ import { shellWord } from '../../../node-core/shared/shell-word.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { HostEtcd } from './installation.js';
 
-/**
- * Each is one command for a root shell, as safe text. Both end by themselves, and do no harm when typed
- * twice.
- */
+/** Each is one command for a root shell, as safe text. Both end by themselves, and do no harm when typed twice. */
 export interface ServiceControl {
   readonly stop: string;
   readonly start: string;

@@ -8,9 +8,7 @@ import { describeTemporary, guardTemporary } from './write-guard.js';
 
 /** A temporary file that only this user can read. */
 export interface PrivateFile extends GuardedFile {
-  /**
-   * A path that is valid until `close`, also in this user's other processes. It is not meant for messages.
-   */
+  /** A path that is valid until `close`, also in this user's other processes. It is not meant for messages. */
   readonly path: string;
   close(): Promise<void>;
 }

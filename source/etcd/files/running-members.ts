@@ -19,9 +19,7 @@ export const locateMemberFiles = (data: string, wal = join(data, 'member', 'wal'
 /** k3s has etcd built in. */
 const serverPattern = /etcd|k3s/u;
 const databasePattern = /\/db$|\/member\/backend\/[^/]+$/u;
-/**
- * Descriptors are reused, so the WAL's descriptors may be anywhere among the connections of a busy server.
- */
+/** Descriptors are reused, so the WAL's descriptors may be anywhere among the connections of a busy server. */
 const descriptorsMax = 20_000;
 
 /** @param proc the mount point of the host's `/proc` */

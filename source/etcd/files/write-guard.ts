@@ -12,10 +12,7 @@ import { type HostFiles, machineHostFiles } from '../connect/discovery/host-file
 import { type DiskUse, findShortage } from './reserve.js';
 import { findRunningMembers, locateMemberFiles, type MemberDirectories } from './running-members.js';
 
-/**
- * A file could not be written. `message` is a sentence of safe text, and `reason` the clause in it that says
- * why.
- */
+/** A file could not be written. `message` is a sentence of safe text, and `reason` the clause in it that says why. */
 export class WriteError extends ExpectedError {
   override readonly name = 'WriteError';
   readonly reason: string;

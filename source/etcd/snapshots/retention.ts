@@ -82,8 +82,7 @@ async function findExpired(
   isOwn: BackupReader['isOwn'],
 ) {
   const [older, expired]: [Backup[], Backup[]] = [[], []];
-  // Backups of one second count as one, such as a backup and its encrypted copy, or the backups of two
-  // masters.
+  // Backups of one second count as one, such as a backup and its encrypted copy, or the backups of two masters.
   const keptTimes = new Set([saved.savedAtMs]);
   for (const backup of candidates) {
     const isSurplus =
@@ -101,10 +100,7 @@ async function findExpired(
   return { older, expired };
 }
 
-/**
- * The clock is behind, or was ahead. Only revisions show which backups were saved after the future-dated
- * backups.
- */
+/** The clock is behind, or was ahead. Only revisions show which backups were saved after the future-dated backups. */
 function findFutureBackups(own: readonly Backup[], saved: Backup): Hold | undefined {
   const future = own.filter(({ savedAtMs }) => isFutureDated(savedAtMs, saved.savedAtMs));
   const [first] = future;

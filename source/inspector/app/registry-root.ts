@@ -10,10 +10,7 @@ function chooseRoot({ keys, triage }: AppState, roots: readonly ByteString[]): B
   return roots.find((root) => here.startsWith(root)) ?? judged ?? roots[0];
 }
 
-/**
- * Returns the registry that the cursor of Keys is in, or else the first registry. The name `/registry/` is
- * enough.
- */
+/** Returns the registry that the cursor of Keys is in, or else the first registry. The name `/registry/` is enough. */
 export const findRegistryRoot = (state: AppState): ByteString | undefined =>
   chooseRoot(state, findRegistryRoots(state.keys.tree.directories));
 

@@ -101,9 +101,7 @@ export class Runtime {
     this.#waitForSecond();
   }
 
-  /**
-   * Runs the effects of these domains: first the waiting effects in their order, and later effects at once.
-   */
+  /** Runs the effects of these domains: first the waiting effects in their order, and later effects at once. */
   startEffects(runners: Partial<EffectRunners>): void {
     this.#runners = runners;
     this.#update(this.#isStarting);

@@ -25,10 +25,7 @@ export interface SessionPastListener {
 const reportMs = 150;
 const namedKeysMax = 5;
 
-/**
- * The past of one session. The WAL is opened only for the moment that is shown, and for readers that ask for
- * it.
- */
+/** The past of one session. The WAL is opened only for the moment that is shown, and for readers that ask for it. */
 export class SessionPast {
   /** The client of all panes. A revision that a pane of the present has pinned does not open the WAL. */
   readonly shownClient: PastClient;

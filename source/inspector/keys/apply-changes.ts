@@ -165,9 +165,7 @@ function withBeyond(directory: Directory, changes: readonly KeyChange[]): Direct
   return beyond.length > beyondMax ? { ...directory, beyond: [], isBehind: true } : { ...directory, beyond };
 }
 
-/**
- * Applies changes from the live feed, in order. A directory skips the changes that its own revision includes.
- */
+/** Applies changes from the live feed, in order. A directory skips the changes that its own revision includes. */
 export function applyChanges(tree: KeyTree, changes: readonly KeyChange[]): KeyTree {
   if (changes.length === 0) {
     return tree;

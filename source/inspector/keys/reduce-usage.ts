@@ -64,10 +64,7 @@ function leaveUsage(state: KeysState, outer: KeysUsage | undefined): KeysStep {
   return measureUsage(state, outer.question, outer.outer);
 }
 
-/**
- * The directory of the selected row and the directories above it; undefined if the row is spread over
- * several.
- */
+/** The directory of the selected row and the directories above it; undefined if the row is spread over several. */
 export function findUsagePlace({
   usage,
   tree,

@@ -183,9 +183,7 @@ export type KeysEffect =
       /** Number of keys in the directory at `revision`; undefined unless both are known. */
       readonly total: number | undefined;
       readonly revision: number | undefined;
-      /**
-       * Keys must be read at `revision`. If it is compacted, reading fails instead of using a later revision.
-       */
+      /** Keys must be read at `revision`. If it is compacted, reading fails instead of using a later revision. */
       readonly isPast: boolean;
       /** Number of children to read now. */
       readonly children: number;

@@ -85,10 +85,7 @@ export function arrangeRows(
   return arrangement.sort === undefined ? shown : shown.toSorted(createCompare(table, arrangement));
 }
 
-/**
- * The rows to show after some changed. It sorts only the changed rows, because changes come many times a
- * second.
- */
+/** The rows to show after some changed. It sorts only the changed rows, because changes come many times a second. */
 export function rearrangeRows(
   shown: readonly ObjectRow[],
   changes: { readonly written: readonly ObjectRow[]; readonly touched: ReadonlySet<ByteString> },

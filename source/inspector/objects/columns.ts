@@ -244,10 +244,7 @@ function widenLast(columns: readonly Candidate[], room: number): readonly Candid
   });
 }
 
-/**
- * Gives each column its minimum width, then its preferred width, then its full width, each time from the
- * left.
- */
+/** Gives each column its minimum width, then its preferred width, then its full width, each time from the left. */
 function shareRoom(columns: readonly Candidate[], room: number): readonly ShownColumn[] {
   const shown = columns.map((column) => ({ ...column, width: column.least }));
   let left = room - totalWidth(columns, 'least');

@@ -325,10 +325,7 @@ function reduceOne(state: AppState, event: AppEvent): AppStep {
   }
 }
 
-/**
- * The maximum number of intents that one event may cause. More means that two domains keep answering each
- * other.
- */
+/** The maximum number of intents that one event may cause. More means that two domains keep answering each other. */
 const intentsMax = 100;
 
 /** Events that jump to another place. Moving the cursor is not a jump. */

@@ -115,9 +115,7 @@ export type Intent =
   | { readonly type: 'kubernetes-judged'; readonly check: KubernetesCheck }
   /** The data of all members was compared. */
   | { readonly type: 'data-compared'; readonly dataCheck: DataCheck }
-  /**
-   * Offer to bring back deleted keys: this key, the keys around it, or the keys that were deleted with it.
-   */
+  /** Offer to bring back deleted keys: this key, the keys around it, or the keys that were deleted with it. */
   | {
       readonly type: 'undelete-wanted';
       readonly key: ByteString;

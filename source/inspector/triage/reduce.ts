@@ -218,10 +218,7 @@ function lookAgain(state: TriageState): TriageStep {
 
 type AnyFinding = Finding<string>;
 
-/**
- * Something that the cursor can stand on. The findings about etcd come first, then the findings about
- * Kubernetes.
- */
+/** Something that the cursor can stand on. The findings about etcd come first, then the findings about Kubernetes. */
 export interface TriageItem {
   readonly about: 'etcd' | 'kubernetes';
   /** Undefined for the lines with all that is healthy. */

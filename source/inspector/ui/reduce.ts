@@ -143,10 +143,7 @@ export function resetUi(ui: UiState): UiState {
   };
 }
 
-/**
- * Time for which a notice stays on the screen, in milliseconds. A critical notice stays until the next
- * notice.
- */
+/** Time for which a notice stays on the screen, in milliseconds. A critical notice stays until the next notice. */
 const toastLifeMs = { ok: 5_000, warning: 15_000, critical: Number.POSITIVE_INFINITY } as const;
 
 function focusPane(before: UiState, pane: PaneId): UiState {

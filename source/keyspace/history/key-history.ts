@@ -31,10 +31,7 @@ type EndKind =
   | { readonly kind: 'compacted'; readonly oldest: number }
   /** The key did not exist before, as far as was checked. `unseen` revisions were not checked. */
   | { readonly kind: 'created'; readonly oldest: number; readonly unseen: number; readonly isLogged?: true }
-  /**
-   * The WAL does not have the state at `revision`. If `isPresent`, the key existed, with a value from before
-   * the WAL.
-   */
+  /** The WAL does not have the state at `revision`. If `isPresent`, the key existed, with a value from before the WAL. */
   | { readonly kind: 'unknown'; readonly revision: number; readonly isPresent: boolean }
   /** The limit for requests was reached. */
   | { readonly kind: 'stopped'; readonly requests: number };

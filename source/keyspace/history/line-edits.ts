@@ -8,9 +8,7 @@ export interface LineEdit {
   readonly afterTo: number;
 }
 
-/**
- * Myers' algorithm takes O(lines × edits) time, so both are bounded. The limit for lines counts both texts.
- */
+/** Myers' algorithm takes O(lines × edits) time, so both are bounded. The limit for lines counts both texts. */
 export const editsMax = 600;
 export const linesMax = 40_000;
 

@@ -22,9 +22,7 @@ export type RevisionClock = readonly RevisionSample[];
  */
 const samplesMax = 512;
 
-/**
- * Adds a sample. A sample that contradicts the newest is ignored, because members can lag behind each other.
- */
+/** Adds a sample. A sample that contradicts the newest is ignored, because members can lag behind each other. */
 export function addSample(clock: RevisionClock, sample: RevisionSample): RevisionClock {
   const last = clock.at(-1);
   if (last !== undefined && (sample.revision < last.revision || sample.atMs <= last.atMs)) {

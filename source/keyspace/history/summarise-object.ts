@@ -80,10 +80,7 @@ function shortImage(image: string): string {
   return cutToLine(`…${image.slice(image.lastIndexOf('/'))}`);
 }
 
-/**
- * Compares images one by one when their number is the same. Otherwise it lists the added and the removed
- * images.
- */
+/** Compares images one by one when their number is the same. Otherwise it lists the added and the removed images. */
 function describeImages(label: string, old: string, now: string): readonly string[] {
   const [was, is] = [old, now].map((images) => images.split(' ').filter((image) => image !== ''));
   if (was === undefined || is === undefined) {

@@ -30,9 +30,7 @@ export interface ScanCost {
   readonly bytes: number;
 }
 
-/**
- * A change of revision: from `key` on, keys are from a later revision, because `fromRevision` was compacted.
- */
+/** A change of revision: from `key` on, keys are from a later revision, because `fromRevision` was compacted. */
 export interface ScanShift {
   readonly key: ByteString;
   readonly fromRevision: number;

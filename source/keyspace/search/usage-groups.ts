@@ -27,9 +27,7 @@ export interface UsageSurvey {
   readonly by: UsageBy;
   readonly separator: ByteString;
   readonly prefix: ByteString;
-  /**
-   * Other prefixes that also belong to the survey: OpenShift keeps its kinds next to the Kubernetes kinds.
-   */
+  /** Other prefixes that also belong to the survey: OpenShift keeps its kinds next to the Kubernetes kinds. */
   readonly otherPrefixes: readonly ByteString[];
   /** True when the survey is about only one kind or one namespace. */
   readonly isPart: boolean;

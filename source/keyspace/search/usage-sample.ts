@@ -81,9 +81,7 @@ export class UsageSampler {
     return Math.max(partsLeast, Math.floor(keys / this.#start.keysPerPart));
   }
 
-  /**
-   * Estimates a group of `keys` keys. Each of its parts is read, and large parts are read in several places.
-   */
+  /** Estimates a group of `keys` keys. Each of its parts is read, and large parts are read in several places. */
   async estimate(parts: readonly UsageSpan[], keys: number): Promise<UsageEstimate> {
     const { values } = this.#start;
     if (keys <= values) {

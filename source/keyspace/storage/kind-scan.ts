@@ -13,9 +13,7 @@ export interface ReadSpan extends Span {
 /** A budget is checked between pages, so known values also come in pages. */
 const pageValues = 500;
 
-/**
- * Delivers the values of a directory: first the values that were read before, then the ranges between them.
- */
+/** Delivers the values of a directory: first the values that were read before, then the ranges between them. */
 export class KindScan {
   readonly #known: KnownValue[];
   readonly #scans: readonly KeyScan[];

@@ -28,9 +28,7 @@ const partsMax = 1_000;
 /** Assumed cost of a query before the first response, in key visits. */
 const firstVisits = 4_000;
 
-/**
- * Estimates the size of a directory's children from the children that were counted, and the cost of queries.
- */
+/** Estimates the size of a directory's children from the children that were counted, and the cost of queries. */
 export class Estimates {
   /** Number of counted children, and the sum of the logarithms of their sizes. Recent children weigh most. */
   #countedChildren = 0;

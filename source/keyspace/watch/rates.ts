@@ -33,9 +33,7 @@ class NameCounts {
   readonly bytes = new Float64Array(slots);
   #last = Number.NEGATIVE_INFINITY;
 
-  /**
-   * Counts a change. A change that comes late, or after the clock was set back, counts for the latest second.
-   */
+  /** Counts a change. A change that comes late, or after the clock was set back, counts for the latest second. */
   add(asked: number, bytes: number): void {
     const second = Math.max(asked, this.#last);
     this.#advance(second);

@@ -77,8 +77,7 @@ function chooseBuiltInVersion(
   if (stable.first <= minor || written.includes(stable.apiVersion)) {
     return { to: stable.apiVersion, remarks: [] };
   }
-  // Without nodes, a cluster shows only the release before its own: it is the release whose versions it
-  // stores.
+  // Without nodes, a cluster shows only the release before its own: it is the release whose versions it stores.
   return written.length === 0 && stable.first === minor + 1
     ? {
         to: stable.apiVersion,

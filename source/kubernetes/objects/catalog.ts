@@ -9,10 +9,7 @@ import { compareVersions, isStableVersion } from './versions/lifetime.js';
 /** The kinds of one cluster: the built-in kinds, and the kinds that its CustomResourceDefinitions add. */
 export class KindCatalog {
   readonly kinds: readonly ObjectKind[];
-  /**
-   * Says how many definitions could not be read, and why: their kinds are missing. Undefined if all were
-   * read.
-   */
+  /** Says how many definitions could not be read, and why: their kinds are missing. Undefined if all were read. */
   readonly gap: string | undefined;
   readonly #byName = new Map<string, ObjectKind>();
 

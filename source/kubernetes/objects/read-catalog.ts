@@ -3,9 +3,7 @@ import { KindCatalog } from './catalog.js';
 import type { ObjectSource } from './object-source.js';
 import { readStoredObject } from './read-stored-object.js';
 
-/**
- * All kinds of a cluster. Reads its CustomResourceDefinitions, a few hundred kilobytes in a typical cluster.
- */
+/** All kinds of a cluster. Reads its CustomResourceDefinitions, a few hundred kilobytes in a typical cluster. */
 export async function readCatalog(source: ObjectSource, signal?: AbortSignal): Promise<KindCatalog> {
   const definitions = new KindCatalog().findServed('apiextensions.k8s.io', 'customresourcedefinitions');
   const trees = [];

@@ -53,9 +53,7 @@ const storedEventMembers: Readonly<Record<string, string>> = Object.fromEntries(
   Object.entries(eventMembers).map(([stored, served]) => [served, stored]),
 );
 
-/**
- * Returns the field names of the stored form, which tables and selectors read. They differ only for events.
- */
+/** Returns the field names of the stored form, which tables and selectors read. They differ only for events. */
 export const withStoredNames = ({ group, plural }: ObjectKind, served: KubeMap): KubeMap =>
   group === 'events.k8s.io' && plural === 'events' ? renameMembers(served, storedEventMembers) : served;
 

@@ -11,10 +11,7 @@ export interface ReadCost {
 }
 
 export type TailStream =
-  /**
-   * `isAgain`: changes were compacted before they arrived. The old model stays until the new model is
-   * complete.
-   */
+  /** `isAgain`: changes were compacted before they arrived. The old model stays until the new model is complete. */
   | { readonly kind: 'reading'; readonly objects: number; readonly isAgain: boolean }
   | { readonly kind: 'live' }
   /** The follower retries. `reason` is a sentence. */

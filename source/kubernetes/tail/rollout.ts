@@ -6,9 +6,7 @@ import type { PodFacts } from './pod-facts.js';
 import type { WorkloadFacts } from './workload-facts.js';
 
 export interface Rollout {
-  /**
-   * The version that has the workload's template. Undefined until its controller has created that version.
-   */
+  /** The version that has the workload's template. Undefined until its controller has created that version. */
   readonly current: WorkloadFacts | undefined;
   /** The images before the change. Undefined for the first template. */
   readonly previous: Images | undefined;

@@ -205,10 +205,7 @@ function listDetails(
 const isNews = ({ stage, facts, isOutdated }: PodView, nowMs: number): boolean =>
   stage === 'ready' ? !isOutdated && nowMs - (facts.createdMs ?? 0) < recentMs : stage !== 'succeeded';
 
-/**
- * Alternates between the pods that became ready last and the pods that wait longest, so that both kinds are
- * seen.
- */
+/** Alternates between the pods that became ready last and the pods that wait longest, so that both kinds are seen. */
 function sortByNews(pods: readonly PodView[]): readonly PodView[] {
   const readyMs = ({ facts }: PodView): number => facts.observedMs.ready ?? facts.reachedMs.ready ?? 0;
   const {

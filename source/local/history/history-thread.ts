@@ -16,10 +16,7 @@ import { EtcdError, type EtcdErrorKind } from '../../etcd/client/errors.js';
 /** The program of the thread. The build sets it. Without a build, the thread loads the module. */
 declare const __ETCDSCOPE_HISTORY_WORKER__: string | undefined;
 
-/**
- * A WAL that needs more memory ends the thread, and not the program. A small young generation keeps the peak
- * low.
- */
+/** A WAL that needs more memory ends the thread, and not the program. A small young generation keeps the peak low. */
 const resourceLimits = { maxOldGenerationSizeMb: 2_048, maxYoungGenerationSizeMb: 16 };
 
 /** Node parses the text of `eval` twice, to learn its kind of module. So the program comes as data. */

@@ -16,10 +16,7 @@ export const stateNames: Readonly<Record<KeyState, string>> = {
 /** Returns true if no entry is missing, and every key is proven. */
 export const isExact = ({ isComplete, counts }: Salvage): boolean => isComplete && counts.unverified === 0;
 
-/**
- * Returns the directory of the WAL that a renumbered salvage has used. Its entries do not lead to those
- * revisions.
- */
+/** Returns the directory of the WAL that a renumbered salvage has used. Its entries do not lead to those revisions. */
 export const findLogWithoutBase = (salvage: Salvage | undefined): string | undefined =>
   salvage?.isRenumbered === true ? salvage.sources.find(({ kind }) => kind === 'log')?.path : undefined;
 

@@ -105,10 +105,7 @@ interface Listing {
   readonly isUndecided: boolean;
 }
 
-/**
- * Without a member list: the list that was read last, else the members that this host knows, else the
- * endpoints.
- */
+/** Without a member list: the list that was read last, else the members that this host knows, else the endpoints. */
 export async function recallMembers({
   client,
   previous,

@@ -28,10 +28,7 @@ interface Known {
   readonly dueMs: number;
 }
 
-/**
- * Reads the metrics of a cluster's members, and remembers them for comparison. Use one instance for each
- * client.
- */
+/** Reads the metrics of a cluster's members, and remembers them for comparison. Use one instance for each client. */
 export class MetricsReader {
   readonly #ports: MetricsPorts;
   readonly #known = new Map<bigint, Known>();

@@ -119,8 +119,7 @@ export function listStartCommands({ etcd, data, causes, isRunning }: DownMember)
   if (control === undefined || wouldFail || data !== 'intact' || etcd.forceNewClusterIn !== undefined) {
     return [];
   }
-  // The kubelet starts a pod when its manifest appears, so a manifest that is in place must be moved away
-  // first.
+  // The kubelet starts a pod when its manifest appears, so a manifest that is in place must be moved away first.
   const needsStop = 'manifest' in etcd.installation ? etcd.parkedManifest === undefined : isRunning;
   return [...(needsStop ? [control.stop] : []), control.start].map((line) => shellCommand(line));
 }

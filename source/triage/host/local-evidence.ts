@@ -76,10 +76,7 @@ export class LocalEvidence {
     return { ...evidence, ...recalled };
   }
 
-  /**
-   * Records the cluster in its current state as the expected cluster.
-   * @throws the errors of the file system
-   */
+  /** Records the cluster in its current state as the expected cluster. @throws the errors of the file system */
   async accept(evidence: ClusterEvidence): Promise<void> {
     const now = this.#describe(evidence);
     if (now !== undefined) {

@@ -58,10 +58,7 @@ export const createMember = (fields: Partial<KnownMember>): KnownMember => ({
   ...fields,
 });
 
-/**
- * Lists this host's member and the members of `--initial-cluster`, where a name is repeated for each of its
- * URLs.
- */
+/** Lists this host's member and the members of `--initial-cluster`, where a name is repeated for each of its URLs. */
 export function listConfigured({
   name = '',
   peerUrls,
@@ -129,10 +126,7 @@ export function listReachableUrls({ peerUrls, clientUrls }: KnownMember): readon
   return peerUrls.every(isLoopbackUrl) ? clientUrls : clientUrls.filter((url) => !isLoopbackUrl(url));
 }
 
-/**
- * Gives a member without client URLs the URLs from another source, or else its peer host with our client
- * port.
- */
+/** Gives a member without client URLs the URLs from another source, or else its peer host with our client port. */
 export function addClientUrls(
   member: KnownMember,
   hinted: readonly KnownMember[],
@@ -172,8 +166,7 @@ function recognizeCluster(
   if (!isRelated) {
     return 'unrelated';
   }
-  // A member that has lost its data may have bootstrapped a cluster by accident. Nobody has accepted that
-  // cluster.
+  // A member that has lost its data may have bootstrapped a cluster by accident. Nobody has accepted that cluster.
   const isChosen = stored?.members.length === 0 || stored?.clusterId === remembered?.clusterId;
   if (!hasLeader && isChosen && (stored?.clusterId ?? clusterId) !== clusterId) {
     return 'superseded';

@@ -42,9 +42,7 @@ export interface PeerTls {
   readonly key: Buffer | undefined;
 }
 
-/**
- * Reads the files with which this host's member talks to the others. Files that cannot be read are left out.
- */
+/** Reads the files with which this host's member talks to the others. Files that cannot be read are left out. */
 export async function readPeerTls(host: HostFiles, etcd: HostEtcd | undefined): Promise<PeerTls> {
   const [ca, cert, key] = await Promise.all(
     ['peer-trusted-ca-file', 'peer-cert-file', 'peer-key-file'].map((flag) => {

@@ -10,10 +10,7 @@ import { readEventTimes } from '../../kubernetes/objects/tables/events.js';
 import type { ClusterEvidence, MemberChange } from '../etcd/evidence.js';
 import { labelOf } from '../etcd/responding-members.js';
 
-/**
- * Something that happened in the last hour. It holds no message of a program, because messages may quote
- * secrets.
- */
+/** Something that happened in the last hour. It holds no message of a program, because messages may quote secrets. */
 export interface Notice {
   readonly atMs: number;
   readonly from: 'etcd' | 'etcdscope' | 'Kubernetes';

@@ -108,9 +108,7 @@ export class FrameReader {
     this.#gatheredBytes = neededBytes;
   }
 
-  /**
-   * Returns all bytes so far. Messages will be views of this buffer, so the next bytes go into a new buffer.
-   */
+  /** Returns all bytes so far. Messages will be views of this buffer, so the next bytes go into a new buffer. */
   #joinedWith(chunk: Buffer): Buffer {
     this.#gather(chunk);
     const joined = this.#gathered.subarray(0, this.#gatheredBytes);

@@ -49,9 +49,7 @@ export class GrpcStream implements StreamContext, StreamListener {
   readonly #options: GrpcOptions;
   readonly #headers: CallHeaders;
   readonly #frames: FrameReader;
-  /**
-   * Receives the client's messages. Undefined before a handler reads them, and after it has stopped reading.
-   */
+  /** Receives the client's messages. Undefined before a handler reads them, and after it has stopped reading. */
   #receiver: StreamReceiver | undefined;
   readonly #closing = new CallEnd();
   #writableListener: (() => void) | undefined;

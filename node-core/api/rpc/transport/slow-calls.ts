@@ -5,9 +5,7 @@ import type { SlowCalls } from './call-statistics.js';
 /** An overloaded server serves thousands of calls late. Its log must not slow it down even more. */
 const longestSilenceMs = 1_000;
 
-/**
- * Logs slow calls as etcd does, but at most once a second, with the number of calls that were skipped before.
- */
+/** Logs slow calls as etcd does, but at most once a second, with the number of calls that were skipped before. */
 export function logSlowCalls(afterMs: number, clock: Clock, logger: Logger): SlowCalls {
   let nextMs = Number.NEGATIVE_INFINITY;
   let omitted = 0;

@@ -13,9 +13,7 @@ export interface EntryPlace {
 
 const column = { index: 0, term: 1, segment: 2, offset: 3, length: 4 } as const;
 
-/**
- * The entries that are certain to belong to a WAL, by ascending index. Indexes may be missing between them.
- */
+/** The entries that are certain to belong to a WAL, by ascending index. Indexes may be missing between them. */
 export class EntryPlaces {
   readonly #rows = new NumberTable(5);
   /** Entries up to this index were committed while the WAL could be followed, so nothing replaced them. */
@@ -103,10 +101,7 @@ export class EntryPlaces {
     this.#rows.truncate(this.countUpTo(index));
   }
 
-  /**
-   * Entries that were not read may have replaced uncommitted entries, unless the same leader wrote the next
-   * entry.
-   */
+  /** Entries that were not read may have replaced uncommitted entries, unless the same leader wrote the next entry. */
   #dropUnsettled(nextTerm: number): void {
     if (this.at(this.length - 1).term !== nextTerm) {
       this.#dropAfter(this.#settledIndex);

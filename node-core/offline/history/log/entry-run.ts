@@ -1,7 +1,4 @@
-/**
- * The places of the entries in one file that no later entry has replaced, from the last gap on. 8 bytes for
- * each.
- */
+/** The places of the entries in one file that no later entry has replaced, from the last gap on. 8 bytes for each. */
 export class EntryRun {
   first = 0;
   length = 0;

@@ -10,9 +10,7 @@ const recordBytesMax = 128 << 20;
 /** The fields of `walpb.Record`. */
 const field = { type: 1, crc: 2, data: 3 } as const;
 
-/**
- * Reads the records of a file that may grow or vanish. Its members describe the last record that was read.
- */
+/** Reads the records of a file that may grow or vanish. Its members describe the last record that was read. */
 export class Frames {
   /** The offset after the record. */
   end = 0;

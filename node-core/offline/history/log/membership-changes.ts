@@ -1,6 +1,4 @@
-/**
- * Distinguishes accepted membership changes from the requests that etcd refused, which are also in the WAL.
- */
+/** Distinguishes accepted membership changes from the requests that etcd refused, which are also in the WAL. */
 
 import { ConfChange, type Entry } from '../../../../proto/generated/raftpb.js';
 import {

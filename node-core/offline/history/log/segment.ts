@@ -95,10 +95,7 @@ export class Segment {
     this.#last = head.last;
   }
 
-  /**
-   * Reads only the head. Returns undefined if that is not the head of a WAL segment.
-   * @throws ErrnoException
-   */
+  /** Reads only the head. Returns undefined if that is not the head of a WAL segment. @throws ErrnoException */
   static open(path: string, seq: number, descriptors: Descriptors): Segment | undefined {
     const open = () => descriptors.get(path);
     const head = unlessLost(() => readHead(new Frames(open, headBytes)));

@@ -68,10 +68,7 @@ export class Admission {
   /** The type of alarm that a release enforces which does not stack them. */
   #lastAlarm: AlarmType = AlarmType.NONE;
   #auth: AuthStore | undefined;
-  /**
-   * From `fromStep` on, authentication is off and no alarm from before the WAL is left. It was seen after
-   * `seenIndex`.
-   */
+  /** From `fromStep` on, authentication is off and no alarm from before the WAL is left. It was seen after `seenIndex`. */
   #unrestricted: { readonly fromStep: number; readonly seenIndex: number } | undefined;
   #base: { readonly step: number; readonly compactRevision: number } | undefined;
 

@@ -97,10 +97,7 @@ export async function readLiveKeys(
   };
 }
 
-/**
- * A status does not read its revision and its indexes atomically, so the revision is read between two status
- * calls.
- */
+/** A status does not read its revision and its indexes atomically, so the revision is read between two status calls. */
 export async function readBracket(cluster: Cluster): Promise<{
   readonly memberId: bigint | undefined;
   readonly revision: number;

@@ -76,10 +76,7 @@ export class Program {
   readonly #caller: Column;
   readonly #callers: Caller[] = [anonymous];
   readonly #callerIds = new Map<string, number>();
-  /**
-   * By step, for large transactions: decoding the transaction for each of its values would take quadratic
-   * time.
-   */
+  /** By step, for large transactions: decoding the transaction for each of its values would take quadratic time. */
   readonly #valueSpans = new Map<number, Uint32Array>();
   #opCount = 0;
 

@@ -14,10 +14,7 @@ export const and = (one: Truth, other: Truth): Truth =>
 
 export const or = (one: Truth, other: Truth): Truth => not(and(not(one), not(other)));
 
-/**
- * The WAL, its base, its landmarks and the live keys cannot all be right. Nothing that was deduced from them
- * counts.
- */
+/** The WAL, its base, its landmarks and the live keys cannot all be right. Nothing that was deduced from them counts. */
 export class ContradictionError extends Error {
   override readonly name = 'ContradictionError';
 }

@@ -156,9 +156,7 @@ export class HistoryKeeper {
     }
   }
 
-  /**
-   * Returns undefined if the directory has no WAL of this cluster, and an error if it may have such a WAL.
-   */
+  /** Returns undefined if the directory has no WAL of this cluster, and an error if it may have such a WAL. */
   async #openLog(
     directory: string,
     clusterId: bigint | undefined,

@@ -86,10 +86,7 @@ function compareIndexes({ state: one }: Transaction, { state: other }: Transacti
 const dropForeign = (all: readonly Transaction[]): Transaction[] =>
   all.filter(({ state }) => state.index <= (all[0]?.state.index ?? 0) || state.damage.length > 0);
 
-/**
- * The revision never goes back, so a newest transaction with a lower revision has an outdated page at its
- * end.
- */
+/** The revision never goes back, so a newest transaction with a lower revision has an outdated page at its end. */
 function checkEnd([newest, ...older]: readonly Transaction[]): Transaction[] {
   if (newest === undefined) {
     return [];

@@ -27,10 +27,7 @@ export class LogOutline {
   readonly authEntries = new Map<number, Entry>();
   readonly alarmEntries = new Map<number, Entry>();
   readonly clusterEntries: Entry[] = [];
-  /**
-   * The positions of the entries that do not follow their predecessor, ascending. They include the first
-   * entry.
-   */
+  /** The positions of the entries that do not follow their predecessor, ascending. They include the first entry. */
   readonly runStarts: number[] = [];
   readonly #names: Names;
 

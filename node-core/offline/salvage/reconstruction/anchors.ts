@@ -1,7 +1,4 @@
-/**
- * The WAL has no revisions. A put that occurs once in the WAL and once in the database gives its entry a
- * revision.
- */
+/** The WAL has no revisions. A put that occurs once in the WAL and once in the database gives its entry a revision. */
 
 import { findFirst } from '../../../shared/binary-search.js';
 import { column } from '../database/change-rows.js';
@@ -80,9 +77,7 @@ function listUniquePuts(
     .filter(({ revision }, at, all) => revision !== all[at - 1]?.revision);
 }
 
-/**
- * Finds the longest increasing subsequence. It drops a refused put that repeats a put from outside the WAL.
- */
+/** Finds the longest increasing subsequence. It drops a refused put that repeats a put from outside the WAL. */
 function findLongestChain(anchors: readonly Anchor[]): Anchor[] {
   const ends: number[] = [];
   const previous = new Int32Array(anchors.length);

@@ -1,7 +1,4 @@
-/**
- * Follows the whole WAL over a stored state. That checks the state, fills its holes, and adds the later
- * writes.
- */
+/** Follows the whole WAL over a stored state. That checks the state, fills its holes, and adds the later writes. */
 
 import type { Entry } from '../../../../proto/generated/raftpb.js';
 import { decodeProposal } from '../../../server/proposals/proposal-codec.js';
@@ -46,10 +43,7 @@ export interface Audit {
   readonly isContradicted: boolean;
   /** True if the state had keys before the WAL's first entry. */
   readonly predatesLog: boolean;
-  /**
-   * The position after the first anchors that may be refused repeats of writes from before the WAL. 0 if none
-   * may.
-   */
+  /** The position after the first anchors that may be refused repeats of writes from before the WAL. 0 if none may. */
   readonly repeatsEnd: number;
 }
 
@@ -321,10 +315,7 @@ export class Reconstruction {
     return [...state.changes.subarray(from, to).filter((_, at) => isUnexplained(from + at))];
   }
 
-  /**
-   * A revocation deletes the keys with their lease, so the leaf of such a key or the leaf of its lease is
-   * outdated.
-   */
+  /** A revocation deletes the keys with their lease, so the leaf of such a key or the leaf of its lease is outdated. */
   #listRowsWithoutLease(): number[] {
     const { leases } = this.#evidence.names;
     return this.ledger

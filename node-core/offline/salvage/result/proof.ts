@@ -7,10 +7,7 @@ import type { Evidence } from '../reconstruction/reconstruct.js';
 export class Proof {
   readonly #hasChecksum: boolean;
   readonly #outline: Evidence['outline'];
-  /**
-   * The WAL has no gap from this position on. A gap may hide a later write, which only the database would
-   * show.
-   */
+  /** The WAL has no gap from this position on. A gap may hide a later write, which only the database would show. */
   readonly #gaplessFrom: number;
 
   constructor({ hasChecksum, state }: Base, { log, outline }: Evidence) {
@@ -20,9 +17,7 @@ export class Proof {
     this.#gaplessFrom = (reachesBase ? outline.runStarts.at(-1) : undefined) ?? Number.POSITIVE_INFINITY;
   }
 
-  /**
-   * For a value that the WAL has written. A put that keeps the value or the lease takes them from the base.
-   */
+  /** For a value that the WAL has written. A put that keeps the value or the lease takes them from the base. */
   coversLogged(key: number): boolean {
     return this.#hasChecksum || !this.#outline.inheritingKeys.has(key);
   }

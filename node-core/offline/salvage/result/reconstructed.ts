@@ -160,10 +160,7 @@ function findNewestPut({ rows }: Pick<StoredState, 'rows'>): number {
   return newest;
 }
 
-/**
- * The last leaf changes most often. In a damaged file it may be an older version, and only the WAL would show
- * that.
- */
+/** The last leaf changes most often. In a damaged file it may be an older version, and only the WAL would show that. */
 function doubtEnd(state: StoredState): StoredState {
   const { changes, rows, holes } = state;
   // No parent vouches for the root. An older page in its place hides most of the tree, on both sides.

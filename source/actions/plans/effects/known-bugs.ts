@@ -1,6 +1,4 @@
-/**
- * Refuses requests that damage a cluster on some releases of etcd. The numbers refer to etcd's pull requests.
- */
+/** Refuses requests that damage a cluster on some releases of etcd. The numbers refer to etcd's pull requests. */
 
 import { parseVersion, type Version } from '../../../../node-core/shared/etcd-version.js';
 import { safeText } from '../../../base/text/safe-text.js';

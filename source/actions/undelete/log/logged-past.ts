@@ -38,9 +38,7 @@ export interface KnownBackups {
   readonly problems: readonly string[];
 }
 
-/**
- * Reads a cluster's past from etcd, and from its WAL where etcd has compacted it. Rejects with a NoLogError.
- */
+/** Reads a cluster's past from etcd, and from its WAL where etcd has compacted it. Rejects with a NoLogError. */
 export class LoggedPast implements LoggedDeletions {
   readonly oldestStored: number;
   /** Values that the WAL lacks are left out. */

@@ -29,9 +29,7 @@ export interface LogFindings {
   readonly sources: ReadonlyMap<ByteString, ValueSource>;
   /** Deleted keys whose value is neither in the WAL nor in a backup. Keys of controllers come last. */
   readonly missing: readonly ByteString[];
-  /**
-   * Keys of which the WAL does not prove whether they existed, and that neither the cluster nor a backup has.
-   */
+  /** Keys of which the WAL does not prove whether they existed, and that neither the cluster nor a backup has. */
   readonly undecided: readonly ByteString[];
   /** The number of revisions that may have deleted keys which the WAL does not name. */
   readonly unproven: number;
@@ -39,10 +37,7 @@ export interface LogFindings {
   readonly unplaced: number;
   /** True if the deletion of the namespace began before the WAL does. */
   readonly isCut: boolean;
-  /**
-   * The known backups that were not rejected, newest first. They are only looked for if the WAL lacks
-   * something.
-   */
+  /** The known backups that were not rejected, newest first. They are only looked for if the WAL lacks something. */
   readonly backups: readonly string[];
   /** The file of `--identity`, which these may need. */
   readonly identity?: string | undefined;

@@ -48,9 +48,7 @@ export function addCompletion(program: CommandTable): CommandTable {
   return { ...program, commands: [...(program.commands ?? []), completion] };
 }
 
-/**
- * Lists the flags or commands that can replace the last argument. The shell picks the entries that match it.
- */
+/** Lists the flags or commands that can replace the last argument. The shell picks the entries that match it. */
 export function listCompletions(program: CommandTable, argv: readonly string[]): readonly string[] {
   const { command, parents } = findCommand(program, argv.slice(0, -1));
   return argv.at(-1)?.startsWith('-')

@@ -85,10 +85,7 @@ function formatHexMembers({ header, members }: MemberListResponse): Output {
   });
 }
 
-/**
- * Gives a message the names of its .proto file, and leaves zero values out. The only oneof is in a txn's
- * responses.
- */
+/** Gives a message the names of its .proto file, and leaves zero values out. The only oneof is in a txn's responses. */
 function toStruct(typeName: string, message: object): Record<string, unknown> {
   const struct: Record<string, unknown> = {};
   for (const { name, protoName, kind, type = '', oneof } of jsonFields[typeName] ?? []) {

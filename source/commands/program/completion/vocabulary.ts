@@ -18,10 +18,7 @@ const clusterTimeoutMs = 1_500;
 /** Names that a shell and a terminal take as plain text. A member's name can be any text. */
 const plainWord = /^[\w.@%+][\w.@%+:/-]*$/u;
 
-/**
- * Opens the vocabulary of this program, user and cluster. The flags on the typed command line choose the
- * cluster.
- */
+/** Opens the vocabulary of this program, user and cluster. The flags on the typed command line choose the cluster. */
 export function openVocabulary(commands: ProgramCommands, io: CommandIo): Vocabulary {
   return {
     listCommands: async () => [

@@ -67,10 +67,7 @@ export class LogBackups {
     return { ...sources, backups: paths };
   }
 
-  /**
-   * A backup that the operator did not name is often compressed or older than a restore, so that gets no
-   * warning.
-   */
+  /** A backup that the operator did not name is often compressed or older than a restore, so that gets no warning. */
   reportFault({ path, reason }: BackupFault): void {
     const backup = this.#unreported.get(path);
     if (backup !== undefined && (backup.isGiven || (reason !== 'foreign' && reason !== 'unreadable'))) {

@@ -3,10 +3,7 @@ import type { OpenHistory } from '../../../keyspace/history/log/open-history.js'
 import type { HistoryAttempt, HistoryRequest } from './open.js';
 import type { LogPlace } from './sources.js';
 
-/**
- * Loads no code before the first call. A call that finds no WAL is not remembered: its member may start
- * again.
- */
+/** Loads no code before the first call. A call that finds no WAL is not remembered: its member may start again. */
 export function createHistoryOpener(place: LogPlace, invocation: HistoryRequest): OpenHistory {
   let current: Promise<HistoryAttempt> | undefined;
   let listener: ((sentence: string) => void) | undefined;

@@ -24,10 +24,7 @@ export interface HostFiles {
 
 /** Largest file that is read. Manifests and certificates have a few kilobytes. */
 export const fileBytesMax = 256 * 1024;
-/**
- * The maximum number of names that are read from a directory. Directories of manifests or certificates have
- * fewer.
- */
+/** The maximum number of names that are read from a directory. Directories of manifests or certificates have fewer. */
 const namesMax = 1_000;
 
 /**

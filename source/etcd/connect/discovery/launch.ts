@@ -14,9 +14,7 @@ export interface VolumeMount {
 
 /** How a unit or a static pod starts a program. It can hold secrets. */
 export interface Launch {
-  /**
-   * The manifest; or the unit, its drop-ins and its environment files. Later files override earlier files.
-   */
+  /** The manifest; or the unit, its drop-ins and its environment files. Later files override earlier files. */
   readonly files: readonly string[];
   readonly args: readonly string[];
   readonly variables: Variables;

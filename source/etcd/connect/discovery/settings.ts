@@ -82,10 +82,7 @@ export async function readYamlFile(host: HostFiles, file: NamedFile, word = ''):
   }
 }
 
-/**
- * Returns the settings in the configuration file if there is one, because etcd then ignores all other
- * settings.
- */
+/** Returns the settings in the configuration file if there is one, because etcd then ignores all other settings. */
 export async function withConfigurationFile(
   settings: Settings,
   host: HostFiles,

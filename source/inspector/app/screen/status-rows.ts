@@ -184,9 +184,7 @@ function rateFact({ revisionRates }: ClusterSummary): readonly Fact[] {
 const formatKnown = <Value>(value: Value | undefined, text: (value: Value) => string): string | undefined =>
   value === undefined ? undefined : text(value);
 
-/**
- * Shows the newest revision. After a compaction it also shows the oldest readable revision, if there is room.
- */
+/** Shows the newest revision. After a compaction it also shows the oldest readable revision, if there is room. */
 function revisionFact({ time: { oldest } }: StatusState, { revision }: ClusterSummary): readonly Fact[] {
   if (revision === undefined) {
     return [];

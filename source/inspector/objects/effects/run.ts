@@ -55,8 +55,7 @@ class ObjectsRuns {
         return;
       case 'read-kinds':
         this.#readKinds(effect.root, dispatch).catch(() => {
-          // Custom kinds are missing from the suggestions then. A typed kind is read again, and its error
-          // shown.
+          // Custom kinds are missing from the suggestions then. A typed kind is read again, and its error shown.
         });
         return;
       case 'describe-object':

@@ -28,9 +28,7 @@ import {
   type TriageState,
 } from '../reduce.js';
 
-/**
- * Scrolls a finding that is longer than the pane, then goes to the next finding. Up goes back the same way.
- */
+/** Scrolls a finding that is longer than the pane, then goes to the next finding. Up goes back the same way. */
 const moveDown = (state: TriageState): readonly TriageEvent[] =>
   selectVisiblePart(state, state.room).isCutOff
     ? [{ type: 'finding-scrolled', by: 1 }]

@@ -21,9 +21,7 @@ import type { OwnerEffect, OwnerEvent, OwnerFate } from '../owner-search.js';
 
 type Search = Extract<OwnerEffect, { type: 'find-owners' }>;
 
-/**
- * The maximum number of definitions of custom kinds (CRDs) whose keys are read. Clusters have a few hundred.
- */
+/** The maximum number of definitions of custom kinds (CRDs) whose keys are read. Clusters have a few hundred. */
 const definitionsMax = 2_000;
 /** The maximum number of definitions of one API group whose values are read. */
 const readDefinitionsMax = 20;

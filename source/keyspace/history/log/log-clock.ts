@@ -65,10 +65,7 @@ function chooseMark(
 /** This many revisions are searched for an object that shows the time. */
 const windowRevisions = 32;
 
-/**
- * The newest time of several objects decides, because an object that was put back from a backup has old
- * times.
- */
+/** The newest time of several objects decides, because an object that was put back from a backup has old times. */
 async function readObjectTick(
   toRevision: number,
   { past, roots, signal }: TickPorts,

@@ -22,10 +22,7 @@ interface PastWatchOptions extends WatchOptions {
   readonly onPartial: (() => void) | undefined;
 }
 
-/**
- * Watches etcd, and fills each hole from the WAL. etcd's watch is closed meanwhile, so that no changes queue
- * up.
- */
+/** Watches etcd, and fills each hole from the WAL. etcd's watch is closed meanwhile, so that no changes queue up. */
 export function watchPast(past: Past, options: PastWatchOptions, listener: Listener): WatchSubscription {
   const ended = new AbortController();
   const signal = AbortSignal.any([ended.signal, ...(options.signal ? [options.signal] : [])]);

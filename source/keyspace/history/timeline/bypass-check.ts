@@ -13,9 +13,7 @@ import { formatUser } from './describe-timeline.js';
 import { findRegistryPlace, leaseNamespaces } from './registry-places.js';
 import type { RevisionRange } from './timeline.js';
 
-/**
- * API server activity is read in windows of this many revisions: the window of a change, and its neighbours.
- */
+/** API server activity is read in windows of this many revisions: the window of a change, and its neighbours. */
 const windowRevisions = 5_000;
 
 interface Registry {

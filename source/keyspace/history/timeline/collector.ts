@@ -65,9 +65,7 @@ export class TimelineCollector {
     return this.#blocks[0]?.fromRevision ?? this.#ports.newestRevision + 1;
   }
 
-  /**
-   * Reads the revisions from `fromRevision` up to the revisions that were already read. Returns their times.
-   */
+  /** Reads the revisions from `fromRevision` up to the revisions that were already read. Returns their times. */
   async readBack(fromRevision: number): Promise<ClockReadings> {
     const { reader } = this.#ports;
     const range = { fromRevision, toRevision: this.fromRevision - 1 };

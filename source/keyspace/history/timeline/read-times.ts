@@ -25,9 +25,7 @@ const stampsMax = 256;
 /** Objects are asked for the time where the Leases stand still for this long. */
 const pauseMs = 20_000;
 
-/**
- * `leases` are the puts of Leases in the block, and `objects` are the puts of all other objects. Both ascend.
- */
+/** `leases` are the puts of Leases in the block, and `objects` are the puts of all other objects. Both ascend. */
 export async function readTimes(
   reader: ChangeReader,
   leases: readonly Put[],
@@ -59,10 +57,7 @@ export async function readTimes(
   };
 }
 
-/**
- * Chooses a Lease that is renewed often. Names decide between similar Leases, so that blocks agree on one
- * clock.
- */
+/** Chooses a Lease that is renewed often. Names decide between similar Leases, so that blocks agree on one clock. */
 function chooseLease(puts: readonly Put[]): ByteString | undefined {
   const counts = [...Map.groupBy(puts, ({ key }) => key)].map(([key, own]) => ({ key, count: own.length }));
   const most = counts.reduce((best, { count }) => Math.max(best, count), 0);

@@ -1,6 +1,4 @@
-/**
- * A rescue or a rejoin gives a member a new WAL. These marks say so, and lead to the history in the old WAL.
- */
+/** A rescue or a rejoin gives a member a new WAL. These marks say so, and lead to the history in the old WAL. */
 
 import { formatNumber } from '../../../base/text/quantities.js';
 import { findRescuedRevision } from '../../../etcd/identity/rescued-cluster.js';

@@ -44,10 +44,7 @@ const revisionSteps = Array.from({ length: 12 }, (_, power) =>
 export const countSlices = ({ first, last }: Axis, step: number): number =>
   Math.floor(last / step) - Math.floor(first / step) + 1;
 
-/**
- * Lists the widths of a slice, from the finest width that the times allow to the width at which everything
- * fits.
- */
+/** Lists the widths of a slice, from the finest width that the times allow to the width at which everything fits. */
 export function listSteps(timeline: Timeline, axis: Axis, columns: number): readonly number[] {
   const all = axis.unit === 'time' ? timeSteps : revisionSteps;
   const finest = axis.unit === 'time' ? 0.9 * timeline.clock.intervalMs : 1;

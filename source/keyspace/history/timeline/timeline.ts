@@ -101,9 +101,7 @@ export type WritersCheck =
     };
 
 export interface Timeline extends RevisionRange {
-  /**
-   * `reason` is a sentence that says why there is no WAL. `isCut` is true if the cluster has older revisions.
-   */
+  /** `reason` is a sentence that says why there is no WAL. `isCut` is true if the cluster has older revisions. */
   readonly origin:
     | { readonly kind: 'log' }
     | { readonly kind: 'cluster'; readonly reason: string; readonly isCut: boolean };

@@ -33,9 +33,7 @@ const toBase64 = (bytes: Buffer): string => `base64:${bytes.toString('base64')}`
 /** Every method throws a RangeError if the bytes are not MessagePack. */
 class Reader {
   at = 0;
-  /**
-   * Other bytes are easily taken for binary strings, so binary strings count only after the name of a member.
-   */
+  /** Other bytes are easily taken for binary strings, so binary strings count only after the name of a member. */
   #hasName = false;
   readonly #bytes: Buffer;
 

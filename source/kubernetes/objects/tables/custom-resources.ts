@@ -69,9 +69,7 @@ export function customResourceTable(kind: ObjectKind, definition: KubeMap): Obje
   };
 }
 
-/**
- * The columns are in the version, or for all versions in `spec` where the definition is stored as v1beta1.
- */
+/** The columns are in the version, or for all versions in `spec` where the definition is stored as v1beta1. */
 function declaredColumns({ version }: ObjectKind, definition: KubeMap): readonly KubeTree[] {
   const served = listAt(definition, 'spec', 'versions').find((each) => textAt(each, 'name') === version);
   const ofVersion = listAt(served, 'additionalPrinterColumns');

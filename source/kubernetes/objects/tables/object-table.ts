@@ -37,10 +37,7 @@ export interface ObjectTable {
 }
 
 export interface TableDefinition {
-  /**
-   * `Name, Desired:integer, Age, +Images`: a plus marks a wide column, and a type other than `string` follows
-   * the name.
-   */
+  /** `Name, Desired:integer, Age, +Images`: a plus marks a wide column, and a type other than `string` follows the name. */
   readonly columns: string;
   /** The fields that are read, by path; the name and the times of creation and deletion always are. */
   readonly reads: readonly string[];

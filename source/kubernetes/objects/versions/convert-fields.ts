@@ -1,6 +1,4 @@
-/**
- * Converts the fields that Kubernetes has moved or renamed on the way from a beta version to a later version.
- */
+/** Converts the fields that Kubernetes has moved or renamed on the way from a beta version to a later version. */
 
 import { isMap, type KubeMap, type KubeTree, listAt, mapAt, valueAt } from '../../codec/tree.js';
 import { changeAt, changeItems, removeAt, withoutMembers } from '../change-tree.js';

@@ -65,9 +65,7 @@ export function hasStall(rounds: readonly LatencyRound[]): boolean {
 
 export const responseTimesRule = defineRule('response-times', 'latency', ['slow-member'], judgeSlowMembers);
 
-/**
- * Compares the latency of each member with the latency of the other members and with the heartbeat interval.
- */
+/** Compares the latency of each member with the latency of the other members and with the heartbeat interval. */
 function judgeSlowMembers(evidence: ClusterEvidence): readonly Verdict<'slow-member'>[] {
   const all = findRespondingMembers(evidence);
   if (all.length === 0) {

@@ -126,10 +126,7 @@ function judgeConfiguration(
     : [];
 }
 
-/**
- * etcd starts on a WAL that has lost its end, and then skips new entries because its database has their
- * indexes already.
- */
+/** etcd starts on a WAL that has lost its end, and then skips new entries because its database has their indexes already. */
 function judgeShortLog(evidence: ClusterEvidence): readonly Verdict<CauseId>[] {
   const { host, probedAtMs } = evidence;
   const member = findMemberOnHost(evidence);

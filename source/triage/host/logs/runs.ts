@@ -125,9 +125,7 @@ function findFatal(entries: readonly Entry[]): Entry | undefined {
   );
 }
 
-/**
- * The time by which a run may outlast the failed run before it, and still be about to fail in the same way.
- */
+/** The time by which a run may outlast the failed run before it, and still be about to fail in the same way. */
 const marginMs = 5_000;
 
 /** The last run if it failed, or the previous run if the last has not come further yet. */

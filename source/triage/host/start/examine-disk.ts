@@ -49,10 +49,7 @@ function findCause(disk: DiskEvidence, logBytes: number): StartCause | undefined
   return { id: 'disk-full', concerns: 'host', title, evidence, next };
 }
 
-/**
- * Returns the bytes that the WAL needs at once: a segment, if the newest segment is full and none is
- * prepared.
- */
+/** Returns the bytes that the WAL needs at once: a segment, if the newest segment is full and none is prepared. */
 async function measureNextSegment(host: HostFiles, directory: string): Promise<number> {
   const names = await host.list(directory).catch((error: unknown) => {
     if (errorCode(error) === 'ENOENT') {

@@ -1,7 +1,4 @@
-/**
- * Reads a member's files as the next start of etcd does: the newest Raft snapshot, the WAL after it, and the
- * database.
- */
+/** Reads a member's files as the next start of etcd does: the newest Raft snapshot, the WAL after it, and the database. */
 
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -24,9 +21,7 @@ export interface MemberData {
   readonly snapshot: RaftSnapshot;
   readonly log: StoredLog;
   readonly database: StoredDatabase;
-  /**
-   * The members that Raft counts. etcd up to 3.5 lists these, and later versions the members in the database.
-   */
+  /** The members that Raft counts. etcd up to 3.5 lists these, and later versions the members in the database. */
   readonly raftMembers: readonly StoredMember[];
 }
 

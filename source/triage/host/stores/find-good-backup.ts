@@ -111,9 +111,7 @@ function keepS3Error(error: unknown): S3Error {
   throw error;
 }
 
-/**
- * Only a denial is passed over. No key can read an archived object, or an object whose KMS key is unusable.
- */
+/** Only a denial is passed over. No key can read an archived object, or an object whose KMS key is unusable. */
 function judgeFailedRead({ code, status = 500, message }: S3Error, isArchived = false): Quality {
   if (code === 'AccessDenied') {
     return isArchived

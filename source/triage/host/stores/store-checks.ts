@@ -67,10 +67,7 @@ export class StoreChecks {
     return [...this.#checks.values()].map(({ evidence }) => evidence);
   }
 
-  /**
-   * Reads which stores there are, and begins to ask the stores that are due. It waits for none, and never
-   * rejects.
-   */
+  /** Reads which stores there are, and begins to ask the stores that are due. It waits for none, and never rejects. */
   async start(evidence: ClusterEvidence, { isNow = false, onResult }: StartOptions = {}): Promise<void> {
     if (isNow || evidence.probedAtMs - this.#listedAtMs >= retryAgeMs) {
       this.#onResult = onResult;

@@ -10,9 +10,7 @@ import { findStaticPod, manifestDirectory } from '../static-pod.js';
 
 const source = 'API server';
 
-/**
- * An etcd that only the API server's flags name: it runs on another host, or leaves no files on this host.
- */
+/** An etcd that only the API server's flags name: it runs on another host, or leaves no files on this host. */
 export const apiServer: DiscoveryPlace = {
   source,
   searchedPaths: `${manifestDirectory}/kube-apiserver.yaml and kube-apiserver.service`,

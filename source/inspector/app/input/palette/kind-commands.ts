@@ -82,9 +82,7 @@ function listOtherKinds({ kinds }: KindCatalog): readonly Command[] {
 
 const otherKinds = new WeakMap<KindCatalog, readonly Command[]>();
 
-/**
- * Commands for the kinds that the definitions of the cluster add, and for kinds that are seldom asked for.
- */
+/** Commands for the kinds that the definitions of the cluster add, and for kinds that are seldom asked for. */
 export function listOtherKindCommands({ objects: { catalog } }: AppState): readonly Command[] {
   if (catalog === undefined) {
     return [];

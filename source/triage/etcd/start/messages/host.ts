@@ -1,6 +1,4 @@
-/**
- * The messages of the programs that start etcd: the kubelet, the container runtime, systemd and the kernel.
- */
+/** The messages of the programs that start etcd: the kubelet, the container runtime, systemd and the kernel. */
 
 import type { Catalogue } from './message.js';
 

@@ -40,9 +40,7 @@ function findSystemdCauses({ etcd, runs }: Situation): readonly StartCause[] {
   );
 }
 
-/**
- * The run that a kill may have ended: the last run, or the previous run while the last does not serve yet.
- */
+/** The run that a kill may have ended: the last run, or the previous run while the last does not serve yet. */
 function listKillable(runs: readonly Run[]): readonly Run[] {
   const last = runs.at(-1);
   const hasEnded = ({ fatal, isStopped }: Run): boolean => fatal !== undefined || isStopped;
@@ -59,8 +57,7 @@ async function examineKernel({ host, etcd, runs, nowMs, timeoutMs }: Situation):
   }
   const { parts, problem } = await readKernelJournal(host, timeoutMs);
   const name = etcd.installation.kind === 'k3s' ? / \(k3s(?:-server)?\)/u : / \(etcd\)/u;
-  // The host may run other etcds. The kill must follow the last line of this etcd, and precede its next
-  // start.
+  // The host may run other etcds. The kill must follow the last line of this etcd, and precede its next start.
   const endedRun = ({ atMs = 0 }: Entry): boolean =>
     runs.length === 0
       ? nowMs - atMs < 60 * minuteMs

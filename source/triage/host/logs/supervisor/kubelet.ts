@@ -104,8 +104,7 @@ function explainKubeletFailure({ unit, failed }: Service): StartCause | undefine
     return undefined;
   }
   const { source, entries, fatal } = failed;
-  // The fatal line only names the missing bootstrap kubeconfig, which is normal. An earlier line has the
-  // reason.
+  // The fatal line only names the missing bootstrap kubeconfig, which is normal. An earlier line has the reason.
   const expiry = fatal.message.includes('bootstrap kubeconfig')
     ? entries.findLast(({ message }) => matchesMessage(kubeletMessages['kubelet-certificate'], message))
     : undefined;

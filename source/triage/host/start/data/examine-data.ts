@@ -30,10 +30,7 @@ class LatestScan<T> {
   }
 }
 
-/**
- * An etcd in a crash loop writes to its database at each start, and leaves its WAL alone. So they are kept
- * apart.
- */
+/** An etcd in a crash loop writes to its database at each start, and leaves its WAL alone. So they are kept apart. */
 const databaseScans = new LatestScan<DatabaseScan>();
 const logScans = new LatestScan<LogScan>();
 let latest: { readonly stamp: string; readonly examination: Examination } | undefined;

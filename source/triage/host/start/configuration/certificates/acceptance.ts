@@ -1,6 +1,4 @@
-/**
- * Judges a loadable certificate as etcd's peers and clients would. etcd keeps running while they refuse it.
- */
+/** Judges a loadable certificate as etcd's peers and clients would. etcd keeps running while they refuse it. */
 
 import type { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';

@@ -24,9 +24,7 @@ export async function checkAddresses(member: Member): Promise<readonly Result[]>
   return results;
 }
 
-/**
- * k3s and RKE2 write the present address into etcd's settings, and then refuse data that has another address.
- */
+/** k3s and RKE2 write the present address into etcd's settings, and then refuse data that has another address. */
 async function listNeededUrls(member: Member): Promise<readonly FlagUrl[]> {
   const { kind } = member.etcd.installation;
   return kind === 'k3s' || kind === 'rke2'

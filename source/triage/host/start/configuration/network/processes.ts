@@ -41,10 +41,7 @@ export async function listListeningSockets(): Promise<readonly ListeningSocket[]
     .map(({ local, port, inode }) => ({ host: parseAddress(local), port, link: `socket:[${inode}]` }));
 }
 
-/**
- * Lists the addresses at both ends of the connections to a local port, including connections that have just
- * closed.
- */
+/** Lists the addresses at both ends of the connections to a local port, including connections that have just closed. */
 export async function listHostsAtPort(wanted: number): Promise<readonly string[]> {
   const addresses = (await listSockets())
     .filter(({ port, state }) => port === wanted && state !== listenState)
