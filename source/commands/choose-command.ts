@@ -128,7 +128,15 @@ async function followGuess(
   if (guess === undefined || typeof guess === 'string') {
     throw guess === undefined ? error : new UsageError(`${error.message}; ${guess}`);
   }
-  await write(io.stderr, `${safeText(`running etcdscope ${guess.map(shellWord).join(' ')}`)}\n`);
+  const meant = `etcdscope ${guess.map(shellWord).join(' ')}`;
+  // Otherwise `grep -i nginx` would search for the text `-i`.
+  if (guess.at(-1) === '--value' && (argv[at + 1] ?? '-').startsWith('-')) {
+    throw new UsageError(`${error.message}; use ${meant} TEXT, which has none of grep's flags`);
+  }
+  await write(
+    io.stderr,
+    `${safeText(`running ${meant}${argv.length > at + 1 && wordAt < 0 ? ' …' : ''}`)}\n`,
+  );
   return { argv: argv.filter((_, index) => index !== wordAt).toSpliced(at, 1, ...guess), at };
 }
 

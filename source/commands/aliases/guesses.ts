@@ -43,6 +43,7 @@ export const guesses: ReadonlyMap<string, Guess> = new Map<string, Guess>([
   ['members …', 'to add, remove or replace a member, use etcdscope member'],
   ['get -A', 'for Kubernetes objects, use etcdscope kube get'],
   ['get -n', 'for Kubernetes objects, use etcdscope kube get'],
+  ['get --snapshot', 'to read a key in a snapshot, use etcdscope get KEY --file FILE'],
   ['edit', 'to edit a value, run etcdscope --write and press e in the Value pane'],
   ['set', 'use etcdscope put KEY VALUE'],
   ['update', 'use etcdscope put KEY VALUE'],

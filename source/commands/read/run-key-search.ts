@@ -1,4 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { toBytes } from '../../base/bytes/byte-string.js';
+import { keyText } from '../../base/text/safe-text.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { describeReadingCost } from '../../keyspace/search/describe-usage.js';
 import {
@@ -28,7 +30,9 @@ export async function confirmExtent(
   const extent = await measureExtent(options, reads, io.signal);
   const cost = `Searching ${describeReadingCost(extent.keys, extent.bytes, reads.budget)}.`;
   const isLarge = extent.keys > freeKeys || extent.bytes > freeBytes;
-  if (isLarge) {
+  if (extent.keys === 0 && options.prefix !== '') {
+    await write(io.stderr, `no key begins with "${keyText(toBytes(options.prefix))}"\n`);
+  } else if (isLarge) {
     await confirmCost(cost, flags.has('yes'), io);
   } else if (readsValues(options)) {
     await write(io.stderr, `${cost}\n`);

@@ -53,7 +53,7 @@ function createdTexts({
     : `no earlier generation found, ${left}; undelete checks all`;
   return [
     `${isWhole ? '' : `${since}; `}${doubt}`,
-    isWhole ? `nothing earlier found; ${left}` : `${short}; ${left}`,
+    isWhole ? `no earlier generation found; ${left}` : `${short}; ${left}`,
     isWhole ? left : `${short}; ${formatNumber(unseen)} unseen`,
   ];
 }

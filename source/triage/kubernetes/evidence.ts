@@ -295,7 +295,7 @@ export interface StorageEvidence {
   readonly survey: StorageSurvey | undefined;
   /** The reason, in one sentence, why there is no survey. */
   readonly problem?: string;
-  /** Set if the survey is that of an earlier probe. */
+  /** Set if the survey comes from an earlier probe. */
   readonly ageMs?: number;
 }
 

@@ -1,8 +1,6 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { test } from 'node:test';
+import { emptyFolder } from '../../support/empty-folder.js';
 import { bytes, connect, text } from '../../support/etcd/connect.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
@@ -19,12 +17,15 @@ const guesses: readonly (readonly [string, number, RegExp, RegExp])[] = [
   ['ls', 0, /^\/config\/ +2 keys/u, /^running etcdscope tree\n/u],
   ['cat /config/a --json', 0, /"value":"first"/u, /etcdscope get/u],
   ['grep second', 0, /^\/config\/b\n$/u, /etcdscope search/u],
+  ['grep -i second', 64, /^$/u, /etcdscope search '' --value TEXT/u],
+  ['grep second /confg/', 1, /^$/u, /no key begins with "\/confg\/"/u],
+  ['get /config/a --snapshot a.db', 64, /^$/u, /get KEY --file FILE/u],
   ['search --value second', 0, /^\/config\/b\n$/u, /1 match/u],
   ['members list -o json', 0, /"peerUrls"/u, /etcdscope members/u],
   ['lease', 0, /^LEASE /u, /etcdscope lease list/u],
   ['pods', 0, /shop/u, /etcdscope kube/u],
   ['rm /config/a --yes', 64, /^$/u, /use etcdscope del KEY/u],
-  ['restore', 64, /^$/u, /undelete.*snapshot restore.*recover.*member replace.*reclaim/su],
+  ['restore', 64, /^$/u, /undelete.*rescue FILE.*recover.*member replace.*reclaim/su],
   ['check', 64, /^$/u, /etcdscope triage/u],
   ['copy /config/ /b/ --yes', 64, /^$/u, /etcdscope cp /u],
   ['get /config/', 0, /^$/u, /2 keys begin with \/config\/: add --prefix/u],
@@ -40,8 +41,7 @@ test('a first guess works, or says what to type', async (t) => {
   if (!haveEtcd(t, '3.6')) {
     return;
   }
-  const home = await mkdtemp(join(tmpdir(), 'etcdscope-guesses-'));
-  t.after(() => rm(home, { recursive: true }));
+  const home = await emptyFolder(t);
   const etcd = await startEtcd({ version: '3.6' });
   t.after(etcd.stop);
   const { kv } = connect(t, { endpoints: etcd.endpoints });

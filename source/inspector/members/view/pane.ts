@@ -31,6 +31,13 @@ const bindings: readonly Binding<MembersState, MembersEvent>[] = [
     hint: (state) => describeDrillKey(state) ?? (state.showsDetails ? 'overview' : 'details'),
     run: ({ own }) => [{ type: own?.drill === undefined ? 'details-toggled' : 'drill-advanced' }],
   },
+  {
+    keys: ['escape'],
+    action: 'members.close-details',
+    description: 'hide the details',
+    isOffered: ({ showsDetails }) => showsDetails,
+    run: () => [{ type: 'details-toggled' }],
+  },
   ...ownBindings,
   {
     keys: ['r'],

@@ -237,7 +237,12 @@ function dialogView(state: WatchState, size: PaneSize): DialogModel<WatchState, 
         bindings: noiseBindings,
       };
     case 'top':
-      return { title: topTitle(open), tone: 'plain', lines: topLines(open, size), bindings: topBindings };
+      return {
+        title: topTitle(open, state.prefix === '' ? '' : watchedText(state.prefix)),
+        tone: 'plain',
+        lines: topLines(open, size),
+        bindings: topBindings,
+      };
   }
 }
 

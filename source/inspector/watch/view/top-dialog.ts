@@ -1,5 +1,5 @@
 import { toBytes } from '../../../base/bytes/byte-string.js';
-import { cellWidth, fitMiddle, fitRight } from '../../../base/text/cells.js';
+import { cellWidth, cutMiddle, fitMiddle, fitRight } from '../../../base/text/cells.js';
 import { byteSize, formatNumber, perSecond, sparkline } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { cutRow, span } from '../../../base/text/rows.js';
@@ -44,10 +44,11 @@ function rateRow(by: RateDimension, row: RateRow, width: number, isSelected: boo
   ];
 }
 
-export function topTitle({ by, seconds, sortBy, table }: TopDialog): Row {
+/** @param scope the watched prefix as safe text. Empty if all keys are watched. */
+export function topTitle({ by, seconds, sortBy, table }: TopDialog, scope: string): Row {
   const over = table.seconds < seconds ? `${table.seconds} of ${seconds} s` : `${seconds} s`;
   return [
-    span('Top', 'plain', true),
+    span(scope === '' ? 'Top' : `Top of ${cutMiddle(scope, 24)}`, 'plain', true),
     span(` ─ by ${by}, over ${over}, most ${sortBy} first`, 'dim'),
     span(` ─ ${perSecond(table.eventsPerSecond)} · ${bytesPerSecondText(table.bytesPerSecond)}`),
   ];
@@ -70,7 +71,9 @@ export function topLines(dialog: TopDialog, { columns, rows }: PaneSize): readon
   return [
     [span(head, 'dim')],
     ...shown.map((row, index) => rateRow(by, row, width, top + index === cursor)),
-    ...(table.rows.length === 0 ? [[span('  Nothing changed in the last minute.', 'dim')]] : []),
+    ...(table.rows.length === 0
+      ? [[span(`  No watched key changed in the last ${table.seconds} s.`, 'dim')]]
+      : []),
     ...footRows(dialog, shown.length),
   ].map((row) => cutRow(row, columns));
 }

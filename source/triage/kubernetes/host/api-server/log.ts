@@ -50,7 +50,7 @@ export async function readApiServerLog(
   const log = await readPodLog(host, { program: 'kube-apiserver', runs: 2, bytes: 256 * 1024 });
   const runs = findRuns(log);
   const { fatal, entries = [] } = findFailedRun(runs) ?? {};
-  // A failure from before the last edit of the manifest is that of another pod.
+  // A failure from before the last edit of the manifest belongs to another pod.
   const editedMs = manifest === undefined ? 0 : await readWriteTime(host, manifest);
   const isCurrent = fatal !== undefined && (fatal.atMs ?? editedMs) >= editedMs - 1_000;
   return {

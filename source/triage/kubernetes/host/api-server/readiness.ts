@@ -18,7 +18,7 @@ const isLocal = (address: string): boolean =>
   isLoopback(address) ||
   Object.values(networkInterfaces()).some((list) => list?.some((each) => each.address === address));
 
-/** @param isOwnRoot false when the files are those of a mounted disk, whose host may be another machine */
+/** @param isOwnRoot false when the files are on a mounted disk, whose host may be another machine */
 export async function probeReadiness(
   access: ApiAccess,
   isOwnRoot: boolean,
