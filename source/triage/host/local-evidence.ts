@@ -90,16 +90,10 @@ export class LocalEvidence {
     return this.#amend(evidence, isS3Url(place) ? { store: place } : { backups: place });
   }
 
-  /**
-   * Looks for backups in this directory from now on. Later runs do so too, unless they know another directory: a single
-   * snapshot must not end the monitoring of a backup job. @throws the errors of the file system
-   */
-  async addBackupDirectory(evidence: ClusterEvidence, directory: string): Promise<void> {
+  /** Also looks for backups in this directory, but only in this session: a single snapshot is no backup job to monitor. */
+  addBackupDirectory(directory: string): void {
     this.#savedIn.push(directory);
     this.#latest = undefined;
-    if ((await this.findKnown(evidence))?.backups === undefined) {
-      await this.rememberBackups(evidence, directory);
-    }
   }
 
   /** Forgets the S3 URL of `rememberBackups`. @throws the errors of the file system */

@@ -181,16 +181,8 @@ async function executePlan(plan: MaintenancePlan, services: Services, dispatch: 
   const figures = result.outcome === 'done' ? result.steps[0]?.load : undefined;
   const load =
     figures === undefined || step?.kind !== 'load-test' ? undefined : await meter?.judge(step, figures);
-  if (
-    result.outcome === 'done' &&
-    step?.kind === 'save-snapshot' &&
-    plan.action === 'snapshot' &&
-    plan.evidence
-  ) {
-    // Without a home directory, only this session knows the backup.
-    await localEvidence(services)
-      .addBackupDirectory(plan.evidence, dirname(step.path))
-      .catch(() => undefined);
+  if (result.outcome === 'done' && step?.kind === 'save-snapshot' && plan.action === 'snapshot') {
+    localEvidence(services).addBackupDirectory(dirname(step.path));
   }
   dispatch({ type: 'run-ended', result, load });
 }

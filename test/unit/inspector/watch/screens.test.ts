@@ -183,6 +183,15 @@ describe('the watch pane on the screen', () => {
       await screen.press('r', 'down');
     }));
 
+  test('names the watched prefix in Top, so that a quiet prefix does not look like a quiet cluster', () =>
+    withScreen({ client: new FakeClient(demoCluster).up(), columns: 80, rows: 24 }, async (screen) => {
+      await screen.type(':watch /config/');
+      await screen.press('return');
+      await screen.advance(3_000);
+      await screen.press('r');
+      assert.match(screen.frame, /Top of \/config\/.*No watched key changed in the last \d s/su);
+    }));
+
   test('goes from who changes most to what changes', async () => {
     const client = new FakeClient(demoCluster).up();
     await withScreen({ client, columns: 80, rows: 24 }, async (screen) => {

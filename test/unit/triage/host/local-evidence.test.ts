@@ -43,15 +43,17 @@ test('in a split brain, the earlier cluster and its backups are still known', as
   );
 });
 
-test('a snapshot of the inspector is known at once, and never displaces the directory of a backup job', async (t) => {
+test('a snapshot of the inspector is known at once, and later runs monitor only the backup job', async (t) => {
   const { home, run } = await prepareRuns(t);
   const other = await emptyFolder(t);
   const listDirectories = async (local: LocalEvidence) =>
     (await local.add(whole)).backups?.map(({ path }) => path);
-  await run().addBackupDirectory(whole, home);
+  run().addBackupDirectory(other);
+  assert.deepEqual(await listDirectories(run()), []);
+  await run().rememberBackups(whole, home);
   const session = run();
   assert.deepEqual(await listDirectories(session), [home]);
-  await session.addBackupDirectory(whole, other);
+  session.addBackupDirectory(other);
   assert.deepEqual(await listDirectories(session), [home, other]);
   assert.deepEqual(await listDirectories(run()), [home]);
 });
