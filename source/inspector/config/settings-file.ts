@@ -6,7 +6,7 @@ import { textOfFile } from '../../../node-core/shared/text-file.js';
 import { errorCode } from '../../base/files/error-code.js';
 import { writeFileAtomically } from '../../base/files/write-atomically.js';
 import { defaultSettings, type Settings } from '../ui/settings.js';
-import { type LoadedSettings, parseSettings, settingsText } from './settings-text.js';
+import { type LoadedSettings, parseSettings } from './settings-text.js';
 
 /**
  * Returns `$XDG_CONFIG_HOME/etcdscope/config.json`. A relative XDG_CONFIG_HOME is ignored, as its
@@ -58,11 +58,28 @@ export async function loadSettings(file: string): Promise<LoadedSettings> {
   }
 }
 
-/** Writes the whole file or nothing. Rejects with an error whose message is one sentence for the operator. */
+/** Returns the fields of the file as it is now, including the fields that `loadSettings` would reject. */
+async function readFields(file: string): Promise<{ readonly ignoredFindings?: unknown }> {
+  const text = await readText(file).catch((error) =>
+    missing.includes(codeOf(error)) ? '' : Promise.reject(error),
+  );
+  try {
+    return { ...JSON.parse(text.trim() || '{}') };
+  } catch {
+    throw Object.assign(new ExpectedError('no JSON'), { code: 'it is not valid JSON: correct it first' });
+  }
+}
+
+/**
+ * Writes the whole file or nothing, and keeps the fields that only an editor can change. Rejects with an error whose
+ * message is one sentence for the operator.
+ */
 export async function saveSettings(file: string, settings: Settings): Promise<void> {
   try {
+    const stored = await readFields(file);
+    const text = `${JSON.stringify({ ...stored, ...settings, ignoredFindings: stored.ignoredFindings }, undefined, 2)}\n`;
     await makeDirectory(path.dirname(file));
-    await writeFileAtomically(file, 'replace', (handle) => handle.writeFile(settingsText(settings)));
+    await writeFileAtomically(file, 'replace', (handle) => handle.writeFile(text));
   } catch (error) {
     throw new ExpectedError(`The settings cannot be written to ${file} (${codeOf(error)}).`, {
       cause: error,

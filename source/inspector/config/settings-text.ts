@@ -81,7 +81,3 @@ export function parseSettings(text: string, file: string): LoadedSettings {
   }
   return { settings, problems };
 }
-
-export function settingsText(settings: Settings): string {
-  return `${JSON.stringify(settings, undefined, 2)}\n`;
-}

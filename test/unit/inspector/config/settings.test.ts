@@ -78,6 +78,18 @@ describe('the settings file', () => {
     assert.deepEqual(await readdir(path.dirname(file)), ['config.json'], 'no draft is left');
   });
 
+  test('keeps what an editor has written meanwhile, and is not replaced if it has a typo', async (t) => {
+    const file = path.join(await folder(t), 'config.json');
+    const edited = { ignoredFindings: ['even-member-count', 7], ofLaterVersion: true };
+    await writeFile(file, JSON.stringify({ ...edited, skin: 'dark' }));
+    await saveSettings(file, { skin: 'light', mouse: true, ignoredFindings: ['removed-meanwhile'] });
+    assert.deepEqual(JSON.parse(await readFile(file, 'utf8')), { ...edited, skin: 'light', mouse: true });
+    const typo = '{"ignoredFindings": ["even-member-count",]}';
+    await writeFile(file, typo);
+    await assert.rejects(saveSettings(file, { skin: 'light', mouse: true }), /not valid JSON/u);
+    assert.equal(await readFile(file, 'utf8'), typo);
+  });
+
   test('that cannot be read is a sentence, not a failure', async (t) => {
     const directory = await folder(t);
     const { problems } = await loadSettings(directory);
@@ -93,7 +105,7 @@ describe('the settings file', () => {
     const file = path.join(directory, 'config.json');
     await mkdir(path.join(file, 'in the way'), { recursive: true });
     await assert.rejects(saveSettings(file, { skin: 'dark', mouse: true }), {
-      message: /^The settings cannot be written to .*config\.json \((EISDIR|ENOTEMPTY|EEXIST|EPERM)\)\.$/,
+      message: /^The settings cannot be written to .*config\.json \(not a regular file\)\.$/,
     });
     assert.deepEqual(await readdir(directory), ['config.json']);
   });
