@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { chmod, cp, mkdtemp, rm } from 'node:fs/promises';
+import { chmod, cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { after, before, type TestContext, test } from 'node:test';
@@ -274,6 +274,10 @@ test('files that only root may read: it says so, and to run with sudo', async (t
   assert.equal(withoutManifest.code, 3);
   assert.match(withoutManifest.stderr, sudo);
   assert.ok(withoutManifest.stderr.endsWith(' triage -w json\n'));
+  await writeFile(path.join(home, 'of-root.db'), 'a backup', { mode: 0 });
+  const listed = await runUnprivileged(['snapshot', 'list', home, '-w', 'json'], env);
+  assert.match(listed.stdout, /of-root\.db".*"kind":"unread"/u);
+  assert.match(listed.stderr, /run with sudo/u);
 });
 
 test('an etcd that made its own certificate (--auto-tls) is known by it', async (t) => {

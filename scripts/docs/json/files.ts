@@ -67,7 +67,7 @@ export const fileShapes: readonly Shape[] = [
       [
         'files[].kind',
         oneOf('snapshot', 'compressed', 'encrypted', 'unread', 'chain', 'broken', 'foreign'),
-        '`compressed`: the file was not unpacked; `encrypted`: the file is encrypted with age; `unread`: an object in S3 that was only listed; `chain`: a full Gardener snapshot with its deltas, where `path` is the last file; `foreign`: the file is not a snapshot',
+        '`compressed`: the file was not unpacked; `encrypted`: the file is encrypted with age; `unread`: an object in S3 that was only listed, or a file that this user may not read; `chain`: a full Gardener snapshot with its deltas, where `path` is the last file; `foreign`: the file is not a snapshot',
       ],
       ['files[].bytes', 'number', 'size of the file'],
       ['files[].savedAt', 'time', 'when the file was saved'],

@@ -1,9 +1,10 @@
-import { type FileHandle, lstat, open } from 'node:fs/promises';
+import { access, constants, type FileHandle, lstat, open } from 'node:fs/promises';
 import { CorruptDatabaseError } from '../../../node-core/formats/bbolt/errors.js';
 import { findForeignFormat, formatBytes } from '../../../node-core/formats/bbolt/foreign-file.js';
 import { hasMagic } from '../../../node-core/formats/bbolt/format.js';
 import { hasMomentMark, momentMarkEnd } from '../../../node-core/formats/schema/moment-mark.js';
 import { readFlags } from '../../../node-core/shared/bounded-read.js';
+import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { findLabel, fingerprintEndBytes, isAgeFile } from './age.js';
 import { parseBackupName } from './backup-name.js';
@@ -59,7 +60,7 @@ export type ListedSnapshot =
   | CompressedFile
   /** A file that is encrypted with age. */
   | (ListedFile & NamedFacts & { readonly kind: 'encrypted' })
-  /** An object in a bucket. `reason` is a sentence about a read that has failed. */
+  /** An object in a bucket, or a file that this user may not read. `reason` is a sentence about a read that has failed. */
   | (ListedFile & NamedFacts & { readonly kind: 'unread'; readonly reason?: string })
   /** Gardener's full snapshot with its deltas, by their names. `reason` is a clause about a gap or an empty delta after them. */
   | (ListedFile & {
@@ -98,6 +99,10 @@ export async function inspectFile(path: string, name: string): Promise<ListedSna
   }
   const own = parseBackupName(name);
   const file: ListedFile = { path, bytes: stats.size, savedAtMs: own?.savedAtMs ?? stats.mtimeMs };
+  if ((await access(path, constants.R_OK).catch(errorCode)) === 'EACCES') {
+    const reason = 'this user may not read some of the files, so their state is unknown: run with sudo';
+    return { ...file, kind: 'unread', revision: undefined, clusterId: undefined, reason };
+  }
   try {
     const beginning = await readBeginning(path);
     const packer = findPacker(beginning);
