@@ -53,7 +53,7 @@ export async function explainNoKeys(
     return isSingle
       ? undefined
       : createPrinter(invocation).hint(
-          `no key begins with "${keyText(key)}"; etcdscope tree lists the keys\n`,
+          `no key begins with "${keyText(key)}"${revision > 0 ? ` at rev ${formatNumber(revision)}` : ''}; etcdscope tree lists the keys\n`,
         );
   });
 }

@@ -73,6 +73,18 @@ function returnTo(state: ObjectsState, { query, cursor }: EventOf<'table-wanted'
   return openTable(state, query.root, target, { visit: plainVisit, trail: [] });
 }
 
+/** As in k9s, a filter may follow the kind or the namespace: `:pods shop app=web`, `:pods /dns`. */
+function openWanted(state: ObjectsState, { root, target }: EventOf<'objects-wanted'>): ObjectsStep {
+  const trail = trailFrom(state);
+  if (target.by !== 'name') {
+    return openTable(state, root, target, { visit: plainVisit, trail });
+  }
+  const [, argument = '', filter = ''] =
+    /^(?:-A\b|(?:-n +)?([^-/!\s][^=|\s]*)(?!\S))? *\/?(.*)$/su.exec(target.argument) ?? [];
+  const visit = { ...plainVisit, arrangement: { ...plainArrangement, filter } };
+  return openTable(state, root, { ...target, argument }, { visit, trail });
+}
+
 function showObjects(state: ObjectsState, event: EventOf<'show-objects'>): ObjectsStep {
   const { root, kind: name, argument, selected: cursor, onlyUnhealthy = false } = event;
   const arrangement = onlyUnhealthy ? { ...plainArrangement, onlyUnhealthy } : plainArrangement;
@@ -349,7 +361,7 @@ export const reduceObjects: Reduce<ObjectsState, ObjectsEvent, ObjectsEffect> = 
     case 'moment-incomplete':
       return step({ ...state, hasGaps: true });
     case 'objects-wanted':
-      return openTable(state, event.root, event.target, { visit: plainVisit, trail: trailFrom(state) });
+      return openWanted(state, event);
     case 'show-objects':
       return showObjects(state, event);
     case 'table-wanted':

@@ -18,11 +18,15 @@ export type Parsed<Term> =
   | { readonly terms: readonly Term[]; readonly problem?: undefined }
   | { readonly terms?: undefined; readonly problem: string };
 
-/** A selector can have blanks around its operators and commas, and in `zone in (a, b)`. */
-const token = /-l\s+(?:\s*(?:!=|[,=<>])\s*|\s+(?:in|notin)\s*\([^)]*\)?|!\s*|\S)+|\S+/gu;
+/** A selector can have blanks around its operators and commas, and in `zone in (a, b)`. So can `! web` and `a | b`. */
+const token =
+  /-l\s+(?:\s*(?:!=|[,=<>])\s*|\s+(?:in|notin)\s*\([^)]*\)?|!\s*|\S)+|(?:!\s+)?(?:\s*\|\s*|\S)+/gu;
 
-/** Splits a filter at blanks. `-l` and its selector stay together. */
-export const splitFilter = (text: string): readonly string[] => text.match(token) ?? [];
+/** Splits a filter at blanks. `-l` and its selector stay together. k9s' `-f` before a fuzzy word is dropped. */
+export const splitFilter = (text: string): readonly string[] =>
+  (text.replace(/^\s*-f\s+(?=\S)/u, '').match(token) ?? []).map((typed) =>
+    /^-l\s/u.test(typed) ? typed : typed.replaceAll(/\s/gu, ''),
+  );
 
 function parseBareSelector(text: string): Pick<ListTerm, 'labels'> {
   try {
@@ -43,7 +47,10 @@ export function parseListTerm(typed: string): readonly ListTerm[] {
   }
   const isNegated = /^(?:!|-.)/u.test(typed);
   const text = isNegated ? typed.slice(1) : typed;
-  const words = text.split('|').filter((word) => word !== '');
+  const words = text
+    .replace(/^\((.*\|[^)]*)\)?$/u, '$1')
+    .split('|')
+    .filter((word) => word !== '');
   return words.length === 0 ? [] : [{ isNegated, words, ...parseBareSelector(text) }];
 }
 
@@ -55,6 +62,9 @@ export function parseListFilter(text: string, hasLabels: boolean): Parsed<ListTe
     const terms = splitFilter(text)
       .flatMap(parseListTerm)
       .map((term) => ({ ...term, words: term.words.map((word) => word.toLowerCase()) }));
+    if (terms.some(({ words }) => words.some((word) => /^\^|\.[*+]|.\$$/u.test(word)))) {
+      return { problem: 'a word is plain text here, not a regular expression' };
+    }
     return hasLabels || terms.every(({ words }) => words.length > 0) ? { terms } : { problem: noLabels };
   } catch (error) {
     if (error instanceof SelectorError) {

@@ -30,6 +30,23 @@ async function run(screen: Screen, command: string): Promise<void> {
 const stateOf = (screen: Screen) => screen.inspector.runtime.getState();
 
 describe('filters', () => {
+  for (const typed of [
+    'pods app=web',
+    'pods shop -l app=web',
+    'pods -n shop app=web',
+    'pods -A /-l app in (web)',
+  ]) {
+    test(`may follow the kind, as in :${typed}`, () =>
+      onScreen({}, async (screen) => {
+        await run(screen, typed);
+        await see(screen, /2x9lq/u);
+        assert.deepEqual(
+          stateOf(screen).objects.open?.shown.map(({ name }) => name.slice(-5)),
+          ['2x9lq', '8s7mn'],
+        );
+      }));
+  }
+
   test('of a table take words and labels, and an empty result counts the hidden rows', () =>
     onScreen({}, async (screen) => {
       await run(screen, 'pods shop');
@@ -42,6 +59,12 @@ describe('filters', () => {
       };
       assert.deepEqual(await shownBy('!web -red'), ['x7k2p']);
       assert.deepEqual(await shownBy('batch|2x9'), ['x7k2p', '2x9lq']);
+      assert.deepEqual(await shownBy('! web -red'), ['x7k2p']);
+      assert.deepEqual(await shownBy('!(web|red)'), ['x7k2p']);
+      assert.deepEqual(await shownBy('batch | 2x9'), ['x7k2p', '2x9lq']);
+      assert.deepEqual(await shownBy('-f batch'), ['x7k2p']);
+      assert.deepEqual(await shownBy('!^web'), []);
+      assert.match(screen.frame, /not a regular\W+expression/u);
       assert.deepEqual(await shownBy('app=web'), ['2x9lq', '8s7mn']);
       assert.deepEqual(await shownBy('-l app in (web, db) !pull'), ['2x9lq']);
       assert.deepEqual(await shownBy('app=db'), []);
