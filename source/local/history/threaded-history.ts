@@ -4,11 +4,6 @@ import type {
   LogSources,
   ProgramCall,
 } from '../../../node-core/offline/history/thread/messages.js';
-import {
-  type PackedChanges,
-  packRange,
-  unpackChanges,
-} from '../../../node-core/offline/history/thread/packing.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import type { OpenedHistory } from '../../keyspace/history/log/open-history.js';
@@ -51,7 +46,7 @@ export class ThreadedHistory implements OpenedHistory {
     this.#call<Result<'range'>>({ method: 'range', request }, options);
 
   readonly changes: LogHistory['changes'] = (request, options) =>
-    this.#call<PackedChanges>({ method: 'changes', request }, options).then(unpackChanges);
+    this.#call<Result<'changes'>>({ method: 'changes', request }, options);
 
   readonly marks: LogHistory['marks'] = (revision, options) =>
     this.#call<Result<'marks'>>({ method: 'marks', revision }, options);
@@ -102,7 +97,7 @@ export class ThreadedHistory implements OpenedHistory {
       case 'isAuthOff':
         return this.#client.auth.isOff({ signal });
       case 'range':
-        return packRange(await this.#client.kv.range(call.request, { signal }));
+        return this.#client.kv.range(call.request, { signal });
     }
   }
 }

@@ -8,7 +8,6 @@ import type { ReadLive, ReadOptions, ReadStatus } from '../log-history.js';
 import { HistoryKeeper, type OpenedLog } from './history-keeper.js';
 import type { FromThread, HistoryCall, ProgramCall, ToThread } from './messages.js';
 import { awaitOutcome, rebuildError } from './outcome.js';
-import { type PackedRange, packChanges, unpackRange } from './packing.js';
 
 const pauseMs = 100;
 /** At a lower priority, the first screen would wait for V8's own threads, which compile this code. */
@@ -26,7 +25,7 @@ function ask<Result>(call: ProgramCall): Promise<Result> {
   return response.promise as Promise<Result>;
 }
 
-const readLive: ReadLive = (request) => ask<PackedRange>({ method: 'range', request }).then(unpackRange);
+const readLive: ReadLive = (request) => ask({ method: 'range', request });
 const readStatus: ReadStatus = () => ask({ method: 'status' });
 const keeper = new HistoryKeeper({
   readLive,
@@ -61,7 +60,7 @@ async function run(
     case 'range':
       return history.range(call.request, options);
     case 'changes':
-      return packChanges(await history.changes(call.request, options));
+      return history.changes(call.request, options);
   }
 }
 
