@@ -2,11 +2,9 @@
 
 const reversedPolynomial = 0x82f63b78;
 const stepBytes = 16;
-/** A view of fewer bytes costs more than it gains. */
-const viewBytesMin = 64;
 
 /** @param index always within the table; the fallback only satisfies the type checker */
-function elementAt(table: Int32Array | Uint8Array, index: number): number {
+function elementAt(table: Int32Array, index: number): number {
   return table[index] ?? 0;
 }
 
@@ -75,17 +73,5 @@ export const crc32cOfView = createChecksum(table);
  * @param previous the checksum of the bytes before, 0 at the start; unsigned 32 bits, like the result
  */
 export function crc32c(bytes: Uint8Array, previous = 0): number {
-  if (bytes.length >= viewBytesMin) {
-    return crc32cOfView(
-      new DataView(bytes.buffer, bytes.byteOffset, bytes.length),
-      0,
-      bytes.length,
-      previous,
-    );
-  }
-  let crc = ~previous;
-  for (let at = 0; at < bytes.length; at += 1) {
-    crc = elementAt(table, (crc ^ elementAt(bytes, at)) & 0xff) ^ (crc >>> 8);
-  }
-  return ~crc >>> 0;
+  return crc32cOfView(new DataView(bytes.buffer, bytes.byteOffset, bytes.length), 0, bytes.length, previous);
 }
