@@ -99,7 +99,7 @@ export class KeyNames {
           groups.push(from + start, from + end, offset + wordBytes),
         );
       } else {
-        this.#sortSmall(ids, from, to, offset);
+        ids.subarray(from, to).sort((one, other) => this.#compare(one, other, offset));
       }
     }
     this.#sorted = ids;
@@ -141,17 +141,6 @@ export class KeyNames {
     }
   }
 
-  #sortSmall(ids: Uint32Array, from: number, to: number, offset: number): void {
-    for (let next = from + 1; next < to; next += 1) {
-      const id = ids[next] ?? 0;
-      let at = next;
-      for (; at > from && this.#compare(ids[at - 1] ?? 0, id, offset) > 0; at -= 1) {
-        ids[at] = ids[at - 1] ?? 0;
-      }
-      ids[at] = id;
-    }
-  }
-
   /** @param offset of the first word that may differ */
   #compare(one: number, other: number, offset: number): number {
     const length = this.#read(one, field.length);
@@ -163,16 +152,6 @@ export class KeyNames {
       }
     }
     return length - otherLength;
-  }
-
-  #isSame(one: number, other: number): boolean {
-    const first = this.locate(one);
-    const second = this.locate(other);
-    let isSame = first.length === second.length;
-    for (let at = 0; isSame && at < first.length; at += wordBytes) {
-      isSame = first.view.getInt32(first.start + at, true) === second.view.getInt32(second.start + at, true);
-    }
-    return isSame;
   }
 
   #wordAt(id: number, offset: number): number {
@@ -190,7 +169,7 @@ export class KeyNames {
     const hash = this.#read(id, field.hash);
     for (let slot = hash & mask; ; slot = (slot + 1) & mask) {
       const other = (this.#slots[slot] ?? 0) - 1;
-      if (other < 0 || (this.#read(other, field.hash) === hash && this.#isSame(id, other))) {
+      if (other < 0 || (this.#read(other, field.hash) === hash && this.#compare(id, other, 0) === 0)) {
         return slot;
       }
     }
@@ -214,7 +193,7 @@ export class KeyNames {
   }
 }
 
-/** Insertion sort is faster up to this many keys. */
+/** Up to this many keys are sorted by comparing them. */
 const smallGroup = 12;
 /** The halves of a 64-bit number in memory. */
 const high = new Uint32Array(BigUint64Array.of(1n).buffer)[0] === 1 ? 1 : 0;
