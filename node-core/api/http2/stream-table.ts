@@ -1,5 +1,4 @@
 import { ConnectionError, ErrorCode } from '../../formats/http2.js';
-import { InFlightMap } from '../../ports/in-flight-map.js';
 import type { ServerStream } from './stream.js';
 
 /** Number of closed streams to remember. Late frames rarely belong to older streams. */
@@ -10,7 +9,7 @@ const remembered = 10_000;
  * streams (RFC 9113 §5.1).
  */
 export class StreamTable {
-  readonly #open = new InFlightMap<number, ServerStream>();
+  readonly #open = new Map<number, ServerStream>();
   /**
    * Streams that the server closed first. The client may not know it yet, and may still send frames for them.
    */
@@ -31,7 +30,7 @@ export class StreamTable {
   }
 
   values(): Iterable<ServerStream> {
-    return Array.from(this.#open.entries(), ([, stream]) => stream);
+    return [...this.#open.values()];
   }
 
   /** Records that the client has begun a stream. Lower ids that it never used are closed by that. */

@@ -1,6 +1,5 @@
 import type { ConfChange } from '../../../proto/generated/raftpb.js';
 import type { Clock } from '../../ports/clock.js';
-import { InFlightMap } from '../../ports/in-flight-map.js';
 import type { ProposalOutcome } from '../../raft/types.js';
 import { anonymous, type Caller } from '../../storage/auth/types.js';
 import type { ProposalKind, ProposalResults } from '../apply/results.js';
@@ -44,7 +43,7 @@ const refusals: Readonly<Record<Exclude<ProposalOutcome | 'disk-full', 'accepted
 export class Proposals {
   readonly #options: ProposalOptions;
   /** In the order of submission, which is also the order of expiry. */
-  readonly #waiting = new InFlightMap<bigint, Waiting>();
+  readonly #waiting = new Map<bigint, Waiting>();
   #failedCount = 0;
 
   constructor(options: ProposalOptions) {
@@ -133,7 +132,7 @@ export class Proposals {
 
   /** Returns whether a client of this member waits for this request. */
   has(id: bigint): boolean {
-    return this.#waiting.get(id) !== undefined;
+    return this.#waiting.has(id);
   }
 
   /**
@@ -154,7 +153,7 @@ export class Proposals {
    */
   expire(): void {
     const nowMs = this.#options.clock.monotonicMs();
-    for (const [id, waiting] of this.#waiting.entries()) {
+    for (const [id, waiting] of this.#waiting) {
       if (waiting.expiresAtMs > nowMs) {
         return;
       }
@@ -164,7 +163,7 @@ export class Proposals {
   }
 
   failAll(failure: RequestFailure): void {
-    for (const [id] of [...this.#waiting.entries()]) {
+    for (const id of [...this.#waiting.keys()]) {
       this.settle(id, { error: new RequestError(failure) });
     }
   }
