@@ -2,7 +2,6 @@ import { RequestHeader } from '../../../proto/generated/etcdserverpb.js';
 import { decodeMessage, nestedEnd, newWriter, readUint64 } from '../../../proto/wire.js';
 import { ExpectedError } from '../../shared/expected-error.js';
 import { anonymous, type Caller } from '../../storage/auth/types.js';
-import { sizeOfVarint, sizeOfVarint64, writeVarint, writeVarint64 } from '../../storage/mvcc/varint.js';
 import { type ProposalKind, proposalKinds } from '../apply/results.js';
 import { convertOldRequest, oldMethod } from './old-request.js';
 
@@ -67,35 +66,12 @@ export interface LoggedRequest {
 const lengthDelimited = 2;
 const tagOf = (field: number) => field * 8 + lengthDelimited;
 const headerTag = tagOf(headerField);
-/** Tag of the header's ID, a varint. It is the only field of the header when auth is disabled. */
-const headerIdTag = 8;
 
-export function encodeProposal(request: LoggedRequest): Uint8Array {
-  const { id, caller, kind, body } = request;
-  return caller === anonymous ? encodeAnonymous(id, kind, body) : encodeNamed(request);
-}
-
-function encodeNamed({ id, caller, kind, body }: LoggedRequest): Uint8Array {
+export function encodeProposal({ id, caller, kind, body }: LoggedRequest): Uint8Array {
   const writer = newWriter().uint32(tagOf(fieldOfKind[kind])).bytes(body).uint32(headerTag).fork();
   return RequestHeader.write({ id, ...caller }, writer)
     .ldelim()
     .finish();
-}
-
-function encodeAnonymous(id: bigint, kind: ProposalKind, body: Uint8Array): Uint8Array {
-  const tag = tagOf(fieldOfKind[kind]);
-  const headerBytes = 1 + sizeOfVarint64(id);
-  const data = new Uint8Array(
-    sizeOfVarint(tag) + sizeOfVarint(body.length) + body.length + sizeOfVarint(headerTag) + 1 + headerBytes,
-  );
-  let at = writeVarint(data, 0, tag);
-  at = writeVarint(data, at, body.length);
-  data.set(body, at);
-  at = writeVarint(data, at + body.length, headerTag);
-  at = writeVarint(data, at, headerBytes);
-  at = writeVarint(data, at, headerIdTag);
-  writeVarint64(data, at, id);
-  return data;
 }
 
 /**

@@ -19,7 +19,7 @@ import {
 const id = 0x8e9e_0123_4567_89abn;
 
 test('an entry is an InternalRaftRequest of etcd', () => {
-  const put = PutRequest.create({ key: Uint8Array.of(1), value: new Uint8Array(300), lease: -1n });
+  const put = PutRequest.create({ key: Buffer.of(1), value: Buffer.alloc(300), lease: -1n });
   const decoded = InternalRaftRequest.decode(
     encodeProposal({ id, caller: anonymous, kind: 'put', body: PutRequest.encode(put) }),
   );
