@@ -42,7 +42,7 @@ test('a negative int64 takes ten bytes', () => {
   assert.equal(hex(target), 'ffffffffffffffffff01');
 });
 
-test('a key-value is encoded as the generated code, which knows only the .proto, encodes it', () => {
+test('numbers of every length are decoded as the generated code, which knows only the .proto, encodes them', () => {
   for (const number of [...boundaries, ...wide]) {
     for (const lease of [0n, 1n, 0x694d_9c2f_0a1b_2c3dn, 2n ** 53n + 1n, 2n ** 56n - 1n, -1n, -(2n ** 63n)]) {
       const fields = {
@@ -53,7 +53,11 @@ test('a key-value is encoded as the generated code, which knows only the .proto,
         value: bytesOf('v'.repeat(number % 300)),
         lease,
       };
-      assert.equal(hex(encodeKeyValue(fields)), hex(KeyValue.encode(fields)));
+      const read = decodeKeyValue(KeyValue.encode(fields));
+      assert.deepEqual(
+        [read.createRevision, read.modRevision, read.version, read.lease],
+        [number, fields.modRevision, number, lease],
+      );
     }
   }
 });
