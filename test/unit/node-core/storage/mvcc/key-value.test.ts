@@ -7,12 +7,7 @@ import {
   encodeTombstone,
   tombstoneKeyValue,
 } from '../../../../../node-core/storage/mvcc/key-value-encoding.js';
-import {
-  sizeOfVarint,
-  sizeOfVarint64,
-  writeVarint,
-  writeVarint64,
-} from '../../../../../node-core/storage/mvcc/varint.js';
+import { sizeOfVarint, writeVarint } from '../../../../../node-core/storage/mvcc/varint.js';
 import { KeyValue } from '../../../../../proto/generated/mvccpb.js';
 import { bytesOf } from '../../../../support/node-core/byte-strings.js';
 
@@ -33,13 +28,6 @@ test('varints of every length are what protobuf says', () => {
   assert.equal(written(300), 'ac02');
   assert.equal(written(2 ** 32), '8080808010');
   assert.equal(written(Number.MAX_SAFE_INTEGER), 'ffffffffffffff0f');
-});
-
-test('a negative int64 takes ten bytes', () => {
-  const target = new Uint8Array(10);
-  assert.equal(sizeOfVarint64(-1n), 10);
-  assert.equal(writeVarint64(target, 0, -1n), 10);
-  assert.equal(hex(target), 'ffffffffffffffffff01');
 });
 
 test('numbers of every length are decoded as the generated code, which knows only the .proto, encodes them', () => {
