@@ -1,9 +1,9 @@
 /** Encodes a watch event once for all watchers. */
 
 import { Event_EventType } from '../../../proto/generated/mvccpb.js';
+import { newWriter } from '../../../proto/wire.js';
 import { CompactedError } from '../mvcc/errors.js';
 import type { RangeReader, StoredEvent, StoredKeyValue } from '../mvcc/types.js';
-import { sizeOfVarint, writeVarint } from '../mvcc/varint.js';
 
 /** Tags of mvccpb.Event. */
 const typeTag = 0x08;
@@ -69,29 +69,13 @@ export class EventFrame {
 
 /** Encodes an mvccpb.Event. The stored KeyValue bytes are copied and not encoded again. */
 function encodeEvent(event: StoredEvent, previous: StoredKeyValue | undefined): Uint8Array {
-  const deleted = event.type === Event_EventType.DELETE;
-  const previousSize = previous === undefined ? 0 : sizeOfField(previous.bytes);
-  const bytes = Buffer.allocUnsafe((deleted ? 2 : 0) + sizeOfField(event.kv.bytes) + previousSize);
-  let at = 0;
-  if (deleted) {
-    bytes[0] = typeTag;
-    bytes[1] = Event_EventType.DELETE;
-    at = 2;
+  const writer = newWriter();
+  if (event.type === Event_EventType.DELETE) {
+    writer.uint32(typeTag).int32(event.type);
   }
-  at = writeField(bytes, at, keyValueTag, event.kv.bytes);
+  writer.uint32(keyValueTag).bytes(event.kv.bytes);
   if (previous !== undefined) {
-    writeField(bytes, at, previousTag, previous.bytes);
+    writer.uint32(previousTag).bytes(previous.bytes);
   }
-  return bytes;
-}
-
-function sizeOfField(content: Uint8Array): number {
-  return 1 + sizeOfVarint(content.length) + content.length;
-}
-
-function writeField(target: Uint8Array, at: number, tag: number, content: Uint8Array): number {
-  target[at] = tag;
-  const start = writeVarint(target, at + 1, content.length);
-  target.set(content, start);
-  return start + content.length;
+  return writer.finish();
 }

@@ -3,6 +3,7 @@
  * codecs would have to decode them first. Field numbers come from proto/rpc.proto.
  */
 
+import { RangeResponse, ResponseHeader } from '../../../../proto/generated/etcdserverpb.js';
 import { emptyBytes, newWriter, write64 } from '../../../../proto/wire.js';
 import type { Steps } from '../../../ports/turns.js';
 import type {
@@ -56,29 +57,7 @@ function encodeHeader(header: Uint8Array): Uint8Array {
 
 /** @param head the encoded header field, or nothing */
 function encodeRange({ kvs, more, count }: RangeResult, head: Uint8Array): Uint8Array[] {
-  return [head, ...kvs.parts, encodeEndOfRange(more, count)];
-}
-
-/**
- * Encodes `more` and `count`, without a protobuf writer: a transaction may have a hundred ranges, and most of
- * them are only counted or empty.
- */
-function encodeEndOfRange(more: boolean, count: number): Uint8Array {
-  if (!more && count === 0) {
-    return emptyBytes;
-  }
-  const end = new Uint8Array((more ? 2 : 0) + (count > 0 ? 1 + sizeOfVarint(count) : 0));
-  let at = 0;
-  if (more) {
-    end[0] = varintTag(3);
-    end[1] = 1;
-    at = 2;
-  }
-  if (count > 0) {
-    end[at] = varintTag(4);
-    writeVarint(end, at + 1, count);
-  }
-  return end;
+  return [head, ...kvs.parts, RangeResponse.encode({ more, count })];
 }
 
 function encodePut(result: PutResult, header: Uint8Array): Uint8Array {
@@ -104,17 +83,19 @@ function* encodeTxn(result: TxnResult, header: Uint8Array): Steps<Uint8Array> {
     head.uint32(varintTag(2)).bool(true);
   }
   const responses: Uint8Array[] = [];
-  const rangeHead = rangeHeads();
   for (const response of result.responses) {
-    responses.push(yield* encodeOperation(response, rangeHead));
+    responses.push(yield* encodeOperation(response));
   }
   return yield* spliceFields(head.finish(), bytesTag(3), responses, emptyBytes);
 }
 
-function* encodeOperation(response: OperationResult, rangeHead: HeaderEncoder): Steps<Uint8Array> {
+function* encodeOperation(response: OperationResult): Steps<Uint8Array> {
   switch (response.kind) {
     case 'range':
-      return encodeField(1, encodeRange(response.range, rangeHead(response.range.revision)));
+      return encodeField(
+        1,
+        encodeRange(response.range, encodeHeader(revisionHeader(response.range.revision))),
+      );
     case 'put':
       return encodeField(2, [encodePut(response.put, revisionHeader(response.put.revision))]);
     case 'delete-range': {
@@ -140,27 +121,7 @@ function encodeField(field: number, parts: readonly Uint8Array[]): Uint8Array {
 }
 
 /**
- * Returns the header field for the ranges of a transaction. It keeps the last header, because nearly all
- * ranges have the same revision.
- */
-function rangeHeads(): HeaderEncoder {
-  let last = { revision: -1, head: encodeHeader(emptyBytes) };
-  return (revision) => {
-    if (revision !== last.revision) {
-      last = { revision, head: encodeHeader(revisionHeader(revision)) };
-    }
-    return last.head;
-  };
-}
-
-/**
  * The header of a response inside a transaction. It has a revision only, and is empty for a nested
  * transaction.
  */
-function revisionHeader(revision: number): Uint8Array {
-  const writer = newWriter();
-  if (revision > 0) {
-    write64(writer.uint32(varintTag(3)), revision);
-  }
-  return writer.finish();
-}
+const revisionHeader = (revision: number): Uint8Array => ResponseHeader.encode({ revision });
