@@ -2,10 +2,8 @@ import { DamagedStoreError } from './errors.js';
 import { fieldTag } from './key-value-encoding.js';
 import type { StoredKeyValue } from './types.js';
 
-/** The lowest first byte of a varint that has more than one byte. */
-const longVarint = 0x80;
-/** The bits of this many bytes fit into a small integer. */
-const shortBytesMax = 4;
+/** The value of 1 in the tenth byte of a varint, which is its last. */
+const lastVarintUnit = 2 ** 63;
 const wireVarint = 0;
 const wireBytes = 2;
 
@@ -123,9 +121,6 @@ class FieldReader {
   #start = 0;
   #end = 0;
   #position = 0;
-  /** The two halves of the last varint. */
-  #low = 0;
-  #high = 0;
 
   begin(bytes: Uint8Array, start: number, end: number): void {
     this.#bytes = bytes;
@@ -144,25 +139,26 @@ class FieldReader {
 
   /** Reads a number that is not negative. It is exact up to 2^53. */
   number(): number {
-    // Nearly all numbers have few bytes, and a start reads ten of them for each change.
-    const bytes = this.#bytes;
-    const stop = Math.min(this.#end, this.#position + shortBytesMax);
     let value = 0;
-    for (let at = this.#position, shift = 0; at < stop; at += 1, shift += 7) {
-      const byte = bytes[at] ?? longVarint;
-      value |= (byte & 0x7f) << shift;
-      if (byte < longVarint) {
-        this.#position = at + 1;
+    for (let unit = 1; unit <= lastVarintUnit; unit *= 0x80) {
+      const byte = this.#bytes[this.#position] ?? 0;
+      this.#advance(1);
+      value += (byte & 0x7f) * unit;
+      if (byte < 0x80) {
         return value;
       }
     }
-    this.#readVarint();
-    return (this.#high >>> 0) * 4_294_967_296 + (this.#low >>> 0);
+    throw new DamagedStoreError('A stored key-value has a number of more than ten bytes.');
   }
 
   int64(): bigint {
-    this.#readVarint();
-    return (BigInt(this.#high | 0) << 32n) | BigInt(this.#low >>> 0);
+    const start = this.#position;
+    this.number();
+    let value = 0n;
+    for (let at = this.#position - 1; at >= start; at -= 1) {
+      value = (value << 7n) | BigInt((this.#bytes[at] ?? 0) & 0x7f);
+    }
+    return BigInt.asIntN(64, value);
   }
 
   /** @returns the start of the bytes; they end at `position` */
@@ -176,7 +172,7 @@ class FieldReader {
   skip(wireType: number): void {
     switch (wireType) {
       case wireVarint:
-        this.#readVarint();
+        this.number();
         break;
       case wireBytes:
         this.skipBytes();
@@ -191,36 +187,6 @@ class FieldReader {
     if (this.#position > this.#end) {
       throw new DamagedStoreError(`A stored key-value of ${this.#end - this.#start} bytes is truncated.`);
     }
-  }
-
-  #readVarint(): void {
-    const first = this.#byte();
-    this.#low = first & 0x7f;
-    this.#high = 0;
-    let more = first > 0x7f;
-    for (let shift = 7; more; shift += 7) {
-      if (shift > 63) {
-        throw new DamagedStoreError('A stored key-value has a number of more than ten bytes.');
-      }
-      const byte = this.#byte();
-      this.#addBits(byte & 0x7f, shift);
-      more = byte > 0x7f;
-    }
-  }
-
-  #addBits(bits: number, shift: number): void {
-    if (shift < 32) {
-      this.#low |= bits << shift;
-    }
-    if (shift > 24) {
-      this.#high |= shift < 32 ? bits >>> (32 - shift) : bits << (shift - 32);
-    }
-  }
-
-  #byte(): number {
-    const byte = this.#bytes[this.#position];
-    this.#advance(1);
-    return byte ?? 0;
   }
 }
 
