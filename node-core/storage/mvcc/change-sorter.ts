@@ -1,7 +1,6 @@
 /** Sorts changes by key and revision, a few bytes of the keys at a time. */
 
 import { type ChangeBlocks, keyBytesAt, startOfKey } from './change-blocks.js';
-import { DigitOrder } from './digit-order.js';
 
 /** Bytes of a key that are sorted at once. */
 const digitBytes = 3;
@@ -22,35 +21,37 @@ export class ChangeSorter {
 
   /** @param onSorted gets the parts of the places in order, each with all changes of its keys */
   sort(places: Uint32Array, onSorted: (from: number, to: number) => void): void {
-    const order = new DigitOrder(places);
+    const pairs = new BigUint64Array(places.length);
     const parts: Part[] = places.length === 0 ? [] : [{ from: 0, to: places.length, depth: 0 }];
     let visited = 0;
     for (let part = parts.pop(); part !== undefined; part = parts.pop()) {
       // The changes before this part are sorted. A visit now finds many of them in the CPU cache.
       onSorted(visited, part.from);
       visited = part.from;
-      this.#sortByDigit(order, part, parts);
+      this.#sortByDigit(places, pairs, part, parts);
     }
     onSorted(visited, places.length);
   }
 
   /**
    * Sorts by the next bytes that are not the same in all keys.
+   * @param pairs room for the digit and the place of each change as one number, which the engine sorts
    * @param undecided gets the parts that these bytes do not decide
    */
-  #sortByDigit(order: DigitOrder, part: Part, undecided: Part[]): void {
-    const { places, digits } = order;
+  #sortByDigit(places: Uint32Array, pairs: BigUint64Array, part: Part, undecided: Part[]): void {
     const depth = this.#countSharedByAll(places, part);
     for (let i = part.from; i < part.to; i += 1) {
-      digits[i] = this.#digitAt(places[i] ?? 0, depth);
+      const place = places[i] ?? 0;
+      pairs[i] = BigInt.asUintN(64, (BigInt(this.#digitAt(place, depth)) << 32n) | BigInt(place));
     }
-    order.sort(part.from, part.to);
+    pairs.subarray(part.from, part.to).sort();
     let from = part.to;
     while (from > part.from) {
       const to = from;
-      const digit = digits[to - 1] ?? 0;
-      while (from > part.from && digits[from - 1] === digit) {
+      const digit = digitOf(pairs[to - 1]);
+      while (from > part.from && digitOf(pairs[from - 1]) === digit) {
         from -= 1;
+        places[from] = placeOf(pairs[from]);
       }
       if (to - from > 1 && isEnd(digit)) {
         places.subarray(from, to).sort((one, other) => this.#changes.compareRevisions(one, other));
@@ -79,6 +80,9 @@ export class ChangeSorter {
     return shared;
   }
 }
+
+const digitOf = (pair = 0n): number => Number(pair >> 32n);
+const placeOf = (pair = 0n): number => Number(BigInt.asUintN(32, pair));
 
 /** Returns whether the keys with this digit end in it, so that they are the same. */
 const isEnd = (digit: number): boolean => (digit & 0xff) < digitBytes;
