@@ -70,7 +70,7 @@ export class ChangeBlocks {
     numbers[used + headIndex.version] = version;
     view.setInt32(start - numberBytes, keyBytes, true);
     view.setInt32(start - wordBytes, leases, true);
-    copyBytes(bytes, keyStart, keyEnd, view, start);
+    block.bytes.set(bytes.subarray(keyStart, keyEnd), start);
     if (leases > 0) {
       view.setBigInt64((used + length - 1) * numberBytes, lease, true);
     }
@@ -239,20 +239,3 @@ export const startOfKey = (place: number): number => ((place & indexMask) + head
 
 /** Returns the length of the key that begins at `start`. */
 export const keyBytesAt = (view: DataView, start: number): number => view.getInt32(start - numberBytes, true);
-
-/** Equivalent to `set` with `subarray`, but faster for short keys. */
-function copyBytes(source: Uint8Array, from: number, to: number, target: DataView, at: number): void {
-  const shift = at - from;
-  let i = from;
-  for (; i + wordBytes <= to; i += wordBytes) {
-    const word =
-      (source[i] ?? 0) |
-      ((source[i + 1] ?? 0) << 8) |
-      ((source[i + 2] ?? 0) << 16) |
-      ((source[i + 3] ?? 0) << 24);
-    target.setInt32(i + shift, word, true);
-  }
-  for (; i < to; i += 1) {
-    target.setUint8(i + shift, source[i] ?? 0);
-  }
-}
