@@ -57,26 +57,6 @@ function textIn(bytes: Buffer, fields: Fields | string | undefined, number: numb
 
 type ObjectType = Pick<Envelope, 'apiVersion' | 'kind'>;
 
-/** The type that was read last, with its bytes as text. All objects of a list have the same type. */
-let lastType: { readonly text: string; readonly type: ObjectType } = {
-  text: '',
-  type: { apiVersion: '', kind: '' },
-};
-
-function readType(bytes: Buffer, range: Range = { start: 0, end: 0 }): ObjectType {
-  const text = textOf(bytes, range);
-  if (text === lastType.text) {
-    return lastType.type;
-  }
-  const fields = lengthFields(bytes, range);
-  const type = { apiVersion: textIn(bytes, fields, 1), kind: textIn(bytes, fields, 2) };
-  // Different bytes that are not UTF-8 have the same text.
-  if (!text.includes('\ufffd')) {
-    lastType = { text, type };
-  }
-  return type;
-}
-
 /**
  * Reads the envelope of a protobuf value. Its fields are 1 typeMeta {1 apiVersion, 2 kind}, 2 raw, 3
  * contentEncoding and 4 contentType.
@@ -88,11 +68,12 @@ export function readEnvelope(value: Uint8Array, strictness: Strictness = 'dump')
   if (typeof fields === 'string') {
     return fields;
   }
-  const { apiVersion, kind } = readType(bytes, fields[1]);
+  const type = fields[1] && lengthFields(bytes, fields[1]);
+  const kind = textIn(bytes, type, 2);
   return kind === ''
     ? 'the envelope names no kind'
     : {
-        apiVersion,
+        apiVersion: textIn(bytes, type, 1),
         kind,
         raw: fields[2] ?? { start: bytes.length, end: bytes.length },
         contentEncoding: textIn(bytes, fields, 3),

@@ -57,7 +57,7 @@ export class FieldPlan {
   constructor(facts: FieldFacts, selection: FieldSelection | undefined) {
     const { number, name, shape, scalar, message, isInline, isPointer, omitsEmpty } = facts;
     this.number = number;
-    this.name = intern(name);
+    this.name = name;
     this.shape = shape;
     this.scalar = scalar;
     this.isInline = isInline;
@@ -86,12 +86,6 @@ export class FieldPlan {
     return this.#content;
   }
 }
-
-/**
- * Interns a string, as V8 does with literals. A map then finds a field by the address of its name, and
- * compares no characters.
- */
-const intern = (text: string): string => Object.keys({ [text]: true })[0] ?? text;
 
 const toBytes = (text: string): Buffer => Buffer.from(text);
 
