@@ -72,61 +72,11 @@ export class FieldScanner implements FieldCursor {
   next(): boolean {
     const wanted = this.#wanted;
     do {
-      if (this.#readUsual()) {
-        return true;
-      }
-      if (this.#at >= this.#last || !this.#read(this.#at) || this.number > this.#numberMax) {
+      if (this.#at >= this.#last || !this.#read(this.#at)) {
         return false;
       }
     } while (wanted !== undefined && wanted[this.number] === undefined);
     return true;
-  }
-
-  /**
-   * Reads the most common form of a field: a length below 16 kB, and a tag of one or two bytes. A row needs
-   * few of an object's fields, so unwanted fields cost no call. Stops before a field of another kind.
-   */
-  #readUsual(): boolean {
-    const bytes = this.#bytes;
-    const wanted = this.#wanted;
-    const last = this.#last;
-    const numberMax = this.#numberMax;
-    let at = this.#at;
-    while (at < last) {
-      let tag = bytes[at] ?? 0;
-      let start = at + 1;
-      if (tag >= 0x80) {
-        tag = (tag & 0x7f) | ((bytes[start] ?? 0) << 7);
-        start += 1;
-      }
-      const number = tag >>> 3;
-      if (number > numberMax) {
-        at = last;
-        break;
-      }
-      let length = bytes[start] ?? 0;
-      start += 1;
-      if (length >= 0x80) {
-        length = (length & 0x7f) | ((bytes[start] ?? 0) << 7);
-        start += 1;
-      }
-      const end = start + length;
-      // Longer numbers have a continuation bit left, which makes them larger than these bounds.
-      if ((tag & 7) !== 2 || tag < 8 || tag >= 0x4000 || length >= 0x4000 || end > last) {
-        break;
-      }
-      if (wanted === undefined || wanted[number] !== undefined) {
-        this.#at = end;
-        this.number = number;
-        this.wireType = 2;
-        this.start = start;
-        this.end = end;
-        return true;
-      }
-      at = end;
-    }
-    this.#at = at;
-    return false;
   }
 
   #read(tagAt: number): boolean {
@@ -135,6 +85,10 @@ export class FieldScanner implements FieldCursor {
       return false;
     }
     const number = tag >>> 3;
+    if (number > this.#numberMax) {
+      this.#at = this.#last;
+      return false;
+    }
     if (number === 0) {
       return this.#fail(`there is no field at byte ${tagAt}`);
     }
