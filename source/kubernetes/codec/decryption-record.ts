@@ -16,38 +16,11 @@ export interface DecryptionFailure {
   readonly explanation: string;
 }
 
-/** A subclass adds its private fields to the object that this constructor returns. */
-class Target {
-  constructor(target: object) {
-    // biome-ignore lint/correctness/noConstructorReturn: this is how an existing object gets a private field
-    return target;
-  }
-}
-
-/**
- * Keeps the stored form in a private field of the plaintext, which no comparison, copy or log sees. A WeakMap with
- * thousands of entries slows each garbage collection, and `defineProperty` takes a microsecond.
- */
-class Plaintext extends Target {
-  #form: StoredForm | undefined;
-
-  #set(form: StoredForm): void {
-    this.#form = form;
-  }
-
-  static record(plaintext: object, form: StoredForm): void {
-    (#form in plaintext ? plaintext : new Plaintext(plaintext)).#set(form);
-  }
-
-  static find(value: object): StoredForm | undefined {
-    return #form in value ? value.#form : undefined;
-  }
-}
-
+const storedForms = new WeakMap<Uint8Array, StoredForm>();
 const failures = new WeakMap<Uint8Array, DecryptionFailure>();
 
 export function recordStoredForm(plaintext: Uint8Array, form: StoredForm): void {
-  Plaintext.record(plaintext, form);
+  storedForms.set(plaintext, form);
 }
 
 export function recordFailure(stored: Uint8Array, failure: DecryptionFailure): void {
@@ -55,7 +28,7 @@ export function recordFailure(stored: Uint8Array, failure: DecryptionFailure): v
 }
 
 /** Undefined for a value that is stored as it was delivered. */
-export const findStoredForm = (value: Uint8Array): StoredForm | undefined => Plaintext.find(value);
+export const findStoredForm = (value: Uint8Array): StoredForm | undefined => storedForms.get(value);
 
 /** Returns the bytes that etcd has for a delivered value. */
 export const storedBytesOf = (value: Uint8Array): Uint8Array => findStoredForm(value)?.stored ?? value;
