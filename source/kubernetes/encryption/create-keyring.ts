@@ -1,4 +1,5 @@
 import { beginsWith } from '../../base/bytes/begins-with.js';
+import { fromBytes } from '../../base/bytes/byte-string.js';
 import { isEncrypted, readEncryption } from '../codec/envelope.js';
 import { type Attempt, createDecipher, type KeyDecipher } from './ciphers.js';
 import type { ConfigurationEntry, KmsProvider, ProviderKey } from './configuration.js';
@@ -85,7 +86,8 @@ function indexKeys(
     return { own, all: [...new Set([...(own ?? []), ...all])].filter((key) => key !== identity) };
   };
   const byDirectory = new Map<string, KeyOrder>();
-  const findOrder = (directory: string): KeyOrder => {
+  return (etcdKey) => {
+    const directory = fromBytes(etcdKey.subarray(0, etcdKey.lastIndexOf(slash) + 1));
     let order = byDirectory.get(directory);
     if (order === undefined) {
       if (byDirectory.size === directoriesMax) {
@@ -95,19 +97,6 @@ function indexKeys(
       byDirectory.set(directory, order);
     }
     return order;
-  };
-  // Neighbours in a list have the same directory.
-  let last: { readonly directory: Uint8Array; readonly order: KeyOrder } | undefined;
-  return (etcdKey) => {
-    let end = etcdKey.length;
-    while (end > 0 && etcdKey[end - 1] !== slash) {
-      end -= 1;
-    }
-    if (last?.directory.length !== end || !beginsWith(etcdKey, last.directory)) {
-      const directory = Buffer.from(etcdKey.subarray(0, end));
-      last = { directory, order: findOrder(directory.toString('latin1')) };
-    }
-    return last.order;
   };
 }
 

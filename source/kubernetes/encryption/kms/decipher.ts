@@ -127,21 +127,11 @@ function parseV2(data: Buffer): Sealed | undefined {
   const payload = data.subarray(start, end);
   return {
     // The payload comes first, after a tag and a length of up to four bytes.
-    id: (start > 5 ? data.toString('latin1', 0, start) : '') + readTail(data, end),
+    id: (start > 5 ? data.toString('latin1', 0, start) : '') + data.toString('latin1', end),
     createRequest: () => createV2Request(data),
     payload,
     createDecipher: sourceType === 1 ? createSeedDecipher : createV2Decipher,
   };
-}
-
-let lastTail = { bytes: Buffer.alloc(0), text: '' };
-
-/** Returns the bytes from `start` on as Latin-1. Neighbours have the same data key, and a known text is found faster. */
-function readTail(data: Buffer, start: number): string {
-  if (data.compare(lastTail.bytes, 0, lastTail.bytes.length, start) !== 0) {
-    lastTail = { bytes: Buffer.from(data.subarray(start)), text: data.toString('latin1', start) };
-  }
-  return lastTail.text;
 }
 
 function createV2Request(data: Buffer): Uint8Array {
