@@ -4,8 +4,6 @@ const zeroTimeSeconds = -62_135_596_800;
 const dateSecondsMax = 8_640_000_000_000;
 
 const padNumber = (value: number, length: number): string => String(value).padStart(length, '0');
-/** Precomputed: lists have thousands of objects, each with a time or two. */
-const twoDigits = Array.from({ length: 60 }, (_, value) => padNumber(value, 2));
 
 export function isZeroTime(seconds: number | bigint, nanos: number): boolean {
   return seconds === zeroTimeSeconds && nanos === 0;
@@ -16,25 +14,11 @@ export function timeText(seconds: number | bigint, fraction = ''): string {
   if (typeof seconds === 'bigint' || Math.abs(seconds) > dateSecondsMax) {
     return `${seconds} s after 1970`;
   }
-  const day = Math.floor(seconds / daySeconds);
-  if (day !== lastDay.number) {
-    lastDay = { number: day, text: formatDay(day) };
-  }
-  const minutes = Math.floor((seconds - day * daySeconds) / 60);
-  const clock = `${twoDigits[Math.floor(minutes / 60)]}:${twoDigits[minutes % 60]}:${twoDigits[seconds - day * daySeconds - minutes * 60]}`;
-  return `${lastDay.text}T${clock}${fraction}Z`;
-}
-
-const daySeconds = 86_400;
-
-/** Objects that follow each other were often made on the same day. */
-let lastDay = { number: 0, text: '1970-01-01' };
-
-function formatDay(day: number): string {
-  const date = new Date(day * daySeconds * 1_000);
+  const date = new Date(seconds * 1_000);
   const year = date.getUTCFullYear();
-  const yearText = `${year < 0 ? '-' : ''}${padNumber(Math.abs(year), 4)}`;
-  return `${yearText}-${twoDigits[date.getUTCMonth() + 1]}-${twoDigits[date.getUTCDate()]}`;
+  // Outside 0 to 9999, Date prints a year with a sign and six digits, but Go does not.
+  const afterYear = date.toISOString().slice(-'-01-01T00:00:00.000Z'.length, -'.000Z'.length);
+  return `${year < 0 ? '-' : ''}${padNumber(Math.abs(year), 4)}${afterYear}${fraction}Z`;
 }
 
 /** Prints a time with six decimals. Nanoseconds beyond a second are added to the seconds. */
