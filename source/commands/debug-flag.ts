@@ -1,9 +1,9 @@
 /** `--debug FILE` is read before the rest of the command line, so that the log also covers parsing it. */
 
 import { realpathSync } from 'node:fs';
+import { errorCode } from '../../node-core/shared/disk-error.js';
 import { isDefect } from '../../node-core/shared/expected-error.js';
 import { type DebugFields, setDebugLog } from '../base/debug/debug-log.js';
-import { errorCode } from '../base/files/error-code.js';
 import { safeText } from '../base/text/safe-text.js';
 import { etcdctlNames } from './aliases/global-flags.js';
 import { guesses } from './aliases/guesses.js';

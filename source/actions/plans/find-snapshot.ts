@@ -3,6 +3,7 @@ import { dirname } from 'node:path';
 import { openDatabase } from '../../../node-core/formats/bbolt/reader.js';
 import { hasMomentMark, momentMarkEnd } from '../../../node-core/formats/schema/moment-mark.js';
 import { decodeRevisionKey } from '../../../node-core/formats/schema/revision-key.js';
+import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { type FreeSpace, readFreeSpace } from '../../base/files/free-space.js';
 import { duration } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
@@ -99,7 +100,7 @@ async function readTime(path: string): Promise<number | undefined> {
   try {
     return (await stat(path)).mtimeMs;
   } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') {
+    if (errorCode(error) === 'ENOENT') {
       return undefined;
     }
     throw new ArchiveError(`${path} cannot be read: ${reasonOf(error)}`);

@@ -1,7 +1,7 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { FileLockedError, lockFile } from '../../../node-core/shared/file-lock.js';
-import { errorCode } from '../../base/files/error-code.js';
 import type { DataDirectories } from './swap.js';
 
 const databaseOf = ({ data }: DataDirectories): string => join(data, 'member', 'snap', 'db');

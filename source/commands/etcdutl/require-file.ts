@@ -1,5 +1,5 @@
 import { stat } from 'node:fs/promises';
-import { errorCode } from '../../base/files/error-code.js';
+import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { isS3Url } from '../../etcd/s3/location.js';
 import { ExitError, exitCodes } from '../etcdctl/exit-error.js';
 

@@ -2,7 +2,7 @@ import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { readBoundedFileSync, smallFileBytesMax } from '../../../node-core/shared/bounded-read.js';
-import { errorCode } from '../../base/files/error-code.js';
+import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { writeUserText } from '../../etcd/files/user-file.js';
 import type { GapTally } from '../../keyspace/history/log/gap-tally.js';

@@ -1,8 +1,8 @@
 import { addAbortSignal } from 'node:stream';
 import { readBoundedFile } from '../../../node-core/shared/bounded-read.js';
+import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { readStream } from '../../../node-core/shared/read-stream.js';
-import { errorCode } from '../../base/files/error-code.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { CommandIo } from '../shared/command.js';
 

@@ -1,7 +1,7 @@
 import type { KeyObject, X509Certificate } from 'node:crypto';
+import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { errorMessage } from '../../../node-core/shared/error-message.js';
 import { plainPem, textOfFile } from '../../../node-core/shared/text-file.js';
-import { errorCode } from '../../base/files/error-code.js';
 import { loadCrypto } from '../../base/lazy-builtins.js';
 import { ConnectionError, type ConnectionFault } from './connection-error.js';
 import type { Setting } from './flags.js';

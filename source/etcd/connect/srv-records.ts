@@ -1,6 +1,6 @@
 import dns from 'node:dns/promises';
+import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
-import { errorCode } from '../../base/files/error-code.js';
 
 interface SrvQuery {
   readonly domain: string;

@@ -1,6 +1,6 @@
 import { lstat, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { errorCode } from '../../base/files/error-code.js';
+import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import type { GuardedFile } from '../files/guarded-file.js';

@@ -1,7 +1,7 @@
 import { type FileHandle, lstat, mkdtemp, open, readdir, readlink, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { errorCode } from '../../base/files/error-code.js';
+import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { type GuardedFile, guardHandle } from './guarded-file.js';
 import { explainWriteFailure } from './user-file.js';
 import { describeTemporary, guardTemporary } from './write-guard.js';

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { errorCode } from '../../base/files/error-code.js';
+import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { createRoute } from './agent.js';
 import { isTransient } from './failure.js';

@@ -1,7 +1,7 @@
 import { readBoundedFile, smallFileBytesMax } from '../../../node-core/shared/bounded-read.js';
+import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { errorMessage } from '../../../node-core/shared/error-message.js';
 import { textOfFile } from '../../../node-core/shared/text-file.js';
-import { errorCode } from '../../base/files/error-code.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { S3Error } from './s3-error.js';
 

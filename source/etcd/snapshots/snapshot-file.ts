@@ -4,7 +4,7 @@ import { describeForeignFormat, formatBytes } from '../../../node-core/formats/b
 import type { ReadAt } from '../../../node-core/formats/bbolt/read-at.js';
 import { hashBytes, hasHash as isHashedSize } from '../../../node-core/formats/checksum/snapshot-hash.js';
 import { readFlags } from '../../../node-core/shared/bounded-read.js';
-import { errorCode } from '../../base/files/error-code.js';
+import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { describeCompression } from './compression.js';
 import { ArchiveError, ForeignFormatError } from './errors.js';
 import { readPadded } from './unpacker.js';

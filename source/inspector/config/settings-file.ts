@@ -1,9 +1,9 @@
 import { open, stat } from 'node:fs/promises';
 import path from 'node:path';
+import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { makeDirectory } from '../../../node-core/shared/make-directory.js';
 import { textOfFile } from '../../../node-core/shared/text-file.js';
-import { errorCode } from '../../base/files/error-code.js';
 import { writeFileAtomically } from '../../base/files/write-atomically.js';
 import { defaultSettings, type Settings } from '../ui/settings.js';
 import { type LoadedSettings, parseSettings } from './settings-text.js';

@@ -8,8 +8,8 @@ import type {
   ToThread,
 } from '../../../node-core/offline/history/thread/messages.js';
 import { awaitOutcome, rebuildError } from '../../../node-core/offline/history/thread/outcome.js';
+import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
-import { errorCode } from '../../base/files/error-code.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { EtcdError, type EtcdErrorKind } from '../../etcd/client/errors.js';
 

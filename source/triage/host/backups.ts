@@ -1,5 +1,5 @@
+import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { errorMessage } from '../../../node-core/shared/error-message.js';
-import { errorCode } from '../../base/files/error-code.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { readLiveIdentity } from '../../etcd/client/live-identity.js';
 import type { HostFiles } from '../../etcd/connect/discovery/host-files.js';

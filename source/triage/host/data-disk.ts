@@ -1,5 +1,5 @@
 import { stat } from 'node:fs/promises';
-import { errorCode } from '../../base/files/error-code.js';
+import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { readFreeSpace } from '../../base/files/free-space.js';
 import type { HostFiles } from '../../etcd/connect/discovery/host-files.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';

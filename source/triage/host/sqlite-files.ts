@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises';
 import { posix } from 'node:path';
-import { errorCode } from '../../base/files/error-code.js';
+import { errorCode } from '../../../node-core/shared/disk-error.js';
 import type { HostFiles } from '../../etcd/connect/discovery/host-files.js';
 import { buildProbeFailure } from '../collect/status.js';
 import type { ProbeResult, SqliteFiles } from '../etcd/evidence.js';

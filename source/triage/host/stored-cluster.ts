@@ -2,10 +2,10 @@
 
 import { join } from 'node:path';
 import { findSegments } from '../../../node-core/formats/wal/segment-name.js';
+import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { errorMessage } from '../../../node-core/shared/error-message.js';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { listDirectory } from '../../../node-core/shared/list-directory.js';
-import { errorCode } from '../../base/files/error-code.js';
 import type { StoredCluster, StoredMember } from '../../etcd/distributions/known-members.js';
 import { applyChanges, readLog } from './stored/log.js';
 import { type Membership, readDatabase, readRaftSnapshot } from './stored/membership.js';

@@ -1,5 +1,5 @@
 import { access } from 'node:fs/promises';
-import { errorCode } from '../../base/files/error-code.js';
+import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { formatCount } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { writeUserText } from '../../etcd/files/user-file.js';

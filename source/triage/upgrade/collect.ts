@@ -1,8 +1,8 @@
 /** Reads the files of this host that decide whether another version of etcd starts. It takes no lock, and writes nothing. */
 
 import { findRefusedV2Method } from '../../../node-core/formats/v2-store.js';
+import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { errorMessage } from '../../../node-core/shared/error-message.js';
-import { errorCode } from '../../base/files/error-code.js';
 import { formatCount } from '../../base/text/quantities.js';
 import { findMember } from '../../etcd/connect/discovery/discover.js';
 import { type HostFiles, machineHostFiles } from '../../etcd/connect/discovery/host-files.js';

@@ -3,9 +3,9 @@
 import { createHash } from 'node:crypto';
 import { pipeline } from 'node:stream';
 import zlib from 'node:zlib';
+import { errorCode } from '../../../../node-core/shared/disk-error.js';
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import type { KeyValue } from '../../../../proto/generated/mvccpb.js';
-import { errorCode } from '../../../base/files/error-code.js';
 import { byteSize, formatNumber } from '../../../base/text/quantities.js';
 import { decodeLzw, LzwError } from './lzw.js';
 import type { PartName } from './part-name.js';

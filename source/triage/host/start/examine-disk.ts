@@ -3,7 +3,7 @@
 import { stat } from 'node:fs/promises';
 import { findSegments } from '../../../../node-core/formats/wal/segment-name.js';
 import { walSegmentBytes } from '../../../../node-core/formats/wal/segment-size.js';
-import { errorCode } from '../../../base/files/error-code.js';
+import { errorCode } from '../../../../node-core/shared/disk-error.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { HostFiles } from '../../../etcd/connect/discovery/host-files.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';

@@ -1,4 +1,4 @@
-import { errorCode } from '../../../base/files/error-code.js';
+import { errorCode } from '../../../../node-core/shared/disk-error.js';
 import type { HostFiles } from '../../../etcd/connect/discovery/host-files.js';
 import { directoryOf } from '../../../etcd/connect/discovery/shell-words.js';
 import type { YamlValue } from '../../../etcd/connect/discovery/yaml/yaml-value.js';

@@ -1,7 +1,7 @@
 /** Reads systemd's journal through `journalctl`. */
 
 import { spawn } from 'node:child_process';
-import { errorCode } from '../../../../base/files/error-code.js';
+import { errorCode } from '../../../../../node-core/shared/disk-error.js';
 import { type HostFiles, listNames } from '../../../../etcd/connect/discovery/host-files.js';
 import { isTraceFrame, isTraceHead, type Log, type LogLine, parseObject } from './log.js';
 

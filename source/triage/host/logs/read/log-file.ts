@@ -2,7 +2,7 @@
 
 import { stat } from 'node:fs/promises';
 import { posix } from 'node:path';
-import { errorCode } from '../../../../base/files/error-code.js';
+import { errorCode } from '../../../../../node-core/shared/disk-error.js';
 import { type HostFiles, listNames } from '../../../../etcd/connect/discovery/host-files.js';
 import {
   isTraceFrame,

@@ -1,6 +1,6 @@
 /** Finds in files what keeps the kubelet of a kubeadm host from starting. None of it ends a kubelet that runs. */
 
-import { errorCode } from '../../../../base/files/error-code.js';
+import { errorCode } from '../../../../../node-core/shared/disk-error.js';
 import { calendarDay } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import type { HostFiles } from '../../../../etcd/connect/discovery/host-files.js';

@@ -1,7 +1,7 @@
 /** Finds why the kubelet does not start the static pod of etcd. */
 
 import { lstat } from 'node:fs/promises';
-import { errorCode } from '../../../../base/files/error-code.js';
+import { errorCode } from '../../../../../node-core/shared/disk-error.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import type { HostFiles } from '../../../../etcd/connect/discovery/host-files.js';
 import type { Installation } from '../../../../etcd/distributions/installation.js';

@@ -1,9 +1,9 @@
 import { readlink } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { posix } from 'node:path';
+import { errorCode } from '../../../../../node-core/shared/disk-error.js';
 import { ExpectedError } from '../../../../../node-core/shared/expected-error.js';
 import { isTrue } from '../../../../../node-core/shared/go-boolean.js';
-import { errorCode } from '../../../../base/files/error-code.js';
 import { findMemberSetup } from '../../../../etcd/connect/discovery/discover.js';
 import type { HostFiles } from '../../../../etcd/connect/discovery/host-files.js';
 import { sameOnHost } from '../../../../etcd/connect/discovery/host-path.js';

@@ -2,8 +2,8 @@ import { checkFreelist, checkPages } from '../../../../../node-core/formats/bbol
 import { CorruptDatabaseError } from '../../../../../node-core/formats/bbolt/errors.js';
 import { type Database, openDatabase } from '../../../../../node-core/formats/bbolt/reader.js';
 import { decodeCounter, metaKeys } from '../../../../../node-core/formats/schema/meta.js';
+import { errorCode } from '../../../../../node-core/shared/disk-error.js';
 import { parseVersion } from '../../../../../node-core/shared/etcd-version.js';
-import { errorCode } from '../../../../base/files/error-code.js';
 import { quickBytesMax, type ReadOptions, readMemberFile } from './file-access.js';
 import type { MemberFile } from './member-files.js';
 

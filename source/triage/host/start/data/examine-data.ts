@@ -1,8 +1,8 @@
 import { decodeRaftSnapshot, type SnapshotPosition } from '../../../../../node-core/formats/raft-snapshot.js';
 import { readSegmentOwner } from '../../../../../node-core/formats/wal/outline.js';
+import { errorCode } from '../../../../../node-core/shared/disk-error.js';
 import { errorMessage } from '../../../../../node-core/shared/error-message.js';
 import { findLockHolder } from '../../../../../node-core/shared/file-lock.js';
-import { errorCode } from '../../../../base/files/error-code.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import type { HostFiles } from '../../../../etcd/connect/discovery/host-files.js';
 import type { HostEtcd } from '../../../../etcd/distributions/installation.js';

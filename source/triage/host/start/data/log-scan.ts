@@ -1,7 +1,7 @@
 import { WalCorruptError } from '../../../../../node-core/formats/wal/errors.js';
 import { type Tear, WalOutline } from '../../../../../node-core/formats/wal/outline.js';
+import { errorCode } from '../../../../../node-core/shared/disk-error.js';
 import { MalformedMessageError } from '../../../../../proto/wire.js';
-import { errorCode } from '../../../../base/files/error-code.js';
 import { quickBytesMax, type ReadOptions, readMemberFile } from './file-access.js';
 import type { MemberFile } from './member-files.js';
 

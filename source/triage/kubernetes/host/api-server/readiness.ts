@@ -3,7 +3,7 @@
 import { get, type RequestOptions } from 'node:https';
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import { errorCode } from '../../../../base/files/error-code.js';
+import { errorCode } from '../../../../../node-core/shared/disk-error.js';
 import { quoteLine } from '../../../host/logs/quote.js';
 import type { Readiness } from '../../evidence.js';
 import type { ApiAccess, ClientCertificate } from './access.js';

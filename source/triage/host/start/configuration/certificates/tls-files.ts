@@ -1,8 +1,8 @@
 /** Reads the files of etcd's TLS settings as etcd does, and says why it could not. */
 
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
+import { errorCode } from '../../../../../../node-core/shared/disk-error.js';
 import { errorMessage } from '../../../../../../node-core/shared/error-message.js';
-import { errorCode } from '../../../../../base/files/error-code.js';
 import { findVolume, isWithin, lacksVolume, resolveLinks } from '../files/host-paths.js';
 import { describeDenial, describeUser, findDenial, findEtcdUser, read } from '../files/permissions.js';
 import type { Member } from '../member.js';

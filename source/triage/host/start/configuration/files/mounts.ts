@@ -1,7 +1,7 @@
 /** Finds data that is not mounted, or mounted read-only: on the host, or into the pod. */
 
+import { errorCode } from '../../../../../../node-core/shared/disk-error.js';
 import { shellWord } from '../../../../../../node-core/shared/shell-word.js';
-import { errorCode } from '../../../../../base/files/error-code.js';
 import { maskUrls } from '../../../../../base/text/mask-secrets.js';
 import { hostCommand } from '../../../../typed-command.js';
 import type { Member } from '../member.js';

@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process';
 import type { Stats } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { posix } from 'node:path';
-import { errorCode } from '../../../../../base/files/error-code.js';
+import { errorCode } from '../../../../../../node-core/shared/disk-error.js';
 import { readAccounts, readGroups } from '../../../../../etcd/connect/discovery/accounts.js';
 import type { Member } from '../member.js';
 import { isWithin, resolveLinks } from './host-paths.js';

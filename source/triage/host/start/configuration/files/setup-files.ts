@@ -1,7 +1,7 @@
 /** Finds faults in the files that start etcd: they are missing, cannot be parsed, or exist twice. */
 
+import { errorCode } from '../../../../../../node-core/shared/disk-error.js';
 import { textOfFile } from '../../../../../../node-core/shared/text-file.js';
-import { errorCode } from '../../../../../base/files/error-code.js';
 import { type HostFiles, listNames } from '../../../../../etcd/connect/discovery/host-files.js';
 import type { Launch } from '../../../../../etcd/connect/discovery/launch.js';
 import { ignoreUnreadable } from '../../../../../etcd/connect/discovery/optional-files.js';

@@ -3,8 +3,8 @@
 import { createSocket } from 'node:dgram';
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
+import { errorCode } from '../../../../../../node-core/shared/disk-error.js';
 import { shellWord } from '../../../../../../node-core/shared/shell-word.js';
-import { errorCode } from '../../../../../base/files/error-code.js';
 import { formatList } from '../../../../etcd/responding-members.js';
 import { hasPeers, type Member, readOwnEntry } from '../member.js';
 import { hostCause, type Result } from '../result.js';
