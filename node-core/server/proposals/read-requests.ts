@@ -1,5 +1,6 @@
 /** Holds reads back until the leader has confirmed them and this member has caught up. */
 
+import { fromBytes } from '../../formats/schema/byte-string.js';
 import type { Clock } from '../../ports/clock.js';
 import type { RaftNode, ReadState } from '../../raft/types.js';
 import { RequestError, type RequestFailure } from '../errors.js';
@@ -65,7 +66,7 @@ export class ReadRequests {
   /** Records Raft's responses. A response for a batch that was given up is ignored. */
   confirm(states: readonly ReadState[]): void {
     for (const { index, context } of states) {
-      const key = contextKey(context);
+      const key = fromBytes(context);
       const batch = this.#batches.get(key);
       if (batch !== undefined) {
         this.#batches.set(key, { ...batch, index });
@@ -129,12 +130,8 @@ export class ReadRequests {
       this.#failedCount += 1;
     }
     const retryAtMs = this.#clock.monotonicMs() + retryAfterMs;
-    this.#batches.set(contextKey(context), { readers, expiresAtMs, retryAtMs, index: undefined });
+    this.#batches.set(fromBytes(context), { readers, expiresAtMs, retryAtMs, index: undefined });
   }
-}
-
-function contextKey(context: Uint8Array): string {
-  return Buffer.from(context.buffer, context.byteOffset, context.length).toString('latin1');
 }
 
 function rejectAll(readers: readonly Reader[], failure: RequestFailure): void {

@@ -1,6 +1,7 @@
 /** Finds duplicate keys in a transaction. */
 
 import type { RequestOp, TxnRequest } from '../../../../proto/generated/etcdserverpb.js';
+import { fromBytes } from '../../../formats/schema/byte-string.js';
 import { rpcError } from '../errors.js';
 
 /**
@@ -41,7 +42,7 @@ function writesOf(operations: readonly RequestOp[]): Writes {
   }
   for (const { requestPut } of operations) {
     if (requestPut !== undefined) {
-      addPut(toByteText(requestPut.key), puts, deletes);
+      addPut(fromBytes(requestPut.key), puts, deletes);
     }
   }
   return { puts, deletes };
@@ -90,11 +91,7 @@ function deletesOf({ requestDeleteRange: request }: RequestOp): DeletedRange[] {
   if (request === undefined) {
     return [];
   }
-  const start = toByteText(request.key);
-  const end = toByteText(request.rangeEnd);
+  const start = fromBytes(request.key);
+  const end = fromBytes(request.rangeEnd);
   return [{ start, end: end === '' ? `${start}\0` : end }];
-}
-
-function toByteText(bytes: Uint8Array): ByteText {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
 }
