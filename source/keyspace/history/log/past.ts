@@ -19,8 +19,6 @@ export const describeProgress = ({ readBytes, totalBytes, isOfBackup }: LogProgr
 export interface PastListener {
   /** Called with undefined when the call that reported progress has ended. */
   onProgress?(progress: LogProgress | undefined): void;
-  /** Called when the WAL is first read, and whenever older parts of it have been read. */
-  onReach?(reach: Reach): void;
   /** Called for each response to a range that comes from the WAL. */
   onResponse?(): void;
   /** Called for each response that lacks something. The gaps of two responses can overlap. */
@@ -87,7 +85,6 @@ export class Past {
   async readReach(revision: number, signal: AbortSignal | undefined): Promise<Reach> {
     const reach = await this.read((history, options) => history.reach(revision, options), signal);
     this.#reach = reach;
-    this.#listener.onReach?.(reach);
     return reach;
   }
 
