@@ -18,7 +18,7 @@ import {
 import { Deletions } from './deletions.js';
 import type { Termination } from './mass-deletions.js';
 import { type Put, readTimes } from './read-times.js';
-import { findRegistryPlace, isSystemLease, type RegistryPlace } from './registry-places.js';
+import { findRegistryPlace, isSystemLease } from './registry-places.js';
 import { type RolloutPorts, readRollouts, workloadResources } from './rollouts.js';
 import { boundRevisions } from './time-bounds.js';
 import type { RevisionRange, Timeline, TimelineClock, UntimedMark, WritersCheck } from './timeline.js';
@@ -39,8 +39,6 @@ interface Block extends RevisionRange {
 
 /** What the keys of a block say about the values that are worth reading. */
 interface Leads {
-  /** Most changes renew one of a few Leases, whose keys are parsed once. */
-  readonly leasePlaces: Map<ByteString, RegistryPlace>;
   readonly leases: Put[];
   readonly objects: Put[];
   readonly workloadDirectories: Set<ByteString>;
@@ -72,7 +70,6 @@ export class TimelineCollector {
     const counts = new Uint32Array(countRevisions([range])).fill(1);
     const holes: RevisionRange[] = [];
     const leads: Leads = {
-      leasePlaces: new Map(),
       leases: [],
       objects: [],
       workloadDirectories: new Set(),
@@ -109,7 +106,7 @@ export class TimelineCollector {
     }
     for (const change of logged.changes) {
       const key = fromBytes(change.kv.key);
-      const place = leads.leasePlaces.get(key) ?? findRegistryPlace(this.#ports.roots, key);
+      const place = findRegistryPlace(this.#ports.roots, key);
       this.#servers.note(logged, change, key, place);
       if (place !== undefined) {
         this.#writes.note(logged, key, place.resource, change.isDeletion);
@@ -117,7 +114,6 @@ export class TimelineCollector {
       if (change.isDeletion) {
         this.#deletions.note(logged, key, place);
       } else if (place !== undefined && isSystemLease(place)) {
-        leads.leasePlaces.set(key, place);
         leads.leases.push({ revision: logged.revision, key });
       } else if (place !== undefined) {
         leads.objects.push({ revision: logged.revision, key });
