@@ -95,7 +95,6 @@ class History implements LogHistory {
         newestRevision: solution?.revisions?.newest ?? this.#liveRevision,
         isWhole: program.isWhole,
         base: solution?.base,
-        logBytes: this.#log.totalBytes,
         ...(program.isWhole
           ? { unplacedWrites: listUnplacedWrites(program, solution?.facts).length }
           : { oldestFileEndMs: this.#log.oldestFileEndMs }),

@@ -47,8 +47,6 @@ export interface Reach {
   readonly unplacedWrites?: number;
   /** The state from which the replay began, if there is one. The history after it has no gaps. */
   readonly base: { readonly revision: number; readonly backup: string | undefined } | undefined;
-  /** The size of all files of the WAL, without their reserved room if that is known. */
-  readonly logBytes: number;
   /** The time of the last write to the oldest file. It shows about how far unread files go back. */
   readonly oldestFileEndMs?: number | undefined;
 }

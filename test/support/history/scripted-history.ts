@@ -116,7 +116,7 @@ export class ScriptedHistory implements LogHistory {
   async reach(revision: number) {
     const oldestRevision = Math.max(this.#oldestRevision, Math.min(revision, this.revision));
     const isWhole = oldestRevision === this.#oldestRevision;
-    return { oldestRevision, newestRevision: this.revision, isWhole, base: undefined, logBytes: 0 };
+    return { oldestRevision, newestRevision: this.revision, isWhole, base: undefined };
   }
 
   async changes({ key, rangeEnd, fromRevision, toRevision, values }: ChangesRequest) {

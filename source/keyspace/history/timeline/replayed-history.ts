@@ -45,7 +45,7 @@ export async function replayHistory(
     ? newestRevision
     : Math.min(newestRevision, Math.max(after, collector.compactedRevision));
   const source: ChangeSource = {
-    reach: async () => ({ oldestRevision, newestRevision, isWhole: true, base: undefined, logBytes: 0 }),
+    reach: async () => ({ oldestRevision, newestRevision, isWhole: true, base: undefined }),
     changes: async (request) => ({
       revisions: collector.select(request),
       holes: [],

@@ -41,7 +41,6 @@ function createLog() {
       newestRevision: compactedAt,
       isWhole: false,
       base: undefined,
-      logBytes: 0,
     }),
     async range(request, options) {
       if (request.isPreview !== true) {

@@ -22,7 +22,6 @@ const createHistory = (wholeLog: Promise<void>): LogHistory => ({
     newestRevision: 13,
     isWhole: false,
     base: undefined,
-    logBytes: 1,
   }),
   range: async () => undefined,
   marks: async () => [],

@@ -44,7 +44,6 @@ function setUp(page: Partial<ChangesPage> = {}) {
       newestRevision: 200,
       isWhole: true,
       base: undefined,
-      logBytes: 0,
     }),
     range: async ({ key = new Uint8Array(), revision = 0 }) => {
       const rest = keys.filter((name) => name >= fromBytes(key));

@@ -51,7 +51,6 @@ test('the search for a time brackets it, and reads little more of the log than l
         newestRevision: newest.revision,
         isWhole: revision <= oldest,
         base: undefined,
-        logBytes: 0,
       };
     };
     const found = await findInLog(timeOf(wanted), newest, { past: { reachBack }, ticks }, undefined);
@@ -83,7 +82,6 @@ test('the search for a time inside the part that is read asks for no older revis
         newestRevision: newest.revision,
         isWhole: false,
         base: undefined,
-        logBytes: 0,
       };
     };
     const found = await findInLog(timeOf(wanted), newest, { past: { reachBack }, ticks }, undefined);
@@ -98,7 +96,6 @@ test('the revision of a time does not depend on how long the cluster has been id
     newestRevision: newest.revision,
     isWhole: true,
     base: undefined,
-    logBytes: 0,
   };
   const find = async (atMs: number, idleMs: number) => {
     const now = { ...newest, atMs: newest.atMs + idleMs };
