@@ -402,17 +402,7 @@ function hasKey(bytes: Buffer, start: number, keys: readonly Buffer[] | undefine
   if (keys === undefined || bytes[start] !== keyTag || (bytes[start + 1] ?? 0) >= 0x80) {
     return true;
   }
-  for (let index = 0; index < keys.length; index += 1) {
-    const key = keys[index];
-    let at = 0;
-    while (key !== undefined && at < key.length && bytes[start + beforeKey + at] === key[at]) {
-      at += 1;
-    }
-    if (at === key?.length) {
-      return true;
-    }
-  }
-  return false;
+  return keys.some((key) => key.every((byte, at) => bytes[start + beforeKey + at] === byte));
 }
 
 /** Adds null for the fields from one position to another, which are absent, where they are printed so. */
