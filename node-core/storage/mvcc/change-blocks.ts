@@ -109,20 +109,19 @@ export class ChangeBlocks {
 
   isSameKey(one: number, other: number): boolean {
     const length = this.keyBytes(one);
-    // Neighbours begin alike, so their ends are compared first.
-    return (
-      this.keyBytes(other) === length &&
-      this.countShared(one, other, Math.max(0, length - wordBytes)) === length &&
-      this.countShared(one, other, 0) === length
-    );
+    return this.keyBytes(other) === length && this.countShared(one, other, 0) === length;
   }
 
   /** Lists the places of the changes that are wanted. @param count of all changes */
   listPlaces(count: number, isWanted: (place: number) => boolean): Uint32Array {
     const places = new Uint32Array(count);
     let next = 0;
-    for (const index of this.#blocks.keys()) {
-      next = this.#listBlock(index * blockLength, isWanted, places, next);
+    for (const [index, { used }] of this.#blocks.entries()) {
+      const start = index * blockLength;
+      for (let place = start; place < start + used; place = this.#after(place)) {
+        places[next] = place;
+        next += Number(isWanted(place));
+      }
     }
     return places.subarray(0, next);
   }
@@ -174,22 +173,6 @@ export class ChangeBlocks {
       this.numberAt(one, headIndex.main) - this.numberAt(other, headIndex.main) ||
       this.numberAt(one, headIndex.sub) - this.numberAt(other, headIndex.sub)
     );
-  }
-
-  /** Adds the wanted places of the block at `start` to a list of that `length`. @returns its new length */
-  #listBlock(
-    start: number,
-    isWanted: (place: number) => boolean,
-    places: Uint32Array,
-    length: number,
-  ): number {
-    const end = start + this.blockOf(start).used;
-    let next = length;
-    for (let place = start; place < end; place = this.#after(place)) {
-      places[next] = place;
-      next += Number(isWanted(place));
-    }
-    return next;
   }
 
   #after(place: number): number {
