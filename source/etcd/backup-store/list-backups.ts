@@ -94,11 +94,3 @@ export async function listStoredDirectory(
       .map((each) => formatS3Url({ bucket: bucket.name, key: each })),
   };
 }
-
-/**
- * Lists the objects of a directory that are named like backups, newest first.
- * @throws S3Error
- */
-export async function listStoredBackups(bucket: Bucket, key: string): Promise<readonly StoredBackup[]> {
-  return (await listStoredDirectory(bucket, key)).files.filter(hasBackupName);
-}

@@ -5,7 +5,7 @@ import { type TestContext, test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
 import { DeleteRangeRequest, PutRequest, RequestOp } from '../../../proto/generated/etcdserverpb.js';
 import { Event, KeyValue } from '../../../proto/generated/mvccpb.js';
-import { listStoredBackups } from '../../../source/etcd/backup-store/list-backups.js';
+import { hasBackupName, listStoredDirectory } from '../../../source/etcd/backup-store/list-backups.js';
 import { openStore } from '../../../source/etcd/backup-store/open-store.js';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import { bytes, connect } from '../../support/etcd/connect.js';
@@ -347,7 +347,7 @@ test(`Gardener's full snapshot with its deltas is one history (TEST_SEED=${seed}
       );
     }
     const store = await openStore(url, { environment: s3.environment, signal: t.signal });
-    const stored = await listStoredBackups(store.bucket, store.key);
+    const stored = (await listStoredDirectory(store.bucket, store.key)).files.filter(hasBackupName);
     assert.deepEqual(
       stored.map(({ savedAtMs }) => savedAtMs),
       [lastMs],

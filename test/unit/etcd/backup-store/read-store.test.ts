@@ -5,7 +5,7 @@ import { chooseBases, chooseForHistory } from '../../../../source/actions/rescue
 import { BackupFetcher } from '../../../../source/etcd/backup-store/backup-fetcher.js';
 import { downloadObject } from '../../../../source/etcd/backup-store/download.js';
 import { inspectStored } from '../../../../source/etcd/backup-store/inspect-stored.js';
-import { listStoredBackups, listStoredDirectory } from '../../../../source/etcd/backup-store/list-backups.js';
+import { hasBackupName, listStoredDirectory } from '../../../../source/etcd/backup-store/list-backups.js';
 import { createPrivateFile } from '../../../../source/etcd/files/private-file.js';
 import type { Bucket } from '../../../../source/etcd/s3/bucket.js';
 import { S3Error } from '../../../../source/etcd/s3/s3-error.js';
@@ -60,7 +60,9 @@ test('backups are recognized and dated by the names that their tools give them',
     '2019-05-07T18:28:01Z-000977/_etcd_backup.meta',
   ];
   const keys = [...[...Object.keys(dated), ...others].map((name) => `main/${name}`), 'main-2/a.db'];
-  const found = await listStoredBackups(createBucket(keys, Buffer.alloc(1)), 'main');
+  const found = (await listStoredDirectory(createBucket(keys, Buffer.alloc(1)), 'main')).files.filter(
+    hasBackupName,
+  );
   assert.deepEqual(
     found.map(({ url, savedAtMs }) => [url, savedAtMs]),
     Object.entries(dated).map(([name, atMs]) => [`s3://b/main/${name}`, atMs]),
@@ -77,7 +79,10 @@ test('a list of thousands reads only the newest objects, and a refused read is n
       throw new S3Error('denied', 'AccessDenied');
     }
   });
-  const listed = await inspectStored(bucket, await listStoredBackups(bucket, ''));
+  const listed = await inspectStored(
+    bucket,
+    (await listStoredDirectory(bucket, '')).files.filter(hasBackupName),
+  );
   assert.deepEqual(read, new Set(keys.slice(-10)));
   assert.deepEqual(
     listed.map(({ kind }) => kind),
@@ -87,7 +92,7 @@ test('a list of thousands reads only the newest objects, and a refused read is n
 
 test('an empty object is no backup, and a list says so', async () => {
   const bucket = createBucket(['a.db.gz'], Buffer.alloc(0));
-  assert.deepEqual(await listStoredBackups(bucket, ''), []);
+  assert.deepEqual((await listStoredDirectory(bucket, '')).files.filter(hasBackupName), []);
   const listed = await inspectStored(bucket, (await listStoredDirectory(bucket, '')).files);
   assert.deepEqual(
     listed.map(({ kind }) => kind),
