@@ -68,8 +68,8 @@ export function isGranted(
 }
 
 /** A change also needs the permission to read, because it first checks that the key has not changed. */
-export function mayChange(grants: readonly Grant[], key: Uint8Array, rangeEnd?: Uint8Array): boolean {
-  return isGranted(grants, 'mayRead', key, rangeEnd) && isGranted(grants, 'mayWrite', key, rangeEnd);
+export function mayChange(grants: readonly Grant[], key: Uint8Array): boolean {
+  return isGranted(grants, 'mayRead', key) && isGranted(grants, 'mayWrite', key);
 }
 
 const namedMax = 3;

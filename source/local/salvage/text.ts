@@ -85,14 +85,14 @@ export function outlineSalvage(salvage: Salvage, notes: readonly string[] = []):
 }
 
 /** The long form, with every directory, and every key that is not proven. */
-export function listSalvage(salvage: Salvage, notes: readonly string[] = []): readonly SalvageSection[] {
+export function listSalvage(salvage: Salvage): readonly SalvageSection[] {
   const { counts, keys } = salvage;
   const describeGroup = (group: KeyGroup): string => {
     const states = keyStates.filter((state) => group[state] > 0);
     return `${nameGroup(group)}: ${states.map((state) => `${formatNumber(group[state])} ${stateNames[state]}`).join(', ')}`;
   };
   return [
-    ...describeSections(salvage, notes, Number.POSITIVE_INFINITY),
+    ...describeSections(salvage, [], Number.POSITIVE_INFINITY),
     ...[...uncertainStates, 'unverified' as const].map((state) => ({
       label: `${capitalize(stateNames[state])} keys`,
       texts: [...keys[state].map(showKey), ...describeRest(counts[state] - keys[state].length)],
