@@ -276,7 +276,7 @@ test('files that only root may read: it says so, and to run with sudo', async (t
   assert.ok(withoutManifest.stderr.endsWith(' triage -w json\n'));
   await writeFile(path.join(home, 'of-root.db'), 'a backup', { mode: 0 });
   const listed = await runUnprivileged(['snapshot', 'list', home, '-w', 'json'], env);
-  assert.match(listed.stdout, /of-root\.db".*"kind":"unread"/u);
+  assert.match(listed.stdout, /of-root\.db",\s+"kind": "unread"/u);
   assert.match(listed.stderr, /run with sudo/u);
 });
 
