@@ -141,7 +141,8 @@ export async function planDeletion(
   const save = planSnapshot(evidence, snapshot);
   const needsSpace = count >= manyKeys || hasAlarm(evidence, 'NOSPACE');
   const checks = [...checkKeys(counted), ...checkWayBack(counted, snapshot)];
-  const reclaim = etcdscopeCommand('reclaim', '--keep', '1', '--snapshot', `after-${revision}.db`);
+  // The deletion may be the newest revision. Keeping the revision before it would keep the deleted values.
+  const reclaim = etcdscopeCommand('reclaim', '--keep', '0', '--snapshot', `after-${revision}.db`);
   return {
     kind: 'plan',
     plan: {

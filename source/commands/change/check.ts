@@ -53,7 +53,7 @@ export const checkCommand: Command = {
       name: 'auto-compact',
       type: 'boolean',
       actions: ['perf', 'datascale'],
-      description: 'after the test, run compact --keep 1, which shows its own plan',
+      description: 'after the test, run compact --keep 0, which shows its own plan',
     },
     {
       name: 'auto-defrag',
@@ -144,7 +144,7 @@ async function reclaimSpace(invocation: Invocation): Promise<void> {
   if (flags.has('auto-compact')) {
     await (await import('./compact.js')).compactCommand.run({
       ...quiet,
-      flags: new Map(flags).set('keep', '1'),
+      flags: new Map(flags).set('keep', '0'),
     });
   }
   if (flags.has('auto-defrag')) {

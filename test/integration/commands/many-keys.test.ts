@@ -413,6 +413,8 @@ const cases: Readonly<Record<string, (stage: Stage) => Promise<void>>> = {
     assert.deepEqual(await stage.read(), { '/kept': 'k' });
     const [, reclaim = ''] = /^etcdscope (reclaim .*) --endpoints/mu.exec(stdout) ?? [];
     await stage.run(`${reclaim.replace('after-', '~/after-')} --yes`);
+    const { dbSize } = await stage.client.maintenance.status();
+    assert.ok(dbSize < 100_000, `the database of ${dbSize} bytes still has deleted values`);
     // Only the built program can serve a file: in this process, that would start the test again.
     const words = [
       'undelete',
