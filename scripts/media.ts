@@ -115,7 +115,6 @@ async function planDefragmentation(terminal: Terminal): Promise<void> {
 async function loseMember(terminal: Terminal): Promise<void> {
   terminal.type(escapeKey);
   await terminal.unsee('etcdctl');
-  // The command of the finding then fits on its line.
   await resize(terminal, 110, 24);
   await showPane(terminal, '4', 'Members');
   // A lost leader would add findings about the election.
@@ -126,8 +125,7 @@ async function loseMember(terminal: Terminal): Promise<void> {
   terminal.type('K');
   await terminal.see('2 of 3');
   await showPane(terminal, '5', 'Triage');
-  // The rule's id and the command of its next step are stable, unlike the words.
-  await terminal.see(/❯.*member-answers[\s\S]*etcdscope member replace/u);
+  await terminal.see(/❯.*member-down[\s\S]*in Members/u);
 }
 
 const pictures: readonly Picture[] = [

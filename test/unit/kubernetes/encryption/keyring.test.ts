@@ -169,15 +169,20 @@ test('values of KMS v2 that share a data key cost one call, unless it fails', as
   assert.equal(plugin.decryptCalls, 2);
 });
 
-test('a plugin whose socket refuses this user is marked as forbidden', {
-  skip: process.getuid?.() === 0 && 'root may use every socket',
-}, async (t) => {
+test('a plugin whose socket refuses this user is marked as forbidden', async (t) => {
   const socket = join((await tree(t)).root, 'kms.sock');
   const plugin = await startKmsPlugin(socket, { apiVersion: 'v1' });
   t.after(() => plugin.stop());
+  // This loads the modules, which another user may be unable to read.
+  await (await openGiven({ secrets: [plugin] })).decrypt(secretKey, encryptV1(plugin));
   await chmod(socket, 0);
   const keyring = await openGiven({ secrets: [plugin] });
-  const failed = await keyring.decrypt(secretKey, encryptV1(plugin));
+  // Root may use every socket.
+  const user = process.geteuid?.() ?? 0;
+  process.seteuid?.(user === 0 ? 65_534 : user);
+  const failed = await Promise.resolve(keyring.decrypt(secretKey, encryptV1(plugin))).finally(() =>
+    process.seteuid?.(user),
+  );
   assert.ok(failed.kind === 'failed');
   assert.deepEqual([failed.reason, failed.isForbidden], ['plugin-failed', true]);
 });
