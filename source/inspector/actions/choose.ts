@@ -54,10 +54,13 @@ function suggestReclaimFile(state: ActionsState): ActionsDialog {
 /** Suggests a file name with the cluster and the second, because an existing file is never replaced. */
 export function askForNewFile(state: ActionsState, action: 'snapshot' | 'report'): ActionsStep {
   const { evidence } = state;
-  if (evidence === undefined || state.dialog !== undefined) {
+  if (state.dialog !== undefined || (evidence === undefined && action === 'report')) {
     return step(state);
   }
-  const name = `${nameFile(state, evidence)}-${clockTime(evidence.probedAtMs).replaceAll(':', '')}`;
+  const name =
+    evidence === undefined
+      ? 'etcd'
+      : `${nameFile(state, evidence)}-${clockTime(evidence.probedAtMs).replaceAll(':', '')}`;
   const dialog: ActionsDialog =
     action === 'report'
       ? { kind: 'report-file', text: `report-${name}`, problem: undefined }

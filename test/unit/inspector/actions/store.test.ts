@@ -152,3 +152,9 @@ test('a run tells its steps; escape stops it once, and the dialog stays until it
   assert.deepEqual(ended.state.past, [runDone]);
   assert.deepEqual(ended.intents, [{ type: 'refresh-members' }]);
 });
+
+test('a snapshot can be asked for before the first probe has ended', () => {
+  const { state, effects } = after([session(false), { type: 'snapshot-wanted' }, enter]);
+  assert.deepEqual(effects, [{ type: 'plan-snapshot', file: 'etcd.db', contextName: 'prod-a' }]);
+  assert.equal(state.dialog?.kind, 'planning');
+});
