@@ -10,6 +10,7 @@ import type {
 } from '../../source/triage/etcd/evidence.js';
 import type { RuleId } from '../../source/triage/etcd/judge.js';
 import type { LogEvidence } from '../../source/triage/etcd/log-evidence.js';
+import type { PathFault } from '../../source/triage/etcd/path-evidence.js';
 import type { StoreContents, StoreEvidence } from '../../source/triage/etcd/store-evidence.js';
 import {
   calmHistory,
@@ -153,6 +154,13 @@ export const exampleClusters: Readonly<Record<RuleId, readonly ClusterEvidence[]
     clusterOf([memberOf(1), memberOf(2), memberOf(3, { clientUrls: ['https://127.0.0.1:2379'] })]),
   ],
   'left-over-members': [withLeftOverMember()],
+  'peer-paths': [
+    withBrokenPaths({ step: 'name' }),
+    withBrokenPaths({ step: 'route' }),
+    withBrokenPaths({ step: 'tcp', otherPort: 22 }),
+    withBrokenPaths({ step: 'tls' }),
+    withBrokenPaths({ step: 'moved', to: 'https://10.8.0.2:2380' }),
+  ],
   'peer-connections': [clusterOf([withMetrics(1), withCutConnection(2, 3), withCutConnection(3, 2)])],
   'raft-lag': [withLog({ raftIndex: 31_198_118, appliedIndex: 31_198_118 })],
   'apply-lag': [
@@ -336,6 +344,27 @@ function withSlowDisk(ordinal: number): MemberEvidence {
 
 function withSlowNetwork(from: number, to: number): MemberEvidence {
   return withMetrics(from, { roundTrips: { [memberId(to).toString(16)]: [[0.3, 50_000]] } });
+}
+
+function withBrokenPaths(fault: PathFault): ClusterEvidence {
+  const brokenPaths = [2, 3].map((ordinal) => ({
+    name: `m${ordinal}`,
+    url: `https://${fault.step === 'name' ? `m${ordinal}.example.com` : `10.0.0.${ordinal}`}:2380`,
+    isLearner: false,
+    fault,
+    seenAtMs: probedAtMs,
+  }));
+  return clusterOf([memberOf(1), silentMember(2), silentMember(3)], {
+    quorumRead: noAnswer(),
+    start: {
+      causes: [],
+      unchecked: [],
+      lastRun: undefined,
+      isThorough: true,
+      examinedAtMs: probedAtMs,
+      brokenPaths,
+    },
+  });
 }
 
 function withCutConnection(from: number, to: number): MemberEvidence {

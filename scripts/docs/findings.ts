@@ -62,6 +62,11 @@ const topics: Readonly<Record<RuleId, Topic>> = {
     about:
       'Left-over members, also called zombie members, are in the database but not in Raft. A restore by etcd 3.4 leaves them, 3.5 hides them, and 3.6 lists them again. They are found in the data directory, so only on the host of a member. `etcdctl member remove` crashes etcd 3.6 with "failed to delete member from store", unless it has started from a Raft snapshot that 3.6 wrote. [`check upgrade`](upgrading-etcd.md) finds them beforehand.',
   },
+  'peer-paths': {
+    title: 'The path to each peer',
+    about:
+      'While this host’s member has no leader, triage connects to each peer URL of the member list, and reports the step that fails. It reports only faults that a stopped member or a lost host cannot explain, and `recover` then offers no new cluster. If a peer port is silent, triage connects to the client port and then to port 22 of the same address, and sends nothing: a host that responds there is up behind a firewall. A firewall that treats all three ports alike looks like a stopped member or a lost host. The paths are not checked if etcd or etcdscope runs outside the host’s network namespace.',
+  },
   'peer-connections': {
     title: 'Connections between members',
     about: 'This rule reads the members’ metrics. Each voting member should be connected to all others.',

@@ -1,10 +1,17 @@
 /** The guide for a cluster that has lost its quorum. It says what is left and what to type, and changes nothing. */
 
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
+import { capitalize } from '../../base/text/sentence.js';
 import { isManagedByDistribution } from '../../etcd/distributions/installation.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { commandsOf, findHostEtcd, findMemberOnHost } from '../../triage/etcd/host.js';
-import { describeDoubt, findDownMember, isDamaged, isListComplete } from '../../triage/etcd/host-member.js';
+import {
+  describeDoubt,
+  findDownMember,
+  isDamaged,
+  isListComplete,
+  listHiddenVoters,
+} from '../../triage/etcd/host-member.js';
 import {
   describeMissingResponse,
   findRespondingMembers,
@@ -15,6 +22,7 @@ import {
   memberLabel,
   type RespondingMember,
 } from '../../triage/etcd/responding-members.js';
+import { judgePeerPaths } from '../../triage/etcd/rules/peer-paths.js';
 import { isQuorumLost, measureMargin } from '../../triage/etcd/rules/quorum.js';
 import { findSplitBrain } from '../../triage/etcd/split-brain.js';
 import { type CommandFlags, commandText, etcdscopeCommand } from '../../triage/typed-command.js';
@@ -129,6 +137,20 @@ function findDoubt(
       title: `${memberLabel(led.member)} has a leader, but no read was served (${counts})`,
       first: [
         `${wait} Run this again in a few seconds. If that stays so, the cluster works: run etcdscope triage on another host.`,
+      ],
+    };
+  }
+  const [path] = listHiddenVoters(evidence).length === 0 ? [] : judgePeerPaths(evidence);
+  if (path !== undefined) {
+    return {
+      title: path.title,
+      first: [
+        `${wait} The other members may run, and have all data: ${path.evidence}.`,
+        `${capitalize(path.next)}.`,
+        // Names and routes can disappear together with the hosts.
+        ...(path.code === 'peer-name-unresolved' || path.code === 'peer-without-route'
+          ? ['Only if you have seen that the other hosts are lost permanently: etcdscope rescue --dry-run']
+          : []),
       ],
     };
   }

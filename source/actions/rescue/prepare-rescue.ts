@@ -54,6 +54,7 @@ export interface RescueRequest extends MemberOptions {
   readonly moment?: MomentChoice | undefined;
   readonly skipsHashCheck?: boolean;
   readonly allowsOtherCluster?: boolean;
+  readonly allowsBlocked?: boolean;
   /** A snapshot or a directory of them, as bases for the WAL of damaged data. */
   readonly backups?: string | undefined;
   readonly includesGuesses?: boolean;
@@ -102,7 +103,7 @@ async function collectAndPlan(
   if (await isSwapInterrupted(member.directories)) {
     return planFinishing(member, ports);
   }
-  const { moment, allowsOtherCluster = false } = request;
+  const { moment, allowsOtherCluster = false, allowsBlocked = false } = request;
   const given =
     request.snapshot === undefined
       ? undefined
@@ -128,7 +129,7 @@ async function collectAndPlan(
     ({ isHint }) => !(isHint === true && allowsOtherCluster),
   );
   const situation = markInUse(await probeSituation(member, known, ports), own);
-  const obstacle = findObstacle(situation, describeSource(goesBack, read, own));
+  const obstacle = findObstacle(situation, { ...describeSource(goesBack, read, own), allowsBlocked });
   const isPossible = obstacle === undefined && !situation.isInUse && origin?.check.result !== 'failed';
   const rebuilt =
     moment !== undefined && isPossible
@@ -292,7 +293,7 @@ function createRescueStep(
     bumpRevision,
     keptName,
   }: RescueFacts,
-  { skipsHashCheck = false, includesGuesses = false, etcd }: RescueRequest,
+  { skipsHashCheck = false, includesGuesses = false, allowsBlocked = false, etcd }: RescueRequest,
   { known, reader, identity }: PlanInputs,
   ports: RescuePorts,
 ): DataStep {
@@ -315,6 +316,7 @@ function createRescueStep(
       ...(rebuilt && { discarded_up_to: factsOf(ownData)?.revision ?? 0 }),
       bump_revision: bumpRevision,
       ...(origin?.isOtherCluster === true && { other_cluster: 'allowed' }),
+      ...(allowsBlocked && { blocked_members: 'allowed' }),
       kept: describeKept(member, keptName),
       ...(salvage && auditSalvage(salvage, includesGuesses)),
     },
@@ -335,7 +337,10 @@ function createRescueStep(
       const built = await buildRescuedData(rescued, staged, { ...task, fetcher });
       task.onProgress('probing the other members again');
       const now = await probeSituation(member, known, { ...ports, ...task });
-      const obstacle = findObstacle(now, describeSource(snapshot !== undefined, source, ownData));
+      const obstacle = findObstacle(now, {
+        ...describeSource(snapshot !== undefined, source, ownData),
+        allowsBlocked,
+      });
       if (obstacle !== undefined) {
         throw new RescueError(obstacle.text);
       }

@@ -10,6 +10,7 @@ import { isLoopbackUrl } from '../../etcd/connect/endpoint.js';
 import type { KnownMember } from '../../etcd/distributions/known-members.js';
 import { requestStatus, responseTimeoutMs } from '../../triage/collect/status.js';
 import { createMember, sharesUrl } from '../../triage/host/merge-members.js';
+import { findResponsivePort } from '../../triage/host/peer-path.js';
 import {
   type PeerTls,
   type PortState,
@@ -29,6 +30,8 @@ export interface ProbedMember {
   readonly member: CandidateMember;
   /** `open` for each member that runs. */
   readonly port: PortState;
+  /** True if its host is up behind a firewall, so that it may run unseen. */
+  readonly isBlocked?: boolean;
   /** The client URL at which it has responded. */
   readonly endpoint?: string | undefined;
   /** Always false for a learner, which starts no election, and so names its last leader forever. */
@@ -90,7 +93,12 @@ export async function probeMember(
   const states = await Promise.all(urls.map((url) => probePort(url, options.timeoutMs)));
   const isOpen = (url: string): boolean => states[urls.indexOf(url)] === 'open';
   const port = (['open', 'closed'] as const).find((state) => states.includes(state)) ?? 'unreachable';
-  const silent = { label, member, port, hasLeader: false } as const;
+  const isBlocked =
+    !isOnThisHost &&
+    states[0] === 'unreachable' &&
+    port !== 'open' &&
+    (await findResponsivePort(member)) !== undefined;
+  const silent = { label, member, port, isBlocked, hasLeader: false } as const;
   const served = await requestAnyStatus(clientUrls.filter(isOpen), ports);
   const peerUrl = peerUrls.find(isOpen);
   const cluster =

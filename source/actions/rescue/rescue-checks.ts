@@ -16,6 +16,8 @@ export interface RescueSource {
   readonly cannotStart?: boolean;
   /** True for a salvage that is not complete. */
   readonly isPartial?: boolean;
+  /** True if the operator has said that the members behind a firewall are lost. */
+  readonly allowsBlocked?: boolean;
 }
 
 /** A reason against the rescue, and the command that helps. */
@@ -67,8 +69,20 @@ export function findObstacle(situation: Situation, source: RescueSource): Obstac
   return (
     findPossibleQuorum(situation, cannotStart) ??
     findNewerMember(running, source.revision ?? own.revision) ??
-    (cannotStart ? findSoundMember(running, source) : undefined)
+    (cannotStart ? findSoundMember(running, source) : undefined) ??
+    (source.allowsBlocked === true ? undefined : findBlockedMembers(others))
   );
+}
+
+function findBlockedMembers(others: readonly ProbedMember[]): Obstacle | undefined {
+  const blocked = others.filter((each) => each.isBlocked === true && isVoter(each));
+  const [hosts, they] = blocked.length === 1 ? ['host is', 'it'] : ['hosts are', 'they'];
+  return blocked.length === 0
+    ? undefined
+    : {
+        text: `the peer port of ${namesOf(blocked)} is blocked, but the ${hosts} up, so ${they} may still run: open the port. If you have stopped etcd there, add --allow-blocked-members`,
+        command: 'triage',
+      };
 }
 
 const findNewest = (members: readonly ProbedMember[]): ProbedMember | undefined =>
@@ -174,8 +188,9 @@ export function checkOthers(situation: Situation): readonly PlanCheck[] {
         : passCheck('the cluster has no other member'),
     ];
   }
-  const closed = others.filter(({ port }) => port === 'closed');
-  const unreachable = others.filter(({ port }) => port === 'unreachable');
+  const blocked = others.filter(({ isBlocked }) => isBlocked);
+  const closed = others.filter(({ port, isBlocked }) => port === 'closed' && !isBlocked);
+  const unreachable = others.filter(({ port, isBlocked }) => port === 'unreachable' && !isBlocked);
   const withoutRevision = others.filter((each) => isRunning(each) && each.revision === undefined);
   const caution = (members: readonly ProbedMember[], text: string) =>
     members.length === 0 ? [] : [cautionCheck(`${namesOf(members)}: ${text}`)];
@@ -189,6 +204,7 @@ export function checkOthers(situation: Situation): readonly PlanCheck[] {
       unreachable,
       'unreachable. If only this host is cut off, the cluster still works there, and you would have two',
     ),
+    ...caution(blocked, 'the host is up behind a firewall. If etcd runs there, you would have two clusters'),
     ...caution(withoutRevision, 'runs, but does not report its revision, so it may have newer data'),
   ];
 }
@@ -198,6 +214,9 @@ export const describeOthers = ({ others }: Situation): readonly string[] =>
   others.map((each) => `${each.label}${each.member.isLearner ? ', a learner,' : ''} ${describeState(each)}.`);
 
 function describeState(probed: ProbedMember): string {
+  if (probed.isBlocked === true) {
+    return 'is behind a firewall';
+  }
   switch (probed.port) {
     case 'open':
       return `runs${atRevision(probed)}`;

@@ -42,6 +42,12 @@ const ownFlags: readonly FlagSpec[] = [
   guessesFlag,
   otherClusterFlag,
   {
+    name: 'allow-blocked-members',
+    type: 'boolean',
+    description:
+      'continue although the hosts of other members are up behind a firewall; stop etcd there first',
+  },
+  {
     name: 'list-keys',
     type: 'boolean',
     description: 'for damaged data: list in the plan every key whose value is not proven',
@@ -97,6 +103,7 @@ async function runRescue(invocation: Invocation): Promise<number> {
     backups: parseTextFlag(flags, backupsFlag.name),
     includesGuesses: flags.has(guessesFlag.name),
     allowsOtherCluster: flags.has(otherClusterFlag.name),
+    allowsBlocked: flags.has('allow-blocked-members'),
     listsKeys: flags.has('list-keys'),
     skipsHashCheck: flags.has('skip-hash-check'),
     bumpRevision: flags.has('bump-revision') ? parseCountFlag(flags, 'bump-revision', 0) : undefined,

@@ -8,6 +8,7 @@ export type FlagName =
   | 'accept-loss'
   | 'all'
   | 'all-namespaces'
+  | 'allow-blocked-members'
   | 'allow-other-cluster'
   | 'at'
   | 'auto-compact'

@@ -49,6 +49,8 @@ export function addHostKnowledge(
         }),
       readMembersBeforeRescue: async (etcd) =>
         (await import('../../triage/host/kept-data.js')).readMembersBeforeRescue(openHost(io), etcd),
+      findBrokenPaths: async (...args) =>
+        (await import('../../triage/host/peer-path.js')).findBrokenPaths(openHost(io), ...args),
       examineStart: (etcd, task) => examineHost(etcd, task, io),
       examine: async (etcd) => ({
         stored:

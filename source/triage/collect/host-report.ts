@@ -12,6 +12,7 @@ import type {
 } from '../etcd/evidence.js';
 import { addHostQuota, findMemberOnHost, plainUrl } from '../etcd/host.js';
 import type { LogEvidence } from '../etcd/log-evidence.js';
+import type { BrokenPath } from '../etcd/path-evidence.js';
 import { isRunning, isSilent, isUnstarted } from '../etcd/responding-members.js';
 import type { SplitEvidence } from '../etcd/split-evidence.js';
 import type { StartEvidence } from '../etcd/start/cause.js';
@@ -27,6 +28,12 @@ export interface HostReport {
   readonly examine?: (etcd: HostEtcd) => Promise<Pick<HostEvidence, 'stored' | 'isListening'>>;
   /** Finds out why the member does not start. Never rejects. */
   readonly examineStart?: (etcd: HostEtcd | undefined, task: ExaminationTask) => Promise<ExaminedStart>;
+  /** Probes the network path to each peer. Never rejects. */
+  readonly findBrokenPaths?: (
+    etcd: HostEtcd,
+    evidence: ClusterEvidence,
+    earlier: readonly BrokenPath[],
+  ) => Promise<readonly BrokenPath[]>;
   /** Looks for other clusters that present or former members run. Never rejects for what they do. */
   readonly findSplit?: (evidence: ClusterEvidence, signal: AbortSignal) => Promise<SplitEvidence>;
   /** Never rejects. */

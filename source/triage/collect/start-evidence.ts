@@ -4,7 +4,7 @@ import { findRespondingMembers } from '../etcd/responding-members.js';
 import type { ExaminationTask, ReadHost } from './host-report.js';
 
 /**
- * Examines this host if its member does not serve. The examination of `previous` is kept for as long as the rest of
+ * Examines this host and its paths to the peers if its member does not serve. The examination of `previous` is kept for as long as the rest of
  * the host's evidence is. Never rejects.
  */
 export async function addStartEvidence(
@@ -28,9 +28,12 @@ export async function addStartEvidence(
     return { ...evidence, start: before };
   }
   const report = await read().catch(() => undefined);
-  const examined = await report?.examineStart?.(etcd, task);
+  const [examined, brokenPaths] = await Promise.all([
+    report?.examineStart?.(etcd, task),
+    etcd && report?.findBrokenPaths?.(etcd, evidence, before?.brokenPaths ?? []),
+  ]);
   return {
     ...evidence,
-    start: examined && { ...examined, isThorough: task.isThorough, examinedAtMs: host.readAtMs },
+    start: examined && { ...examined, brokenPaths, isThorough: task.isThorough, examinedAtMs: host.readAtMs },
   };
 }

@@ -8,6 +8,7 @@ import { findRescuedRevision } from '../../etcd/identity/rescued-cluster.js';
 import { shellCommand, type TypedCommand } from '../typed-command.js';
 import type { ClusterEvidence, MemberEvidence, ProbeFailure } from './evidence.js';
 import { findHostEtcd, findMemberOnHost } from './host.js';
+import type { BrokenPath } from './path-evidence.js';
 import { describeMissingResponse, findVoters, mayBeHealthy } from './responding-members.js';
 import { newestRevision } from './rules/same-cluster.js';
 import type { StartCause } from './start/cause.js';
@@ -46,6 +47,10 @@ export function findDownMember(evidence: ClusterEvidence): DownMember | undefine
 
 export const isDamaged = (down: DownMember | undefined): boolean =>
   down?.causes.some(({ concerns }) => concerns === 'data') === true;
+
+/** The voters that may run behind a broken path. A new cluster must not be advised while there is one. */
+export const listHiddenVoters = ({ start }: ClusterEvidence): readonly BrokenPath[] =>
+  start?.brokenPaths?.filter(({ isLearner }) => !isLearner) ?? [];
 
 /** The configuration of kubeadm's first master names no other member, so only a list or the data is complete. */
 export const isListComplete = ({ knownFrom }: ClusterEvidence): boolean =>

@@ -25,6 +25,7 @@ import { leftOverMembersRule, omitLeftOverMembers } from './rules/left-over-memb
 import { endpointsRule, memberAnswersRule, memberErrorsRule } from './rules/members.js';
 import { metricsRule } from './rules/metrics.js';
 import { peerConnectionsRule } from './rules/peer-connections.js';
+import { peerPathsRule } from './rules/peer-paths.js';
 import { peerSpeedRule } from './rules/peer-speed.js';
 import { memoryRule, openFilesRule } from './rules/process-limits.js';
 import { proposalsRule } from './rules/proposals.js';
@@ -46,6 +47,7 @@ const rules = [
   sameClusterRule,
   hostConfigurationRule,
   startFailureRule,
+  peerPathsRule,
   quorumRule,
   leaderRule,
   diskSpaceRule,

@@ -5,12 +5,12 @@
 
 import { request as requestPlain } from 'node:http';
 import { request as requestSecure } from 'node:https';
-import { connect } from 'node:net';
+import { connect, isIP } from 'node:net';
 import { decodeMemberJson } from '../../../node-core/formats/membership/member-json.js';
 import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { debugLog, msSince } from '../../base/debug/debug-log.js';
 import type { HostFiles } from '../../etcd/connect/discovery/host-files.js';
-import { parseEndpointUrl } from '../../etcd/connect/endpoint.js';
+import { type HostAndPort, parseEndpointUrl } from '../../etcd/connect/endpoint.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import type { KnownMember } from '../../etcd/distributions/known-members.js';
 
@@ -18,20 +18,31 @@ import type { KnownMember } from '../../etcd/distributions/known-members.js';
 export type PortState = 'open' | 'closed' | 'unreachable';
 
 /** Sends nothing. */
-export function probePort(url: string, timeoutMs: number): Promise<PortState> {
+export async function probePort(url: string, timeoutMs: number): Promise<PortState> {
   const address = parseEndpointUrl(url);
-  if (address === undefined) {
-    return Promise.resolve('unreachable');
-  }
+  const outcome = address && (await connectPort(address, timeoutMs));
+  return outcome === 'open' ? outcome : outcome === 'ECONNREFUSED' ? 'closed' : 'unreachable';
+}
+
+/** Sends nothing. @returns `open`, `timeout` or Node's error code, which is `EAI_AGAIN` if the resolver is too slow */
+export function connectPort(
+  { host, port }: Pick<HostAndPort, 'host' | 'port'>,
+  timeoutMs: number,
+): Promise<string> {
   return new Promise((resolve) => {
-    const socket = connect({ host: address.host, port: address.port, timeout: timeoutMs });
-    const finish = (state: PortState): void => {
+    const socket = connect({ host, port, timeout: timeoutMs });
+    const finish = (outcome: string): void => {
       socket.destroy();
-      resolve(state);
+      resolve(outcome);
     };
+    let isResolved = isIP(host) !== 0;
+    socket.once('lookup', () => {
+      isResolved = true;
+    });
     socket.once('connect', () => finish('open'));
-    socket.once('timeout', () => finish('unreachable'));
-    socket.once('error', (error) => finish(errorCode(error) === 'ECONNREFUSED' ? 'closed' : 'unreachable'));
+    // On a busy host the response may have arrived while this process waited for the CPU.
+    socket.once('timeout', () => setImmediate(() => finish(isResolved ? 'timeout' : 'EAI_AGAIN')));
+    socket.once('error', (error) => finish(errorCode(error) ?? 'failed'));
   });
 }
 

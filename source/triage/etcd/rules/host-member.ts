@@ -12,6 +12,7 @@ import {
   describeDoubt,
   findDownMember,
   isListComplete,
+  listHiddenVoters,
   listStartCommands,
 } from '../host-member.js';
 import {
@@ -177,6 +178,8 @@ export function describeStart(evidence: ClusterEvidence, down: DownMember): stri
 export const isContested = ({ host, otherClusters }: ClusterEvidence): boolean =>
   host?.isSource === true && otherClusters.length > 0;
 
+export const repairPathFirst = 'first repair the path to the other members, then run triage again';
+
 /**
  * Says what to do when no quorum responds: start this host's member if that is safe and can help, then `recover`.
  * @param forOthers the advice about the members on other hosts
@@ -187,6 +190,9 @@ export function suggestWithoutQuorum(evidence: ClusterEvidence, forOthers: strin
       next: 'another cluster responds in place of a member: do not start any member before you know which cluster continues. The recover command shows both clusters',
       commands: [etcdscopeCommand('recover')],
     };
+  }
+  if (listHiddenVoters(evidence).length > 0) {
+    return { next: repairPathFirst };
   }
   const found = findDownMember(evidence);
   // The finding about a cause says what to do on this host.

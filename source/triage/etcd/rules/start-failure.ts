@@ -12,6 +12,7 @@ import {
   findDownMember,
   isAlone,
   isDamaged,
+  listHiddenVoters,
   listStartCommands,
   listStopCommands,
 } from '../host-member.js';
@@ -30,6 +31,7 @@ import {
   describeStart,
   isContested,
   nameOf,
+  repairPathFirst,
   suggestRejoin,
   suggestWithoutQuorum,
 } from './host-member.js';
@@ -50,6 +52,9 @@ function judgeStartFailure(evidence: ClusterEvidence): readonly Verdict<CauseId>
   }
   const { causes } = down;
   const name = nameOf(down);
+  if (causes.length === 0 && down.isRunning && listHiddenVoters(evidence).length > 0) {
+    return [];
+  }
   if (causes.length === 0) {
     return [
       start.unchecked.length === 0
@@ -222,6 +227,9 @@ function suggestReplacement(evidence: ClusterEvidence, down: DownMember): Advice
 
 function suggestRescue(evidence: ClusterEvidence, down: DownMember): Advice {
   const name = nameOf(down);
+  if (listHiddenVoters(evidence).length > 0) {
+    return { next: `leave the data of ${name} as it is, and ${repairPathFirst}` };
+  }
   if (!isDamaged(down)) {
     const wait = `leave ${name} as it is until the others have a quorum, then join it again: etcdscope rejoin`;
     return {

@@ -1,4 +1,5 @@
 import type { TypedCommand } from '../../typed-command.js';
+import type { BrokenPath } from '../path-evidence.js';
 import { fatalMessages, waitingMessages } from './messages/etcd.js';
 import { kernelMessages, kubeletMessages, podMessages, systemdMessages } from './messages/host.js';
 import { type Catalogue, type KnownMessage, matchesMessage } from './messages/message.js';
@@ -83,6 +84,7 @@ export interface LastRun {
 /** All examinations of this host while its member does not serve. */
 export interface StartEvidence extends Examination {
   readonly lastRun: LastRun | undefined;
+  readonly brokenPaths?: readonly BrokenPath[] | undefined;
   /** False while only the quick checks of the data have run. */
   readonly isThorough: boolean;
   /** Wall time in milliseconds. */

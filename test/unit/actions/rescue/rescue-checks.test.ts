@@ -25,7 +25,7 @@ const situationOf = (others: readonly ProbedMember[], own = probed(1)): Situatio
   isInUse: false,
 });
 
-test('a rescue is allowed exactly when no leader, no other cluster, no possible quorum and no newer data is seen', () => {
+test('a rescue is allowed exactly when no leader, no other cluster, no possible quorum, no newer data and no blocked voter is seen', () => {
   const seed = testSeed();
   const random = seededRandom(seed);
   for (let round = 0; round < 2_000; round += 1) {
@@ -36,11 +36,14 @@ test('a rescue is allowed exactly when no leader, no other cluster, no possible 
         clusterId: random.chance(20) ? undefined : random.pick([ownCluster, ownCluster, ownCluster, 2n]),
         revision: random.chance(25) ? undefined : random.pick([90, 100, 101]),
       } as const;
-      const state = random.chance(35) ? running : { port: random.pick(['closed', 'unreachable'] as const) };
+      const state = random.chance(35)
+        ? running
+        : { port: random.pick(['closed', 'unreachable'] as const), isBlocked: random.chance(15) };
       return probed(index + 2, state, random.chance(10));
     });
     const own = probed(1, {}, others.length > 0 && random.chance(10));
     const isSnapshot = random.chance(30);
+    const allowsBlocked = random.chance(30);
     const running = others.filter(({ port }) => port === 'open');
     const votes = (members: readonly ProbedMember[]) =>
       members.filter((each) => !each.member.isLearner).length;
@@ -49,8 +52,9 @@ test('a rescue is allowed exactly when no leader, no other cluster, no possible 
         ({ hasLeader, clusterId, revision }) =>
           hasLeader || clusterId === 2n || revision === 101 || isSnapshot,
       ) ||
+      (!allowsBlocked && votes(others.filter(({ isBlocked }) => isBlocked)) > 0) ||
       (votes(running) > 0 && 2 * votes([own, ...running]) > votes([own, ...others]));
-    const obstacle = findObstacle(situationOf(others, own), { isSnapshot, revision: 100 });
+    const obstacle = findObstacle(situationOf(others, own), { isSnapshot, revision: 100, allowsBlocked });
     assert.equal(obstacle !== undefined, isUnsafe, `TEST_SEED=${seed}, round ${round}: ${obstacle?.text}`);
   }
 });

@@ -1,0 +1,170 @@
+/** Follows the path to each peer step by step: name, route, TCP and TLS. It tells a network fault from a lost member. */
+
+import { type ConnectionOptions, connect } from 'node:tls';
+import { errorCode } from '../../../node-core/shared/disk-error.js';
+import type { HostFiles } from '../../etcd/connect/discovery/host-files.js';
+import { type HostAndPort, isLoopbackUrl, parseEndpointUrl } from '../../etcd/connect/endpoint.js';
+import type { HostEtcd } from '../../etcd/distributions/installation.js';
+import type { KnownMember } from '../../etcd/distributions/known-members.js';
+import type { ClusterEvidence } from '../etcd/evidence.js';
+import { findMemberOnHost } from '../etcd/host.js';
+import type { BrokenPath, PathFault } from '../etcd/path-evidence.js';
+import { listConfigured, sharesUrl } from './merge-members.js';
+import { connectPort, type PeerOptions, readPeerCluster, readPeerTls } from './peer-port.js';
+import { readMember } from './start/configuration/member.js';
+
+const timeoutMs = 1_500;
+/** Most hosts whose peer port is silent are off, and each further port prolongs the wait for them. */
+const hostTimeoutMs = 500;
+const sshPort = 22;
+/** sshd logs each connection, so a host that has responded there is not asked again for this long. */
+const sshAgeMaxMs = 300_000;
+
+/**
+ * Probes the peer URLs of the member list in parallel. Finds nothing where this process may not see the network as etcd
+ * does. Never rejects.
+ */
+export async function findBrokenPaths(
+  host: HostFiles,
+  etcd: HostEtcd,
+  evidence: ClusterEvidence,
+  earlier: readonly BrokenPath[],
+): Promise<readonly BrokenPath[]> {
+  const { members, probedAtMs } = evidence;
+  const setup = await readMember(host, etcd, probedAtMs).catch(() => undefined);
+  if (members.length < 2 || setup?.view.hasNetwork !== true || setup.launch?.hasHostNetwork === false) {
+    return [];
+  }
+  const own = findMemberOnHost(evidence);
+  const stored = evidence.host?.stored?.known === true ? evidence.host.stored.value : undefined;
+  const options = { tls: await readPeerTls(host, etcd), timeoutMs };
+  const ownUrl = parseEndpointUrl(own?.peerUrls[0] ?? '');
+  const ownOutcome = ownUrl && connectPort(ownUrl, timeoutMs);
+  const findFault = async (member: KnownMember, recent: PathFault | undefined) => {
+    const addresses = member.peerUrls.flatMap((url) => parseEndpointUrl(url) ?? []);
+    const outcomes = await Promise.all(addresses.map((address) => connectPort(address, timeoutMs)));
+    const open = addresses[outcomes.indexOf('open')];
+    if (open !== undefined) {
+      return member === own ? undefined : findPacketLoss(open, options);
+    }
+    const move = await findMove(member, etcd, stored?.clusterId, options);
+    return (
+      move ?? (member === own ? undefined : explain(member, outcomes[0] ?? '', await ownOutcome, recent))
+    );
+  };
+  const probe = async (member: KnownMember): Promise<readonly BrokenPath[]> => {
+    const {
+      name,
+      isLearner,
+      peerUrls: [url = ''],
+    } = member;
+    const recent = earlier.find((each) => each.url === url && probedAtMs - each.seenAtMs < sshAgeMaxMs);
+    const fault = await findFault(member, recent?.fault);
+    if (fault === undefined) {
+      return [];
+    }
+    return [fault === recent?.fault ? recent : { name, url, isLearner, fault, seenAtMs: probedAtMs }];
+  };
+  // A member that was added and has never started has no name.
+  return (await Promise.all(members.filter(({ name }) => name !== '').map(probe))).flat();
+}
+
+/** @param ownOutcome of the connection to the peer URL of this host's member */
+async function explain(
+  member: KnownMember,
+  outcome: string,
+  ownOutcome: string | undefined,
+  recent: PathFault | undefined,
+): Promise<PathFault | undefined> {
+  // The name of a deleted host or pod is gone, too.
+  if (outcome === 'EAI_AGAIN' || (outcome === 'ENOTFOUND' && ownOutcome === outcome)) {
+    return { step: 'name' };
+  }
+  if (outcome === 'ENETUNREACH') {
+    return { step: 'route' };
+  }
+  return recent?.step === 'tcp' && recent.otherPort === sshPort && isBarred(outcome)
+    ? recent
+    : findBlock(member, outcome);
+}
+
+/** A firewall causes these results, but so does a host that is off. */
+const isBarred = (outcome: string): boolean => ['timeout', 'EHOSTUNREACH', 'EACCES'].includes(outcome);
+
+/** A stopped etcd refuses connections too, so then only an open client port shows a fault. */
+async function findBlock(member: KnownMember, outcome: string): Promise<PathFault | undefined> {
+  const [client] = listPorts(member, []);
+  const isServing = outcome === 'ECONNREFUSED' && client && (await connectPort(client, timeoutMs)) === 'open';
+  const otherPort = isServing
+    ? client.port
+    : isBarred(outcome)
+      ? await findResponsivePort(member)
+      : undefined;
+  return otherPort === undefined ? undefined : { step: 'tcp', otherPort };
+}
+
+/**
+ * Finds a sign that the host of a member is up: its client port, or else the SSH port, which firewalls usually leave
+ * open, accepts or refuses a connection. Sends nothing.
+ */
+export async function findResponsivePort(member: KnownMember): Promise<number | undefined> {
+  for (const address of listPorts(member, [sshPort])) {
+    if (['open', 'ECONNREFUSED'].includes(await connectPort(address, hostTimeoutMs))) {
+      return address.port;
+    }
+  }
+  return undefined;
+}
+
+/** Lists the member's client port, if it is at the peer address, and the other ports of that address. */
+function listPorts({ peerUrls: [url = ''], clientUrls }: KnownMember, others: readonly number[]) {
+  const host = isLoopbackUrl(url) ? undefined : parseEndpointUrl(url)?.host;
+  const client = clientUrls.map(parseEndpointUrl).find((each) => each?.host === host);
+  return host === undefined ? [] : [client?.port ?? [], others].flat().map((port) => ({ host, port }));
+}
+
+/** Checks whether the cluster responds at another URL that this host's configuration has for the member. */
+async function findMove(
+  { name, peerUrls }: KnownMember,
+  etcd: HostEtcd,
+  clusterId: bigint | undefined,
+  options: PeerOptions,
+): Promise<PathFault | undefined> {
+  const [url] = listConfigured(etcd).find((each) => each.name === name)?.peerUrls ?? [];
+  if (url === undefined || clusterId === undefined || isLoopbackUrl(url) || sharesUrl([url], peerUrls)) {
+    return undefined;
+  }
+  return (await readPeerCluster(url, options))?.clusterId === clusterId
+    ? { step: 'moved', to: url }
+    : undefined;
+}
+
+/**
+ * A frozen process does not finish a handshake either. A process that runs rejects an unsupported cipher with a small
+ * packet, which also passes a link whose MTU is too low for its certificate.
+ */
+async function findPacketLoss(address: HostAndPort, { tls }: PeerOptions): Promise<PathFault | undefined> {
+  const unsupported = { maxVersion: 'TLSv1.2', ciphers: 'DHE-RSA-AES128-GCM-SHA256' } as const;
+  // The second attempt rules out a process that was frozen only during the first.
+  const isLossy =
+    address.secure &&
+    (await shakeHands(address, tls)) === 'timeout' &&
+    (await shakeHands(address, unsupported)).startsWith('ERR_SSL') &&
+    (await shakeHands(address, tls)) === 'timeout';
+  return isLossy ? { step: 'tls' } : undefined;
+}
+
+function shakeHands({ host, port }: HostAndPort, options: ConnectionOptions): Promise<string> {
+  return new Promise<string>((resolve) => {
+    const socket = connect({ ...options, host, port });
+    const timer = setTimeout(() => finish('timeout'), timeoutMs);
+    const finish = (outcome: string): void => {
+      clearTimeout(timer);
+      socket.destroy();
+      resolve(outcome);
+    };
+    socket.once('secureConnect', () => finish('done'));
+    socket.on('error', (error) => finish(errorCode(error) ?? 'failed'));
+    // A key that does not fit its certificate is thrown at once.
+  }).catch(() => 'failed');
+}
