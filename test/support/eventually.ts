@@ -13,16 +13,18 @@ subscribe('child_process', () => {
 /**
  * Waits until `condition` returns something other than undefined or false, and returns that. A condition that starts a
  * process is polled with a backoff, because it would otherwise take a whole core from the servers that it waits for.
+ * @param timeoutScale multiplies the usual time after which the wait fails
  */
 export async function eventually<T>(
   what: string,
   condition: () => T | undefined | false | Promise<T | undefined | false>,
+  timeoutScale = 1,
 ): Promise<T> {
   const startMs = performance.now();
   let waited: string | undefined;
   const done = afterTimeout((seconds) => {
     waited = seconds;
-  });
+  }, timeoutScale);
   try {
     for (;;) {
       const processesBefore = startedProcesses;
@@ -42,17 +44,25 @@ export async function eventually<T>(
 }
 
 /** Repeats `attempt` until it succeeds. If it never does, the error says why the last attempt failed. */
-export async function eventuallySucceeds<T>(what: string, attempt: () => Promise<T>): Promise<T> {
+export async function eventuallySucceeds<T>(
+  what: string,
+  attempt: () => Promise<T>,
+  timeoutScale = 1,
+): Promise<T> {
   let failure: unknown;
   try {
-    const success = await eventually(what, async () => {
-      try {
-        return { value: await attempt() };
-      } catch (error) {
-        failure = error;
-        return undefined;
-      }
-    });
+    const success = await eventually(
+      what,
+      async () => {
+        try {
+          return { value: await attempt() };
+        } catch (error) {
+          failure = error;
+          return undefined;
+        }
+      },
+      timeoutScale,
+    );
     return success.value;
   } catch (error) {
     throw new Error(`${what}: no attempt succeeded`, { cause: failure ?? error });

@@ -29,14 +29,15 @@ function patienceMs(): number {
 
 /**
  * Calls `giveUp` with the seconds waited, when it is certain that the expected event will not come.
+ * @param scale multiplies the time, for events that are much slower or faster than the start of a server
  * @returns a function that ends the wait
  */
-export function afterTimeout(giveUp: (waited: string) => void): () => void {
+export function afterTimeout(giveUp: (waited: string) => void, scale = 1): () => void {
   const start = performance.now();
-  let timer = setTimeout(look, patienceMs());
+  let timer = setTimeout(look, scale * patienceMs());
   function look(): void {
     const waitedMs = performance.now() - start;
-    const leftMs = patienceMs() - waitedMs;
+    const leftMs = scale * patienceMs() - waitedMs;
     if (leftMs <= 0) {
       giveUp(`${Math.round(waitedMs / 1_000)} s`);
     } else {

@@ -1,0 +1,58 @@
+import { eventuallySucceeds } from '../eventually.js';
+import type { Lab, RealHost } from './lab.js';
+
+/** The check reads the kernel's configuration and modules, which the hosts do not have. */
+const ignoredChecks = '--ignore-preflight-errors=SystemVerification';
+
+/** The masters run workloads. kube-proxy would be a privileged pod, and CoreDNS needs kube-proxy. */
+const describeCluster = (first: RealHost, kubernetesVersion: string, etcdTag: string): string => `
+apiVersion: kubeadm.k8s.io/v1beta4
+kind: InitConfiguration
+nodeRegistration: {imagePullPolicy: Never, taints: []}
+skipPhases: [addon]
+---
+apiVersion: kubeadm.k8s.io/v1beta4
+kind: ClusterConfiguration
+kubernetesVersion: ${kubernetesVersion}
+controlPlaneEndpoint: ${first.address}:6443
+etcd: {local: {imageTag: "${etcdTag}"}}
+dns: {disabled: true}
+proxy: {disabled: true}
+---
+apiVersion: kubelet.config.k8s.io/v1beta1
+kind: KubeletConfiguration
+oomScoreAdj: 0
+imageGCHighThresholdPercent: 100
+evictionHard: {nodefs.available: "0%", imagefs.available: "0%", nodefs.inodesFree: "0%"}
+`;
+
+async function importImages(host: RealHost): Promise<void> {
+  await eventuallySucceeds(`containerd runs on ${host.name}`, () => host.run('sudo ctr version'));
+  await host.runAsRoot('for image in /images/*.tar; do ctr -n k8s.io images import "$image"; done');
+}
+
+async function initialize(host: RealHost): Promise<void> {
+  const version = await host.run('kubeadm version -o short');
+  const etcdTag = await host.run("sudo ctr -n k8s.io images ls -q | sed -n 's,.*/etcd:,,p'");
+  await host.run('cat > kubeadm.yaml', describeCluster(host, version.trim(), etcdTag.trim()));
+  await host.run(`sudo kubeadm init --config kubeadm.yaml --skip-token-print ${ignoredChecks}`);
+}
+
+async function join(host: RealHost, first: RealHost): Promise<void> {
+  const sharedKeys = 'pki/{{ca,front-proxy-ca,etcd/ca}.{crt,key},sa.{key,pub}}';
+  const archive = await first.runAsRoot(`cd /etc/kubernetes; tar -c ${sharedKeys} | base64`);
+  await host.run('sudo mkdir -p /etc/kubernetes && base64 -d | sudo tar -C /etc/kubernetes -x', archive);
+  const command = await first.run('sudo kubeadm token create --print-join-command');
+  await host.run(`sudo ${command.trim()} --control-plane ${ignoredChecks}`);
+  await first.run(`kubectl taint node ${host.name} node-role.kubernetes.io/control-plane-`);
+}
+
+/** Makes each host a master of one cluster, and gives the operator the administrator's kubeconfig. */
+export async function createCluster({ hosts }: Lab): Promise<void> {
+  const [first] = hosts;
+  await Promise.all(hosts.map(importImages));
+  for (const host of hosts) {
+    await (host === first ? initialize(host) : join(host, first));
+    await host.run('mkdir -p .kube && sudo install -o op -m 600 /etc/kubernetes/admin.conf .kube/config');
+  }
+}
