@@ -1,0 +1,86 @@
+/** Decides whether a cluster works, with etcdctl and kubectl alone. */
+
+import assert from 'node:assert/strict';
+import { setTimeout as pause } from 'node:timers/promises';
+import { eventuallySucceeds } from '../../support/eventually.js';
+import { hostTimeoutScale, type RealHost } from '../../support/real-hosts/lab.js';
+
+export interface Judgement {
+  /** The names of the members that do not serve a linearizable read. */
+  readonly failingMembers: readonly string[];
+  readonly canUseKubectl: boolean;
+  readonly hasRunningPod: boolean;
+}
+
+export const isWorking = ({ failingMembers, canUseKubectl, hasRunningPod }: Judgement): boolean =>
+  failingMembers.length === 0 && canUseKubectl && hasRunningPod;
+
+export function describeJudgement({ failingMembers, canUseKubectl, hasRunningPod }: Judgement): string {
+  const etcdctl = failingMembers.length === 0 ? '✔' : `✖ (${failingMembers.join(', ')})`;
+  return `etcdctl ${etcdctl}  kubectl ${canUseKubectl ? '✔' : '✖'}  new pod ${hasRunningPod ? '✔' : '✖'}`;
+}
+
+const etcdctl =
+  'sudo /opt/judge/etcdctl --cacert /opt/judge/ca.crt --cert /opt/judge/healthcheck-client.crt --key /opt/judge/healthcheck-client.key';
+const kubectl = 'timeout 10 kubectl';
+const pollMs = 1_000;
+
+export class Judge {
+  readonly #hosts: readonly RealHost[];
+  #deploymentCount = 0;
+
+  /** Copies etcd's client certificate, so that a fault in the original does not look like a failing member. */
+  static async prepare(hosts: readonly RealHost[]): Promise<Judge> {
+    for (const host of hosts) {
+      await host.runAsRoot('cp /etc/kubernetes/pki/etcd/{ca.crt,healthcheck-client.*} /opt/judge/');
+    }
+    return new Judge(hosts);
+  }
+
+  private constructor(hosts: readonly RealHost[]) {
+    this.#hosts = hosts;
+  }
+
+  /**
+   * Checks with a new Deployment until the cluster works or the time is up, and returns the last result.
+   * @param desk the host on which the administrator runs kubectl
+   */
+  async check(desk: RealHost, timeoutMs: number): Promise<Judgement> {
+    this.#deploymentCount += 1;
+    const endMs = performance.now() + timeoutMs;
+    for (;;) {
+      const judgement = await this.checkAgain(desk);
+      if (isWorking(judgement) || performance.now() > endMs) {
+        return judgement;
+      }
+      await pause(pollMs);
+    }
+  }
+
+  /** Checks once, with the Deployment of the last check. */
+  async checkAgain(desk: RealHost): Promise<Judgement> {
+    const name = `judge-${this.#deploymentCount}`;
+    const create = `${kubectl} create deployment ${name} --image localhost/app:1.0`;
+    const read = `${kubectl} get deployment ${name} -o 'jsonpath={.status.readyReplicas}'`;
+    const [nodes, deployment, ...reads] = await Promise.all([
+      desk.ssh(`${kubectl} get nodes`),
+      desk.ssh(`${read} || ${create}`),
+      ...this.#hosts.map((host) => host.ssh(`${etcdctl} --endpoints https://${host.address}:2379 get judge`)),
+    ]);
+    return {
+      failingMembers: this.#hosts.filter((_, index) => reads[index]?.code !== 0).map((host) => host.name),
+      canUseKubectl: nodes.code === 0,
+      hasRunningPod: deployment.stdout === '1',
+    };
+  }
+
+  /** Rejects if the cluster does not work in time. */
+  async waitUntilWorking(desk: RealHost): Promise<void> {
+    this.#deploymentCount += 1;
+    const attempt = async () => {
+      const judgement = await this.checkAgain(desk);
+      assert.ok(isWorking(judgement), describeJudgement(judgement));
+    };
+    await eventuallySucceeds('the cluster works', attempt, hostTimeoutScale);
+  }
+}

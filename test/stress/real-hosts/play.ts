@@ -1,0 +1,78 @@
+import { isDeepStrictEqual } from 'node:util';
+import { createCluster } from '../../support/real-hosts/kubeadm.js';
+import type { CommandResult, Lab, RealHost } from '../../support/real-hosts/lab.js';
+import { seededRandom } from '../../support/seeded-random.js';
+import { chooseFault, type Fault, injectFault } from './faults.js';
+import { type Inventory, takeInventory } from './inventory.js';
+import { isWorking, Judge, type Judgement } from './judge.js';
+
+/** A working cluster whose files are saved. Each seed boots from the copy. */
+export interface SavedCluster {
+  readonly lab: Lab;
+  readonly judge: Judge;
+  readonly masters: readonly { readonly host: RealHost; readonly inventory: Inventory }[];
+}
+
+export interface Observation {
+  readonly judgement: Judgement;
+  /** False if the judge's results before and after triage differ. */
+  readonly isSteady: boolean;
+  readonly triage: CommandResult;
+}
+
+const leastTimeoutMs = 30_000;
+const maxRounds = 3;
+
+export async function saveCluster(lab: Lab): Promise<SavedCluster> {
+  const { hosts } = lab;
+  await createCluster(lab);
+  const judge = await Judge.prepare(hosts);
+  await judge.waitUntilWorking(hosts[0]);
+  const masters = await Promise.all(
+    hosts.map(async (host) => ({ host, inventory: await takeInventory(host) })),
+  );
+  // After each boot, the controllers would wait 15 s for the leases of their predecessors.
+  await Promise.all(
+    hosts.map((host) => host.runAsRoot('kill -STOP $(pidof kube-controller-manager kube-scheduler)')),
+  );
+  await hosts[0].run('kubectl delete lease -n kube-system kube-controller-manager kube-scheduler');
+  await Promise.all(hosts.map((host) => host.cutPower()));
+  await Promise.all(hosts.map((host) => host.save()));
+  return { lab, judge, masters };
+}
+
+export function planSeed({ masters }: SavedCluster, seed: number): { host: RealHost; fault: Fault } {
+  const random = seededRandom(seed);
+  const { host, inventory } = random.pick(masters);
+  return { host, fault: chooseFault(inventory, random) };
+}
+
+/** Runs triage between two judgements, so that a cluster that is just failing or recovering is not held against it. */
+async function observe(judge: Judge, host: RealHost, timeoutMs: number, round = 1): Promise<Observation> {
+  const judgement = await judge.check(host, timeoutMs);
+  const triage = await host.ssh('sudo etcdscope triage --kubernetes');
+  const after = await (isWorking(judgement) ? judge.check(host, timeoutMs) : judge.checkAgain(host));
+  const isSteady = isDeepStrictEqual(judgement, after);
+  return isSteady || round === maxRounds
+    ? { judgement, isSteady, triage }
+    : await observe(judge, host, timeoutMs, round + 1);
+}
+
+/** Boots the saved cluster, breaks `host`, and runs triage there. */
+export async function playFault(
+  { lab, judge }: SavedCluster,
+  host: RealHost,
+  fault: Fault,
+): Promise<Observation> {
+  for (const each of lab.hosts) {
+    await each.cutPower();
+    await each.restore();
+  }
+  const bootStartMs = performance.now();
+  await Promise.all(lab.hosts.map((each) => each.up()));
+  await judge.waitUntilWorking(host);
+  // The boot has just shown how long this machine, under its present load, takes to start the whole cluster and a pod.
+  const timeoutMs = Math.max(leastTimeoutMs, 2 * (performance.now() - bootStartMs));
+  await injectFault(host, fault);
+  return await observe(judge, host, timeoutMs);
+}
