@@ -73,6 +73,8 @@ export async function playFault(
   await judge.waitUntilWorking(host);
   // The boot has just shown how long this machine, under its present load, takes to start the whole cluster and a pod.
   const timeoutMs = Math.max(leastTimeoutMs, 2 * (performance.now() - bootStartMs));
+  // Otherwise a warning about a pod that is still starting would hide a wrong "healthy".
+  await host.run('kubectl wait pods --all -n kube-system --for condition=Ready --timeout 4m');
   await injectFault(host, fault);
   return await observe(judge, host, timeoutMs);
 }
