@@ -6,6 +6,7 @@ import { KindCatalog } from '../../kubernetes/objects/catalog.js';
 import type { ObjectKind } from '../../kubernetes/objects/kind.js';
 import type { ObjectSource } from '../../kubernetes/objects/object-source.js';
 import { podTable } from '../../kubernetes/objects/tables/pods.js';
+import { findDownServices } from '../host/logs/supervisor/kubelet.js';
 import { readBackends } from './backends.js';
 import { findClusterTime, findOldLeases } from './cluster-time.js';
 import {
@@ -209,7 +210,7 @@ async function readExtensions(reader: ObjectReader) {
 }
 
 export type SurroundingsPorts = Omit<ProbePorts, 'podsMax' | 'source' | 'probeStorage'>;
-export type Surroundings = Pick<KubernetesEvidence, 'host' | 'etcd' | 'hostApiServer'>;
+export type Surroundings = Pick<KubernetesEvidence, 'host' | 'etcd' | 'hostApiServer' | 'downServices'>;
 
 /** Collects the evidence that is not in the objects. */
 export async function probeSurroundings(
@@ -218,12 +219,15 @@ export async function probeSurroundings(
 ): Promise<Surroundings> {
   const { live, nowMs, signal } = ports;
   const reading = readOwnHost(reader, ports);
-  const [host, etcd, hostApiServer] = await Promise.all([
+  const [host, etcd, hostApiServer, downServices] = await Promise.all([
     reading,
     live?.probeEtcd(),
     reading.then((own) => own && live && examineApiServer(own, { ...live, nowMs: nowMs(), signal })),
+    reading.then((own) =>
+      live && own?.evidence.kind === 'kubeadm' ? findDownServices(own.files, nowMs()) : undefined,
+    ),
   ]);
-  return { host: host?.evidence, etcd, hostApiServer };
+  return { host: host?.evidence, etcd, hostApiServer, downServices };
 }
 
 /** Undefined when this host belongs to another cluster, or to none. */

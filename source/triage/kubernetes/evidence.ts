@@ -1,6 +1,7 @@
 import type { WritersCheck } from '../../keyspace/history/timeline/timeline.js';
 import type { StorageSurvey } from '../../keyspace/storage/kind-storage.js';
 import type { ClusterEvidence } from '../etcd/evidence.js';
+import type { StartCause } from '../etcd/start/cause.js';
 
 /**
  * Everything that one probe of Kubernetes found out, from etcd and from this host's files. The rules judge only
@@ -53,6 +54,8 @@ export interface KubernetesEvidence {
   readonly etcd?: ClusterEvidence | undefined;
   /** Missing for a file and for the past, and when this host runs no API server of the cluster. */
   readonly hostApiServer?: HostApiServer | undefined;
+  /** Why the kubelet or the container runtime of this host is down. Missing for a file, for the past, and without kubeadm. */
+  readonly downServices?: readonly StartCause[] | undefined;
   /** From a member's WAL. Missing unless the WAL was read, as with `--since`. */
   readonly writers?: WritersCheck | undefined;
 }

@@ -17,6 +17,7 @@ import { controllersRule } from './rules/controllers.js';
 import { etcdRule, isEtcdOut } from './rules/etcd.js';
 import { isHostApiServerStarved } from './rules/host-api-server.js';
 import { hostCertificatesRule } from './rules/host-certificates.js';
+import { hostServicesRule } from './rules/host-services.js';
 import { namespacesRule } from './rules/namespaces.js';
 import { nodesRule } from './rules/nodes.js';
 import { isUnreadable, readingRule } from './rules/reading.js';
@@ -48,6 +49,7 @@ const promoteWhenStarved = <Id extends string>(
 /** Within one severity, findings appear in this order: causes before their consequences. */
 export const kubernetesRules = [
   etcdRule,
+  hostServicesRule,
   staticPodsRule,
   hostCertificatesRule,
   encryptionRule,

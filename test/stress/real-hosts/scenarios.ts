@@ -107,6 +107,23 @@ test('an operator on a real kubeadm master', async (t) => {
     },
   );
 
+  await t.test(
+    'a stopped kubelet or runtime is the first finding at once, and its command starts it',
+    async () => {
+      for (const [unit, code] of [
+        ['containerd', 'host-runtime-down'],
+        ['kubelet', 'host-kubelet-down'],
+      ]) {
+        await host.run(`sudo systemctl stop ${unit}`);
+        const { stdout } = await host.ssh('sudo etcdscope kube triage -o json');
+        const [first] = (JSON.parse(stdout) as Triage).findings;
+        assert.ok(first !== undefined && first.code === code, stdout);
+        await host.runAsRoot(first.commands.join('\n'));
+        await host.run(`systemctl is-active ${unit}`);
+      }
+    },
+  );
+
   await t.test('the master is healthy again after a power cut', async () => {
     await host.cutPower();
     await host.up();

@@ -259,6 +259,18 @@ export const exampleFaults: Readonly<Record<KubernetesRule, readonly FakeKuberne
       readiness: { kind: 'ready' },
     }),
   ],
+  'host-services': ['kubelet', 'containerd'].map((unit) =>
+    kubernetesWith([], {
+      files: masterWith({
+        '/var/lib/kubelet/kubeadm-flags.env':
+          '--container-runtime-endpoint=unix:///run/containerd/containerd.sock',
+        '/var/lib/kubelet/config.yaml': 'kind: KubeletConfiguration',
+        [`/lib/systemd/system/${unit}.service`]: '',
+        '/run/systemd/units/invocation:ssh.service': '',
+      }),
+      readiness: { kind: 'ready' },
+    }),
+  ),
   'static-pods': [
     {
       ...stoppedKubernetes,

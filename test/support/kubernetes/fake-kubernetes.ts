@@ -110,7 +110,8 @@ export function hostWith(files: Readonly<Record<string, string>>): HostFiles {
       return found.toSorted();
     },
     exists: async (path) => files[path] !== undefined || names(path).length > 0,
-    actualPath: async (path) => path,
+    // The files of the machine that runs the test must not count.
+    actualPath: async (path) => (path === '/' ? path : `/nonexistent${path}`),
   };
 }
 

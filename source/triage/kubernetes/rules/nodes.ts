@@ -19,7 +19,13 @@ const startMs = 180_000;
 export function judgeNodes(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
   const { nodeLeases } = evidence;
   const silent = findSilentNodes(evidence);
-  const verdicts = [...reportSilent(silent, evidence), ...judgeReadiness(silent, evidence)];
+  // The finding about the kubelet of this host has the cause and the remedy.
+  const explained = evidence.downServices?.length ? evidence.host?.node?.name : undefined;
+  const verdicts = [...reportSilent(silent, evidence), ...judgeReadiness(silent, evidence)].map((verdict) =>
+    verdict.subject === explained
+      ? { ...verdict, next: 'fix the finding about this host, which causes this problem', commands: [] }
+      : verdict,
+  );
   const count = nodeLeases.items.length - findOldLeases(nodeLeases.items, evidence).length;
   return verdicts.length > 0 || count === 0
     ? verdicts

@@ -1,4 +1,4 @@
-/** Finds why the kubelet does not start the static pod of etcd. */
+/** Finds why the kubelet does not run, or does not start the static pod of etcd. */
 
 import { lstat } from 'node:fs/promises';
 import { errorCode } from '../../../../../node-core/shared/disk-error.js';
@@ -42,11 +42,25 @@ export async function examineKubelet(situation: Situation): Promise<Examination>
     readService(situation, unit),
     runtimeUnit === undefined ? undefined : readService(situation, runtimeUnit),
   ]);
-  const down = await explainDown(situation, kubelet, runtime);
+  const { kind } = etcd.installation;
+  const down = await explainDown({ host, kind, runs, nowMs }, kubelet, runtime);
   return {
     causes: down.length > 0 ? down : await findPodComplaint(situation, kubelet.runs.at(-1)),
     unchecked: kubelet.problem === undefined ? [] : [`the log of ${unit}: ${kubelet.problem}`],
   };
+}
+
+/** Says why the kubelet or the container runtime of a kubeadm host is down. Reads no journal while both run. */
+export async function findDownServices(host: HostFiles, nowMs: number): Promise<readonly StartCause[]> {
+  const units = ['kubelet', await findRuntimeUnit(host)];
+  const [kubelet, runtime] = await Promise.all(
+    units.map(async (unit): Promise<Service | undefined> => {
+      const isDown = unit !== undefined && (await isUnitActive(host, unit)) === false;
+      return isDown ? readService({ host }, unit) : undefined;
+    }),
+  );
+  const running = { unit: 'kubelet', runs: [], failed: undefined, isDown: false, problem: undefined };
+  return explainDown({ host, kind: 'kubeadm', runs: [], nowMs }, kubelet ?? running, runtime);
 }
 
 function findKubeletUnit(installation: Installation): string | undefined {
@@ -56,7 +70,10 @@ function findKubeletUnit(installation: Installation): string | undefined {
   return ['kubeadm', 'static-pod', 'openshift', 'kops'].includes(installation.kind) ? 'kubelet' : undefined;
 }
 
-async function readService({ host, timeoutMs }: Situation, unit: string): Promise<Service> {
+async function readService(
+  { host, timeoutMs }: { readonly host: HostFiles; readonly timeoutMs?: number },
+  unit: string,
+): Promise<Service> {
   const [log, isActive] = await Promise.all([
     readUnitJournal(host, unit, timeoutMs),
     isUnitActive(host, unit),
@@ -69,7 +86,7 @@ async function readService({ host, timeoutMs }: Situation, unit: string): Promis
 }
 
 async function explainDown(
-  { host, etcd, runs, nowMs }: Situation,
+  { host, kind, runs, nowMs }: Pick<Situation, 'host' | 'runs' | 'nowMs'> & Pick<Installation, 'kind'>,
   kubelet: Service,
   runtime: Service | undefined,
 ): Promise<readonly StartCause[]> {
@@ -80,15 +97,13 @@ async function explainDown(
     // The runtime's own log says why it is down.
     return ofRuntime.length > 0 && logged.id === 'runtime-down' ? ofRuntime : [logged, ...ofRuntime];
   }
-  const mayBeDown =
-    kubelet.isDown !== false && kubelet.failed === undefined && etcd.installation.kind === 'kubeadm';
+  const mayBeDown = kubelet.isDown !== false && kubelet.failed === undefined && kind === 'kubeadm';
   const inFiles = mayBeDown
     ? await findKubeletFileCauses(host, { nowMs, isDown: kubelet.isDown === true })
     : [];
   const name = kubelet.unit === 'kubelet' ? 'the kubelet' : kubelet.unit;
   // RKE2 exits whenever it has waited too long for etcd.
-  const isConsequence =
-    etcd.installation.kind === 'rke2' && kubelet.failed !== undefined && findFailedRun(runs) !== undefined;
+  const isConsequence = kind === 'rke2' && kubelet.failed !== undefined && findFailedRun(runs) !== undefined;
   const isUnexplained = kubelet.isDown === true && inFiles.length === 0 && !isConsequence;
   return [...ofRuntime, ...inFiles, ...(isUnexplained ? [reportDown(kubelet, 'kubelet-down', name)] : [])];
 }
