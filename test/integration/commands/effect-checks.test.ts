@@ -119,8 +119,10 @@ testOn(
       await stage.client.maintenance.hash();
       return (await stage.client.maintenance.status()).dbSizeInUse;
     };
+    // The estimate reserves these bytes for a lease and for large revisions, which the keys of a new cluster lack.
+    const reservedBytes = 16;
     for (const size of [100, 700, 1_300, 2_050, 4_100, 30_000]) {
-      const sizes = repeat(Math.min(4_000, 4e6 / size), size);
+      const sizes = repeat(Math.min(4_000, 4e6 / size), size + reservedBytes);
       const before = await measure();
       await stage.writeKeys(`/${size}/`, sizes);
       await stage.succeed('import ~/keys.json --yes');
