@@ -31,8 +31,11 @@ export async function findBrokenPaths(
   earlier: readonly BrokenPath[],
 ): Promise<readonly BrokenPath[]> {
   const { members, probedAtMs } = evidence;
+  if (members.length < 2) {
+    return [];
+  }
   const setup = await readMember(host, etcd, probedAtMs).catch(() => undefined);
-  if (members.length < 2 || setup?.view.hasNetwork !== true || setup.launch?.hasHostNetwork === false) {
+  if (setup?.view.hasNetwork !== true || setup.launch?.hasHostNetwork === false) {
     return [];
   }
   const own = findMemberOnHost(evidence);
@@ -93,13 +96,12 @@ const isBarred = (outcome: string): boolean => ['timeout', 'EHOSTUNREACH', 'EACC
 
 /** A stopped etcd refuses connections too, so then only an open client port shows a fault. */
 async function findBlock(member: KnownMember, outcome: string): Promise<PathFault | undefined> {
-  const [client] = listPorts(member, []);
-  const isServing = outcome === 'ECONNREFUSED' && client && (await connectPort(client, timeoutMs)) === 'open';
-  const otherPort = isServing
-    ? client.port
-    : isBarred(outcome)
-      ? await findResponsivePort(member)
-      : undefined;
+  if (outcome === 'ECONNREFUSED') {
+    const [client] = listPorts(member, []);
+    const isServing = client !== undefined && (await connectPort(client, timeoutMs)) === 'open';
+    return isServing ? { step: 'tcp', otherPort: client.port } : undefined;
+  }
+  const otherPort = isBarred(outcome) ? await findResponsivePort(member) : undefined;
   return otherPort === undefined ? undefined : { step: 'tcp', otherPort };
 }
 
