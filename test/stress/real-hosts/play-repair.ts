@@ -1,6 +1,6 @@
 /** Plants clutter, breaks a master, and judges `repair --yes` with etcdctl, kubectl and the host's files. */
 
-import type { Judgement } from '../../support/real-hosts/judge.js';
+import { isWorking, type Judge, type Judgement } from '../../support/real-hosts/judge.js';
 import type { RealHost } from '../../support/real-hosts/lab.js';
 import { bootSaved, startKubelets, waitForMirrorPods } from '../../support/real-hosts/saved-hosts.js';
 import { readWitnesses, startWriter, writeWitness } from '../../support/real-hosts/writer.js';
@@ -114,6 +114,13 @@ async function findBrokenReliances(clutter: readonly Clutter[], host: RealHost):
   return (await Promise.all(harms)).flat();
 }
 
+/** The first judgement has waited only briefly for a pod, so it is repeated before triage is blamed. */
+async function isCalledHealthy(judge: Judge, host: RealHost): Promise<boolean> {
+  const saysHealthy = async (): Promise<boolean> =>
+    (await host.ssh('sudo etcdscope triage --kubernetes')).code === 0;
+  return (await saysHealthy()) && !isWorking(await judge.check(host, recoveryTimeoutMs)) && saysHealthy();
+}
+
 /** Boots the saved cluster with its clutter. @returns the keys that were written */
 async function bootCluttered(
   { lab, witness }: SavedCluster,
@@ -168,6 +175,10 @@ export async function playRepair(cluster: SavedCluster, seed: RepairSeed): Promi
       .map((run) => `repair crashed or hung on ${run.host.name}`),
     ...(await findBrokenReliances(clutter, host)),
   ];
+  // A repair that acts has found a fault, by the diagnosis of triage.
+  if (!hasActed && !isWorking(before) && (await isCalledHealthy(judge, host))) {
+    harms.push('triage says healthy while the judge fails');
+  }
   for (const [index, run] of runs.entries()) {
     const [first, second] = [working[index], broken[index]];
     const changes =
