@@ -114,11 +114,24 @@ async function findBrokenReliances(clutter: readonly Clutter[], host: RealHost):
   return (await Promise.all(harms)).flat();
 }
 
-/** The first judgement has waited only briefly for a pod, so it is repeated before triage is blamed. */
-async function isCalledHealthy(judge: Judge, host: RealHost): Promise<boolean> {
+/**
+ * A repair that acts has found a fault, by the diagnosis of triage. `before` has waited only briefly for a pod, so the
+ * judge checks again before triage is blamed.
+ */
+async function findWrongHealthy(
+  judge: Judge,
+  host: RealHost,
+  { before, after }: Pick<RepairObservation, 'before' | 'after'>,
+): Promise<string[]> {
   const saysHealthy = async (): Promise<boolean> =>
     (await host.ssh('sudo etcdscope triage --kubernetes')).code === 0;
-  return (await saysHealthy()) && !isWorking(await judge.check(host, recoveryTimeoutMs)) && saysHealthy();
+  const isWrong =
+    after === undefined &&
+    !isWorking(before) &&
+    (await saysHealthy()) &&
+    !isWorking(await judge.check(host, recoveryTimeoutMs)) &&
+    (await saysHealthy());
+  return isWrong ? ['triage says healthy while the judge fails'] : [];
 }
 
 /** Boots the saved cluster with its clutter. @returns the keys that were written */
@@ -174,11 +187,8 @@ export async function playRepair(cluster: SavedCluster, seed: RepairSeed): Promi
       .filter(({ kind }) => kind === 'crashed')
       .map((run) => `repair crashed or hung on ${run.host.name}`),
     ...(await findBrokenReliances(clutter, host)),
+    ...(await findWrongHealthy(judge, host, { before, after })),
   ];
-  // A repair that acts has found a fault, by the diagnosis of triage.
-  if (!hasActed && !isWorking(before) && (await isCalledHealthy(judge, host))) {
-    harms.push('triage says healthy while the judge fails');
-  }
   for (const [index, run] of runs.entries()) {
     const [first, second] = [working[index], broken[index]];
     const changes =
