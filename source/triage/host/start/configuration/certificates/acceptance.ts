@@ -6,8 +6,9 @@ import { formatList } from '../../../../../base/text/format-list.js';
 import { formatDay } from '../../../../../etcd/connect/pem-files.js';
 import { isSignedBy, validityOf } from '../../../../../host/credentials/certificates.js';
 import { findValidityState } from '../../../../../host/credentials/validity.js';
+import type { Correction } from '../../../../etcd/start/cause.js';
 import { hasPeers, isEnabled, type Member, readOwnEntry } from '../member.js';
-import { type Cause, configurationCause, type Results } from '../result.js';
+import { configurationCause, type Results } from '../result.js';
 import { describeSetting } from '../sources.js';
 import { type FlagUrl, isWildcard, listUrls, parseUrls } from '../urls.js';
 import { describeAuthorityRenewal, describeReissue } from './renewal.js';
@@ -55,7 +56,7 @@ function describeInvalidity(certificate: X509Certificate, nowMs: number): string
   }[findValidityState(validityOf(certificate), nowMs)];
 }
 
-async function checkValidity({ member, role, leaf, path, flag }: Subject): Promise<Cause | undefined> {
+async function checkValidity({ member, role, leaf, path, flag }: Subject): Promise<Correction | undefined> {
   const { nowMs } = member;
   const invalidity = describeInvalidity(leaf, nowMs);
   if (invalidity === undefined) {
@@ -78,7 +79,7 @@ async function checkValidity({ member, role, leaf, path, flag }: Subject): Promi
  * Members trust the same CA for peers. Clients may trust a different CA than the CA of their own
  * certificates, except with kubeadm.
  */
-async function checkAuthority(subject: Subject, trusted: Authorities): Promise<Cause | undefined> {
+async function checkAuthority(subject: Subject, trusted: Authorities): Promise<Correction | undefined> {
   const { member, role, chain, leaf, path } = subject;
   const { certificates } = trusted;
   const setting = describeSetting(
@@ -125,7 +126,7 @@ async function checkAuthority(subject: Subject, trusted: Authorities): Promise<C
 
 const usages = { serverAuth: '1.3.6.1.5.5.7.3.1', clientAuth: '1.3.6.1.5.5.7.3.2', any: '2.5.29.37.0' };
 
-async function checkUsages({ member, role, leaf, path, flag }: Subject): Promise<Cause | undefined> {
+async function checkUsages({ member, role, leaf, path, flag }: Subject): Promise<Correction | undefined> {
   const { settings } = member;
   const isVerifiedAsClient =
     role === 'peer' &&
@@ -152,7 +153,7 @@ const covers = (leaf: X509Certificate, { host }: FlagUrl): boolean =>
     ? leaf.checkHost(host, { subject: 'never', partialWildcards: false })
     : leaf.checkIP(host.replace(/%.*/u, ''))) !== undefined;
 
-async function checkNames({ member, role, leaf, path, flag }: Subject): Promise<Cause | undefined> {
+async function checkNames({ member, role, leaf, path, flag }: Subject): Promise<Correction | undefined> {
   const lacking =
     role === 'peer' ? await listLackingPeerUrls(member, leaf) : listLackingClientUrls(member, leaf);
   const [first] = lacking;

@@ -1,12 +1,13 @@
 /** Finds TLS settings with which etcd does not start, or with which its peers or clients refuse it. */
 
 import { parseChain, parseKey } from '../../../../../host/credentials/go-pem.js';
+import type { Correction } from '../../../../etcd/start/cause.js';
 import { isEnabled, type Member } from '../member.js';
-import { type Cause, configurationCause, isResult, type Result, type Results } from '../result.js';
+import { configurationCause, isResult, type Result, type Results } from '../result.js';
 import { describeSetting } from '../sources.js';
 import { type FlagUrl, listListeners } from '../urls.js';
 import { type Authorities, checkAcceptance, type Identity, type Role } from './acceptance.js';
-import { type Correction, describeReissue } from './renewal.js';
+import { describeReissue, type Renewal } from './renewal.js';
 import { readTlsFile } from './tls-files.js';
 
 export async function checkCertificates(member: Member): Promise<Results> {
@@ -42,7 +43,7 @@ async function checkRole(member: Member, role: Role): Promise<Results> {
   return [...problems, ...(await checkAcceptance({ ...identity, member, role }, trusted))];
 }
 
-function reportMissingPair({ sources }: Member, prefix: string, { flag }: FlagUrl): Cause {
+function reportMissingPair({ sources }: Member, prefix: string, { flag }: FlagUrl): Correction {
   return configurationCause('certificate-file', {
     title: `--${flag} has https, but no certificate`,
     evidence: `${describeSetting(sources, flag)}; --${prefix}cert-file is not set`,
@@ -53,14 +54,14 @@ function reportMissingPair({ sources }: Member, prefix: string, { flag }: FlagUr
 async function readIdentity(member: Member, prefix: string): Promise<Identity | Result | undefined> {
   const { settings, sources, isComplete } = member;
   const [flag, keyFlag] = [`${prefix}cert-file`, `${prefix}key-file`];
-  const report = (id: Cause['id'], title: string, correction: Correction): Cause =>
+  const report = (id: Correction['id'], title: string, correction: Renewal): Correction =>
     configurationCause(id, {
       title,
       path: member.hostPath(settings.get(flag) ?? ''),
       evidence: `${describeSetting(sources, flag)}; ${describeSetting(sources, keyFlag)}`,
       ...correction,
     });
-  const reportUnusable = async (id: Cause['id'], title: string, next: string): Promise<Cause> =>
+  const reportUnusable = async (id: Correction['id'], title: string, next: string): Promise<Correction> =>
     report(id, title, await describeReissue(member, flag, next));
   if (!settings.get(flag) || !settings.get(keyFlag)) {
     return isComplete

@@ -4,12 +4,12 @@ import { findCertificateDirectory } from '../../../../../host/credentials/direct
 import { canSignAgain } from '../../../../../host/credentials/keys.js';
 import { findKeyPath, pairPath } from '../../../../../host/credentials/kubeadm.js';
 import { includesFile } from '../../../../../host/resolve-links.js';
+import type { Correction } from '../../../../etcd/start/cause.js';
 import { replaceWithRepair, signAuthorityAgain } from '../../../../kubeadm-files.js';
 import type { Member } from '../member.js';
-import type { Cause } from '../result.js';
 import { canonicalHost } from '../urls.js';
 
-export type Correction = Pick<Cause, 'next' | 'commands'>;
+export type Renewal = Pick<Correction, 'next' | 'commands'>;
 
 /** True if the flag names one of kubeadm's usual pairs, and kubeadm can sign it on this host. */
 async function canKubeadmSign({ etcd, settings, hostPath, host }: Member, flag: string): Promise<boolean> {
@@ -29,13 +29,13 @@ async function canKubeadmSign({ etcd, settings, hostPath, host }: Member, flag: 
 }
 
 /** @param next the advice where `repair` cannot replace the certificate */
-export const describeReissue = async (member: Member, flag: string, next: string): Promise<Correction> =>
+export const describeReissue = async (member: Member, flag: string, next: string): Promise<Renewal> =>
   (await canKubeadmSign(member, flag)) ? replaceWithRepair('the certificate') : { next };
 
 export async function describeAuthorityRenewal(
   { host, nowMs }: Member,
   { path, certificates }: { readonly path: string; readonly certificates: readonly X509Certificate[] },
-): Promise<Correction> {
+): Promise<Renewal> {
   const check = "check this host's clock";
   return certificates.every((each) => isExpired(each, nowMs)) && (await canSignAgain(host, path))
     ? {

@@ -4,9 +4,10 @@ import { shellWord } from '../../../../../../node-core/shared/shell-word.js';
 import { maskUrls } from '../../../../../base/text/mask-secrets.js';
 import { findAbsentMounts } from '../../../../../host/absent-mounts.js';
 import { findMountOf, listMounts, type Mount, type PlannedMount } from '../../../../../host/mount-tables.js';
+import type { Correction } from '../../../../etcd/start/cause.js';
 import { createMountCause, describeAbsentMounts } from '../../../../etcd/start/mount-cause.js';
 import { hasName, type Member } from '../member.js';
-import { type Cause, configurationCause, hostCause, type Result } from '../result.js';
+import { configurationCause, hostCause, type Result } from '../result.js';
 import { describeSetting, locateWord } from '../sources.js';
 import { findVolume, lacksVolume, resolvePaths } from './host-paths.js';
 
@@ -41,7 +42,7 @@ async function reportAbsent(member: Member, absent: readonly PlannedMount[]): Pr
     : createMountCause(absent, lack);
 }
 
-function findReadOnly(directories: readonly string[], mounts: readonly Mount[]): readonly Cause[] {
+function findReadOnly(directories: readonly string[], mounts: readonly Mount[]): readonly Correction[] {
   const holding = directories.map((directory) => findMountOf(directory, mounts));
   return [...new Set(holding)].flatMap((mount) =>
     mount?.isReadOnly
@@ -57,7 +58,7 @@ function findReadOnly(directories: readonly string[], mounts: readonly Mount[]):
   );
 }
 
-export function checkVolumes(member: Member): readonly Cause[] {
+export function checkVolumes(member: Member): readonly Correction[] {
   const { settings, sources, hasWal, isLiteral } = member;
   return ['data-dir', 'wal-dir'].flatMap((flag) => {
     const path = isLiteral ? settings.get(flag) : undefined;

@@ -4,9 +4,10 @@ import { posix } from 'node:path';
 import { hostCommand } from '../../../../../etcd/distributions/typed-command.js';
 import { listNames } from '../../../../../host/host-files.js';
 import { isWithin } from '../../../../../host/resolve-links.js';
+import type { Correction } from '../../../../etcd/start/cause.js';
 import { correctBy } from '../../../../etcd/start/cause.js';
 import type { Member } from '../member.js';
-import { type Cause, hostCause, type Results } from '../result.js';
+import { hostCause, type Results } from '../result.js';
 import { resolvePaths } from './host-paths.js';
 import {
   type Denial,
@@ -70,7 +71,7 @@ async function reportData(
   first: Denial,
   denials: readonly Denial[],
   tops: readonly string[],
-): Promise<Cause> {
+): Promise<Correction> {
   const isForeign = ({ stats }: Denial) => stats.uid !== user.uid;
   const lacksMode = ({ stats }: Denial) => (stats.mode & 0o700) < (stats.isDirectory() ? 0o700 : 0o600);
   const affected = tops.filter((top) => denials.some(({ path }) => isWithin(path, top)));
@@ -108,7 +109,7 @@ async function holdsOnlyData({ host }: Member, directory: string): Promise<boole
   return names.every(isOwn) && (names.length > 0 || directory.includes('etcd'));
 }
 
-async function reportParent(member: Member, user: EtcdUser, denial: Denial): Promise<Cause> {
+async function reportParent(member: Member, user: EtcdUser, denial: Denial): Promise<Correction> {
   return hostCause('wrong-owner', {
     title: `${user.name} may not enter ${denial.path}`,
     evidence: `${await describeDenial(member, denial)}, and the data is below it; ${describeUser(member, user)}`,
@@ -117,7 +118,7 @@ async function reportParent(member: Member, user: EtcdUser, denial: Denial): Pro
 }
 
 /** etcd creates a data directory that is missing. In a pod the kubelet does. */
-async function checkCreation(member: Member, user: EtcdUser, data: string): Promise<Cause | undefined> {
+async function checkCreation(member: Member, user: EtcdUser, data: string): Promise<Correction | undefined> {
   let existing = data;
   while (existing !== '/' && (await statOnHost(member, existing).catch(() => true)) === undefined) {
     existing = posix.dirname(existing);

@@ -23,8 +23,9 @@ import { isValid, type Manifest } from '../../../../../host/manifests/manifest.j
 import { findProgram } from '../../../../../host/manifests/pod.js';
 import { baseName } from '../../../../../host/shell-words.js';
 import { loadYamlFile } from '../../../../../host/yaml/yaml-file.js';
+import type { Correction } from '../../../../etcd/start/cause.js';
 import type { Member } from '../member.js';
-import { type Cause, configurationCause, type Result, type Results } from '../result.js';
+import { configurationCause, type Result, type Results } from '../result.js';
 import { lacksVolume } from './host-paths.js';
 import { statOnHost } from './permissions.js';
 
@@ -56,7 +57,7 @@ async function findUnreadManifest(
   host: HostFiles,
   manifest: string,
   directory: string,
-): Promise<Cause | undefined> {
+): Promise<Correction | undefined> {
   const isUnread = directory !== manifestDirectory && manifest.startsWith(`${manifestDirectory}/`);
   const named = (await readKubeletSettings(host)).get('staticPodPath');
   const file = named.kind === 'set' ? named.file : undefined;
@@ -71,7 +72,7 @@ async function findUnreadManifest(
 }
 
 /** kubeadm makes a peer certificate only for a member on this host, and `kubeadm reset` deletes it. */
-async function findMissingManifest(host: HostFiles, path: string): Promise<Cause | undefined> {
+async function findMissingManifest(host: HostFiles, path: string): Promise<Correction | undefined> {
   const certificate = pairPath(await findCertificateDirectory(host), 'etcd-peer');
   return (await host.exists(certificate)) && (await host.exists('/var/lib/kubelet'))
     ? configurationCause('missing-file', {
@@ -85,7 +86,7 @@ async function findMissingManifest(host: HostFiles, path: string): Promise<Cause
     : undefined;
 }
 
-function checkSyntax({ path, problem, rejection }: Manifest): Cause | undefined {
+function checkSyntax({ path, problem, rejection }: Manifest): Correction | undefined {
   return rejection === undefined || rejection.kind === 'lacks-volume'
     ? undefined
     : configurationCause('invalid-manifest', {
@@ -96,7 +97,7 @@ function checkSyntax({ path, problem, rejection }: Manifest): Cause | undefined 
 }
 
 /** A copy that the kubelet rejects does no harm. */
-function findCopies(own: Manifest, files: readonly Manifest[]): Cause | undefined {
+function findCopies(own: Manifest, files: readonly Manifest[]): Correction | undefined {
   const copies = files
     .filter((file) => own.id !== undefined && file.id === own.id && isValid(file) && file.text !== own.text)
     .map(({ path }) => path);
@@ -146,7 +147,7 @@ export async function checkNamedFiles(member: Member): Promise<Results> {
   ];
 }
 
-async function findMissingVolumes(member: Member, launch: Launch): Promise<readonly Cause[]> {
+async function findMissingVolumes(member: Member, launch: Launch): Promise<readonly Correction[]> {
   const required = (launch.mounts ?? []).flatMap(({ outside, mustExist }) => (mustExist && outside) || []);
   const stats = await Promise.all(required.map((path) => statOnHost(member, path)));
   return required
@@ -155,12 +156,12 @@ async function findMissingVolumes(member: Member, launch: Launch): Promise<reado
 }
 
 /** Other units write the files in `/run` while the host boots. */
-const findMissingEnvironment = (launch: Launch): readonly Cause[] =>
+const findMissingEnvironment = (launch: Launch): readonly Correction[] =>
   launch.missingFiles
     .filter((path) => !path.startsWith('/run/'))
     .map((path) => reportMissingFile('its environment file', path, launch));
 
-const reportMissingFile = (what: string, path: string, { files }: Launch): Cause =>
+const reportMissingFile = (what: string, path: string, { files }: Launch): Correction =>
   configurationCause('missing-file', {
     title: `${what} does not exist`,
     evidence: `${files[0]} names ${path}`,

@@ -3,8 +3,9 @@
 import type { Argument } from '../../../../../../node-core/shared/go-flags.js';
 import { formatList } from '../../../../../base/text/format-list.js';
 import { type FlagProblem, findFlagProblem } from '../../../../../etcd/distributions/etcd-flags.js';
+import type { Correction } from '../../../../etcd/start/cause.js';
 import type { Member } from '../member.js';
-import { type Cause, configurationCause, type Result, type Results } from '../result.js';
+import { configurationCause, type Result, type Results } from '../result.js';
 import { locateWord } from '../sources.js';
 import { type CommandLine, isInEveryVersion, parseCommandLine } from './command-line.js';
 import { listEditCommands } from './edit-commands.js';
@@ -77,7 +78,7 @@ function describeCorrection(flag: Argument, { kind, replacement }: FlagProblem):
   return `${kind === 'unknown' ? 'correct or remove' : 'remove'} ${spell(flag)}`;
 }
 
-function checkSyntax(member: Member, { flags, hasOperand }: CommandLine): Cause | undefined {
+function checkSyntax(member: Member, { flags, hasOperand }: CommandLine): Correction | undefined {
   const last = flags.at(-1);
   if (hasOperand) {
     return configurationCause('invalid-flag', {

@@ -1,8 +1,9 @@
 /** Finds settings that are valid alone, and that etcd refuses together. */
 
 import { findFlagProblem } from '../../../../../etcd/distributions/etcd-flags.js';
+import type { Correction } from '../../../../etcd/start/cause.js';
 import { isEnabled, type Member } from '../member.js';
-import { type Cause, configurationCause, type Results } from '../result.js';
+import { configurationCause, type Results } from '../result.js';
 import { describeSetting, locateWord, variableName } from '../sources.js';
 import { type FlagUrl, formatAddress, isSameSocket, listListeners } from '../urls.js';
 import { isKnownFlag, parseCommandLine } from './command-line.js';
@@ -21,16 +22,21 @@ export async function checkConflicts(member: Member): Promise<Results> {
   ];
 }
 
-function reportConflict({ sources }: Member, flags: readonly string[], title: string, next: string): Cause {
+function reportConflict(
+  { sources }: Member,
+  flags: readonly string[],
+  title: string,
+  next: string,
+): Correction {
   const evidence = [...new Set(flags)].map((flag) => describeSetting(sources, flag)).join('; ');
   return configurationCause('conflicting-flags', { title, evidence, next });
 }
 
 /** etcd also refuses an empty variable, and a variable with the flag's own value. */
-async function findShadowedVariables(member: Member): Promise<readonly Cause[]> {
+async function findShadowedVariables(member: Member): Promise<readonly Correction[]> {
   const { launch, sources } = member;
   const flags = sources.configFile === undefined ? parseCommandLine(launch?.args ?? []).flags : [];
-  const causes: Cause[] = [];
+  const causes: Correction[] = [];
   for (const name of new Set(flags.map((flag) => flag.name))) {
     const variable = variableName(name);
     if (launch?.variables.has(variable) && (await isKnownFlag(member, name))) {
@@ -47,7 +53,7 @@ async function findShadowedVariables(member: Member): Promise<readonly Cause[]> 
 }
 
 /** etcd 3.6 has both the experimental flags and their successors, and refuses both together. */
-async function findFlagsWithSuccessor(member: Member): Promise<readonly Cause[]> {
+async function findFlagsWithSuccessor(member: Member): Promise<readonly Correction[]> {
   const { settings, sources } = member;
   const causes = [...settings.keys()].flatMap((flag) => {
     const replacement = flag.startsWith('experimental-')
@@ -69,7 +75,7 @@ async function findFlagsWithSuccessor(member: Member): Promise<readonly Cause[]>
 
 const electionMaxMs = 50_000;
 
-function checkTimeouts(member: Member): Cause | undefined {
+function checkTimeouts(member: Member): Correction | undefined {
   const read = (flag: string, fallback: number): number => {
     const text = member.settings.get(flag) ?? (member.isComplete ? String(fallback) : '');
     return /^(?:0|[1-9]\d*)$/u.test(text) ? Number(text) : Number.NaN;
@@ -86,7 +92,7 @@ function checkTimeouts(member: Member): Cause | undefined {
 }
 
 /** etcd checks this also when the member has data. */
-function checkBootstrapMethods(member: Member): Cause | undefined {
+function checkBootstrapMethods(member: Member): Correction | undefined {
   const methods = ['initial-cluster', 'discovery-srv'];
   return methods.every((flag) => member.settings.get(flag))
     ? reportConflict(
@@ -98,7 +104,7 @@ function checkBootstrapMethods(member: Member): Cause | undefined {
     : undefined;
 }
 
-function checkAdvertisedUrls(member: Member): Cause | undefined {
+function checkAdvertisedUrls(member: Member): Correction | undefined {
   const { settings, sources, isComplete } = member;
   const isMissing = settings.has('listen-client-urls') && !settings.has('advertise-client-urls');
   const mayBeProxy = settings.has('proxy') || settings.has('discovery');
@@ -112,7 +118,7 @@ function checkAdvertisedUrls(member: Member): Cause | undefined {
     : undefined;
 }
 
-function findOverlappingListeners(member: Member): Cause | undefined {
+function findOverlappingListeners(member: Member): Correction | undefined {
   const listeners = isEnabled(member, 'socket-reuse-port') ? [] : listListeners(member);
   // etcd binds an address only once if one flag repeats it, and serves clients with and without TLS on it.
   const isRepeated = (one: FlagUrl, other: FlagUrl) => one.flag === other.flag && one.host === other.host;

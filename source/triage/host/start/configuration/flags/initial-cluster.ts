@@ -1,6 +1,7 @@
 import { isIP } from 'node:net';
+import type { Correction } from '../../../../etcd/start/cause.js';
 import type { Member } from '../member.js';
-import { type Cause, configurationCause } from '../result.js';
+import { configurationCause } from '../result.js';
 import { describeSetting } from '../sources.js';
 import { type FlagUrl, formatUrl, isValidUrl, parseUrls } from '../urls.js';
 
@@ -9,7 +10,7 @@ const advertiseFlag = 'initial-advertise-peer-urls';
 const defaultPeerUrl = 'http://localhost:2380';
 
 /** etcd reads `--initial-cluster` only at the first start of a member, when it has no WAL. */
-export function checkInitialCluster(member: Member): Cause | undefined {
+export function checkInitialCluster(member: Member): Correction | undefined {
   const { settings, sources, hasWal, isComplete } = member;
   const text = settings.get(flag);
   const usesDiscovery = ['discovery', 'discovery-srv', 'discovery-endpoints'].some((name) =>

@@ -8,10 +8,11 @@ import { readKernelFile } from '../../../../../host/kernel-files.js';
 import { readManifests } from '../../../../../host/manifests/directory.js';
 import { selectRunning } from '../../../../../host/manifests/manifest.js';
 import { findProgram } from '../../../../../host/manifests/pod.js';
+import type { Correction } from '../../../../etcd/start/cause.js';
 import { identifyFile, listPlacesNextTo, readDataDirectories } from '../../../older-data.js';
 import { findVolume } from '../files/host-paths.js';
 import type { Member } from '../member.js';
-import { type Cause, hostCause, type Result } from '../result.js';
+import { hostCause, type Result } from '../result.js';
 import { findDatabaseHolder, isMemberProcess } from './holders.js';
 import { findListeningProcess } from './own-process.js';
 import { listDescriptors } from './processes.js';
@@ -53,7 +54,7 @@ export async function checkOpenFiles(member: Member): Promise<Result | undefined
 }
 
 /** No directory was replaced if the kubelet runs a copy of the manifest that names the open database. */
-async function findShadow({ host, etcd }: Member, openId: string): Promise<Cause | undefined> {
+async function findShadow({ host, etcd }: Member, openId: string): Promise<Correction | undefined> {
   const { installation, dataDirectory } = etcd;
   const manifests = 'manifest' in installation ? await readManifests(host) : [];
   const own = manifests.find(({ path }) => 'manifest' in installation && path === installation.manifest);
@@ -102,7 +103,7 @@ async function locateData(
   return (await readDataDirectories(host, places)).find(({ fileId }) => fileId === openId)?.path;
 }
 
-const reportDeleted = (pid: number, deleted: string): Cause =>
+const reportDeleted = (pid: number, deleted: string): Correction =>
   hostCause('missing-file', {
     title: 'its data files were deleted while it runs',
     evidence: `process ${pid} has ${deleted} open`,
@@ -113,7 +114,11 @@ const reportDeleted = (pid: number, deleted: string): Cause =>
     commands,
   });
 
-function reportReplaced({ etcd: { dataDirectory } }: Member, pid: number, live: string | undefined): Cause {
+function reportReplaced(
+  { etcd: { dataDirectory } }: Member,
+  pid: number,
+  live: string | undefined,
+): Correction {
   const where =
     live ?? `a directory that was moved away, or that a later mount at or above ${dataDirectory} hides`;
   const back =
