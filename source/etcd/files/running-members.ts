@@ -23,16 +23,23 @@ const databasePattern = /\/db$|\/member\/backend\/[^/]+$/u;
 /** Descriptors are reused, so the WAL's descriptors may be anywhere among the connections of a busy server. */
 const descriptorsMax = 20_000;
 
-/**
- * Leaves out members whose disk hangs, because a read of their files would never end.
- * @param proc the mount point of the host's `/proc`
- */
-export async function findRunningMembers(proc: string): Promise<readonly MemberDirectories[]> {
+interface RunningMembers {
+  readonly members: readonly MemberDirectories[];
+  /** False if a member is left out because its disk hangs: a read of its files would never end. */
+  readonly isComplete: boolean;
+}
+
+/** @param proc the mount point of the host's `/proc` */
+export async function findRunningMembers(proc: string): Promise<RunningMembers> {
   const pids = (await readdir(proc).catch(() => [])).filter((name) => /^\d+$/u.test(name));
   const found = await Promise.all(pids.map((pid) => inspectProcess(join(proc, pid)).catch(() => undefined)));
-  const members = found.filter((member) => member !== undefined);
+  const running = found.filter((member) => member !== undefined);
   const { isDiskHung } = await import('../../host/disk-probe.js');
-  return filterAsync(members, async ({ database, wal }) => !(await isDiskHung(database ?? wal, wal)));
+  const members = await filterAsync(
+    running,
+    async ({ database, wal }) => !(await isDiskHung(database ?? wal, wal)),
+  );
+  return { members, isComplete: members.length === running.length };
 }
 
 async function inspectProcess(directory: string): Promise<MemberDirectories | undefined> {

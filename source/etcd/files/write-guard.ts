@@ -180,7 +180,7 @@ async function findHostMembers(...realPaths: readonly string[]): Promise<readonl
   const procs = new Set(['/proc', await host.actualPath('/proc')]);
   const [configured, ...running] = await Promise.all([
     unlessHanging(findConfigured(host)),
-    ...[...procs].map((proc) => unlessHanging(findRunningMembers(proc))),
+    ...[...procs].map((proc) => unlessHanging(findRunningMembers(proc).then(({ members }) => members))),
   ]);
   const enclosing = [...new Set(realPaths.flatMap(listAncestors))]
     .map((directory) => locateMemberFiles(directory))

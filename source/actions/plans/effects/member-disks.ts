@@ -39,7 +39,7 @@ export async function locateMemberDisks(
   const files = machineHostFiles('/');
   const found = await observe('the search for running members', findRunningMembers('/proc'));
   const running = await Promise.all(
-    (findValue(found) ?? []).map(async ({ database, wal }) => {
+    (findValue(found)?.members ?? []).map(async ({ database, wal }) => {
       const directories = { dataDirectory: database ?? dirname(wal), walDirectory: wal };
       return { directories, ids: await readIds(files, directories) };
     }),

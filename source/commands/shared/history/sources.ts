@@ -117,8 +117,10 @@ function findHostLogs(
   member: Promise<HostEtcd | undefined>,
   waitMs: number,
 ): Promise<(readonly string[] | undefined)[]> {
-  const findRunning = async () =>
-    (await findRunningMembers(await host.actualPath('/proc'))).map(({ wal }) => wal);
+  const findRunning = async () => {
+    const { members, isComplete } = await findRunningMembers(await host.actualPath('/proc'));
+    return isComplete ? members.map(({ wal }) => wal) : undefined;
+  };
   const findConfigured = async () => {
     const etcd = await member;
     const paths = etcd === undefined ? [] : await listConfiguredLogs(host, etcd);
