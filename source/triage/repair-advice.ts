@@ -68,11 +68,12 @@ export function listRepairItems(advice: RepairAdvice): readonly AdviceItem[] {
   }));
   if (canBeTyped) {
     // The way around a broken endpoint is still needed if the steps fail.
-    const detour = advice.finding.link === 'endpoint' ? advice.finding.commands?.slice(-1) : undefined;
+    const { link, commands = [] } = advice.finding;
+    const detour = link === 'endpoint' ? commands.filter(({ words }) => words.includes('--server')) : [];
     return [
       ...numbered,
       { label: '→', text: 'Or run these steps with one command: etcdscope repair', commands: [] },
-      ...(detour ? [{ label: '→', text: 'Until then, this gets in', commands: detour }] : []),
+      ...(detour.length > 0 ? [{ label: '→', text: 'Until then, this gets in', commands: detour }] : []),
     ];
   }
   const shown = steps.length > listedMax ? numbered.slice(0, listedMax - 1) : numbered;
