@@ -12,8 +12,8 @@ import { isThisMachine } from '../../host/programs.js';
 import { parseYaml } from '../../host/yaml/read-yaml.js';
 import { restoreText } from '../../host/yaml/restore-text.js';
 import { findYamlValue, type YamlValue } from '../../host/yaml/yaml-value.js';
+import { hasAddress } from '../host/host-addresses.js';
 import { readStoredCluster } from '../host/stored-cluster.js';
-import { isLocal } from '../kubernetes/host/local-address.js';
 import { describeProgram, type ManifestProgram } from '../kubernetes/host/manifest.js';
 import type { Comparison, PodFile } from './context.js';
 import type { FinishedChange, ManifestChange } from './evidence.js';
@@ -60,7 +60,7 @@ async function hasLostAddress({ host }: Comparison, { settings }: ManifestProgra
   const url = settings.get('listen-peer-urls')?.split(',')[0] ?? '';
   const address = settings.get('advertise-address') ?? /^\w+:\/\/\[?(.*?)\]?:\d+$/u.exec(url)?.[1] ?? '';
   const isBound = isIP(address) !== 0 && !['0.0.0.0', '::'].includes(address);
-  return isBound && (await isThisMachine(host)) && !isLocal(address);
+  return isBound && (await isThisMachine(host)) && !(await hasAddress(address));
 }
 
 const findMinor = (image = ''): string | undefined =>

@@ -1,9 +1,9 @@
 import { isIP } from 'node:net';
 import { HostReader } from '../../../../host/host-reader.js';
 import { isThisMachine } from '../../../../host/programs.js';
+import { hasAddress } from '../../../host/host-addresses.js';
 import type { HostApiServer } from '../../evidence.js';
 import type { LivePorts } from '../../live-ports.js';
-import { isLocal } from '../local-address.js';
 import { findLine } from '../manifest-files.js';
 import type { Observation } from '../observation.js';
 import type { ReadHost } from '../read-host.js';
@@ -37,10 +37,9 @@ export async function examineApiServer(
   const etcdServers = urls &&
     pod && { urls, path: pod.path, line: findLine(await reader.readOrEmpty(pod.path), '--etcd-servers') };
   const address = apiServer?.settings.get('advertise-address');
-  const lostAddress = address && !isLocal(address) ? address : undefined;
+  const lostAddress = address && isIP(address) !== 0 && !(await hasAddress(address)) ? address : undefined;
   const move =
     lostAddress !== undefined &&
-    isIP(lostAddress) !== 0 &&
     (await (await import('../../../host/moves/judge-move.js')).findMove(files, undefined, lostAddress));
   return {
     readiness,
