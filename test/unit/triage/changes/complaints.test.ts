@@ -1,4 +1,4 @@
-/** The messages are from a real kubelet 1.34. */
+/** The messages are from real kubelets: 1.34, unless a test names another version. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -28,4 +28,16 @@ test('a complaint counts for its own pod and the present manifest, and keeps its
     `ErrImagePull: failed to pull and unpack image ${image}: …: lookup registry.k8s.io: no such host`,
   );
   assert.deepEqual([find(complaint('etcd')), find(complaint('kube-scheduler'), 0)], [undefined, undefined]);
+});
+
+test('a complaint of kubelet 1.17 names its pod in another form', () => {
+  const complaint = (program: string) => {
+    const pod = `${program}-m1_kube-system(8fa66b6a445a2fb8326b524251d82541)`;
+    return `Error syncing pod 8fa66b6a445a2fb8326b524251d82541 ("${pod}"), skipping: failed to "CreatePodSandbox" for "${pod}" with CreatePodSandboxError: "GeneratePodSandboxConfig for pod \\"${pod}\\" failed: open /run/systemd/resolve/resolv.conf: no such file or directory"`;
+  };
+  assert.match(
+    find(complaint('kube-scheduler')) ?? '',
+    /^CreatePodSandboxError: .*open \/run\/systemd\/resolve\/resolv\.conf: no such file or directory$/u,
+  );
+  assert.equal(find(complaint('kube-apiserver')), undefined);
 });

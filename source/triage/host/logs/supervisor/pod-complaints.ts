@@ -13,7 +13,15 @@ import type { Situation } from './situation.js';
 /** The kubelet repeats a complaint about a pod at least every five minutes, and one about the runtime every few seconds. */
 const agesMaxMs = { pod: 10 * minuteMs, runtime: minuteMs / 2 };
 
-const podName = /pod="(?:kube-system|openshift-etcd)\/etcd-(?!manager-events|guard)|Container etcd /u;
+/** Returns the name of the control plane's pod that a line is about. Kubelets before 1.21 write `NAME_NAMESPACE(UID)`. */
+const findPodName = (message: string): string =>
+  /pod="(?:kube-system|openshift-etcd)\/([^"]+)|"([^"\s]+)_(?:kube-system|openshift-etcd)\(/u
+    .exec(message)
+    ?.slice(1)
+    .find(Boolean) ?? '';
+
+const isAboutEtcd = (message: string): boolean =>
+  /^etcd-(?!manager-events|guard)/u.test(findPodName(message)) || message.includes('Container etcd ');
 
 /** cp and some editors empty a file before they write it, and the kubelet's watch may read it just then. */
 const isAboutFile = (message: string, manifest: string): boolean =>
@@ -38,7 +46,7 @@ export async function findPodComplaint(
     if (id === 'runtime-down') {
       return nowMs - atMs < agesMaxMs.runtime;
     }
-    const isOfPod = id === 'invalid-manifest' ? isAboutFile(message, manifest) : podName.test(message);
+    const isOfPod = id === 'invalid-manifest' ? isAboutFile(message, manifest) : isAboutEtcd(message);
     return atMs >= sinceMs && isOfPod && fitsRuns(id, atMs, runs);
   };
   for (const [id, known] of Object.entries({
@@ -87,7 +95,7 @@ export function findStartComplaint(
   const entry = entries.findLast(
     ({ message, atMs = 0 }) =>
       atMs >= sinceMs &&
-      (message.includes(`pod="kube-system/${program}-`)
+      (findPodName(message).startsWith(`${program}-`)
         ? matchesMessage(image, message) || matchesMessage(notCreated, message)
         : isAboutFile(message, manifest) && matchesMessage(invalid, message)),
   );
@@ -100,7 +108,7 @@ const shortMax = 160;
 function shorten(entry: Entry): Entry {
   const text = entry.message
     .replaceAll(/\\*"/gu, '')
-    .replace(/^Error syncing pod, skipping: failed to \w+ for \S+ with /u, '')
+    .replace(/^Error syncing pod(?: \S+ \S+)?, skipping: failed to \w+ for \S+ with /u, '')
     .replaceAll(/rpc error: code = \w+ desc = /gu, '')
     .replaceAll(/ pod(?:UID)?=\S+/gu, '');
   // A lack of resources ends with a list such as `[(res: cpu, q: 900)]`.

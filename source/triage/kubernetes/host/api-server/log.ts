@@ -28,7 +28,7 @@ const messages: readonly (readonly [LogCause, RegExp])[] = [
     /createTransport failed.*(?:connection refused|no route to host|i\/o timeout|no such host)|error creating storage factory|Unable to create storage backend/u,
   ],
   ['file', /no such file or directory|is a directory|permission denied/u],
-  ['list', /^cacher \([^)]+\): unexpected ListAndWatch error/u],
+  ['list', /^(?:cacher \([^)]+\): )?unexpected ListAndWatch error/u],
 ];
 
 const classify = ({ message }: Entry): LogCause | undefined =>
@@ -74,12 +74,15 @@ function findComplaint(entries: readonly Entry[], nowMs: number): LoggedFault | 
   return entry && describe(entry);
 }
 
+/** Older API servers, such as 1.17, name the resource by its directory. */
+const failedList =
+  /^cacher \(([\w.*-]{1,300})\): unexpected ListAndWatch error: failed to list|^unexpected ListAndWatch error: storage\/cacher\.go:\/([\w./-]{1,300}): Failed to list/u;
+
 /** The cache of a resource retries each second. A single failure is normal, such as after a compaction. */
 function findFailingLists(entries: readonly Entry[], nowMs: number): ApiServerLog['failingLists'] {
   const byResource = Map.groupBy(
     entries.filter(({ atMs = 0 }) => Math.abs(nowMs - atMs) < 6_000),
-    ({ message }) =>
-      /^cacher \(([\w.*-]{1,300})\): unexpected ListAndWatch error: failed to list/u.exec(message)?.[1],
+    ({ message }) => failedList.exec(message)?.slice(1).find(Boolean),
   );
   return [...byResource].flatMap(([resource, failures]) => {
     const last = failures.at(-1);
