@@ -187,6 +187,8 @@ export interface HostApiServer {
   readonly etcdServers?:
     | { readonly urls: readonly string[]; readonly path: string; readonly line: number | undefined }
     | undefined;
+  /** Its `--etcd-servers-overrides`. */
+  readonly otherEtcds?: readonly { readonly resource: string; readonly endpoints: readonly string[] }[];
   /** Undefined when it is no static pod. */
   readonly log: ApiServerLog | undefined;
   /** A socket that it does not find, and that no mount of its manifest covers. Safe text. */

@@ -95,7 +95,7 @@ export async function findRegistryPlaces(host: HostFiles): Promise<RegistryPlace
  * Parses `--etcd-servers-overrides`: `/events#https://127.0.0.1:4002;https://…`, with commas between
  * resources.
  */
-function parseOverrides(text: string): RegistryPlaces['elsewhere'] {
+export function parseOverrides(text: string): RegistryPlaces['elsewhere'] {
   return text.split(',').flatMap((override) => {
     const [resource = '', servers = ''] = override.split('#');
     const endpoints = splitUrls(servers.replaceAll(';', ','));

@@ -49,3 +49,15 @@ export function findWrongEtcdServers({
     isPeerPort: listPorts(flag.urls).every((port) => peerPorts.includes(port)),
   };
 }
+
+/** Finds the etcd of `--etcd-servers-overrides` that a line of the API server's log names. Both fields are safe text. */
+export function findOtherEtcd({ hostApiServer: server }: KubernetesEvidence, line: string) {
+  const named: readonly string[] = line.match(/[\w.:[\]-]+:\d+/gu) ?? [];
+  const removeScheme = (url: string): string => url.replace(/^\w+:\/\/|\/$/gu, '');
+  const main = server?.etcdServers?.urls.map(removeScheme) ?? [];
+  return server?.otherEtcds
+    ?.flatMap(({ resource, endpoints }) =>
+      endpoints.map((url) => ({ resource: safeText(resource), address: safeText(removeScheme(url)) })),
+    )
+    .find(({ address }) => named.includes(address) && !main.includes(address));
+}

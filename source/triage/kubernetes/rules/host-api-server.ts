@@ -17,7 +17,7 @@ import { showKubelet, showProgram } from '../host-commands.js';
 import { describeRepeatedError, describeRestarts } from '../host-state.js';
 import { findOutage } from './endpoint.js';
 import { isEtcdOut } from './etcd.js';
-import { findWrongEtcdServers } from './etcd-servers.js';
+import { findOtherEtcd, findWrongEtcdServers } from './etcd-servers.js';
 import { judgeValues } from './storage/damage.js';
 import { judgeEncryption } from './storage/encryption.js';
 import { listLiveKinds } from './storage/kinds.js';
@@ -210,6 +210,15 @@ const buildTitles = (problem: string): { readonly title: string; readonly shortT
 function selectRemedy(cause: LogCause, fault: LoggedFault | undefined, evidence: KubernetesEvidence): Remedy {
   const remedy = remedies[cause];
   const { hostApiServer: server } = evidence;
+  const other = cause === 'etcd-unreachable' ? findOtherEtcd(evidence, fault?.line ?? '') : undefined;
+  if (other !== undefined) {
+    return {
+      code: remedy.code,
+      cause: `cannot reach the etcd for ${other.resource}`,
+      next: `start the etcd at ${other.address}, or correct --etcd-servers-overrides`,
+      pattern: '--etcd-',
+    };
+  }
   if (server === undefined || (cause !== 'decryption' && cause !== 'kms')) {
     return remedy;
   }

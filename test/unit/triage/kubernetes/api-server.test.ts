@@ -257,6 +257,30 @@ test('a reference to the wrong namespace or port is corrected, and nothing is de
   assert.match(joinSteps(gone?.next), /deletes all of its objects and runs their finalizers/u);
 });
 
+test('a ready API server 1.17 that cannot decrypt is not healthy', async () => {
+  const line =
+    'E1121 10:41:57.000000 1 cacher.go:365] unexpected ListAndWatch error: storage/cacher.go:/secrets: Failed to list *core.Secret: unable to transform key "/registry/secrets/default/a": output array was not large enough for encryption';
+  const [found] = await problemsOf(withLog({ kind: 'ready' }, line, line, line), nowMs - 9_000);
+  assert.equal(found?.title, 'the API server of this host cannot list secrets');
+});
+
+test('the etcd for events is named if the API server cannot reach it', async () => {
+  const judge = async (port: number) => {
+    const flags = `--etcd-servers=https://127.0.0.1:2379, "--etcd-servers-overrides=/events#https://127.0.0.1:${port}"`;
+    const files = {
+      ...masterWith({ [apiManifest]: manifest('kube-apiserver', flags) }),
+      ...apiServerLog(unconnected, gaveUp),
+    };
+    const found = await problemsOf(kubernetesWith([], { readiness: refused, files }));
+    return joinSteps(found.find(({ code }) => code === 'api-server-etcd-unreachable')?.next);
+  };
+  assert.match(
+    await judge(2399),
+    /start the etcd at 127\.0\.0\.1:2399, or correct --etcd-servers-overrides/u,
+  );
+  assert.match(await judge(239), /compare --etcd-servers/u);
+});
+
 test('each kind that cannot be listed is named once', async () => {
   const lines = ['a', 'b', 'c'].map(
     (kind) =>

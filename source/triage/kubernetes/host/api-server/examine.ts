@@ -1,4 +1,5 @@
 import { isIP } from 'node:net';
+import { parseOverrides } from '../../../../etcd/connect/discovery/api-server.js';
 import { HostReader } from '../../../../host/host-reader.js';
 import { isThisMachine } from '../../../../host/programs.js';
 import { hasAddress } from '../../../host/host-addresses.js';
@@ -45,6 +46,7 @@ export async function examineApiServer(
     readiness,
     log,
     etcdServers,
+    otherEtcds: parseOverrides(apiServer?.settings.get('etcd-servers-overrides') ?? ''),
     unmountedSocket,
     address,
     lostAddress,
