@@ -42,7 +42,13 @@ export async function examineEndpoint(
     return { server, state: 'own', detail: '' };
   }
   if (users.some(({ outcome }) => outcome === 'works')) {
-    return { server, state: 'works', detail: '' };
+    return users.some(({ outcome }) => outcome === 'unreachable')
+      ? {
+          server,
+          state: 'unknown',
+          detail: 'only some requests get through, so one server behind it may fail',
+        }
+      : { server, state: 'works', detail: '' };
   }
   const host = await readKubernetesHost(files);
   const access = host && (await readApiAccess(new HostReader(files), host.evidence.kind, host.apiServer));

@@ -116,6 +116,18 @@ test('the endpoint is proven by a ready server of this cluster, and left out if 
   }
 });
 
+test('an endpoint through which only some requests get is not proven', async () => {
+  const evidence = await lookAtMaster(admin(balanced.url, 'works'));
+  const failed = admin(balanced.url, 'unreachable', 'ERR_TLS_CERT_ALTNAME_INVALID');
+  const mixed = {
+    ...evidence,
+    kubeconfigs: [...evidence.kubeconfigs, { ...failed, user: 'kubelet' as const }],
+  };
+  const ports = { timeoutMs: 60_000, signal: new AbortController().signal };
+  const endpoint = await examineEndpoint(balanced.url, mixed, hostWith(files), ports);
+  assert.equal(judge({ ...mixed, endpoint }).state, 'unchecked');
+});
+
 test('kubectl gets a name that the certificate has, and no server that is not ready', async () => {
   const cutOff = admin(closed.url, 'unreachable', 'ECONNREFUSED');
   assert.match((await examine(cutOff, unnamed.port)).commands.join(), / --tls-server-name kubernetes /u);
