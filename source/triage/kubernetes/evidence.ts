@@ -187,8 +187,12 @@ export interface HostApiServer {
   readonly etcdServers?:
     | { readonly urls: readonly string[]; readonly path: string; readonly line: number | undefined }
     | undefined;
-  /** Its `--etcd-servers-overrides`. */
-  readonly otherEtcds?: readonly { readonly resource: string; readonly endpoints: readonly string[] }[];
+  /** Its `--etcd-servers-overrides`. `failure` is set if no endpoint accepts a connection. */
+  readonly otherEtcds?: readonly {
+    readonly resource: string;
+    readonly endpoints: readonly string[];
+    readonly failure: string | undefined;
+  }[];
   /** Undefined when it is no static pod. */
   readonly log: ApiServerLog | undefined;
   /** A socket that it does not find, and that no mount of its manifest covers. Safe text. */

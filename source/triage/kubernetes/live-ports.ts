@@ -1,5 +1,6 @@
 import { scaleTimeout } from '../../host/probe-budget.js';
 import type { ClusterEvidence } from '../etcd/evidence.js';
+import { connectPort } from '../host/connect-port.js';
 import { probeReadiness } from './host/api-server/readiness.js';
 import type { Environment } from './host/caller.js';
 import type { Observation } from './host/observation.js';
@@ -9,6 +10,7 @@ import { observeHost } from './host/observe-host.js';
 export interface LivePorts extends Pick<Observation, 'timeoutMs' | 'environment'> {
   readonly etcd: ClusterEvidence | undefined;
   readonly probeReadiness: typeof probeReadiness;
+  readonly connectPort: typeof connectPort;
   readonly observeHost: typeof observeHost;
 }
 
@@ -16,5 +18,12 @@ export interface LivePorts extends Pick<Observation, 'timeoutMs' | 'environment'
 const probeTimeoutMs = 3_000;
 
 export function createLivePorts(etcd: ClusterEvidence, environment: Environment): LivePorts {
-  return { etcd, probeReadiness, observeHost, timeoutMs: scaleTimeout(probeTimeoutMs), environment };
+  return {
+    etcd,
+    probeReadiness,
+    connectPort,
+    observeHost,
+    timeoutMs: scaleTimeout(probeTimeoutMs),
+    environment,
+  };
 }

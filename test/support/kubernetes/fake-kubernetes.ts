@@ -156,6 +156,7 @@ export async function lookAtFake(
     live: (etcd ?? readiness) && {
       etcd,
       probeReadiness: async () => readiness ?? { kind: 'ready' },
+      connectPort: async () => 'ECONNREFUSED',
       timeoutMs: 6_000,
       environment: {},
       observeHost: async () => ({}),

@@ -9,6 +9,7 @@ import { describeLastLogLine, showProgram } from '../host-commands.js';
 import { hasJustStarted, leaseTakeoverMs } from '../host-state.js';
 import { findOutage, judgeEndpoint } from './endpoint.js';
 import { isEtcdOut } from './etcd.js';
+import { judgeOtherEtcds } from './etcd-servers.js';
 import {
   hostApiServerCodes,
   isHostApiServerDown,
@@ -40,7 +41,13 @@ function judgeApiServer(evidence: KubernetesEvidence): readonly KubernetesVerdic
   const own = [...judgeHostApiServer(evidence), ...judgeAccess(evidence)];
   const all = [...judgeEndpoint(evidence), ...judgeLeases(evidence)];
   return own.length === 0
-    ? [...all, ...reportUnasked(evidence), ...judgeKubeletAccess(evidence), ...judgeFailingLists(evidence)]
+    ? [
+        ...all,
+        ...reportUnasked(evidence),
+        ...judgeKubeletAccess(evidence),
+        ...judgeOtherEtcds(evidence),
+        ...judgeFailingLists(evidence),
+      ]
     : [...own, ...all.filter(({ severity }) => severity !== 'ok')];
 }
 

@@ -6,7 +6,7 @@ import { findHostEtcd, listListenedUrls, mayLeadTo, plainUrl } from '../../etcd/
 import { findRespondingMembers } from '../../etcd/responding-members.js';
 import type { Verdict } from '../../finding.js';
 import type { KubernetesEvidence } from '../evidence.js';
-import { formatNames } from '../finding.js';
+import { formatNames, type KubernetesVerdict } from '../finding.js';
 
 export interface WrongEtcdServers extends Pick<Verdict, 'evidence' | 'next'> {
   /** Another port may belong to a proxy, but a peer port never serves an API server. */
@@ -60,4 +60,20 @@ export function findOtherEtcd({ hostApiServer: server }: KubernetesEvidence, lin
       endpoints.map((url) => ({ resource: safeText(resource), address: safeText(removeScheme(url)) })),
     )
     .find(({ address }) => named.includes(address) && !main.includes(address));
+}
+
+/** An API server that was started before the other etcd went down is still ready. */
+export function judgeOtherEtcds({
+  hostApiServer: server,
+}: KubernetesEvidence): readonly KubernetesVerdict<'api-server-etcd-unreachable'>[] {
+  const down = server?.otherEtcds?.filter(({ failure }) => failure !== undefined) ?? [];
+  return down.map(({ resource, endpoints, failure }) => ({
+    code: 'api-server-etcd-unreachable',
+    severity: 'warning',
+    subject: safeText(resource),
+    title: safeText(`the etcd for ${resource} does not respond`),
+    why: safeText(`requests for ${resource} hang, and the API server cannot start again without that etcd`),
+    evidence: safeText(`a connection to ${formatNames(endpoints.map(plainUrl))} fails with ${failure}`),
+    next: 'start that etcd, or correct --etcd-servers-overrides. Do not restart the API server before that',
+  }));
 }

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { StartCause } from '../../../../source/triage/etcd/start/cause.js';
 import { joinSteps } from '../../../../source/triage/finding.js';
 import type { Readiness } from '../../../../source/triage/kubernetes/evidence.js';
-import { worstKubernetesSeverity } from '../../../../source/triage/kubernetes/judge.js';
+import { judgeKubernetes, worstKubernetesSeverity } from '../../../../source/triage/kubernetes/judge.js';
 import { encryptValue, testKey } from '../../../support/kubernetes/encryption.js';
 import {
   apiServerLog,
@@ -18,7 +18,7 @@ import {
   stoppedKubernetes,
   webhookWithBundle,
 } from '../../../support/kubernetes/example-faults.js';
-import { type FakeKubernetes, judgeFake } from '../../../support/kubernetes/fake-kubernetes.js';
+import { type FakeKubernetes, judgeFake, lookAtFake } from '../../../support/kubernetes/fake-kubernetes.js';
 import {
   apiService,
   endpoints,
@@ -279,6 +279,18 @@ test('the etcd for events is named if the API server cannot reach it', async () 
     /start the etcd at 127\.0\.0\.1:2399, or correct --etcd-servers-overrides/u,
   );
   assert.match(await judge(239), /compare --etcd-servers/u);
+});
+
+test('a ready API server is not healthy while its etcd for events is down', async () => {
+  const { hostApiServer = assert.fail(), ...evidence } = await lookAtFake(withLog({ kind: 'ready' }), nowMs);
+  const listTitles = (failure: string | undefined) => {
+    const otherEtcds = [{ resource: 'events', endpoints: ['https://10.0.0.1:2381'], failure }];
+    return judgeKubernetes({ ...evidence, hostApiServer: { ...hostApiServer, otherEtcds } })
+      .filter(({ link }) => link === 'api-server')
+      .map(({ title }) => title);
+  };
+  assert.deepEqual(listTitles('ECONNREFUSED'), ['the etcd for events does not respond']);
+  assert.deepEqual(listTitles(undefined), []);
 });
 
 test('each kind that cannot be listed is named once', async () => {

@@ -1,5 +1,6 @@
 import { isIP } from 'node:net';
 import { parseOverrides } from '../../../../etcd/connect/discovery/api-server.js';
+import { parseEndpointUrl } from '../../../../etcd/connect/endpoint.js';
 import { HostReader } from '../../../../host/host-reader.js';
 import { isThisMachine } from '../../../../host/programs.js';
 import { hasAddress } from '../../../host/host-addresses.js';
@@ -14,7 +15,7 @@ import { findMissingSocket, readApiServerLog } from './log.js';
 /** Asks this host's API server whether it is ready, and reads its log. Undefined if this host has none. */
 export async function examineApiServer(
   { files, evidence, apiServer }: ReadHost,
-  ports: Observation & Pick<LivePorts, 'probeReadiness'>,
+  ports: Observation & Pick<LivePorts, 'probeReadiness' | 'connectPort'>,
 ): Promise<HostApiServer | undefined> {
   const { kind, isMaster, staticPods } = evidence;
   const pod = staticPods.find(({ program }) => program === 'kube-apiserver');
@@ -24,11 +25,19 @@ export async function examineApiServer(
   }
   const reader = new HostReader(files);
   const access = await readApiAccess(reader, kind, apiServer);
-  const [readiness, log] = await Promise.all([
+  const isLive = await isThisMachine(files);
+  const overrides = parseOverrides(apiServer?.settings.get('etcd-servers-overrides') ?? '');
+  const [readiness, log, otherEtcds] = await Promise.all([
     typeof access === 'string'
       ? ({ kind: 'unchecked', reason: access } as const)
-      : ports.probeReadiness(access, await isThisMachine(files), ports.signal, ports.timeoutMs),
+      : ports.probeReadiness(access, isLive, ports.signal, ports.timeoutMs),
     pod && readApiServerLog(files, pod.path, ports.nowMs),
+    Promise.all(
+      overrides.map(async (each) => ({
+        ...each,
+        failure: isLive ? await findFailure(each.endpoints, ports) : undefined,
+      })),
+    ),
   ]);
   const unmountedSocket = [
     (log?.fatal ?? log?.complaint)?.socket,
@@ -46,11 +55,22 @@ export async function examineApiServer(
     readiness,
     log,
     etcdServers,
-    otherEtcds: parseOverrides(apiServer?.settings.get('etcd-servers-overrides') ?? ''),
+    otherEtcds,
     unmountedSocket,
     address,
     lostAddress,
     ...(move && 'reason' in move && { moveObstacle: move }),
     hasAnonymousProbe: apiServer?.hasAnonymousProbe,
   };
+}
+
+/** `/readyz` of older API servers checks only the main etcd. Returns undefined if any of the endpoints accepts a connection. */
+async function findFailure(
+  endpoints: readonly string[],
+  { connectPort, timeoutMs }: Pick<LivePorts, 'connectPort' | 'timeoutMs'>,
+): Promise<string | undefined> {
+  const outcomes = await Promise.all(
+    endpoints.map(parseEndpointUrl).map((url) => (url === undefined ? 'open' : connectPort(url, timeoutMs))),
+  );
+  return outcomes.includes('open') ? undefined : outcomes[0];
 }
