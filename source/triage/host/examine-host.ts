@@ -31,7 +31,7 @@ export async function examineHost(
   ports: ExaminationPorts,
 ): Promise<HostEvidence> {
   const { etcd } = evidence.host;
-  const hungDisk = etcd && (await findHungDisk(host, etcd, needsData(evidence)));
+  const hungDisk = etcd && (await findHungDisk(host, etcd, needsData(evidence) || hasStalledRead(evidence)));
   if (etcd !== undefined && hungDisk !== undefined) {
     const stored = buildProbeFailure('timeout', `the disk of ${etcd.dataDirectory} does not respond`);
     const data = needsData(evidence) && { stored, isListening: await isListening(etcd, ports) };
@@ -43,6 +43,10 @@ export async function examineHost(
   const ofMember = etcd && (await examineMember(host, { ...evidence, host: proven }, etcd, ports));
   return { ...proven, ...ofMember, clock: await clock };
 }
+
+/** A member that cannot write still responds with its status, but applies nothing, so linearizable reads wait. */
+const hasStalledRead = ({ quorumRead, hasReadTimeout }: ClusterEvidence): boolean =>
+  hasReadTimeout === true || (!quorumRead.known && quorumRead.why.reason === 'timeout');
 
 async function examineMember(
   host: HostFiles,
