@@ -31,7 +31,9 @@ async function assertWrites(host: RealHost, expected: Readonly<Record<string, bo
 
 async function assertRefused(host: RealHost, option: string): Promise<void> {
   const { code, stdout, stderr } = await host.ssh('sudo etcdscope repair --yes');
-  assert.ok(code !== 0 && stdout.includes(`sudo etcdscope repair ${option}`), stdout + stderr);
+  // The path is printed where sudo does not search the program's directory.
+  const command = new RegExp(`sudo (?:/usr/local/bin/)?etcdscope repair ${option}`, 'u');
+  assert.ok(code !== 0 && command.test(stdout), stdout + stderr);
 }
 
 async function saveBetweenWrites(host: RealHost): Promise<void> {

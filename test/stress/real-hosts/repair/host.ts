@@ -6,8 +6,10 @@ import type { RealHost } from '../../../support/real-hosts/lab.js';
 import { reboot, waitForFinding } from '../../../support/real-hosts/repair.js';
 import { onMaster, type RepairCase } from './case.js';
 
+/** Lists each name once: kubeadm 1.17 adds its default names although they are given. */
 const readNames = (host: RealHost): Promise<string> =>
-  host.run('openssl x509 -noout -ext subjectAltName -in /etc/kubernetes/pki/apiserver.crt');
+  host.run(`openssl x509 -noout -ext subjectAltName -in /etc/kubernetes/pki/apiserver.crt |
+    tr , '\\n' | tr -d ' ' | sort -u | grep -E '^(DNS|IP)'`);
 
 const hashAuthorities = (host: RealHost): Promise<string> =>
   host.runAsRoot(`${defineFlag}
