@@ -67,7 +67,8 @@ export interface ShortWorkload extends ObjectName {
 export interface UnhealthyPod extends ObjectName {
   /** Its key in etcd, as a ByteString. */
   readonly key: string;
-  /** As `kubectl get pods` shows it, but `NotReady` in place of `Running`, and `Terminating` once it is deleted. */
+  /** As `kubectl get pods` shows it, with what is wrong if that is not in it: `Running, not ready`. */
   readonly status: string;
+  readonly severity: 'critical' | 'warning';
   readonly restarts: number;
 }

@@ -78,7 +78,7 @@ export function readNode(object: KubeMap, { name }: StoredObject): NodeEvidence 
 }
 
 /** `kubectl get` shows how the containers ended, but what is wrong with a deleted pod is that it is still there. */
-export function summarizeUnhealthyPod(object: KubeMap): Pick<PodEvidence, 'status' | 'restarts'> {
+function summarizeUnhealthyPod(object: KubeMap): Pick<PodEvidence, 'status' | 'restarts'> {
   const { status, restarts } = summarizePod(object);
   return { status: isBeingDeleted(object) ? 'Terminating' : status, restarts };
 }

@@ -1,11 +1,11 @@
 import { safeText } from '../../base/text/safe-text.js';
+import { isBeingDeleted } from '../../kubernetes/codec/deletion.js';
 import { mergeSelections, selectFields } from '../../kubernetes/codec/field-selection.js';
 import { type KubeMap, textAt } from '../../kubernetes/codec/tree.js';
 import type { StoredObject } from '../../kubernetes/objects/object-source.js';
-import { podHealthFields, podTable } from '../../kubernetes/objects/tables/pods.js';
+import { judgePod, podHealthFields, podTable, summarizePod } from '../../kubernetes/objects/tables/pods.js';
 import type { UnhealthyPod } from './check.js';
 import type { ReadObjects } from './evidence.js';
-import { summarizeUnhealthyPod } from './object-evidence.js';
 import { type ObjectReader, rangeOf } from './read-objects.js';
 
 /** About 100 MB at most. */
@@ -25,16 +25,19 @@ function readSuspect(object: KubeMap, { key, namespace, name }: StoredObject): r
   if (phaseOf(object) !== 'Succeeded' && podTable.isHealthy(object, Number.POSITIVE_INFINITY)) {
     return [];
   }
-  const { status, restarts } = summarizeUnhealthyPod(object);
+  const { status, restarts } = summarizePod(object);
+  const { severity } = judgePod(object);
+  const stuck = isBeingDeleted(object) && status !== 'Terminating' ? ', terminating' : '';
   const pod = {
     key,
     namespace: safeText(namespace),
     name: safeText(name),
-    status: status === 'Running' ? 'NotReady' : safeText(status),
+    status: `${safeText(status)}${status === 'Running' ? ', not ready' : stuck}`,
+    severity,
     restarts,
   };
   // A pod that failed permanently is only a record.
-  return [{ object, pod, rank: phaseOf(object) === 'Failed' ? 2 : /Err|BackOff|OOM/u.test(status) ? 0 : 1 }];
+  return [{ object, pod, rank: phaseOf(object) === 'Failed' ? 2 : severity === 'critical' ? 0 : 1 }];
 }
 
 const schedulingFields = [

@@ -56,7 +56,7 @@ test('a pod changes in a real API server, and its row follows, also when the ser
   assert.deepEqual(readRow(before), readRow(await api.kubectl(['get', 'pods'])));
 
   await api.kubectl(['patch', 'pod', name, '--subresource=status', '--type=merge', '-p', crashed]);
-  const after = await shell.see(/❯▲ .*0\/1 +CrashLoopBackOff +7 .*•/u);
+  const after = await shell.see(/❯✖ .*0\/1 +CrashLoopBackOff +7 .*•/u);
   assert.deepEqual(readRow(after), readRow(await api.kubectl(['get', 'pods'])));
 
   await api.stop();

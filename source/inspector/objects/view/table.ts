@@ -2,6 +2,7 @@ import { cellWidth, fit, fitMiddle, fitRight, takeCells } from '../../../base/te
 import type { Row, Span, Tone } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { severitySign } from '../../../base/text/severity-sign.js';
 import {
   type ColumnChoice,
   cellText,
@@ -60,7 +61,8 @@ function changeMark(ageMs: number): Span {
 
 export function objectRow(open: OpenTable, layout: ColumnChoice, row: ObjectRow, nowMs: number): Row {
   const ageMs = row.changedMs === 0 ? Number.POSITIVE_INFINITY : nowMs - row.changedMs;
-  const sign = row.isHealthy ? span('  ') : span('▲ ', 'warning');
+  const { text, tone } = severitySign((row.object && open.table.severityOf?.(row.object)) ?? 'warning');
+  const sign = row.isHealthy ? span('  ') : span(`${text} `, tone);
   const cells = row.object === undefined ? row.cells : open.table.cells(row.object, nowMs);
   const current = { ...row, cells };
   const shown = layout.columns.map((column) =>
@@ -92,7 +94,7 @@ function drawCell(
   const column = table.columns[at];
   const isName = column?.format === 'name';
   const text = cellText(row.cells[at]);
-  const tone = toneOf(row, at, isName, isLoud);
+  const tone = toneOf(table, row, at, isName, isLoud);
   if (isName) {
     return span(
       fit(isNameJoined ? joinName(safeText(row.namespace), text, width) : cutName(text, width), width),
@@ -111,9 +113,15 @@ function drawCell(
   return span(fit(cellWidth(text) > width ? shortText(text) : text, width), tone);
 }
 
-function toneOf({ isHealthy, changedCells }: ObjectRow, at: number, isName: boolean, isLoud: boolean): Tone {
+function toneOf(
+  table: OpenTable['table'],
+  { object, isHealthy, changedCells }: ObjectRow,
+  at: number,
+  isName: boolean,
+  isLoud: boolean,
+): Tone {
   if (isLoud && changedCells.includes(at)) {
     return 'changed';
   }
-  return isHealthy ? (isName ? 'key' : 'plain') : 'warning';
+  return isHealthy ? (isName ? 'key' : 'plain') : ((object && table.severityOf?.(object)) ?? 'warning');
 }

@@ -24,6 +24,7 @@ type ShowObjects = Extract<Intent, { type: 'show-objects' }>;
 interface Listed {
   readonly name: string;
   readonly status: string;
+  readonly severity?: 'critical' | 'warning' | undefined;
   readonly target: Pick<ShowObjects, 'argument' | 'selected'>;
 }
 
@@ -38,7 +39,8 @@ export function objectSections(state: OverviewState, width: number): readonly Se
     status,
     target: { argument: name },
   }));
-  const pods = (check.pods?.worst ?? []).map(({ key, namespace, name, status, restarts }) => ({
+  const pods = (check.pods?.worst ?? []).map(({ key, namespace, name, status, severity, restarts }) => ({
+    severity,
     name: `${namespace}/${name}`,
     status: restarts === 0 ? status : `${status}, ${formatCount(restarts, 'restart')}`,
     target: { argument: namespace, selected: key },
@@ -108,10 +110,9 @@ function kindItems(
   const show = { type: 'show-objects', root, kind, argument: '' } as const;
   const summary = markFrozen(summarizeCensus(kind, census), findings);
   const link = { hint: kind, intents: [{ ...show, onlyUnhealthy: kind === 'pods' && listed.length > 0 }] };
-  const linked = listed.map(({ name, status, target }) => ({
-    key: `${kind} ${name}`,
-    name,
-    status,
+  const linked = listed.map(({ target, ...each }) => ({
+    ...each,
+    key: `${kind} ${each.name}`,
     link: { hint: 'show it', intents: [{ ...show, ...target }] },
   }));
   return [
@@ -136,9 +137,9 @@ function listItems(
     0,
     nameRoom,
   );
-  return listed.map(({ key, name, status, link }, index) => ({
+  return listed.map(({ key, name, status, severity = 'warning', link }, index) => ({
     key,
-    rows: [[span(`  ${fitMiddle(name, nameWidth)}  `), span(status, isStale ? 'dim' : 'warning')]],
+    rows: [[span(`  ${fitMiddle(name, nameWidth)}  `), span(status, isStale ? 'dim' : severity)]],
     rank: rankWrong(index),
     link,
   }));

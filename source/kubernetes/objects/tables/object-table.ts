@@ -34,6 +34,8 @@ export interface ObjectTable {
   cells(object: KubeMap, nowMs: number): readonly Cell[];
   /** False for an unhealthy object: a pod that crashes, a node that is not ready. */
   isHealthy(object: KubeMap, nowMs: number): boolean;
+  /** How bad an unhealthy object is. Without it, each is a warning. */
+  readonly severityOf?: ((object: KubeMap) => 'critical' | 'warning') | undefined;
 }
 
 export interface TableDefinition {
@@ -48,13 +50,14 @@ export interface TableDefinition {
   readonly cells: ObjectTable['cells'];
   /** An object whose deletion is stuck is unhealthy, whatever this returns. */
   readonly isHealthy?: ObjectTable['isHealthy'];
+  readonly severityOf?: ObjectTable['severityOf'];
 }
 
 const metadataFields = ['metadata.name', 'metadata.creationTimestamp', 'metadata.deletionTimestamp'];
 
 /** Columns and fields are computed lazily: the inspector starts with all tables, and shows none. */
 export function defineTable(definition: TableDefinition): ObjectTable {
-  const { reads, wideReads = [], cells, isHealthy } = definition;
+  const { reads, wideReads = [], cells, isHealthy, severityOf } = definition;
   let columns: readonly TableColumn[] | undefined;
   let selection: FieldSelection | undefined;
   let narrowSelection: FieldSelection | undefined;
@@ -72,6 +75,7 @@ export function defineTable(definition: TableDefinition): ObjectTable {
       return narrowSelection;
     },
     cells,
+    severityOf,
     isHealthy: (object, nowMs) => !isDeletionLate(object, nowMs) && (isHealthy?.(object, nowMs) ?? true),
   };
 }

@@ -2,7 +2,7 @@ import { isBeingDeleted } from '../../codec/deletion.js';
 import { type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from '../../codec/tree.js';
 import { ageOf, formatAge } from './age.js';
 import { defineTable, nameOf, type ObjectTable } from './object-table.js';
-import { ageMsOf, findCondition, isConditionTrue, isSet, numberAt } from './read-fields.js';
+import { findCondition, findLateDeletionMs, isConditionTrue, isSet, numberAt } from './read-fields.js';
 
 /** The state of a pod’s containers as a row shows it. */
 export interface PodSummary {
@@ -74,7 +74,8 @@ export const podTable: ObjectTable = defineTable({
       formatReadinessGates(pod),
     ];
   },
-  isHealthy: isPodHealthy,
+  isHealthy: (pod, nowMs) => ratePod(judgePod(pod), nowMs) === undefined,
+  severityOf: (pod) => judgePod(pod).severity,
 });
 
 /** The conditions of a pod whose containers just run say nothing more. */
@@ -92,18 +93,38 @@ function needsConditions(pod: KubeMap): boolean {
 const startGraceMs = 120_000;
 const startingStatus = /^(?:Pending|ContainerCreating|PodInitializing|Init:\d+\/\d+|Running)$/u;
 
-function isPodHealthy(pod: KubeMap, nowMs: number): boolean {
+/** These pods wait for something outside them, or lost their node. No container of theirs is known to fail. */
+const waitingStatus = /^(?:SchedulingGated|NotReady|NodeLost|Unknown)$/u;
+
+/** Decides the colour of a pod on every screen. */
+export interface PodHealth {
+  /** `critical` if the pod fails, and `warning` if it waits. */
+  readonly severity: 'critical' | 'warning';
+  /** The pod is unhealthy from this wall time on, if it stays as it is. Undefined for never. */
+  readonly fromMs: number | undefined;
+}
+
+export function judgePod(pod: KubeMap, { status, ready, containers } = summarizePod(pod)): PodHealth {
   if (isBeingDeleted(pod)) {
-    return true;
+    return { severity: 'warning', fromMs: findLateDeletionMs(pod) + 1 };
   }
-  const { status, ready, containers } = summarizePod(pod);
   // A closed readiness gate or a lost node takes a pod out of its Services, although its containers are ready.
   const isReady = ready === containers && textAt(findCondition(pod, 'Ready'), 'status') !== 'False';
   if (textAt(pod, 'status', 'phase') === 'Succeeded' || (status === 'Running' && isReady)) {
-    return true;
+    return healthy;
   }
-  return startingStatus.test(status) && ageMsOf(pod, nowMs) < startGraceMs;
+  if (startingStatus.test(status)) {
+    const createdMs = Date.parse(textAt(pod, 'metadata', 'creationTimestamp'));
+    return { severity: 'warning', fromMs: createdMs + startGraceMs || 0 };
+  }
+  return { severity: waitingStatus.test(status) ? 'warning' : 'critical', fromMs: 0 };
 }
+
+const healthy: PodHealth = { severity: 'warning', fromMs: undefined };
+
+/** Returns undefined while the pod is healthy. */
+export const ratePod = ({ severity, fromMs }: PodHealth, nowMs: number): PodHealth['severity'] | undefined =>
+  fromMs !== undefined && nowMs >= fromMs ? severity : undefined;
 
 function formatReadinessGates(pod: KubeMap): string {
   const gates = listAt(pod, 'spec', 'readinessGates');

@@ -19,11 +19,11 @@ export function isSet(value: KubeTree | undefined): value is KubeTree {
   return value !== undefined && value !== null;
 }
 
-/** True for an object that is stuck terminating. The time of the deletion already includes the grace period. */
-export function isDeletionLate(object: KubeMap, nowMs: number): boolean {
-  const deadline = textAt(object, 'metadata', 'deletionTimestamp');
-  return deadline !== '' && nowMs - Date.parse(deadline) > deletionGraceMs;
-}
+/** The time after which an object is stuck terminating, or NaN. The time of the deletion already includes the grace period. */
+export const findLateDeletionMs = (object: KubeMap): number =>
+  Date.parse(textAt(object, 'metadata', 'deletionTimestamp')) + deletionGraceMs;
+
+export const isDeletionLate = (object: KubeMap, nowMs: number): boolean => nowMs > findLateDeletionMs(object);
 
 const deletionGraceMs = 60_000;
 

@@ -77,10 +77,10 @@ describe('tables of objects', () => {
       await screen.press('p');
       put('v1', 'Pod', { ownerReferences: [{ kind: 'Job', name: 'load', uid: 'j' }] }, { phase: 'Failed' });
       await screen.advance(5_000);
-      assert.match(screen.frame, /▲ load /u);
+      assert.match(screen.frame, /✖ load /u);
       put('batch/v1', 'Job', { uid: 'j' }, { conditions: [{ type: 'Complete', status: 'True' }] });
       await screen.advance(5_000);
-      assert.doesNotMatch(screen.frame, /▲ load /u);
+      assert.doesNotMatch(screen.frame, /✖ load /u);
     }));
 
   test('describe an object in words, with its events, and follow its changes', () =>

@@ -89,7 +89,7 @@ describe('the overview', () => {
         await screen.press('[');
         assert.match(screen.frame, /╭ Overview/u);
         await open(screen, /web-7d9f-p8qq +CrashLoopBackOff/u);
-        assert.match(screen.frame, /Objects ─ pods.*❯▲ web-7d9f-p8qq/su);
+        assert.match(screen.frame, /Objects ─ pods.*❯✖ web-7d9f-p8qq/su);
         await open(screen, /^│ +worker-1 +NotReady/u);
         assert.match(screen.frame, /Objects ─ nodes.*❯▲ worker-1/su);
         await screen.press('[');

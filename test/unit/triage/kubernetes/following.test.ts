@@ -160,7 +160,7 @@ test('pods count by their Ready condition, failures that are over do not, and a 
   await withCluster(kubernetesWith(pods), async ({ check }) => {
     assert.deepEqual(
       check.pods?.worst.map(({ name, status }) => `${name} ${status}`),
-      ['gated NotReady', 'held Terminating', 'report-3 Failed'],
+      ['gated Running, not ready', 'held Succeeded, terminating', 'report-3 Failed'],
     );
     assert.equal(check.pods?.superseded, 2);
   });
