@@ -1,6 +1,6 @@
 /**
- * Builds release/: for each processor an executable that contains Node and the whole program, and an archive
- * of it; the SHA-256 sums; and the licences. It runs on Linux and macOS. The executables are for Linux.
+ * Builds release/: for each processor an executable that contains Node and the whole program, its archive and
+ * its SBOM; the SHA-256 sums; and the licences. It runs on Linux and macOS. The executables are for Linux.
  */
 
 import { spawnSync } from 'node:child_process';
@@ -23,6 +23,7 @@ import { inject } from 'postject';
 import { writeArchive } from './build/archive.mjs';
 import { downloadPackages } from './build/download.mjs';
 import { buildEntry, buildProgram } from './build/program.mjs';
+import { formatSbom } from './build/sbom.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const dist = path.join(root, 'dist');
@@ -118,6 +119,13 @@ async function makeArchive(executable, licences) {
 
 const sumOf = (file) => createHash('sha256').update(readFileSync(file)).digest('hex');
 
+function writeSbom(executable, { arch, nodeVersion, bundled }) {
+  const file = `${executable}.cdx.json`;
+  const program = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
+  writeFileSync(file, formatSbom({ program, sha256: sumOf(executable), arch, nodeVersion, bundled }));
+  return file;
+}
+
 if (nodePackages.some(({ version }) => version !== process.versions.node)) {
   fail(
     `this is Node ${process.versions.node}, but scripts/release.mjs has another version: update nodePackages there`,
@@ -127,7 +135,7 @@ const folders = downloadPackages(nodePackages);
 if (folders.size < nodePackages.length) {
   fail('cannot download the Node packages in scripts/release.mjs: check their versions and the registry');
 }
-const id = await buildProgram();
+const { id, bundled } = await buildProgram();
 rmSync(release, { recursive: true, force: true });
 mkdirSync(release);
 const work = mkdtempSync(path.join(tmpdir(), 'etcdscope-release-'));
@@ -140,14 +148,15 @@ try {
   });
   const licences = writeLicences(folders.get(nodePackages[0].name));
   const files = [];
-  for (const { arch, name } of nodePackages) {
+  for (const { arch, name, version } of nodePackages) {
     const executable = await makeExecutable({ arch, folder: folders.get(name), main, work });
     files.push(executable, await makeArchive(executable, licences));
+    files.push(writeSbom(executable, { arch, nodeVersion: version, bundled }));
   }
   const sums = files.map((file) => `${sumOf(file)}  ${path.basename(file)}\n`).join('');
   writeFileSync(path.join(release, 'SHA256SUMS'), sums);
   for (const file of files) {
-    process.stdout.write(`${file} (${Math.round(statSync(file).size / 1e6)} MB)\n`);
+    process.stdout.write(`${file} (${statSync(file).size.toLocaleString('en')} bytes)\n`);
   }
 } finally {
   rmSync(work, { recursive: true });

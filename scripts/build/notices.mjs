@@ -1,4 +1,4 @@
-/** Collects the licences of all packages whose code is in the bundle. */
+/** Lists all packages whose code is in the bundle, with their licences. */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -9,9 +9,13 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 
 /** Code in lmdb's native module that does not belong to lmdb itself. */
 const compiledIntoLmdb = [
-  { title: 'LMDB', license: 'OLDAP-2.8', folder: 'lmdb/dependencies/lmdb/libraries/liblmdb' },
-  { title: 'LZ4 library', license: 'BSD-2-Clause', folder: 'lmdb/dependencies/lz4/lib' },
-  { title: 'node-addon-api', license: 'MIT', folder: 'node-addon-api' },
+  {
+    name: 'LMDB',
+    license: 'OLDAP-2.8',
+    folder: 'lmdb/dependencies/lmdb/libraries/liblmdb',
+    header: 'lmdb.h',
+  },
+  { name: 'LZ4', license: 'BSD-2-Clause', folder: 'lmdb/dependencies/lz4/lib', header: 'lz4.h' },
 ];
 
 const isLicense = (file) => /^(licen[cs]e|notice|copying|copyright)\b/iu.test(file);
@@ -52,41 +56,66 @@ function textWithoutFile(name, license, author) {
   return `Copyright (c) ${holder ?? `the authors of ${name}`}\n\n${mitText}`;
 }
 
-function noticeOf(folder) {
+function readPackage(folder) {
   const { name, version, license, licenses, author } = JSON.parse(
     readFileSync(path.join(folder, 'package.json'), 'utf8'),
   );
-  const id = license ?? licenses?.map(({ type }) => type).join(' or ') ?? 'see below';
+  const id = license ?? licenses?.map(({ type }) => type).join(' OR ');
+  if (id === undefined) {
+    throw new Error(`${name} names no licence in its package.json`);
+  }
   const texts = licenseTexts(folder);
   const changes = packageEdits
     .filter(({ file }) => file.startsWith(`${name}/`))
     .map(({ file, change }) => `Modified: ${file} ${change}.`);
   return {
-    title: `${name} ${version}`,
+    name,
+    version,
     license: id,
     texts: [...changes, ...(texts.length > 0 ? texts : [textWithoutFile(name, id, author)])],
   };
 }
 
-const separator = `\n\n${'-'.repeat(80)}\n\n`;
+/** Reads a C library, whose header defines the three numbers of its version in order. */
+function readLibrary({ name, license, folder, header }) {
+  const place = path.join(root, 'node_modules', folder);
+  const numbers = readFileSync(path.join(place, header), 'utf8').match(
+    /(?<=^#define \w+_VERSION_(?:MAJOR|MINOR|PATCH|RELEASE)\s+)\d+/gmu,
+  );
+  return { name, version: numbers.join('.'), license, texts: licenseTexts(place) };
+}
 
 /**
  * @param metafiles esbuild's metafiles of all parts of the program
- * @returns the text of THIRD-PARTY-NOTICES
+ * @returns the npm `packages` in the bundle, and the code that is `compiled` into lmdb's native module. Each
+ * has a `name`, a `version`, an SPDX `license` and the `texts` of its notice.
  */
-export function thirdPartyNotices(metafiles) {
+export function listBundled(metafiles) {
   const files = metafiles.flatMap(({ outputs }) =>
     Object.values(outputs).flatMap(({ inputs }) =>
       Object.keys(inputs).filter((file) => inputs[file].bytesInOutput > 0),
     ),
   );
   const folders = [...new Set(files.map(packageOf))].filter((folder) => folder !== undefined).sort();
-  const notices = folders.map((folder) => noticeOf(path.join(root, folder)));
-  const compiled = compiledIntoLmdb.map(({ title, license, folder }) => ({
-    title: `${title}, in lmdb's native module`,
-    license,
-    texts: licenseTexts(path.join(root, 'node_modules', folder)),
-  }));
-  const head = 'etcdscope contains the following software, each under its own licence.';
-  return `${[head, ...[...notices, ...compiled].map(({ title, license, texts }) => `${title}\nLicence: ${license}\n\n${texts.join('\n\n')}`)].join(separator)}\n`;
+  // npm can install one version of a package in several folders.
+  const packages = new Map(
+    folders
+      .map((folder) => readPackage(path.join(root, folder)))
+      .map((each) => [`${each.name}@${each.version}`, each]),
+  );
+  const addonApi = readPackage(path.join(root, 'node_modules/node-addon-api'));
+  return { packages: [...packages.values()], compiled: [...compiledIntoLmdb.map(readLibrary), addonApi] };
+}
+
+const formatNotice = ({ name, version, license, texts }, place) =>
+  `${name} ${version}${place}\nLicence: ${license}\n\n${texts.join('\n\n')}`;
+
+/** Returns the text of THIRD-PARTY-NOTICES for the result of `listBundled`. */
+export function thirdPartyNotices({ packages, compiled }) {
+  const sections = [
+    'etcdscope contains the following software, each under its own licence.',
+    ...packages.map((each) => formatNotice(each, '')),
+    ...compiled.map((each) => formatNotice(each, ", in lmdb's native module")),
+  ];
+  return `${sections.join(`\n\n${'-'.repeat(80)}\n\n`)}\n`;
 }

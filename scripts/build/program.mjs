@@ -12,7 +12,7 @@ import { Script } from 'node:vm';
 import { build } from 'esbuild';
 import { writeFirstFrameCode } from './first-frame-code.mjs';
 import { nativeModules } from './native-modules.mjs';
-import { thirdPartyNotices } from './notices.mjs';
+import { listBundled, thirdPartyNotices } from './notices.mjs';
 import { editPackages, packageEdits } from './package-edits.mjs';
 import { isFirstFramePart, makeParts } from './parts.mjs';
 import { writeShellFiles } from './shell-files.mjs';
@@ -150,7 +150,7 @@ function identify(parts) {
 
 /**
  * Builds the folder `dist/` from scratch.
- * @returns the id of the build, which is part of the names in `dist/parts/`
+ * @returns the `id` of the build, which is part of the names in `dist/parts/`, and the `bundled` packages
  */
 export async function buildProgram() {
   const { parts, metafiles } = await buildParts();
@@ -175,6 +175,7 @@ export async function buildProgram() {
   chmodSync(outfile, 0o755);
   await writeFirstFrameCode(outfile, path.join(folder, 'parts'));
   await writeShellFiles(outfile, path.join(folder, 'share'));
-  writeFileSync(path.join(folder, 'THIRD-PARTY-NOTICES'), thirdPartyNotices([...metafiles, metafile]));
-  return id;
+  const bundled = listBundled([...metafiles, metafile]);
+  writeFileSync(path.join(folder, 'THIRD-PARTY-NOTICES'), thirdPartyNotices(bundled));
+  return { id, bundled };
 }

@@ -38,8 +38,8 @@ const run = (program: string, ...args: readonly string[]): string[] =>
     .trimEnd()
     .split('\n');
 
-test('sha256sum accepts each executable and each archive', () => {
-  const names = Object.keys(machines).flatMap((name) => [name, `${name}.tar.gz`]);
+test('sha256sum accepts each executable, archive and SBOM', () => {
+  const names = Object.keys(machines).flatMap((name) => [name, `${name}.tar.gz`, `${name}.cdx.json`]);
   assert.deepEqual(
     run('sha256sum', '-c', 'SHA256SUMS'),
     names.map((name) => `${name}: OK`),
@@ -87,4 +87,55 @@ test('there is one file for each processor, and the licences of what it contains
   for (const name of ['react 19', 'LMDB', 'LZ4', 'Node.js', 'OpenSSL']) {
     assert.ok(notices.includes(name), name);
   }
+});
+
+interface Component {
+  readonly name: string;
+  readonly version: string;
+  readonly purl: string;
+  readonly licenses?: unknown;
+  readonly hashes?: unknown;
+  readonly components?: readonly Component[];
+}
+
+interface Sbom {
+  readonly metadata: { readonly component: Component };
+  readonly components: readonly Component[];
+}
+
+const readSbom = async (): Promise<Sbom> =>
+  JSON.parse(await readFile(path.join(release, `${own}.cdx.json`), 'utf8'));
+
+test('the SBOM has the checksum of the executable, and the versions that the executable reports', async (t) => {
+  const { metadata, components } = await readSbom();
+  const [content] = run('sha256sum', own).join('').split(' ');
+  assert.deepEqual(metadata.component.hashes, [{ alg: 'SHA-256', content }]);
+  const log = path.join(await emptyFolder(t), 'debug.log');
+  const [printed] = run('env', `ETCDSCOPE_DEBUG=${log}`, `./${own}`, '--version');
+  assert.ok(printed?.includes(metadata.component.version), printed);
+  const node = /\bnode=(\S+)/u.exec(await readFile(log, 'utf8'))?.[1];
+  assert.ok(components.some(({ name, version }) => name === 'node' && version === node));
+});
+
+test('the SBOM describes each package as npm does, and has the bundled packages but no build tool', async () => {
+  const { components } = await readSbom();
+  const locked: Sbom = JSON.parse(
+    run('npm', 'sbom', '--prefix=..', '--sbom-format=cyclonedx', '--package-lock-only').join(''),
+  );
+  for (const { name, version, purl, licenses } of components.filter((each) => each.name !== 'node')) {
+    const expected = locked.components.find((each) => each.purl === purl);
+    // npm does not read the outdated field `licenses`, which is all that fuzzy has.
+    const expectedLicenses = name === 'fuzzy' ? [{ license: { id: 'MIT' } }] : expected?.licenses;
+    assert.deepEqual([name, version, licenses], [expected?.name, expected?.version, expectedLicenses]);
+  }
+  assert.equal(new Set(components.map(({ purl }) => purl)).size, components.length);
+  const all = components.flatMap((each) => [each, ...(each.components ?? [])]);
+  assert.ok(all.every(({ version }) => /^\d+\.\d+\.\d+/u.test(version)));
+  // A direct and an indirect dependency, a package of the server, and native code.
+  const bundled = ['ink', 'yoga-layout', 'bcryptjs', `@lmdb/lmdb-linux-${process.arch}`, 'LMDB', 'LZ4'];
+  const tools = ['esbuild', 'typescript', 'etcd3', 'postject'];
+  assert.deepEqual(
+    [...bundled, ...tools].filter((name) => all.some((each) => each.name === name)),
+    bundled,
+  );
 });
