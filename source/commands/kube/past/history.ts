@@ -54,7 +54,7 @@ function suggestNext(
     : [
         `To see the change of rev ${formatNumber(revisionOf(change))}:`,
         `  ${formatObjectCommand('diff', object, flags)}`,
-        'To undo it, or with another --rev to return to that revision:',
+        'To undo that change (choose an earlier --rev to go back further):',
         `  ${formatRollback(object, revisionOf(earlier), flags)}`,
       ];
 }

@@ -122,6 +122,7 @@ function describeGroup({ request, delay, count, longestMs, largestBytes, clients
   const more = clients.length > 2 ? ` and ${clients.length - 2} more` : '';
   const from = clients.length === 0 ? '' : ` from ${clients.slice(0, 2).join(', ')}${more}`;
   const size = largestBytes >= largeResponseBytes ? `size: ${byteSize(largestBytes)}` : 'a large range';
-  const reason = delay === 'unknown' ? '' : ` (${delay === 'size' ? size : delay})`;
+  const wording: Partial<Record<Delay, string>> = { size, agreement: 'waited for Raft' };
+  const reason = delay === 'unknown' ? '' : ` (${wording[delay] ?? delay})`;
   return `${formatNumber(count)} × ${request}${from}, up to ${duration(longestMs)}${reason}`;
 }
