@@ -1,4 +1,4 @@
-import { duration, formatCount, formatNumber } from '../../base/text/quantities.js';
+import { formatAge, formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { ClusterEvidence, ProbeResult } from '../../triage/etcd/evidence.js';
 import {
@@ -50,7 +50,7 @@ export function planCompact(facts: CompactFacts, target: DatedTarget): PlanResul
         `Every key keeps its value; ${formatCount(newest - revision, 'newer revision stays', 'newer revisions stay')} readable.`,
         ...(target.kind === 'keep-since'
           ? [
-              `That revision was the newest about ${duration(target.ageMs)} ago, as estimated from timestamps in the data.`,
+              `That revision was the newest about ${formatAge(target.ageMs)} ago, as estimated from timestamps in the data.`,
             ]
           : []),
         `Watches and lists that read older revisions fail with "required revision has been compacted", and must start over.`,
@@ -83,7 +83,7 @@ function offerBackup({ backups = [], probedAtMs }: ClusterEvidence): Maintenance
   const last =
     newest === undefined
       ? 'No good one was found'
-      : `The last good backup is ${duration(Math.max(0, probedAtMs - newest.savedAtMs))} old`;
+      : `The last good backup is ${formatAge(probedAtMs - newest.savedAtMs)} old`;
   return { text: `${last}. To save one first:`, command: saveCommand(directory) };
 }
 

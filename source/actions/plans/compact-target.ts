@@ -1,5 +1,5 @@
 import { explainAmbiguousAge, parseAge } from '../../base/text/parse-age.js';
-import { calendarDay, clockTime, duration, formatCount, formatNumber } from '../../base/text/quantities.js';
+import { calendarDay, clockTime, formatAge, formatCount, formatNumber } from '../../base/text/quantities.js';
 import { unixTimeMs } from '../../base/text/unix-time.js';
 
 /** The revision at which to compact, as the operator gives it. All older history is dropped. */
@@ -82,7 +82,7 @@ function nothingToCompactReason(target: DatedTarget, oldest: number, newest: num
     case 'keep':
       return `there is nothing to drop: ${range}, which is no more than ${formatCount(target.revisions, 'revision')}${advice}`;
     case 'keep-since':
-      return `there is nothing to drop: ${range}, which is no more than the last ${duration(target.ageMs)}`;
+      return `there is nothing to drop: ${range}, which is no more than the last ${formatAge(target.ageMs)}`;
   }
 }
 

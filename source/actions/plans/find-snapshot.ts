@@ -5,7 +5,7 @@ import { hasMomentMark, momentMarkEnd } from '../../../node-core/formats/schema/
 import { decodeRevisionKey } from '../../../node-core/formats/schema/revision-key.js';
 import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { type FreeSpace, readFreeSpace } from '../../base/files/free-space.js';
-import { duration } from '../../base/text/quantities.js';
+import { formatAge } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
@@ -58,7 +58,7 @@ async function inspectFile(
   }
   const ageMs = Math.max(0, nowMs - savedAtMs);
   if (ageMs > ageMaxMs) {
-    return refuseFile(`${safeText(path)} exists already and is ${duration(ageMs)} old`);
+    return refuseFile(`${safeText(path)} exists already and is ${formatAge(ageMs)} old`);
   }
   try {
     const file = await openSnapshotFile(path);

@@ -1,5 +1,5 @@
 import type { FreeSpace } from '../../base/files/free-space.js';
-import { duration } from '../../base/text/quantities.js';
+import { formatAge } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { findRespondingMembers } from '../../triage/etcd/responding-members.js';
@@ -59,6 +59,6 @@ export function describeSnapshot(snapshot: SnapshotChoice, [save]: readonly Plan
   return snapshot.kind === 'save' && save?.kind === 'save-snapshot'
     ? [`Saves a snapshot of ${save.member.name} as ${safeText(snapshot.path)}, and verifies its SHA-256.`]
     : snapshot.kind === 'saved'
-      ? [`Keeps the snapshot ${safeText(snapshot.path)}, which is ${duration(snapshot.ageMs)} old.`]
+      ? [`Keeps the snapshot ${safeText(snapshot.path)}, which is ${formatAge(snapshot.ageMs)} old.`]
       : [];
 }

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { duration, formatNumber } from '../../base/text/quantities.js';
+import { formatAge, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import type { ProcedureStep } from '../../etcd/distributions/procedures/procedure.js';
@@ -82,7 +82,7 @@ function describeSources(facts: RescueFacts): readonly string[] {
     data === undefined
       ? []
       : [
-          `${safeText(name)} ${data.salvage === undefined ? 'has' : 'is damaged. A salvage gives'} ${describeData(data)}, written ${duration(Math.max(0, nowMs - data.writtenMs))} ago.`,
+          `${safeText(name)} ${data.salvage === undefined ? 'has' : 'is damaged. A salvage gives'} ${describeData(data)}, written ${formatAge(nowMs - data.writtenMs)} ago.`,
         ];
   return [
     ...(rebuilt === undefined ? [] : describeMoment(rebuilt, nowMs)),

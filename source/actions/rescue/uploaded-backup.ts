@@ -1,5 +1,5 @@
 import { shellWord } from '../../../node-core/shared/shell-word.js';
-import { duration, hexId } from '../../base/text/quantities.js';
+import { formatAge, hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { isS3Url } from '../../etcd/s3/location.js';
 import { findNewestStored } from '../../triage/etcd/store-evidence.js';
@@ -21,7 +21,7 @@ export async function describeUploadedBackup(
   const seen = findNewestStored(stores);
   const saved = known?.store ? await new StoreMemory(environment).readOwnUpload(known.clusterId) : undefined;
   const newest = (saved?.savedAtMs ?? 0) > (seen?.savedAtMs ?? 0) ? saved : seen;
-  const age = duration(Math.max(0, nowMs() - (newest?.savedAtMs ?? 0)));
+  const age = formatAge(nowMs() - (newest?.savedAtMs ?? 0));
   const ofRancher = stores.find(({ uploader }) => uploader === 'k3s' || uploader === 'rke2');
   const url = store?.contents?.url ?? store?.name ?? '';
   const secret = store?.ofHost?.secret;

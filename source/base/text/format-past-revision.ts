@@ -1,6 +1,6 @@
 /** Names the moment that time travel shows. */
 
-import { calendarDay, clockTime, dayMs, duration, formatNumber, minuteMs } from './quantities.js';
+import { calendarDay, clockTime, dayMs, duration, formatAge, formatNumber, minuteMs } from './quantities.js';
 
 /**
  * A revision and its time, if that is known (see keyspace/history/moment.ts). `doubtMs` is the uncertainty of
@@ -27,6 +27,6 @@ export function formatPastRevision({ revision, time }: PastRevision, nowMs: numb
   }
   const about = time.doubtMs > 0 ? 'about ' : '';
   const doubt = time.doubtMs > minuteMs || time.guess !== undefined ? ` ± ${duration(time.doubtMs)}` : '';
-  const ago = isRoomy ? `, ${duration(Math.max(0, nowMs - time.atMs))} ago` : '';
+  const ago = isRoomy ? `, ${formatAge(nowMs - time.atMs)} ago` : '';
   return `rev ${formatNumber(revision)}, ${about}${formatTime(time.atMs, nowMs)}${doubt}${ago}`;
 }

@@ -62,7 +62,7 @@ function formatTwoUnits(ms: number, largeMs: number, large: string, smallMs: num
   return rest === 0 ? `${whole} ${large}` : `${whole} ${large} ${rest} ${small}`;
 }
 
-/** `4 ms`, `1.2 s`, `12 s`, `3 m 12 s`, `2 h 5 m`, `3 d 4 h`, `19 d`. Always rounded down. */
+/** Formats a measured time or a timeout, rounded down: `4 ms`, `1.2 s`, `12 s`, `3 m 12 s`, `2 h 5 m`, `19 d`. */
 export function duration(ms: number): string {
   if (!(ms >= 0) || !Number.isFinite(ms)) {
     return unknownText;
@@ -86,6 +86,37 @@ export function duration(ms: number): string {
     return formatTwoUnits(ms, dayMs, 'd', hourMs, 'h');
   }
   return `${formatNumber(Math.floor(ms / dayMs))} d`;
+}
+
+const ageUnitsMs = { s: secondMs, m: minuteMs, h: hourMs, d: dayMs, y: 365 * dayMs };
+type AgeUnit = keyof typeof ageUnitsMs;
+
+/** An age below `belowMs` is printed in `unit`, followed by `rest` where that is not 0. */
+const ageSteps: readonly (readonly [belowMs: number, unit: AgeUnit, rest?: AgeUnit])[] = [
+  [2 * minuteMs, 's'],
+  [10 * minuteMs, 'm', 's'],
+  [3 * hourMs, 'm'],
+  [8 * hourMs, 'h', 'm'],
+  [2 * dayMs, 'h'],
+  [8 * dayMs, 'd', 'h'],
+  [2 * ageUnitsMs.y, 'd'],
+  [8 * ageUnitsMs.y, 'y', 'd'],
+  [Number.POSITIVE_INFINITY, 'y'],
+];
+
+/**
+ * Formats how long ago something was, has lasted or has left, as kubectl prints ages: `47s`, `4m38s`, `3d`.
+ * A negative age is `0s`, because clocks differ.
+ */
+export function formatAge(ageMs: number): string {
+  const ms = Math.max(0, ageMs);
+  const step = ageSteps.find(([belowMs]) => ms < belowMs);
+  if (step === undefined) {
+    return unknownText;
+  }
+  const [, unit, rest] = step;
+  const left = rest === undefined ? 0 : Math.floor((ms % ageUnitsMs[unit]) / ageUnitsMs[rest]);
+  return `${Math.floor(ms / ageUnitsMs[unit])}${unit}${left === 0 ? '' : `${left}${rest}`}`;
 }
 
 const padTwoDigits = (part: number): string => part.toString().padStart(2, '0');

@@ -9,7 +9,7 @@ import { explainStoredForm } from '../../kubernetes/objects/conversion.js';
 import { type DescribedPart, describeObject } from '../../kubernetes/objects/describe-object.js';
 import { describeHelmHistory } from '../../kubernetes/objects/helm-history.js';
 import type { ObjectRange, ObjectSource } from '../../kubernetes/objects/object-source.js';
-import { formatAge } from '../../kubernetes/objects/tables/age.js';
+import { ageSince } from '../../kubernetes/objects/tables/age.js';
 import {
   eventSource,
   eventTable,
@@ -161,8 +161,8 @@ async function describeEvents(
     .map((event) => ({ event, times: readEventTimes(event) }))
     .toSorted((one, other) => Date.parse(one.times.last) - Date.parse(other.times.last))
     .map(({ event, times: { first, last, count } }) => {
-      const age = formatAge(last, now());
-      const since = count > 1 ? ` (${count} times since ${formatAge(first, now())})` : '';
+      const age = ageSince(last, now());
+      const since = count > 1 ? ` (${count} times since ${ageSince(first, now())})` : '';
       const message = textAt(event, 'message')
         .trim()
         .replace(/\s*\n\s*/gu, ' ');

@@ -1,6 +1,6 @@
 import { readdir } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import { duration, formatNumber } from '../../base/text/quantities.js';
+import { formatAge, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { machineHostFiles, openHost } from '../../host/host-files.js';
 import type { OlderData } from '../../triage/etcd/evidence.js';
@@ -31,7 +31,7 @@ export async function confirmOverLaterData(
     'This host has later data, which the new cluster will lack:',
     ...later.map(
       ({ path: found, revision: latest, writtenAtMs }) =>
-        `  ${safeText(found)}: up to revision ${formatNumber(latest)}, written ${duration(Math.max(0, io.now() - writtenAtMs))} ago`,
+        `  ${safeText(found)}: up to revision ${formatNumber(latest)}, written ${formatAge(io.now() - writtenAtMs)} ago`,
     ),
     'It stays as it is.',
   ];

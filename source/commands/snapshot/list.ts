@@ -4,7 +4,7 @@ import { shellWord } from '../../../node-core/shared/shell-word.js';
 import type { Json } from '../../base/text/json-output.js';
 import {
   byteSize,
-  duration,
+  formatAge,
   formatCount,
   formatNumber,
   formatProgress,
@@ -180,7 +180,7 @@ function listTable(
   return {
     columns: [...['AGE', 'REVISION', 'SIZE'].map(rightAligned), 'MEMBERS', 'FILE', 'STATE'],
     rows: files.map((file) => [
-      isFutureDated(file.savedAtMs, nowMs) ? unknownText : duration(Math.max(0, nowMs - file.savedAtMs)),
+      isFutureDated(file.savedAtMs, nowMs) ? unknownText : formatAge(nowMs - file.savedAtMs),
       'revision' in file && file.revision !== undefined ? formatNumber(file.revision) : unknownText,
       byteSize(file.bytes),
       file.kind === 'snapshot'
@@ -203,7 +203,7 @@ const describeMoment = ({ isPastMoment }: ListedSnapshot): string =>
   isPastMoment === true ? '; a past moment, older than the file' : '';
 
 const describeDate = ({ savedAtMs }: ListedSnapshot, nowMs: number): string =>
-  isFutureDated(savedAtMs, nowMs) ? `; dated ${duration(savedAtMs - nowMs)} in the future` : '';
+  isFutureDated(savedAtMs, nowMs) ? `; dated ${formatAge(savedAtMs - nowMs)} in the future` : '';
 
 function describeRescue(file: ListedSnapshot, successor: Successor | undefined): string {
   if (successor === undefined || !('revision' in file)) {

@@ -4,7 +4,7 @@ import { formatPastRevision } from '../../base/text/format-past-revision.js';
 import { bytesField, type Json } from '../../base/text/json-output.js';
 import {
   byteSize,
-  duration,
+  formatAge,
   formatCount,
   formatNumber,
   perSecond,
@@ -107,7 +107,7 @@ function totalsText(totals: RateTable, span: Span, { by, limit, sortBy }: TopOpt
       byteSize(row.bytesPerSecond),
       seconds === undefined ? unknownText : perSecond(row.eventsPerSecond / seconds),
     ]);
-  const length = seconds === undefined ? '' : ` in ${duration(seconds * secondMs)}`;
+  const length = seconds === undefined ? '' : ` in ${formatAge(seconds * secondMs)}`;
   const amount = `${formatCount(totals.eventsPerSecond, 'change')} · ${byteSize(totals.bytesPerSecond)}${length}`;
   const head = `since ${formatPastRevision(span.since, nowMs, false)}: ${amount}, most ${sortBy} first`;
   const columns = [by.toUpperCase(), ...['EVENTS', 'BYTES', 'RATE'].map(rightAligned)];

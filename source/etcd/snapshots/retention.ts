@@ -4,7 +4,7 @@
  * all backups from before it.
  */
 
-import { dayMs, duration, formatCount } from '../../base/text/quantities.js';
+import { dayMs, formatAge, formatCount } from '../../base/text/quantities.js';
 import type { Backup } from './keep-backups.js';
 
 /** How many of the newest backups to keep, or for how long. */
@@ -108,7 +108,7 @@ function findFutureBackups(own: readonly Backup[], saved: Backup): Hold | undefi
   return (
     first && {
       backups: own.filter((each) => each.revision <= revision),
-      problem: `${first.path} is dated ${duration(first.savedAtMs - saved.savedAtMs)} in the future, so no backup from before it is removed: correct the clock, or move the backups with wrong dates to another directory`,
+      problem: `${first.path} is dated ${formatAge(first.savedAtMs - saved.savedAtMs)} in the future, so no backup from before it is removed: correct the clock, or move the backups with wrong dates to another directory`,
     }
   );
 }
@@ -133,7 +133,7 @@ function findTimeJump(
     ? undefined
     : {
         backups: older.slice(at),
-        problem: `no backup is dated in the ${duration(gaps[at] ?? 0)} after ${last.path}, so the clock may be wrong: check it. The backups from before stay until newer ones span ${duration(ageMs)}, or until you move them to another directory`,
+        problem: `no backup is dated in the ${formatAge(gaps[at] ?? 0)} after ${last.path}, so the clock may be wrong: check it. The backups from before stay until newer ones span ${formatAge(ageMs)}, or until you move them to another directory`,
       };
 }
 

@@ -1,6 +1,6 @@
 /** Decides whether this host's clock is plausible. Certificates that are issued under a wrong clock are useless. */
 
-import { calendarDay, dayMs, duration } from '../../base/text/quantities.js';
+import { calendarDay, dayMs, formatAge } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { Validity } from '../credentials/validity.js';
 
@@ -138,7 +138,7 @@ function judgeAhead(clock: ClockEvidence, certificates: Certificates): ClockProb
     const isHarmful = nowMs - steadyMs > pauseMinMs && hasExpiryBetween(certificates, steadyMs, nowMs);
     return {
       state: isHarmful ? 'ahead' : 'doubtful',
-      evidence: `the host booted on ${calendarDay(steadyMs - uptimeMs)} and has been up for only ${duration(uptimeMs)}, and no time server confirms the jump`,
+      evidence: `the host booted on ${calendarDay(steadyMs - uptimeMs)} and has been up for only ${formatAge(uptimeMs)}, and no time server confirms the jump`,
     };
   }
   // A host that was switched off for a year looks like a host that booted with a wrong RTC.

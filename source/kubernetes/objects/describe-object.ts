@@ -3,7 +3,7 @@ import { yamlText } from '../codec/print-yaml.js';
 import { isList, isMap, type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from '../codec/tree.js';
 import { apiVersionOf, type ObjectKind } from './kind.js';
 import { explainEnd } from './lost-container.js';
-import { formatAge } from './tables/age.js';
+import { ageSince } from './tables/age.js';
 import { isOfHelm } from './tables/helm.js';
 import { isSet, numberAt } from './tables/read-fields.js';
 import { tableOf } from './tables/table.js';
@@ -55,7 +55,7 @@ function describeIdentity(kind: ObjectKind, object: KubeMap, nowMs: number): Des
     ['Name', textAt(metadata, 'name')],
     ['Namespace', textAt(metadata, 'namespace')],
     ['Kind', kind.version === '' ? kind.kind : `${kind.kind} (${apiVersionOf(kind)})`],
-    ['Created', created === '' ? '' : `${created}, ${formatAge(created, nowMs)} ago`],
+    ['Created', created === '' ? '' : `${created}, ${ageSince(created, nowMs)} ago`],
     ['Deletion', deleted === '' ? '' : describeDeletion(deleted, metadata, nowMs)],
     ['Controlled by', owners.join(', ')],
   ];
@@ -68,7 +68,7 @@ const withoutCopy = (annotations: KubeMap): KubeMap =>
 
 function describeDeletion(deleted: string, metadata: KubeMap, nowMs: number): string {
   const finalizers = listAt(metadata, 'finalizers').map(String).join(', ');
-  const age = formatAge(deleted, nowMs);
+  const age = ageSince(deleted, nowMs);
   const due = age === '<invalid>' ? `due at ${deleted}` : `due since ${age}`;
   return finalizers === '' ? due : `${due}; it waits for the finalizers ${finalizers}`;
 }
@@ -124,7 +124,7 @@ function describeState(status: KubeTree | undefined, nowMs: number): string {
   if (isSet(running)) {
     const ready = valueAt(status, 'ready') === true ? 'ready' : 'not ready';
     const start = textAt(running, 'startedAt');
-    return start === '' ? `running, ${ready}` : `running for ${formatAge(start, nowMs)}, ${ready}`;
+    return start === '' ? `running, ${ready}` : `running for ${ageSince(start, nowMs)}, ${ready}`;
   }
   if (isSet(ended)) {
     return `ended with ${describeEnd(ended, nowMs)}`;
@@ -139,7 +139,7 @@ function describeEnd(ended: KubeTree, nowMs: number): string {
   const signal = numberAt(ended, 'signal');
   const code = signal === 0 ? `exit code ${numberAt(ended, 'exitCode')}` : `signal ${signal}`;
   const cause = reason === '' ? code : `${code} (${reason})`;
-  return finished === '' ? cause : `${cause}, ${formatAge(finished, nowMs)} ago`;
+  return finished === '' ? cause : `${cause}, ${ageSince(finished, nowMs)} ago`;
 }
 
 /** `Ready: no, since 5m: containers with unready status: [b] (ContainersNotReady)` */
@@ -149,7 +149,7 @@ function describeConditions(object: KubeMap, nowMs: number): DescribedPart['rows
     const changed = textAt(condition, 'lastTransitionTime');
     const [message, reason] = [textAt(condition, 'message'), textAt(condition, 'reason')];
     const statusText = statusTexts[textAt(condition, 'status')] ?? 'not known';
-    const since = changed === '' ? '' : `, since ${formatAge(changed, nowMs)}`;
+    const since = changed === '' ? '' : `, since ${ageSince(changed, nowMs)}`;
     const why = message === '' ? reason : reason === '' ? message : `${message} (${reason})`;
     return [textAt(condition, 'type'), `${statusText}${since}${why === '' ? '' : `: ${why}`}`] as const;
   });

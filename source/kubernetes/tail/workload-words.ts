@@ -1,6 +1,13 @@
 /** The phrases of the tail, for screens and for appended lines. All of them are safe for a terminal. */
 
-import { duration, formatCount, formatNumber, minuteMs, secondMs } from '../../base/text/quantities.js';
+import {
+  duration,
+  formatAge,
+  formatCount,
+  formatNumber,
+  minuteMs,
+  secondMs,
+} from '../../base/text/quantities.js';
 import type { Row, Span } from '../../base/text/row.js';
 import { span } from '../../base/text/rows.js';
 import { safeText } from '../../base/text/safe-text.js';
@@ -39,9 +46,6 @@ export function describeVersion({ images, rollout, facts }: WorkloadView): strin
   return safeText(facts?.hold === undefined ? change : `${change} (${facts.hold})`.trimStart());
 }
 
-export const describeAge = (ms: number): string =>
-  ms < minuteMs ? `${Math.max(0, Math.floor(ms / secondMs))} s` : duration(ms - (ms % minuteMs));
-
 /** The controller manager writes the Jobs of every CronJob, which is no news. */
 const shortWriters: ReadonlyMap<string, string> = new Map([
   ['kubectl-client-side-apply', 'kubectl apply'],
@@ -54,7 +58,7 @@ export function describeAuthor({ rollout }: WorkloadView, nowMs: number): string
   return [
     ...(rollout !== undefined && rollout.previous === undefined ? ['created'] : []),
     ...(writer ? [`by ${safeText(writer)}`] : []),
-    ...(rollout?.atMs === undefined ? [] : [`${describeAge(nowMs - rollout.atMs)} ago`]),
+    ...(rollout?.atMs === undefined ? [] : [`${formatAge(nowMs - rollout.atMs)} ago`]),
   ].join(' ');
 }
 
@@ -70,7 +74,7 @@ export function describeScaling({ scaling }: WorkloadView, nowMs: number): strin
   const author = `by ${scaler === undefined ? 'an unknown client' : nameScaler(scaler)}`;
   return change === undefined
     ? `last scaled ${author}`
-    : `scaled ${formatNumber(change.from)} → ${formatNumber(to)} ${author} ${describeAge(nowMs - change.atMs)} ago`;
+    : `scaled ${formatNumber(change.from)} → ${formatNumber(to)} ${author} ${formatAge(nowMs - change.atMs)} ago`;
 }
 
 export function describeProgress({ replicas: { ready, desired }, newReady, facts }: WorkloadView): string {
@@ -126,7 +130,7 @@ export function describePod({ facts, stage, hasLeft }: PodView, nowMs: number): 
   }
   // The condition of an old pod has the time at which it last became ready, not the first.
   if (stage === 'ready' && nowMs - createdMs > recentMs) {
-    return reachedMs.ready === undefined ? word : `ready for ${describeAge(nowMs - reachedMs.ready)}`;
+    return reachedMs.ready === undefined ? word : `ready for ${formatAge(nowMs - reachedMs.ready)}`;
   }
   const times = listPodTimes(facts).map(formatTime);
   const waiting = initializing === undefined ? word : `init container ${safeText(initializing)} runs`;

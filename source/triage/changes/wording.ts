@@ -2,7 +2,7 @@
 
 import { posix } from 'node:path';
 import { formatList } from '../../base/text/format-list.js';
-import { duration } from '../../base/text/quantities.js';
+import { formatAge } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { hostCommand, repairCommand } from '../../etcd/distributions/typed-command.js';
 import { findServingOnHost } from '../etcd/host.js';
@@ -28,7 +28,7 @@ export const joinEvidence = (...parts: readonly (string | undefined)[]): string 
   parts.filter(Boolean).join('; ');
 const nameFile = ({ path }: Change): string => safeText(posix.basename(path));
 const describeAge = (atMs: number, { etcd }: Context): string =>
-  `${duration(Math.max(1_000, etcd.probedAtMs - atMs))} ago`;
+  `${formatAge(Math.max(1_000, etcd.probedAtMs - atMs))} ago`;
 
 /** `/etc/kubernetes/manifests/etcd.yaml, line 20` */
 function locate({ path, lines }: Change): string {
@@ -98,7 +98,7 @@ function correlate(finding: Finding, change: Change, context: Context, detail?: 
   const gapMs = (context.failedAtMs ?? Number.NaN) - (changedAtMs ?? Number.NaN);
   const when =
     gapMs >= 1_000
-      ? `${duration(gapMs)} before the first failure`
+      ? `${formatAge(gapMs)} before the first failure`
       : gapMs > -60_000
         ? 'at the time of the first failure'
         : describeAge(changedAtMs ?? 0, context);

@@ -1,4 +1,4 @@
-import { byteSize, duration, formatCount, formatNumber } from '../../base/text/quantities.js';
+import { byteSize, formatAge, formatCount, formatNumber } from '../../base/text/quantities.js';
 import type { EventCount, MemberMetrics, Timing } from '../../etcd/metrics/member-metrics.js';
 import type { ClusterEvidence } from './evidence.js';
 import { chooseFigures, formatTimings } from './measured-members.js';
@@ -48,7 +48,7 @@ export function describeMetrics(evidence: ClusterEvidence, metrics: MemberMetric
     [
       'process',
       [
-        uptimeMs === undefined ? undefined : `up for ${duration(uptimeMs)}`,
+        uptimeMs === undefined ? undefined : `up for ${formatAge(uptimeMs)}`,
         residentBytes === undefined ? undefined : `${byteSize(residentBytes)} of memory`,
         openFiles === undefined
           ? undefined

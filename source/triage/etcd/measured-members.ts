@@ -1,4 +1,4 @@
-import { duration, shortDuration } from '../../base/text/quantities.js';
+import { formatAge, shortDuration } from '../../base/text/quantities.js';
 import { estimateQuantile, type Histogram } from '../../etcd/metrics/histogram.js';
 import type { MemberMetrics, Timing, TimingFigures } from '../../etcd/metrics/member-metrics.js';
 import type { ClusterEvidence, MemberEvidence } from './evidence.js';
@@ -107,7 +107,7 @@ export function formatTimings(
 /** `in the last 5 m`, `since its start 19 d ago`. */
 function formatPeriod({ recentMs, uptimeMs }: MemberMetrics, period: Period): string {
   if (period === 'recent') {
-    return `in the last ${duration(recentMs ?? 0)}`;
+    return `in the last ${formatAge(recentMs ?? 0)}`;
   }
-  return uptimeMs === undefined ? 'since its start' : `since its start ${duration(uptimeMs)} ago`;
+  return uptimeMs === undefined ? 'since its start' : `since its start ${formatAge(uptimeMs)} ago`;
 }

@@ -1,6 +1,6 @@
 /** Says why the configured data may be the wrong data to start on. Advice and the checks of plans share it. Safe text. */
 
-import { duration, formatNumber } from '../../base/text/quantities.js';
+import { formatAge, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { PlannedMount } from '../../host/mount-tables.js';
 import type { ClusterEvidence, NewerData, OlderData } from './evidence.js';
@@ -9,7 +9,7 @@ import { findFailure, findValue } from './probe-result.js';
 import { describeAbsentMounts, describeObsoleteMounts } from './start/mount-cause.js';
 
 export const describeDirectory = ({ path, revision, writtenAtMs }: OlderData, nowMs: number): string =>
-  `${safeText(path)} (revision ${formatNumber(revision)}, last write ${duration(Math.max(0, nowMs - writtenAtMs))} ago)`;
+  `${safeText(path)} (revision ${formatNumber(revision)}, last write ${formatAge(nowMs - writtenAtMs)} ago)`;
 
 const signs = {
   restored: 'was restored from a snapshot, and has not been started',

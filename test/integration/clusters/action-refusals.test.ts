@@ -83,7 +83,7 @@ test('all members are healthy, but the request is wrong', async (t) => {
     'defrag m9': /m9/u,
     [`reclaim --keep 10 --snapshot ${file('notes.db')}`]: /exists already and is not a complete snapshot/u,
     [`reclaim --keep 10 --snapshot ${file('other.db')}`]: /is a snapshot of another cluster/u,
-    [`reclaim --keep 10 --snapshot ${file('old.db')}`]: /exists already and is 2 h old/u,
+    [`reclaim --keep 10 --snapshot ${file('old.db')}`]: /exists already and is 120m old/u,
     [`reclaim --keep 10 --snapshot ${file('short.db')}`]: /lacks history that is dropped/u,
     [`reclaim --keep 10 --snapshot ${file('none/x.db')}`]: /cannot take a snapshot/u,
     [`${loadTest} --prefix /app/`]: /1 key below \/app\/ already; give another --prefix/u,

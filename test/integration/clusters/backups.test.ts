@@ -125,7 +125,7 @@ test('a backup of a cluster that lost its keys pushes out no good one', async (t
     assert.match(stderr, /the new backup has 0 keys, and .* has 1 key/u);
   }
   await rename(dated(-1), dated(49));
-  assert.match((await snapshot('list', directory)).stdout, /^ *– .*checked; dated 2 d.* in the future$/mu);
+  assert.match((await snapshot('list', directory)).stdout, /^ *– .*checked; dated 2d.* in the future$/mu);
 });
 
 test('an isolated member is not asked for a backup', async (t) => {

@@ -202,7 +202,7 @@ for (const version of etcdVersions) {
     assert.equal(seconds(member.certificate.value?.validToMs ?? 0), seconds(inFiveDays.getTime()));
     const finding = judgeCluster(evidence).find(({ rule }) => rule === 'certificates');
     assert.equal(finding?.severity, 'critical');
-    assert.match(finding?.title ?? '', /certificate of m1 expires in 4 d/);
+    assert.match(finding?.title ?? '', /certificate of m1 expires in 4d/);
     const again = await look(client, evidence);
     assert.equal(again.members[0]?.certificateAtMs, member.certificateAtMs);
 

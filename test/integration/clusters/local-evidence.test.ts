@@ -158,7 +158,7 @@ test('triage and a compaction say how old the last good backup is, where this us
   await rename(path, join(directory, old));
   await writeFile(join(directory, 'cut-off.db'), Buffer.alloc(4_096));
   const late = await judge();
-  assert.deepEqual([late?.severity, late?.title], ['warning', 'the last good backup is 9 d old']);
+  assert.deepEqual([late?.severity, late?.title], ['warning', 'the last good backup is 9d old']);
 });
 
 test('the snapshots of k3s are found where its configuration puts them', async (t) => {
@@ -208,7 +208,7 @@ test('the snapshots of k3s are found where its configuration puts them', async (
   );
   assert.deepEqual(
     judgeBackups({ ...clusterOf([]), backups, probedAtMs: 13 * hourMs }).map(({ title }) => title),
-    ['a backup is dated in the future', 'the last good backup is 1 h old'],
+    ['a backup is dated in the future', 'the last good backup is 60m old'],
   );
 });
 

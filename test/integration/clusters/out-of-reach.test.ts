@@ -49,7 +49,7 @@ for (const version of etcdVersions) {
       return evidence.quorumRead.known && problems(evidence).length === 1 && evidence;
     });
     const [certificate] = problems(withExpired);
-    assert.equal(certificate?.title, 'certificate of m3 expired 3 d ago');
+    assert.equal(certificate?.title, 'certificate of m3 expired 3d ago');
     assert.match(joinSteps(certificate?.next), /renew/u);
 
     await etcd.terminate();

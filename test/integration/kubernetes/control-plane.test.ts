@@ -240,9 +240,9 @@ test('each fault of a control plane is found, also when no API server runs any m
       const all = await look();
       return all.some(({ rule, severity }) => rule === 'controllers' && severity === 'critical') && all;
     });
-    const scheduler = find(findings, 'scheduler-down', / 1\d m/u);
+    const scheduler = find(findings, 'scheduler-down', / 1\dm/u);
     assert.equal(scheduler.severity, 'critical');
-    const silent = find(findings, 'node-not-reporting', /worker-1 .* 1\d m/u);
+    const silent = find(findings, 'node-not-reporting', /worker-1 .* 1\dm/u);
     assert.match(silent.evidence, /lease of worker-1/u);
   });
 
@@ -317,7 +317,7 @@ test('each fault of a control plane is found, also when no API server runs any m
     await stopManager();
     await renewLeases(Date.now() - 5 * minuteMs);
     const findings = await look();
-    find(findings, 'api-server-cut-off', / 5 m/u);
+    find(findings, 'api-server-cut-off', / 5m/u);
     assert.ok(
       !findings.some(({ code }) => code === 'controller-manager-down' || code === 'all-nodes-not-reporting'),
     );
@@ -340,10 +340,10 @@ test('each fault of a control plane is found, also when no API server runs any m
       return all.some(({ rule, severity }) => rule === 'api-server' && severity === 'critical') && all;
     });
     for (const [code, severity, title] of [
-      ['api-server-stopped', 'critical', / (?:1 h|59 m)/u],
+      ['api-server-stopped', 'critical', / (?:60m|59m)/u],
       ['encryption-config-missing', 'critical', /^secrets /u],
       ['damaged-value', 'critical', /^1 value/u],
-      ['scheduler-down', 'critical', / 2\d m .*before/u],
+      ['scheduler-down', 'critical', / 2\dm .*before/u],
       ['webhook-unavailable', 'critical', /pods\.guard\.acme\.io/u],
       ['conversion-webhook-unavailable', 'warning', /widgets\.acme\.io/u],
       ['node-not-reporting', 'critical', /worker-1/u],
@@ -426,7 +426,7 @@ test('each fault of a control plane is found, also when no API server runs any m
     assert.match(lacking.evidence, /--requestheader-client-ca-file/u);
 
     const nextYear = await look(400 * dayMs);
-    const expired = find(nextYear, 'kube-certificate-expired', /^\d+ certificates .* 3\d d/u);
+    const expired = find(nextYear, 'kube-certificate-expired', /^\d+ certificates .* 3\dd/u);
     assert.match(nextText(expired, noCommandFlags), /etcdscope repair$/u);
   });
 });

@@ -163,7 +163,7 @@ for (const version of oldestAndNewest) {
     // The value was changed between two renewals of the Lease.
     const between = new Date(now - 20.25 * minute).toISOString().replace(/\.\d+/u, '');
     shell.type(`:at ${between}\r`);
-    await shell.see(/▲ PAST: rev \d+, about \d\d:\d\d:\d\d, 2\d m (?:\d+ s )?ago/u);
+    await shell.see(/▲ PAST: rev \d+, about \d\d:\d\d:\d\d, 2\dm ago/u);
     await shell.see('before');
     shell.type(':at 2h\r');
     await shell.see(/The history does not reach/u);
@@ -190,7 +190,7 @@ test('tree and get at a revision and at a time, on the command line', async (t) 
   assert.equal((await run('tree', '/app/', '--rev', String(at20))).stdout, '20\n30\n');
   const past = await run('tree', '/app/', '--at', '15m');
   assert.match(past.stdout, /^(20\n)?30\n$/u);
-  assert.match(past.stderr, /^as of rev \d+, about \d\d:\d\d:\d\d ± 10 m, 15 m \d* ?s? ?ago$/mu);
+  assert.match(past.stderr, /^as of rev \d+, about \d\d:\d\d:\d\d ± 10 m, 15m ago$/mu);
   assert.equal((await run('get', '/app/20', '--rev', String(at20), '--print-value-only')).stdout, '20\n');
   const tooOld = ['get', '/app/20', '--at', '@1', '--endpoints', etcd.endpoints[0] ?? ''];
   assert.match(

@@ -3,7 +3,7 @@ import { formatPastRevision } from '../../../base/text/format-past-revision.js';
 import {
   calendarDay,
   clockTime,
-  duration,
+  formatAge,
   formatNumber,
   formatProgress,
   hexId,
@@ -63,7 +63,7 @@ function clusterHealth(state: HealthState): Health {
 function describeEtcd(state: HealthState, summary: ClusterSummary): ShownVerdict {
   const { connection, nowMs } = state.ui;
   if (connection.kind === 'down') {
-    const text = `no response for ${duration(Math.max(0, nowMs - connection.sinceMs))}`;
+    const text = `no response for ${formatAge(nowMs - connection.sinceMs)}`;
     return { severity: 'critical', text, others: 0 };
   }
   if (connection.kind === 'connecting') {

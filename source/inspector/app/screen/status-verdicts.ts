@@ -37,7 +37,7 @@ function fitReason({ text, others }: ShownVerdict, width: number): string {
   const more = others > 0 ? ` +${others}` : '';
   const room = Math.max(reasonWidthMin, width - more.length);
   const [beginning = ''] = text.split(': ');
-  const timeless = beginning.replace(/ for (?:[\d.]+ (?:ms|[smhd]) ?)+$/u, '');
+  const timeless = beginning.replace(/ for (?:\d+[smhdy])+$/u, '');
   return ([text, beginning].find((each) => cellWidth(each) <= room) ?? cutWords(timeless, room)) + more;
 }
 

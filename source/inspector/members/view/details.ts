@@ -1,7 +1,14 @@
 /** Everything known about one member, as labelled lines. */
 
 import { wrap } from '../../../base/text/cells.js';
-import { byteSize, calendarDay, duration, formatNumber, hexId } from '../../../base/text/quantities.js';
+import {
+  byteSize,
+  calendarDay,
+  duration,
+  formatAge,
+  formatNumber,
+  hexId,
+} from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
@@ -105,6 +112,6 @@ function certificateText({ certificate }: MemberEvidence, nowMs: number): string
     return 'no TLS';
   }
   const { subject, validFromMs, validToMs } = certificate.value;
-  const left = validToMs > nowMs ? `${duration(validToMs - nowMs)} left` : 'expired';
+  const left = validToMs > nowMs ? `${formatAge(validToMs - nowMs)} left` : 'expired';
   return `${safeText(subject)}, ${calendarDay(validFromMs)} to ${calendarDay(validToMs)}, ${left}`;
 }

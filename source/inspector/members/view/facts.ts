@@ -2,7 +2,7 @@ import { wrap } from '../../../base/text/cells.js';
 import {
   byteSize,
   clockTime,
-  duration,
+  formatAge,
   formatCount,
   perSecond,
   sparkline,
@@ -138,7 +138,7 @@ function changeRows(evidence: ClusterEvidence): readonly Row[] {
       : [
           [
             span(
-              `same ${evidence.isProxied === true ? 'leader' : 'leader and members'} for ${duration(seenMs)}`,
+              `same ${evidence.isProxied === true ? 'leader' : 'leader and members'} for ${formatAge(seenMs)}`,
               'dim',
             ),
           ],

@@ -1,5 +1,5 @@
 import { listWindow } from '../../../base/text/list-window.js';
-import { duration, unknownText } from '../../../base/text/quantities.js';
+import { duration, formatAge, unknownText } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
@@ -90,7 +90,7 @@ function fileLines({ members }: ShownFile): readonly PaneLine[] {
 
 function noteRow({ durationMs, probedAtMs }: ClusterEvidence, nowMs: number): Row {
   const ageMs = Math.max(0, nowMs - probedAtMs - durationMs);
-  const age = ageMs < 5_000 ? 'just now' : `${duration(ageMs)} ago`;
+  const age = ageMs < 5_000 ? 'just now' : `${formatAge(ageMs)} ago`;
   return [span(`probed ${age}, responded in ${duration(durationMs)}`, 'dim')];
 }
 

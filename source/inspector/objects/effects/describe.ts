@@ -13,7 +13,7 @@ import { EtcdObjects, placeOf } from '../../../kubernetes/objects/etcd-objects.j
 import { describeHelmHistory } from '../../../kubernetes/objects/helm-history.js';
 import type { ObjectKind } from '../../../kubernetes/objects/kind.js';
 import { readStoredObject } from '../../../kubernetes/objects/read-stored-object.js';
-import { formatAge } from '../../../kubernetes/objects/tables/age.js';
+import { ageSince } from '../../../kubernetes/objects/tables/age.js';
 import {
   type EventSubject,
   eventSource,
@@ -135,11 +135,11 @@ function describeEvents({ about, gaps }: FoundEvents, nowMs: number): DescribedP
     .map((event) => ({ event, times: readEventTimes(event) }))
     .toSorted((one, other) => Date.parse(other.times.last) - Date.parse(one.times.last))
     .map(({ event, times: { first, last, count } }) => {
-      const often = count > 1 ? ` (${formatCount(count, 'time')} since ${formatAge(first, nowMs)})` : '';
+      const often = count > 1 ? ` (${formatCount(count, 'time')} since ${ageSince(first, nowMs)})` : '';
       const message = textAt(event, 'message').trim().replace(/\s+/gu, ' ');
       const type = textAt(event, 'type') === 'Warning' ? '▲ ' : '';
       return [
-        `${formatAge(last, nowMs)} ago`,
+        `${ageSince(last, nowMs)} ago`,
         `${type}${textAt(event, 'reason')}: ${message}${often} · ${eventSource(event)}`,
       ] as const;
     });

@@ -1,5 +1,5 @@
 import { wrap } from '../../../base/text/cells.js';
-import { byteSize, duration, formatCount } from '../../../base/text/quantities.js';
+import { byteSize, duration, formatAge, formatCount } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { rowWidth, span, spreadRow } from '../../../base/text/rows.js';
 import { severitySign } from '../../../base/text/severity-sign.js';
@@ -230,7 +230,7 @@ function describeCost(check: KubernetesCheck): readonly string[] {
 
 function ageText({ probedAtMs, durationMs }: ClusterEvidence, nowMs: number): string {
   const ageMs = Math.max(0, nowMs - probedAtMs - durationMs);
-  return ageMs < 5_000 ? 'checked just now' : `checked ${duration(ageMs)} ago`;
+  return ageMs < 5_000 ? 'checked just now' : `checked ${formatAge(ageMs)} ago`;
 }
 
 /** Returns the lines of each item that the cursor can select. The first item begins with the chain. */

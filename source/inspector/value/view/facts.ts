@@ -4,6 +4,7 @@ import { cellWidth, cutEnd, cutMiddle } from '../../../base/text/cells.js';
 import {
   byteSize,
   duration,
+  formatAge,
   formatCount,
   formatKnown,
   formatNumber,
@@ -50,7 +51,7 @@ function changesText({ changes, changedMs }: LiveValue, clock: Clock): string {
     return '';
   }
   const ageMs = clock.nowMs - changedMs;
-  const ago = ageMs < 1_000 ? 'just now' : `${duration(ageMs)} ago`;
+  const ago = ageMs < 1_000 ? 'just now' : `${formatAge(ageMs)} ago`;
   return ` · ${formatCount(changes, 'change')} seen, last ${ago}`;
 }
 

@@ -1,6 +1,6 @@
 /** The marks about the cluster itself: its leaders, members and alarms, and what its history or clock lacks. */
 
-import { duration, formatCount, hexId } from '../../../base/text/quantities.js';
+import { formatAge, formatCount, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { PlacedLogMark } from './build-clock.js';
 import { splitRuns } from './runs.js';
@@ -151,8 +151,8 @@ export function findClockMarks(
     }
     const text =
       sample === end
-        ? `almost no writes since then, for ${duration(spanMs)}, unless the clocks differ by that much`
-        : `almost no writes for ${duration(spanMs)}, unless the clock jumped`;
+        ? `almost no writes since then, for ${formatAge(spanMs)}, unless the clocks differ by that much`
+        : `almost no writes for ${formatAge(spanMs)}, unless the clock jumped`;
     const range = { fromRevision: revision + 1, toRevision: Math.max(revision + 1, sample.revision) };
     return [{ ...range, kind: 'silence', time: { earliestMs: atMs, latestMs: atMs }, text, facts: {} }];
   });
@@ -161,7 +161,7 @@ export function findClockMarks(
       ...range,
       kind: 'clock',
       time: boundRevisions(clock, range.fromRevision),
-      text: `the Leases’ clock went back by ${duration(backMs)}: earlier or later times are off by that much`,
+      text: `the Leases’ clock went back by ${formatAge(backMs)}: earlier or later times are off by that much`,
       facts: {},
     }),
   );

@@ -1,7 +1,7 @@
 import { onlyKeys } from '../../codec/field-selection.js';
 
 import { type KubeMap, listAt, textAt, valueAt } from '../../codec/tree.js';
-import { ageOf, formatDuration } from './age.js';
+import { ageOf, formatTableAge } from './age.js';
 import { defineTable, nameOf, type ObjectTable } from './object-table.js';
 import { ageMsOf, isSet, numberAt } from './read-fields.js';
 
@@ -48,7 +48,7 @@ const certificateSigningRequests = defineTable({
       ageOf(request, nowMs),
       textAt(request, 'spec', 'signerName') || '<none>',
       textAt(request, 'spec', 'username'),
-      isSet(seconds) ? formatDuration(Number(seconds) * 1_000) : '<none>',
+      isSet(seconds) ? formatTableAge(Number(seconds) * 1_000) : '<none>',
       signingStatus(request),
     ];
   },

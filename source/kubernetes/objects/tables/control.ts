@@ -1,6 +1,6 @@
 import { isBeingDeleted } from '../../codec/deletion.js';
 import { type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from '../../codec/tree.js';
-import { ageOf, formatAge } from './age.js';
+import { ageOf, ageSince } from './age.js';
 import { type Cell, defineTable, nameOf, type ObjectTable } from './object-table.js';
 import { findCondition, isConditionTrue, isSet, joinSome, numberAt } from './read-fields.js';
 import { formatSelector } from './selector-text.js';
@@ -205,7 +205,7 @@ const deviceTaintRules = defineTable({
     return [
       nameOf(object),
       ...['key', 'value', 'effect'].map((name) => textAt(object, 'spec', 'taint', name)),
-      added === '' ? '' : formatAge(added, nowMs),
+      added === '' ? '' : ageSince(added, nowMs),
       ageOf(object, nowMs),
     ];
   },

@@ -3,7 +3,7 @@ import { isList, isMap, type KubeMap, type KubeTree, listAt, mapAt, textAt } fro
 import { needsConversion } from '../conversion.js';
 import { type JsonPath, JsonPathError, parseJsonPath } from '../json-path.js';
 import { apiVersionOf, type ObjectKind } from '../kind.js';
-import { formatAge } from './age.js';
+import { ageSince } from './age.js';
 import {
   type Cell,
   isColumnType,
@@ -107,7 +107,7 @@ function toCell(type: TableColumn['type'], value: KubeTree | undefined, nowMs: n
     case 'string':
       return formatValue(value);
     case 'date':
-      return typeof value === 'string' ? formatAge(value, nowMs) : null;
+      return typeof value === 'string' ? ageSince(value, nowMs) : null;
     case 'boolean':
       return typeof value === 'boolean' ? value : null;
     case 'integer':

@@ -1,5 +1,5 @@
 import { type KubeMap, textAt } from '../../codec/tree.js';
-import { formatAge } from './age.js';
+import { ageSince } from './age.js';
 import { defineTable, nameOf, type ObjectTable } from './object-table.js';
 import { numberAt } from './read-fields.js';
 
@@ -65,14 +65,14 @@ export const eventTable: ObjectTable = defineTable({
     const { first, last, count } = readEventTimes(event);
     const [kind, name] = [textAt(event, 'involvedObject', 'kind'), textAt(event, 'involvedObject', 'name')];
     return [
-      formatAge(last, nowMs),
+      ageSince(last, nowMs),
       textAt(event, 'type'),
       textAt(event, 'reason'),
       name === '' ? kind.toLowerCase() : `${kind.toLowerCase()}/${name}`,
       textAt(event, 'involvedObject', 'fieldPath'),
       eventSource(event),
       textAt(event, 'message').trim(),
-      formatAge(first, nowMs),
+      ageSince(first, nowMs),
       count,
       nameOf(event),
     ];

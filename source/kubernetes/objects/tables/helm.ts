@@ -3,7 +3,7 @@
 import { helmReleaseKind } from '../../codec/mask.js';
 import { textAt } from '../../codec/tree.js';
 import type { ObjectKind } from '../kind.js';
-import { formatAge } from './age.js';
+import { ageSince } from './age.js';
 import { defineTable, nameOf } from './object-table.js';
 import { numberAt } from './read-fields.js';
 
@@ -39,7 +39,7 @@ export const helmTable = defineTable({
     nameOf(release),
     numberAt(release, 'revision'),
     ...['status', 'chart', 'appVersion'].map((name) => textAt(release, name)),
-    formatAge(textAt(release, 'updated'), nowMs),
+    ageSince(textAt(release, 'updated'), nowMs),
     ...['updated', 'driver', 'description'].map((name) => textAt(release, name)),
   ],
   isHealthy: (release, nowMs) => {

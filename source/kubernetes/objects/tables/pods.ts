@@ -1,6 +1,6 @@
 import { isBeingDeleted } from '../../codec/deletion.js';
 import { type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from '../../codec/tree.js';
-import { ageOf, formatAge } from './age.js';
+import { ageOf, ageSince } from './age.js';
 import { defineTable, nameOf, type ObjectTable } from './object-table.js';
 import { findCondition, findLateDeletionMs, isConditionTrue, isSet, numberAt } from './read-fields.js';
 
@@ -66,7 +66,7 @@ export const podTable: ObjectTable = defineTable({
       status,
       restarts === 0 || lastRestart === ''
         ? String(restarts)
-        : `${restarts} (${formatAge(lastRestart, nowMs)} ago)`,
+        : `${restarts} (${ageSince(lastRestart, nowMs)} ago)`,
       ageOf(pod, nowMs),
       textAt(listAt(pod, 'status', 'podIPs')[0], 'ip') || '<none>',
       textAt(pod, 'spec', 'nodeName') || '<none>',

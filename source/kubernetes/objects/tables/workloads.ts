@@ -1,6 +1,6 @@
 import { isBeingDeleted } from '../../codec/deletion.js';
 import { type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from '../../codec/tree.js';
-import { ageOf, formatAge, formatDuration } from './age.js';
+import { ageOf, ageSince, formatTableAge } from './age.js';
 import { type Cell, defineTable, nameOf, type ObjectTable } from './object-table.js';
 import { isConditionTrue, isSet, joinSome, numberAt } from './read-fields.js';
 import { formatLabels, formatSelector } from './selector-text.js';
@@ -156,7 +156,7 @@ function jobCompletions(job: KubeMap): string {
 function jobDuration(job: KubeMap, nowMs: number): string {
   const [started, completed] = [textAt(job, 'status', 'startTime'), textAt(job, 'status', 'completionTime')];
   const endMs = completed === '' ? nowMs : Date.parse(completed);
-  return started === '' ? '' : formatDuration(endMs - Date.parse(started));
+  return started === '' ? '' : formatTableAge(endMs - Date.parse(started));
 }
 
 const cronJobs = defineTable({
@@ -173,7 +173,7 @@ const cronJobs = defineTable({
       textAt(object, 'spec', 'timeZone') || '<none>',
       isSet(suspend) ? (suspend === true ? 'True' : 'False') : '<unset>',
       listAt(object, 'status', 'active').length,
-      lastSchedule === '' ? '<none>' : formatAge(lastSchedule, nowMs),
+      lastSchedule === '' ? '<none>' : ageSince(lastSchedule, nowMs),
       ageOf(object, nowMs),
       ...containerCells(valueAt(jobSpec, 'template')),
       selectorCell(jobSpec),

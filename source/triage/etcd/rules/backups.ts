@@ -1,5 +1,5 @@
 import { formatList } from '../../../base/text/format-list.js';
-import { dayMs, duration } from '../../../base/text/quantities.js';
+import { dayMs, formatAge } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import {
   etcdscopeCommand,
@@ -57,7 +57,7 @@ function judgeAge(
   { path, savedAtMs, state }: NonNullable<BackupDirectory['newest']>,
   probedAtMs: number,
 ): Verdict<Code> {
-  const title = `the last good backup is ${duration(Math.max(0, probedAtMs - savedAtMs))} old`;
+  const title = `the last good backup is ${formatAge(probedAtMs - savedAtMs)} old`;
   const file = `${safeText(path)}, ${state}`;
   if (probedAtMs - savedAtMs <= limitOf(directory)) {
     return { ...reportOk(title), why: file };
@@ -84,7 +84,7 @@ export const limitOf = ({ usualGapMs }: Pick<BackupDirectory, 'usualGapMs'>): nu
   usualGapMs === undefined ? ageMaxMs : Math.max(dayMs, gapsMax * usualGapMs);
 
 export const describeInterval = (usualGapMs: number | undefined): string =>
-  usualGapMs === undefined ? '' : `; the usual interval is ${duration(usualGapMs)}`;
+  usualGapMs === undefined ? '' : `; the usual interval is ${formatAge(usualGapMs)}`;
 
 /** Names the newest backup that is known, on this host or in a store, with its age. Safe text. */
 export function describeLastBackup({
@@ -94,7 +94,7 @@ export function describeLastBackup({
 }: ClusterEvidence): string | undefined {
   const [local, stored] = [findNewestBackup(backups)?.newest, findNewestStored(stores)];
   const newest = stored !== undefined && stored.savedAtMs > (local?.savedAtMs ?? 0) ? stored : local;
-  return newest && `${safeText(newest.path)}, ${duration(Math.max(0, probedAtMs - newest.savedAtMs))} old`;
+  return newest && `${safeText(newest.path)}, ${formatAge(probedAtMs - newest.savedAtMs)} old`;
 }
 
 export const saveCommand = ({ path }: Pick<BackupDirectory, 'path'>): TypedCommand =>

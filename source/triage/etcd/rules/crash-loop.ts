@@ -1,4 +1,4 @@
-import { duration, hourMs, minuteMs } from '../../../base/text/quantities.js';
+import { formatAge, hourMs, minuteMs } from '../../../base/text/quantities.js';
 import { defineRule, type Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { commandsOf, findServingOnHost } from '../host.js';
@@ -35,7 +35,7 @@ function judgeCrashLoop(evidence: ClusterEvidence): readonly Verdict<Code>[] {
     return [];
   }
   const name = memberLabel(member);
-  const ago = `${duration(Math.max(0, probedAtMs - last.endMs))} ago`;
+  const ago = `${formatAge(probedAtMs - last.endMs)} ago`;
   const stopsMin = log.cgroupConflict === undefined ? stopLoopLength : loopLength;
   if (last.isStopped && probedAtMs - last.endMs < stopLoopMs && count >= stopsMin) {
     return [reportStops(name, count, describeEnd(last, ago, log), log)];

@@ -1,6 +1,6 @@
 import { toMinorVersion } from '../../../../node-core/shared/etcd-version.js';
 import { formatList } from '../../../base/text/format-list.js';
-import { byteSize, duration, formatCount, formatNumber, hexId } from '../../../base/text/quantities.js';
+import { byteSize, formatAge, formatCount, formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { etcdscopeCommand, type TypedCommand } from '../../../etcd/distributions/typed-command.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
@@ -73,7 +73,7 @@ function judgeCheck(evidence: ClusterEvidence, check: DataCheck): Verdict<'data-
     const next = 'compare again when the member responds and this user has the permission';
     return reportUnknown(`data of ${names}`, findFailure(...failed.map(({ hash }) => hash)) ?? '', next);
   }
-  const at = `at revision ${formatNumber(check.revision)}, compared ${duration(Math.max(0, evidence.probedAtMs - check.comparedAtMs))} ago`;
+  const at = `at revision ${formatNumber(check.revision)}, compared ${formatAge(evidence.probedAtMs - check.comparedAtMs)} ago`;
   const groups = hashGroups(check.members);
   if (groups.length < 2) {
     return reportOk(`the same data on ${formatCount(check.members.length, 'member')} ${at}`);

@@ -1,6 +1,7 @@
 import {
   byteSize,
   duration,
+  formatAge,
   formatCount,
   formatNumber,
   minuteMs,
@@ -133,7 +134,7 @@ function describeWrites({ busy, recent, rate, idleMs = 0, usedBytes }: Activity)
     count === undefined || rate === undefined
       ? `${byteSize(meanBytes)} a write, too few writes during this check for a rate`
       : `${formatCount(count.writes, 'write')} of ${byteSize(meanBytes)} in ${duration(count.ms)} (${perSecond(rate)}, ${byteSize(rate * meanBytes)}/s)`,
-    ...(idleMs < 5 * secondMs ? [] : [`last written ${duration(idleMs)} ago`]),
+    ...(idleMs < 5 * secondMs ? [] : [`last written ${formatAge(idleMs)} ago`]),
     `${formatNumber(writes)} of the cluster's last ${formatCount(recent.writes, 'write')}, ${formatNumber(version)} since it was created`,
     ...(historyBytes < notableHistoryBytes
       ? []

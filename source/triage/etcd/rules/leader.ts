@@ -1,5 +1,5 @@
 import { formatList } from '../../../base/text/format-list.js';
-import { duration, formatCount, formatNumber } from '../../../base/text/quantities.js';
+import { formatAge, formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { ClusterEvidence, ClusterHistory, LeaderChange } from '../evidence.js';
 import { findMeasuredMembers } from '../measured-members.js';
@@ -155,7 +155,7 @@ function judgeLeaderStability(evidence: ClusterEvidence): readonly Verdict<'freq
   if (last === undefined) {
     return counted === undefined ? reportStableLeader(evidence) : [reportOk(formatElectionCount(counted))];
   }
-  const moved = `${labelOf(evidence, last.to)} was elected ${duration(probedAtMs - last.atMs)} ago`;
+  const moved = `${labelOf(evidence, last.to)} was elected ${formatAge(probedAtMs - last.atMs)} ago`;
   if (recent.length < changesWarning) {
     return [
       reportOk(`${moved}${recent.length < all.length ? '' : `, once in ${formatWatchedTime(evidence)}`}`),
@@ -215,7 +215,7 @@ function reportFrequentElections(counted: ElectionCount): Verdict<'frequent-elec
 }
 
 const formatElectionCount = ({ elections, uptimeMs }: ElectionCount): string =>
-  `${formatCount(elections, 'election')} in ${duration(uptimeMs)}`;
+  `${formatCount(elections, 'election')} in ${formatAge(uptimeMs)}`;
 
 /** Counts from the first probe that saw the leader: it may have been elected just before. */
 function reportStableLeader({
@@ -228,9 +228,9 @@ function reportStableLeader({
   const seenMs = probedAtMs - history.leader.sinceMs;
   return seenMs <= 0
     ? [reportUnknown('leader stability', 'a single probe cannot show elections')]
-    : [reportOk(`no election in ${duration(Math.min(windowMs, seenMs))}`)];
+    : [reportOk(`no election in ${formatAge(Math.min(windowMs, seenMs))}`)];
 }
 
 function formatWatchedTime({ history, probedAtMs }: ClusterEvidence): string {
-  return duration(Math.min(windowMs, probedAtMs - history.sinceMs));
+  return formatAge(Math.min(windowMs, probedAtMs - history.sinceMs));
 }

@@ -1,4 +1,4 @@
-import { duration, formatCount, formatNumber, percent } from '../../../base/text/quantities.js';
+import { formatAge, formatCount, formatNumber, percent } from '../../../base/text/quantities.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
 import { findFailure } from '../probe-result.js';
@@ -131,7 +131,7 @@ function reportStuck(
     code: 'learner-stuck',
     title: `learner ${name} is stuck at ${percent(status.raftIndex / leaderIndex)} of the log`,
     why: 'it cannot be promoted, and etcd accepts no other learner while this learner is a member',
-    evidence: `index ${formatNumber(status.raftIndex)} for ${duration(stoodMs)}, the leader is at ${formatNumber(leaderIndex)}`,
+    evidence: `index ${formatNumber(status.raftIndex)} for ${formatAge(stoodMs)}, the leader is at ${formatNumber(leaderIndex)}`,
     next: `read the log of ${name} for snapshot errors, and check that its peer port and disk work. If nothing helps, remove it, then add it again with an empty data directory`,
     commands: [removalCommand(member.id ?? 0n)],
   };

@@ -1,5 +1,5 @@
 import { sumOf } from '../../../base/collections.js';
-import { duration, formatCount, formatNumber } from '../../../base/text/quantities.js';
+import { formatAge, formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { buildSubject, defineRule, reportOk, type Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { findMeasuredMembers } from '../measured-members.js';
@@ -40,7 +40,7 @@ function judgeProposals(evidence: ClusterEvidence): readonly Verdict<'proposals-
       title: `${formatNumber(sumOf(failing, ({ rate }) => rate))} proposals fail per second`,
       why: 'clients get errors, and cannot know whether their write was committed: etcdserver: request timed out',
       evidence: failing
-        .map((each) => `${each.name} ${formatNumber(each.failed)} in the last ${duration(each.recentMs)}`)
+        .map((each) => `${each.name} ${formatNumber(each.failed)} in the last ${formatAge(each.recentMs)}`)
         .join(', '),
       next: 'look for elections and slow disks first. If there are none, the cluster gets more writes than it can commit: find out who sends them with the Watch pane',
     },

@@ -1,4 +1,4 @@
-import { duration, formatNumber, hexId } from '../../../base/text/quantities.js';
+import { formatAge, formatNumber, hexId } from '../../../base/text/quantities.js';
 import { etcdscopeCommand, hostCommand } from '../../../etcd/distributions/typed-command.js';
 import { compareClusters, type Rescue } from '../../../etcd/identity/compare-clusters.js';
 import { findRescuedRevision } from '../../../etcd/identity/rescued-cluster.js';
@@ -74,7 +74,7 @@ export function judgeSameCluster(evidence: ClusterEvidence): readonly Verdict<Co
   }
   const now = formatNumber(newestRevision(evidence));
   const before = formatNumber(seen.revision);
-  const age = duration(evidence.probedAtMs - seen.seenAtMs);
+  const age = formatAge(evidence.probedAtMs - seen.seenAtMs);
   const earlier =
     seen.clusterId === undefined
       ? `this host has data of the same members at revision ${before}, written ${age} ago`

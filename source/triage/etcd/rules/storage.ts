@@ -1,6 +1,6 @@
 import { sumOf } from '../../../base/collections.js';
 import { formatList } from '../../../base/text/format-list.js';
-import { byteSize, duration, formatCount, percent } from '../../../base/text/quantities.js';
+import { byteSize, formatAge, formatCount, percent } from '../../../base/text/quantities.js';
 import { defaultQuotaBytes, type EtcdCommands } from '../../../etcd/distributions/installation.js';
 import { etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
 import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
@@ -135,7 +135,7 @@ function reportSoonFull(
     code: 'quota-full-soon',
     title: `the quota will be full in ${roughTime(growth.leftMs)}`,
     why: 'when the quota is full the cluster refuses writes until space is freed by hand',
-    evidence: `${memberLabel(responding.member)} grew by ${byteSize(growth.grownBytes)} in ${duration(growth.watchedMs)}, and has ${byteSize(responding.status.dbSize)} of ${byteSize(quotaBytes)}${describeHeaviest(evidence)}`,
+    evidence: `${memberLabel(responding.member)} grew by ${byteSize(growth.grownBytes)} in ${formatAge(growth.watchedMs)}, and has ${byteSize(responding.status.dbSize)} of ${byteSize(quotaBytes)}${describeHeaviest(evidence)}`,
     next: [
       ...listMissingFirst(evidence),
       'stop the client that writes so much',

@@ -1,5 +1,5 @@
 import { type Group, listGroups } from '../../../base/collections.js';
-import { calendarDay, dayMs, duration } from '../../../base/text/quantities.js';
+import { calendarDay, dayMs, formatAge } from '../../../base/text/quantities.js';
 import type { Renewal } from '../../../etcd/distributions/installation.js';
 import { shellCommand } from '../../../etcd/distributions/typed-command.js';
 import { findValidityState, type Validity } from '../../../host/credentials/validity.js';
@@ -42,15 +42,15 @@ export function judgeDates(group: Group<Validity>, nowMs: number): Omit<DateProb
     return { severity: 'critical', state, text };
   }
   if (state === 'expired') {
-    return { severity: 'critical', state, text: `expired ${duration(-leftMs)} ago` };
+    return { severity: 'critical', state, text: `expired ${formatAge(-leftMs)} ago` };
   }
-  const text = `${group.length === 1 ? 'expires' : 'expire'} in ${duration(leftMs)}`;
+  const text = `${group.length === 1 ? 'expires' : 'expire'} in ${formatAge(leftMs)}`;
   return { severity: leftMs <= criticalMs ? 'critical' : 'warning', state: 'expiring', text };
 }
 
 /** Follows the names of valid certificates. */
 export const describeTimeLeft = (certificates: readonly Validity[], nowMs: number): string =>
-  `valid for ${duration(Math.min(...certificates.map(({ validToMs }) => validToMs)) - nowMs)} or longer`;
+  `valid for ${formatAge(Math.min(...certificates.map(({ validToMs }) => validToMs)) - nowMs)} or longer`;
 
 export const formatValidity = ({ validFromMs, validToMs }: Validity): string =>
   `${calendarDay(validFromMs)} to ${calendarDay(validToMs)}`;

@@ -1,6 +1,6 @@
 /** The rules about a store without Raft. None of the etcd rules applies to it. */
 
-import { byteSize, duration, formatCount, formatNumber } from '../../../base/text/quantities.js';
+import { byteSize, formatAge, formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { etcdscopeCommand, hostCommand } from '../../../etcd/distributions/typed-command.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
@@ -82,7 +82,7 @@ function judgeDatabase(evidence: ClusterEvidence): ResponseVerdict {
     : {
         severity: 'warning',
         code: 'sql-no-writes',
-        title: `${name} serves reads, but Kubernetes has not written for ${duration(idleMs)}`,
+        title: `${name} serves reads, but Kubernetes has not written for ${formatAge(idleMs)}`,
         why: 'either every write fails, or no API server runs. kubectl may still show objects',
         evidence: 'the age of the newest Lease, by the clock of this host',
         next: 'look for "database is locked" in the log of its service: a slow disk causes that, and so does another program that has the database open',
@@ -159,7 +159,7 @@ function judgeCompaction({ sqlStore, host }: ClusterEvidence): readonly Verdict<
       code: 'sql-compaction-behind',
       title: `compaction does not keep up: ${kept}`,
       why: 'every old version stays a row, so the database grows and every list gets slower',
-      evidence: `at least ${formatNumber(backlogRevisions)} of them are older than ${duration(backlogAgeMs)}; compaction normally keeps about 10 minutes`,
+      evidence: `at least ${formatNumber(backlogRevisions)} of them are older than ${formatAge(backlogAgeMs)}; compaction normally keeps about 10 minutes`,
       next: 'the first compaction comes up to 10 minutes after a start. If the service has run for longer, look for "Compact failed" in its log: a slow disk and a flood of writes are the usual causes',
       commands: [
         ...(unit === undefined

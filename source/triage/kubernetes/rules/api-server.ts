@@ -1,4 +1,4 @@
-import { clockTime, duration } from '../../../base/text/quantities.js';
+import { clockTime, formatAge } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { hostCommand } from '../../../etcd/distributions/typed-command.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
@@ -98,7 +98,7 @@ function describeLastWrite({ systemLeases, nodeLeases, probedAtMs }: KubernetesE
   const ages = [...systemLeases.items, ...nodeLeases.items]
     .map(({ renewedAtMs }) => probedAtMs - renewedAtMs)
     .filter((ageMs) => ageMs >= 0);
-  return ages.length === 0 ? 'just now' : `${duration(Math.min(...ages))} ago`;
+  return ages.length === 0 ? 'just now' : `${formatAge(Math.min(...ages))} ago`;
 }
 
 /** Reports that all leases are old, although an API server runs or may run. */
@@ -107,7 +107,7 @@ function reportUnwritten(evidence: KubernetesEvidence, writtenAtMs: number): Ver
   return {
     code: 'leases-not-renewed',
     severity: 'critical',
-    title: `no lease has been renewed for ${duration(Math.max(0, evidence.probedAtMs - writtenAtMs))}`,
+    title: `no lease has been renewed for ${formatAge(evidence.probedAtMs - writtenAtMs)}`,
     why: 'all other findings about objects describe the cluster at the time of the last write',
     evidence: `the last lease was renewed at ${clockTime(writtenAtMs)}`,
     ...(isExplained
@@ -126,7 +126,7 @@ function reportStopped(evidence: KubernetesEvidence, stoppedAtMs: number): Verdi
   return {
     code: 'api-server-stopped',
     severity: 'critical',
-    title: `no API server has run for ${duration(Math.max(0, probedAtMs - stoppedAtMs))}`,
+    title: `no API server has run for ${formatAge(probedAtMs - stoppedAtMs)}`,
     why: 'kubectl does not respond, and no pod is scheduled, replaced or updated; running containers continue. All other findings describe the cluster at the time when the API server stopped',
     evidence: [
       `the last lease was renewed at ${clockTime(stoppedAtMs)}`,
@@ -145,7 +145,7 @@ function reportCutOff(evidence: KubernetesEvidence, cutOffAtMs: number): Verdict
     code: 'api-server-cut-off',
     ...(findOutage(evidence) && { link: 'endpoint' }),
     severity: 'critical',
-    title: `the API server runs, but no node or controller has reached it for ${duration(evidence.probedAtMs - cutOffAtMs)}`,
+    title: `the API server runs, but no node or controller has reached it for ${formatAge(evidence.probedAtMs - cutOffAtMs)}`,
     why: 'nodes and controllers cannot use the API server, so no pod is scheduled, replaced or updated. All other findings describe the cluster at the time when they lost contact',
     evidence: `the API server renews its own lease in etcd, but all other leases were last renewed at ${clockTime(cutOffAtMs)} or before`,
     next: 'check whether certificates have expired, whether the address that nodes use leads to the API server, and whether a webhook rejects Lease updates. The API server’s log shows the clients that it rejects',

@@ -1,5 +1,5 @@
 import { type Group, listGroups } from '../../../base/collections.js';
-import { duration, formatCount } from '../../../base/text/quantities.js';
+import { formatAge, formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { etcdscopeCommand, hostCommand } from '../../../etcd/distributions/typed-command.js';
 import { defineRule, type Verdict } from '../../finding.js';
@@ -56,7 +56,7 @@ function report(
     subject: formatNames(group.map(({ name }) => safeText(name))),
     title: `${formatCount(group.length, 'certificate request')} ${verb} for ${isApproved ? 'the signer' : 'approval'}`,
     why: effects[first.signer] ?? 'the requester cannot work without the certificate',
-    evidence: `${formatNames(requesters)} requested a certificate from the signer ${safeText(first.signer)}, up to ${duration(longest)} ago`,
+    evidence: `${formatNames(requesters)} requested a certificate from the signer ${safeText(first.signer)}, up to ${formatAge(longest)} ago`,
     next: isApproved
       ? isOwnSigner
         ? 'on the master with the active controller manager, read that program’s log to find out why it does not sign requests'

@@ -1,5 +1,5 @@
 import { toBytes } from '../../../base/bytes/byte-string.js';
-import { duration, formatCount, formatNumber, minuteMs } from '../../../base/text/quantities.js';
+import { formatAge, formatCount, formatNumber, minuteMs } from '../../../base/text/quantities.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
 import { etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
@@ -63,7 +63,7 @@ export function describeWaiting(work: readonly PendingWork[], evidence: Kubernet
   const { namespace, name, sinceMs = 0, message } = work[0] ?? {};
   const more = work.length > 1 ? `, and ${formatNumber(work.length - 1)} more wait` : '';
   const cause = message === undefined ? '' : `: ${quoteLine({ message })}`;
-  const waited = duration(findClusterTime(evidence).judgedAtMs - sinceMs);
+  const waited = formatAge(findClusterTime(evidence).judgedAtMs - sinceMs);
   return `${safeText(`${namespace}/${name}`)} has waited for ${waited}${more}${cause}`;
 }
 
@@ -218,7 +218,7 @@ function judgeDeletions(evidence: KubernetesEvidence): Verdict<Code> | undefined
     code: 'deletion-stuck',
     severity: 'warning',
     subject: formatNames(stuck.map(({ name }) => safeText(name))),
-    title: `${stuck.length === 1 ? `${describe(first)} has` : `${formatCount(stuck.length, 'object')} have`} been Terminating for ${duration(nowMs - first.atMs)}`,
+    title: `${stuck.length === 1 ? `${describe(first)} has` : `${formatCount(stuck.length, 'object')} have`} been Terminating for ${formatAge(nowMs - first.atMs)}`,
     why: 'an object stays until its finalizers are removed, and its name cannot be reused',
     evidence: formatNames(stuck.map((each) => `${describe(each)} (${safeText(each.finalizers.join(', '))})`)),
     next: 'check whether the object is still in use, and whether the controller of its finalizer runs. Remove a finalizer by hand only if its controller is permanently gone, because Kubernetes then deletes the object and all that it owns',

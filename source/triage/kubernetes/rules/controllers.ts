@@ -1,4 +1,4 @@
-import { duration } from '../../../base/text/quantities.js';
+import { formatAge } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import { adviseFirewall } from '../../host/firewall.js';
@@ -166,7 +166,7 @@ function reportSilent(lease: LeaseEvidence, evidence: KubernetesEvidence): Verdi
   // The holder has the form `HOST_UUID`.
   const holder = safeText(lease.holder.replace(/_[^_]*$/u, ''));
   const own = findComponent(evidence, lease.name);
-  const silence = duration(judgedAtMs - lease.renewedAtMs);
+  const silence = formatAge(judgedAtMs - lease.renewedAtMs);
   return {
     code,
     severity,

@@ -1,5 +1,5 @@
 import { listGroups } from '../../../base/collections.js';
-import { duration, formatCount } from '../../../base/text/quantities.js';
+import { formatAge, formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
 import { etcdscopeCommand, type TypedCommand } from '../../../etcd/distributions/typed-command.js';
@@ -32,7 +32,7 @@ function judgeNamespaces(evidence: KubernetesEvidence): readonly Verdict<'namesp
       code: 'namespace-terminating',
       severity: 'warning',
       subject: formatNames(names),
-      title: `${count} been Terminating for ${duration(longest)}`,
+      title: `${count} been Terminating for ${formatAge(longest)}`,
       why: 'the name of the namespace cannot be reused, and its remaining objects may continue to run and incur costs',
       ...findCause(group[0], isManagerAway),
     };

@@ -1,5 +1,5 @@
 import { listGroups } from '../../../base/collections.js';
-import { duration, formatCount } from '../../../base/text/quantities.js';
+import { formatAge, formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { etcdscopeCommand, type TypedCommand } from '../../../etcd/distributions/typed-command.js';
 import { defineRule, reportOk, type Verdict } from '../../finding.js';
@@ -60,8 +60,8 @@ function reportSilent(silent: readonly LeaseEvidence[], evidence: KubernetesEvid
         : 'warning',
     subject: formatNames(names),
     title: isAll
-      ? `no node ${verb} reported for ${duration(first)}${before}`
-      : `${silent.length === 1 ? `node ${names[0]}` : `${silent.length} of ${all} nodes`} ${verb} not reported for ${duration(first)}${before}`,
+      ? `no node ${verb} reported for ${formatAge(first)}${before}`
+      : `${silent.length === 1 ? `node ${names[0]}` : `${silent.length} of ${all} nodes`} ${verb} not reported for ${formatAge(first)}${before}`,
     why: isAll
       ? 'Kubernetes does not know which pods run, and does not evict any'
       : `${silent.length === 1 ? 'its' : 'their'} pods may be gone or cut off; after five minutes they are evicted and replaced on other nodes, if their volumes allow it`,

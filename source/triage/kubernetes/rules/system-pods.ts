@@ -1,5 +1,5 @@
 import { type Group, listGroups } from '../../../base/collections.js';
-import { duration, formatCount, formatNumber } from '../../../base/text/quantities.js';
+import { formatAge, formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { etcdscopeCommand, hostCommand } from '../../../etcd/distributions/typed-command.js';
 import { type Advice, defineRule, reportOk, type Verdict } from '../../finding.js';
@@ -163,7 +163,7 @@ function isExplained({ kind, namespace, name, failure }: WorkloadEvidence, evide
 function reportShort(workload: WorkloadEvidence, nowMs: number): Verdict<Code> {
   const { kind, namespace, name, existing, desired, sinceMs, failure } = workload;
   const get = (...words: readonly string[]) => etcdscopeCommand('kube', 'get', ...words, '-n', namespace);
-  const lack = `the ${kind} has lacked ${formatCount(desired - existing, 'pod')} for at least ${duration(nowMs - sinceMs)}`;
+  const lack = `the ${kind} has lacked ${formatCount(desired - existing, 'pod')} for at least ${formatAge(nowMs - sinceMs)}`;
   return {
     code: 'system-pods-missing',
     severity: 'warning',

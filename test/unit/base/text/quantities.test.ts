@@ -5,6 +5,7 @@ import {
   clockTime,
   clockTimeMs,
   duration,
+  formatAge,
   formatCount,
   formatNumber,
   hexId,
@@ -81,4 +82,14 @@ describe('quantities', () => {
     assert.equal(sparkline([], 4), '');
     assert.equal(sparkline([1], 0), '');
   });
+});
+
+test('an age is never negative, and an unknown age is a dash', () => {
+  assert.deepEqual([47_900, 278_000, 3 * 86_400_000, -5_000, Number.NaN].map(formatAge), [
+    '47s',
+    '4m38s',
+    '3d',
+    '0s',
+    '–',
+  ]);
 });

@@ -141,7 +141,7 @@ describe('the screen', () => {
       await withScreen({ client, columns, rows }, async (screen) => {
         client.down(startMs);
         await screen.advance(12_000);
-        assert.match(screen.frame, /✖ no response for 12 s/);
+        assert.match(screen.frame, /✖ no response for 12s/);
         assert.match(screen.frame, /connection refused/);
         assertGolden(screen, `down-${columns}x${rows}`);
         await screen.press('4');

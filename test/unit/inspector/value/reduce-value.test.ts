@@ -95,7 +95,7 @@ describe('the value pane', () => {
       atMs: 10_000,
     });
     assert.equal(pane.lines()[0], 'new 12');
-    assert.equal(pane.lines(73_000)[9], 'no lease · 3 changes seen, last 1 m 3 s ago');
+    assert.equal(pane.lines(73_000)[9], 'no lease · 3 changes seen, last 63s ago');
     pane.send({
       type: 'value-changed',
       key: '/a',

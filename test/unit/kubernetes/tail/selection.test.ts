@@ -83,7 +83,7 @@ describe('who scaled a workload', () => {
       assert.doesNotMatch(draw(), /scaled/u);
       assert.match(
         draw([scaled(5, ...entries)], 12_000),
-        new RegExp(`scaled 2 → 5 by ${author} 12 s ago`, 'u'),
+        new RegExp(`scaled 2 → 5 by ${author} 12s ago`, 'u'),
       );
     });
   }

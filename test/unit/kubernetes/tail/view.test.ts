@@ -201,15 +201,12 @@ describe('a rollout', () => {
 
   test('has its images, writer, age and progress on one line of a pane at 80 columns', async () => {
     const text = await draw([web(writtenBy('kubectl-set', recently)), ...versions, ...pods], 77);
-    assert.match(
-      text,
-      /^▸ shop\/web {2}1\.4\.2 → 1\.5\.0 {2}by kubectl-set 38 s ago +█+░+ 1\/2 new ready$/mu,
-    );
+    assert.match(text, /^▸ shop\/web {2}1\.4\.2 → 1\.5\.0 {2}by kubectl-set 38s ago +█+░+ 1\/2 new ready$/mu);
   });
 
   test('is not given to a manager that wrote at another time', async () => {
     for (const atMs of [longAgo, nowMs]) {
-      assert.match(await draw([web(writtenBy('helm', atMs)), ...versions, ...pods]), /1\.5\.0 {2}38 s ago/u);
+      assert.match(await draw([web(writtenBy('helm', atMs)), ...versions, ...pods]), /1\.5\.0 {2}38s ago/u);
     }
   });
 
@@ -220,7 +217,7 @@ describe('a rollout', () => {
     ];
     assert.match(
       await draw([...versions, ...back, ...pods]),
-      /rollback 1\.5\.0 → 1\.4\.2 {2}by kubectl 5 s ago/u,
+      /rollback 1\.5\.0 → 1\.4\.2 {2}by kubectl 5s ago/u,
     );
   });
 

@@ -210,7 +210,7 @@ test('leader stability: what was before a leader was seen is not called calm', (
     clusterOf(members, { history: { ...calm, sinceMs: 0, leader } }),
     'leader-stability',
   );
-  assert.equal(finding?.title, 'no election in 4.0 s');
+  assert.equal(finding?.title, 'no election in 4s');
 });
 
 test('leader stability: elections with a known cause do not count', () => {
@@ -862,17 +862,17 @@ test('certificate files: judged only on a host of the cluster, by the first to e
     );
   assert.deepEqual(
     judged(fileOf('/a', 31), fileOf('/b', 400)).map(({ severity, title }) => [severity, title]),
-    [['ok', '2 certificate files valid for 31 d or longer']],
+    [['ok', '2 certificate files valid for 31d or longer']],
   );
   const [worst, soon] = judged(
     fileOf('/ca', 400),
     fileOf('/a', 20, 'kubeadm certs renew a'),
     fileOf('/b', -2),
   );
-  assert.deepEqual([worst?.severity, worst?.title], ['critical', '/b expired 2 d ago']);
+  assert.deepEqual([worst?.severity, worst?.title], ['critical', '/b expired 2d ago']);
   assert.deepEqual(
     [soon?.severity, soon?.title, joinSteps(soon?.next)],
-    ['warning', '/a expires in 20 d', 'kubeadm certs renew a'],
+    ['warning', '/a expires in 20d', 'kubeadm certs renew a'],
   );
   assert.deepEqual(
     judged({ ...fileOf('/a', 300), validFromMs: probedAtMs + dayMs }).map(({ severity }) => severity),

@@ -165,9 +165,9 @@ test('elections before the session began count when they are frequent', () => {
     const history = extendHistory(undefined, { atMs: probedAtMs, members });
     return judged(clusterOf(members, { history }), 'leader-stability');
   };
-  assert.deepEqual(counting(3, 10 * minuteMs), [['ok', '3 elections in 10 m']], 'a rolling restart');
-  assert.deepEqual(counting(60, 60 * dayMs), [['ok', '60 elections in 60 d']]);
-  assert.deepEqual(counting(30, 120 * minuteMs), [['warning', 'leader unstable: 30 elections in 2 h']]);
+  assert.deepEqual(counting(3, 10 * minuteMs), [['ok', '3 elections in 10m']], 'a rolling restart');
+  assert.deepEqual(counting(60, 60 * dayMs), [['ok', '60 elections in 60d']]);
+  assert.deepEqual(counting(30, 120 * minuteMs), [['warning', 'leader unstable: 30 elections in 120m']]);
 });
 
 test('elections around a defragmentation of the old leader have a known cause', () => {

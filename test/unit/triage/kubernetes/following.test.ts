@@ -187,10 +187,10 @@ test('workloads that lack pods are followed, and the good verdict then names the
 test('the top line cuts no word but a long name', () => {
   const healthy = { severity: 'ok', text: 'healthy', others: 0 } as const;
   for (const [text, shown] of [
-    ['no controller manager has worked for 2 m 11 s', 'no controller manager has worked'],
-    ['node node-4 has not reported for 4 m 13 s', 'node node-4 has not reported'],
+    ['no controller manager has worked for 2m11s', 'no controller manager has worked'],
+    ['node node-4 has not reported for 4m13s', 'node node-4 has not reported'],
     ['kube-system/coredns-7d4b9c8f5b-x2x7k fails: Error', 'kube-system/c…9c8f5b-x2x7k fails'],
-    ['the controller manager had stopped 5 m before', 'the controller manager had…'],
+    ['the controller manager had stopped 5m before', 'the controller manager had…'],
     ['the certificate has expired 12 days ago', 'the certificate has expired…'],
   ] as const) {
     const row = verdictsRow(healthy, { severity: 'critical', text, others: 0 }, 47);

@@ -41,7 +41,7 @@ const codesOf = async (kubernetes: FakeKubernetes, atMs?: number): Promise<reado
 /** Each problem as its code, followed by the numbers and numbered names in its title. */
 const figuresOf = async (kubernetes: FakeKubernetes): Promise<readonly string[]> =>
   (await problemsOf(kubernetes)).map(({ code, title }) =>
-    [code, ...(title.match(/[\w-]*\d+(?: [hm]\b)?/gu) ?? [])].join(', '),
+    [code, ...(title.match(/[\w-]*\d+(?:[hm]\b)?/gu) ?? [])].join(', '),
   );
 
 test('a healthy cluster has no finding', async () => {
@@ -131,7 +131,7 @@ test('a stopped API server is one cause, however many leases grew old', async ()
     ...stoppedKubernetes.objects,
     ...nodes.flatMap((name) => [node(name), lease('kube-node-lease', name, 60 * minuteMs)]),
   ];
-  assert.deepEqual(await figuresOf({ objects }), ['api-server-stopped, 1 h']);
+  assert.deepEqual(await figuresOf({ objects }), ['api-server-stopped, 60m']);
 });
 
 test('what had failed before the API server stopped is still said', async () => {
@@ -142,9 +142,9 @@ test('what had failed before the API server stopped is still said', async () => 
     ...stoppedKubernetes.objects.filter(({ metadata }) => metadata.name !== 'kube-scheduler'),
   ];
   assert.deepEqual(await figuresOf({ objects }), [
-    'api-server-stopped, 1 h',
-    'scheduler-down, 10 m',
-    'node-not-reporting, worker-9, 20 m',
+    'api-server-stopped, 60m',
+    'scheduler-down, 10m',
+    'node-not-reporting, worker-9, 20m',
   ]);
 });
 
@@ -161,8 +161,8 @@ test('the only node that renews its lease shows that the API server is reached',
     apiServerLease('master-1', 2_000),
   ];
   assert.deepEqual((await figuresOf({ objects, apiServers: ['10.0.0.1'] })).toSorted(), [
-    'controller-manager-down, 10 m',
-    'scheduler-down, 10 m',
+    'controller-manager-down, 10m',
+    'scheduler-down, 10m',
   ]);
 });
 
@@ -174,7 +174,7 @@ test('an API server that ran on alone stopped with its own lease', async () => {
     apiServerLease('master-1', 20 * minuteMs),
   ];
   const [first] = await figuresOf({ objects });
-  assert.equal(first, 'api-server-stopped, 20 m');
+  assert.equal(first, 'api-server-stopped, 20m');
 });
 
 test('wrong clocks do not make a node silent', async () => {
@@ -204,8 +204,8 @@ test('silent nodes of a large cluster are counted, however many they are', async
     );
     return figuresOf(kubernetesWith([...names.map((name) => node(name)), ...leases]));
   };
-  assert.deepEqual(await cluster(3), ['node-not-reporting, 3, 502, 12 m']);
-  assert.deepEqual(await cluster(300), ['node-not-reporting, 300, 502, 12 m']);
+  assert.deepEqual(await cluster(3), ['node-not-reporting, 3, 502, 12m']);
+  assert.deepEqual(await cluster(300), ['node-not-reporting, 300, 502, 12m']);
 });
 
 test('a node that is lost together with its lease is not ready', async () => {
@@ -288,7 +288,7 @@ test('pods of one workload are one finding, and those on a silent node none', as
     pod('kube-proxy-9k2lm', waiting, 'worker-1'),
     lease('kube-node-lease', 'worker-1', 9 * minuteMs),
   ];
-  assert.deepEqual(await figuresOf(kubernetesWith(silent)), ['node-not-reporting, worker-1, 9 m']);
+  assert.deepEqual(await figuresOf(kubernetesWith(silent)), ['node-not-reporting, worker-1, 9m']);
 });
 
 test('a pod that ran leads to its log, and one that never started to its events', async () => {

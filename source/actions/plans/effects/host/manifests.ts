@@ -2,7 +2,7 @@
 
 import { stat } from 'node:fs/promises';
 import { formatList } from '../../../../base/text/format-list.js';
-import { duration, minuteMs } from '../../../../base/text/quantities.js';
+import { formatAge, minuteMs } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { proveLastWorking, readLastStart } from '../../../../host/last-run/last-run.js';
 import { readManifests } from '../../../../host/manifests/directory.js';
@@ -31,7 +31,7 @@ export async function checkInstalled(
   const manifest = moved ?? (await readManifest(context.files, file));
   const proof = await proveManifest(toTask(context), { program, manifest });
   const ageMs = moved && Math.max(0, context.nowMs - moved.movedAtMs);
-  const when = ageMs === undefined ? '' : `moved ${duration(ageMs)} ago`;
+  const when = ageMs === undefined ? '' : `moved ${formatAge(ageMs)} ago`;
   const doubt = describeManifestDoubt(file, program, proof);
   if (doubt === undefined) {
     const text = `${safeText(file)}${when && `, ${when},`} equals the last run of ${program}`;

@@ -1,4 +1,4 @@
-import { duration, formatCount, formatNumber } from '../../../../base/text/quantities.js';
+import { formatAge, formatCount, formatNumber } from '../../../../base/text/quantities.js';
 import { defineRule, type Verdict } from '../../../finding.js';
 import type { ClusterEvidence } from '../../evidence.js';
 import { findMeasuredMembers, type MeasuredMember } from '../../measured-members.js';
@@ -22,7 +22,7 @@ function judgeLeaks(evidence: ClusterEvidence): readonly LeakVerdict[] {
 }
 
 const describeGrowth = ({ added, durationMs }: Growth): string =>
-  `${formatNumber(added)} more in ${duration(durationMs)}, at a steady rate`;
+  `${formatNumber(added)} more in ${formatAge(durationMs)}, at a steady rate`;
 
 function judgeWatchers(
   evidence: ClusterEvidence,
@@ -55,7 +55,7 @@ function judgeWatchers(
         code: 'many-watchers',
         title: `${name} has ${total}`,
         evidence:
-          metrics.recentMs === undefined ? '' : `no steady growth in the last ${duration(metrics.recentMs)}`,
+          metrics.recentMs === undefined ? '' : `no steady growth in the last ${formatAge(metrics.recentMs)}`,
         next: 'if the clients do not need so many, find the client that never cancels its watches',
       };
 }

@@ -1,5 +1,5 @@
 import { formatList } from '../../../../base/text/format-list.js';
-import { duration, hourMs, minuteMs } from '../../../../base/text/quantities.js';
+import { formatAge, hourMs, minuteMs } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../../base/text/sentence.js';
 import { etcdscopeCommand, hostCommand } from '../../../../etcd/distributions/typed-command.js';
@@ -60,7 +60,7 @@ function isCurrent({ state, contents }: StoreEvidence, nowMs: number): boolean {
 
 function addAge(verdict: Verdict<Code>, ageMs: number): Verdict<Code> {
   const field = verdict.severity === 'ok' ? 'why' : 'evidence';
-  const parts = [verdict[field], `the store was read ${duration(ageMs)} ago`];
+  const parts = [verdict[field], `the store was read ${formatAge(ageMs)} ago`];
   return ageMs < minuteMs ? verdict : { ...verdict, [field]: parts.filter(Boolean).join('; ') };
 }
 
@@ -100,7 +100,7 @@ function reportUnread(
   const last =
     contents === undefined || newest === undefined
       ? ''
-      : `. ${duration(nowMs - contents.checkedAtMs)} ago, its newest backup was ${newest.path}, which is ${duration(nowMs - newest.savedAtMs)} old now`;
+      : `. ${formatAge(nowMs - contents.checkedAtMs)} ago, its newest backup was ${newest.path}, which is ${formatAge(nowMs - newest.savedAtMs)} old now`;
   if (state.kind === 'unusable') {
     const isRancher = uploader === 'k3s' || uploader === 'rke2';
     const restart = isRancher ? `. A change of flags or files needs a restart of ${uploader}` : '';

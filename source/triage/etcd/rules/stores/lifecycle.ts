@@ -1,4 +1,4 @@
-import { dayMs, duration, formatCount } from '../../../../base/text/quantities.js';
+import { dayMs, formatAge, formatCount } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { hostCommand } from '../../../../etcd/distributions/typed-command.js';
 import { parseS3Url } from '../../../../etcd/s3/location.js';
@@ -39,7 +39,7 @@ function judgeThreat(
   const age = days === undefined ? 'from a fixed date on' : `after ${formatCount(days, 'day')}`;
   const leftMs = (atMs ?? 0) - checkedAtMs;
   const due =
-    atMs === undefined ? '' : leftMs > 0 ? `, which is in ${duration(leftMs)}` : ', which has passed';
+    atMs === undefined ? '' : leftMs > 0 ? `, which is in ${formatAge(leftMs)}` : ', which has passed';
   const warning = {
     severity: 'warning',
     evidence: `it applies to ${safeText(url)}${target === 'control' ? 'control/' : ''} ${age}${due}`,
@@ -69,7 +69,7 @@ function judgeThreat(
   if (isAgeSafe && leftMs > 0 && !(isLate && leftMs < 7 * dayMs)) {
     return {
       ...reportOk(`${describe('backups')} ${age}`),
-      why: `if uploads stop, ${loss} in ${safeText(url)} in ${duration(leftMs)}`,
+      why: `if uploads stop, ${loss} in ${safeText(url)} in ${formatAge(leftMs)}`,
     };
   }
   return {

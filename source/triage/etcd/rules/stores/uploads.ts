@@ -1,4 +1,4 @@
-import { dayMs, duration } from '../../../../base/text/quantities.js';
+import { dayMs, formatAge } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../../base/text/sentence.js';
 import { hostCommand, shellCommand } from '../../../../etcd/distributions/typed-command.js';
@@ -34,7 +34,7 @@ export function judgeUploads(
   const url = safeText(contents.url);
   const [newest] = contents.newest;
   const describe = ({ path, savedAtMs }: UploadedBackup): string =>
-    `${safeText(path)}, ${duration(Math.max(0, evidence.probedAtMs - savedAtMs))} old`;
+    `${safeText(path)}, ${formatAge(evidence.probedAtMs - savedAtMs)} old`;
   const warn = (code: Code, title: string, facts: string): Verdict<Code> => ({
     code,
     severity: 'warning',
@@ -76,7 +76,7 @@ export function judgeUploads(
       ...(store.uploader === 'operator' && explainNewId(contents)),
     };
   }
-  const title = `the last backup in ${url} is ${duration(Math.max(0, evidence.probedAtMs - newest.savedAtMs))} old`;
+  const title = `the last backup in ${url} is ${formatAge(evidence.probedAtMs - newest.savedAtMs)} old`;
   // k3s keeps so few uploads for all nodes together that only the local backups may show the interval.
   const usualGapMs = contents.usualGapMs ?? directories.find((each) => isOfUploader(each, store))?.usualGapMs;
   if (contents.checkedAtMs - newest.savedAtMs > limitOf({ usualGapMs })) {

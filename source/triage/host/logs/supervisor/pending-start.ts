@@ -1,6 +1,6 @@
 /** Finds a kubelet that is only slow. It asks the API server about a static pod first, and waits for each timeout. */
 
-import { duration, minuteMs } from '../../../../base/text/quantities.js';
+import { formatAge, minuteMs } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { endProgramCommand } from '../../../../etcd/distributions/service-control.js';
 import { type HostFiles, statFile } from '../../../../host/host-files.js';
@@ -27,7 +27,7 @@ export async function findPendingStart(situation: Situation): Promise<StartCause
     id: 'start-pending',
     concerns: 'host',
     title: 'the kubelet has not started it yet',
-    evidence: `${safeText(manifest)} was put in place ${duration(Math.max(0, nowMs - placedMs))} ago, etcd has not started since, and an API server runs on this host`,
+    evidence: `${safeText(manifest)} was put in place ${formatAge(nowMs - placedMs)} ago, etcd has not started since, and an API server runs on this host`,
     next: 'wait up to two minutes, because the kubelet is slow while the API server hangs without etcd. Or end the API server, which the kubelet starts again',
     commands: [endProgramCommand('kube-apiserver')],
   };

@@ -1,5 +1,5 @@
 import { sumOf } from '../../../../base/collections.js';
-import { duration, formatCount, formatNumber } from '../../../../base/text/quantities.js';
+import { formatAge, formatCount, formatNumber } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { etcdscopeCommand } from '../../../../etcd/distributions/typed-command.js';
 import { isReadWhole, sumCounts } from '../../../../keyspace/storage/kind-storage.js';
@@ -41,7 +41,7 @@ function judgeCoverage({ storage }: KubernetesEvidence): readonly Verdict<never>
   if (ageMs === undefined) {
     return unread;
   }
-  const since = `${title} of objects written in the last ${duration(ageMs)}`;
+  const since = `${title} of objects written in the last ${formatAge(ageMs)}`;
   const outdated = reportUnknown(
     since,
     'a refresh does not read the stored values again',

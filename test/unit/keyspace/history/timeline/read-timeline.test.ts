@@ -129,7 +129,7 @@ describe('the times of a timeline', () => {
     history.run(1_200, 5 * minuteMs);
     history.run(1_200);
     const timeline = await read(history);
-    assert.match(listTexts(timeline, 'clock').join(), /^the Leases’ clock went back by 4 m 58 s[^,]*$/u);
+    assert.match(listTexts(timeline, 'clock').join(), /^the Leases’ clock went back by 4m58s[^,]*$/u);
     assert.match(drawMinutes(timeline), /^.█+~+█+.$/u);
   });
 
@@ -186,7 +186,7 @@ describe('the times of a timeline', () => {
     assert.match(drawMinutes(timeline), /^.{4}\?{3}.{4} {2}.{3}$/u);
     assert.deepEqual(listTexts(timeline), [
       'unknown: the history does not show what 90 revisions changed',
-      'almost no writes for 3 m 2 s, unless the clock jumped',
+      'almost no writes for 3m2s, unless the clock jumped',
     ]);
   });
 });

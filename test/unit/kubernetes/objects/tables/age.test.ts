@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatAge, formatDuration } from '../../../../../source/kubernetes/objects/tables/age.js';
+import { ageSince, formatTableAge } from '../../../../../source/kubernetes/objects/tables/age.js';
 
 const minute = 60_000;
 const hour = 60 * minute;
@@ -29,12 +29,12 @@ test('durations have two or three figures, as in the tables of an API server', (
     [8 * 365 * day + 364 * day, '8y'],
   ];
   assert.deepEqual(
-    expected.map(([ms]) => formatDuration(ms)),
+    expected.map(([ms]) => formatTableAge(ms)),
     expected.map(([, text]) => text),
   );
 });
 
 test('an age without a time is unknown', () => {
-  assert.equal(formatAge('', 0), '<unknown>');
-  assert.equal(formatAge('2026-01-01T00:00:00Z', Date.parse('2026-01-01T00:05:03.900Z')), '5m3s');
+  assert.equal(ageSince('', 0), '<unknown>');
+  assert.equal(ageSince('2026-01-01T00:00:00Z', Date.parse('2026-01-01T00:05:03.900Z')), '5m3s');
 });

@@ -51,7 +51,7 @@ test('three crashes within an hour are a warning with the last fatal line', asyn
   const [finding] = (await judge(t, runsBefore(crash, 50, 30, 10))).findings;
   assert.equal(finding?.severity, 'warning');
   assert.match(finding.title, /m1 .* 3 times/u);
-  assert.match(finding.evidence, /10 m.* ago.*panic: runtime error.*2\.log/u);
+  assert.match(finding.evidence, /10m.* ago.*panic: runtime error.*2\.log/u);
   assert.deepEqual((await judge(t, runsBefore(serving, 50, 30, 10))).severities, ['warning'], 'killed');
 });
 
