@@ -29,6 +29,7 @@ export const guesses: ReadonlyMap<string, Guess> = new Map<string, Guess>([
   ['cluster-health', ['health']],
   ['leader', ['status']],
   ['pods', ['kube', 'watch', 'pods', '--once']],
+  ['logs', ['kube', 'logs']],
   ['describe', ['kube', 'describe']],
   ['tail -f', ['watch']],
   ['member', ['members']],

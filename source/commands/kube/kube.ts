@@ -113,6 +113,31 @@ const watchFlags: readonly FlagSpec[] = [
   },
 ];
 
+const logsFlags: readonly FlagSpec[] = (
+  [
+    {
+      name: 'follow',
+      short: 'f',
+      type: 'boolean',
+      description: 'keep printing new lines, also after a restart',
+    },
+    { name: 'previous', short: 'p', type: 'boolean', description: 'print the run before the last restart' },
+    {
+      name: 'container',
+      short: 'c',
+      type: 'string',
+      placeholder: 'NAME',
+      description: 'only this container (default: all, each line after the name of its container)',
+    },
+    {
+      name: 'tail',
+      type: 'string',
+      placeholder: 'N',
+      description: 'begin with the last N lines (default: all)',
+    },
+  ] as const
+).map((flag) => ({ ...flag, actions: ['logs'] }));
+
 const stateActions = ['get', 'describe', 'triage', 'storage', 'serve'];
 
 /** A file or a past time does not change. A revision can be the start of a log. */
@@ -146,12 +171,13 @@ export const kubeCommand: Command = {
   name: 'kube',
   summary: 'Kubernetes objects and their history, without an API server',
   operands:
-    'get KIND [NAME...] | describe KIND [NAME...] | watch [KIND] [NAME...] | history KIND/NAME | diff KIND/NAME | rollback KIND/NAME | undelete [KIND/NAME] | triage | storage | serve',
+    'get KIND [NAME...] | describe KIND [NAME...] | watch [KIND] [NAME...] | logs POD | history KIND/NAME | diff KIND/NAME | rollback KIND/NAME | undelete [KIND/NAME] | triage | storage | serve',
   actionSummaries: {
     get: 'list objects, or print them as YAML or JSON, as kubectl get does',
     describe: 'describe objects, with their conditions and events',
     watch:
       'follow pods by workload, with rollouts and why pods fail or wait; other kinds are shown as a change log',
+    logs: 'print or follow the logs of a pod on this host; this also works while etcd is down',
     history: 'list the changes of an object, with their times; also of a deleted object',
     diff: 'show the last change of an object, or compare two moments',
     rollback: 'print an earlier state of an object, for kubectl replace',
@@ -160,7 +186,7 @@ export const kubeCommand: Command = {
     storage: 'show how each kind is stored: sizes, API versions and encryption keys',
     serve: 'serve the objects as a read-only Kubernetes API, for kubectl, k9s and helm',
   },
-  isListing: ([action]) => ['get', 'describe', 'watch', 'history'].includes(action ?? ''),
+  isListing: ([action]) => ['get', 'describe', 'watch', 'logs', 'history'].includes(action ?? ''),
   flags: (
     [
       {
@@ -173,6 +199,7 @@ export const kubeCommand: Command = {
       },
       ...getFlags,
       ...watchFlags,
+      ...logsFlags,
       ...serveFlags,
       {
         name: 'show-secrets',
@@ -244,6 +271,8 @@ export const kubeCommand: Command = {
     'etcdscope kube watch deploy/web -n shop': 'follow the rollout of one Deployment',
     'etcdscope kube watch pods -n shop -l app=web --log': 'print one line for each change of these pods',
     'etcdscope kube watch nodes -o json': 'print the changes of nodes, one JSON object per line',
+    'etcdscope kube logs kube-apiserver-cp1 -n kube-system -f --tail 20': "follow the API server's log",
+    'etcdscope kube logs web-1 -n shop --previous': 'see why a container restarted',
     'etcdscope kube get helm -A': 'list the Helm releases, with their status and chart',
     'etcdscope kube get network':
       'list the pools, blocks, subnets and nodes that Calico, flannel and Cilium store directly in etcd',
@@ -272,6 +301,7 @@ const actions: ReadonlyMap<string, () => Promise<RunAction>> = new Map([
   ['get', async () => (await import('./get.js')).runGet],
   ['describe', async () => (await import('./describe.js')).runDescribe],
   ['watch', async () => (await import('./watch/run.js')).runKubeWatch],
+  ['logs', async () => (await import('./logs.js')).runLogs],
   ['history', async () => (await import('./past/history.js')).runKubeHistory],
   ['diff', async () => (await import('./past/diff.js')).runKubeDiff],
   ['rollback', async () => (await import('./past/rollback.js')).runRollback],

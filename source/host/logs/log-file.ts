@@ -3,16 +3,8 @@
 import { posix } from 'node:path';
 import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { type HostFiles, listNames, statFile } from '../host-files.js';
-import {
-  isTraceFrame,
-  isTraceHead,
-  type Log,
-  type LogLine,
-  type LogPart,
-  parseObject,
-  parseTime,
-  traceHeads,
-} from './log.js';
+import { LineJoiner } from './line-joiner.js';
+import { isTraceFrame, isTraceHead, type Log, type LogLine, type LogPart, traceHeads } from './log.js';
 
 /** Enough for some minutes of a busy etcd. */
 export const usualBytes = 1024 * 1024;
@@ -84,45 +76,13 @@ function cutAtTraceHead(end: Buffer, bytes: number): Lines | undefined {
   return head < 0 ? undefined : unwrapLines(around, isCut);
 }
 
-/** Removes the envelopes, and joins continued lines. Runtimes cut lines at 16 KiB, for each stream apart. */
 function unwrapLines(bytes: Buffer, isCut: boolean): Lines {
-  // A power cut leaves zeros at the end of a file, and the next line is appended to them.
-  const texts = bytes.toString().replaceAll('\0', '').split('\n');
-  const lines: LogLine[] = [];
-  const begun = new Map<string, LogLine>();
-  for (const raw of texts.slice(isCut ? 1 : 0).slice(-linesMax)) {
-    const { stream, isPartial, text, atMs } = unwrap(raw);
-    const line = { text: (begun.get(stream)?.text ?? '') + text, atMs };
-    begun.delete(stream);
-    if (isPartial) {
-      begun.set(stream, line);
-    } else if (line.text !== '') {
-      lines.push(line);
-    }
-  }
-  return { lines: [...lines, ...begun.values()], isCut: isCut || texts.length > linesMax };
-}
-
-interface Piece extends LogLine {
-  readonly stream: string;
-  readonly isPartial: boolean;
-}
-
-function unwrap(raw: string): Piece {
-  // `2026-12-22T21:25:30.6Z stderr F TEXT`
-  const [envelope, time, stream, tag] = /^(\S{20,40}) (stdout|stderr) ([FP])(?: |$)/u.exec(raw) ?? [];
-  if (envelope !== undefined && stream !== undefined) {
-    const text = raw.slice(envelope.length).replace(/\r$/u, '');
-    return { stream, isPartial: tag === 'P', text, atMs: parseTime(time) };
-  }
-  const docker = raw.startsWith('{"log":') ? parseObject(raw) : undefined;
-  const text = docker?.['log'];
-  return typeof text === 'string'
-    ? {
-        stream: docker?.['stream'] === 'stdout' ? 'stdout' : 'stderr',
-        isPartial: !text.endsWith('\n'),
-        text: text.replace(/\r?\n$/u, ''),
-        atMs: parseTime(docker?.['time']),
-      }
-    : { stream: '', isPartial: false, text: raw.replace(/^\uFEFF|\r$/gu, ''), atMs: undefined };
+  const texts = bytes.toString('latin1').split('\n');
+  const joiner = new LineJoiner();
+  const lines = texts
+    .slice(isCut ? 1 : 0)
+    .slice(-linesMax)
+    .flatMap((raw) => joiner.add(raw) ?? [])
+    .filter(({ text }) => text !== '');
+  return { lines: [...lines, ...joiner.flush()], isCut: isCut || texts.length > linesMax };
 }

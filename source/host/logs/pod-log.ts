@@ -1,6 +1,7 @@
-/** Reads the logs that the kubelet keeps of a static pod: `/var/log/pods/NAMESPACE_POD_UID/CONTAINER/N.log`. */
+/** Reads the logs that the kubelet keeps of a pod: `/var/log/pods/NAMESPACE_POD_UID/CONTAINER/N.log`. */
 
 import { readdir } from 'node:fs/promises';
+import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { type HostFiles, listNames } from '../host-files.js';
 import { readKubeletSettings } from '../kubelet/settings.js';
 import type { Log, LogPart } from './log.js';
@@ -64,6 +65,50 @@ export async function findRoot(host: HostFiles): Promise<string> {
 export async function listPods(host: HostFiles, root: string): Promise<readonly string[]> {
   const names = await host.list(root);
   return names.length < 1_000 ? names : readdir(await host.actualPath(root));
+}
+
+/** All names come from a user or the cluster. They are compared with the names of directories, and never become a path. */
+export interface LoggedPod {
+  readonly namespace: string;
+  readonly name: string;
+  /** Any pod of this name if missing. */
+  readonly uid?: string;
+  /** The mirror of a static pod has another uid than the pod that the kubelet runs. */
+  readonly isStatic?: boolean;
+}
+
+/** Lists the pods that have logs on this host. Rejects with the errors of `node:fs`. */
+export async function listLoggedPods(host: HostFiles, root: string): Promise<readonly Required<LoggedPod>[]> {
+  const names = await listPods(host, root).catch((error: unknown) =>
+    errorCode(error) === 'ENOENT' ? [] : Promise.reject(error),
+  );
+  return names.flatMap((directory) => {
+    const [, namespace = '', name = '', uid] = /^([^_]+)_([^_]+)_(.+)$/su.exec(directory) ?? [];
+    return uid === undefined ? [] : [{ namespace, name, uid, isStatic: isOfStaticPod(directory) }];
+  });
+}
+
+/** Finds the directory that a pod has written last: a changed manifest makes a new one, even without an API server. */
+export async function findPodDirectory(
+  host: HostFiles,
+  root: string,
+  pod: LoggedPod,
+): Promise<string | undefined> {
+  const directories = (await listLoggedPods(host, root))
+    .filter(({ namespace, name }) => namespace === pod.namespace && name === pod.name)
+    .filter(({ uid, isStatic }) => (pod.isStatic === true ? isStatic : uid === (pod.uid ?? uid)))
+    .map(({ namespace, name, uid }) => `${root}/${namespace}_${name}_${uid}`);
+  if (directories.length < 2) {
+    return directories[0];
+  }
+  const times = await Promise.all(
+    directories.map(async (directory) => {
+      const names = await listNames(host, directory);
+      const containers = await Promise.all(names.map((name) => findFiles(host, `${directory}/${name}`)));
+      return Math.max(0, ...containers.map(({ writtenAtMs }) => writtenAtMs));
+    }),
+  );
+  return directories[times.indexOf(Math.max(...times))];
 }
 
 type PodFile = Required<Pick<LogPart, 'source' | 'pod' | 'restarts'>>;

@@ -174,6 +174,9 @@ export class Runtime {
       const { state, effects } = reduceApp(this.#state, next.event);
       this.#state = state;
       this.#measure();
+      if (next.event.to === 'objects') {
+        this.#measureReader();
+      }
       this.#measureDialog();
       this.#pendingEffects.push(...effects);
       this.#runPendingEffects();

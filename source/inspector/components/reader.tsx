@@ -14,15 +14,17 @@ export interface ReaderPage {
   readonly name: string;
   readonly rows: readonly Row[];
   readonly prompt?: TextField | undefined;
+  /** True if the page takes the whole width of the screen. */
+  readonly isWide?: boolean;
 }
 
 /** The greatest width with the border, in cells. Longer lines are hard to read. */
 const columnsMax = 100;
 
 /** Returns the room for a page inside its border. */
-export function readerRoom(screen: ScreenRoom): ScreenRoom {
+export function readerRoom(screen: ScreenRoom, isWide = false): ScreenRoom {
   return {
-    columns: Math.max(2, Math.min(columnsMax, screen.columns - 2) - frameColumns),
+    columns: Math.max(2, Math.min(isWide ? screen.columns : columnsMax, screen.columns - 2) - frameColumns),
     rows: Math.max(1, screen.rows - 2 - frameRows),
   };
 }
@@ -46,7 +48,7 @@ interface ReaderProps {
 }
 
 export function Reader({ page, top, screen }: ReaderProps): ReactNode {
-  const { columns, rows } = readerRoom(screen);
+  const { columns, rows } = readerRoom(screen, page.isWide);
   const promptRows = page.prompt ? 1 : 0;
   const visible = page.rows.slice(top, top + rows - promptRows).map((row) => ({ row }));
   const hidden = scrollingRow({ above: top, below: page.rows.length - top - visible.length }, 'plain');

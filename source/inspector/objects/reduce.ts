@@ -12,6 +12,7 @@ import {
   rearrangeRows,
 } from './arrange.js';
 import { type ColumnChoice, chooseColumns, growWidths, headingWidths, listByPriority } from './columns.js';
+import { reduceLogs } from './logs.js';
 import type { QueryTarget, Relation } from './query.js';
 import { type AppliedChanges, applyRowChanges, applyVerdicts, findRow, judgeAgain } from './rows.js';
 import {
@@ -275,8 +276,8 @@ function describeAgain(
   open: OpenTable,
   { written }: AppliedChanges,
 ): readonly ObjectsEffect[] {
-  const { key, isLog } = state.description ?? {};
-  return key !== undefined && !isLog && written.some((row) => row.key === key)
+  const key = state.description?.key;
+  return key !== undefined && written.some((row) => row.key === key)
     ? [describe(state, open, key, true)]
     : [];
 }
@@ -394,17 +395,20 @@ export const reduceObjects: Reduce<ObjectsState, ObjectsEvent, ObjectsEffect> = 
     case 'table-left':
       return goBack(state);
     case 'pod-logs-wanted':
-      return step(state, [{ type: 'read-pod-logs', key: event.key, moment: state.moment }]);
-    case 'pod-logs-read':
-      return step(
-        { ...state, description: event.logs },
-        [],
-        [{ type: 'reader-opened', page: 'description', isAtEnd: true }],
-      );
+      return step(state, [{ type: 'follow-logs', key: event.key, moment: state.moment }]);
+    case 'logs-read':
+    case 'logs-held': {
+      const opens = event.type === 'logs-read' && event.isFirst;
+      const logs = reduceLogs(state.logs, event);
+      return step({ ...state, logs }, [], opens ? [{ type: 'reader-opened', page: 'logs' }] : []);
+    }
     case 'description-failed':
       return step(state, [], [notify(event.reason)]);
     case 'description-left':
-      return step({ ...state, description: undefined });
+      return step(
+        { ...state, description: undefined, logs: undefined },
+        state.logs ? [{ type: 'stop-logs' }] : [],
+      );
     default:
       return state.open === undefined ? step(state) : reduceOpen(state, state.open, event);
   }
@@ -430,7 +434,8 @@ type OpenEvent = Exclude<
     | 'objects-resized'
     | 'table-left'
     | 'pod-logs-wanted'
-    | 'pod-logs-read'
+    | 'logs-read'
+    | 'logs-held'
     | 'description-failed'
     | 'description-left'
   >
@@ -493,6 +498,13 @@ function reduceOpen(state: ObjectsState, open: OpenTable, event: OpenEvent): Obj
     case 'description-wanted': {
       const key = selectedRow(state)?.key;
       return key === undefined ? step(state) : step(state, [describe(state, open, key, false)]);
+    }
+    case 'workload-logs-wanted': {
+      const key = selectedRow(state)?.key;
+      return step(
+        state,
+        key === undefined ? [] : [{ type: 'follow-logs', key, workload: open.query, moment: state.moment }],
+      );
     }
     case 'object-described':
       return showDescription(state, open, event);

@@ -8,6 +8,7 @@ import type { Intent } from '../state/intent.js';
 import type { SessionEvent } from '../state/session.js';
 import type { Arrangement } from './arrange.js';
 import type { TableWidths } from './columns.js';
+import type { LogsEvent, LogsPage } from './logs.js';
 import type { ObjectsQuery, QueryTarget, Relation } from './query.js';
 import type { ObjectRow } from './row.js';
 import type { RowChanges } from './rows.js';
@@ -68,8 +69,6 @@ export interface Description {
   /** `pod shop/web-1` */
   readonly text: string;
   readonly parts: readonly DescribedPart[];
-  /** True for the logs of a pod, which are read only on request. */
-  readonly isLog?: boolean;
 }
 
 export interface ObjectsState {
@@ -86,6 +85,7 @@ export interface ObjectsState {
       }
     | undefined;
   readonly description: Description | undefined;
+  readonly logs: LogsPage | undefined;
   /** Number of the table that was asked for last. */
   readonly run: number;
   /** The kinds of the cluster, including custom resources; undefined until they are needed. */
@@ -104,6 +104,7 @@ export interface ObjectsState {
 
 export type ObjectsEvent =
   | SessionEvent
+  | LogsEvent
   | Extract<
       Intent,
       { type: 'kind-entered' | 'table-wanted' | 'show-objects' | 'moment-incomplete' | 'pod-logs-wanted' }
@@ -164,7 +165,7 @@ export type ObjectsEvent =
       /** True if the object changed while its description is open. */
       readonly isUpdate: boolean;
     }
-  | { readonly type: 'pod-logs-read'; readonly logs: Description }
+  | { readonly type: 'workload-logs-wanted' }
   | { readonly type: 'description-failed'; readonly reason: string }
   | { readonly type: 'description-left' }
   | { readonly type: 'related-wanted'; readonly relation: Relation }
@@ -192,7 +193,14 @@ export type ObjectsEffect =
   /** Reads the next part of a large kind. */
   | { readonly type: 'read-more-objects' }
   | { readonly type: 'read-objects-again' }
-  | { readonly type: 'read-pod-logs'; readonly key: ByteString; readonly moment: Moment | undefined }
+  /** Follows the logs of a pod or a workload. Ends the logs before it. */
+  | {
+      readonly type: 'follow-logs';
+      readonly key: ByteString;
+      readonly workload?: Pick<ObjectsQuery, 'root' | 'kind'>;
+      readonly moment: Moment | undefined;
+    }
+  | { readonly type: 'stop-logs' }
   | { readonly type: 'read-kinds'; readonly root: ByteString }
   | {
       readonly type: 'describe-object';
@@ -210,6 +218,7 @@ export const initialObjects: ObjectsState = {
   run: 0,
   catalog: undefined,
   description: undefined,
+  logs: undefined,
   isFile: false,
   moment: undefined,
   hasGaps: false,

@@ -24,7 +24,7 @@ export const paneIds = [
 
 export type PaneId = (typeof paneIds)[number];
 
-export type ReaderPageId = 'help' | 'notices' | 'description';
+export type ReaderPageId = 'help' | 'notices' | 'description' | 'logs';
 
 /**
  * A request of one domain to another. Domains do not import each other; `routeIntent` in `app.ts` delivers
@@ -89,7 +89,7 @@ export type Intent =
   | { readonly type: 'select-finding'; readonly finding: Finding | undefined }
   /** Judge etcd and Kubernetes again now. */
   | { readonly type: 'check-again' }
-  | { readonly type: 'reader-opened'; readonly page: ReaderPageId; readonly isAtEnd?: boolean }
+  | { readonly type: 'reader-opened'; readonly page: ReaderPageId }
   /** Show the logs that this host has of the pod with this key. */
   | { readonly type: 'pod-logs-wanted'; readonly key: ByteString }
   /** Copy a text to the clipboard, through the terminal. */

@@ -181,7 +181,9 @@ function scrollReader(state: UiState, by: number, topMax?: number): UiState {
     return state;
   }
   const max = topMax ?? reader.topMax;
-  return { ...state, reader: { ...reader, topMax: max, top: clampTop(reader.top + by, max) } };
+  // Logs open at their end, and stay there while they grow.
+  const top = reader.page === 'logs' && reader.top === reader.topMax ? max : reader.top;
+  return { ...state, reader: { ...reader, topMax: max, top: clampTop(top + by, max) } };
 }
 
 function withConnection(state: UiState, connection: ConnectionState, nowMs: number): UiState {
@@ -247,14 +249,11 @@ function updateUi(state: UiState, event: UiEvent | SessionEvent): UiState {
         keyAdvice:
           event.text === undefined ? undefined : { tone: 'warning', text: event.text, sinceMs: state.nowMs },
       };
-    case 'reader-opened': {
-      // The first measurement moves the page back to its last line.
-      const top = event.isAtEnd === true ? Number.MAX_SAFE_INTEGER : 0;
-      return { ...state, reader: { page: event.page, filter: '', isTyping: false, top, topMax: top } };
-    }
+    case 'reader-opened':
+      return { ...state, reader: { page: event.page, filter: '', isTyping: false, top: 0, topMax: 0 } };
     case 'reader-filtered': {
       const { filter, isTyping } = event;
-      return { ...state, reader: state.reader && { ...state.reader, filter, isTyping, top: 0 } };
+      return { ...state, reader: state.reader && { ...state.reader, filter, isTyping, top: 0, topMax: 0 } };
     }
     case 'reader-closed':
       return { ...state, reader: undefined };

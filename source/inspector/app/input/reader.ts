@@ -1,4 +1,4 @@
-/** Pages to read over the screen: the help, the notices of the session, and the description of an object. */
+/** Pages to read over the screen: the help, the notices of the session, an object's description, and logs. */
 
 import { clockTime } from '../../../base/text/quantities.js';
 import { rowText } from '../../../base/text/rows.js';
@@ -12,6 +12,7 @@ import type { KeyPress } from '../../keymap/binding.js';
 import { findBinding } from '../../keymap/key-press.js';
 import { findListStep, pagerKeys } from '../../keymap/list-bindings.js';
 import { partRows } from '../../objects/view/description.js';
+import { logRows } from '../../objects/view/logs.js';
 import type { AppEvent, AppState } from '../../state/app.js';
 import type { Reader } from '../../ui/reduce.js';
 import { numberedBindings } from './bindings.js';
@@ -54,22 +55,33 @@ function drawPage(state: AppState, { page }: Reader, has: TextTest, columns: num
       const rows = found.flatMap((part) => (part.rows.length === 0 ? [] : partRows(part, columns)));
       return { name: safeText(text), rows };
     }
+    case 'logs': {
+      const { title = '', lines = [], held } = state.objects.logs ?? {};
+      const rows = (held ?? lines)
+        .filter(({ source, text }) => has(source, text))
+        .flatMap((line) => logRows(line, columns, state.ui.nowMs));
+      return { name: `${safeText(title)} ─ ${held === undefined ? 'following' : 'paused, G follows'}`, rows };
+    }
   }
 }
 
+const emptyTexts: Partial<Record<Reader['page'], string>> = {
+  notices: 'No notices yet. Notices from the bottom of the screen are kept here.',
+  logs: 'No container has written a line yet.',
+};
+
 export function readerPage(state: AppState, reader: Reader): ReaderPage {
   const { filter, isTyping } = reader;
-  const { columns } = readerRoom(state.ui);
+  const isWide = reader.page === 'logs';
+  const { columns } = readerRoom(state.ui, isWide);
   const { name, rows } = drawPage(state, reader, createTextTest(filter), columns);
   const hidden = rows.length > 0 ? 0 : drawPage(state, reader, () => true, columns).rows.length;
-  const none =
-    hidden === 0
-      ? 'No notices yet. Notices from the bottom of the screen are kept here.'
-      : explainNoMatch(filter, hidden, 'line', false);
+  const none = hidden === 0 ? (emptyTexts[reader.page] ?? '') : explainNoMatch(filter, hidden, 'line', false);
   return {
     name: filter === '' || isTyping ? name : `${name} /${safeText(filter)}`,
     rows: rows.length > 0 ? rows : paragraph(none, columns, 'dim'),
     prompt: isTyping ? filterField(filter, false) : undefined,
+    isWide,
   };
 }
 
@@ -86,7 +98,13 @@ const close: readonly AppEvent[] = [
   { to: 'objects', event: { type: 'description-left' } },
 ];
 
-const scroll = (by: number): readonly AppEvent[] => [{ to: 'ui', event: { type: 'reader-scrolled', by } }];
+/** Logs stand still while the user reads above their end. */
+const scrollPage = ({ page, top, topMax }: Reader, by: number): readonly AppEvent[] => [
+  { to: 'ui', event: { type: 'reader-scrolled', by } },
+  ...(page === 'logs'
+    ? [{ to: 'objects', event: { type: 'logs-held', isHeld: Math.max(0, top + by) < topMax } } as const]
+    : []),
+];
 
 const setFilter = (filter: string, isTyping: boolean): AppEvent => ({
   to: 'ui',
@@ -97,6 +115,7 @@ const setFilter = (filter: string, isTyping: boolean): AppEvent => ({
 export function handleReaderKey(state: AppState, reader: Reader, press: KeyPress): readonly AppEvent[] {
   const { filter, isTyping } = reader;
   const pageSize = Math.min(pageMax, readerRoom(state.ui).rows);
+  const scroll = (by: number): readonly AppEvent[] => scrollPage(reader, by);
   if (isTyping) {
     return createFilterHandler(filter, setFilter, { onMove: scroll, pageSize })(press);
   }

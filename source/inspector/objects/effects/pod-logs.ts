@@ -1,94 +1,243 @@
-import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
+/** Follows the logs of a pod, or of a workload's pods on this host, while their page is open. */
+
+import { errorCode } from '../../../../node-core/shared/disk-error.js';
+import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
+import { type ByteString, fromBytes, toBytes } from '../../../base/bytes/byte-string.js';
+import { explainError } from '../../../base/errors/explain-error.js';
 import { cutEnd } from '../../../base/text/cells.js';
-import { calendarDay, clockTime, formatCount } from '../../../base/text/quantities.js';
+import { formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { capitalize } from '../../../base/text/sentence.js';
-import { openHost } from '../../../host/host-files.js';
-import type { Moment } from '../../../keyspace/history/moment.js';
-import { describeValue } from '../../../kubernetes/codec/describe.js';
-import { type KubeMap, type KubeTree, listAt, textAt, valueAt } from '../../../kubernetes/codec/tree.js';
-import type { DescribedPart } from '../../../kubernetes/objects/describe-object.js';
-import { type ContainerRun, readContainerLogs } from '../../../triage/host/logs/read/container-logs.js';
+import { formatForRoot, hostCommand } from '../../../etcd/distributions/typed-command.js';
+import { type HostFiles, openHost } from '../../../host/host-files.js';
+import { PodFollower, type PodLine, pollMs, safeLogText } from '../../../host/logs/follow/pod-follower.js';
+import { describeFailure } from '../../../host/logs/log-file.js';
+import { findRoot, type LoggedPod, listLoggedPods } from '../../../host/logs/pod-log.js';
+import { decodeObject } from '../../../keyspace/history/object-changes.js';
+import { type KubeMap, textAt } from '../../../kubernetes/codec/tree.js';
 import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import type { Services } from '../../effects/services.js';
-import type { Description } from '../state.js';
+import { createSleep } from '../../effects/sleep.js';
+import { logLinesMax, type ShownLogLine } from '../logs.js';
+import { createBelongingTest, findPodsTest } from '../query.js';
+import type { ObjectsEffect, ObjectsEvent } from '../state.js';
 
+type LogsEffect = Extract<ObjectsEffect, { type: 'follow-logs' }>;
+
+/** The lines of each run that the page begins with. */
+const firstLines = 200;
 const lineLengthMax = 1_000;
+/** Blocks that are read of one pod between two frames. */
+const blocksMax = 16;
+/** After this time without etcd, a pod is found by its name alone. In milliseconds. */
+const etcdWaitMs = 1_000;
 
-/** Reads the logs that this host has of a pod. Returns a sentence if there are none. */
-export async function readPodLogs(
+interface Subject {
+  /** Lists the pods that are to be followed now. */
+  findPods(): Promise<readonly LoggedPod[]>;
+  formatTitle(pods: number): string;
+  /** Sentences for a host that has no logs of the subject. */
+  readonly absence: string;
+}
+
+/** Ends with the signal. @throws ExpectedError if there are no logs to follow */
+export async function followLogs(
   services: Services,
-  key: ByteString,
-  moment: Moment | undefined,
-): Promise<Description | string> {
-  const request = { key: toBytes(key), serializable: true, revision: moment?.revision ?? 0 };
+  effect: LogsEffect,
+  signal: AbortSignal,
+  dispatch: (event: ObjectsEvent) => void,
+): Promise<void> {
+  const open = (): HostFiles => openHost(services.environment);
+  const root = await findRoot(open());
+  const pods = new FollowedPods(open, root, effect.workload !== undefined);
+  let shownTitle: string | undefined;
+  try {
+    const subject = await readSubject(services, effect, () => listLoggedPods(open(), root));
+    while (!signal.aborted) {
+      const lines = await pods.read(await subject.findPods());
+      const title = subject.formatTitle(pods.count);
+      if (shownTitle === undefined && pods.count === 0) {
+        throw new ExpectedError(subject.absence);
+      }
+      if (!signal.aborted && (lines.length > 0 || title !== shownTitle)) {
+        dispatch({ type: 'logs-read', title, lines, isFirst: shownTitle === undefined });
+      }
+      shownTitle = title;
+      await createSleep(services)(pollMs, signal).catch(() => undefined);
+    }
+  } catch (error) {
+    if (shownTitle !== undefined && !signal.aborted) {
+      const text = safeText(`no more lines are read: ${explainError(error)}`);
+      const lines = [{ source: '', text, atMs: undefined, sortMs: 0, isRemark: true }];
+      dispatch({ type: 'logs-read', title: shownTitle, lines, isFirst: false });
+    }
+    throw errorCode(error) === 'EACCES'
+      ? new ExpectedError(`${capitalize(describeFailure(root, error))}.`)
+      : error;
+  } finally {
+    await pods.close();
+  }
+}
+
+class FollowedPods {
+  readonly #open: () => HostFiles;
+  readonly #root: string;
+  readonly #namesPods: boolean;
+  readonly #followers = new Map<string, PodFollower>();
+
+  constructor(open: () => HostFiles, root: string, namesPods: boolean) {
+    this.#open = open;
+    this.#root = root;
+    this.#namesPods = namesPods;
+  }
+
+  get count(): number {
+    return this.#followers.size;
+  }
+
+  /** Returns the new lines of all pods, in the order of their times. */
+  async read(pods: readonly LoggedPod[]): Promise<readonly ShownLogLine[]> {
+    const lines: ShownLogLine[] = [];
+    for (const pod of pods.filter(({ name }) => !this.#followers.has(name))) {
+      lines.push(...(await this.#add(pod)));
+    }
+    for (const [name, follower] of this.#followers) {
+      const ended = await follower.refresh();
+      const read = [...ended, ...(await readBlocks(follower))];
+      lines.push(...this.#show(name, follower, read));
+      if (follower.isGone && this.#namesPods && read.length === 0) {
+        this.#followers.delete(name);
+        await follower.close();
+      }
+    }
+    return lines.toSorted((one, other) => one.sortMs - other.sortMs).slice(-logLinesMax);
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([...this.#followers.values()].map((follower) => follower.close()));
+  }
+
+  /** Returns the end of the previous run, which has the cause of a crash. */
+  async #add(pod: LoggedPod): Promise<readonly ShownLogLine[]> {
+    const request = { root: this.#root, pod, tail: firstLines };
+    const latest = new PodFollower(this.#open, { ...request, run: 'latest' });
+    const previous = new PodFollower(this.#open, { ...request, run: 'previous' });
+    this.#followers.set(pod.name, latest);
+    try {
+      if (!(await latest.open())) {
+        this.#followers.delete(pod.name);
+      }
+      await previous.open();
+      const lines = [...(await readBlocks(previous, Number.POSITIVE_INFINITY)), ...previous.flush()];
+      const ends = previous.containers.map((container) => ({
+        container,
+        text: 'the container restarted',
+        atMs: lines.findLast((line) => line.container === container)?.atMs,
+        isRemark: true,
+      }));
+      return this.#show(pod.name, latest, [...lines, ...ends]);
+    } finally {
+      await previous.close();
+    }
+  }
+
+  #show(pod: string, { containers }: PodFollower, lines: readonly PodLine[]): readonly ShownLogLine[] {
+    // The names of a workload's pods differ after their last dash.
+    const podNames = this.#namesPods ? [pod.slice(pod.lastIndexOf('-') + 1)] : [];
+    let sortMs = lines.find(({ atMs }) => atMs !== undefined)?.atMs ?? 0;
+    return lines.slice(-logLinesMax).map(({ container, text, atMs, isRemark = false }) => {
+      sortMs = atMs ?? sortMs;
+      const source = safeText([...podNames, ...(containers.length > 1 ? [container] : [])].join('/'));
+      // A copy, because a slice would keep all of a long line in memory.
+      const start = Buffer.from(text.slice(0, 2 * lineLengthMax)).toString();
+      const shown = cutEnd(safeLogText(start).replaceAll('\t', '  '), lineLengthMax);
+      return { source, text: shown, atMs, sortMs, isRemark };
+    });
+  }
+}
+
+async function readBlocks(follower: PodFollower, max = blocksMax): Promise<readonly PodLine[]> {
+  let lines: readonly PodLine[] = [];
+  for (let blocks = 0; blocks < max; blocks += 1) {
+    const block = await follower.read();
+    if (block === undefined) {
+      break;
+    }
+    lines = lines.concat(block).slice(-logLinesMax);
+  }
+  return lines;
+}
+
+/** Undefined if the object does not exist. */
+async function readObject(services: Services, key: ByteString, revision = 0): Promise<KubeMap | undefined> {
+  const request = { key: toBytes(key), serializable: true, revision };
   const { kvs } = await getDecryptingClient(services).kv.range(request, { signal: services.signal });
-  const value = kvs[0] && describeValue(kvs[0].value);
-  if (value?.kind !== 'object') {
-    return value === undefined ? 'The pod does not exist any more.' : 'The pod cannot be decoded.';
-  }
-  const host = openHost(services.environment);
-  const read = (...path: readonly string[]): string => textAt(value.tree, 'metadata', ...path);
-  const [namespace, name, node] = [read('namespace'), read('name'), textAt(value.tree, 'spec', 'nodeName')];
-  if (node === '') {
-    return 'The pod is not scheduled, so it has no logs.';
-  }
-  const isStatic = read('annotations', 'kubernetes.io/config.mirror') !== '';
-  const logs = await readContainerLogs(host, { namespace, name, uid: read('uid'), isStatic });
-  if (logs.kind !== 'read') {
-    return logs.kind === 'failed'
-      ? `${capitalize(safeText(logs.problem))}.`
-      : `This host has no logs of the pod. Look in ${logs.root} on its node, ${safeText(node)}.`;
-  }
-  const runs = logs.runs.toSorted((one, other) => rank(value.tree, one) - rank(value.tree, other));
-  if (runs.length === 0) {
-    return 'No container of the pod has started, so it has no logs. Its description shows why.';
-  }
-  const parts = [...runs.map((run) => describeRun(run, services.nowMs())), describeEnd(runs)];
-  return { key, text: `logs of ${namespace}/${name}`, parts, isLog: true };
+  return kvs[0] && decodeObject(kvs[0].value)?.tree;
 }
 
-/** The page opens at its end. A container that is not ready comes last, or else the first container of the pod. */
-function rank(pod: KubeMap, { container }: ContainerRun): number {
-  const isOwn = (each: KubeTree | undefined): boolean => textAt(each, 'name') === container;
-  const status = ['containerStatuses', 'initContainerStatuses']
-    .flatMap((list) => listAt(pod, 'status', list))
-    .find(isOwn);
-  const isFailing =
-    valueAt(status, 'ready') !== true && valueAt(status, 'state', 'terminated', 'exitCode') !== 0;
-  return (isFailing ? 2 : 0) + (isOwn(listAt(pod, 'spec', 'containers')[0]) ? 1 : 0);
+/** The uid tells the pod from a pod of another cluster. A static pod has a new uid with each manifest. */
+function identifyPod(pod: KubeMap | undefined): Pick<LoggedPod, 'uid' | 'isStatic'> {
+  const isStatic = textAt(pod, 'metadata', 'annotations', 'kubernetes.io/config.mirror') !== '';
+  return pod === undefined ? {} : { uid: textAt(pod, 'metadata', 'uid'), isStatic };
 }
 
-const nameRun = ({ container, isPrevious }: ContainerRun): string =>
-  `${container} (${isPrevious ? 'previous' : 'latest'} run)`;
-
-function describeRun(run: ContainerRun, nowMs: number): DescribedPart {
-  const { path, lines, isCut, problem } = run;
-  const formatTime = (atMs: number): string =>
-    calendarDay(atMs) === calendarDay(nowMs) ? clockTime(atMs) : `${calendarDay(atMs)} ${clockTime(atMs)}`;
-  const extent =
-    lines.length === 0 ? ', empty' : isCut ? `, the last ${formatCount(lines.length, 'line')}` : '';
-  return {
-    title: `Container ${nameRun(run)}`,
-    rows: [
-      ['file', problem === undefined ? `${path}${extent}` : `▲ ${capitalize(problem)}.`],
-      ...lines.map(
-        ({ text, atMs }) =>
-          [
-            atMs === undefined ? '' : formatTime(atMs),
-            cutEnd(text.replaceAll('\t', '  '), lineLengthMax),
-          ] as const,
-      ),
-    ],
+async function readSubject(
+  services: Services,
+  { key, workload, moment }: LogsEffect,
+  listLocal: () => Promise<readonly LoggedPod[]>,
+): Promise<Subject> {
+  const [namespace = '', name = ''] = Buffer.from(toBytes(key)).toString().split('/').slice(-2);
+  const kubectl = (what: string): string =>
+    formatForRoot(hostCommand('kubectl', '-n', namespace, 'logs', '-f', what));
+  const reading = readObject(services, key, moment?.revision);
+  if (workload === undefined) {
+    const waited = new Promise<undefined>((resolve) => services.after(etcdWaitMs, () => resolve(undefined)));
+    const pod = await Promise.race([reading.catch(() => undefined), waited]);
+    const node = safeText(textAt(pod, 'spec', 'nodeName'));
+    return {
+      findPods: async () => [{ namespace, name, ...identifyPod(pod) }],
+      formatTitle: () => `logs of ${namespace}/${name}`,
+      absence:
+        pod !== undefined && node === ''
+          ? 'The pod is not scheduled, so it has no logs.'
+          : `This host has no logs of the pod${node && `, which is on ${node}`}. Run: ${kubectl(name)}`,
+    };
+  }
+  const { root, kind } = workload;
+  const text = `${kind.singular} ${namespace}/${name}`;
+  const object = await reading;
+  const test = object && findPodsTest(kind, object);
+  if (test === undefined) {
+    throw new ExpectedError(safeText(`${text} ${object ? 'selects no pods' : 'cannot be read any more'}.`));
+  }
+  const belongs = createBelongingTest(test);
+  const readPod = (pod: string) =>
+    readObject(services, `${root}pods/${fromBytes(Buffer.from(`${namespace}/${pod}`))}`);
+  /** By directory: each pod is read once. */
+  let checked = new Map<string | undefined, LoggedPod | undefined>();
+  let isChecking = false;
+  const check = async (): Promise<void> => {
+    isChecking = true;
+    const now: typeof checked = new Map();
+    for (const local of (await listLocal()).filter((each) => each.namespace === namespace)) {
+      const pod = checked.has(local.uid) ? undefined : await readPod(local.name);
+      now.set(local.uid, pod && belongs(pod) ? { ...local, ...identifyPod(pod) } : checked.get(local.uid));
+    }
+    checked = now;
+    isChecking = false;
   };
-}
-
-/** Names the last run, whose title may be out of sight, and the runs above it. */
-function describeEnd(runs: readonly ContainerRun[]): DescribedPart {
-  const [last, ...others] = runs.map(nameRun).toReversed();
-  const rows = others.length === 0 ? [] : [['', `Further up: ${others.join(', ')}.`] as const];
+  await check();
   return {
-    title: `End of ${last}`,
-    rows: [...rows, ['', 'To see newer lines, close this page and press l again.']],
+    // New pods join in the background, so that the lines of the others still arrive while etcd is down.
+    findPods: async () => {
+      if (!isChecking) {
+        check().catch(() => {
+          isChecking = false;
+        });
+      }
+      return [...checked.values()].filter((pod) => pod !== undefined);
+    },
+    formatTitle: (pods) => `logs of ${text}: its ${formatCount(pods, 'pod')} on this host`,
+    absence: `This host has no logs of the pods of ${safeText(text)}. Run: ${kubectl(`${kind.singular}/${name}`)}`,
   };
 }

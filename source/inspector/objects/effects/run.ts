@@ -18,7 +18,7 @@ import type { RunEffect } from '../../state/step.js';
 import type { ObjectsEffect, ObjectsEvent } from '../state.js';
 import { describeKey } from './describe.js';
 import { findBuiltInDirectory, findBuiltInKind, findStoredKind, guessKind, readKinds } from './kinds.js';
-import { readPodLogs } from './pod-logs.js';
+import { followLogs } from './pod-logs.js';
 import { type FoundTable, findRelated } from './related.js';
 import { TableRun } from './table-run.js';
 
@@ -31,6 +31,7 @@ class ObjectsRuns {
   readonly #budget: Budget;
   #table: TableRun | undefined;
   #opening = new AbortController();
+  #logs: AbortController | undefined;
   /** The custom kinds of each registry. */
   readonly #kinds = new Map<ByteString, Promise<KindCatalog>>();
 
@@ -59,35 +60,44 @@ class ObjectsRuns {
         });
         return;
       case 'describe-object':
-        void this.#show(describeKey(this.#services, effect, this.#services.signal), dispatch, (parts) => ({
-          type: 'object-described',
-          key: effect.key,
-          parts,
-          isUpdate: effect.isUpdate,
-        }));
+        void this.#describe(effect, dispatch);
         return;
-      case 'read-pod-logs':
-        void this.#show(readPodLogs(this.#services, effect.key, effect.moment), dispatch, (logs) => ({
-          type: 'pod-logs-read',
-          logs,
-        }));
+      case 'follow-logs':
+        this.#logs?.abort();
+        this.#logs = new AbortController();
+        followLogs(
+          this.#services,
+          effect,
+          AbortSignal.any([this.#logs.signal, this.#services.signal]),
+          dispatch,
+        ).catch((error: unknown) => this.#reportFailure(error, dispatch));
+        return;
+      case 'stop-logs':
+        this.#logs?.abort();
         return;
     }
   }
 
-  /** @param reading resolves to a page, or to a sentence that says why there is none */
-  async #show<Page extends object>(
-    reading: Promise<Page | string>,
+  async #describe(
+    effect: Extract<ObjectsEffect, { type: 'describe-object' }>,
     dispatch: Dispatch,
-    toEvent: (page: Page) => ObjectsEvent,
   ): Promise<void> {
+    const { key, isUpdate } = effect;
     try {
-      const page = await reading;
-      dispatch(typeof page === 'string' ? { type: 'description-failed', reason: page } : toEvent(page));
+      const parts = await describeKey(this.#services, effect, this.#services.signal);
+      dispatch(
+        typeof parts === 'string'
+          ? { type: 'description-failed', reason: parts }
+          : { type: 'object-described', key, parts, isUpdate },
+      );
     } catch (error) {
-      if (!this.#services.signal.aborted) {
-        dispatch({ type: 'description-failed', reason: explainError(error) });
-      }
+      this.#reportFailure(error, dispatch);
+    }
+  }
+
+  #reportFailure(error: unknown, dispatch: Dispatch): void {
+    if (!this.#services.signal.aborted) {
+      dispatch({ type: 'description-failed', reason: explainError(error) });
     }
   }
 

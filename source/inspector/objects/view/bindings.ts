@@ -13,12 +13,14 @@ const isAboutPods = ({ open }: ObjectsState): boolean => open?.query.kind.plural
 
 const hasListedPods = ({ open }: ObjectsState): boolean => open !== undefined && hasPods(open.query.kind);
 
-/** As in k9s, `l` on a pod shows its container logs. */
-function goInto(state: ObjectsState): ObjectsEvent {
+const hasLogs = (state: ObjectsState): boolean =>
+  isAboutPods(state) || (hasListedPods(state) && state.open?.query.kind.isNamespaced === true);
+
+function showLogs(state: ObjectsState): ObjectsEvent {
   const key = selectedRow(state)?.key;
   return isAboutPods(state) && key !== undefined
     ? { type: 'pod-logs-wanted', key }
-    : { type: 'related-wanted', relation: hasListedPods(state) ? 'pods' : 'owned' };
+    : { type: 'workload-logs-wanted' };
 }
 
 const explainNoNamespaces = ({ open }: ObjectsState): string | undefined =>
@@ -80,6 +82,15 @@ export const objectsBindings: readonly ObjectsBinding[] = [
     ],
   },
   {
+    keys: ['l'],
+    action: 'objects.logs',
+    description: 'follow the logs of a pod, or of the pods of a workload or service, on this host',
+    hint: 'logs',
+    disabled: (state) =>
+      explainNoObject(state) ?? (hasLogs(state) ? undefined : 'Only pods and workloads have logs.'),
+    run: (state) => [showLogs(state)],
+  },
+  {
     keys: ['v', 'y'],
     action: 'objects.value',
     description: 'show the object as YAML; e edits it',
@@ -91,7 +102,6 @@ export const objectsBindings: readonly ObjectsBinding[] = [
     keys: ['left', 'h'],
     action: 'objects.back',
     description: 'go back to the previous table, or to Keys',
-    hint: 'back',
     run: () => [{ type: 'table-left' }],
   },
   {
@@ -117,13 +127,16 @@ export const objectsBindings: readonly ObjectsBinding[] = [
     run: () => [{ type: 'description-wanted' }],
   },
   {
-    keys: ['l', 'right'],
+    keys: ['right'],
     action: 'objects.pods',
     description:
-      'show the pods of a workload, service, node, claim or namespace, the last log lines of a pod on this host, or the objects that any other object owns',
-    hint: (state) => (isAboutPods(state) ? 'logs' : hasListedPods(state) ? undefined : 'owned'),
+      'show the pods of a workload, service, node, claim or namespace, the logs of a pod, or the objects that any other object owns',
     disabled: explainNoObject,
-    run: (state) => [goInto(state)],
+    run: (state) => [
+      isAboutPods(state)
+        ? showLogs(state)
+        : { type: 'related-wanted', relation: hasListedPods(state) ? 'pods' : 'owned' },
+    ],
   },
   {
     keys: ['o'],

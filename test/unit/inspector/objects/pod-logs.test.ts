@@ -1,14 +1,13 @@
 import assert from 'node:assert/strict';
+import { appendFile } from 'node:fs/promises';
 import { type TestContext, test } from 'node:test';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
-import {
-  type LoggedPod,
-  readContainerLogs,
-} from '../../../../source/triage/host/logs/read/container-logs.js';
+import type { LoggedPod } from '../../../../source/host/logs/pod-log.js';
+import { readContainerLogs } from '../../../../source/triage/host/logs/read/container-logs.js';
 import { eventually } from '../../../support/eventually.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
-import { withScreen } from '../../../support/inspector/harness.js';
+import { assertGolden, type Screen, startMs, withScreen } from '../../../support/inspector/harness.js';
 import { objectsCluster } from './objects-cluster.js';
 
 const line = (text: string, tag = 'stdout F', second = 10): string =>
@@ -93,4 +92,84 @@ test('l shows the end of the log as safe text, in the table and in the pod tail'
     await screen.press('l');
     await see(/logs of shop\/web-6d4b75cb6d-8s7mn.*words/su);
   });
+});
+
+async function see(screen: Screen, pattern: RegExp): Promise<void> {
+  await eventually(String(pattern), async () => {
+    await screen.advance(300);
+    return pattern.test(screen.frame);
+  });
+}
+
+const webDirectory = (end: string): string => `shop_web-6d4b75cb6d-${end}_uid-of-web-6d4b75cb6d-${end}`;
+
+test('the page follows while etcd is down, and stands still while the user has scrolled up', async (t) => {
+  const directory = `${webDirectory('8s7mn')}/main`;
+  const root = await createRoot(t, {
+    [`${directory}/0.log`]: line('panic: old'),
+    [`${directory}/1.log`]: line('started', 'stdout F', 20),
+  });
+  const append = (text: string) => appendFile(`${root}/var/log/pods/${directory}/1.log`, text);
+  const client = new FakeClient(objectsCluster).up();
+  await withScreen({ client, environment: { ETCDSCOPE_ROOT: root } }, async (screen) => {
+    await screen.type(':pods shop /8s7mn');
+    await screen.press('return');
+    assert.match(screen.lines.at(-1) ?? '', /l logs/u);
+    client.down(screen.clock.nowMs());
+    await screen.press('l');
+    await see(screen, /following.*panic: old.*▲ the container restarted.*started/su);
+    await append(Array.from({ length: 100 }, (_, at) => line(`request ${at}.`)).join(''));
+    await see(screen, /request 99\./u);
+    await screen.press('up');
+    await append(line('flood').repeat(5_000) + line('newest'));
+    await eventually('the flood is read', async () => {
+      await screen.advance(300);
+      return screen.inspector.runtime.getState().objects.logs?.lines.at(-1)?.text === 'newest';
+    });
+    assert.match(screen.frame, /paused.*request 98\./su);
+    assert.equal(screen.inspector.runtime.getState().objects.logs?.lines.length, 1_000);
+    await screen.press('G');
+    assert.match(screen.frame, /following.*newest/su);
+  });
+});
+
+test('l on a Deployment merges the logs of its pods on this host', async (t) => {
+  const root = await createRoot(t, {
+    [`${webDirectory('2x9lq')}/main/0.log`]: line('one', 'stdout F', 11) + line('three', 'stdout F', 13),
+    [`${webDirectory('8s7mn')}/main/0.log`]: line('two', 'stdout F', 12),
+    'shop_batch-29384720-x7k2p_uid-of-batch-29384720-x7k2p/main/0.log': line('foreign'),
+  });
+  for (const [host, expected] of [
+    [root, /deployment shop\/web: its 2 pods on this host.*2x9lq one.*8s7mn two.*2x9lq three/su],
+    [await createRoot(t, {}), /kubectl -n shop logs -f deployment\/web/u],
+  ] as const) {
+    const client = new FakeClient(objectsCluster).up();
+    await withScreen({ client, columns: 120, environment: { ETCDSCOPE_ROOT: host } }, async (screen) => {
+      await screen.type(':deploy');
+      await screen.press('return', 'l');
+      await see(screen, expected);
+      assert.doesNotMatch(screen.frame, /foreign/u);
+    });
+  }
+});
+
+test('the page has the time and the container of each line, and wraps long lines', async (t) => {
+  const at = (seconds: number, text: string): string =>
+    `${new Date(startMs - seconds * 1_000).toISOString()} stderr F ${text}\n`;
+  const root = await createRoot(t, {
+    [`${webDirectory('8s7mn')}/main/0.log`]: at(50, 'fatal: DATABASE_URL is not set'),
+    [`${webDirectory('8s7mn')}/main/1.log`]: at(20, `starting with ${'--flag=value '.repeat(9)}--last`),
+    [`${webDirectory('8s7mn')}/proxy/0.log`]: at(60, 'listening') + at(10, 'upstream refused'),
+  });
+  for (const [columns, rows] of [
+    [80, 24],
+    [120, 40],
+  ] as const) {
+    const client = new FakeClient(objectsCluster).up();
+    await withScreen({ client, columns, rows, environment: { ETCDSCOPE_ROOT: root } }, async (screen) => {
+      await screen.type(':pods shop /8s7mn');
+      await screen.press('return', 'l');
+      assertGolden(screen, `objects-logs-${columns}x${rows}`);
+    });
+  }
 });

@@ -4,20 +4,11 @@ import { errorCode } from '../../../../../node-core/shared/disk-error.js';
 import type { HostFiles } from '../../../../host/host-files.js';
 import type { LogLine } from '../../../../host/logs/log.js';
 import { describeFailure, readLastLines } from '../../../../host/logs/log-file.js';
-import { findFiles, findRoot, isOfStaticPod, listPods } from '../../../../host/logs/pod-log.js';
+import { findFiles, findPodDirectory, findRoot, type LoggedPod } from '../../../../host/logs/pod-log.js';
 
 const containersMax = 20;
 const linesMax = 200;
 const bytesMax = 256 * 1024;
-
-/** All names come from the cluster. They are compared with the names in directories, and never become part of a path. */
-export interface LoggedPod {
-  readonly namespace: string;
-  readonly name: string;
-  readonly uid: string;
-  /** The mirror of a static pod has another uid than the pod that the kubelet runs. */
-  readonly isStatic: boolean;
-}
 
 /** One run of a container. */
 export interface ContainerRun {
@@ -38,19 +29,13 @@ export type ContainerLogs =
 
 export async function readContainerLogs(host: HostFiles, pod: LoggedPod): Promise<ContainerLogs> {
   const root = await findRoot(host);
-  const prefix = `${pod.namespace}_${pod.name}_`;
-  const isOwn = (name: string): boolean =>
-    name.startsWith(prefix) && (pod.isStatic ? isOfStaticPod(name) : name === prefix + pod.uid);
   try {
-    const names = await listPods(host, root);
-    const found = await Promise.all(
-      names.filter(isOwn).map((name) => listContainers(host, `${root}/${name}`)),
-    );
-    // A changed manifest makes a new directory, which the mirror does not name while the API server is down.
-    const newest = found.toSorted((one, other) => findWriteMs(one) - findWriteMs(other)).at(-1);
-    return newest === undefined
-      ? { kind: 'absent', root }
-      : { kind: 'read', runs: await Promise.all(newest.flatMap((each) => readRuns(host, each))) };
+    const directory = await findPodDirectory(host, root, pod);
+    if (directory === undefined) {
+      return { kind: 'absent', root };
+    }
+    const containers = await listContainers(host, directory);
+    return { kind: 'read', runs: await Promise.all(containers.flatMap((each) => readRuns(host, each))) };
   } catch (error) {
     return errorCode(error) === 'ENOENT'
       ? { kind: 'absent', root }
@@ -66,9 +51,6 @@ async function listContainers(host: HostFiles, directory: string): Promise<reado
     names.map(async (name) => ({ name, ...(await findFiles(host, `${directory}/${name}`)) })),
   );
 }
-
-const findWriteMs = (containers: readonly Container[]): number =>
-  Math.max(0, ...containers.map(({ writtenAtMs }) => writtenAtMs));
 
 function readRuns(host: HostFiles, { name, files }: Container): readonly Promise<ContainerRun>[] {
   return files.slice(-2).map(async (file) => {
