@@ -85,9 +85,6 @@ async function followChanges(terminal: Terminal): Promise<void> {
 
 async function browse(terminal: Terminal): Promise<void> {
   await resize(terminal, 120, 40);
-  // The tail had the whole screen.
-  terminal.type('z');
-  await terminal.see('╭ Members');
   terminal.type('1');
   // The cursor may jump back to the first row until the whole root is listed.
   await terminal.see(/\d+ of \d+ loaded · [\d.]+ m?s read/);
@@ -176,7 +173,7 @@ const tour: readonly Picture[] = [
   { file: 'tail.svg', title: 'The Watch pane: each change of the cluster, in words', prepare: followChanges },
   {
     file: 'dashboard.svg',
-    title: 'etcdscope on its demo cluster: keys, a value, the watch log and the members',
+    title: 'etcdscope on its demo cluster: keys, and the selected value',
     prepare: browse,
   },
   {

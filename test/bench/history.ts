@@ -141,7 +141,7 @@ async function timeKeys(
 ): Promise<number> {
   const terminal = openTerminal([endpoints], { env, columns: 160 });
   try {
-    await terminal.see(/responded in/u);
+    await terminal.see(/\d\/\d member/u);
     terminal.type(keys.slice(0, -1));
     await terminal.see(keys.slice(1, -1));
     const startMs = performance.now();

@@ -86,10 +86,14 @@ async function measure(
   try {
     await prepare(screen);
     await screen.until('for the selection', () => /❯.*key-00/u.test(screen.text()));
+    // Only Watch shows that the changes arrive. The raw writer ignores the keys of panes.
+    screen.type('3');
     await screen.until('for changes', () => changesShown(screen) > eventsPerSecond);
     await pause(warmUpMs);
-    const latenciesMs = await pressKeys(screen);
     const flow = await measureFlow(screen);
+    screen.type('1');
+    await screen.until('for the selection', () => /❯.*key-00/u.test(screen.text()));
+    const latenciesMs = await pressKeys(screen);
     writer.kill('SIGTERM');
     await once(writer, 'close');
     return { latenciesMs, ...flow, ...(await atRest(screen)) };

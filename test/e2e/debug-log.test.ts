@@ -13,6 +13,7 @@ import { bundle } from '../support/program/bundle.js';
 import { runProgram, startProgram } from '../support/program/run-program.js';
 import { openTerminal, plainEnvironment } from '../support/program/terminal.js';
 
+const onWatch = { ETCDSCOPE_FIRST_PANE: 'watch' };
 const home = mkdtempSync(join(tmpdir(), 'etcdscope-debug-'));
 after(() => rmSync(home, { recursive: true }));
 const env = { HOME: home };
@@ -104,7 +105,7 @@ for (const version of oldestAndNewest) {
     const { etcd, flags, assertNoSecret } = await startGuardedEtcd(t, version);
     const path = newPath();
     const variables = { ...env, ETCDSCOPE_DEBUG: path, ETCDCTL_USER: `root:${password}` };
-    const terminal = openTerminal(flags, { env: variables });
+    const terminal = openTerminal(flags, { env: { ...variables, ...onWatch } });
     t.after(() => terminal.kill('SIGKILL'));
     await terminal.see('watching from rev');
     await etcd.etcdctl('put', 'CANARY-key', 'CANARY-value');
@@ -138,7 +139,7 @@ test('a retry is logged with its reason', async (t) => {
   t.after(etcd.stop);
   const path = newPath();
   const flags = [`--endpoints=${etcd.endpoints[0]}`, `--user=root:${password}`];
-  const terminal = openTerminal([...flags, `--debug=${path}`], { env });
+  const terminal = openTerminal([...flags, `--debug=${path}`], { env: { ...env, ...onWatch } });
   t.after(() => terminal.kill('SIGKILL'));
   await terminal.see('watching from rev');
   // Setting a password revokes the user's tokens.
@@ -254,7 +255,7 @@ for (const [place, statement] of [
   test(`a defect in ${place} ends the inspector with one sentence on the restored terminal`, async (t) => {
     const path = newPath();
     const terminal = openTerminal(['local', '--demo', '--debug', path], {
-      env: withDefect(statement),
+      env: { ...withDefect(statement), ...onWatch },
       columns: 300,
     });
     t.after(() => terminal.kill('SIGKILL'));

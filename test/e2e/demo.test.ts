@@ -55,6 +55,7 @@ test('a walk through the demo: a key, the log, the help, a compaction, and out',
   shell.type('\r');
   await shell.see('This is the demo cluster of etcdscope.');
 
+  shell.type('3');
   await shell.see(/pods \S+\/\S+/u);
   await shell.see(/ (?:[3-9]|\d{2,}) changes/u);
 

@@ -144,6 +144,7 @@ test('this host’s member dies while the inspector runs: it continues with anot
   await etcd.kill(0);
   await terminal.see('m1 does not respond');
   await eventuallySucceeds('the others take writes', () => etcd.etcdctl('put', '/second', 'x'));
+  terminal.type('3');
   await terminal.see('+ /second');
   terminal.type('5');
   await terminal.see('m1 does not respond');

@@ -46,7 +46,7 @@ test('at 80×24, the keys of the Members pane lead, move and remove a member', a
   await shell.see(new RegExp(`${follower} +leader`, 'u'));
 
   const [port = 0] = await freePorts(1);
-  shell.type('u');
+  shell.type('e');
   await shell.see(/Peer URL: http\S+▏/u);
   await enter(shell, 'nonsense');
   await shell.see(/Type a peer URL, such as/u);

@@ -56,13 +56,16 @@ for (const version of oldestAndNewest) {
     await etcd.etcdctl('put', podKey, pod('Pending')); // revision 2
     const shell = await openShell(t, flags);
     await shell.see(/● healthy .* RO /u);
-    await shell.see(/certificate/u);
     await shell.see(/❯▾ \/registry\/[\s\S]* web-1 /u);
+    shell.type('4');
+    await shell.see(/certificate/u);
+    shell.type('3');
     await shell.see('watching from rev 3 on');
 
     await etcd.etcdctl('put', podKey, pod('Running'));
     await shell.see(/~ pods default\/web-1 +phase Pending→Running/u);
 
+    shell.type('1');
     // Each directory is the only one, and has opened by itself.
     for (const name of ['registry', 'pods', 'default']) {
       await shell.see(new RegExp(`❯ *▾ /?${name}/`, 'u'));
@@ -75,9 +78,10 @@ for (const version of oldestAndNewest) {
 
     await etcd.etcdctl('put', podKey, pod('Succeeded'));
     await shell.see(/"phase": "Succeeded"/u);
+    shell.type('3');
     await shell.see(/~ pods default\/web-1 +phase Running→Succeeded/u);
     await etcd.etcdctl('del', podKey);
-    await shell.see(/− pods default\/web-1[^│]*│\n.*│ +phase Succeeded/u);
+    await shell.see(/− pods default\/web-1 +phase Succeeded/u);
     await quit(shell);
   });
 

@@ -83,6 +83,7 @@ async function openBusyCluster(t: TestContext, version: EtcdVersion): Promise<Cl
   await put('/registry/configmaps/shop/cart', configMap('safe', ['helm', 1]));
   const shell = await openShell(t, ['--endpoints', etcd.endpoints[0] ?? '']);
   await shell.see('● healthy');
+  shell.type('3');
   await shell.see('watching from rev');
   void makeNoise(client, noise.signal);
   return { shell, put };
@@ -113,7 +114,6 @@ for (const version of oldestAndNewest) {
     });
     assert.doesNotMatch(shell.screen(), /leases kube-node-lease|events shop/u);
 
-    shell.type('3');
     shell.type('\r');
     const detail = await shell.see(/pods shop\/cart-7 ─ changed at rev/u);
     assert.match(detail, /paused \+/u);
@@ -125,7 +125,7 @@ for (const version of oldestAndNewest) {
     shell.type('n');
     await shell.see(/restartCount {2}0 → 1/u);
 
-    shell.type('o');
+    shell.type('T');
     await shell.see(/❯ +cart-7 +rev/u);
     await quit(shell);
   });
@@ -141,7 +141,7 @@ for (const version of oldestAndNewest) {
     await put('/registry/pods/shop/cart-7', pod(3, 'Running', false, 1, 'CrashLoopBackOff'));
     await shell.see('CrashLoopBackOff');
 
-    shell.type('3/');
+    shell.type('/');
     await shell.see('kind:pods');
     shell.type('kind:cm ns:shop -by:helm\r');
     await shell.see(/Watch ─ everything ─ live ─ \/kind:cm ns:shop -by:helm/u);

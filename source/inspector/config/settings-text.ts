@@ -30,7 +30,7 @@ const fields: { readonly [Name in keyof Required<Settings>]: FieldReader } = {
   split: (value) =>
     typeof value === 'number' && value >= splitRange.min && value <= splitRange.max
       ? { split: Math.round(value) }
-      : `a number from ${splitRange.min} to ${splitRange.max}, the percentage of the width for the left panes`,
+      : `a number from ${splitRange.min} to ${splitRange.max}, the percentage of the width for Keys`,
   firstPane: (value) => {
     const firstPane = findFirstPane(value);
     return firstPane === undefined ? listChoices(firstPanes) : { firstPane };

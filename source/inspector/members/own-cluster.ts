@@ -182,7 +182,7 @@ function beginStep(own: OwnState, evidence: ClusterEvidence | undefined, id: Dri
   return step(
     { ...own, drill },
     [{ type: 'prepare-drill', id, at, evidence, members }],
-    at === 0 ? [{ type: 'focus', pane: 'members', isAlone: true }] : [],
+    at === 0 ? [{ type: 'focus', pane: 'members' }] : [],
   );
 }
 
@@ -243,7 +243,7 @@ function endDrill(own: OwnState): OwnStep {
     : step(
         { ...own, drill: { ...own.drill, phase: 'ending' } },
         [{ type: 'carry-out', orders: [{ type: 'bring-back' }] }],
-        [{ type: 'focus', pane: 'members', isAlone: false }],
+        [{ type: 'focus', pane: 'members' }],
       );
 }
 

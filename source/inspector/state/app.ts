@@ -284,10 +284,10 @@ function reportLog(
   ];
 }
 
-/** Keys and Objects share the Value pane. It shows the selection of the list that the user returns to. */
+/** Several lists share the Value pane. It shows the selection of the list that the user returns to. */
 function followFocus({ event }: AppEvent, { ui, keys: { shown } }: AppState): readonly AppEvent[] {
   const pane = event.type === 'focus' ? event.pane : undefined;
-  if (pane === 'keys' && ui.view === 'objects') {
+  if (pane === 'keys' && ui.focus !== 'keys') {
     return [
       { to: 'value', event: { type: 'show-key', key: shown === undefined ? undefined : toBytes(shown) } },
     ];

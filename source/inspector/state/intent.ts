@@ -31,13 +31,8 @@ export type ReaderPageId = 'help' | 'notices' | 'description' | 'logs';
  * it.
  */
 export type Intent =
-  /** `isAlone` gives the pane the whole screen, or shows the others again. `isUnasked` yields to the overview, and to an operator who has begun to type. */
-  | {
-      readonly type: 'focus';
-      readonly pane: PaneId;
-      readonly isAlone?: boolean;
-      readonly isUnasked?: boolean;
-    }
+  /** `isUnasked` yields to the overview, and to an operator who has begun to type. */
+  | { readonly type: 'focus'; readonly pane: PaneId; readonly isUnasked?: boolean }
   /** Show the value of the key under the cursor. Undefined if no key is selected. */
   | {
       readonly type: 'show-key';
@@ -95,7 +90,7 @@ export type Intent =
   /** Copy a text to the clipboard, through the terminal. */
   | { readonly type: 'copy'; readonly text: string }
   | { readonly type: 'watch-prefix'; readonly prefix: Uint8Array }
-  /** Follow the pods of a namespace, or of all, by workload: Watch gets the focus and the whole screen. */
+  /** Follow the pods of a namespace, or of all, by workload, in Watch. */
   | { readonly type: 'tail-pods'; readonly namespace?: string }
   /** The user may now read keys that were refused before. */
   | { readonly type: 'access-regained' }

@@ -31,11 +31,6 @@ export interface DialogScroll {
   readonly seen: number;
 }
 
-/**
- * The layout of the screen and everything outside the panes. `browse` shows keys, value, watch and members.
- * `care` shows triage or the actions, above members and watch. `objects` shows a table of objects, above value and
- * watch.
- */
 export interface UiState extends CommandState, CopyState, LeavingState, SettingsState {
   readonly facts: SessionFacts | undefined;
   /** The terminal's size in cells. */
@@ -48,14 +43,13 @@ export interface UiState extends CommandState, CopyState, LeavingState, Settings
   readonly nowMs: number;
   readonly focus: PaneId;
   readonly places: Places;
-  readonly view: 'browse' | 'care' | 'objects';
-  readonly carePane: 'triage' | 'actions';
-  readonly zoomed: boolean;
-  /** True if a pane has asked for the zoom, and not the operator. It then ends with that pane's focus. */
-  readonly isZoomTemporary: boolean;
+  /** The panes that escape returns to, the nearest last. */
+  readonly openers: readonly PaneId[];
+  /** True if Keys hides its preview of the value. */
+  readonly isZoomed: boolean;
   /** True after the first key press. */
   readonly hasInput: boolean;
-  /** True while the mouse drags the line between the left and the right panes. */
+  /** True while the mouse drags the line between Keys and the preview. */
   readonly isSplitHeld: boolean;
   readonly reader: Reader | undefined;
   readonly dialog: DialogScroll;
@@ -110,10 +104,8 @@ export const initialUi: UiState = {
   nowMs: 0,
   focus: 'keys',
   places: noPlaces,
-  view: 'browse',
-  carePane: 'triage',
-  zoomed: false,
-  isZoomTemporary: false,
+  openers: [],
+  isZoomed: false,
   hasInput: false,
   isSplitHeld: false,
   reader: undefined,
@@ -134,37 +126,24 @@ export const initialUi: UiState = {
 
 /** State for the session on another cluster. Notices, settings and layout stay. */
 export function resetUi(ui: UiState): UiState {
-  const { facts, connection, moment, places, reader, dialog, toast, palette, leaving } = initialUi;
-  const shown = ui.view === 'objects' ? { view: initialUi.view, focus: initialUi.focus } : {};
+  const { facts, connection, moment, places, openers, reader, dialog, toast, palette, leaving } = initialUi;
+  const showsObjects = [...ui.openers, ui.focus].includes('objects');
   return {
     ...ui,
-    ...shown,
-    ...{ facts, connection, moment, places, reader, dialog, toast, palette, leaving },
+    focus: showsObjects ? initialUi.focus : ui.focus,
+    ...{ facts, connection, moment, places, openers, reader, dialog, toast, palette, leaving },
   };
 }
 
 /** Time for which a notice stays on the screen, in milliseconds. A critical notice stays until the next notice. */
 const toastLifeMs = { ok: 5_000, warning: 15_000, critical: Number.POSITIVE_INFINITY } as const;
 
-function focusPane(before: UiState, pane: PaneId): UiState {
-  const endsZoom = before.isZoomTemporary && pane !== before.focus;
-  const state = endsZoom ? { ...before, zoomed: false, isZoomTemporary: false } : before;
-  switch (pane) {
-    case 'keys':
-      return { ...state, focus: pane, view: 'browse' };
-    case 'value':
-      return { ...state, focus: pane, view: state.view === 'objects' ? 'objects' : 'browse' };
-    case 'watch':
-      return { ...state, focus: pane };
-    case 'overview':
-    case 'members':
-      return { ...state, focus: pane, view: state.view === 'objects' ? 'browse' : state.view };
-    case 'objects':
-      return { ...state, focus: pane, view: 'objects' };
-    case 'triage':
-    case 'actions':
-      return { ...state, focus: pane, view: 'care', carePane: pane };
-  }
+/** Value and Watch show what another pane has selected, so they remember that pane. */
+function focusPane(state: UiState, pane: PaneId): UiState {
+  const trail = [...state.openers, state.focus];
+  const index = trail.indexOf(pane);
+  const openers = pane === 'value' || pane === 'watch' ? trail.slice(0, index < 0 ? undefined : index) : [];
+  return { ...state, focus: pane, openers };
 }
 
 function withTime(state: UiState, nowMs: number): UiState {
@@ -222,12 +201,9 @@ function updateUi(state: UiState, event: UiEvent | SessionEvent): UiState {
     case 'focus':
       return event.isUnasked === true && (state.hasInput || state.focus === 'overview')
         ? state
-        : {
-            ...focusPane(state, event.pane),
-            ...(event.isAlone !== undefined && { zoomed: event.isAlone, isZoomTemporary: event.isAlone }),
-          };
+        : focusPane(state, event.pane);
     case 'first-pane-chosen':
-      return focusPane(state, event.pane);
+      return { ...state, focus: event.pane };
     case 'input-began':
       return { ...state, hasInput: true };
     case 'went':
@@ -240,7 +216,7 @@ function updateUi(state: UiState, event: UiEvent | SessionEvent): UiState {
     case 'split-held':
       return { ...state, isSplitHeld: event.isHeld };
     case 'zoom-toggled':
-      return { ...state, zoomed: !state.zoomed, isZoomTemporary: false };
+      return { ...state, isZoomed: !state.isZoomed };
     case 'toast-dismissed':
       return { ...state, toast: undefined };
     case 'key-explained':

@@ -19,7 +19,7 @@ export interface Settings {
   readonly mouse: boolean;
   /** Draw signs and lines in ASCII. If omitted, only on terminals that can draw nothing else. */
   readonly ascii?: boolean;
-  /** Width of the left panes in percent; half if omitted. */
+  /** Width of Keys next to the preview, in percent; half if omitted. */
   readonly split?: number;
   /** The pane that a start shows; the overview if omitted. */
   readonly firstPane?: FirstPane;

@@ -128,9 +128,7 @@ export function reduceTail(state: TailState, event: TailEvent, room: TailRoom): 
     case 'tail-pods': {
       const { namespace } = event;
       const picture = namespace === state.namespace ? state.picture : undefined;
-      return showTail({ ...initialTail, namespace, picture }, [
-        { type: 'focus', pane: 'watch', isAlone: true },
-      ]);
+      return showTail({ ...initialTail, namespace, picture }, [{ type: 'focus', pane: 'watch' }]);
     }
     case 'tail-toggled':
       return state.isShown ? hideTail(state) : showTail(state);

@@ -27,6 +27,7 @@ test('open shows a snapshot as a file that cannot be changed, and leaves nothing
   const terminal = await openSnapshot(t, TMPDIR);
   await terminal.see(/snapshot\.db +■ FILE: rev 701/u);
   await terminal.see(/[▸▾] \/registry\//u);
+  terminal.type('3');
   await terminal.see('Watch ─ everything ─ its last changes');
   terminal.type('6');
   await terminal.see('A file cannot be changed, so it has no actions.');

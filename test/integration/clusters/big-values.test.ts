@@ -34,9 +34,9 @@ for (const version of chooseVersions(oldestAndNewest, '3.7')) {
     await shell.see(new RegExp(`❯ +"name": "${needle}"`, 'u'));
     shell.type('\x1b');
     await shell.until('for no search', () => !shell.screen().includes('1 of 1 ·'));
-    shell.type('x');
+    shell.type('H');
     await shell.see(/❯00000000 {2}5b 7b/u);
-    shell.type('x_');
+    shell.type('H_');
     await shell.see(/[\d,]+ blocks folded/u);
 
     shell.type('1j');

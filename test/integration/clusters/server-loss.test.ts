@@ -21,17 +21,13 @@ async function history(etcd: RunningEtcd): Promise<readonly string[]> {
     .map(({ key, mod_revision }) => `${Buffer.from(key, 'base64')} ${mod_revision}`);
 }
 
-/**
- * Returns the lines of the log, oldest first. The log needs the whole screen, because it only shows revisions
- * there.
- */
+/** Returns the lines of the log, oldest first. */
 async function readLog(shell: Shell, count: number): Promise<readonly string[]> {
   const lines = (screen: string): readonly string[] =>
     Array.from(
       screen.matchAll(/[+~] (\/p\/\S+) +x +([\d,]+) *│/gu),
       ([, key, revision]) => `${key} ${revision}`,
     );
-  shell.type('3z');
   // A frame may arrive in pieces.
   await shell.until(`for ${count} changes`, (screen) => lines(screen).length === count);
   return lines(shell.screen());
@@ -40,8 +36,9 @@ async function readLog(shell: Shell, count: number): Promise<readonly string[]> 
 async function open(t: TestContext, etcd: RunningEtcd): Promise<Shell> {
   const shell = await openShell(t, ['--endpoints', etcd.endpoints[0] ?? '']);
   await shell.see('● healthy');
-  await shell.see('watching from rev');
   await shell.see(/❯▸ \/a\//u);
+  shell.type('3');
+  await shell.see('watching from rev');
   return shell;
 }
 
@@ -82,7 +79,7 @@ for (const version of oldestAndNewest) {
 
 /** Checks that selection, panes and help work without a server. */
 async function keyboardLives(shell: Shell): Promise<void> {
-  shell.type('g');
+  shell.type('1g');
   await shell.see(/❯▸ \/a\//u);
   shell.type('j');
   await shell.see(/❯▸ \/b\//u);
@@ -96,6 +93,7 @@ async function keyboardLives(shell: Shell): Promise<void> {
   await shell.see('╭ Shortcuts');
   shell.type('\x1b');
   await shell.unsee('╭ Shortcuts');
+  shell.type('3');
 }
 
 test('an inspector that is started without a server connects as soon as there is one', async (t) => {
@@ -111,6 +109,8 @@ test('an inspector that is started without a server connects as soon as there is
   await etcd.restart();
   await shell.see('● healthy');
   await shell.see(/❯▾ \/a\//u);
+  shell.type('3');
+  await shell.see('watching from rev');
   await put(etcd, '/p/later');
   await shell.see(/\+ \/p\/later/u);
   shell.type('q');

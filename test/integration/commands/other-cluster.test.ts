@@ -74,7 +74,10 @@ test('from one etcd to another and back: password typed blind, nothing of the fi
   await shell.see(/locked +saved/u);
   shell.type('\x1b');
   await shell.unsee('Clusters');
+  shell.type('3');
   await shell.see(/\+ \/meanwhile/u);
+  shell.type('1');
+  await shell.see('╭ Keys');
 
   shell.type(':ctx locked\r');
   await shell.see('Password of root:');

@@ -67,9 +67,10 @@ test('the inspector makes all text of a hostile cluster safe, and handles every 
   await fill(endpoint);
   const shell = await openShell(t, ['--endpoints', endpoint], { columns: 120, rows: 40 });
   await shell.see('/a/');
+  shell.type('3');
   await shell.see(/Watch.*live/u);
   await fill(endpoint);
-  await press(shell, 'l');
+  await press(shell, '1', 'l');
   for (const _ of Object.keys(values)) {
     await press(
       shell,
@@ -82,7 +83,7 @@ test('the inspector makes all text of a hostile cluster safe, and handles every 
       'f',
       'f',
       'f',
-      'x',
+      'H',
       'w',
       'G',
       'g',
@@ -117,13 +118,13 @@ test('the inspector makes all text of a hostile cluster safe, and handles every 
     'k',
     '\r',
     escapeKey,
-    'r',
+    'B',
     escapeKey,
     'n',
     escapeKey,
     'G',
   );
-  await press(shell, '1', 'G', 'l', 'v', 'k', 'l', 'j', 'j', 'v', '2', 'x', 'f', '1', 'c', '!', escapeKey);
+  await press(shell, '1', 'G', 'l', 'v', 'k', 'l', 'j', 'j', 'v', '2', 'H', 'f', '1', 'c', '!', escapeKey);
   await press(
     shell,
     ':',

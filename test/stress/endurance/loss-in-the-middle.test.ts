@@ -75,10 +75,13 @@ async function loseAfter({ proxy, shell }: Setting, bytes: number, keys: string)
   await lost;
 }
 
-async function regain({ proxy, shell }: Setting): Promise<void> {
+async function regain({ proxy, shell }: Setting, paneKey = '1'): Promise<void> {
   await proxy.restore();
   await shell.see('● healthy');
-  await shell.see(/ ─ live/u);
+  shell.type('3');
+  await shell.see(/╭ Watch .* ─ live/u);
+  shell.type(paneKey);
+  await shell.unsee('╭ Watch');
 }
 
 async function command({ shell }: Setting, line: string): Promise<void> {
@@ -132,7 +135,7 @@ test('the member goes in the middle of a search, a listing, a history and a surv
   await shell.see(/╭ Value ─ \/a ─/u);
   await loseAfter(setting, 200_000, 'h');
   await shell.see(/reading failed: /u);
-  await regain(setting);
+  await regain(setting, '2');
   shell.type(escapeKey);
   await shell.see(/╭ Value ─ \/a ─ text/u);
   shell.type('h');
@@ -145,7 +148,7 @@ test('the member goes in the middle of a search, a listing, a history and a surv
   await command(setting, 'du namespace');
   await lost;
   await shell.see(/│ ✖ http/u);
-  // The dialog covers the title of Watch, so only the top line tells that the member is back.
+  // A dialog is open, so only the top line tells that the member is back.
   await shell.unsee('● healthy');
   await setting.proxy.restore();
   await shell.see('● healthy');

@@ -59,7 +59,10 @@ for (const version of oldestAndNewest) {
     await shell.see('dropped');
     await shell.see('as it was');
     await etcd.etcdctl('put', '/app/later', 'x');
+    shell.type('3');
     await shell.see(/\+ \/app\/later/u);
+    shell.type('1');
+    await shell.see(/dropped +rev/u);
     assert.doesNotMatch(shell.screen(), /│ +later/u, 'the tree stands still');
 
     shell.type('6\r');

@@ -2,7 +2,7 @@ import type { Binding } from '../../keymap/binding.js';
 import type { AppEvent, AppState } from '../../state/app.js';
 import { type PaneId, paneIds } from '../../state/intent.js';
 import { placeOf } from '../../ui/places.js';
-import { arrangementFor, placementsFor } from '../layout/layout.js';
+import { hasRoomForPreview } from '../layout/layout.js';
 import { listTabbedPanes, paneKey } from '../layout/tabs.js';
 import { describeNoKubernetes } from '../registry-root.js';
 import { copySelection, explainNothingToCopy } from './copy-selection.js';
@@ -51,16 +51,17 @@ const returnToNow: readonly AppEvent[] = [
 ];
 
 /**
- * The first escape dismisses the notice. The next escape returns to the table of objects, if the pane was
- * reached from there. The last escape ends the search for a moment, or returns from the past to now.
+ * The first escape dismisses the notice. The next escape returns to the pane that opened Value or
+ * Watch. The last escape ends the search for a moment, or returns from the past to now.
  */
 function leaveNoticeOrPast(state: AppState): readonly AppEvent[] {
   const dismissed = dismissNotice(state);
   if (dismissed.length > 0) {
     return dismissed;
   }
-  if (state.ui.view === 'objects' && state.ui.focus !== 'objects') {
-    return focusPane('objects');
+  const opener = state.ui.openers.at(-1);
+  if (opener !== undefined) {
+    return focusPane(opener);
   }
   return state.ui.moment === undefined && state.time.search === undefined ? [] : returnToNow;
 }
@@ -83,15 +84,6 @@ function createHistoryBinding(
   };
 }
 
-function explainNoZoom({ ui }: AppState): string | undefined {
-  if (placementsFor({ ...ui, zoomed: false }).length > 1) {
-    return undefined;
-  }
-  return arrangementFor(ui) === 'dashboard'
-    ? 'The overview always has the whole screen.'
-    : 'This terminal has room for one pane only.';
-}
-
 /** Shortcuts that work everywhere except in a text field or a dialog. Panes override only escape. */
 export const globalBindings: readonly AppBinding[] = [
   {
@@ -111,9 +103,9 @@ export const globalBindings: readonly AppBinding[] = [
   {
     keys: ['z'],
     action: 'app.zoom',
-    description: 'show this pane alone, or all panes again',
+    description: 'hide or show the value next to Keys, on a wide terminal',
     hint: 'zoom',
-    disabled: explainNoZoom,
+    disabled: ({ ui }) => (hasRoomForPreview(ui) ? undefined : 'This pane has the whole screen already.'),
     run: () => [{ to: 'ui', event: { type: 'zoom-toggled' } }],
   },
   {
@@ -182,7 +174,7 @@ export const globalBindings: readonly AppBinding[] = [
   {
     keys: ['escape'],
     action: 'app.dismiss',
-    description: 'dismiss the notice; return to the table of objects, or from the past to the present',
+    description: 'dismiss the notice; go back from Value or Watch, or from the past to the present',
     run: leaveNoticeOrPast,
   },
   {

@@ -15,7 +15,7 @@ import {
 } from '../../state/app.js';
 import type { PaneId } from '../../state/intent.js';
 import { findDialogHost, isUnread } from '../layout/dialogs.js';
-import { arrangementFor } from '../layout/layout.js';
+import { isTooSmall } from '../layout/layout.js';
 import { type DialogHostId, dialogOf, findTypingHandler, type PaneOf, panes } from '../layout/panes.js';
 import { dismissNotice, globalBindings } from './bindings.js';
 import { selectedPath } from './copy-selection.js';
@@ -201,7 +201,7 @@ export function handleKey(state: AppState, typedPress: KeyPress): readonly AppEv
   if (freeKeys.includes(press.name)) {
     return handleGlobalKey(state, press);
   }
-  if (arrangementFor(state.ui) === 'too-small') {
+  if (isTooSmall(state.ui)) {
     return blindKeys.includes(press.name) ? handleGlobalKey(state, press) : [];
   }
   if (state.ui.leaving === 'asked') {

@@ -39,12 +39,18 @@ function findUse<Id extends PaneId>(state: AppState, id: Id, press: KeyPress): r
 /** With descriptions the text may take about this many rows. A longer text names only the panes. */
 const rowsMax = 2;
 
-/** What to press in place of a shortcut from k9s or lazygit, by pane and shortcut. */
+/** What to press in place of a shortcut from k9s, lazygit or an earlier release, by pane and shortcut. */
 const advice: Readonly<Record<string, string>> = {
   'keys d': 'Press Del to delete the selection (shows a plan first), or v for its value.',
   'keys e': 'To edit a value, select its key in the tree, then press e.',
   'keys ctrl+d': 'ctrl+d moves a page down. Press Del to delete; a plan is shown first.',
   'objects ctrl+d': 'ctrl+d moves a page down. To delete, use kubectl, or press v and then Del.',
+  'objects p': 'Press P to show only unhealthy objects. p tails the pods in Overview and Watch.',
+  'objects x': 'Press ctrl+w to show more columns.',
+  'watch o': 'Press T to go to the key in the tree.',
+  'watch r': 'Press B to see what changes most.',
+  'members p': 'Press V to make a learner a voting member.',
+  'members u': 'Press e to change the peer URL.',
 };
 
 export const findAdvice = ({ ui }: AppState, press: KeyPress): string | undefined =>

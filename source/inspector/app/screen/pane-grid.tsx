@@ -1,6 +1,6 @@
 import { Box } from 'ink';
-import { memo, type ReactNode, useMemo } from 'react';
-import { areShallowEqual } from '../../components/equality.js';
+import { memo, type ReactNode } from 'react';
+import { areListsEqual } from '../../components/equality.js';
 import { Pane, type PaneSlotProps } from '../../components/pane.js';
 import { paneRoom } from '../../components/screen-room.js';
 import { useAppState } from '../../components/use-app-state.js';
@@ -8,7 +8,7 @@ import type { AppState } from '../../state/app.js';
 import type { PaneId } from '../../state/intent.js';
 import { WatchPane } from '../../watch/view/watch-pane.js';
 import { findDialogHost } from '../layout/dialogs.js';
-import { type Layout, layoutFor, selectLayoutOptions } from '../layout/layout.js';
+import { placementsFor } from '../layout/layout.js';
 import { type PaneOf, panes } from '../layout/panes.js';
 
 /** These panes show no ages, so they are not drawn again every second. */
@@ -28,27 +28,18 @@ const selectFocusedPane = (state: AppState): PaneId | undefined =>
   findDialogHost(state) === undefined && state.ui.palette === undefined ? state.ui.focus : undefined;
 
 export function PaneGrid(): ReactNode {
-  const options = useAppState(({ ui }) => selectLayoutOptions(ui), areShallowEqual);
+  const placements = useAppState(({ ui }) => placementsFor(ui), areListsEqual);
   const focused = useAppState(selectFocusedPane);
-  const layout = useMemo(() => layoutFor(options), [options]);
-  return <Cell layout={layout} focused={focused} />;
-}
-
-interface CellProps {
-  readonly layout: Layout;
-  readonly focused: PaneId | undefined;
-}
-
-function Cell({ layout, focused }: CellProps): ReactNode {
-  if ('pane' in layout) {
-    const { pane, columns, rows } = layout;
-    const slot = { columns, rows, isFocused: pane === focused };
-    return pane === 'watch' ? <WatchPane {...slot} /> : <MemoizedPane key={pane} id={pane} {...slot} />;
-  }
   return (
-    <Box flexDirection={layout.direction}>
-      <Cell layout={layout.first} focused={focused} />
-      <Cell layout={layout.second} focused={focused} />
+    <Box>
+      {placements.map(({ pane, columns, rows }) => {
+        const slot = { columns, rows, isFocused: pane === focused };
+        return pane === 'watch' ? (
+          <WatchPane key={pane} {...slot} />
+        ) : (
+          <MemoizedPane key={pane} id={pane} {...slot} />
+        );
+      })}
     </Box>
   );
 }

@@ -7,7 +7,7 @@ import { Line } from '../../components/line.js';
 import type { ScreenRoom } from '../../components/screen-room.js';
 import { Tabs } from '../../components/tabs.js';
 import { useAppState } from '../../components/use-app-state.js';
-import { arrangementFor, usableMin } from '../layout/layout.js';
+import { isTooSmall, usableMin } from '../layout/layout.js';
 import { selectTabs } from '../layout/tabs.js';
 import { Footer } from './footer.js';
 import { Notices } from './notices.js';
@@ -18,7 +18,7 @@ import { StatusLine } from './status-line.js';
 /** Fills the terminal. Later children cover earlier children. */
 export function Screen(): ReactNode {
   const screen = useAppState(({ ui: { columns, rows } }) => ({ columns, rows }), areShallowEqual);
-  if (arrangementFor(screen) === 'too-small') {
+  if (isTooSmall(screen)) {
     return <TooSmall {...screen} />;
   }
   return (

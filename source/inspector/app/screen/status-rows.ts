@@ -9,7 +9,6 @@ import {
   hexId,
   perSecond,
   sparkline,
-  unknownText,
 } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { rowText, rowWidth, span } from '../../../base/text/rows.js';
@@ -69,7 +68,8 @@ function describeEtcd(state: HealthState, summary: ClusterSummary): ShownVerdict
   if (connection.kind === 'connecting') {
     const [first, ...others] = state.ui.facts?.endpoints ?? [];
     const more = others.length > 0 ? ` and ${others.length} more` : '';
-    return { severity: 'unknown', text: `connecting to ${safeText(first ?? unknownText)}${more}`, others: 0 };
+    const target = first === undefined ? '' : ` to ${safeText(first)}${more}`;
+    return { severity: 'unknown', text: `connecting${target}`, others: 0 };
   }
   const severity = clusterHealth(state);
   return { severity, text: safeText(summary.reason ?? words[severity]), others: summary.otherReasons ?? 0 };
@@ -205,7 +205,7 @@ function originFact({ time: { logged } }: StatusState): readonly Fact[] {
     : [[origin.text, `WAL ${origin.since}`].map((text) => [span(text, 'dim')])];
 }
 
-/** Returns the facts, the most important first. A fact without room is left out. */
+/** Returns the facts, the most important first. They end at the first fact without room. */
 function factsOf(state: StatusState, summary: ClusterSummary): readonly Fact[] {
   const { connection } = state.ui;
   return [
@@ -236,8 +236,12 @@ function budgetRow({ budgetPercent }: StatusState, isRoomy: boolean): Row {
 
 function rightEnd(state: StatusState, isRoomy: boolean): Row {
   const { facts: session, nowMs } = state.ui;
-  const mode = session?.writable ? span('RW', 'warning', true) : span('RO', 'dim');
-  const source = isRoomy && session !== undefined ? [span(`  ${safeText(session.source)}`, 'dim')] : [];
+  if (session === undefined) {
+    // The first frame comes before the session, which brings the mode and the time.
+    return [];
+  }
+  const mode = session.writable ? span('RW', 'warning', true) : span('RO', 'dim');
+  const source = isRoomy ? [span(`  ${safeText(session.source)}`, 'dim')] : [];
   return [...budgetRow(state, isRoomy), mode, ...source, span(`  ${clockTime(nowMs)} `)];
 }
 
@@ -275,9 +279,12 @@ export function statusRows(state: StatusState, columns: number): BarEnds {
     const file = state.time.moment === undefined ? fileRow(facts.file, nowMs, isRoomy) : shortFileRow;
     return addFacts({ left: [...before, ...file], right }, originFact(state), columns);
   }
-  // A narrow terminal has room for the number of members only, and an outage of Kubernetes needs even that room.
-  const narrow = describeKubernetes(state)?.severity === 'critical' ? [] : membersFact(summary);
-  const kept = isRoomy ? memberFacts(summary) : narrow;
+  // On a narrow terminal, a warning about Kubernetes takes the leader's room, and an outage also the members' room.
+  const severity = isRoomy ? undefined : describeKubernetes(state)?.severity;
+  const kept = memberFacts(summary).slice(
+    0,
+    severity === 'critical' ? 0 : severity === 'warning' ? 1 : undefined,
+  );
   const reserved = rowWidth(kept.flat().flatMap((row) => [span(gap), ...row]));
   const room = columns - rowWidth(before) - rowWidth(right) - 1;
   const left = [...before, ...healthRow(state, summary, room, reserved)];
@@ -290,7 +297,7 @@ function addFacts(ends: BarEnds, facts: readonly Fact[], columns: number): BarEn
   for (const fact of facts) {
     const fitting = fact.find((row) => rowWidth(row) + gap.length <= room);
     if (fitting === undefined) {
-      continue;
+      break;
     }
     left.push(span(gap), ...fitting);
     room -= rowWidth(fitting) + gap.length;

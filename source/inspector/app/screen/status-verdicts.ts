@@ -50,7 +50,7 @@ function verdictRow(verdict: ShownVerdict, name: string | undefined, width = Num
  * Shows etcd's verdict, and the Kubernetes verdict if there is one. If both do not fit, the worse verdict
  * keeps its reason, and the other only its sign. If both are equally bad, etcd keeps its reason, because
  * Kubernetes depends on etcd.
- * @param reserved cells that the reason of Kubernetes leaves free for etcd's figures
+ * @param reserved cells that the verdict on Kubernetes leaves free for etcd's figures
  */
 export function verdictsRow(
   etcd: ShownVerdict,
@@ -75,7 +75,7 @@ export function verdictsRow(
     [...verdictRow(etcd, store), gap, ...verdictRow(kubernetes, name)],
     shorten(name, Number.POSITIVE_INFINITY),
   ];
-  const room = isProblem(kubernetes.severity) ? width - reserved : width;
+  const room = isProblem(etcd.severity) && !isProblem(kubernetes.severity) ? width : width - reserved;
   const shortest = shorten('K8s', isEtcdFirst ? width : room);
   return whole.find((row) => rowWidth(row) <= room) ?? shortest;
 }

@@ -67,7 +67,7 @@ export const changeBindings: readonly Binding<MembersState, MembersEvent>[] = [
   ),
   createBinding(
     'promote',
-    'p',
+    'V',
     'promote',
     'make a learner a voting member, once it has caught up',
     explainNoPromotion,
@@ -75,6 +75,6 @@ export const changeBindings: readonly Binding<MembersState, MembersEvent>[] = [
   ),
   createBinding('add', 'a', 'add', 'add a member', always),
   createBinding('remove', 'delete', 'remove', 'remove the selected member', always),
-  createBinding('update', 'u', 'update', 'change the peer URL of the selected member', always),
+  createBinding('update', 'e', 'update', 'change the peer URL of the selected member', always),
   createBinding('lead', 'L', 'lead', 'make the selected member the leader', explainNoLeader),
 ];

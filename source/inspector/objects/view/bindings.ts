@@ -43,7 +43,7 @@ const explainNoSearch = (state: ObjectsState): string | undefined =>
   explainAllRead(state) ??
   (state.open !== undefined && isArranged(state.open.arrangement)
     ? undefined
-    : 'Press p or / first, to say what to search for.');
+    : 'Press P or / first, to say what to search for.');
 
 const explainAllColumns = (state: ObjectsState): string | undefined =>
   state.open === undefined || (state.open.columnsSkipped === 0 && nextColumnsSkipped(state, state.open) === 0)
@@ -112,7 +112,7 @@ export const objectsBindings: readonly ObjectsBinding[] = [
     run: ({ open }) => [setFilter(open?.arrangement.filter ?? '', true)],
   },
   {
-    keys: ['p'],
+    keys: ['P'],
     action: 'objects.problems',
     description: 'show only unhealthy objects, or all objects again',
     hint: 'problems',
@@ -193,7 +193,7 @@ export const objectsBindings: readonly ObjectsBinding[] = [
     run: () => [{ type: 'sort-reversed' }],
   },
   {
-    keys: ['x'],
+    keys: ['ctrl+w'],
     action: 'objects.columns',
     description: 'show the columns that did not fit, like kubectl get -o wide',
     hint: 'columns',

@@ -256,7 +256,7 @@ export const valueBindings: readonly ValueBinding[] = [
     run: () => [{ type: 'format-cycled' }],
   },
   {
-    keys: ['x'],
+    keys: ['H'],
     action: 'value.hex',
     description: 'show or leave the hex dump',
     hint: 'hex',

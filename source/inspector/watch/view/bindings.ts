@@ -13,7 +13,7 @@ const explainNoChange = (state: WatchState): string | undefined =>
 export const explainNoDeletion = (state: WatchState): string | undefined =>
   currentChange(state)?.type === 'deleted'
     ? undefined
-    : 'Select a deletion first. Press p twice to list only deletions.';
+    : 'Select a deletion first. Press F twice to list only deletions.';
 
 const logBindings: readonly WatchBinding[] = [
   {
@@ -48,14 +48,14 @@ const logBindings: readonly WatchBinding[] = [
     run: () => [{ type: 'noise-opened' }],
   },
   {
-    keys: ['r'],
+    keys: ['B'],
     action: 'watch.top',
     description: 'show what changes most, and which requests and clients load etcd',
-    hint: 'top',
+    hint: 'busiest',
     run: () => [{ type: 'top-opened' }],
   },
   {
-    keys: ['o'],
+    keys: ['T'],
     action: 'watch.reveal',
     description: 'go to the key in the tree',
     hint: 'to key',
@@ -87,7 +87,7 @@ const logBindings: readonly WatchBinding[] = [
     run: () => [{ type: 'follow-toggled' }],
   },
   {
-    keys: ['p'],
+    keys: ['F'],
     action: 'watch.types',
     description: 'show puts only, deletions only, or both',
     run: () => [{ type: 'types-cycled' }],
@@ -123,11 +123,11 @@ const logBindings: readonly WatchBinding[] = [
 
 export const watchBindings: readonly WatchBinding[] = [
   {
-    keys: ['w'],
+    keys: ['p', 'w'],
     action: 'watch.workloads',
     needs: 'registry',
     description: 'show the pods of Kubernetes by workload, or the list of changes again',
-    hint: ({ tail, hasKubernetes }) => (tail.isShown ? 'changes' : hasKubernetes ? 'by workload' : undefined),
+    hint: ({ tail, hasKubernetes }) => (tail.isShown ? 'changes' : hasKubernetes ? 'tail pods' : undefined),
     run: () => [{ type: 'tail-toggled' }],
   },
   {

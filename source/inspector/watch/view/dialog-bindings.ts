@@ -31,7 +31,7 @@ export const changeBindings: readonly WatchBinding[] = [
     run: () => [{ type: 'detail-moved', by: 1 }],
   },
   {
-    keys: ['o'],
+    keys: ['T', 'o'],
     action: 'watch.change.reveal',
     description: 'go to the key in the tree',
     hint: 'to key',
@@ -147,5 +147,5 @@ export const topBindings: readonly WatchBinding[] = [
     hint: 'back',
     run: () => [{ type: 'top-left' }],
   },
-  createLeaveBinding(['q', 'r']),
+  createLeaveBinding(['q', 'B']),
 ];

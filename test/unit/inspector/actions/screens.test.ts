@@ -12,7 +12,6 @@ import { eventually } from '../../../support/eventually.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { assertGolden, type Screen, withScreen } from '../../../support/inspector/harness.js';
-import { showPane } from '../../../support/inspector/show-pane.js';
 import { silence } from '../../../support/inspector/troubled-cluster.js';
 
 const sizes = [
@@ -39,7 +38,7 @@ for (const size of sizes) {
   test(`actions at ${name}: a read-only session shows a plan, and says how to run it`, async () => {
     const client = new FakeClient(demoCluster).up();
     await withScreen({ client, ...size }, async (screen) => {
-      await showPane(screen, '6');
+      await screen.press('6');
       await screen.press('down', 'down', 'return');
       await settleUntil(screen, 'plan only');
       assertGolden(screen, `actions-read-only-${name}`);
@@ -50,7 +49,7 @@ for (const size of sizes) {
     await withScreen(
       { client: new FakeClient(demoCluster).up(), ...size, writable: true },
       async (screen) => {
-        await showPane(screen, '1');
+        await screen.press('1');
         await screen.press('n');
         for (const answer of ['/maintenance', 'on', 'soon']) {
           await screen.press('ctrl+u');
@@ -65,7 +64,7 @@ for (const size of sizes) {
   test(`actions at ${name}: the plan of a compaction, from its target to its confirmation`, async () => {
     const client = new FakeClient(demoCluster).up();
     await withScreen({ client, ...size, writable: true }, async (screen) => {
-      await showPane(screen, '6');
+      await screen.press('6');
       await screen.advance(1_000);
       assertGolden(screen, `actions-list-${name}`);
       await screen.press('down', 'return', 'ctrl+u');
@@ -87,7 +86,7 @@ for (const size of sizes) {
     const client = new FakeClient(cluster).up();
     const environment = { XDG_STATE_HOME: directory };
     await withScreen({ client, ...size, writable: true, environment }, async (screen) => {
-      await showPane(screen, '6');
+      await screen.press('6');
       await screen.press('down', 'down', 'return');
       assertGolden(screen, `actions-defragment-plan-${name}`);
       await screen.press('pagedown');
@@ -105,7 +104,7 @@ for (const size of sizes) {
     const directory = await stateDirectory(t);
     const client = new FakeClient(demoCluster).up();
     await withScreen({ client, ...size, writable: true }, async (screen) => {
-      await showPane(screen, '6');
+      await screen.press('6');
       await screen.advance(1_000);
       await screen.press('return');
       assertGolden(screen, `actions-snapshot-${name}`);
@@ -121,7 +120,7 @@ for (const size of sizes) {
     const client = new FakeClient(demoCluster).up();
     silence(client, 'm3');
     await withScreen({ client, ...size, writable: true }, async (screen) => {
-      await showPane(screen, '6');
+      await screen.press('6');
       await screen.press('down', 'down', 'return');
       assertGolden(screen, `actions-refused-${name}`);
     });
@@ -130,7 +129,7 @@ for (const size of sizes) {
   test(`actions at ${name}: a load test asks for its load, and says what limits the cluster`, async () => {
     const client = new FakeClient(demoCluster).up();
     await withScreen({ client, ...size, writable: true }, async (screen) => {
-      await showPane(screen, '6');
+      await screen.press('6');
       await screen.advance(1_000);
       await screen.type(':check-perf');
       await screen.press('return');
@@ -164,7 +163,7 @@ for (const size of sizes) {
     const directory = await stateDirectory(t);
     const client = new FakeClient(demoCluster).up();
     await withScreen({ client, ...size, environment: { HOME: directory } }, async (screen) => {
-      await showPane(screen, '6');
+      await screen.press('6');
       await screen.advance(1_000);
       await screen.type(':report');
       await screen.press('return');

@@ -3,11 +3,65 @@ import { describe, test } from 'node:test';
 import { globalBindings } from '../../../../source/inspector/app/input/bindings.js';
 import { keySections } from '../../../../source/inspector/app/input/help.js';
 import { panes } from '../../../../source/inspector/app/layout/panes.js';
+import { findListStep } from '../../../../source/inspector/keymap/list-bindings.js';
 import { paneIds } from '../../../../source/inspector/state/intent.js';
 
 const globalKeys = globalBindings.flatMap(({ keys }) => keys);
 
+/** The meaning of an action is the last part of its name, unless it is listed here. */
+const synonyms: Readonly<Record<string, readonly string[]>> = {
+  'tail-pods': ['watch.workloads'],
+  reload: ['overview.refresh', 'members.refresh', 'triage.refresh'],
+  filter: ['keys.search', 'value.search'],
+  undelete: ['value.undo'],
+  delete: ['members.remove'],
+  edit: ['members.update'],
+  tree: ['watch.reveal'],
+  backup: ['overview.snapshot', 'triage.check-store'],
+  details: ['value.diff', 'watch.detail', 'objects.describe', 'triage.compare-data'],
+};
+
+/** These keys move, open and leave. What that is depends on the pane. */
+const navigationKeys = ['return', 'escape', 'space', 'left', 'right', 'h', 'l'];
+
+/** Keys with several meanings, in the panes that are named. Do not add to this list: choose a free key. */
+const sharedKeys: Readonly<Record<string, string>> = {
+  // As in k9s, w wraps a text, and n finds the next match in it.
+  w: 'keys value watch objects',
+  n: 'keys value watch objects',
+  // Each of these opens a form or a plan, which says what it is about.
+  a: 'keys members triage',
+  R: 'keys members triage',
+  // A text has other options than a list.
+  f: 'value watch',
+  m: 'value objects',
+  y: 'keys value objects',
+  S: 'keys objects',
+};
+
+function findMeaning(action: string): string | undefined {
+  return Object.keys(synonyms).find((name) => synonyms[name]?.includes(action)) ?? action.split('.')[1];
+}
+
 describe('key bindings', () => {
+  test('mean the same in every pane', () => {
+    // The keys of drills exist only on a cluster that this program has started.
+    const uses = paneIds.flatMap((id) =>
+      panes[id].bindings
+        .filter(({ action, changes }) => changes !== 'this-host' && action !== 'members.drills')
+        .flatMap(({ keys, action }) => keys.map((key) => ({ id, key, action }))),
+    );
+    for (const [key, all] of Map.groupBy(uses, (use) => use.key)) {
+      if (navigationKeys.includes(key) || findListStep({ name: key, text: '' }) !== undefined) {
+        continue;
+      }
+      const actions = all.map(({ action }) => action);
+      const isShared = new Set(actions.map(findMeaning)).size > 1;
+      const where = isShared ? all.map(({ id }) => id).join(' ') : undefined;
+      assert.equal(where, sharedKeys[key], `${key} means ${actions.join(', ')}`);
+    }
+  });
+
   test('mean one thing each: no key twice in a pane, none that works everywhere', () => {
     assert.equal(new Set(globalKeys).size, globalKeys.length);
     for (const id of paneIds) {

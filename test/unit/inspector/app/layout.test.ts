@@ -1,74 +1,93 @@
 import assert from 'node:assert/strict';
-import { describe, test } from 'node:test';
-import { arrangementFor, placementsFor } from '../../../../source/inspector/app/layout/layout.js';
+import { before, describe, test } from 'node:test';
+import { isTooSmall, placementsFor } from '../../../../source/inspector/app/layout/layout.js';
+import { type AppEvent, type AppState, reduceApp } from '../../../../source/inspector/state/app.js';
 import { type PaneId, paneIds } from '../../../../source/inspector/state/intent.js';
-import { initialUi, reduceUi, type UiState } from '../../../../source/inspector/ui/reduce.js';
+import { seededRandom, testSeed } from '../../../support/seeded-random.js';
+import { captureState, kubernetesKeys, pressKeys } from './sessions.js';
 
-function ui(columns: number, rows: number, focus: PaneId, zoomed = false): UiState {
-  return reduceUi({ ...initialUi, columns, rows, zoomed }, { type: 'focus', pane: focus }).state;
+const send = (state: AppState, event: AppEvent): AppState => reduceApp(state, event).state;
+
+const resize = (state: AppState, columns: number, rows: number): AppState =>
+  send(state, { to: 'ui', event: { type: 'window-resized', columns, rows } });
+
+const shown = ({ ui }: AppState): readonly PaneId[] => placementsFor(ui).map(({ pane }) => pane);
+
+/** The panes lie side by side from edge to edge, between the two head lines and the footer. */
+function assertFilled({ ui }: AppState, story: string): void {
+  let edge = 0;
+  for (const { left, top, columns, rows } of placementsFor(ui)) {
+    assert.deepEqual([left, top], [edge, 2], story);
+    const freeRows = ui.rows - 3 - rows;
+    const isMakingRoom = ui.focus === 'overview' && (ui.toast ?? ui.keyAdvice) !== undefined;
+    assert.ok(freeRows >= 0 && freeRows <= (isMakingRoom ? ui.rows / 4 : 0), story);
+    edge += columns;
+  }
+  assert.equal(edge, ui.columns, story);
 }
 
-const shown = (state: UiState): readonly PaneId[] => placementsFor(state).map(({ pane }) => pane);
-
-/** Every cell between the head and the footer belongs to exactly one pane. */
-function assertTiled(state: UiState): void {
-  const cells = new Map<string, PaneId>();
-  for (const { pane, left, top: paneTop, columns, rows } of placementsFor(state)) {
-    for (let y = paneTop; y < paneTop + rows; y += 1) {
-      for (let x = left; x < left + columns; x += 1) {
-        assert.equal(cells.get(`${x},${y}`), undefined, `${pane} covers ${x},${y} again`);
-        cells.set(`${x},${y}`, pane);
-      }
-    }
+function assertRule(state: AppState, story: string): void {
+  const { ui } = state;
+  const hasPreview = ui.focus === 'keys' && ui.columns >= 120 && !ui.isZoomed;
+  assert.deepEqual(shown(state), hasPreview ? ['keys', 'value'] : [ui.focus], story);
+  assertFilled(state, story);
+  if (hasPreview) {
+    assert.equal(state.value.key, state.keys.shown, `the preview shows another key; ${story}`);
   }
-  assert.equal(cells.size, state.columns * (state.rows - 3));
+  const later = send(state, { to: 'all', event: { type: 'second-passed', nowMs: ui.nowMs + 1_000 } });
+  assert.deepEqual(placementsFor(later.ui), placementsFor(ui), `a pane moved by itself; ${story}`);
 }
 
 describe('layout', () => {
-  test('is a dashboard from 120×40 on, one pane below that, nothing below 40×10', () => {
-    assert.equal(arrangementFor({ columns: 120, rows: 40 }), 'dashboard');
-    assert.equal(arrangementFor({ columns: 119, rows: 40 }), 'one-pane');
-    assert.equal(arrangementFor({ columns: 200, rows: 39 }), 'one-pane');
-    assert.equal(arrangementFor({ columns: 40, rows: 10 }), 'one-pane');
-    assert.equal(arrangementFor({ columns: 39, rows: 10 }), 'too-small');
-    assert.equal(arrangementFor({ columns: 40, rows: 9 }), 'too-small');
+  let start: AppState;
+
+  before(async () => {
+    start = await captureState(kubernetesKeys, { columns: 140, rows: 40 }, '7', ':key /config/limits\r', '1');
   });
 
-  test('shows what belongs together', () => {
-    assert.deepEqual(shown(ui(120, 40, 'keys')), ['keys', 'value', 'watch', 'members']);
-    assert.deepEqual(shown(ui(120, 40, 'triage')), ['triage', 'members', 'watch']);
-    assert.deepEqual(shown(ui(120, 40, 'actions')), ['actions', 'members', 'watch']);
-    assert.deepEqual(shown(ui(80, 24, 'watch')), ['watch']);
-    assert.deepEqual(shown(ui(20, 5, 'keys')), []);
+  test('needs 40×10', () => {
+    assert.equal(isTooSmall({ columns: 40, rows: 10 }), false);
+    assert.deepEqual(shown(resize(start, 39, 10)), []);
+    assert.deepEqual(shown(resize(start, 40, 9)), []);
   });
 
-  test('stays with triage while one looks at the members below it', () => {
-    const triage = ui(120, 40, 'triage');
-    assert.deepEqual(shown(reduceUi(triage, { type: 'focus', pane: 'members' }).state), [
-      'triage',
-      'watch',
-      'members',
-    ]);
+  test('previews the value next to Keys from 120 columns on, and gives it the screen when it is opened', () => {
+    assert.deepEqual(shown(resize(start, 119, 60)), ['keys']);
+    assert.deepEqual(shown(resize(start, 120, 10)), ['keys', 'value']);
+    assert.deepEqual(shown(pressKeys(start, 'y').state), ['value']);
   });
 
-  test('always shows the pane that has the keys, and leaves no cell over', () => {
-    for (const [columns, rows] of [
-      [120, 40],
-      [121, 41],
-      [200, 60],
-      [80, 24],
-      [40, 10],
-    ] as const) {
-      for (const pane of paneIds) {
-        const state = ui(columns, rows, pane);
-        assert.ok(shown(state).includes(pane));
-        assertTiled(state);
+  test('gives the focused pane the screen, whatever was pressed and however the terminal was resized', () => {
+    const keys = [
+      ...paneIds.map((_, index) => `${index}`),
+      ...'zyvwpT[]jk',
+      'tab',
+      'shift+tab',
+      'return',
+      'escape',
+    ];
+    const seed = testSeed();
+    const random = seededRandom(seed);
+    for (let round = 0; round < 100; round += 1) {
+      let state = start;
+      let story = `seed ${seed}:`;
+      for (let count = 0; count < 30; count += 1) {
+        const [key, columns, rows] = [random.pick(keys), 40 + random.below(220), 10 + random.below(70)];
+        const isResize = random.below(5) === 0;
+        state = isResize ? resize(state, columns, rows) : pressKeys(state, key).state;
+        story += isResize ? ` ${columns}×${rows}` : ` ${key}`;
+        assertRule(state, story);
       }
     }
   });
 
-  test('zooms to one pane', () => {
-    assert.deepEqual(shown(ui(200, 60, 'members', true)), ['members']);
-    assertTiled(ui(200, 60, 'members', true));
+  test('goes back on escape through the panes that opened Value and Watch', () => {
+    const focusAfter = (...keys: readonly string[]): PaneId => pressKeys(start, ...keys).state.ui.focus;
+    assert.equal(focusAfter('y', 'escape'), 'keys');
+    assert.equal(focusAfter('7', 'y', 'escape'), 'objects');
+    assert.equal(focusAfter('0', 'p', 'escape'), 'overview');
+    assert.equal(focusAfter('7', '3', '2', 'escape'), 'watch');
+    assert.equal(focusAfter('7', '3', '2', 'escape', 'escape', 'escape'), 'objects');
+    assert.equal(focusAfter('y', '4', 'escape'), 'members');
   });
 });

@@ -38,7 +38,11 @@ test('the meter reports each change of the used budget, until all of it has reco
 test('the status line shows the used budget, at any width', () => {
   const lineOf = (percent: number, columns: number): string => {
     const keys = reduceKeys(initialKeys, { type: 'budget-used', percent }).state;
-    const { left, right } = statusRows(selectStatus({ ...initialApp, keys }), columns);
+    const ui = {
+      ...initialApp.ui,
+      facts: { contextName: 'prod-a', source: 'flags', writable: false, endpoints: [] },
+    };
+    const { left, right } = statusRows(selectStatus({ ...initialApp, ui, keys }), columns);
     assert.ok(rowWidth(left) + rowWidth(right) < columns);
     return rowText([...left, ...right]);
   };

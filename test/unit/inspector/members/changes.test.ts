@@ -7,7 +7,6 @@ import { eventually } from '../../../support/eventually.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { assertGolden, withScreen } from '../../../support/inspector/harness.js';
-import { showPane } from '../../../support/inspector/show-pane.js';
 import { silence } from '../../../support/inspector/troubled-cluster.js';
 
 const sizes = [
@@ -37,7 +36,7 @@ for (const size of sizes) {
           await screen.settle();
           return screen.frame.includes(text);
         });
-      await showPane(screen, '4');
+      await screen.press('4');
       await screen.advance(3_000);
       await screen.press('down', 'down');
       assertGolden(screen, `members-lost-${name}`);
@@ -79,7 +78,7 @@ for (const size of sizes) {
           : range(request, options),
     });
     await withScreen({ client, ...size }, async (screen) => {
-      await showPane(screen, '5');
+      await screen.press('5');
       await screen.advance(3_000);
       await screen.press('a');
       assertGolden(screen, `actions-recovery-${name}`);

@@ -5,7 +5,6 @@ import '../../../../source/inspector/members/effects/own-cluster.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { assertGolden, type Screen, withScreen } from '../../../support/inspector/harness.js';
-import { showPane } from '../../../support/inspector/show-pane.js';
 import { OwnCluster } from './own-cluster.js';
 
 const sizes = [
@@ -21,7 +20,7 @@ function withOwnCluster(
   const cluster = new OwnCluster();
   const options = { client: cluster.client, ownMembers: cluster, contextName: 'local', writable: true };
   return withScreen({ ...options, ...size }, async (screen) => {
-    await showPane(screen, '4');
+    await screen.press('4');
     await screen.advance(2_000);
     await use(screen, cluster);
   });
@@ -113,7 +112,7 @@ test('a drill that is under way when the session ends brings every member back',
 test('on a cluster that somebody else has started there is nothing to stop members with', async () => {
   const client = new FakeClient(demoCluster).up();
   await withScreen({ client, columns: 120, rows: 40, writable: true }, async (screen) => {
-    await showPane(screen, '4');
+    await screen.press('4');
     await screen.advance(2_000);
     const before = screen.inspector.runtime.getState().members;
     for (const key of ['D', 's', 'S', 'K', 'space', 'x']) {

@@ -2,7 +2,6 @@ import { test } from 'node:test';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { assertGolden, startMs, withScreen } from '../../../support/inspector/harness.js';
-import { showPane } from '../../../support/inspector/show-pane.js';
 import { silence, troubledCluster } from '../../../support/inspector/troubled-cluster.js';
 
 const sizes = [
@@ -16,7 +15,7 @@ for (const size of sizes) {
   test(`members at ${name}: three that are healthy, and all about one of them`, async () => {
     const client = new FakeClient(demoCluster).up();
     await withScreen({ client, ...size }, async (screen) => {
-      await showPane(screen, '4');
+      await screen.press('4');
       client.write('/registry/pods/default/web-3', '{}', startMs);
       await screen.advance(5_000);
       assertGolden(screen, `members-well-${name}`);
@@ -28,7 +27,7 @@ for (const size of sizes) {
   test(`members at ${name}: an alarm, a full quota, a certificate, and a member lost meanwhile`, async () => {
     const client = new FakeClient(troubledCluster(startMs)).up();
     await withScreen({ client, ...size }, async (screen) => {
-      await showPane(screen, '4');
+      await screen.press('4');
       await screen.advance(3_000);
       silence(client, 'm3');
       await screen.advance(3_000);

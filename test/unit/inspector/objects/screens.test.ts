@@ -57,7 +57,7 @@ describe('tables of objects', () => {
   test('show only what is unhealthy on one key, and all again on the next', () =>
     onScreens('problems', async (screen) => {
       await run(screen, 'pods');
-      await screen.press('p');
+      await screen.press('P');
     }));
 
   test('stop counting the failed attempt of a Job when the Job completes', () =>
@@ -74,7 +74,7 @@ describe('tables of objects', () => {
           screen.clock.nowMs(),
         );
       await run(screen, 'pods shop');
-      await screen.press('p');
+      await screen.press('P');
       put('v1', 'Pod', { ownerReferences: [{ kind: 'Job', name: 'load', uid: 'j' }] }, { phase: 'Failed' });
       await screen.advance(5_000);
       assert.match(screen.frame, /✖ load /u);

@@ -19,7 +19,7 @@ test('the palette does not take a word for a kind whose name merely has its lett
   assert.match(findBest('dply') ?? '', /^deployments/u);
 });
 
-test(':cert and :certs show the certificate of a member, also on the dashboard', async () => {
+test(':cert and :certs show the certificate of a member, also on a large terminal', async () => {
   for (const name of ['cert', 'certs']) {
     const client = new FakeClient({ ...troubledCluster(startMs), keys: kubernetesKeys }).up();
     await withScreen({ client, columns: 140, rows: 40 }, async (screen) => {

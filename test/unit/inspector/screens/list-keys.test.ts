@@ -85,7 +85,7 @@ const dialogLists: Readonly<Record<string, ListCase>> = {
   top: {
     open: async (screen, client) => {
       await fillLog(screen, client);
-      await pressing('r')(screen);
+      await pressing('B')(screen);
     },
   },
   network: { options: withOwnMembers, open: pressing('4', 'x') },

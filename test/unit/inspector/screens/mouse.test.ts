@@ -38,11 +38,13 @@ describe('the mouse', () => {
 
   test('goes to a pane and to a line of it', async () => {
     await withScreen(open(120, 40), async (screen) => {
+      await screen.press('4');
       await screen.click(...cellOf(screen, 'm3    follower'));
       assert.match(screen.frame, /❯● m3/);
       assert.equal(screen.inspector.runtime.getState().ui.focus, 'members');
       await screen.click(...cellOf(screen, 'm1    follower'));
       assert.match(screen.frame, /❯● m1/);
+      await screen.press('1');
       await screen.click(...cellOf(screen, '/registry/'));
       assert.match(screen.frame, /❯▸ \/registry\//);
       await screen.click(...cellOf(screen, 'Select a key'));
@@ -79,10 +81,11 @@ describe('the mouse', () => {
     await withScreen(open(120, 40), async (screen) => {
       await screen.wheel(...cellOf(screen, '/config/'), 1);
       assert.match(screen.frame, /❯ {2}weird/);
-      await screen.press('4');
+      await screen.wheel(90, 5, -1);
+      assert.match(screen.frame, /❯ {2}weird/, 'the wheel was over the preview');
       await screen.wheel(...cellOf(screen, '/config/'), -1);
       assert.match(screen.frame, /❯▸ \/config\//);
-      assert.equal(screen.inspector.runtime.getState().ui.focus, 'members');
+      assert.equal(screen.inspector.runtime.getState().ui.focus, 'keys');
     });
   });
 

@@ -152,7 +152,7 @@ describe('the command palette', () => {
     await withScreen({ ...open(), environment: { INK_SCREEN_READER: 'true' } }, async (screen) => {
       await screen.type(':zoo');
       assert.match(screen.frame, /Command: zoo/);
-      assert.match(screen.frame, /Selected: zoom, This terminal has room for one pane only/);
+      assert.match(screen.frame, /Selected: zoom, This pane has the whole screen already/);
     });
   });
 });

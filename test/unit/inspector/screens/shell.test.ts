@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { rowText } from '../../../../source/base/text/rows.js';
+import { selectStatus, statusRows } from '../../../../source/inspector/app/screen/status-rows.js';
+import { initialApp } from '../../../../source/inspector/state/app.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { assertGolden, Screen, startMs, withScreen } from '../../../support/inspector/harness.js';
@@ -106,11 +109,12 @@ describe('the screen', () => {
     });
   });
 
-  test('zooms to the pane that has the keys, and back', async () => {
+  test('hides the preview next to Keys on z, and shows it again', async () => {
     await withScreen(open(120, 40), async (screen) => {
       const before = screen.frame;
+      assert.match(before, /╭ Value/);
       await screen.press('z');
-      assert.doesNotMatch(screen.frame, /╭ Members/);
+      assert.doesNotMatch(screen.frame, /╭ Value/);
       await screen.press('z');
       assert.equal(screen.frame, before);
     });
@@ -184,4 +188,9 @@ describe('without colour', () => {
       assert.ok(screen.look(screen.lines[1]?.indexOf('1 Keys') ?? 0, 1).inverse, 'the active tab');
     });
   });
+});
+
+test('the frame before the session names no endpoint, mode or time', () => {
+  const { left, right } = statusRows(selectStatus(initialApp), 80);
+  assert.equal(rowText([...left, ...right]).trim(), '○ connecting');
 });

@@ -32,10 +32,6 @@ async function withWidget(
     }
     await screen.advance(200);
     await screen.press('v');
-    // Zoomed, so that no other pane shares the lines.
-    if (columns >= 120) {
-      await screen.press('z');
-    }
     await screen.advance(200);
     await use(screen, () => screen.inspector.runtime.getState().ui.copied?.text ?? '', client);
   });
@@ -131,7 +127,7 @@ describe('folding a value on the screen', () => {
         await screen.press('y');
         assert.equal(copied().replace(/^"labels": /u, ''), wanted);
       }
-      await screen.press('x', 'y');
+      await screen.press('H', 'y');
       assert.match(screen.frame, /A binary value has no lines/u);
     });
   });

@@ -75,7 +75,7 @@ describe('searching in a value on the screen', () => {
       await screen.press('/');
       await screen.type('needle');
       await settleUntil(screen, '1 of 1');
-      await screen.press('return', 'x');
+      await screen.press('return', 'H');
       await settleUntil(screen, '"needle" 1 · 1 line');
     });
   });

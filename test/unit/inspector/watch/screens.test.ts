@@ -97,7 +97,7 @@ describe('the watch pane on the screen', () => {
         client.write(key, 'value', screen.clock.nowMs());
         await screen.advance(200);
       }
-      await screen.press('p', '/', 'c', 'o', 'n');
+      await screen.press('F', '/', 'c', 'o', 'n');
     }));
 
   test('shows all of a change: what differs, who, when, before and now', () =>
@@ -180,7 +180,7 @@ describe('the watch pane on the screen', () => {
         client.write('/config/limits', `{"rate":${second}}`.padEnd(20_000), screen.clock.nowMs());
         await screen.advance(1_000);
       }
-      await screen.press('r', 'down');
+      await screen.press('B', 'down');
     }));
 
   test('names the watched prefix in Top, so that a quiet prefix does not look like a quiet cluster', () =>
@@ -188,7 +188,7 @@ describe('the watch pane on the screen', () => {
       await screen.type(':watch /config/');
       await screen.press('return');
       await screen.advance(3_000);
-      await screen.press('r');
+      await screen.press('B');
       assert.match(screen.frame, /Top of \/config\/.*No watched key changed in the last \d s/su);
     }));
 
@@ -207,10 +207,10 @@ describe('the watch pane on the screen', () => {
       }
       await screen.press('f');
       assert.match(screen.frame, /only pods default\/web-3/);
-      await screen.press('r', 'b', 'b');
+      await screen.press('B', 'b', 'b');
       assert.match(screen.frame, /by writer/);
       assert.match(screen.frame, /kubelet/);
-      await screen.press('escape', 'r', 'f');
+      await screen.press('escape', 'B', 'f');
       assert.match(screen.frame, /\/kind:leases/);
       assert.match(screen.frame, /leases kube-node-lease\/n1/);
       assert.doesNotMatch(screen.frame, /web-3/);
@@ -229,7 +229,7 @@ describe('the watch pane on the screen', () => {
         client.write(`/other-${name}/${screen.clock.nowMs()}/a`, 'x', screen.clock.nowMs());
         await screen.advance(1_000);
       }
-      await screen.press('r', 'return');
+      await screen.press('B', 'return');
       assert.match(screen.frame, /Top of leases ─ by key.*❯ \S+\/n2 .*\/n1 /su);
       assert.doesNotMatch(screen.frame, /by key.*other/su);
       await screen.press('escape');

@@ -108,7 +108,7 @@ describe('the history of a value on the screen', () => {
         await screen.press('d');
         await screen.advance(10_000);
         assert.ok(has(screen, 'masked'), screen.frame);
-        for (const key of ['h', 'd', 'd', 'l', 'D', 'd', 'x', 'f']) {
+        for (const key of ['h', 'd', 'd', 'l', 'D', 'd', 'H', 'f']) {
           assert.ok(!/aHVudGVyM|61 48 56/u.test(screen.frame), `${key}: ${screen.frame}`);
           await screen.press(key);
         }

@@ -3,7 +3,6 @@ import { test } from 'node:test';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { assertGolden, startMs, withScreen } from '../../../support/inspector/harness.js';
-import { showPane } from '../../../support/inspector/show-pane.js';
 import { silence, troubledCluster } from '../../../support/inspector/troubled-cluster.js';
 
 const sizes = [
@@ -17,7 +16,7 @@ for (const size of sizes) {
   test(`triage at ${name}: healthy`, async () => {
     const client = new FakeClient(demoCluster).up();
     await withScreen({ client, ...size }, async (screen) => {
-      await showPane(screen, '5');
+      await screen.press('5');
       await screen.advance(3_000);
       assertGolden(screen, `triage-well-${name}`);
     });
@@ -27,7 +26,7 @@ for (const size of sizes) {
     const client = new FakeClient(troubledCluster(startMs)).up();
     silence(client, 'm3');
     await withScreen({ client, ...size }, async (screen) => {
-      await showPane(screen, '5');
+      await screen.press('5');
       await screen.advance(3_000);
       assertGolden(screen, `triage-troubled-${name}`);
       await screen.press('return', 'down', 'down', 'return', 'end');

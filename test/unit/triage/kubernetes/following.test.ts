@@ -89,14 +89,14 @@ const inShop = (object: FakeObject, metadata: object = {}): FakeObject => ({
 
 test('the top line follows the end and the return of the API server, and nothing is read for that', async (t) => {
   await withCluster(kubernetesWith([]), async (cluster) => {
-    assert.match(cluster.top, /● etcd healthy {2}● Kubernetes healthy/u);
+    assert.match(cluster.top, /● etcd healthy {2}● Kubernetes {2}3\/3 members {2}leader m2/u);
     const range = t.mock.method(cluster.client.store, 'range');
     cluster.write(masterLease, undefined);
     await cluster.screen.settle();
     assert.match(cluster.top, /● etcd {2}✖ Kubernetes: no API server has run for/u);
     cluster.write(masterLease, { apiVersion: 'v1', kind: 'Endpoints', metadata: {} });
     await cluster.run(2_000);
-    assert.match(cluster.top, /● Kubernetes healthy/u);
+    assert.match(cluster.top, /● Kubernetes {2}3\/3 members {2}leader m2/u);
     const keys = range.mock.calls.map(({ arguments: [request] }) => String(Buffer.from(request?.key ?? [])));
     assert.deepEqual(
       keys.filter((key) => /leases|pods|minions/u.test(key)),
@@ -111,13 +111,13 @@ test('leases whose renewals cannot arrive do not count as old, and without etcd 
     const error = new EtcdError('unreachable', 'The watch broke.', '');
     client.tell({ kind: 'interrupted', error, nextRevision: client.store.revision + 1 });
     await screen.advance(25_000);
-    assert.match(cluster.top, /● Kubernetes healthy/u);
+    assert.match(cluster.top, /● Kubernetes {2}3\/3 members {2}leader m2/u);
     client.down(screen.clock.nowMs());
     await screen.advance(6_000);
     assert.match(cluster.top, /✖ etcd: no response for .*○ Kubernetes/u);
     client.up().tell({ kind: 'created', revision: client.store.revision, endpoint: '' });
     await cluster.run(2_000);
-    assert.match(cluster.top, /● etcd healthy {2}● Kubernetes healthy/u);
+    assert.match(cluster.top, /● etcd healthy {2}● Kubernetes {2}3\/3 members {2}leader m2/u);
   });
 });
 
@@ -173,10 +173,10 @@ test('workloads that lack pods are followed, and the good verdict then names the
       cluster.check.workloads?.worst.map(({ status }) => status),
       ['0 of 2 pods'],
     );
-    assert.match(cluster.top, /● control plane healthy/u);
+    assert.match(cluster.top, /● control plane {2}3\/3 members {2}leader m2/u);
     cluster.write(keyOf(web), inShop(workload('Deployment', 'web', { replicas: 2 })));
     await cluster.run(3_000);
-    assert.match(cluster.top, /● Kubernetes healthy/u);
+    assert.match(cluster.top, /● Kubernetes {2}3\/3 members {2}leader m2/u);
     const dns = workload('Deployment', 'coredns');
     cluster.write(keyOf(dns), dns);
     await cluster.run(3_000);
@@ -205,7 +205,7 @@ test('a Kubernetes that begins later is found, and so is the service of a new we
       cluster.write(keyOf(each), each);
     }
     await cluster.run(3_000);
-    assert.match(cluster.top, /● Kubernetes healthy/u);
+    assert.match(cluster.top, /● Kubernetes {2}3\/3 members {2}leader m2/u);
     const guard = webhook('policy', 'guard');
     cluster.write(keyOf(guard), guard);
     await cluster.run(3_000);

@@ -7,7 +7,6 @@ import {
   type ScreenOptions,
   withScreen,
 } from '../../../support/inspector/harness.js';
-import { showPane } from '../../../support/inspector/show-pane.js';
 import { exampleFaults } from '../../../support/kubernetes/example-faults.js';
 import { clusterWith, type FakeKubernetes } from '../../../support/kubernetes/fake-kubernetes.js';
 import {
@@ -39,7 +38,7 @@ async function withTriage(
 ): Promise<void> {
   const client = new FakeClient(clusterWith(kubernetes)).up();
   await withScreen({ client, environment, ...size }, async (screen) => {
-    await showPane(screen, '5');
+    await screen.press('5');
     await screen.advance(3_000);
     await use(screen);
   });

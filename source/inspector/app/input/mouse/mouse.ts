@@ -10,7 +10,7 @@ import type { AppEvent, AppState } from '../../../state/app.js';
 import type { PaneId } from '../../../state/intent.js';
 import { splitRange } from '../../../ui/settings.js';
 import { findDialogHost } from '../../layout/dialogs.js';
-import { arrangementFor, isOnSplit, type Placement, placementsFor } from '../../layout/layout.js';
+import { isOnSplit, isTooSmall, type Placement, placementsFor } from '../../layout/layout.js';
 import { contentOf, panes } from '../../layout/panes.js';
 import { selectTabs } from '../../layout/tabs.js';
 import type { Runtime } from '../../runtime.js';
@@ -159,7 +159,7 @@ function click(target: Target, report: MouseReport): void {
   }
 }
 
-/** A press on the line between the left and right panes grabs that line. Any other press is a click. */
+/** A press on the line between Keys and the preview grabs that line. Any other press is a click. */
 function grabSplitOrClick(target: Target, report: MouseReport): void {
   const { ui } = target.getState();
   const isHeld = isOnSplit(ui, report);
@@ -183,7 +183,7 @@ function moveSplit({ ui }: AppState, column: number): AppEvent {
  */
 export function handleMouse(target: Target, report: MouseReport): void {
   const state = target.getState();
-  if (!state.ui.settings.mouse || arrangementFor(state.ui) === 'too-small') {
+  if (!state.ui.settings.mouse || isTooSmall(state.ui)) {
     return;
   }
   const covered = isCovered(state);

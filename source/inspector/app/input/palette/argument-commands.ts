@@ -31,7 +31,7 @@ function setSplit(percent: number): readonly AppEvent[] {
   if (percent >= min && percent <= max) {
     return changeSettings({ split: Math.round(percent) });
   }
-  const text = `The split must be a number from ${min} to ${max}: the percentage of the width for the left panes.`;
+  const text = `The split must be a number from ${min} to ${max}: the percentage of the width for Keys.`;
   return [{ to: 'ui', event: { type: 'notify', tone: 'warning', text } }];
 }
 
@@ -376,7 +376,7 @@ export const argumentCommands: readonly Command[] = [
   {
     name: 'split',
     argument: { label: 'PERCENT', isRequired: true, suggestValues: () => ['50', '40', '60'] },
-    description: 'set the width of the left panes; the mouse can also drag it',
+    description: 'set the width of Keys next to the value; the mouse can also drag it',
     keys: '',
     run: (_, percent) => setSplit(Number(percent)),
   },

@@ -52,7 +52,6 @@ function paneCommands<Id extends PaneId>(id: Id): readonly Command[] {
   return pane.bindings.map(commandOf);
 }
 
-/** Shows the details of the members on the whole screen, because they do not fit into a pane of the dashboard. */
 const createDetailsCommand = (name: string, aliases: readonly string[], subject: string): Command => ({
   name,
   aliases,
@@ -60,7 +59,7 @@ const createDetailsCommand = (name: string, aliases: readonly string[], subject:
   keys: '',
   disabled: ({ members }) => explainNoMembers(members),
   run: ({ members }) => [
-    { to: 'ui', event: { type: 'focus', pane: 'members', isAlone: true } },
+    { to: 'ui', event: { type: 'focus', pane: 'members' } },
     ...(members.showsDetails ? [] : [domainEvent('members', { type: 'details-toggled' })]),
   ],
 });
