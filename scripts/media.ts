@@ -137,25 +137,27 @@ async function selectMember(terminal: Terminal, wanted: RegExp): Promise<void> {
   }
 }
 
+/** Waits for one bar after the other, because a single wait has a time limit. */
+async function awaitBars(terminal: Terminal, count: number): Promise<void> {
+  for (let bars = 1; bars <= count; bars += 1) {
+    await terminal.see(new RegExp(`│ requests +\\S+ +[▁-█○]{${bars}}`, 'u'));
+  }
+}
+
 /** Shows the member that serves the demo's requests, some time after an election. */
 async function showGraphs(terminal: Terminal): Promise<void> {
-  const awaitHistory = async (...ages: readonly string[]) => {
-    for (const age of ages) {
-      await terminal.see(new RegExp(`last ${age}`, 'u'));
-    }
-  };
   await terminal.see('3 of 3 responding');
-  await resize(terminal, 88, 30);
+  await resize(terminal, 88, 36);
   await showPane(terminal, '4', 'Members');
-  await awaitHistory('1\\d s', '2\\d s');
+  await awaitBars(terminal, 10);
   await selectMember(terminal, /❯.* leader /u);
   terminal.type('K');
   await terminal.see('leadership moved');
   terminal.type('s');
   await terminal.see('3 of 3 members responding');
-  await awaitHistory('4\\d s', '5\\d s', '1 m 1\\d s');
-  await selectMember(terminal, /watchers +[1-9]\d* +\S+ +(?:[6-9]|\d\d)/u);
-  await awaitHistory('1 m 2\\d s', '1 m 3[2-8] s');
+  await awaitBars(terminal, 35);
+  await selectMember(terminal, /watchers +(?:[6-9]|\d\d) +\S+ [1-9]/u);
+  await awaitBars(terminal, 46);
 }
 
 const tour: readonly Picture[] = [
@@ -190,7 +192,7 @@ const tour: readonly Picture[] = [
 
 const graphs: Picture = {
   file: 'graphs.svg',
-  title: 'The Members pane: graphs of requests, traffic, disk latency, CPU and memory, with an election',
+  title: 'The Members pane: graphs of requests, traffic, disk latency and CPU, with an election',
   prepare: showGraphs,
 };
 

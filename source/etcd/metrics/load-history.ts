@@ -45,6 +45,10 @@ export class LoadHistory {
     return this.#samples;
   }
 
+  get lastReadMs(): number | undefined {
+    return this.#last?.atMs;
+  }
+
   addReading(reading: MetricsReading): void {
     const last = this.#last;
     if (last !== undefined) {

@@ -246,7 +246,8 @@ function applyProbe(state: MembersState, evidence: ClusterEvidence, nowMs: numbe
   // The checks of this host run in the background, and only a later probe brings their results.
   const awaitsHost =
     evidence.host?.isSource === true && evidence.hostChecks === undefined && failedProbes <= 2;
-  const backoff = awaitsHost ? 1 : 2 ** Math.min(failedProbes, 10);
+  // The graphs get their samples from the probes, and are needed most while the members are slow.
+  const backoff = awaitsHost || showsGraphs(state) ? 1 : 2 ** Math.min(failedProbes, 10);
   const delayMs = Math.min(refreshMaxMs, everyMs * backoff) - slackMs;
   const findings = state.file !== undefined ? [] : judge(state, evidence);
   const next: MembersState = {

@@ -2,9 +2,15 @@ import { LoadHistory, type LoadSample } from '../../etcd/metrics/load-history.js
 import type { MemberMetrics } from '../../etcd/metrics/member-metrics.js';
 import type { MetricsReading } from '../../etcd/metrics/reading.js';
 import { summarizeReadings } from '../../etcd/metrics/summarize-readings.js';
-import type { ClusterEvidence, MemberEvidence, MemberStatus, ProbeResult } from '../etcd/evidence.js';
+import type {
+  ClusterEvidence,
+  MemberEvidence,
+  MemberStatus,
+  ProbeFailure,
+  ProbeResult,
+} from '../etcd/evidence.js';
 import { findMemberOnHost } from '../etcd/host.js';
-import { buildProbeFailure, type MetricsPorts, requestMetrics } from './status.js';
+import { buildProbeFailure, type MetricsPorts, requestMetrics, responseTimeoutMs } from './status.js';
 
 /** Metrics are read less often than the status, because a page has some hundred kilobytes. */
 const everyMs = 12_000;
@@ -14,8 +20,15 @@ const liveEveryMs = 2_000;
 const liveShareMax = 0.02;
 /** The pause after a failure. A URL that serves no metrics will not do so a moment later. */
 const retryMs = 60_000;
+/** The timeout of a page that nobody waits for. An overloaded member is slow when its load matters most. */
+const backgroundTimeoutMs = 15_000;
+/** The load of a slow member counts as unknown after this time without a page. */
+const lateMaxMs = 45_000;
 /** Probes end a little before or after a full second. */
 const slackMs = 500;
+
+const hasTimedOut = (result: ProbeResult<unknown>): boolean =>
+  !result.known && result.why.reason === 'timeout';
 
 /** The metrics of one member. */
 interface Known {
@@ -42,11 +55,14 @@ interface ReadOptions {
 /** Reads the metrics of a cluster's members, and remembers them for comparison. Use one instance for each client. */
 export class MetricsReader {
   readonly #ports: MetricsPorts;
+  readonly #isBackground: boolean;
   readonly #known = new Map<bigint, Known>();
   readonly #running = new Map<bigint, Promise<void>>();
 
-  constructor(ports: MetricsPorts) {
+  /** @param isBackground true if nothing waits for the pages, so that slow members get more time */
+  constructor(ports: MetricsPorts, { isBackground = false } = {}) {
     this.#ports = ports;
+    this.#isBackground = isBackground;
   }
 
   /** Adds the metrics of the members that respond. After a failure, even `isNow` waits for a minute. */
@@ -63,7 +79,8 @@ export class MetricsReader {
 
   #update(evidence: ClusterEvidence, member: MemberEvidence, { isNow, isLive }: ReadOptions): Promise<void> {
     const { id, status, endpoint } = member;
-    if (id === undefined || endpoint === undefined || !status.known || evidence.isProxied === true) {
+    const mayRespond = status.known || (this.#isBackground && hasTimedOut(status));
+    if (id === undefined || endpoint === undefined || !mayRespond || evidence.isProxied === true) {
       return Promise.resolve();
     }
     const known = this.#known.get(id);
@@ -90,7 +107,7 @@ export class MetricsReader {
     if (page.known) {
       load.addReading(page.value.reading);
       liveDueMs = nowMs + Math.max(liveEveryMs, (nowMs - startedMs) / liveShareMax);
-    } else {
+    } else if (!hasTimedOut(page)) {
       load.addGap(nowMs);
     }
     if (!isDue && before?.result.known === true) {
@@ -100,7 +117,8 @@ export class MetricsReader {
       const result = { known: true, value } as const;
       this.#known.set(id, { result, readings: value.readings, dueMs: nowMs + everyMs, liveDueMs, load });
     } else {
-      this.#known.set(id, { result: page, readings, dueMs: nowMs + retryMs, liveDueMs, load });
+      const dueMs = hasTimedOut(page) ? liveDueMs : nowMs + retryMs;
+      this.#known.set(id, { result: page, readings, dueMs, liveDueMs, load });
     }
   }
 
@@ -111,19 +129,27 @@ export class MetricsReader {
     before: Known['result'] | undefined,
   ): Promise<ProbeResult<{ readonly url: string; readonly reading: MetricsReading }>> {
     const last = before?.known === true ? before.value.url : undefined;
-    const reasons: string[] = [];
+    const failures: ProbeFailure[] = [];
     for (const url of urls.toSorted((one, other) => Number(other === last) - Number(one === last))) {
       const result = await this.#readPage(url, id);
       if (result.known) {
         return { known: true, value: { url, reading: result.value } };
       }
-      reasons.push(result.why.message);
+      failures.push(result.why);
     }
-    return buildProbeFailure('failed', reasons.join('; '));
+    const isSlow = failures.some(({ reason }) => reason === 'timeout');
+    return buildProbeFailure(
+      isSlow ? 'timeout' : 'failed',
+      failures.map(({ message }) => message).join('; '),
+    );
   }
 
   async #readPage(url: string, id: bigint): Promise<ProbeResult<MetricsReading>> {
-    const page = await requestMetrics(this.#ports, url);
+    const timeoutMs = Math.max(
+      responseTimeoutMs(this.#ports.client),
+      this.#isBackground ? backgroundTimeoutMs : 0,
+    );
+    const page = await requestMetrics(this.#ports, url, timeoutMs);
     if (!page.known) {
       return page;
     }
@@ -137,13 +163,19 @@ export class MetricsReader {
       : buildProbeFailure('failed', `${url}/metrics belongs to another member`);
   }
 
-  /** Extends the gap in the load of a member that does not respond. */
+  /** Extends the gap in the load of a member that is gone. A timeout is no gap yet: the next page covers its time. */
   #listLoad({ id, status }: MemberEvidence): readonly LoadSample[] {
     const known = id === undefined ? undefined : this.#known.get(id);
-    if (known !== undefined && !(status.known && known.result.known)) {
-      known.load.addGap(this.#ports.nowMs());
+    if (known === undefined) {
+      return [];
     }
-    return known?.load.samples ?? [];
+    const nowMs = this.#ports.nowMs();
+    const failures = [status, known.result].filter((result) => !result.known);
+    const isOverdue = nowMs - (known.load.lastReadMs ?? nowMs) > lateMaxMs;
+    if (failures.some((failure) => isOverdue || !hasTimedOut(failure))) {
+      known.load.addGap(nowMs);
+    }
+    return known.load.samples;
   }
 
   #attach(member: MemberEvidence): MemberEvidence {

@@ -141,7 +141,8 @@ export type MetricsPorts = ProbePorts<Pick<EtcdClient, 'metricsPage' | 'commandT
 export async function requestMetrics(
   { client, nowMs, signal }: MetricsPorts,
   url: string,
+  timeoutMs = responseTimeoutMs(client),
 ): Promise<ProbeResult<MetricsReading | undefined>> {
-  const page = await captureResult(client.metricsPage(url, { timeoutMs: responseTimeoutMs(client), signal }));
+  const page = await captureResult(client.metricsPage(url, { timeoutMs, signal }));
   return page.known ? { known: true, value: readMetricsPage(page.value, nowMs()) } : page;
 }

@@ -131,7 +131,10 @@ const storeChecks = perSession(
 
 const metricsReader = perSession(
   (services) =>
-    new MetricsReader({ client: services.client, signal: services.signal, nowMs: () => services.nowMs() }),
+    new MetricsReader(
+      { client: services.client, signal: services.signal, nowMs: () => services.nowMs() },
+      { isBackground: true },
+    ),
 );
 
 /** Metrics that take longer are shown after the next probe, so that they delay nothing. */

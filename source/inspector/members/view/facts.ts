@@ -38,10 +38,9 @@ export function factRows(state: MembersState, evidence: ClusterEvidence, size: P
     ...(selected === undefined ? findings.map(({ row }) => row) : joinPassed(findings, columns)),
   ];
   const below = [...changeRows(evidence), rateRow(evidence)];
-  const { leaderChanges, memberChanges } = evidence.history;
   const room = size.rows - above.length;
-  const kept = room >= roomyRows ? historyRows : Math.min(1, leaderChanges.length + memberChanges.length);
-  const rows = room - Math.min(kept, below.length);
+  // The history has its rows from the start, so that an event does not resize the graphs.
+  const rows = room - (room >= roomyRows ? historyRows : 1);
   const graphs = selected === undefined ? [] : loadRows(evidence, selected, { columns, rows });
   return [...above, ...graphs, ...below].map((row) => cutRow(row, columns));
 }

@@ -3,7 +3,8 @@ import { duration, formatAge, unknownText } from '../../../base/text/quantities.
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
+import type { ClusterEvidence, MemberEvidence } from '../../../triage/etcd/evidence.js';
+import { chooseFigures } from '../../../triage/etcd/measured-members.js';
 import { describeNoMembers } from '../../../triage/etcd/sql-store/store.js';
 import type { PaneContent, PaneLine, PaneModel, PaneSize, ViewContext } from '../../components/pane-model.js';
 import { paragraph } from '../../components/plan-rows.js';
@@ -71,10 +72,18 @@ function view(state: MembersState, size: PaneSize, context: ViewContext): PaneCo
     return { title: [span('none', 'dim')], lines: rows.map((row, at) => ({ key: `store ${at}`, row })) };
   }
   return {
-    title: [span(respondingText(evidence), 'dim')],
+    title: [span(respondingText(evidence) + describePeriod(evidence.members[state.cursor]), 'dim')],
     note: noteRow(evidence, context.nowMs),
     lines: paneLines(state, evidence, size, context),
   };
+}
+
+/** The table's FSYNC covers more time than the newest value of its graph, so the two can differ much. */
+function describePeriod(member: MemberEvidence | undefined): string {
+  const metrics = member?.metrics.known === true ? member.metrics.value : undefined;
+  const period = metrics && chooseFigures(metrics, metrics.walFsync)?.period;
+  const time = period === 'recent' ? `of the last ${formatAge(metrics?.recentMs ?? 0)}` : 'since the start';
+  return period === undefined ? '' : `; FSYNC is the p99 ${time}`;
 }
 
 /** Names the members of the file's cluster, which show what the file is a backup of. */
@@ -134,11 +143,5 @@ function tableLines(
     const at = top + index;
     return { key: `member-${at}`, row: tableRow(cells.columns, row), selected: at === state.cursor };
   });
-  // A drill and the details need the rows.
-  const overflow = state.showsDetails || state.own?.drill !== undefined ? [] : cells.overflow;
-  return [
-    { key: 'heading', row: tableHeading(cells.columns) },
-    ...members,
-    ...overflow.map((row, at) => ({ key: `overflow-${at}`, row })),
-  ];
+  return [{ key: 'heading', row: tableHeading(cells.columns) }, ...members];
 }

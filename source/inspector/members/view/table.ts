@@ -6,8 +6,8 @@ import {
   shortDuration,
   unknownText,
 } from '../../../base/text/quantities.js';
-import type { Row, Span } from '../../../base/text/row.js';
-import { cutRow, span } from '../../../base/text/rows.js';
+import type { Span } from '../../../base/text/row.js';
+import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { severitySign } from '../../../base/text/severity-sign.js';
 import type { MemberMetrics, Timing } from '../../../etcd/metrics/member-metrics.js';
@@ -32,8 +32,6 @@ export interface MemberCells {
   readonly columns: readonly Column[];
   /** One row of cells per member, in the list's order. */
   readonly rows: readonly (readonly Span[])[];
-  /** A row for each column that an 80-column terminal shows, and that does not fit into a narrower pane. */
-  readonly overflow: readonly Row[];
 }
 
 /**
@@ -105,24 +103,13 @@ const shownOrder = [
 
 const columnGap = 2;
 const nameWidthMax = 24;
-/** The width inside the pane on an 80-column terminal. The dashboard of a larger terminal gives the pane less. */
-const usualWidth = 77;
 
 export function memberCells({ evidence, before, findings, own }: MembersStyle, width: number): MemberCells {
   const labels = evidence.members.map((member) => `● ${memberLabel(member)}`);
   const name: Column = { heading: '  NAME', width: columnWidth(labels, 6, nameWidthMax) };
   const shown = columnsFor(width - name.width, evidence);
-  const hidden = columnsFor(usualWidth - name.width, evidence).filter((column) => !shown.includes(column));
-  const listCells = (column: MemberColumn): Row =>
-    evidence.members.flatMap((member) => [
-      span(`  ${memberLabel(member)} `, 'dim'),
-      cellOf(column, member, evidence),
-    ]);
   return {
     columns: [name, ...shown],
-    overflow: hidden.map((column) =>
-      cutRow([span(`  ${column.heading}`.padEnd(9), 'dim'), ...listCells(column)], width),
-    ),
     rows: evidence.members.map((member) => [
       nameCell(member, findings),
       ...shown.map((column) =>

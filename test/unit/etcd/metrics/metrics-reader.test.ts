@@ -10,7 +10,7 @@ import { FakeClient } from '../../../support/inspector/fake-client.js';
 /** A scripted cluster whose metrics can fail or hang, and a clock that the test moves. */
 class MeteredCluster extends FakeClient {
   asked: string[] = [];
-  answer: 'page' | 'failure' | 'silence' = 'page';
+  answer: 'page' | 'failure' | 'timeout' | 'silence' = 'page';
   nowMs = 1_793_800_000_000;
   pageMs = 0;
 
@@ -22,6 +22,8 @@ class MeteredCluster extends FakeClient {
         return super.metricsPage(endpoint);
       case 'failure':
         return Promise.reject(new EtcdError('unreachable', `${endpoint}/metrics refuses connections`, ''));
+      case 'timeout':
+        return Promise.reject(new EtcdError('timeout', `${endpoint}/metrics did not respond`, ''));
       case 'silence':
         return new Promise(() => {});
     }
@@ -136,5 +138,20 @@ test('a live reading that fails is a gap in the graphs, and no finding', async (
   assert.deepEqual(
     first?.loadSamples?.map(({ figures }) => figures !== undefined),
     [false, false, true],
+  );
+});
+
+test('a page that times out is asked for again soon, and the next page covers its time', async () => {
+  const { cluster, reader } = start();
+  await cluster.look(reader);
+  cluster.answer = 'timeout';
+  cluster.nowMs += 12_000;
+  assert.deepEqual(knownIn(await cluster.look(reader)), [false, false, false]);
+  cluster.answer = 'page';
+  cluster.nowMs += 12_000;
+  const [first] = (await cluster.look(reader)).members;
+  assert.deepEqual(
+    first?.loadSamples?.map(({ figures }) => figures?.seconds),
+    [24],
   );
 });

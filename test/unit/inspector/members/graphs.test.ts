@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { CallOptions } from '../../../../source/etcd/client/api.js';
+import { EtcdError } from '../../../../source/etcd/client/errors.js';
 import { writeExamplePage } from '../../../support/etcd/example-page.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
@@ -58,8 +60,8 @@ function withLoad(
 }
 
 test('graphs show the rates of the last interval, and a missing metric is unknown', () =>
-  withLoad({}, async ({ frame }) => {
-    assert.match(frame, /requests +120\/s +▇+ +120\/s/u);
+  withLoad({ rows: 50 }, async ({ frame }) => {
+    assert.match(frame, /requests +120\/s +█+ 120\/s/u);
     assert.match(frame, /Range +100\/s.*\n.*Put +20\/s/u);
     assert.match(frame, /failures +2\/s/u);
     assert.match(frame, /client traffic +6\.0 MB\/s/u);
@@ -81,7 +83,7 @@ for (const [columns, rows, environment] of [
       await screen.advance(8_000);
       client.values['etcd_disk_backend_defrag_duration_seconds_count'] = 3;
       await screen.advance(8_000);
-      assert.match(screen.frame, /requests +120\/s +[█▇|]+[○?]{1,2}[█▇|]+ +120\/s/u);
+      assert.match(screen.frame, /requests +120\/s +[█#]+[○?]{1,2}[█#]+ 120\/s/u);
       assert.match(screen.frame, / R [─-]+ C [─-]+ D /u);
       if (columns <= 120) {
         assertGolden(screen, `members-graphs-${columns}x${rows}`);
@@ -96,10 +98,61 @@ test('a member that does not respond keeps its history, and the overview counts 
     await screen.press('4', 'G');
     silence(client, 'm3');
     await screen.advance(6_000);
-    assert.match(screen.frame, /requests +unknown +▇+○+ +120\/s/u);
+    assert.match(screen.frame, /requests +120\/s +█+○+ unknown/u);
     assert.match(screen.frame, /most requests: m1, 120\/s/u);
     await screen.press('0');
     assert.match(screen.frame, /Load +2 of 3 members: requests 240\/s/u);
+  }));
+
+/** Makes the pages and the status of all members take `delayMs` on the screen's clock, or run into their timeout. */
+function slowDown(screen: Screen, client: LoadedCluster, delayMs: number): void {
+  const wait = (timeoutMs = Number.POSITIVE_INFINITY) =>
+    new Promise<void>((resolve, reject) => {
+      screen.clock.after(Math.min(delayMs, timeoutMs), () =>
+        delayMs > timeoutMs ? reject(new EtcdError('timeout', 'No response came in time.', '')) : resolve(),
+      );
+    });
+  const [{ status }, metricsPage] = [client.maintenance, client.metricsPage.bind(client)];
+  Object.assign(client.maintenance, {
+    status: (options?: CallOptions) => wait(options?.timeoutMs).then(() => status(options)),
+  });
+  Object.assign(client, {
+    metricsPage: (url: string, options?: CallOptions) =>
+      wait(options?.timeoutMs).then(() => metricsPage(url)),
+  });
+}
+
+test('the graphs have no gap while every response takes five seconds', () =>
+  withLoad({}, async (screen, client) => {
+    slowDown(screen, client, 5_000);
+    for (let count = 0; count < 8; count += 1) {
+      await screen.advance(10_000);
+      assert.match(screen.frame, /requests +120\/s +█+ 120\/s/u);
+    }
+    assert.match(screen.frame, / 10:43:\d\d +│/u, screen.frame);
+  }));
+
+test('the graphs of a member that hangs turn unknown within a minute', () =>
+  withLoad({}, async (screen, client) => {
+    slowDown(screen, client, 3_600_000);
+    await screen.advance(60_000);
+    assert.match(screen.frame, /requests +120\/s +█+○+ unknown/u);
+  }));
+
+test('at 80×24 each graph is at least two rows high, and the axis marks the bar of a full minute', () =>
+  withLoad({}, async (screen, client) => {
+    // The session began at 10:42:07, so the member restarts in the first interval after 10:43:00.
+    await screen.advance(44_000);
+    client.startedMs = screen.clock.nowMs();
+    await screen.advance(20_000);
+    const rowOf = (text: string): number => screen.lines.findIndex((line) => line.includes(text));
+    const rows = ['Load of m1', '│ requests', '│ client traffic', '│ fsync p99', '│ CPU'].map(rowOf);
+    for (const [index, row] of rows.slice(1).entries()) {
+      assert.ok(row - (rows[index] ?? row) >= 2, screen.frame);
+    }
+    const columnOf = (row: string, sign: string): number => screen.lines[rowOf(row)]?.indexOf(sign) ?? -1;
+    assert.equal(columnOf('↑10:43', '↑10:43'), columnOf('│ requests', '○'), screen.frame);
+    assert.match(screen.frame, /FSYNC is the p99 of the last \d+s/u);
   }));
 
 test('two events in the same interval both get their mark', () =>
@@ -124,5 +177,6 @@ test('metrics are read often only while the pane has the focus', () =>
 test('a screen reader gets the figures without the bars', () =>
   withLoad({ environment: { INK_SCREEN_READER: 'true' }, rows: 60 }, async ({ frame }) => {
     assert.match(frame, /^requests, 120\/s, 120\/s/mu);
+    assert.match(frame, /^failures 2\/s, commit p99 idle, memory 621 MB/mu);
     assert.doesNotMatch(frame, /[▁-█─○]/u);
   }));

@@ -1,5 +1,6 @@
 /** Divides the samples of a member's load into columns of equal time. */
 
+import { clockTime } from '../../../../base/text/quantities.js';
 import type { LoadSample } from '../../../../etcd/metrics/load-history.js';
 import type { Graph } from './graphs.js';
 
@@ -44,4 +45,22 @@ export function measureColumn({ fromMs, toMs, samples }: TimeColumn, graph: Grap
     return undefined;
   }
   return graph.isLatency === true ? highest : sum / coveredMs;
+}
+
+const minuteMs = 60_000;
+/** A label and a gap. */
+const tickWidth = 8;
+
+/** Returns a line of `width` cells that ends with the last column, and has an arrow and the time at full minutes. */
+export function drawTimeAxis(columns: readonly TimeColumn[], width: number): string {
+  const { fromMs = 0, toMs = stepMinMs } = columns.at(-1) ?? {};
+  const stepMs = toMs - fromMs;
+  const startMs = toMs - width * stepMs;
+  const tickMs = minuteMs * Math.ceil((tickWidth * stepMs) / minuteMs);
+  let line = '';
+  for (let atMs = Math.ceil(startMs / tickMs) * tickMs; atMs < toMs; atMs += tickMs) {
+    const longer = `${line.padEnd(Math.floor((atMs - startMs) / stepMs))}↑${clockTime(atMs).slice(0, 5)}`;
+    line = longer.length < width ? longer : line;
+  }
+  return line.padEnd(width);
 }

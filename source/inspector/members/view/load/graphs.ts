@@ -100,20 +100,31 @@ function listGraphs(samples: readonly LoadSample[], hasPeers: boolean): readonly
 }
 
 const heightMax = 4;
+/** The mean height of a graph. Lower graphs touch each other, and hardly show a change. */
+const graphRows = 2.5;
 
-/** Chooses the graphs that fit into `rows`, and shares the remaining rows among them by rank. */
+/** Chooses the graphs that fit into `rows`, at least one, and shares the remaining rows among them by rank. */
 export function chooseGraphs(
   samples: readonly LoadSample[],
   hasPeers: boolean,
   rows: number,
-): readonly SizedGraph[] {
+): { readonly graphs: readonly SizedGraph[]; readonly omitted: readonly Graph[] } {
   const all = listGraphs(samples, hasPeers);
-  const shown = all.toSorted((one, other) => one.rank - other.rank).slice(0, rows);
+  const ranked = all.toSorted((one, other) => one.rank - other.rank);
+  const shown: Graph[] = [];
+  let freeRows = rows;
+  for (const graph of ranked) {
+    freeRows -= graph.isPart === true ? 1 : graphRows;
+    if (freeRows >= 0 || shown.length === 0) {
+      shown.push(graph);
+    }
+  }
   const growing = shown.filter(({ isPart }) => isPart !== true);
   const spareRows = rows - shown.length;
   const measureHeight = (place: number): number =>
     place < 0 ? 1 : Math.min(heightMax, 1 + Math.ceil((spareRows - place) / growing.length));
-  return all
+  const graphs = all
     .filter((graph) => shown.includes(graph))
     .map((graph) => ({ ...graph, height: measureHeight(growing.indexOf(graph)) }));
+  return { graphs, omitted: ranked.slice(shown.length).filter(({ isPart }) => isPart !== true) };
 }

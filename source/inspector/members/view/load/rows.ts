@@ -1,27 +1,27 @@
-/** Draws the load of one member: a heading with the marks of events, the graphs, and a legend. */
+/** Draws the load of one member: a heading with the marks of events, the graphs, a time axis and a legend. */
 
 import { fit, fitRight } from '../../../../base/text/cells.js';
-import { drawBarCell, duration, perSecond } from '../../../../base/text/quantities.js';
+import { clockTime, drawBarCell, perSecond } from '../../../../base/text/quantities.js';
 import type { Row, Span, Tone } from '../../../../base/text/row.js';
-import { cutRow, span } from '../../../../base/text/rows.js';
+import { cutRow, rowWidth, span } from '../../../../base/text/rows.js';
 import { severitySign } from '../../../../base/text/severity-sign.js';
-import type { LoadEvent } from '../../../../etcd/metrics/load-history.js';
+import type { LoadEvent, LoadFigures } from '../../../../etcd/metrics/load-history.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../../triage/etcd/evidence.js';
 import { isMeasurable } from '../../../../triage/etcd/measured-members.js';
 import { findFailure } from '../../../../triage/etcd/probe-result.js';
 import { memberLabel } from '../../../../triage/etcd/responding-members.js';
 import type { PaneSize } from '../../../components/pane-model.js';
-import { divideIntoColumns, measureColumn, type TimeColumn } from './columns.js';
-import { chooseGraphs, type SizedGraph } from './graphs.js';
+import { divideIntoColumns, drawTimeAxis, measureColumn, type TimeColumn } from './columns.js';
+import { chooseGraphs, type Graph, type SizedGraph } from './graphs.js';
 
 const labelWidth = 15;
-const figureWidth = 10;
+const figureWidth = 9;
 /** A narrower pane has no column for the peak. */
 const peakColumnsMin = 50;
-/** The heading and the legend. */
-const frameRows = 2;
+/** The heading, the time axis and the legend. */
+const frameRows = 3;
 /** Keeps the highest bar apart from the graph above it. */
-const headroomRows = 0.15;
+const fullShare = 0.85;
 
 type Mark = LoadEvent | 'election';
 
@@ -50,21 +50,20 @@ export function loadRows(evidence: ClusterEvidence, member: MemberEvidence, size
     return [cutRow([span(`${title}  `, 'plain', true), span(text, 'dim')], size.columns)];
   }
   const peak = size.columns < peakColumnsMin ? 0 : figureWidth;
-  const widths = { peak, bars: Math.max(1, size.columns - labelWidth - figureWidth - 1 - peak) };
+  const widths = { peak, bars: Math.max(1, size.columns - labelWidth - peak - figureWidth - 2) };
   const columns = divideIntoColumns(samples, widths.bars);
   const visible = samples.filter(({ toMs }) => toMs > (columns[0]?.fromMs ?? 0));
-  const graphs = chooseGraphs(visible, evidence.members.length > 1, size.rows - frameRows);
+  const { graphs, omitted } = chooseGraphs(visible, evidence.members.length > 1, size.rows - frameRows);
   const marks = columns.map((column) => findMarks(column, evidence));
   const hasGap = visible.some(
     ({ figures }) => !figures || graphs.some(({ read }) => read(figures) === undefined),
   );
+  const legend = [...legendRow(marks.flat(), hasGap), ...nameBusierMember(evidence, member)];
   return [
     headingRow(title, marks, widths),
     ...graphs.flatMap((graph) => graphRows(graph, columns, widths)),
-    cutRow(
-      [...legendRow(columns, marks.flat(), hasGap), ...nameBusierMember(evidence, member)],
-      size.columns,
-    ),
+    axisRow(columns, widths),
+    addFigures(cutRow(legend, size.columns), omitted, samples.at(-1)?.figures, size.columns),
   ];
 }
 
@@ -92,25 +91,53 @@ function headingRow(title: string, marks: readonly (readonly Mark[])[], widths: 
   const line = placeSigns(marks)
     .padStart(widths.bars, '─')
     .replaceAll(/─(?=[A-Z])|(?<=[A-Z])─/gu, ' ');
+  const peak = widths.peak > 0 ? ' peak' : '';
   return [
-    span(fit(title, labelWidth + figureWidth - ' now'.length), 'plain', true),
-    span(' now ', 'dim'),
+    span(fit(title, labelWidth + widths.peak - peak.length), 'plain', true),
+    span(`${peak} `, 'dim'),
     ...line
       .split(/([A-Z]+)/u)
       .map((text, index) => (index % 2 === 0 ? span(text, 'dim') : span(text, 'changed', true))),
-    span(fitRight('peak', widths.peak), 'dim'),
+    span(' now', 'dim'),
   ];
 }
 
-function legendRow(columns: readonly TimeColumn[], marks: readonly Mark[], hasGap: boolean): Row {
-  const coveredMs = (columns.at(-1)?.toMs ?? 0) - (columns[0]?.fromMs ?? 0);
+/** Ends with the time of the newest values, which a slow member delays. */
+function axisRow(columns: readonly TimeColumn[], widths: Widths): Row {
+  const newestMs = columns.at(-1)?.samples.at(-1)?.toMs ?? Number.NaN;
+  const indent = ' '.repeat(labelWidth + widths.peak);
+  return [span(`${indent} ${drawTimeAxis(columns, widths.bars)} ${clockTime(newestMs)}`, 'dim')];
+}
+
+function legendRow(marks: readonly Mark[], hasGap: boolean): Row {
   return [
-    span(`last ${duration(coveredMs)}`, 'dim'),
     ...signs.flatMap(([mark, sign]) =>
       marks.includes(mark) ? [span(`  ${sign}`, 'changed', true), span(` ${mark}`, 'dim')] : [],
     ),
     ...(hasGap ? [span(`  ${unknownSign} unknown`, 'dim')] : []),
   ];
+}
+
+/** Fills the rest of a row with the newest values of the graphs that have no room. */
+function addFigures(
+  start: Row,
+  graphs: readonly Graph[],
+  figures: LoadFigures | undefined,
+  width: number,
+): Row {
+  let row = start;
+  for (const { label, read, format, warnsAbove = Number.POSITIVE_INFINITY } of graphs) {
+    const value = figures && read(figures);
+    if (value !== undefined) {
+      const longer = [
+        ...row,
+        span(`  ${label} `, 'dim'),
+        span(format(value), value > warnsAbove ? 'warning' : 'plain'),
+      ];
+      row = rowWidth(longer) <= width ? longer : row;
+    }
+  }
+  return row;
 }
 
 /** Fewer requests a second may be the inspector's own requests. */
@@ -126,7 +153,7 @@ function nameBusierMember({ members }: ClusterEvidence, selected: MemberEvidence
     : [];
 }
 
-/** The label and the figures are on the lowest row. */
+/** The label and the figures are on the lowest row, the newest value next to the newest bar. */
 function graphRows(graph: SizedGraph, columns: readonly TimeColumn[], widths: Widths): readonly Row[] {
   const { label, height, isPart, scaleMin, warnsAbove = Number.POSITIVE_INFINITY } = graph;
   const values = columns.map((column) => measureColumn(column, graph));
@@ -134,12 +161,12 @@ function graphRows(graph: SizedGraph, columns: readonly TimeColumn[], widths: Wi
   const now = latest && graph.read(latest);
   const known = [...values, now].filter((value) => value !== undefined);
   const peak = known.length === 0 ? undefined : Math.max(...known);
-  const scale = Math.max(scaleMin, peak ?? 0) / (1 - headroomRows / height);
+  const scale = Math.max(scaleMin, peak ?? 0) / fullShare;
   const chooseTone = (value: number, usual: Tone): Tone => (value > warnsAbove ? 'warning' : usual);
-  const drawFigure = (value: number | undefined, width: number, tone: Tone): Span =>
+  const drawFigure = (value: number | undefined, tone: Tone, align: (text: string) => string): Span =>
     value === undefined
-      ? span(fitRight('unknown', width), 'dim')
-      : span(fitRight(graph.format(value), width), chooseTone(value, tone));
+      ? span(align('unknown'), 'dim')
+      : span(align(graph.format(value)), chooseTone(value, tone));
   const drawCell = (value: number | undefined, row: number): Span =>
     value === undefined
       ? span(row === 0 ? unknownSign : ' ', 'dim')
@@ -154,12 +181,12 @@ function graphRows(graph: SizedGraph, columns: readonly TimeColumn[], widths: Wi
       ...values.map((value) => drawCell(value, row)),
     ]);
     return row > 0
-      ? [span(' '.repeat(labelWidth + figureWidth)), ...bars]
+      ? [span(' '.repeat(labelWidth + widths.peak)), ...bars]
       : [
           isPart === true ? span(fit(` ${label}`, labelWidth), 'dim') : span(fit(label, labelWidth)),
-          drawFigure(now, figureWidth, 'plain'),
+          drawFigure(peak, 'dim', (text) => fitRight(text, widths.peak)),
           ...bars,
-          drawFigure(peak, widths.peak, 'dim'),
+          drawFigure(now, 'plain', (text) => ` ${fit(text, figureWidth)}`),
         ];
   });
 }
