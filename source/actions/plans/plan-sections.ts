@@ -4,7 +4,13 @@ import type { MaintenancePlan, PlanCheck, PlanPreview } from './plan.js';
 import type { SizeChange } from './steps.js';
 
 export type PlanSection = { readonly label: string } & (
-  | { readonly kind: 'text'; readonly texts: readonly string[]; readonly commands: readonly string[] }
+  | {
+      readonly kind: 'text';
+      readonly texts: readonly string[];
+      readonly commands: readonly string[];
+      /** True for the etcdctl commands that do the same as the plan. */
+      readonly isEquivalent?: boolean;
+    }
   /** Each check's text begins with its sign. */
   | { readonly kind: 'checks'; readonly checks: readonly PlanCheck[] }
   | { readonly kind: 'preview'; readonly preview: PlanPreview }
@@ -24,8 +30,8 @@ export const describeUndo = (
 
 export function listPlanSections(plan: MaintenancePlan, flags: CommandFlags): readonly PlanSection[] {
   const { found, happens, sameAs, preview, backup } = plan;
-  const section = (label: string, texts: readonly string[], commands: typeof sameAs = []): PlanSection => ({
-    kind: 'text',
+  const section = (label: string, texts: readonly string[], commands: typeof sameAs = []) => ({
+    kind: 'text' as const,
     label,
     texts,
     commands: commands.map((command) => commandText(command, flags)),
@@ -35,7 +41,7 @@ export function listPlanSections(plan: MaintenancePlan, flags: CommandFlags): re
     ...(found === undefined || found.length === 0 ? [] : [section('Now', found)]),
     section('What happens', happens),
     ...(plan.diff?.length ? [{ kind: 'text', label: 'Lines', texts: [], commands: plan.diff } as const] : []),
-    ...(sameAs.length === 0 ? [] : [section('Same as', [], sameAs)]),
+    ...(sameAs.length === 0 ? [] : [{ ...section('Same as', [], sameAs), isEquivalent: true }]),
     { kind: 'checks', label: 'Checked now', checks },
     ...(preview === undefined ? [] : [{ kind: 'preview', label: 'Changes', preview } as const]),
     // A salvage comes late, so that a small terminal still shows it when it asks for confirmation.

@@ -44,7 +44,7 @@ function checkRows(label: string, checks: readonly PlanCheck[], width: number): 
   return lines.map((line, index) => [span((index === 0 ? label : '').padEnd(labelWidth), 'dim'), line]);
 }
 
-/** Leaves out the preview, which `previewRows` draws at full width below the plan. */
+/** Leaves out the preview, which `previewRows` draws at full width above the plan. */
 export function sectionRows(section: PlanSection, width: number): readonly Row[] {
   if (section.kind !== 'text') {
     return section.kind === 'checks' ? checkRows(section.label, section.checks, width) : [];
@@ -56,8 +56,23 @@ export function sectionRows(section: PlanSection, width: number): readonly Row[]
   ];
 }
 
-export const planRows = (plan: MaintenancePlan, flags: CommandFlags, width: number): readonly Row[] =>
-  listPlanSections(plan, flags).flatMap((section) => sectionRows(section, width));
+/** The operator confirms a change of values, so that comes first. Its etcdctl command is long, and comes last. */
+export function planRows(
+  plan: MaintenancePlan,
+  flags: CommandFlags,
+  showsSecrets: boolean,
+  width: number,
+): readonly Row[] {
+  const isLast = (section: PlanSection): boolean =>
+    plan.preview !== undefined && section.kind === 'text' && section.isEquivalent === true;
+  const sections = listPlanSections(plan, flags).toSorted(
+    (one, other) => Number(isLast(one)) - Number(isLast(other)),
+  );
+  return [
+    ...previewRows(plan.preview, showsSecrets, width),
+    ...sections.flatMap((section) => sectionRows(section, width)),
+  ];
+}
 
 const diffTones: Readonly<Record<string, Tone>> = {
   '+': 'added',
@@ -71,11 +86,7 @@ export function diffRows(lines: readonly string[], width: number): readonly Row[
   return lines.map((line) => [span(cutEnd(line, width), diffTones[line[0] ?? ''])]);
 }
 
-export function previewRows(
-  preview: PlanPreview | undefined,
-  showsSecrets: boolean,
-  width: number,
-): readonly Row[] {
+function previewRows(preview: PlanPreview | undefined, showsSecrets: boolean, width: number): readonly Row[] {
   if (preview === undefined) {
     return [];
   }
@@ -83,7 +94,7 @@ export function previewRows(
     preview.isSecret && !showsSecrets
       ? [[span('This may be a secret, so its changes are masked.', 'warning')]]
       : diffRows(preview.lines, width);
-  return [[span('Changes', 'dim')], ...shown];
+  return [[span('Changes', 'dim')], ...shown, []];
 }
 
 export function stepSign({ outcome }: StepResult): Span {

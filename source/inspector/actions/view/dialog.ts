@@ -3,7 +3,7 @@ import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { DialogModel, PaneSize, ViewContext } from '../../components/pane-model.js';
-import { paragraph, planRows, previewRows } from '../../components/plan-rows.js';
+import { paragraph, planRows } from '../../components/plan-rows.js';
 import type { ActionsDialog } from '../dialog.js';
 import { type ActionId, actionItems } from '../list.js';
 import type { ActionsEvent, ActionsState } from '../state.js';
@@ -127,8 +127,7 @@ function confirmView(
     lines: [
       ...(isOnlyShown ? [...paragraph(readOnlyText, width, 'warning'), []] : []),
       ...(canRun(plan) ? [] : [...obstacleRows(plan, width), [], ...nextRows(plan, width)]),
-      ...planRows(addUndoShortcut(dialog), state.commandFlags, width),
-      ...previewRows(plan.preview, showsSecrets, width),
+      ...planRows(addUndoShortcut(dialog), state.commandFlags, showsSecrets, width),
     ],
     ...(asksForName(state, plan) ? { prompt: { label, text: typed } } : {}),
     bindings: mayStart
