@@ -1,3 +1,4 @@
+import type { Writable } from 'node:stream';
 import type { RangeResponse } from '../../../proto/generated/etcdserverpb.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { fromBytes } from '../../base/bytes/byte-string.js';
@@ -10,6 +11,7 @@ import { previewText } from '../../keyspace/watch/preview.js';
 import { storedBytesOf } from '../../kubernetes/codec/decryption-record.js';
 import { describeValue, type KubeValue } from '../../kubernetes/codec/describe.js';
 import { describeStorage } from '../../kubernetes/codec/describe-storage.js';
+import { isKubernetesProtobuf } from '../../kubernetes/codec/envelope.js';
 import { type RecognizedValue, recognizeValue } from '../../kubernetes/codec/formats/recognize.js';
 import { maskSecrets } from '../../kubernetes/codec/mask.js';
 import { TooLargeError } from '../../kubernetes/codec/print-lines.js';
@@ -20,6 +22,7 @@ import { formatFlag, hasEtcdctlFormat } from '../shared/output/format.js';
 import { createPrinter, type ListPrinter, type Printer } from '../shared/output/printer.js';
 import { maskedHint, printValue, showsManagedFields, type ValueForm } from '../shared/output/stored-value.js';
 import { rightAligned } from '../shared/output/table.js';
+import { write } from '../shared/output/write.js';
 import type { CommandPast } from '../shared/past.js';
 
 type PrintedPast = Pick<CommandPast, 'gaps' | 'readJsonFields'>;
@@ -77,12 +80,16 @@ export class KeyPrinter {
   readonly #kept: KeyValue[] | undefined;
   #list: ListPrinter<KeyValue> | undefined;
   #printed = 0;
+  /** Set until the note is written, if a person reads stderr while stored bytes go into a pipe. */
+  #noteTarget: Writable | undefined;
 
   constructor({ flags, io }: Pick<Invocation, 'flags' | 'io'>, past: PrintedPast) {
     this.#past = past;
     this.#printer = createPrinter({ flags, io });
     this.#options = parsePrintOptions({ flags, io });
     this.#kept = hasEtcdctlFormat(flags) ? [] : undefined;
+    const isRaw = io.stdout.isTTY !== true && !flags.has(formatFlag.name) && !flags.has('hex');
+    this.#noteTarget = isRaw && 'isTTY' in io.stderr && io.stderr.isTTY === true ? io.stderr : undefined;
   }
 
   /** False if the write-ahead log has lacked some keys. */
@@ -103,6 +110,11 @@ export class KeyPrinter {
 
   async printPage(kvs: readonly KeyValue[]): Promise<void> {
     this.#printed += kvs.length;
+    // The note comes first, because `head` ends the command.
+    if (this.#noteTarget !== undefined && kvs.some(({ value }) => isKubernetesProtobuf(value))) {
+      await write(this.#noteTarget, 'etcdscope: a pipe gets the stored protobuf; add -w yaml to decode it\n');
+      this.#noteTarget = undefined;
+    }
     if (this.#kept === undefined) {
       return (await this.#begin()).add(kvs);
     }

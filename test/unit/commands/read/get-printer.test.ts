@@ -93,3 +93,28 @@ describe('get', () => {
     assert.match(remark, /^\/registry\/pods\/a\/b: it begins as a Kubernetes object, but /);
   });
 });
+
+test('a person who pipes an object is told once how to decode it, and the pipe gets the stored bytes', async () => {
+  for (const [isTTY, argv, notes] of [
+    [true, [], 1],
+    [false, [], 0],
+    [true, ['--hex'], 0],
+  ] as const) {
+    const { flags } = parseArguments(['k', '--print-value-only', ...argv], getCommand.flags);
+    const [stdout, stderr] = [new PassThrough(), Object.assign(new PassThrough(), { isTTY })];
+    const io = {
+      stdin: new PassThrough(),
+      stdout,
+      stderr,
+      env: {},
+      signal: new AbortController().signal,
+      now: () => 0,
+    };
+    const printer = new KeyPrinter({ flags, io }, { gaps: new GapTally(), readJsonFields: async () => ({}) });
+    await printer.printPage([settings]);
+    await printer.printPage([settings]);
+    assert.equal(String(stderr.read()).split('-w yaml').length - 1, notes);
+    const line = `${Buffer.from(settings.value).toString(argv.length === 0 ? 'latin1' : 'hex')}\n`;
+    assert.equal(stdout.read().toString('latin1'), line.repeat(2));
+  }
+});
