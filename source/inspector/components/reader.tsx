@@ -14,17 +14,20 @@ export interface ReaderPage {
   readonly name: string;
   readonly rows: readonly Row[];
   readonly prompt?: TextField | undefined;
-  /** True if the page takes the whole width of the screen. */
-  readonly isWide?: boolean;
+  /** True if the page takes the whole screen, so that it does not move while it grows. */
+  readonly isFullScreen?: boolean;
 }
 
 /** The greatest width with the border, in cells. Longer lines are hard to read. */
 const columnsMax = 100;
 
 /** Returns the room for a page inside its border. */
-export function readerRoom(screen: ScreenRoom, isWide = false): ScreenRoom {
+export function readerRoom(screen: ScreenRoom, isFullScreen = false): ScreenRoom {
   return {
-    columns: Math.max(2, Math.min(isWide ? screen.columns : columnsMax, screen.columns - 2) - frameColumns),
+    columns: Math.max(
+      2,
+      Math.min(isFullScreen ? screen.columns : columnsMax, screen.columns - 2) - frameColumns,
+    ),
     rows: Math.max(1, screen.rows - 2 - frameRows),
   };
 }
@@ -48,20 +51,21 @@ interface ReaderProps {
 }
 
 export function Reader({ page, top, screen }: ReaderProps): ReactNode {
-  const { columns, rows } = readerRoom(screen, page.isWide);
+  const { columns, rows } = readerRoom(screen, page.isFullScreen);
   const promptRows = page.prompt ? 1 : 0;
   const visible = page.rows.slice(top, top + rows - promptRows).map((row) => ({ row }));
   const hidden = scrollingRow({ above: top, below: page.rows.length - top - visible.length }, 'plain');
+  const listRows = page.isFullScreen === true ? rows - promptRows : visible.length;
   return (
     <Modal
       screen={screen}
       columns={columns + frameColumns}
-      rows={visible.length + promptRows + frameRows}
+      rows={listRows + promptRows + frameRows}
       tone="accent"
       name={page.name}
       note={[...hidden, ...hintsRow(page.prompt ? [] : hints, columns - 2 - rowWidth(hidden))]}
     >
-      <List lines={visible} columns={columns} rows={visible.length} />
+      <List lines={visible} columns={columns} rows={listRows} />
       {page.prompt && <Prompt {...page.prompt} columns={columns} />}
     </Modal>
   );

@@ -72,8 +72,8 @@ const emptyTexts: Partial<Record<Reader['page'], string>> = {
 
 export function readerPage(state: AppState, reader: Reader): ReaderPage {
   const { filter, isTyping } = reader;
-  const isWide = reader.page === 'logs';
-  const { columns } = readerRoom(state.ui, isWide);
+  const isFullScreen = reader.page === 'logs';
+  const { columns } = readerRoom(state.ui, isFullScreen);
   const { name, rows } = drawPage(state, reader, createTextTest(filter), columns);
   const hidden = rows.length > 0 ? 0 : drawPage(state, reader, () => true, columns).rows.length;
   const none = hidden === 0 ? (emptyTexts[reader.page] ?? '') : explainNoMatch(filter, hidden, 'line', false);
@@ -81,7 +81,7 @@ export function readerPage(state: AppState, reader: Reader): ReaderPage {
     name: filter === '' || isTyping ? name : `${name} /${safeText(filter)}`,
     rows: rows.length > 0 ? rows : paragraph(none, columns, 'dim'),
     prompt: isTyping ? filterField(filter, false) : undefined,
-    isWide,
+    isFullScreen,
   };
 }
 
