@@ -10,17 +10,14 @@ import {
   hexLease,
   unknownText,
 } from '../../base/text/quantities.js';
-import { safeText } from '../../base/text/safe-text.js';
 import { describeEnd } from '../../keyspace/history/describe-end.js';
-import { describeStep } from '../../keyspace/history/describe-step.js';
+import { formatRowChange, formatRowTime, type HistoryRow } from '../../keyspace/history/history-row.js';
 import { type HistoryEnd, type HistoryStep, KeyHistory } from '../../keyspace/history/key-history.js';
 import { GapTally } from '../../keyspace/history/log/gap-tally.js';
 import { revisionOf } from '../../keyspace/history/step-revision.js';
 import { BypassCheck } from '../../keyspace/history/timeline/bypass-check.js';
-import { bypassWords } from '../../keyspace/history/timeline/bypass-user.js';
-import { formatDatedTime } from '../../keyspace/history/timeline/time-bounds.js';
 import { createPacedReads } from '../../keyspace/paced-reads.js';
-import { detectNature } from '../../keyspace/values/document.js';
+import { describeRevision } from '../../keyspace/values/describe-revision.js';
 import { storedBytesOf } from '../../kubernetes/codec/decryption-record.js';
 import { type Command, type CommandIo, type Invocation, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
@@ -109,10 +106,7 @@ export const openKeyHistory = (
   );
 
 /** One line of a history. */
-interface DescribedStep {
-  readonly revision: number;
-  /** The last known time before the change. */
-  readonly writtenAfterMs?: number | undefined;
+interface DescribedStep extends HistoryRow {
   /** undefined: the key was deleted. */
   readonly state:
     | {
@@ -122,10 +116,6 @@ interface DescribedStep {
         readonly lease: bigint;
       }
     | undefined;
-  /** A summary of what this revision changed. It quotes values, so it must be escaped for a terminal. */
-  readonly change: string;
-  /** The client that bypassed the API server to write it, if the WAL names the client. */
-  readonly bypassUser?: string | undefined;
 }
 
 /** The end of the list says what is not known, so gaps of the WAL do not change the exit code. */
@@ -193,14 +183,10 @@ async function* describeSteps(
   let step = await reader.next(signal);
   for (let count = 0; step !== undefined && count < stepsMax; count += 1) {
     const older = await reader.next(signal);
-    const isMasked = !showsSecrets && (isSecret(key, step) || isSecret(key, older));
-    yield [step, describeStep(step, older, reader.end, isMasked)];
+    yield [step, describeRevision(key, { step, older, end: reader.end }, showsSecrets)];
     step = older;
   }
 }
-
-const isSecret = (key: ByteString, step: HistoryStep | undefined): boolean =>
-  step?.kind === 'written' && detectNature(key, step.kv.value).isSecret;
 
 function summarizeStep(step: HistoryStep, change: string): DescribedStep {
   if (step.kind === 'deleted') {
@@ -218,13 +204,11 @@ function layOutSteps(
   layout: HistoryView['layout'],
   nowMs: number,
 ): Pick<List<DescribedStep>, 'text' | 'table'> {
-  const formatTime = ({ writtenAfterMs }: DescribedStep) =>
-    writtenAfterMs === undefined ? [] : [`>${formatDatedTime(writtenAfterMs, nowMs)}`];
   const pipeRow = (step: DescribedStep) => [
     formatNumber(step.revision),
     ...formatState(step),
-    formatChange(step),
-    ...formatTime(step),
+    formatRowChange(step),
+    ...(step.writtenAfterMs === undefined ? [] : [formatRowTime(step, nowMs)]),
   ];
   const text = (step: DescribedStep) => `${pipeRow(step).join('\t')}\n`;
   const stateColumns = layout === 'object' ? [] : [rightAligned('VERSION'), rightAligned('SIZE'), 'LEASE'];
@@ -236,9 +220,9 @@ function layOutSteps(
   }
   const row = (step: DescribedStep) => [
     formatNumber(step.revision),
-    formatTime(step)[0] ?? 'unknown',
+    formatRowTime(step, nowMs),
     ...(layout === 'object' ? [] : formatState(step)),
-    formatChange(step),
+    formatRowChange(step),
   ];
   return { text, table: { columns: [rightAligned('REVISION'), 'TIME', ...stateColumns, 'CHANGE'], row } };
 }
@@ -251,9 +235,6 @@ const formatState = ({ state }: DescribedStep): readonly string[] =>
         byteSize(state.sizeBytes),
         state.lease === 0n ? unknownText : hexLease(state.lease),
       ];
-
-const formatChange = ({ change, bypassUser }: DescribedStep): string =>
-  (bypassUser === undefined ? '' : `${bypassWords}, by ${bypassUser}: `) + safeText(change);
 
 function stepJson({ revision, writtenAfterMs, state, change, bypassUser }: DescribedStep): Json {
   const writtenAfter = writtenAfterMs === undefined ? undefined : new Date(writtenAfterMs).toISOString();

@@ -1,7 +1,8 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { compareNaturally } from '../../base/text/natural-order.js';
 import { parseAge } from '../../base/text/parse-age.js';
-import { textAt } from '../../kubernetes/codec/tree.js';
+import { type KubeMap, textAt } from '../../kubernetes/codec/tree.js';
+import { readEventTimes } from '../../kubernetes/objects/tables/events.js';
 import type { ObjectTable } from '../../kubernetes/objects/tables/table.js';
 import type { RowFilter } from './query.js';
 import { createFilter, type ObjectRow } from './row.js';
@@ -50,30 +51,29 @@ type Compare = (one: ObjectRow, other: ObjectRow) => number;
 
 const compareKeys: Compare = (one, other) => (one.key < other.key ? -1 : one.key > other.key ? 1 : 0);
 
-/** The newest object first. */
-function compareAges(one: ObjectRow, other: ObjectRow): number {
-  const [left, right] = [one, other].map(({ object }) => textAt(object, 'metadata', 'creationTimestamp'));
-  return left === right ? 0 : (left ?? '') > (right ?? '') ? -1 : 1;
-}
+/** The exact times behind the columns of ages: a cell such as `12m` would leave a minute of events unsorted. */
+const timeReaders: ReadonlyMap<string | undefined, (object: KubeMap) => string> = new Map([
+  ['Age', (object: KubeMap) => textAt(object, 'metadata', 'creationTimestamp')],
+  ['Last Seen', (event: KubeMap) => readEventTimes(event).last],
+]);
 
 function createCompare(table: ObjectTable, { sort }: Arrangement): Compare {
   if (sort === undefined) {
     return compareKeys;
   }
   const { column, isReversed } = sort;
-  const byColumn: Compare =
-    table.columns[column]?.name === 'Age'
-      ? compareAges
-      : (one, other) => compareSortKeys(toSortKey(one, column), toSortKey(other, column));
+  const readTime = timeReaders.get(table.columns[column]?.name);
+  const keyOf = (row: ObjectRow): SortKey =>
+    readTime === undefined
+      ? toSortKey(row, column)
+      : row.object && (Date.parse(readTime(row.object)) || undefined);
   const sign = isReversed ? -1 : 1;
-  return (one, other) => sign * byColumn(one, other) || compareKeys(one, other);
+  return (one, other) => sign * compareSortKeys(keyOf(one), keyOf(other)) || compareKeys(one, other);
 }
 
 /** The order in which a table opens: the latest event first, anything else by its key. */
-export const firstArrangement = ({ columns }: ObjectTable): Arrangement =>
-  columns[0]?.name === 'Last Seen'
-    ? { ...plainArrangement, sort: { column: 0, isReversed: false } }
-    : plainArrangement;
+export const firstSort = ({ columns }: ObjectTable): Arrangement['sort'] =>
+  columns[0]?.name === 'Last Seen' ? { column: 0, isReversed: false } : undefined;
 
 /** The rows to show, from all rows of the table. */
 export function arrangeRows(

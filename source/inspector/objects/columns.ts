@@ -105,18 +105,7 @@ const goodWidths: ReadonlyMap<string | undefined, number> = new Map([
   ['Node', 20],
 ]);
 
-/**
- * Events are identified by their texts, not by their names. All texts are shown on any terminal, and the last
- * text, the message, gets the room that is left. The namespace is only shown if the message then still has
- * this much more.
- */
-const textCutTo = 13;
-const messageRoom = 32;
-
-/**
- * With less room than this, the message of an event takes the room of its type: a warning has a sign before
- * its row.
- */
+/** With less room than this, events have no column for their type: a warning has a sign before its row. */
 const typeRoom = 100;
 
 const isType = ({ columns }: ObjectTable, at: number): boolean => columns[at]?.name === 'Type';
@@ -127,6 +116,10 @@ const totalWidth = (columns: readonly Candidate[], width: 'full' | 'good' | 'lea
 /** The index of the column that names the object; -1 if it is a wide column, as it is for events. */
 const findNameColumn = ({ columns }: ObjectTable): number =>
   columns.findIndex(({ format, priority }) => format === 'name' && priority === 0);
+
+/** The index of an event's message, which has a line of its own; -1 for other kinds. */
+export const findMessageColumn = (table: ObjectTable): number =>
+  findNameColumn(table) < 0 ? table.columns.findIndex(({ name }) => name === 'Message') : -1;
 
 export interface ColumnSpec {
   readonly table: ObjectTable;
@@ -139,27 +132,26 @@ export interface ColumnSpec {
 
 /**
  * Chooses the columns that fit. The columns of `kubectl get` come first, then the wide columns, as long as no
- * text is cut for them. Only the node of a pod is worth a cut.
+ * text is cut for them. Only the node of a pod is worth a cut. A wide column in which no object has a text is left out.
  */
 export function chooseColumns({ table, widths, showsNamespace, skipped, room }: ColumnSpec): ColumnChoice {
   const nameAt = findNameColumn(table);
   const toCandidate = (at: number): Candidate => {
     const { full, short, isBlank } = widths.columns[at] ?? { full: 0, short: 0, isBlank: true };
-    const cut = nameAt < 0 ? textCutTo : at === nameAt ? nameCutTo : cutTo;
+    const cut = at === nameAt ? nameCutTo : cutTo;
     const least = Math.min(short, cut);
     const good = at === nameAt ? goodNameWidth : (goodWidths.get(table.columns[at]?.name) ?? least);
     return { at, full, good: Math.min(full, good), least, isBlank };
   };
   const isWide = ({ at = 0 }: Candidate): boolean => (table.columns[at]?.priority ?? 0) > 0;
   const name = nameAt < 0 ? undefined : toCandidate(nameAt);
-  const listed = listByPriority(table).filter((at) => at !== nameAt);
+  const listed = listByPriority(table).filter((at) => at !== nameAt && at !== findMessageColumn(table));
   const others = (nameAt < 0 && room < typeRoom ? listed.filter((at) => !isType(table, at)) : listed).map(
     toCandidate,
   );
-  const [usualOthers, wideOthers] = [others.filter((each) => !isWide(each)), others.filter(isWide)];
-  const usualWidth = totalWidth(usualOthers, 'good');
-  const hasNamespace = showsNamespace && (nameAt >= 0 || usualWidth + widths.namespace + messageRoom <= room);
-  const apart = pinColumns(hasNamespace, widths.namespace, name);
+  const usualOthers = others.filter((each) => !isWide(each));
+  const wideOthers = others.filter((each) => isWide(each) && !each.isBlank);
+  const apart = pinColumns(showsNamespace, widths.namespace, name);
   const usual = [...apart, ...usualOthers];
   const isNameJoined =
     apart.length > 1 && usual.reduce((sum, each) => sum + widthApart(each, name), 0) > room;
@@ -176,7 +168,7 @@ export function chooseColumns({ table, widths, showsNamespace, skipped, room }: 
   const node = wideOthers.find(({ at = 0 }) => table.columns[at]?.name === 'Node');
   const columns = skipped === 0 && hasRoom ? addNode(shown, node, room) : shown;
   return {
-    columns: shareRoom(nameAt < 0 ? widenLast(columns, room) : columns, room),
+    columns: shareRoom(columns, room),
     isNameJoined,
     nextSkipped: fitting < 0 ? 0 : skipped + fitting,
   };
@@ -188,7 +180,7 @@ function addNode(
   node: Candidate | undefined,
   room: number,
 ): readonly Candidate[] {
-  if (node === undefined || node.isBlank || shown.includes(node)) {
+  if (node === undefined || shown.includes(node)) {
     return shown;
   }
   return totalWidth(shown, 'good') + columnGap + node.least <= room ? [...shown, node] : shown;
@@ -233,15 +225,6 @@ function joinColumns(columns: readonly Candidate[]): Candidate[] {
       isBlank: false,
     },
   ];
-}
-
-/** Gives the message its room before the other columns get theirs. */
-function widenLast(columns: readonly Candidate[], room: number): readonly Candidate[] {
-  const left = room - totalWidth(columns, 'least');
-  return columns.map((column, index) => {
-    const more = index === columns.length - 1 ? Math.min(column.full - column.least, left, messageRoom) : 0;
-    return { ...column, least: column.least + Math.max(0, more) };
-  });
 }
 
 /** Gives each column its minimum width, then its preferred width, then its full width, each time from the left. */

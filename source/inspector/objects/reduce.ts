@@ -1,17 +1,18 @@
 import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { clampIndex, listWindow } from '../../base/text/list-window.js';
 import { isOfHelm } from '../../kubernetes/objects/tables/helm.js';
-import { tableOf } from '../../kubernetes/objects/tables/table.js';
+import { type ObjectTable, tableOf } from '../../kubernetes/objects/tables/table.js';
 import type { Intent } from '../state/intent.js';
 import { type Reduce, type Step, step } from '../state/step.js';
+import { type Arrangement, arrangeRows, firstSort, plainArrangement, rearrangeRows } from './arrange.js';
 import {
-  type Arrangement,
-  arrangeRows,
-  firstArrangement,
-  plainArrangement,
-  rearrangeRows,
-} from './arrange.js';
-import { type ColumnChoice, chooseColumns, growWidths, headingWidths, listByPriority } from './columns.js';
+  type ColumnChoice,
+  chooseColumns,
+  findMessageColumn,
+  growWidths,
+  headingWidths,
+  listByPriority,
+} from './columns.js';
 import { reduceLogs } from './logs.js';
 import type { QueryTarget, Relation } from './query.js';
 import { type AppliedChanges, applyRowChanges, applyVerdicts, findRow, judgeAgain } from './rows.js';
@@ -125,7 +126,7 @@ function showOpened(state: ObjectsState, { run, query, selected }: EventOf<'obje
     table,
     rows: [],
     shown: [],
-    arrangement: visit.arrangement === plainArrangement ? firstArrangement(table) : visit.arrangement,
+    arrangement: { ...visit.arrangement, sort: visit.arrangement.sort ?? firstSort(table) },
     isTyping: false,
     widths: headingWidths(table),
     columnsSkipped: visit.columnsSkipped,
@@ -147,7 +148,7 @@ function placeCursor(state: ObjectsState, open: OpenTable): ObjectsState {
   const found = cursor === undefined ? -1 : findIndex(open, cursor);
   const isAwaited = cursor !== undefined && found < 0 && reading.kind === 'reading';
   const cursorIndex = Math.max(0, found < 0 ? Math.min(open.cursorIndex, shown.length - 1) : found);
-  const { top } = listWindow(open.top, cursorIndex, shown.length, pageRows(state));
+  const { top } = listWindow(open.top, cursorIndex, shown.length, pageRows(state.rows, open.table));
   return {
     ...state,
     open: { ...open, top, cursorIndex, cursor: isAwaited ? cursor : shown[cursorIndex]?.key },
@@ -159,8 +160,9 @@ function findIndex({ shown, cursorIndex }: OpenTable, key: ByteString): number {
   return shown[cursorIndex]?.key === key ? cursorIndex : shown.findIndex((row) => row.key === key);
 }
 
-/** Rows of objects below the heading. */
-const pageRows = ({ rows }: ObjectsState): number => Math.max(1, rows - 1);
+/** The number of objects that fit below the heading. An event has a second line for its message. */
+export const pageRows = (rows: number, table: ObjectTable | undefined): number =>
+  Math.max(1, Math.floor((rows - 1) / (table === undefined || findMessageColumn(table) < 0 ? 1 : 2)));
 
 /** Asks the Value pane to show the selected object. */
 function showSelected(state: ObjectsState): ObjectsStep {
@@ -175,7 +177,12 @@ function showSelected(state: ObjectsState): ObjectsStep {
   );
 }
 
-const offerFormat = ({ open }: ObjectsState) => (open && isOfHelm(open.query.kind) ? 'helm' : 'yaml');
+function offerFormat({ open }: ObjectsState) {
+  if (open !== undefined && isOfHelm(open.query.kind)) {
+    return 'helm';
+  }
+  return open?.query.kind.kind === 'Secret' ? 'decoded' : 'yaml';
+}
 
 function addRead(state: ObjectsState, open: OpenTable, event: EventOf<'objects-read'>): ObjectsStep {
   const { rows, isAfresh, reading, cost, nowMs } = event;
@@ -480,7 +487,7 @@ function reduceOpen(state: ObjectsState, open: OpenTable, event: OpenEvent): Obj
       return showSelected({ ...state, shownKey: undefined });
     case 'object-entered':
       return sendSelected(state, (key) => [
-        { type: 'show-key', key, format: offerFormat(state) },
+        { type: 'show-key', key, format: offerFormat(state), opens: event.opens },
         { type: 'focus', pane: 'value' },
       ]);
     case 'object-watched':

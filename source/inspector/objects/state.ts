@@ -152,7 +152,7 @@ export type ObjectsEvent =
   | { readonly type: 'objects-resized'; readonly rows: number; readonly columns: number }
   | { readonly type: 'row-moved'; readonly by: number }
   | { readonly type: 'objects-focused' }
-  | { readonly type: 'object-entered' }
+  | { readonly type: 'object-entered'; readonly opens?: 'history' | 'secret' }
   | { readonly type: 'object-watched' }
   /** Offers to bring back the object, which the past still has, or what was deleted from the table. */
   | { readonly type: 'restore-wanted' }

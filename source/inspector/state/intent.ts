@@ -38,7 +38,9 @@ export type Intent =
       readonly type: 'show-key';
       readonly key: Uint8Array | undefined;
       /** The format for this value, unless the user chose another format. */
-      readonly format?: 'yaml' | 'helm';
+      readonly format?: 'yaml' | 'helm' | 'decoded';
+      /** Lists the changes of the object, or shows it although it is a secret. */
+      readonly opens?: 'history' | 'secret' | undefined;
     }
   /** Select a key in the tree, and open the directories above it. */
   | { readonly type: 'reveal-key'; readonly key: Uint8Array }

@@ -1,7 +1,7 @@
 // The history of one key: its revisions, newest first, and the diffs between them.
 
 import type { ByteString } from '../../base/bytes/byte-string.js';
-import { clampIndex } from '../../base/text/list-window.js';
+import { clampIndex, listWindow } from '../../base/text/list-window.js';
 import { byteSize } from '../../base/text/quantities.js';
 import { isCreation } from '../../keyspace/history/is-creation.js';
 import type { HistoryEnd, HistoryStep } from '../../keyspace/history/key-history.js';
@@ -28,12 +28,21 @@ export type Compare = 'none' | 'older' | 'newer';
 /** Why the history ends. `full`: older revisions exist, but the pane keeps no more. */
 export type PastEnd = HistoryEnd | { readonly kind: 'full' };
 
+interface DescribedChange {
+  readonly change: string;
+  readonly isSpec: boolean;
+}
+
 /** The history of a key while the user steps through it. */
 export interface PastState {
   /** Newest first. */
   readonly steps: readonly HistoryStep[];
   readonly at: number;
   readonly compare: Compare;
+  /** Set for a Kubernetes object: its revisions are chosen from a list. */
+  readonly list?: { readonly isShown: boolean; readonly top: number };
+  /** By revision, the rows of that list. */
+  readonly changes?: ReadonlyMap<number, DescribedChange>;
   /** Undefined while older revisions are being read. */
   readonly end: PastEnd | undefined;
   /** Set at the end if the write-ahead log was read. */
@@ -60,25 +69,43 @@ export type HistoryEvent =
       readonly origin?: LogOrigin | undefined;
       readonly bypassUsers?: PastState['bypassUsers'];
     }
+  | ({ readonly type: 'history-described'; readonly revision: number } & DescribedChange)
+  /** Back from a revision to the list. */
+  | { readonly type: 'history-listed' }
   | { readonly type: 'history-failed'; readonly reason: string }
   /** Moves to older revisions, or to newer revisions if negative. */
   | { readonly type: 'history-moved'; readonly by: number }
   /** Turns this comparison on, or off if it was on. */
   | { readonly type: 'history-compared'; readonly compare: 'older' | 'newer' };
 
-export function openPast(compare: Compare): PastState {
-  return { steps: [], at: 0, compare, end: undefined, failure: undefined, content: { kind: 'reading' } };
+export function openPast(compare: Compare, isObject: boolean): PastState {
+  const list = isObject && { list: { isShown: compare === 'none', top: 0 } };
+  return {
+    steps: [],
+    at: 0,
+    compare,
+    ...list,
+    end: undefined,
+    failure: undefined,
+    content: { kind: 'reading' },
+  };
 }
 
 export function reducePast(
   past: PastState,
   event: Exclude<HistoryEvent, { type: 'history-opened' | 'history-closed' }>,
+  listRows: number,
 ): PastState {
+  const { list } = past;
   switch (event.type) {
     case 'history-read':
       return { ...past, steps: [...past.steps, event.step] };
     case 'history-dated':
       return { ...past, times: new Map(past.times).set(event.revision, event.writtenAfterMs) };
+    case 'history-described':
+      return { ...past, changes: new Map(past.changes).set(event.revision, event) };
+    case 'history-listed':
+      return list === undefined ? past : { ...past, compare: 'none', list: { ...list, isShown: true } };
     case 'history-ended':
       return {
         ...past,
@@ -89,10 +116,15 @@ export function reducePast(
       return { ...past, failure: event.reason };
     case 'history-moved': {
       const at = clampIndex(past.at + event.by, past.steps.length);
-      return at === past.at ? past : { ...past, at };
+      const { top } = listWindow(list?.top ?? 0, at, past.steps.length, Math.max(1, listRows));
+      return at === past.at ? past : { ...past, at, ...(list && { list: { ...list, top } }) };
     }
     case 'history-compared':
-      return { ...past, compare: past.compare === event.compare ? 'none' : event.compare };
+      return {
+        ...past,
+        compare: past.compare === event.compare ? 'none' : event.compare,
+        ...(list && { list: { ...list, isShown: false } }),
+      };
   }
 }
 
@@ -203,7 +235,7 @@ function compareContent(
 ): PresentContent {
   if (!isLargePair(pair)) {
     const { document, isSecret } = comparePair(key, pair);
-    return { ...shown, document, nature: { ...shown.nature, isSecret } };
+    return { ...shown, document, nature: { ...shown.nature, isSecret, outline: undefined } };
   }
   // The thread gets copies of the values, and so does not know how they are stored.
   if (
@@ -221,7 +253,7 @@ function compareContent(
   if (document === undefined) {
     return withLines(shown, [notComparable]);
   }
-  return { ...shown, document, nature: { ...shown.nature, isSecret } };
+  return { ...shown, document, nature: { ...shown.nature, isSecret, outline: undefined } };
 }
 
 /**
@@ -242,5 +274,9 @@ export function comparePair(
 }
 
 function withLines(shown: PresentContent, lines: readonly string[]): PresentContent {
-  return { ...shown, document: textDocument(lines.join('\n'), 'diff') };
+  return {
+    ...shown,
+    document: textDocument(lines.join('\n'), 'diff'),
+    nature: { ...shown.nature, outline: undefined },
+  };
 }

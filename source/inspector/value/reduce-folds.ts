@@ -40,11 +40,11 @@ export function explainNoFold(state: ValueState): string | undefined {
 /** Why no line can be copied; undefined if a line can be copied. */
 export function explainNoLine(state: ValueState): string | undefined {
   const document = shownDocument(state);
-  if (document === undefined) {
-    return 'There is no value to copy from.';
-  }
   if (isMasked(state)) {
     return 'The value is masked. Press m to show it, then copy it.';
+  }
+  if (document === undefined) {
+    return 'There is no value to copy from.';
   }
   return document.kind === 'text'
     ? undefined

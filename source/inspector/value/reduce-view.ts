@@ -134,6 +134,6 @@ export function reduceView(state: ValueState, event: ViewEvent): Step<ValueState
     case 'hex-toggled':
       return step(changeFormat(state, currentFormat(state) === 'hex' ? listShownFormats(state)[0] : 'hex'));
     case 'mask-toggled':
-      return step({ ...state, view: { ...view, isUnmasked: !view.isUnmasked } });
+      return step({ ...state, view: moveCursorToStart({ ...view, isUnmasked: !view.isUnmasked }) });
   }
 }

@@ -1,9 +1,11 @@
 import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
 import type { ValueFormat } from '../../keyspace/values/document.js';
+import { registryKey } from '../../kubernetes/codec/registry-key.js';
 import { type Reduce, type Step, step } from '../state/step.js';
 import { moveCursorToStart } from './cursor.js';
 import { reduceEdit } from './edit.js';
 import {
+  type Compare,
   type HistoryEvent,
   isSeenAlike,
   openPast,
@@ -21,8 +23,10 @@ import { fitView, reduceView, resetView } from './reduce-view.js';
 import { reduceSearch, repeatSearch } from './search.js';
 import {
   initialLive,
+  isListing,
   shownContent,
   shownDocument,
+  storedValue,
   type ValueEffect,
   type ValueEvent,
   type ValueState,
@@ -57,12 +61,17 @@ function readKey(
   ]);
 }
 
-function showKey(state: ValueState, { key: bytes, format }: EventOf<'show-key'>): ValueStep {
+function showKey(state: ValueState, { key: bytes, format, opens }: EventOf<'show-key'>): ValueStep {
   const key = bytes === undefined ? undefined : fromBytes(bytes);
-  if (key === state.key && shownContent(state).kind !== 'failed') {
+  if (opens === undefined && key === state.key && shownContent(state).kind !== 'failed') {
     return step(state);
   }
-  return readKey(state, key, state.moment, format);
+  const read = readKey(state, key, state.moment, format);
+  if (opens === 'history') {
+    const opened = openHistory(read.state, 'none', true);
+    return step(opened.state, [...read.effects, ...opened.effects]);
+  }
+  return step({ ...read.state, view: { ...read.state.view, isUnmasked: opens === 'secret' } }, read.effects);
 }
 
 /** The format that another pane asked for. It stays while the same key is read again. */
@@ -89,13 +98,13 @@ function retryFailedRead(state: ValueState): ValueStep {
  * before, the layout, the folds and the hits of the search.
  */
 function followContent(before: ValueState, next: ValueStep): ValueStep {
-  const { live, past } = next.state;
-  if (live === before.live && past === before.past) {
+  const { live, past, view } = next.state;
+  if (live === before.live && past === before.past && view.isUnmasked === before.view.isUnmasked) {
     return next;
   }
   const { state, effects } = requestLargeWork(next.state);
   const started = [...next.effects, ...effects];
-  if (shownContent(state) === shownContent(before)) {
+  if (shownContent(state) === shownContent(before) && shownDocument(state) === shownDocument(before)) {
     return step(state, started, next.intents);
   }
   const fitted = { ...state, view: fitView(before, state) };
@@ -152,6 +161,8 @@ const reduceParts: Reduce<ValueState, ValueEvent, ValueEffect> = (state, event) 
     case 'history-closed':
     case 'history-read':
     case 'history-dated':
+    case 'history-described':
+    case 'history-listed':
     case 'history-ended':
     case 'history-failed':
     case 'history-moved':
@@ -172,10 +183,11 @@ const reduceParts: Reduce<ValueState, ValueEvent, ValueEffect> = (state, event) 
       return reduceEdit(state, event);
     case 'show-key':
       return showKey(state, event);
-    case 'value-resized':
     case 'value-scrolled':
     case 'value-start':
     case 'value-end':
+      return isListing(state) ? moveInList(state, event) : reduceView(state, event);
+    case 'value-resized':
     case 'wrap-toggled':
     case 'format-cycled':
     case 'hex-toggled':
@@ -206,13 +218,31 @@ function showPast(state: ValueState, past: PastState): ValueState {
   return past.compare === state.past?.compare ? seen : { ...seen, view: moveCursorToStart(state.view) };
 }
 
-function reduceHistory(state: ValueState, event: HistoryEvent): Step<ValueState, ValueEffect> {
+function moveInList(
+  state: ValueState,
+  event: EventOf<'value-scrolled' | 'value-start' | 'value-end'>,
+): ValueStep {
+  const toEnd = (state.past?.steps.length ?? 0) * (event.type === 'value-start' ? -1 : 1);
+  return reduceHistory(state, {
+    type: 'history-moved',
+    by: event.type === 'value-scrolled' ? event.by : toEnd,
+  });
+}
+
+function openHistory(state: ValueState, compare: Compare, isObject: boolean): ValueStep {
   const { key, moment, past } = state;
+  return key === undefined || past !== undefined
+    ? step(state)
+    : step({ ...showPast(state, openPast(compare, isObject)), search: isObject ? undefined : state.search }, [
+        { type: 'read-history', key, revision: moment, ...(isObject && { describes: true }) },
+      ]);
+}
+
+function reduceHistory(state: ValueState, event: HistoryEvent): Step<ValueState, ValueEffect> {
+  const { key = '', past } = state;
   switch (event.type) {
     case 'history-opened':
-      return key === undefined || past !== undefined
-        ? step(state)
-        : step(showPast(state, openPast(event.compare)), [{ type: 'read-history', key, revision: moment }]);
+      return openHistory(state, event.compare, registryKey(key, storedValue(state)) !== undefined);
     case 'history-closed':
       return past === undefined
         ? step(state)
@@ -220,6 +250,8 @@ function reduceHistory(state: ValueState, event: HistoryEvent): Step<ValueState,
             { type: 'stop-history' },
           ]);
     default:
-      return step(past === undefined ? state : showPast(state, reducePast(past, event)));
+      return step(
+        past === undefined ? state : showPast(state, reducePast(past, event, state.view.viewport.rows - 1)),
+      );
   }
 }

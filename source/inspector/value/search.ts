@@ -12,10 +12,10 @@ import { isAfter, lastScreen, movePlace, type Viewport, type ViewportPosition } 
 type ValueStep = Step<ValueState, ValueEffect>;
 
 export function explainNoSearch(state: ValueState): string | undefined {
-  if (shownDocument(state) === undefined) {
-    return 'There is no value to search in.';
+  if (isMasked(state)) {
+    return 'The value is masked. Press m to show it, then search it.';
   }
-  return isMasked(state) ? 'The value is masked. Press m to show it, then search it.' : undefined;
+  return shownDocument(state) === undefined ? 'There is no value to search in.' : undefined;
 }
 
 export function explainNoHits({ search }: ValueState): string | undefined {

@@ -156,6 +156,8 @@ export type ValueEffect =
   /** Reads the key's history backwards from `revision` or from the present. */
   | {
       readonly type: 'read-history';
+      /** True to say what each revision changed. */
+      readonly describes?: boolean;
       readonly key: ByteString;
       readonly revision: number | undefined;
     }
@@ -211,11 +213,17 @@ export function shownContent({ live, past }: ValueState): ValueContent {
   return past?.content ?? live.content;
 }
 
-/** The document on the screen; undefined if there is no value to show. */
+/** The document on the screen; undefined if there is no value to show. Of a masked value it is only the outline. */
 export function shownDocument(state: ValueState): ValueDocument | undefined {
   const content = shownContent(state);
-  return content.kind === 'present' ? content.document : undefined;
+  if (content.kind !== 'present' || isListing(state)) {
+    return undefined;
+  }
+  return isMasked(state) ? content.nature.outline : content.document;
 }
+
+/** True while the pane lists the changes of an object. */
+export const isListing = ({ past }: ValueState): boolean => past?.list?.isShown === true;
 
 export function currentFormat(state: ValueState): ValueFormat | undefined {
   const content = shownContent(state);
@@ -234,8 +242,8 @@ export function isMasked(state: ValueState): boolean {
 
 /** True while the pane shows a diff instead of a value. */
 export function isDiff(state: ValueState): boolean {
-  const document = shownDocument(state);
-  return document?.kind === 'text' && document.format === 'diff';
+  const content = shownContent(state);
+  return content.kind === 'present' && content.document.format === 'diff';
 }
 
 /** The stored bytes of the value on the screen; undefined if there is none. */

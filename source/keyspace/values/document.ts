@@ -21,12 +21,24 @@ import { yamlText } from '../../kubernetes/codec/print-yaml.js';
 import { isRegistryKey } from '../../kubernetes/codec/registry-key.js';
 import { isSecretValue } from '../../kubernetes/codec/secret-value.js';
 import type { KubeTree } from '../../kubernetes/codec/tree.js';
+import { decodedYaml, outlineYaml } from './secret-views.js';
 
-/** `helm` is the release that a Secret or ConfigMap of Helm holds, as YAML. */
-export type TextFormat = 'helm' | 'yaml' | 'json' | 'text';
+/** `helm` is the release that a Secret or ConfigMap of Helm holds, and `decoded` a Secret in clear text. Both are YAML. */
+export type TextFormat = 'helm' | 'decoded' | 'yaml' | 'json' | 'text';
 export type ValueFormat = TextFormat | 'hex' | 'base64';
 
-export const isYaml = (format: ValueDocument['format']): boolean => format === 'yaml' || format === 'helm';
+export const formatNames: Readonly<Record<ValueFormat, string>> = {
+  yaml: 'YAML',
+  json: 'JSON',
+  text: 'text',
+  helm: 'Helm release',
+  decoded: 'decoded YAML',
+  hex: 'hex',
+  base64: 'base64',
+};
+
+export const isYaml = (format: ValueDocument['format']): boolean =>
+  ['yaml', 'helm', 'decoded'].includes(format);
 
 export type TextDocument = Extract<ValueDocument, { kind: 'text' }>;
 export type BytesDocument = Extract<ValueDocument, { kind: 'bytes' }>;
@@ -69,6 +81,10 @@ export interface ValueNature {
   /** The owners of the object. They are not known for large JSON. */
   readonly owners: Owners;
   readonly isSecret: boolean;
+  /** The part of a secret object that may be shown while it is masked. */
+  readonly outline?: TextDocument | undefined;
+  /** Set for a Secret that has data to decode. */
+  readonly secret?: KubeObject | undefined;
   /**
    * All text formats of a large value, made outside the main thread. `text`, `json` and the object's tree are
    * left out then.
@@ -136,6 +152,10 @@ export function detectNature(key: ByteString, value: Uint8Array): ValueNature {
   const text = recognized === undefined ? plainText(value) : recognized.text;
   const kube = kubeOf(value);
   const helm = kube?.kind === 'object' && isHelmRecord(kube) ? readHelm(kube) : undefined;
+  const isSecret = helm !== undefined || isSecretValue(key, value);
+  const described = isSecret && value.length <= decodedMax ? (kube ?? describeValue(value)) : undefined;
+  // Fields of a damaged object may hold the bytes of other fields.
+  const object = described?.kind === 'object' && described.problems.length === 0 ? described : undefined;
   return {
     text,
     storedAs: recognized?.format,
@@ -143,14 +163,30 @@ export function detectNature(key: ByteString, value: Uint8Array): ValueNature {
     kube,
     helm,
     owners: ownersOf(kube?.kind === 'object' ? kube.tree : customTree(key, value, text)),
-    isSecret: helm !== undefined || isSecretValue(key, value),
+    isSecret,
+    outline: object && buildOutline(object, helm),
+    secret:
+      object?.objectKind === 'Secret' && helm === undefined && object.tree.has('data') ? object : undefined,
   };
+}
+
+function buildOutline(object: KubeObject, helm: ValueNature['helm']): TextDocument | undefined {
+  const head = `${helm === undefined ? '' : `# ${safeText(helm.summary)}\n`}# Masked. Press m or x to show the contents.\n`;
+  return toTextDocument(
+    printUnlessTooLarge(() => head + outlineYaml(object)),
+    'yaml',
+  );
 }
 
 const asBytes = ['hex', 'base64'] as const;
 
 /** Returns the formats of a value, the best one first. */
-export function listFormats({ text, json, kube, helm, documents }: ValueNature): readonly ValueFormat[] {
+export const listFormats = (nature: ValueNature): readonly ValueFormat[] => [
+  ...(nature.secret === undefined ? [] : ['decoded' as const]),
+  ...listStoredFormats(nature),
+];
+
+function listStoredFormats({ text, json, kube, helm, documents }: ValueNature): readonly ValueFormat[] {
   if (documents !== undefined) {
     return [...documents.keys(), ...asBytes];
   }
@@ -219,10 +255,9 @@ function describeGuesses(nature: ValueNature, value: Uint8Array): readonly strin
   return [`As int64: ${bytes.readBigInt64BE()} big-endian, ${bytes.readBigInt64LE()} little-endian.`, ''];
 }
 
-/** Returns undefined if the text would be too large. */
-function objectText(object: KubeObject, format: ValueFormat): string | undefined {
+function printUnlessTooLarge(print: () => string): string | undefined {
   try {
-    return isYaml(format) ? objectYaml(object) : kubectlJson(object.tree);
+    return print();
   } catch (error) {
     if (error instanceof TooLargeError) {
       return undefined;
@@ -230,27 +265,26 @@ function objectText(object: KubeObject, format: ValueFormat): string | undefined
     throw error;
   }
 }
+
+const objectText = (object: KubeObject, format: ValueFormat): string | undefined =>
+  printUnlessTooLarge(() => (isYaml(format) ? objectYaml(object) : kubectlJson(object.tree)));
 
 /** Returns undefined if the text is not JSON, or its YAML would be too large. */
 function yamlOf(text: string): string | undefined {
   const tree = treeOf(text);
-  try {
-    return tree === undefined ? undefined : yamlText(tree);
-  } catch (error) {
-    if (error instanceof TooLargeError) {
-      return undefined;
-    }
-    throw error;
-  }
+  return tree === undefined ? undefined : printUnlessTooLarge(() => yamlText(tree));
 }
 
 /** Returns undefined if the value does not have this format. */
 function formatValue(
-  { text, json, kube, helm, documents }: ValueNature,
+  { text, json, kube, helm, secret, documents }: ValueNature,
   format: TextFormat,
 ): TextDocument | undefined {
   if (documents !== undefined) {
     return documents.get(format);
+  }
+  if (format === 'decoded') {
+    return toTextDocument(secret && printUnlessTooLarge(() => decodedYaml(secret)), format);
   }
   if (kube?.kind === 'object') {
     return toTextDocument(objectText(format === 'helm' ? (helm?.release ?? kube) : kube, format), format);
@@ -351,7 +385,15 @@ export function dropTexts(nature: ValueNature): ValueNature {
   const { kube } = nature;
   const bare = kube?.kind === 'object' ? { ...kube, tree: new Map() } : kube;
   const helm = nature.helm && { summary: nature.helm.summary };
-  return { ...nature, text: undefined, json: undefined, kube: bare, helm, documents: new Map() };
+  return {
+    ...nature,
+    text: undefined,
+    json: undefined,
+    kube: bare,
+    helm,
+    secret: undefined,
+    documents: new Map(),
+  };
 }
 
 /** The nature of a value that could not be decoded. It counts as a secret, because it may be one. */

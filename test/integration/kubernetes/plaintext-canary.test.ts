@@ -195,11 +195,13 @@ test('the plaintext of encrypted values stays where it belongs', async (t) => {
     await put(mapKey, newKey, configMap(2));
     await command('since 2', /same content, re-encrypted/u);
     await command(`export ${join(home, 'log.jsonl')}`, /Saved \d+ changes/u);
-    await command(`key ${secretKey}`, /This may be a secret: Secret/u);
+    await command(`key ${secretKey}`, /# Masked\. Press m/u);
     await command(`key ${mapKey}`, `second: ${mapCanary}`);
     await press('2', 'stored encrypted with aesgcm key new:1');
-    await press('h', /▲ (?:as of )?rev[\s\S]*1 of 5/u);
-    await press('h', `first: ${mapCanary}`);
+    await press('h', /REVISION[\s\S]*1 of 5/u);
+    await press('j', '2 of 5');
+    await press('\r', 'diff to older');
+    await press('d', `first: ${mapCanary}`);
     const name = `:${new URL(etcd.endpoints[0] ?? '').port}`;
     const [, typed = ''] =
       new RegExp(`Type (\\S*${name}) to confirm`, 'u').exec(

@@ -1,8 +1,9 @@
+import { bufferOf } from '../../../base/bytes/buffer-of.js';
 import { toBytes } from '../../../base/bytes/byte-string.js';
 import { byteSize, formatCount } from '../../../base/text/quantities.js';
-import { isPlainText, keyLine } from '../../../base/text/safe-text.js';
+import { isPlainText, keyLine, safeText } from '../../../base/text/safe-text.js';
 import { commandText } from '../../../etcd/distributions/typed-command.js';
-import { findStoredForm } from '../../../kubernetes/codec/decryption-record.js';
+import { formatNames, type TextDocument, type ValueNature } from '../../../keyspace/values/document.js';
 import { cursorRow } from '../../keys/cursor.js';
 import type { KeysState } from '../../keys/reduce.js';
 import { selectedRow } from '../../objects/state.js';
@@ -10,7 +11,7 @@ import type { AppEvent, AppState } from '../../state/app.js';
 import { listShownCommands } from '../../triage/advice.js';
 import { findSelected, type TriageState } from '../../triage/reduce.js';
 import { clipboardBytesMax, explainCopyLimit } from '../../ui/clipboard.js';
-import { isMasked, shownContent, type ValueState } from '../../value/state.js';
+import { isListing, isMasked, shownContent, shownDocument, type ValueState } from '../../value/state.js';
 
 /** The text to copy and its notice, or the reason why nothing can be copied. */
 type Copyable = { readonly text: string; readonly notice: string } | string;
@@ -53,28 +54,34 @@ export function selectedPath({ search, ...keys }: KeysState): string | undefined
   return row.child.leaf?.key ?? row.child.directory?.path;
 }
 
-/** Returns the bytes of the shown value: text as it is, anything else in base64. */
+/** Returns the value in the format that is shown. A hex dump is copied as its digits. */
 function valueToCopy(state: ValueState): Copyable {
   const content = shownContent(state);
-  if (content.kind !== 'present') {
-    return 'There is no value to copy.';
-  }
-  if (isMasked(state)) {
+  const document = shownDocument(state);
+  if (isMasked(state) && !isListing(state)) {
     return 'The value is masked. Press m to show it, then copy it.';
   }
-  const { value } = content.stored;
-  if (value.length > clipboardBytesMax) {
-    return explainCopyLimit(value.length);
+  if (content.kind !== 'present' || document === undefined) {
+    return 'There is no value to copy.';
   }
-  const size = byteSize(value.length);
-  const what = findStoredForm(value) === undefined ? 'value' : 'decrypted value';
-  return isPlainText(value)
-    ? { text: decoder.decode(value), notice: `Copied the ${what}, ${size}.` }
-    : {
-        text: Buffer.from(value).toString('base64'),
-        notice: `Copied the ${what} in base64, because it is not text; ${size}.`,
-      };
+  const { length } = document.kind === 'text' ? document.text : document.bytes;
+  if (length > clipboardBytesMax) {
+    return explainCopyLimit(length);
+  }
+  const text =
+    document.kind === 'text'
+      ? escapeLines(restoreTabs(document, content.nature))
+      : bufferOf(document.bytes).toString(document.format);
+  const what = document.format === 'diff' ? 'diff' : `value as ${formatNames[document.format]}`;
+  return { text, notice: `Copied the ${what}, ${byteSize(Buffer.byteLength(text))}.` };
 }
+
+/** The screen shows the tabs of a stored text as blanks. */
+const restoreTabs = ({ format, text }: TextDocument, nature: ValueNature): string =>
+  format === 'text' || (format === 'yaml' && nature.json === undefined) ? (nature.text ?? text) : text;
+
+/** Control characters could act where the text is pasted, so they are copied as the screen shows them. */
+const escapeLines = (text: string): string => text.replaceAll(/[^\t\r\n]+/gu, (part) => safeText(part));
 
 /** Returns the shell commands of the selected finding, one per line. */
 function commandsToCopy(state: TriageState): Copyable {

@@ -46,7 +46,6 @@ const advice: Readonly<Record<string, string>> = {
   'keys ctrl+d': 'ctrl+d moves a page down. Press Del to delete; a plan is shown first.',
   'objects ctrl+d': 'ctrl+d moves a page down. To delete, use kubectl, or press v and then Del.',
   'objects p': 'Press P to show only unhealthy objects. p tails the pods in Overview and Watch.',
-  'objects x': 'Press ctrl+w to show more columns.',
   'watch o': 'Press T to go to the key in the tree.',
   'watch r': 'Press B to see what changes most.',
   'members p': 'Press V to make a learner a voting member.',

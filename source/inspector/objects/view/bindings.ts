@@ -1,7 +1,7 @@
 import type { Binding } from '../../keymap/binding.js';
 import { listBindings, pagerKeys } from '../../keymap/list-bindings.js';
 import { hasPods, type RowFilter } from '../query.js';
-import { nextColumnsSkipped } from '../reduce.js';
+import { nextColumnsSkipped, pageRows } from '../reduce.js';
 import { type ObjectsEvent, type ObjectsState, selectedRow } from '../state.js';
 
 type ObjectsBinding = Binding<ObjectsState, ObjectsEvent>;
@@ -91,6 +91,17 @@ export const objectsBindings: readonly ObjectsBinding[] = [
     run: (state) => [showLogs(state)],
   },
   {
+    keys: ['x'],
+    action: 'objects.mask',
+    description: 'show a Secret with its values decoded',
+    hint: 'decode',
+    disabled: (state) =>
+      state.open?.query.kind.kind === 'Secret'
+        ? explainNoObject(state)
+        : 'x decodes Secrets. Press ctrl+w to show more columns.',
+    run: () => [{ type: 'object-entered', opens: 'secret' }],
+  },
+  {
     keys: ['v', 'y'],
     action: 'objects.value',
     description: 'show the object as YAML; e edits it',
@@ -99,7 +110,7 @@ export const objectsBindings: readonly ObjectsBinding[] = [
     run: () => [{ type: 'object-entered' }],
   },
   {
-    keys: ['left', 'h'],
+    keys: ['left'],
     action: 'objects.back',
     description: 'go back to the previous table, or to Keys',
     run: () => [{ type: 'table-left' }],
@@ -125,6 +136,14 @@ export const objectsBindings: readonly ObjectsBinding[] = [
     hint: 'describe',
     disabled: explainNoObject,
     run: () => [{ type: 'description-wanted' }],
+  },
+  {
+    keys: ['h'],
+    action: 'objects.history',
+    description: 'list the changes of the object',
+    hint: 'history',
+    disabled: explainNoObject,
+    run: () => [{ type: 'object-entered', opens: 'history' }],
   },
   {
     keys: ['right'],
@@ -240,7 +259,7 @@ export const objectsBindings: readonly ObjectsBinding[] = [
   },
   ...listBindings<ObjectsState, ObjectsEvent>('objects', {
     move: (by) => ({ type: 'row-moved', by }),
-    pageSize: ({ rows }) => rows,
+    pageSize: ({ rows, open }) => pageRows(rows, open?.table) + 1,
     overrides: { 'page-down': { keys: pagerKeys } },
   }),
 ];

@@ -9,11 +9,11 @@ import type { PaneContent, PaneLine, PaneModel, PaneSize, ViewContext } from '..
 import { createFilterHandler, filterField } from '../../components/text-field.js';
 import { titleRoom } from '../../components/title-room.js';
 import { countPart } from '../query.js';
-import { layOutTable } from '../reduce.js';
+import { layOutTable, pageRows } from '../reduce.js';
 import { createFilter } from '../row.js';
 import { type ObjectsEvent, type ObjectsState, type OpenTable, shownTimeMs } from '../state.js';
 import { objectsBindings, setFilter } from './bindings.js';
-import { headingRow, objectRow } from './table.js';
+import { headingRow, messageRow, objectRow } from './table.js';
 
 const separator = span(' ─ ', 'dim');
 
@@ -209,16 +209,19 @@ function view(state: ObjectsState, size: PaneSize, context: ViewContext): PaneCo
   }
   const nowMs = shownTimeMs(state.moment, context.nowMs);
   const layout = layOutTable(open, size.columns);
-  const rows = open.shown.slice(open.top, open.top + size.rows - 1);
+  const rows = open.shown.slice(open.top, open.top + pageRows(size.rows, open.table));
   return {
     ...frame,
     lines: [
       { key: 'heading', row: headingRow(open, layout) },
-      ...rows.map((row, index) => ({
-        key: row.key,
-        row: objectRow(open, layout, row, nowMs),
-        selected: open.top + index === open.cursorIndex,
-      })),
+      ...rows.flatMap((row, index) => {
+        const message = messageRow(open, row);
+        const selected = open.top + index === open.cursorIndex;
+        return [
+          { key: row.key, row: objectRow(open, layout, row, nowMs), selected },
+          ...(message === undefined ? [] : [{ key: `${row.key} message`, row: message }]),
+        ];
+      }),
     ],
   };
 }

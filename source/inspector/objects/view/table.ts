@@ -7,6 +7,7 @@ import {
   type ColumnChoice,
   cellText,
   columnGap,
+  findMessageColumn,
   headingOf,
   type ShownColumn,
   shortText,
@@ -75,6 +76,12 @@ export function objectRow(open: OpenTable, layout: ColumnChoice, row: ObjectRow,
     ...problem,
     changeMark(ageMs),
   ];
+}
+
+/** The line below an event. Undefined for other kinds. */
+export function messageRow({ table }: OpenTable, { cells }: ObjectRow): Row | undefined {
+  const at = findMessageColumn(table);
+  return at < 0 ? undefined : [span(`    ${cellText(cells[at])}`)];
 }
 
 /** The number of columns up to the name. */

@@ -1,10 +1,12 @@
 import type { ByteString } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { ChangeTimes } from '../../../keyspace/history/change-times.js';
-import { KeyHistory } from '../../../keyspace/history/key-history.js';
+import { type HistoryStep, KeyHistory } from '../../../keyspace/history/key-history.js';
 import { revisionOf } from '../../../keyspace/history/step-revision.js';
 import { BypassCheck } from '../../../keyspace/history/timeline/bypass-check.js';
 import { Budget, type BudgetRates } from '../../../keyspace/tree/budget.js';
+import { changesSpec, describeRevision, type StepPair } from '../../../keyspace/values/describe-revision.js';
+import { isLarge } from '../../../keyspace/values/document.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import { createDecryptingClient } from '../../../kubernetes/encryption/decrypting-client.js';
 import { getSessionPast } from '../../effects/past.js';
@@ -25,9 +27,11 @@ const requestsMax = 500;
 export class HistoryRun {
   readonly #services: Services;
   readonly #dispatch: (event: HistoryEvent) => void;
+  readonly #describes: boolean;
   readonly #end = new AbortController();
 
-  constructor(services: Services, dispatch: (event: HistoryEvent) => void) {
+  constructor(services: Services, dispatch: (event: HistoryEvent) => void, describes: boolean) {
+    this.#describes = describes;
     this.#services = services;
     this.#dispatch = dispatch;
   }
@@ -47,6 +51,24 @@ export class HistoryRun {
       }
       this.#dispatch({ type: 'history-failed', reason: explainError(error) });
     }
+  }
+
+  #describe(key: ByteString, pair: StepPair | undefined): void {
+    if (!this.#describes || pair === undefined || this.#end.signal.aborted) {
+      return;
+    }
+    const { step, older } = pair;
+    // Key presses would wait for the comparison of large values.
+    const isSlow =
+      step.kind === 'written' &&
+      older?.kind === 'written' &&
+      [step, older].some(({ kv }) => isLarge(kv.value));
+    this.#dispatch({
+      type: 'history-described',
+      revision: revisionOf(step),
+      change: isSlow ? 'a large object: ⏎ compares it' : describeRevision(key, pair, false),
+      isSpec: !isSlow && changesSpec(pair),
+    });
   }
 
   async #read(key: ByteString, revision: number | undefined, signal: AbortSignal): Promise<void> {
@@ -71,6 +93,7 @@ export class HistoryRun {
         nowMs: clock.nowMs,
       },
     );
+    let newer: HistoryStep | undefined;
     for (let steps = 0; steps < stepsMax && history.cost.bytes < bytesMax; steps += 1) {
       const step = await history.next(signal);
       if (signal.aborted) {
@@ -79,6 +102,8 @@ export class HistoryRun {
       if (step === undefined) {
         break;
       }
+      this.#describe(key, newer && { step: newer, older: step, end: undefined });
+      newer = step;
       oldest = revisionOf(step);
       newest ||= oldest;
       this.#dispatch({ type: 'history-read', step });
@@ -87,6 +112,7 @@ export class HistoryRun {
         this.#dispatch({ type: 'history-dated', revision: oldest, writtenAfterMs });
       }
     }
+    this.#describe(key, newer && { step: newer, older: undefined, end: history.end });
     const bypassUsers = await new BypassCheck(pastClient.past, signal).findUsers(key, {
       fromRevision: oldest,
       toRevision: newest,

@@ -193,7 +193,7 @@ class ValueRuns {
         return;
       case 'read-history':
         this.#history?.stop();
-        this.#history = new HistoryRun(this.#services, dispatch);
+        this.#history = new HistoryRun(this.#services, dispatch, effect.describes === true);
         void this.#history.read(effect.key, effect.revision);
         return;
       case 'stop-history':

@@ -10,6 +10,7 @@ import { explainNoHits, explainNoSearch } from '../search.js';
 import {
   isDiff,
   isEmpty,
+  isListing,
   isMasked,
   shownContent,
   shownDocument,
@@ -28,8 +29,13 @@ function explainNoLines(state: ValueState): string | undefined {
   return shownDocument(state)?.kind === 'text' ? undefined : 'There are no lines to wrap.';
 }
 
+const listed = 'This is the list of changes. Press ⏎ to open one.';
+
 function explainOneFormat(state: ValueState): string | undefined {
   const content = shownContent(state);
+  if (isListing(state)) {
+    return listed;
+  }
   if (isMasked(state)) {
     return masked;
   }
@@ -46,6 +52,9 @@ function explainOneFormat(state: ValueState): string | undefined {
 
 function explainNoSecret(state: ValueState): string | undefined {
   const content = shownContent(state);
+  if (isListing(state)) {
+    return listed;
+  }
   return content.kind === 'present' && content.nature.isSecret ? undefined : 'The value is not masked.';
 }
 
@@ -59,24 +68,43 @@ const explainNoKey = (key: ValueState['key']): string | undefined =>
 const explainNoPast = ({ past }: ValueState): string | undefined =>
   past === undefined ? 'This is the current value. Press h for its history.' : undefined;
 
-const explainNoOlder = ({ key, past }: ValueState): string | undefined =>
-  past !== undefined && past.at >= past.steps.length - 1 ? 'No older revision is known.' : explainNoKey(key);
+function explainNoOlder(state: ValueState): string | undefined {
+  const { key, past } = state;
+  if (past?.list !== undefined) {
+    return isListing(state) ? listed : undefined;
+  }
+  return past !== undefined && past.at >= past.steps.length - 1
+    ? 'No older revision is known.'
+    : explainNoKey(key);
+}
 
-const explainNoNewer = (state: ValueState): string | undefined =>
-  state.past?.at === 0
+function explainNoNewer(state: ValueState): string | undefined {
+  if (state.past?.list !== undefined) {
+    return isListing(state) ? listed : 'Press h to choose another revision from the list.';
+  }
+  return state.past?.at === 0
     ? 'This is the newest revision that was read. Press esc for the current value.'
     : explainNoPast(state);
+}
+
+function goBack({ past }: ValueState): ValueEvent {
+  if (past === undefined) {
+    return { type: 'history-opened', compare: 'none' };
+  }
+  return past.list === undefined ? { type: 'history-moved', by: 1 } : { type: 'history-listed' };
+}
+
+const hasListBehind = ({ past }: ValueState): boolean => past?.list?.isShown === false;
 
 const historyBindings: readonly ValueBinding[] = [
   {
     keys: ['h', 'left'],
     action: 'value.older',
-    description: 'show the history, then older revisions',
-    hint: ({ past }) => (past === undefined ? 'history' : 'older'),
+    description:
+      'list the changes of a Kubernetes object; for other keys, show the history, then older revisions',
+    hint: ({ past }) => (past === undefined || past.list !== undefined ? 'history' : 'older'),
     disabled: explainNoOlder,
-    run: ({ past }) => [
-      past === undefined ? { type: 'history-opened', compare: 'none' } : { type: 'history-moved', by: 1 },
-    ],
+    run: (state) => [goBack(state)],
   },
   {
     keys: ['l', 'right'],
@@ -90,7 +118,7 @@ const historyBindings: readonly ValueBinding[] = [
     keys: ['d'],
     action: 'value.diff',
     description: 'show or hide what this revision changed',
-    hint: 'diff',
+    hint: (state) => (isListing(state) ? undefined : isDiff(state) ? 'value' : 'diff'),
     disabled: ({ key }) => explainNoKey(key),
     run: ({ past }) => [
       past === undefined
@@ -108,10 +136,19 @@ const historyBindings: readonly ValueBinding[] = [
   {
     keys: ['escape'],
     action: 'value.live',
-    description: 'end the search, or leave the history',
-    hint: ({ search }) => (search === undefined ? 'now' : 'end search'),
+    description: 'end the search, go back to the list of changes, or leave the history',
+    hint: (state) => (state.search === undefined ? (hasListBehind(state) ? 'list' : 'now') : 'end search'),
     disabled: (state) => (state.search === undefined ? explainNoPast(state) : undefined),
-    run: ({ search }) => [{ type: search === undefined ? 'history-closed' : 'search-left' }],
+    run: (state) => [
+      {
+        type:
+          state.search === undefined
+            ? hasListBehind(state)
+              ? 'history-listed'
+              : 'history-closed'
+            : 'search-left',
+      },
+    ],
   },
 ];
 
@@ -144,10 +181,12 @@ const foldBindings: readonly ValueBinding[] = [
   {
     keys: ['return'],
     action: 'value.fold',
-    description: 'fold or unfold the block at the cursor',
-    hint: 'fold',
-    disabled: explainNoFold,
-    run: () => [{ type: 'fold-toggled' }],
+    description: 'fold or unfold the block at the cursor; in a list of changes, show the diff',
+    hint: (state) => (isListing(state) ? 'diff' : 'fold'),
+    disabled: (state) => (isListing(state) ? undefined : explainNoFold(state)),
+    run: (state) => [
+      isListing(state) ? { type: 'history-compared', compare: 'older' } : { type: 'fold-toggled' },
+    ],
   },
   {
     keys: ['-'],
@@ -272,9 +311,9 @@ export const valueBindings: readonly ValueBinding[] = [
     run: () => [{ type: 'wrap-toggled' }],
   },
   {
-    keys: ['m'],
+    keys: ['m', 'x'],
     action: 'value.mask',
-    description: 'show a value that may be a secret, or hide it again',
+    description: 'show a masked value and decode a Secret, or hide it again',
     hint: (state) => (isMasked(state) ? 'show' : 'mask'),
     disabled: explainNoSecret,
     run: () => [{ type: 'mask-toggled' }],

@@ -4,7 +4,7 @@ import type { Row, Tone } from '../../../base/text/row.js';
 import { rowWidth, span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { PresentContent } from '../../../keyspace/values/content.js';
-import { lineCount, type ValueFormat } from '../../../keyspace/values/document.js';
+import { formatNames, lineCount } from '../../../keyspace/values/document.js';
 import { storedBytesOf } from '../../../kubernetes/codec/decryption-record.js';
 import { explainFailedDecryption } from '../../../kubernetes/codec/describe-storage.js';
 import { keyName } from '../../components/key-name.js';
@@ -19,6 +19,7 @@ import {
   currentFormat,
   isDiff,
   isEmpty,
+  isListing,
   isMasked,
   shownContent,
   shownDocument,
@@ -30,20 +31,15 @@ import type { Viewport } from '../viewport.js';
 import { valueBindings } from './bindings.js';
 import { valueDialog } from './dialog.js';
 import { factRowsOf, hasMovedOn, kubeRowsOf, pastRowsOf } from './facts.js';
+import { historyLines, specLegend } from './history-list.js';
 import { documentRows, type Hits } from './rows.js';
-
-const formatNames: Readonly<Record<ValueFormat, string>> = {
-  yaml: 'YAML',
-  json: 'JSON',
-  text: 'text',
-  helm: 'Helm release',
-  hex: 'hex',
-  base64: 'base64',
-};
 
 /** The format of the shown value, or why there is none. */
 function formText(state: ValueState): readonly [text: string, tone: Tone] | undefined {
   const content = shownContent(state);
+  if (isListing(state)) {
+    return ['history', 'accent'];
+  }
   if (content.kind === 'deleted') {
     return ['✖ deleted', 'warning'];
   }
@@ -96,15 +92,17 @@ function titleRow(state: ValueState, columns: number): Row {
   const { resource, name } = keyName(state.key, storedValue(state));
   const text = resource === undefined ? name : `${resource} ${name}`;
   const room = titleRoom('Value', columns) - rowWidth(shown);
-  const past = pastTitle(state, room - Math.min(cellWidth(text), 2 * keyMin) - rowWidth([join]));
+  const past = isListing(state)
+    ? []
+    : pastTitle(state, room - Math.min(cellWidth(text), 2 * keyMin) - rowWidth([join]));
   return [...past, span(cutMiddle(text, Math.max(keyMin, room - rowWidth(past)))), ...shown];
 }
 
 function linesText(state: ValueState): string {
   const { cursor, viewport } = state.view;
   const document = shownDocument(state);
-  if (document === undefined || isMasked(state) || isEmpty(state)) {
-    return '';
+  if (document === undefined || isEmpty(state)) {
+    return isListing(state) ? specLegend : '';
   }
   const lines = lineCount(document, viewport.columns);
   const wrapped = viewport.wrap && document.kind === 'text' ? ' · wrapped' : '';
@@ -146,14 +144,16 @@ function maskedText({ stored, nature }: PresentContent): string {
 }
 
 function presentLines(state: ValueState, content: PresentContent, viewport: Viewport): readonly PaneLine[] {
-  if (isMasked(state)) {
-    return messageLines(maskedText(content), 'warning', viewport.columns);
+  const document = shownDocument(state);
+  if (document === undefined) {
+    // A list without revisions has the live value as its content.
+    return isListing(state) ? [] : messageLines(maskedText(content), 'warning', viewport.columns);
   }
   if (isEmpty(state)) {
     return messageLines('The value is empty.', 'dim', viewport.columns);
   }
   const { place: top, cursor } = state.view;
-  const rows = documentRows(content.document, top, cursor, viewport, hitsOf(state));
+  const rows = documentRows(document, top, cursor, viewport, hitsOf(state));
   return rows.map(({ place, row, isSelected }) => ({
     key: `${place.line}.${place.offset}`,
     row,
@@ -214,7 +214,9 @@ function promptOf({ search }: ValueState): Pick<PaneContent, 'prompt'> {
 function view(state: ValueState, size: PaneSize, context: ViewContext): PaneContent {
   const facts = factRowCount(state, size.rows);
   const viewport = { ...state.view.viewport, columns: size.columns, rows: Math.max(1, size.rows - facts) };
-  const body = bodyLines(state, viewport);
+  const { past } = state;
+  const hasRows = past !== undefined && isListing(state) && past.steps.length > 0;
+  const body = hasRows ? historyLines(past, viewport, context.nowMs) : bodyLines(state, viewport);
   const factRowsShown = facts === 0 ? [] : factRowsFor(state, size, context);
   if (factRowsShown.length === 0) {
     return { title: titleRow(state, size.columns), note: noteRow(state), lines: body, ...promptOf(state) };

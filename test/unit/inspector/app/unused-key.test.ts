@@ -24,17 +24,9 @@ const paneKeys = [...new Set(paneIds.flatMap(keysOf))].filter((key) => !globalKe
 /** screens/k9s-habits.test.ts covers the shortcuts that have advice of their own. */
 const isHandled = (id: PaneId, key: string): boolean =>
   keysOf(id).includes(key) ||
-  [
-    'keys d',
-    'keys e',
-    'objects e',
-    'objects p',
-    'objects x',
-    'watch o',
-    'watch r',
-    'members p',
-    'members u',
-  ].includes(`${id} ${key}`);
+  ['keys d', 'keys e', 'objects e', 'objects p', 'watch o', 'watch r', 'members p', 'members u'].includes(
+    `${id} ${key}`,
+  );
 
 const focusOn = (state: AppState, id: PaneId): AppState => pressKeys(state, `${paneIds.indexOf(id)}`).state;
 

@@ -122,6 +122,8 @@ describe('rows of a table', () => {
 });
 
 describe('columns of a table', () => {
+  /** No pod has a nominated node or a readiness gate. */
+  const filledNames = ['', 'Name', 'Ready', 'Status', 'Restarts', 'Age', 'IP', 'Node'];
   const namesAt = (room: number, skipped = 0) => {
     const widths = growWidths(headingWidths(table), rows);
     const choice = chooseColumns({ table, widths, showsNamespace: true, skipped, room });
@@ -134,7 +136,7 @@ describe('columns of a table', () => {
 
   test('are those of kubectl get where there is little room, and the wide ones where there is more', () => {
     assert.deepEqual(namesAt(72).names, ['', 'Name', 'Ready', 'Status', 'Restarts', 'Age']);
-    assert.deepEqual(namesAt(200).names.length, table.columns.length + 1);
+    assert.deepEqual(namesAt(200).names, filledNames);
   });
 
   test('without a text give way to the others', () => {
@@ -175,6 +177,6 @@ describe('columns of a table', () => {
       }
       skipped = choice.nextSkipped;
     } while (skipped !== 0);
-    assert.equal(seen.size, table.columns.length + 1);
+    assert.deepEqual([...seen].toSorted(), filledNames.toSorted());
   });
 });

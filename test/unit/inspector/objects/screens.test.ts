@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { EtcdError } from '../../../../source/etcd/client/errors.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
-import { assertGolden, type Screen, withScreen } from '../../../support/inspector/harness.js';
+import { assertGolden, type Screen, startMs, withScreen } from '../../../support/inspector/harness.js';
 import { objectsCluster, pod } from './objects-cluster.js';
 
 const sizes = [
@@ -357,3 +357,40 @@ describe('tables of objects', () => {
     });
   });
 });
+
+test('events are sorted by their exact time, and have a line for their message', async () => {
+  const event = (name: string, seconds: number, message: string) => [
+    `/registry/events/shop/${name}.1`,
+    JSON.stringify({
+      apiVersion: 'v1',
+      kind: 'Event',
+      metadata: { namespace: 'shop', name: `${name}.1` },
+      involvedObject: { kind: 'Pod', name: `${name}-6d487d5d77-dv6wv` },
+      type: 'Normal',
+      reason: 'FailedScheduling',
+      message,
+      lastTimestamp: new Date(startMs - seconds * 1_000).toISOString(),
+    }),
+  ];
+  const message = '0/3 nodes are available: 3 Insufficient memory. No preemption victims.';
+  const added = [
+    event('api', 1_250, 'oldest'),
+    event('badimage', 1_210, message),
+    event('worker', 5, 'newest'),
+  ];
+  const keys = { ...objectsCluster.keys, ...Object.fromEntries(added) };
+  await withScreen({ client: new FakeClient({ ...objectsCluster, keys }).up() }, async (screen) => {
+    await run(screen, 'events');
+    assertGolden(screen, 'objects-events-80x24');
+    assert.match(
+      screen.frame,
+      /newest.*Failed to pull.*pod\/badimage-6d487d5d77-dv6wv.*preemption victims\..*oldest/su,
+    );
+  });
+});
+
+test('a wide column in which no object has a text takes no room', () =>
+  withScreen({ client: new FakeClient(objectsCluster).up(), columns: 220 }, async (screen) => {
+    await run(screen, 'pods shop');
+    assert.match(screen.frame, /AGE +IP +NODE +│/u);
+  }));

@@ -5,10 +5,13 @@ import {
   explainNothingToCopy,
 } from '../../../../source/inspector/app/input/copy-selection.js';
 import type { AppState } from '../../../../source/inspector/state/app.js';
+import { noNatures, prepareContent } from '../../../../source/keyspace/values/content.js';
+import type { ValueFormat } from '../../../../source/keyspace/values/document.js';
 import { eventually } from '../../../support/eventually.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { type Screen, withScreen } from '../../../support/inspector/harness.js';
+import { encodeObject } from '../../../support/kubernetes/encode-object.js';
 
 const open = (columns = 80, rows = 24) => ({ client: new FakeClient(demoCluster).up(), columns, rows });
 
@@ -22,14 +25,10 @@ async function showValue(screen: Screen, key: string): Promise<void> {
 }
 
 /** Returns the state with another value shown. */
-function withValue({ ui, value, ...others }: AppState, bytes: Uint8Array): AppState {
-  const { live } = value;
-  assert.equal(live.content.kind, 'present');
-  if (live.content.kind !== 'present') {
-    throw new Error('no value');
-  }
-  const content = { ...live.content, stored: { ...live.content.stored, value: bytes } };
-  return { ...others, ui, value: { ...value, live: { ...live, content } } };
+function withValue({ value, ...others }: AppState, bytes: Uint8Array, format?: ValueFormat): AppState {
+  const stored = { value: bytes, createRevision: 1, modRevision: 1, version: 1, lease: 0n };
+  const content = prepareContent('/a', stored, format, noNatures);
+  return { ...others, value: { ...value, live: { ...value.live, content } } };
 }
 
 describe('the clipboard', () => {
@@ -41,11 +40,14 @@ describe('the clipboard', () => {
     });
   });
 
-  test('gets the value, as it is stored', async () => {
+  test('gets the value in the format that is shown', async () => {
     await withScreen(open(), async (screen) => {
       await showValue(screen, '/config/limits');
-      await screen.press('c');
-      assert.deepEqual(screen.terminal.clipboard, ['{"rate":200,"burst":50}']);
+      await screen.press('c', 'f', 'c', 'f', 'c');
+      assert.deepEqual(
+        screen.terminal.clipboard.map((text) => text.trimEnd()),
+        ['{\n  "rate": 200,\n  "burst": 50\n}', 'burst: 50\nrate: 200', '{"rate":200,"burst":50}'],
+      );
       assert.match(screen.frame, /✔ Copied the value/);
     });
   });
@@ -61,9 +63,21 @@ describe('the clipboard', () => {
         ['notify'],
       );
       const binary = withValue(state, new Uint8Array(60_000).fill(0x1b));
-      assert.match(explainNothingToCopy(binary) ?? '', /terminals accept at most/, 'base64 is longer');
-      const [copied] = copySelection(withValue(state, Uint8Array.of(0x1b, 0x5d)));
-      assert.deepEqual(copied, { to: 'ui', event: { type: 'copy', text: 'G10=' } });
+      assert.match(explainNothingToCopy(binary) ?? '', /terminals accept at most/, 'hex is longer');
+      const settings = encodeObject('v1', 'ConfigMap', { metadata: { name: 'pay' }, data: { rps: 'many' } });
+      for (const [bytes, format, text] of [
+        [Uint8Array.of(0x1b, 0x5d), undefined, '1b5d'],
+        [Uint8Array.of(0x1b, 0x5d), 'base64', 'G10='],
+        [Buffer.from('a\tb\u202e\r\n'), undefined, 'a\tb\\u{202e}\r\n'],
+        [
+          settings,
+          undefined,
+          'apiVersion: v1\ndata:\n  rps: many\nkind: ConfigMap\nmetadata:\n  name: pay\n',
+        ],
+      ] as const) {
+        const [copied] = copySelection(withValue(state, bytes, format));
+        assert.deepEqual(copied, { to: 'ui', event: { type: 'copy', text } });
+      }
     });
   });
 
