@@ -87,7 +87,7 @@ async function browse(terminal: Terminal): Promise<void> {
   await resize(terminal, 120, 40);
   terminal.type('1');
   // The cursor may jump back to the first row until the whole root is listed.
-  await terminal.see(/\d+ of \d+ loaded · [\d.]+ m?s read/);
+  await terminal.see(/─ [\d,]+ keys ─╯/);
   for (const directory of ['/registry/', 'pods/', 'monitoring/']) {
     await select(terminal, directory);
     terminal.type(right);

@@ -73,7 +73,7 @@ async function startTlsEtcd(t: TestContext): Promise<RunningEtcd> {
   return etcd;
 }
 
-test('on a master, every command connects without a flag, and shows what was found', async (t) => {
+test('on a master, every command connects without a flag, and says what it found only on request', async (t) => {
   if (!haveEtcd(t, '3.4')) {
     return;
   }
@@ -83,11 +83,11 @@ test('on a master, every command connects without a flag, and shows what was fou
   for (const args of [['status'], ['health'], ['members'], ['get', '/registry/a'], ['tree', '/']]) {
     const { code, stdout, stderr } = await runProgram(args, { env });
     assert.equal(code, 0, stderr);
-    assert.ok(stderr.startsWith(`${foundText} healthcheck-client certificate\n`), stderr);
-    assert.doesNotMatch(stdout, /found/u);
+    assert.doesNotMatch(stdout + stderr, /found|requests/u);
   }
-  const triage = await runProgram(['triage'], { env });
+  const triage = await runProgram(['triage', '--all'], { env });
   assert.notEqual(triage.code, 3, triage.stderr);
+  assert.ok(triage.stderr.includes(`${foundText} healthcheck-client certificate\n`), triage.stderr);
   const json = await runProgram(['get', '/registry/a', '-w', 'json'], { env });
   assert.equal(json.stderr, '');
   assert.equal(JSON.parse(json.stdout).kvs[0].value, 'b');
@@ -305,14 +305,17 @@ test('an etcd that made its own certificate (--auto-tls) is known by it', async 
   });
   const { code, stdout, stderr } = await runProgram(['status'], { env: environment(host) });
   assert.equal(code, 0, stdout);
-  assert.equal(stderr, "found etcd's settings in /etc/etcd.env, using no client certificate\n");
+  assert.equal(stderr, '');
+  await etcd.end('SIGKILL');
+  const failed = await runProgram(['get', 'a', '--command-timeout=1s'], { env: environment(host) });
+  assert.match(failed.stderr, /^found etcd's settings in \/etc\/etcd\.env, using no client certificate\n/u);
 });
 
 test('if nothing is found, one message shows the places that were searched, and what to do', async (t) => {
   const host = await createHostTree();
   t.after(host.remove);
   const { code, stdout, stderr } = await runProgram(['status'], { env: environment(host) });
-  if (stderr.includes('found an etcd that responds') || stderr.includes('it speaks TLS')) {
+  if (code === 0 || stderr.includes('found an etcd that responds') || stderr.includes('it speaks TLS')) {
     skip(t, 'something listens at 127.0.0.1:2379 on this machine');
     return;
   }

@@ -145,7 +145,7 @@ function savedChoices({ contexts }: SavedContexts): readonly ClusterChoice[] {
 
 /** The cluster that this host's files describe. Empty when the session started with it. */
 function hostChoice(
-  { defaults, source, notes }: Resolved,
+  { defaults, source, notes, origin }: Resolved,
   started: StartedCluster,
 ): readonly ClusterChoice[] {
   const endpoints = defaults?.values.get('endpoints') ?? '';
@@ -153,7 +153,7 @@ function hostChoice(
   if (endpoints === '' || source === started.source || started.options.endpoints.includes(first)) {
     return [];
   }
-  return [{ id: hostId, name: clusterName(first), source, detail: notes[0] ?? endpoints }];
+  return [{ id: hostId, name: clusterName(first), source, detail: origin ?? notes[0] ?? endpoints }];
 }
 
 const probeKey = new TextEncoder().encode('health');

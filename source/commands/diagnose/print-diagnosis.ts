@@ -1,3 +1,4 @@
+import { isLargeRead } from '../../base/large-read.js';
 import type { Json } from '../../base/text/json-output.js';
 import { byteSize, formatCount } from '../../base/text/quantities.js';
 import { openHost } from '../../host/host-files.js';
@@ -20,14 +21,15 @@ interface Scope extends Judgement {
 }
 
 export function printDiagnosis(
-  given: Omit<DiagnosisView, 'durationMs'>,
+  given: Omit<DiagnosisView, 'durationMs' | 'cost'> & { readonly kubernetes?: KubernetesEvidence | undefined },
   { findings, chain, verdict, fields }: Scope,
   { flags, io }: Invocation,
   printer: Printer,
 ): Promise<void> {
-  const { advice, commandFlags } = given;
+  const { advice, commandFlags, kubernetes } = given;
+  const cost = kubernetes && describeCost(kubernetes, flags.has('all'));
   // The time since the start of the process.
-  const view = { ...given, durationMs: performance.now() };
+  const view = { ...given, cost, durationMs: performance.now() };
   const remedy = advice && adviceJson(advice, commandFlags);
   return printer.print({
     ...describeFindings(findings, verdict, commandFlags, { chain: chainJson(chain), remedy, ...fields }),
@@ -35,10 +37,9 @@ export function printDiagnosis(
   });
 }
 
-export const describeCost = (evidence: KubernetesEvidence | undefined): string | undefined =>
-  evidence?.objectsRead
-    ? `${formatCount(evidence.objectsRead, 'object')}, ${byteSize(evidence.bytesRead)}`
-    : undefined;
+function describeCost({ objectsRead: keys, bytesRead: bytes }: KubernetesEvidence, isAll: boolean): string | undefined {
+  return keys > 0 && (isAll || isLargeRead({ keys, bytes })) ? `${formatCount(keys, 'object')}, ${byteSize(bytes)}` : undefined;
+}
 
 export async function askRepair(examined: Examined, io: CommandIo): Promise<RepairAdvice | undefined> {
   if (!needsRepairAdvice(examined)) {

@@ -24,7 +24,7 @@ import { findLostOutput } from '../shared/process-io.js';
 import { ignoreFlag, triageExitCodes, uncheckedExitCode } from '../shared/triage-exit-codes.js';
 import { checkData, dataFlag } from './check-data.js';
 import { type Examination, examineCluster } from './examine.js';
-import { askRepair, describeCost, printDiagnosis } from './print-diagnosis.js';
+import { askRepair, printDiagnosis } from './print-diagnosis.js';
 
 export const triageCommand: Command = {
   name: 'triage',
@@ -194,7 +194,7 @@ async function printVerdict(
     subjects: ofKubernetes === undefined ? [store] : [store, 'Kubernetes'],
     commandFlags,
     ignored,
-    cost: hasBoth ? describeCost(findKubernetes(observations)) : undefined,
+    kubernetes: hasBoth ? findKubernetes(observations) : undefined,
     exitNote:
       hasBoth || both === etcdVerdict
         ? undefined

@@ -23,7 +23,7 @@ import { diagnose, type Examined, findKubernetes } from '../../triage/observatio
 import { worseSeverity } from '../../triage/severity.js';
 import { examineCluster } from '../diagnose/examine.js';
 import { createObjectPorts } from '../diagnose/open-registry.js';
-import { askRepair, describeCost, printDiagnosis } from '../diagnose/print-diagnosis.js';
+import { askRepair, printDiagnosis } from '../diagnose/print-diagnosis.js';
 import { type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { readIgnoredNames } from '../shared/ignored-findings.js';
@@ -126,7 +126,7 @@ const createView = ({ target, ignored }: Run, diagnosis: Diagnosis, evidence: Ku
   subjects: ['Kubernetes'],
   commandFlags: target.commandFlags,
   ignored,
-  cost: describeCost(evidence),
+  kubernetes: evidence,
 });
 
 /** Returns the diagnosis of `triage` without the minor risks and the passed checks of etcd. */

@@ -8,12 +8,7 @@ import type { EtcdClient } from '../../etcd/client/api.js';
 import { commandText, etcdscopeCommand } from '../../etcd/distributions/typed-command.js';
 import { BeyondReachError, UnknownPastError } from '../../keyspace/history/log/past-errors.js';
 import { createPacedReads } from '../../keyspace/paced-reads.js';
-import {
-  describeCost,
-  describeNotSearched,
-  describeRevision,
-  describeSearched,
-} from '../../keyspace/search/describe-search.js';
+import { describeNotSearched, describeSearched, summarizeSearch } from '../../keyspace/search/describe-search.js';
 import {
   type KeyMatch,
   KeySearch,
@@ -238,7 +233,7 @@ function summaryText(report: SearchReport, shown: number, failure: unknown): str
     matchCount === 0 ? 'no damaged value' : `${formatCount(matchCount, 'damaged value')}${hidden}`;
   const reason = failure === undefined ? '' : `: ${safeText(explainError(failure))}`;
   return [
-    `${found}: ${describeSearched(report)} ${describeRevision(report)} (${describeCost(report)})`,
+    `${found}: ${summarizeSearch(report)}`,
     ...(unreadable === undefined ? [] : [`Not checked, because ${safeText(unreadable.text)}`]),
     ...(isDone ? [] : [`${describeNotSearched(report)}${reason}`]),
     '',

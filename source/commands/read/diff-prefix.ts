@@ -1,3 +1,4 @@
+import { isLargeRead } from '../../base/large-read.js';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { bytesField, type Json, versionFields } from '../../base/text/json-output.js';
@@ -237,8 +238,8 @@ function summaryText(
 ): string {
   const counts = `${formatNumber(added)} added, ${formatNumber(removed)} removed, ${formatNumber(changed)} changed, ${formatNumber(unchanged)} the same`;
   const rest = isDone ? '' : '; the rest was not compared (--limit)';
-  return (
-    `rev ${formatNumber(from)} to ${formatNumber(to)}: ${counts}${rest}\n` +
-    `${formatCount(cost.requests, 'request')}, ${formatCount(cost.keysRead, 'key')} read, ${duration(tookMs)}\n`
-  );
+  const read = isLargeRead({ requests: cost.requests, keys: cost.keysRead })
+    ? `${formatCount(cost.requests, 'request')}, ${formatCount(cost.keysRead, 'key')} read, ${duration(tookMs)}\n`
+    : '';
+  return `rev ${formatNumber(from)} to ${formatNumber(to)}: ${counts}${rest}\n${read}`;
 }

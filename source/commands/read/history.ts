@@ -1,3 +1,4 @@
+import { isLargeRead } from '../../base/large-read.js';
 import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { suggestHex } from '../../base/text/escape-hint.js';
 import { bytesField, type Json, leaseField } from '../../base/text/json-output.js';
@@ -136,7 +137,6 @@ export async function showHistory(
   });
   const bypasses = new BypassCheck(past.client.past, io.signal);
   let count = 0;
-  let hasTimes = false;
   let page: DescribedStep[] = [];
   const print = async (): Promise<void> => {
     await list.add(page);
@@ -148,7 +148,6 @@ export async function showHistory(
     const revision = revisionOf(step);
     const users = await bypasses.findUsers(key, { fromRevision: revision, toRevision: revision });
     const writtenAfterMs = await past.times.dateStep(step);
-    hasTimes ||= writtenAfterMs !== undefined;
     page.push({ ...summarizeStep(step, change), writtenAfterMs, bypassUser: users.get(revision) });
     if (page.length === pageSteps) {
       await print();
@@ -162,13 +161,11 @@ export async function showHistory(
   const tail = { end: endJson(end), ...(await past.readJsonFields(new GapTally())) };
   const isMistyped = count === 0 && (await explainAbsence?.()) === true;
   await list.end({ tail, text: isMistyped ? 'the key does not exist\n' : endText(key, count, end) });
-  await printer.hint(hasTimes ? 'times are estimates: each is the last known time before its change\n' : '');
   await write(io.stderr, end?.reason === undefined ? '' : `${end.reason}\n`);
   const { requests, bytes, ms } = reader.cost;
-  await write(
-    io.stderr,
-    `${formatCount(requests, 'request')}, ${byteSize(bytes)} of values read, ${duration(ms)}\n`,
-  );
+  if (isLargeRead({ requests, bytes })) {
+    await write(io.stderr, `${formatCount(requests, 'request')}, ${byteSize(bytes)} of values read, ${duration(ms)}\n`);
+  }
   await past.announce();
 }
 

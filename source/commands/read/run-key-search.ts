@@ -1,25 +1,14 @@
+import { isLargeRead } from '../../base/large-read.js';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { toBytes } from '../../base/bytes/byte-string.js';
 import { keyText } from '../../base/text/safe-text.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { describeReadingCost } from '../../keyspace/search/describe-usage.js';
-import {
-  type KeyMatch,
-  type KeySearch,
-  measureExtent,
-  readsValues,
-  type SearchExtent,
-  type SearchOptions,
-  type SearchReport,
-} from '../../keyspace/search/key-search.js';
+import { type KeyMatch, type KeySearch, measureExtent, type SearchExtent, type SearchOptions, type SearchReport } from '../../keyspace/search/key-search.js';
 import type { ListingPorts } from '../../keyspace/tree/listing.js';
 import type { CommandIo, Invocation } from '../shared/command.js';
 import { write } from '../shared/output/write.js';
 import { confirmCost } from '../shared/read-cost.js';
-
-/** Searches up to this size need no confirmation. */
-const freeKeys = 20_000;
-const freeBytes = 20_000_000;
 
 /** Measures how much a search has to read, and asks for confirmation when that is a lot. */
 export async function confirmExtent(
@@ -28,14 +17,11 @@ export async function confirmExtent(
   { flags, io }: Invocation,
 ): Promise<SearchExtent> {
   const extent = await measureExtent(options, reads, io.signal);
-  const cost = `Searching ${describeReadingCost(extent.keys, extent.bytes, reads.budget)}.`;
-  const isLarge = extent.keys > freeKeys || extent.bytes > freeBytes;
   if (extent.keys === 0 && options.prefix !== '') {
     await write(io.stderr, `no key begins with "${keyText(toBytes(options.prefix))}"\n`);
-  } else if (isLarge) {
+  } else if (isLargeRead(extent)) {
+    const cost = `Searching ${describeReadingCost(extent.keys, extent.bytes, reads.budget)}.`;
     await confirmCost(cost, flags.has('yes'), io);
-  } else if (readsValues(options)) {
-    await write(io.stderr, `${cost}\n`);
   }
   return extent;
 }

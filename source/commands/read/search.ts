@@ -7,12 +7,7 @@ import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyLine, keyText, safeText } from '../../base/text/safe-text.js';
 import { createPacedReads } from '../../keyspace/paced-reads.js';
 import type { RankedKey } from '../../keyspace/search/best-matches.js';
-import {
-  describeCost,
-  describeNotSearched,
-  describeRevision,
-  describeSearched,
-} from '../../keyspace/search/describe-search.js';
+import { describeNotSearched, describeSearched, summarizeSearch } from '../../keyspace/search/describe-search.js';
 import { KeySearch, type SearchOptions, type SearchReport } from '../../keyspace/search/key-search.js';
 import { keyMatcher, type MatchMode } from '../../keyspace/search/matcher.js';
 import {
@@ -207,7 +202,7 @@ class SearchOutput {
     const { matchCount, isDone } = report;
     const hidden = matchCount > this.#printed ? `, ${formatNumber(this.#printed)} shown` : '';
     const lines = [
-      `${formatCount(matchCount, 'match', 'matches')}${hidden}: ${describeSearched(report)} ${describeRevision(report)} (${describeCost(report)})`,
+      `${formatCount(matchCount, 'match', 'matches')}${hidden}: ${summarizeSearch(report)}`,
     ];
     if (this.#options.value !== undefined) {
       lines.push('Values were searched in the form that is stored; encrypted ones after decryption.');

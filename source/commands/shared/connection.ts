@@ -1,3 +1,4 @@
+import { debugLog } from '../../base/debug/debug-log.js';
 import type { FileContents } from '../../../node-core/offline/open/file-contents.js';
 import { readBoundedFile, smallFileBytesMax } from '../../../node-core/shared/bounded-read.js';
 import { shellWord } from '../../../node-core/shared/shell-word.js';
@@ -8,7 +9,7 @@ import type { MergeReport } from '../../etcd/backup-store/local-backup.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { checkOptions } from '../../etcd/client/check-options.js';
 import { systemEnvironment } from '../../etcd/client/environment.js';
-import { EtcdError } from '../../etcd/client/errors.js';
+import { EtcdError, type EtcdErrorKind } from '../../etcd/client/errors.js';
 import { ConnectionError } from '../../etcd/connect/connection-error.js';
 import { contextsPath, readContexts } from '../../etcd/connect/contexts/contexts-file.js';
 import { type ConnectOptions, localConnection } from '../../etcd/connect/options.js';
@@ -50,6 +51,7 @@ export interface ConnectionTarget {
   readonly commandFlags: CommandFlags;
   /** Sentences about choices that the program made for the operator, such as the client certificate. */
   readonly notes: readonly string[];
+  readonly origin?: Resolved['origin'];
   /** Reads what this host's files say about its etcd. */
   readonly readHost?: ReadHost;
   /** The data directory of this host's member, when the endpoints are its own. */
@@ -82,6 +84,9 @@ export interface ConnectionRequest extends Invocation, FileRequest, HistoryReque
   readonly canReadFile?: boolean;
 }
 
+/** Another endpoint or certificate may cure these. */
+const connectionFaults: readonly EtcdErrorKind[] = ['unreachable', 'timeout', 'tls', 'not-etcd', 'unauthenticated', 'permission-denied'];
+
 /** Finds the cluster, connects, runs `use`, and closes the connection whatever happens. */
 export async function withClient<T>(
   invocation: ConnectionRequest,
@@ -94,6 +99,7 @@ export async function withClient<T>(
   }
   try {
     const client = await openClient(target.options);
+    let showsOrigin = invocation.isDiagnosis === true && invocation.flags.has('all');
     try {
       // A diagnosis must also work while etcd is down.
       if (invocation.isDiagnosis !== true) {
@@ -104,7 +110,14 @@ export async function withClient<T>(
         await warnOfStaleReads(client, invocation);
       }
       return result;
+    } catch (error) {
+      showsOrigin ||= error instanceof EtcdError && connectionFaults.includes(error.kind);
+      throw error;
     } finally {
+      // Some commands report a failed connection themselves, and do not throw.
+      if (showsOrigin || client.connection.kind === 'down') {
+        await printOrigin(target, invocation);
+      }
       await target.openHistory?.close?.();
       client.close();
     }
@@ -226,6 +239,9 @@ async function resolveTarget(given: ConnectionRequest): Promise<ConnectionTarget
       resolved.defaults?.values.has('cacert') === true &&
       !flags.has('cacert'),
     askPassword: io.stdin.isTTY === true ? (user) => askPassword(user, io) : undefined,
+  }).catch(async (error: unknown) => {
+    await printOrigin(resolved, invocation);
+    throw error;
   });
   const [requestBytesMax, responseBytesMax] = (['max-request-bytes', 'max-recv-bytes'] as const).map((name) =>
     parseCountFlag(flags, name, 0),
@@ -239,13 +255,15 @@ async function resolveTarget(given: ConnectionRequest): Promise<ConnectionTarget
     resolved.contextName ??
     resolved.sqlStore?.distribution ??
     safeText(clusterName(options.endpoints[0] ?? ''));
-  const { source, notes, registryRoot, env, defaults } = resolved;
+  const { source, notes, origin, registryRoot, env, defaults } = resolved;
+  debugLog?.event('resolved', { source, cert: defaults?.values.get('cert') });
   const commandFlags = commandFlagsOf({ flags, shell: io.env, env, defaults });
   return {
     contextName,
     source,
     commandFlags,
     notes,
+    origin,
     registryRoot,
     dataDirectory: resolved.ownMember?.dataDirectory,
     sqlStore: resolved.sqlStore,
@@ -283,6 +301,9 @@ function formatSudoCommand({ name = '', rest, flags, io }: Invocation): string {
 
 const printNotes = ({ notes }: Pick<Resolved, 'notes'>, invocation: Invocation): Promise<void> =>
   createPrinter(invocation).hint(linesText(notes.map((note) => safeText(note))));
+
+const printOrigin = ({ origin }: Pick<Resolved, 'origin'>, invocation: Invocation): Promise<void> =>
+  printNotes({ notes: origin === undefined ? [] : [origin] }, invocation);
 
 /** Escapes control characters, because the message may quote files of the host. */
 function rethrowSafely(error: unknown): never {

@@ -66,8 +66,10 @@ export interface Resolved {
   readonly contextName: string | undefined;
   /** The source as the inspector shows it: `flags`, `context`, `kubeadm`. */
   readonly source: string;
-  /** Sentences about choices that the program made for the operator. */
+  /** Sentences about choices that the program made for the operator, and that may surprise. */
   readonly notes: readonly string[];
+  /** Says how the cluster was found, if `notes` is empty. It matters only if the connection fails. */
+  readonly origin?: string | undefined;
   /**
    * Other members, when this host's files led to the cluster. The client uses them while this host's member
    * is down. undefined: it uses only the endpoints.
@@ -203,8 +205,9 @@ async function searchHost(inputs: ResolveInputs): Promise<Resolved> {
   }
   const endpoint = `${wantsTls ? 'https' : 'http'}://${loopback}`;
   const defaults: ConnectionDefaults = { source: loopback, values: new Map([['endpoints', endpoint]]) };
-  const notes = [...listObstacles(discovery), `found an etcd that responds at ${endpoint}`];
-  return { ...found, defaults, source: 'loopback', notes, otherMembers: [] };
+  const [origin, obstacles] = [`found an etcd that responds at ${endpoint}`, listObstacles(discovery)];
+  const told = obstacles.length > 0 ? { notes: [...obstacles, origin] } : { notes: [], origin };
+  return { ...found, defaults, source: 'loopback', ...told, otherMembers: [] };
 }
 
 /** Returns the endpoint of a member that does not serve, and whose files give no connection, without certificates. */
@@ -245,11 +248,11 @@ async function readUnusedHost(host: HostFiles): Promise<DiscoveredHost> {
  * look.
  */
 async function resolveEndpoints(
-  { source, settings, sentence, passedOver, endpoints, otherEndpoints }: FoundEtcd,
-  { etcd, sqlStore }: Discovery,
+  { source, settings, sentence, isExpiring, passedOver, endpoints, otherEndpoints }: FoundEtcd,
+  { etcd, sqlStore, attempts }: Discovery,
   { elsewhere }: RegistryPlaces,
   { acceptsConnections }: ResolveInputs,
-): Promise<Pick<Resolved, 'defaults' | 'source' | 'notes' | 'otherMembers'>> {
+): Promise<Pick<Resolved, 'defaults' | 'source' | 'notes' | 'origin' | 'otherMembers'>> {
   const [own] = endpoints;
   const others = otherEndpoints.filter((endpoint) => !endpoints.includes(endpoint));
   const isDown = own !== undefined && (etcd ?? sqlStore) !== undefined && !(await acceptsConnections(own));
@@ -257,13 +260,7 @@ async function resolveEndpoints(
   const { status, log } = etcdCommands(
     sqlStore ? { kind: 'service', unit: sqlStore.unit } : etcd?.installation,
   );
-  return {
-    defaults: { source, values: new Map([...settings, ['endpoints', tried.join(',')]]) },
-    source,
-    // A server name belongs to one member, so no other member can be verified with it.
-    otherMembers: settings.has('tls-server-name') ? undefined : others,
-    notes: [
-      sentence,
+  const remarks = [
       ...passedOver.map((reason) => `  not used: ${reason}`),
       ...(isDown ? [`  ${own} accepts no connections; see why: ${status}; its log: ${log}`] : []),
       ...(isDown && others.length > 0 ? [`  so other members are used: ${others.join(', ')}`] : []),
@@ -271,7 +268,15 @@ async function resolveEndpoints(
         ({ resource, endpoints: urls }) =>
           `  ${resource} are in another etcd: etcdscope ${flagsText(settings, urls)}`,
       ),
-    ],
+];
+  // Another installation on this host may be the one that the operator expects.
+  const isSurprising = remarks.length > 0 || isExpiring || attempts.some(({ isThere }) => isThere);
+  return {
+    defaults: { source, values: new Map([...settings, ['endpoints', tried.join(',')]]) },
+    source,
+    // A server name belongs to one member, so no other member can be verified with it.
+    otherMembers: settings.has('tls-server-name') ? undefined : others,
+    ...(isSurprising ? { notes: [sentence, ...remarks] } : { notes: [], origin: sentence }),
   };
 }
 

@@ -1,3 +1,4 @@
+import { isLargeRead } from '../../base/large-read.js';
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { byteSize, formatCount, formatNumber } from '../../base/text/quantities.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
@@ -30,6 +31,8 @@ export interface KeyUsagePlan {
   /** The cost in whole sentences. */
   readonly cost: string;
   /** True if the operator has to accept the cost. */
+  readonly needsConsent: boolean;
+  /** True if the cost is worth showing before the read. */
   readonly isLarge: boolean;
 }
 
@@ -87,7 +90,8 @@ export async function planKeyUsage(
     bytesMax,
     changesMax: isWhole ? Number.POSITIVE_INFINITY : unaskedChangesMax,
     cost: `Reading ${history}${size}, and every value: ${describeReadingCost(larger.keys, bytes, budget)}.${risk}${omission}`,
-    isLarge: isHeavy || (budget.isPaced && (larger.keys > unaskedKeysMax || bytes > unaskedBytesMax)),
+    isLarge: isHeavy || isLargeRead({ keys: larger.keys, bytes }),
+    needsConsent: isHeavy || (budget.isPaced && (larger.keys > unaskedKeysMax || bytes > unaskedBytesMax)),
   };
 }
 

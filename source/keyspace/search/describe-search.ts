@@ -1,3 +1,4 @@
+import { isLargeRead } from '../../base/large-read.js';
 import { toBytes } from '../../base/bytes/byte-string.js';
 import { byteSize, formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
@@ -37,5 +38,11 @@ export function describeNotSearched({ searched, position }: SearchReport): strin
   return `Not searched after ${keyText(toBytes(position.slice(0, -1)))}`;
 }
 
-export const describeCost = ({ cost: { requests, bytes } }: SearchReport): string =>
-  `${formatCount(requests, 'request')}, ${byteSize(bytes)} read`;
+/** Says how many keys were searched, at which revision, and what a large search has cost. */
+export function summarizeSearch(report: SearchReport): string {
+  const { requests, bytes } = report.cost;
+  const cost = isLargeRead({ requests, bytes, keys: report.searched })
+    ? ` (${formatCount(requests, 'request')}, ${byteSize(bytes)} read)`
+    : '';
+  return `${describeSearched(report)} ${describeRevision(report)}${cost}`;
+}

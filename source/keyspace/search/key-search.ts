@@ -46,7 +46,7 @@ export interface KeyMatch extends RankedKey {
 }
 
 /** Returns true when the search reads values, not only keys. */
-export const readsValues = ({ value, damage }: SearchOptions): boolean =>
+const readsValues = ({ value, damage }: SearchOptions): boolean =>
   value !== undefined || damage !== undefined;
 
 /** The amount that a search has to read. It is shown before the search begins. */

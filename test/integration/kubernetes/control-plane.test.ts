@@ -332,7 +332,7 @@ test('each fault of a control plane is found, also when no API server runs any m
     t.after(() => inspector.kill());
     await inspector.see(/✖ (?:Kubernetes|K8s): /u);
     inspector.type('5');
-    await inspector.see(/Triage ─ .* critical.* read [\d,]+ objects/su);
+    await inspector.see(/Triage ─ (?![^\n]*still)[^\n]* critical/u);
     assert.doesNotMatch(inspector.screen(), /no API server/u);
     await api.stop();
     const findings = await eventually('etcd has deleted the sign of life', async () => {

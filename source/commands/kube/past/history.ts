@@ -10,16 +10,10 @@ import { linesText } from '../../shared/output/write.js';
 import { findObject } from './find-object.js';
 import { findLastChange, type LastChange } from './last-change.js';
 import { describeMirrorPod } from './mirror-pod.js';
-import {
-  addKubeFlags,
-  formatObjectCommand,
-  formatRollback,
-  formatUndelete,
-  type OneObject,
-} from './object-command.js';
+import { addKubeFlags, formatRollback, formatUndelete, type OneObject } from './object-command.js';
 import { parseObjectName, toKeyInvocation } from './request.js';
 
-/** `kube history`: `history` of an object's key, and the commands that undo its last change. */
+/** `kube history`: `history` of an object's key, and the command that undoes its last change. */
 export function runKubeHistory(typed: Invocation): Promise<number> {
   const invocation = toKeyInvocation(typed, ['json']);
   const name = parseObjectName(invocation.operands);
@@ -52,9 +46,7 @@ function suggestNext(
   return earlier === undefined
     ? []
     : [
-        `To see the change of rev ${formatNumber(revisionOf(change))}:`,
-        `  ${formatObjectCommand('diff', object, flags)}`,
-        'To undo that change (choose an earlier --rev to go back further):',
+        `To undo the change of rev ${formatNumber(revisionOf(change))}:`,
         `  ${formatRollback(object, revisionOf(earlier), flags)}`,
       ];
 }

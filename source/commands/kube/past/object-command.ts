@@ -18,7 +18,7 @@ export const isOneObject = (range: ObjectRange | undefined): range is OneObject 
   range?.name !== undefined && !isOfHelm(range.kind);
 
 /** `etcdscope kube ACTION deploy/web -n shop`, for the caller's shell. */
-export function formatObjectCommand(
+function formatObjectCommand(
   action: string,
   { kind, namespace, name }: OneObject,
   flags: CommandFlags,

@@ -21,7 +21,9 @@ export async function showLargestKeys(
 ): Promise<number> {
   const ports = { ...createPacedReads(client, io), client, signal: io.signal };
   const plan = await planKeyUsage(prefix, flags.has('exact'), ports);
-  await confirmCost(plan.cost, flags.has('yes') || !plan.isLarge, io);
+  if (plan.isLarge) {
+    await confirmCost(plan.cost, flags.has('yes') || !plan.needsConsent, io);
+  }
   const line = new ProgressLine(io);
   const usage = await measureKeyUsage(plan, ports, (text) => line.show(text)).finally(() => line.end());
   await createPrinter({ flags, io }, 'table').print(describeLargestKeys(prefix, usage));

@@ -1,3 +1,4 @@
+import { isLargeRead } from '../../../base/large-read.js';
 import { nameKey } from '../../../actions/keys/selection.js';
 import type { ByteString } from '../../../base/bytes/byte-string.js';
 import { byteSize, duration, formatCount, formatNumber, percent } from '../../../base/text/quantities.js';
@@ -33,7 +34,8 @@ export function notesText(
   ms: number,
 ): string {
   const { keys, bytes, errorBytes, sampled } = sumOfRows(rows);
-  const notes = [`${formatCount(keys, 'key')} at rev ${formatNumber(survey.revision)}, ${duration(ms)}`];
+  const took = isLargeRead({ keys }) ? `, ${duration(ms)}` : '';
+  const notes = [`${formatCount(keys, 'key')} at rev ${formatNumber(survey.revision)}${took}`];
   if (survey.isShifted) {
     notes.push('The revision was compacted during the count, so the counts are from more than one revision.');
   }

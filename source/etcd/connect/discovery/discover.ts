@@ -33,6 +33,8 @@ import { canonical, microk8s } from './places/snap.js';
 export interface FoundEtcd extends Pick<Candidate, 'source' | 'otherEndpoints'> {
   /** `found kubeadm manifest /etc/…/etcd.yaml, using the healthcheck-client certificate` */
   readonly sentence: string;
+  /** True if the client certificate expires within 30 days. */
+  readonly isExpiring: boolean;
   /** Sentences that say why less privileged certificates were not used. */
   readonly passedOver: readonly string[];
   readonly endpoints: readonly string[];
@@ -177,6 +179,7 @@ async function chooseConnection(candidate: Candidate, inputs: DiscoveryInputs): 
   return {
     source,
     sentence: `found ${evidence}, ${usedText(server, client, inputs)}`,
+    isExpiring: isExpiring(client, nowMs),
     passedOver: client?.passedOver.map(({ message }) => message) ?? [],
     endpoints: server.endpoints,
     // A server name belongs to one member, so no other member can be verified with it.
@@ -195,6 +198,9 @@ function listProblems({ evidence }: Candidate, { passedOver }: ClientChoice): re
 
 const soonMs = 30 * 86_400_000;
 
+const isExpiring = (client: ClientChoice | undefined, nowMs: number): boolean =>
+  (client?.pair?.validToMs ?? Infinity) - nowMs < soonMs;
+
 function usedText(server: ServerChoice, client: ClientChoice | undefined, inputs: DiscoveryInputs): string {
   if (!isSecure(server)) {
     return `using ${server.endpoints.join(', ')} without TLS`;
@@ -203,7 +209,7 @@ function usedText(server: ServerChoice, client: ClientChoice | undefined, inputs
     return `using ${inputs.clientIsGiven ? 'the given client certificate' : 'no client certificate'}`;
   }
   const { name, validToMs } = client.pair;
-  const ends = validToMs - inputs.nowMs < soonMs ? `, which expires on ${formatDay(validToMs)}` : '';
+  const ends = isExpiring(client, inputs.nowMs) ? `, which expires on ${formatDay(validToMs)}` : '';
   return `using the ${name} certificate${ends}`;
 }
 

@@ -38,7 +38,7 @@ export class KeysUsageRun {
       signal.aborted || dispatch({ type: 'largest-keys-advanced', stage });
     try {
       const plan = accepted ?? (await planKeyUsage(prefix, false, ports));
-      if (plan.isLarge && accepted === undefined) {
+      if (plan.needsConsent && accepted === undefined) {
         show({ kind: 'asking', plan });
         return;
       }

@@ -1,3 +1,4 @@
+import { isLargeRead } from '../../../base/large-read.js';
 import { cellWidth, wrap } from '../../../base/text/cells.js';
 import { duration, formatCount, formatNumber } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
@@ -24,10 +25,20 @@ const totalText = (state: KeysState): string => {
   return total === undefined ? '…' : formatNumber(total);
 };
 
-/** Cost of reading the cursor's directory: `0.4 s read · 67 requests`. */
+function countText(state: KeysState): string {
+  const keys = totalKeys(state.tree);
+  if (keys === undefined) {
+    return 'counting';
+  }
+  return isLargeRead({ keys })
+    ? `${formatNumber(loadedKeys(state.tree))} of ${formatNumber(keys)} loaded`
+    : formatCount(keys, 'key');
+}
+
+/** Cost of reading the cursor's directory, if it is large: `0.4 s read · 67 requests`. */
 function costText(state: KeysState): string {
   const { cost } = state.tree.directories.get(cursorDirectory(state)) ?? {};
-  if (cost === undefined || cost.requests === 0) {
+  if (cost === undefined || !isLargeRead({ requests: cost.requests, keys: cost.keysVisited })) {
     return '';
   }
   return ` · ${duration(cost.ms)} read · ${formatCount(cost.requests, 'request')}`;
@@ -52,7 +63,7 @@ function noteRow(state: KeysState, columns: number): Row {
   if (state.tree.directories.get('')?.revision === undefined) {
     return [];
   }
-  const loaded = `${formatNumber(loadedKeys(state.tree))} of ${totalText(state)} loaded${edgeText(state)}`;
+  const loaded = countText(state) + edgeText(state);
   const cost = costText(state);
   return [span(cellWidth(loaded + cost) <= columns - besideNote ? `${loaded}${cost}` : loaded, 'dim')];
 }

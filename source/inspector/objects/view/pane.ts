@@ -1,3 +1,4 @@
+import { isLargeRead } from '../../../base/large-read.js';
 import { wrap } from '../../../base/text/cells.js';
 import { byteSize, duration, formatCount, formatNumber } from '../../../base/text/quantities.js';
 import type { Row, Span } from '../../../base/text/row.js';
@@ -131,6 +132,9 @@ function noteRow(open: OpenTable, columns: number): Row {
   if (rest !== undefined) {
     const end = span(rest, 'warning');
     return chooseRow([[...counts, dot, end], [count, dot, end], [end]], columns - besideNote);
+  }
+  if (open.query.search === undefined && !isLargeRead({ keys: cost.objects, bytes: cost.bytes })) {
+    return counts;
   }
   const readText =
     open.query.search === undefined

@@ -1,5 +1,6 @@
+import { isLargeRead } from '../../../base/large-read.js';
 import { wrap } from '../../../base/text/cells.js';
-import { byteSize, duration, formatAge, formatCount } from '../../../base/text/quantities.js';
+import { byteSize, formatAge, formatCount } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { rowWidth, span, spreadRow } from '../../../base/text/rows.js';
 import { severitySign } from '../../../base/text/severity-sign.js';
@@ -159,7 +160,7 @@ function view(state: TriageState, size: PaneSize, { nowMs }: ViewContext): PaneC
       lines: fileLines(state, size),
     };
   }
-  const checks = `${formatCount(listFindings(state).length, 'check')} in ${duration(evidence.durationMs)}`;
+  const checks = formatCount(listFindings(state).length, 'check');
   return {
     title: [span(`${checks} ─ `, 'dim'), ...verdictRow(state)],
     note: [span([...cost, ageText(evidence, nowMs)].join(' ─ '), 'dim')],
@@ -223,7 +224,7 @@ function verdictRow(state: TriageState): Row {
 }
 
 function describeCost(check: KubernetesCheck): readonly string[] {
-  return check.kind === 'judged' && !check.isReading && check.evidence.objectsRead > 0
+  return check.kind === 'judged' && !check.isReading && isLargeRead({ keys: check.evidence.objectsRead, bytes: check.evidence.bytesRead })
     ? [`read ${formatCount(check.evidence.objectsRead, 'object')}, ${byteSize(check.evidence.bytesRead)}`]
     : [];
 }

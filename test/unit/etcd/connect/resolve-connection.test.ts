@@ -96,9 +96,10 @@ test('then the context in use, then the host, then loopback', async (t) => {
   assert.match(current.notes.join(), /saved context prod/u);
   const discovered = await resolve({ host, saved: saved(prod), loopback: 'plain' });
   assert.deepEqual([discovered.source, discovered.contextName], ['kubeadm', undefined]);
-  assert.deepEqual(discovered.notes, [
+  assert.deepEqual(discovered.notes, []);
+  assert.equal(discovered.origin,
     'found kubeadm manifest /etc/kubernetes/manifests/etcd.yaml, using the healthcheck-client certificate',
-  ]);
+  );
   const loopback = await resolve({ loopback: 'plain' });
   assert.equal(loopback.source, 'loopback');
   assert.deepEqual((await connection({ loopback: 'plain' })).endpoints, ['http://127.0.0.1:2379']);

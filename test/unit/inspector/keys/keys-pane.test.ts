@@ -70,7 +70,7 @@ describe('the tree', () => {
   test('says that a store is empty', async () => {
     const session = await browse([]);
     assert.deepEqual(session.lines(), ['   no keys']);
-    assert.match(session.note(), /^0 of 0 /);
+    assert.equal(session.note(), '0 keys');
   });
 
   test('reads a large directory as it is looked at', async () => {
@@ -87,7 +87,7 @@ describe('the tree', () => {
       await session.settle();
     }
     assert.equal(session.rows().length, 3_001);
-    assert.match(session.note(), /^3,000 of 3,000 /);
+    assert.equal(session.note(), '3,000 keys');
   });
 
   test('says why a directory cannot be read, and tries again when asked or connected', async () => {

@@ -31,7 +31,7 @@ for (const version of etcdVersions) {
     await put(key, secret);
     const sound = await runCommand(damagedCommand, etcd);
     assert.deepEqual([sound.code, sound.stdout], [0, '']);
-    assert.match(sound.stderr, /^Searching 2 keys, about .*\nno damaged value: searched all 2 keys/u);
+    assert.match(sound.stderr, /^no damaged value: searched all 2 keys as of rev \d+\n/u);
 
     await put(key, secret.subarray(0, 30));
     await put('/registry/configmaps/shop/note', Buffer.from('a note'));
