@@ -123,7 +123,7 @@ const topics: Readonly<Record<KubernetesRule, Topic>> = {
   coverage: {
     title: 'Values that were not checked',
     about:
-      'The finding `coverage-unknown` names the stored values that lie beyond the limits of triage, or that were written after the inspector’s last survey. `etcdscope kube storage` checks all values.',
+      'The finding `coverage-unknown` names the stored values that lie beyond the limits of triage, or that could not be read. `etcdscope kube storage` checks all values.',
   },
   reading: {
     title: 'Objects that were not read',

@@ -29,10 +29,15 @@ const createUnknown = (word: string, text = word): SubjectVerdict => ({
   others: 0,
 });
 
-/** @param findings worst first */
-function summarizeFindings(findings: readonly Finding[], essential: readonly string[]): SubjectVerdict {
+/**
+ * @param findings worst first
+ * @param consequences count only if the subject has no problem of its own that is as severe
+ */
+function summarizeFindings(findings: readonly Finding[], essential: readonly string[], consequences: readonly Finding[] = []): SubjectVerdict {
   const severity = findWorstSeverity(findings, essential);
-  const alike = findings.filter((finding) => finding.severity === severity);
+  const severe = findings.filter((finding) => finding.severity === severity);
+  const causes = severe.filter((finding) => !consequences.includes(finding));
+  const alike = causes.length > 0 ? causes : severe.slice(0, 1);
   const worst = severity === 'unknown' ? alike.find((finding) => isEssential(finding, essential)) : alike[0];
   if (worst === undefined) {
     return createUnknown(findings.length === 0 ? 'checking' : 'unknown');
@@ -75,7 +80,7 @@ export function summarizeBackups(findings: readonly Finding[]): SubjectVerdict {
 }
 
 /** Undefined if there is no Kubernetes, or none was found so far. */
-export function summarizeKubernetes(check: KubernetesCheck): SubjectVerdict | undefined {
+export function summarizeKubernetes(check: KubernetesCheck, consequences: readonly Finding[] = []): SubjectVerdict | undefined {
   switch (check.kind) {
     case 'searching':
     case 'absent':
@@ -85,13 +90,13 @@ export function summarizeKubernetes(check: KubernetesCheck): SubjectVerdict | un
     case 'failed':
       return check.isFound ? createUnknown('unknown', `unknown: ${check.message}`) : undefined;
     case 'judged':
-      return summarizeJudged(check.findings);
+      return summarizeJudged(check.findings, consequences);
   }
 }
 
 /**
- * An object that was not read, or not decrypted, may be the unhealthy object. Stored values count only if they are
- * beyond triage's limits, and so need `kube storage`: a brief check and a refresh leave them out on purpose.
+ * An object that was not read, or not decrypted, may be the unhealthy object. Stored values count unless a brief
+ * check has left them out on purpose, which does not advise `kube storage`.
  */
 export const isUnreadObjects = ({ rule, severity, commands = [] }: Finding): boolean =>
   severity === 'unknown' &&
@@ -99,8 +104,8 @@ export const isUnreadObjects = ({ rule, severity, commands = [] }: Finding): boo
     ? commands.some(({ words }) => words.includes('storage'))
     : rule === 'encryption' || rule === 'reading');
 
-export function summarizeJudged(findings: readonly Finding[]): SubjectVerdict {
-  const verdict = summarizeFindings(findings, essentialRules.kubernetes);
+export function summarizeJudged(findings: readonly Finding[], consequences: readonly Finding[] = []): SubjectVerdict {
+  const verdict = summarizeFindings(findings, essentialRules.kubernetes, consequences);
   return verdict.severity === 'ok' && findings.some(isUnreadObjects)
     ? createUnknown('partly checked')
     : verdict;

@@ -15,6 +15,9 @@ export interface AdviceState {
   readonly respondedAtMs: number | undefined;
   /** The last response. It stays while the next request runs. */
   readonly found: RepairAdvice | undefined;
+  /** Returns the findings that the last response has found a change for, with that change. It does no I/O. */
+  readonly explain?: ((examined: Examined) => readonly Finding[]) | undefined;
+  /** The result of `explain` for the latest check, so that its ages advance. */
   readonly explained?: readonly Finding[] | undefined;
 }
 
@@ -30,7 +33,7 @@ const awaitsHost = (check: KubernetesCheck): boolean =>
 
 /**
  * Drops the advice of an earlier headline. Returns a `request` if `repair` must be asked now.
- * @param nowMs undefined if no time has passed
+ * @param nowMs undefined if a check or a response came, and no time has passed
  */
 export function renewAdvice(
   state: Advised,
@@ -41,7 +44,8 @@ export function renewAdvice(
   if (headline === undefined || examined.observations === undefined || !needsRepairAdvice(examined)) {
     return { advice: undefined };
   }
-  const advice = state.advice?.headline === identifyFault(headline) ? state.advice : undefined;
+  const kept = state.advice?.headline === identifyFault(headline) ? state.advice : undefined;
+  const advice = kept?.explain !== undefined && nowMs === undefined ? { ...kept, explained: kept.explain(examined) } : kept;
   const isOld = nowMs !== undefined && nowMs - (advice?.respondedAtMs ?? nowMs) >= ageMaxMs;
   if ((advice !== undefined && !isOld) || awaitsHost(state.kubernetes)) {
     return { advice };

@@ -68,6 +68,10 @@ export const listFindings = (state: Judgements): readonly Finding[] => [
   ...selectDiagnosis(state).findings,
 ];
 
+/** Leaves out the consequences of the headline, which are no further problems to count. */
+export const listOwnFindings = (state: Judgements): readonly Finding[] =>
+  listFindings(state).filter((each) => !selectDiagnosis(state).consequences.includes(each));
+
 /** Something that the cursor can stand on: a finding, or the list of the checks that passed. */
 export type TriageItem = Finding | 'passed';
 

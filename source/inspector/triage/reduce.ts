@@ -54,7 +54,7 @@ export type TriageEvent =
   | {
       readonly type: 'advice-found';
       readonly found: RepairAdvice | undefined;
-      readonly explained?: readonly Finding[];
+      readonly explain?: AdviceState['explain'];
       readonly nowMs: number;
     }
   | { readonly type: 'repair-wanted' }
@@ -136,11 +136,11 @@ export const reduceTriage: Reduce<TriageState, TriageEvent, TriageEffect> = (sta
       const advice = state.advice && {
         ...state.advice,
         found: event.found,
-        explained: event.explained,
+        explain: event.explain,
         respondedAtMs: event.nowMs,
       };
-      const next = { ...state, advice };
-      return step(next, [], shareAdvice(state, next));
+      const next = askRepair({ ...state, advice });
+      return step(next.state, next.effects, shareAdvice(state, next.state));
     }
     case 'second-passed':
       return askRepair(state, event.nowMs);

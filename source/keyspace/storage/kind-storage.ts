@@ -45,6 +45,7 @@ export interface KindStorage {
 }
 
 export interface PendingDeletion {
+  readonly key: ByteString;
   readonly namespace: string;
   readonly name: string;
   readonly atMs: number;

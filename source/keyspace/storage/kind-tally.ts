@@ -133,7 +133,7 @@ export class KindTally {
     }
     this.#types.add(key, { apiVersion: type.apiVersion, kind: type.kind });
     if (this.#deletions.length < groupsMax) {
-      this.#deletions.push(...readDeletion(plaintext));
+      this.#deletions.push(...readDeletion(key, plaintext));
     }
     if (this.#read % this.#sampleStep === 0) {
       this.#writers.add(key, readWriter(type, plaintext));
@@ -198,7 +198,7 @@ const deletionFields = selectFields(
   ['name', 'namespace', 'deletionTimestamp', 'finalizers'].map((name) => `metadata.${name}`),
 );
 
-function readDeletion(plaintext: Uint8Array): readonly PendingDeletion[] {
+function readDeletion(key: ByteString, plaintext: Uint8Array): readonly PendingDeletion[] {
   // JSON would be parsed whole.
   const mayBeDeleted = isKubernetesProtobuf(plaintext) || bufferOf(plaintext).includes('deletionTimestamp');
   const value = mayBeDeleted ? describeValue(plaintext, deletionFields) : undefined;
@@ -207,5 +207,5 @@ function readDeletion(plaintext: Uint8Array): readonly PendingDeletion[] {
   const [atMs, finalizers] = [Date.parse(read('deletionTimestamp')), textsAt(tree, 'metadata', 'finalizers')];
   return Number.isNaN(atMs) || finalizers.length === 0
     ? []
-    : [{ namespace: read('namespace'), name: read('name'), atMs, finalizers }];
+    : [{ key, namespace: read('namespace'), name: read('name'), atMs, finalizers }];
 }

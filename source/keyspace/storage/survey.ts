@@ -10,8 +10,12 @@ import { type CountedKind, type CountedKinds, type RegistryPorts, readTypes } fr
 export interface SurveyBudget {
   readonly values: number;
   readonly bytes: number;
+  /** In a small registry, this limits only the wait for a KMS. */
   readonly ms: number;
 }
+
+/** A registry of up to this many objects is read whole, however slow the host is. */
+export const smallRegistryMax = 10_000;
 
 const endless = Number.POSITIVE_INFINITY;
 export const unlimitedBudget: SurveyBudget = { values: endless, bytes: endless, ms: endless };
@@ -35,8 +39,9 @@ interface KindReading {
 }
 
 /**
- * Reads and judges the values of a registry, page by page. The next page is always of the kind that has cost
- * least so far: small kinds are read whole, and the large kinds share the rest of the budget evenly.
+ * Reads and judges the values of a registry, in rounds of pages. Each round takes the kinds that have cost least so
+ * far: small kinds are read whole, and the large kinds share the rest of the budget evenly. The budget is checked between
+ * rounds, so the result does not depend on the order of the responses.
  * @param known values that the caller has read; they are not requested again
  */
 export async function surveyStorage(
@@ -56,7 +61,6 @@ class Surveyor {
   readonly #budget: SurveyBudget;
   readonly #ports: RegistryPorts;
   readonly #readings: readonly KindReading[];
-  readonly #waiting: KindReading[];
   readonly #endMs: number;
   readonly #total: number;
   readonly #spent = { read: 0, values: 0, bytes: 0 };
@@ -83,12 +87,13 @@ class Surveyor {
       isCut: false,
       problem: undefined,
     }));
-    this.#waiting = [...this.#readings];
   }
 
   async readKinds(): Promise<readonly KindStorage[]> {
     const { root, keyring } = this.#ports;
-    await Promise.all(Array.from({ length: kindsAtOnce }, () => this.#readWaiting()));
+    for (let round = this.#chooseRound(); round.length > 0; round = this.#chooseRound()) {
+      await Promise.all(round.map((reading) => this.#readPage(reading)));
+    }
     return this.#readings.map(({ kind, scan, tally, isCut, problem }) => {
       const { facts } = tally;
       const count = scan.done && !isCut && scan.isShifted ? facts.read : kind.count;
@@ -97,23 +102,22 @@ class Surveyor {
     });
   }
 
-  get #isSpent(): boolean {
-    const { values, bytes } = this.#budget;
-    return this.#spent.values >= values || this.#spent.bytes >= bytes || this.#ports.nowMs() >= this.#endMs;
+  get #isLate(): boolean {
+    return this.#ports.nowMs() >= this.#endMs;
   }
 
-  async #readWaiting(): Promise<void> {
-    for (let next = this.#waiting.shift(); next !== undefined; next = this.#waiting.shift()) {
-      const reading = next;
-      if (reading.scan.scanned > 0 && this.#isSpent) {
-        continue;
-      }
-      await this.#readPage(reading);
-      if (!reading.scan.done && !reading.isCut && reading.problem === undefined) {
-        const at = this.#waiting.findIndex(({ spent }) => spent >= reading.spent);
-        this.#waiting.splice(at < 0 ? this.#waiting.length : at, 0, reading);
-      }
-    }
+  get #isSpent(): boolean {
+    const { values, bytes } = this.#budget;
+    return this.#spent.values >= values || this.#spent.bytes >= bytes || (this.#total > smallRegistryMax && this.#isLate);
+  }
+
+  #chooseRound(): readonly KindReading[] {
+    const isSpent = this.#isSpent;
+    return this.#readings
+      .filter(({ scan, isCut, problem }) => !scan.done && !isCut && problem === undefined)
+      .filter(({ scan }) => !isSpent || scan.scanned === 0)
+      .toSorted((one, other) => one.spent - other.spent)
+      .slice(0, kindsAtOnce);
   }
 
   async #readPage(reading: KindReading): Promise<void> {
@@ -134,7 +138,6 @@ class Surveyor {
 
   async #addValues(reading: KindReading, page: readonly KnownValue[]): Promise<void> {
     const { keyring, signal, pause } = this.#ports;
-    const isFirstPage = reading.scan.scanned === page.length;
     let untilMs = this.#ports.nowMs() + sliceMs;
     for (const [index, { key, value = new Uint8Array() }] of page.entries()) {
       const result = keyring.decrypt(toBytes(key), value);
@@ -149,7 +152,7 @@ class Surveyor {
       signal?.throwIfAborted();
       untilMs = this.#ports.nowMs() + sliceMs;
       // A slow KMS must not hold the survey for a whole page.
-      if ((!isFirstPage || result instanceof Promise) && index < page.length - 1 && this.#isSpent) {
+      if (result instanceof Promise && index < page.length - 1 && (this.#isSpent || this.#isLate)) {
         reading.isCut = true;
         return;
       }

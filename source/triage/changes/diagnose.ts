@@ -1,3 +1,4 @@
+import { type Finding } from '../finding.js';
 import { observe } from '../collect/observe.js';
 import { type Examined, findKubernetes } from '../observations.js';
 import { explainDiagnosis, listExplainable } from './explain.js';
@@ -15,3 +16,13 @@ export async function addChanges(examined: Examined, ports: ChangePorts): Promis
   const changes = await observe('the comparison with the last working state', comparing, searchMaxMs + 5_000);
   return explainDiagnosis({ ...examined, observations: { ...observations, changes } });
 }
+
+/** Returns a function that applies the changes to a later diagnosis, and lists the findings that they explain. */
+export const createExplainer =
+  (changes: Examined['observations']['changes']) =>
+  (examined: Examined): readonly Finding[] =>
+    changes === undefined
+      ? []
+      : explainDiagnosis({ ...examined, observations: { ...examined.observations, changes } }).findings.filter(
+          (each) => !examined.findings.includes(each),
+        );

@@ -162,7 +162,7 @@ export async function followUp(
 
 /** The survey takes the values that the reader has read, so the larger figure is the cost. */
 export function sumUpReads(reader: ObjectReader, storage: StorageEvidence) {
-  const surveyed = storage.ageMs === undefined ? (storage.survey?.kinds ?? []) : [];
+  const surveyed = storage.survey?.kinds ?? [];
   const objects = sumOf(surveyed, ({ read }) => read);
   const bytes = sumOf(surveyed, (kind) => kind.bytes);
   return {

@@ -426,8 +426,10 @@ export interface StorageEvidence {
   readonly survey: StorageSurvey | undefined;
   /** The reason, in one sentence, why there is no survey. */
   readonly problem?: string;
-  /** Set if the survey comes from an earlier probe. */
-  readonly ageMs?: number;
+  /** True if the survey was tried, and not left out on purpose. */
+  readonly hasFailed?: boolean;
+  /** True if the API server of this host has changed its state since the survey. */
+  readonly isOutdated?: boolean;
 }
 
 /** How the control plane of this host is run. */

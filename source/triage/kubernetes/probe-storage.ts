@@ -33,7 +33,7 @@ export function createStorageProbe(
       if (!isExpected || ports.signal?.aborted === true) {
         throw error;
       }
-      return { survey: undefined, problem: error.message };
+      return { survey: undefined, problem: error.message, hasFailed: true };
     }
   };
 }

@@ -1,5 +1,7 @@
 /** Judges the observations of real broken masters again. test/stress/real-hosts/README.md says how they were recorded. */
 
+import { selectTabs } from '../../../source/inspector/app/layout/tabs.js';
+import { createExplainer } from '../../../source/triage/changes/diagnose.js';
 import assert from 'node:assert/strict';
 import { chmod } from 'node:fs/promises';
 import type { TestContext } from 'node:test';
@@ -187,11 +189,10 @@ for (const [name, recording] of recordings) {
             ...(observations.changes && { changes: observations.changes }),
           },
         });
-      const explained = changed?.findings.filter((each) => !request?.examined.findings.includes(each)) ?? [];
       const found = changed && (await planOnFiles(t, changed, recording)).advice;
       const { state } = reduceApp(asked.state, {
         to: 'triage',
-        event: { type: 'advice-found', found, explained, nowMs: 0 },
+        event: { type: 'advice-found', found, explain: createExplainer(observations.changes), nowMs: 0 },
       });
       const pane = drawText(triagePane.view(state.triage, size, { nowMs: 0 }));
       const overview = drawText(overviewContent(state.overview, size));
@@ -211,6 +212,31 @@ for (const [name, recording] of recordings) {
     });
   }
 }
+
+for (const [name, { observations }] of recordings) {
+  test(`${name}: Overview and the tab count the problems that triage does not fold`, () => {
+    const examined = diagnose(observations, machineRules);
+    const { state } = inspect(examined);
+    const own = examined.findings.filter((each) => isProblem(each.severity) && !examined.consequences.includes(each));
+    assert.equal(selectTabs(state).find((tab) => tab.name === 'Triage')?.count?.count ?? 0, own.length);
+    const overview = drawText(overviewContent(state.overview, size));
+    assert.equal(overview.match(/^ +why /gmu)?.length ?? 0, own.filter(({ why }) => why !== '').length, overview);
+  });
+}
+
+test('the age of a change advances with each probe, without another look at the host', () => {
+  const { observations } = recordings.get('api-unknown-flag') ?? assert.fail();
+  const explain = createExplainer(observations.changes);
+  const { state } = reduceApp(inspect(diagnose(observations, machineRules)).state, {
+    to: 'triage',
+    event: { type: 'advice-found', found: undefined, explain, nowMs: 0 },
+  });
+  const { changedAtMs = 0 } = findSelected(state.triage)?.change ?? assert.fail();
+  const [nowMs, gaps] = [changedAtMs + 278_000, observations.gaps];
+  const evidence = { ...observations.etcd, probedAtMs: nowMs };
+  const later = reduceApp(state, { to: 'members', event: { type: 'probed', evidence, gaps, nowMs } }).state;
+  assert.match(drawText(overviewContent(later.overview, size)), /was changed, 4m38s ago/u);
+});
 
 /** From "The chain" in docs/reference/findings.md. */
 const needs: Partial<Record<keyof KubernetesEvidence, readonly LinkId[]>> = {

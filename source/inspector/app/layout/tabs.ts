@@ -5,7 +5,7 @@ import { isProblem, type Severity } from '../../../triage/severity.js';
 import type { Tab, TabCount } from '../../components/tabs.js';
 import type { AppState } from '../../state/app.js';
 import { type PaneId, paneIds } from '../../state/intent.js';
-import { listFindings } from '../../triage/diagnosis.js';
+import { listOwnFindings } from '../../triage/diagnosis.js';
 import { hasKubernetes } from '../registry-root.js';
 import { panes } from './panes.js';
 
@@ -24,7 +24,7 @@ function countProblems(severities: readonly Severity[]): TabCount | undefined {
 }
 
 function countFindings({ triage }: AppState): TabCount | undefined {
-  return countProblems(listFindings(triage).map(({ severity }) => severity));
+  return countProblems(listOwnFindings(triage).map(({ severity }) => severity));
 }
 
 function countMembers({ members: { evidence, findings } }: AppState): TabCount | undefined {

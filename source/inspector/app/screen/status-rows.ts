@@ -1,3 +1,4 @@
+import { selectDiagnosis } from '../../triage/diagnosis.js';
 import { cutMiddle } from '../../../base/text/cells.js';
 import { formatPastRevision } from '../../../base/text/format-past-revision.js';
 import {
@@ -72,11 +73,15 @@ function describeEtcd(state: HealthState, summary: ClusterSummary): ShownVerdict
     return { severity: 'unknown', text: `connecting${target}`, others: 0 };
   }
   const severity = clusterHealth(state);
-  return { severity, text: safeText(summary.reason ?? words[severity]), others: summary.otherReasons ?? 0 };
+  const folded = selectDiagnosis(state.triage).consequences.filter(
+    (each) => each.severity === severity && state.triage.findings.includes(each),
+  );
+  const others = Math.max(0, (summary.otherReasons ?? 0) - folded.length);
+  return { severity, text: safeText(summary.reason ?? words[severity]), others };
 }
 
 function describeKubernetes({ triage }: HealthState): ShownVerdict | undefined {
-  const verdict = summarizeKubernetes(triage.kubernetes);
+  const verdict = summarizeKubernetes(triage.kubernetes, selectDiagnosis(triage).consequences);
   if (verdict === undefined) {
     return undefined;
   }

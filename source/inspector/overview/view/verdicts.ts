@@ -1,3 +1,4 @@
+import { joinJudgements } from '../../../triage/chain/diagnosis.js';
 import { wrap } from '../../../base/text/cells.js';
 import { formatList } from '../../../base/text/format-list.js';
 import { clockTime, formatCount, formatNumber, formatProgress } from '../../../base/text/quantities.js';
@@ -7,14 +8,8 @@ import { commandText } from '../../../etcd/distributions/typed-command.js';
 import { nameStore } from '../../../triage/etcd/sql-store/store.js';
 import { type Finding, findExplained, findSign, nextText, startSentence } from '../../../triage/finding.js';
 import { listRepairItems } from '../../../triage/repair-advice.js';
-import { isProblem, severityOrder } from '../../../triage/severity.js';
-import {
-  hasUnhealthyObjects,
-  isAboutBackups,
-  summarizeBackups,
-  summarizeEtcd,
-  summarizeKubernetes,
-} from '../../../triage/subject-verdict.js';
+import { isProblem, severityOrder, essentialRules, isEssential } from '../../../triage/severity.js';
+import { hasUnhealthyObjects, isAboutBackups, summarizeBackups, summarizeEtcd, summarizeKubernetes, isUnreadObjects } from '../../../triage/subject-verdict.js';
 import type { ShownFile } from '../../state/session.js';
 import { isCutOff, type OverviewState } from '../state.js';
 import {
@@ -38,6 +33,8 @@ export interface Judged extends Statement {
   readonly label?: string;
   /** Worst first. */
   readonly findings: readonly AnyFinding[];
+  /** The problems of the subject that probably end with the first problem. They are not in `findings`. */
+  readonly consequences?: readonly AnyFinding[];
   /** Set if the findings may be out of date. */
   readonly staleSinceMs?: number;
   /** True if nodes, pods or workloads are unhealthy, which the verdict is not about. */
@@ -45,16 +42,31 @@ export interface Judged extends Statement {
 }
 
 export function listJudged(state: OverviewState): readonly Judged[] {
-  return state.file === undefined
-    ? [judgeEtcd(state), ...judgeKubernetes(state), ...judgeBackups(state)].map((judged) => ({
-        ...judged,
-        findings: judged.findings.map((finding) => findExplained(finding, state.explained)),
-      }))
-    : [judgeFile(state.file), ...judgeKubernetes(state)];
+  const { file, findings, kubernetes, explained } = state;
+  const { consequences } = joinJudgements({ findings, chain: [] }, kubernetes.kind === 'judged' ? kubernetes : undefined);
+  const subjects =
+    file === undefined
+      ? [judgeEtcd(state), ...judgeKubernetes(state), ...judgeBackups(state)]
+      : [judgeFile(file), ...judgeKubernetes(state)];
+  const folded = new Set<AnyFinding>(consequences);
+  return subjects.map((judged) => ({
+    ...judged,
+    findings: judged.findings.filter((each) => !folded.has(each)).map((each) => findExplained(each, explained)),
+    consequences: judged.findings.filter((each) => folded.has(each)),
+  }));
 }
 
-const countPassed = (findings: readonly AnyFinding[]): string =>
-  `${formatCount(findings.filter(({ severity, ignored }) => severity === 'ok' && !ignored).length, 'check')} passed`;
+/** True if a check that could not run may hide a fault of the cluster. */
+const mayHideFault = (finding: AnyFinding): boolean =>
+  isUnreadObjects(finding) ||
+  (finding.severity === 'unknown' && isEssential(finding, Object.values(essentialRules).flat()));
+
+/** Also counts the checks that could not run, unless they get a line of their own. */
+function countPassed(findings: readonly AnyFinding[]): string {
+  const passed = findings.filter(({ severity, ignored }) => severity === 'ok' && !ignored).length;
+  const unknown = findings.filter((each) => each.severity === 'unknown' && !mayHideFault(each)).length;
+  return `${formatCount(passed, 'check')} passed${unknown === 0 ? '' : `, ${unknown} unknown`}`;
+}
 
 function judgeEtcd({ findings: all, downSinceMs, evidence }: OverviewState): Judged {
   const findings = all.filter((finding) => !isAboutBackups(finding));
@@ -187,7 +199,7 @@ export function verdictSection(
   state: OverviewState,
   width: number,
 ): Section {
-  const { name, severity, text, findings } = judged;
+  const { name, severity, text, findings, consequences = [] } = judged;
   const problems = listProblems(judged);
   const items = problems.flatMap((finding, index) => {
     const item = findingItem(judged, finding, index, width);
@@ -206,11 +218,11 @@ export function verdictSection(
     link:
       name === 'Backups' && findings.length === 0
         ? snapshotLink
-        : linkToTriage(name === 'Backups' ? findings[0] : undefined),
+        : linkToTriage(name === 'Backups' ? findings[0] : consequences[0]),
   };
   return {
     label: judged.label ?? name,
-    items: [...(items.length > 0 ? items : [summary]), ...uncheckedItems(judged)],
+    items: [...(items.length > 0 ? items : [summary]), ...consequenceItems(judged), ...uncheckedItems(judged)],
   };
 }
 
@@ -274,9 +286,15 @@ function explanationItems(
     }));
 }
 
+function consequenceItems({ name, consequences = [] }: Judged): readonly Item[] {
+  const text = `  ${formatCount(consequences.length, 'possible consequence')} of the first problem`;
+  const link = { ...linkToTriage(consequences[0]), hint: 'which' };
+  return consequences.length === 0 ? [] : [{ key: `consequences ${name}`, rows: [[span(text, 'dim')]], rank: ranks.firstFine, link }];
+}
+
 /** Names what could not be judged, so that a verdict is not taken for more than it is. */
 function uncheckedItems(judged: Judged): readonly Item[] {
-  const unchecked = judged.findings.filter(({ severity }) => severity === 'unknown');
+  const unchecked = judged.findings.filter(mayHideFault);
   const [first] = unchecked;
   if (first === undefined || judged.name === 'Backups') {
     return [];

@@ -78,11 +78,15 @@ export class FollowedKubernetes {
     const source = new EtcdObjects(getDecryptingClient(services), root);
     this.#reader = new ObjectReader(source, signal, surveyBudget.bytes);
     this.#retriedMs = services.nowMs();
+    const surveys = getStorageSurveys(services);
     this.#feed = services.isFile
       ? undefined
       : new RegistryFeed(services, root, {
           signal,
-          onEvent: (event) => this.#reader.apply(event),
+          onEvent: (event) => {
+            this.#reader.apply(event);
+            surveys.noteEvent(event, root);
+          },
           onServersChanged: () => void this.#askHost().catch(owner.fail),
           onHole: owner.restart,
         });
@@ -109,6 +113,9 @@ export class FollowedKubernetes {
     if (nowMs - this.#hostAskedMs >= hostAgeMaxMs[isTroubled ? 'troubled' : 'usual']) {
       this.#askHost().catch(this.#owner.fail);
     }
+    if (this.#stage === 'following' && getStorageSurveys(this.#services).isDue(this.#surroundings)) {
+      this.#survey().catch(this.#owner.fail);
+    }
     if (wasSilent || nowMs - this.#judgedMs >= pauseForNodeMs * evidence.nodeLeases.read) {
       this.#judge().catch(this.#owner.fail);
     }
@@ -128,6 +135,10 @@ export class FollowedKubernetes {
       await this.#judge();
     });
     await Promise.all([asking, counting]);
+    await this.#survey();
+  }
+
+  async #survey(): Promise<void> {
     await getStorageSurveys(this.#services).renew(this.#reader, this.#surroundings, this.#owner.signal);
     this.#stage = 'following';
     await this.#judge();
@@ -213,7 +224,7 @@ export class FollowedKubernetes {
 
   #report(check: JudgedKubernetes): void {
     const { findings, nodes, pods, workloads, gaps, isReading } = check;
-    const titles = findings.map(({ rule, severity, title }) => (severity === 'ok' ? rule : severity + title));
+    const titles = findings.map(({ rule, severity, title, evidence }) => (severity === 'ok' ? rule : severity + title + evidence));
     const [summary, atMs] = [
       JSON.stringify([titles, nodes, pods, workloads, gaps, isReading]),
       this.#services.nowMs(),

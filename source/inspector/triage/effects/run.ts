@@ -58,13 +58,12 @@ async function findAdvice(
 ): Promise<void> {
   const { environment, signal } = services;
   const { findRepairAdvice } = await import('../../../actions/repair/advice.js');
-  const { addChanges } = await import('../../../triage/changes/diagnose.js');
+  const { addChanges, createExplainer } = await import('../../../triage/changes/diagnose.js');
   const host = openHost(environment);
   const changed = await addChanges(examined, { ...services, host, nowMs: () => services.nowMs() });
   const found = await findRepairAdvice(changed, { host, environment }, services.nowMs());
-  const explained = changed.findings.filter((each) => !examined.findings.includes(each));
   if (!signal.aborted) {
-    dispatch({ type: 'advice-found', found, explained, nowMs: services.nowMs() });
+    dispatch({ type: 'advice-found', found, explain: createExplainer(changed.observations.changes), nowMs: services.nowMs() });
   }
 }
 

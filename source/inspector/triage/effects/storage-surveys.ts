@@ -1,5 +1,9 @@
+import { isReadWhole } from '../../../keyspace/storage/kind-storage.js';
+import { type Event, Event_EventType } from '../../../../proto/generated/mvccpb.js';
+import { type ByteString, fromBytes } from '../../../base/bytes/byte-string.js';
+import { sumOf } from '../../../base/collections.js';
 import { minuteMs } from '../../../base/text/quantities.js';
-import type { SurveyBudget } from '../../../keyspace/storage/survey.js';
+import { type SurveyBudget, smallRegistryMax } from '../../../keyspace/storage/survey.js';
 import { Budget, ratesFor } from '../../../keyspace/tree/budget.js';
 import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
 import { createKeyring } from '../../../kubernetes/encryption/create-keyring.js';
@@ -13,40 +17,53 @@ import { perSession } from '../../effects/per-session.js';
 import type { Services } from '../../effects/services.js';
 import { createSleep } from '../../effects/sleep.js';
 
-/** The inspector reads without being asked for it, so it reads less than `etcdscope kube triage`. */
-export const surveyBudget: SurveyBudget = { values: 10_000, bytes: 32_000_000, ms: 10_000 };
+/**
+ * The inspector reads without being asked for it, so it reads less than `etcdscope kube triage`. Nobody waits for it,
+ * and a time limit would make the verdict depend on the load of the host.
+ */
+export const surveyBudget: SurveyBudget = { values: smallRegistryMax, bytes: 32_000_000, ms: Infinity };
 
-const reuseMs = 10 * minuteMs;
+/** The pause between two surveys grows with the share of the budget that the last survey has used. */
+const pauseMs = { least: minuteMs, ofWholeBudget: 10 * minuteMs } as const;
 
 const outageRules: readonly KubernetesRule[] = ['encryption', 'stored-versions', 'values'];
+
+/** These change all the time, and have nothing that a survey finds. */
+const heartbeatDirectories = ['leases/', 'masterleases/'];
 
 interface Survey {
   readonly storage: StorageEvidence;
   readonly atMs: number;
   /** The state of this host's API server. After it changes, the configuration may have changed. */
   readonly readiness: string | undefined;
-  readonly isReused: boolean;
 }
 
-/** Keeps the last survey of the stored values, which the watch does not bring up to date. */
+/** Keeps the last survey of the stored values, and repeats it after they have changed. */
 class StorageSurveys {
   readonly #services: Services;
   #last: Survey | undefined;
   #hasOutage = false;
+  #hasChanges = false;
+  /** For each running survey, the keys that were deleted since it began. */
+  readonly #deletedMeanwhile = new Set<Set<ByteString>>();
+  /** The keys of the survey's pending deletions that still exist. */
+  #terminating = new Set<ByteString>();
 
   constructor(services: Services) {
     this.#services = services;
   }
 
-  /** Has the age of the survey once that matters. */
   getEvidence(surroundings: Surroundings | undefined): StorageEvidence {
     const last = this.#last;
-    if (last === undefined || this.#services.isFile === true) {
+    if (last?.storage.survey === undefined) {
       return last?.storage ?? { survey: undefined };
     }
-    const ageMs = this.#services.nowMs() - last.atMs;
-    const isCurrent = !last.isReused && ageMs < reuseMs && last.readiness === readinessOf(surroundings);
-    return isCurrent ? last.storage : { ...last.storage, ageMs };
+    const { survey } = last.storage;
+    const kinds = survey.kinds.map((kind) => ({
+      ...kind,
+      deletions: (kind.deletions ?? []).filter(({ key }) => this.#terminating.has(key)),
+    }));
+    return { survey: { ...survey, kinds }, isOutdated: last.readiness !== readinessOf(surroundings) };
   }
 
   /** A survey that found an outage is not reused, so that its repair shows. */
@@ -54,6 +71,32 @@ class StorageSurveys {
     this.#hasOutage = findings.some(
       ({ rule, severity }) =>
         severity === 'critical' && (rule === 'api-server' || outageRules.includes(rule)),
+    );
+  }
+
+  noteEvent({ type, kv }: Event, root: ByteString): void {
+    const isDeletion = type === Event_EventType.DELETE;
+    if (kv === undefined || (this.#hasChanges && !isDeletion)) {
+      return;
+    }
+    const key = fromBytes(kv.key);
+    this.#hasChanges ||= key.startsWith(root) && !heartbeatDirectories.some((each) => key.startsWith(root + each));
+    if (isDeletion) {
+      this.#terminating.delete(key);
+      for (const deleted of this.#deletedMeanwhile) {
+        deleted.add(key);
+      }
+    }
+  }
+
+  /** True if another survey may have another result, and the pause after the last survey is over. */
+  isDue(surroundings: Surroundings | undefined): boolean {
+    const last = this.#last;
+    return (
+      last !== undefined &&
+      this.#deletedMeanwhile.size === 0 &&
+      (this.#hasChanges || this.#hasOutage || hasFailed(last) || last.readiness !== readinessOf(surroundings)) &&
+      !this.#isRecent(last)
     );
   }
 
@@ -66,9 +109,9 @@ class StorageSurveys {
     const { client, openKeyring, isFile } = this.#services;
     const nowMs = () => this.#services.nowMs();
     const [last, known] = [this.#last, reader.takeSpans()];
-    const hasFailed = last?.storage.survey?.kinds.some(({ problem }) => problem !== undefined) ?? true;
-    if (last !== undefined && !hasFailed && (isFile || (!this.#hasOutage && nowMs() - last.atMs < reuseMs))) {
-      this.#last = { ...last, isReused: true };
+    if (last !== undefined && !hasFailed(last) && (isFile || (!this.#hasOutage && this.#isRecent(last)))) {
+      // Nobody has passed on the changes between two readers.
+      this.#hasChanges = true;
       return;
     }
     const kv = getBackgroundReads(this.#services);
@@ -85,10 +128,32 @@ class StorageSurveys {
       async () => (await openKeyring?.(client)) ?? createKeyring({ kind: 'none' }),
       surveyBudget,
     );
-    const storage = await probe(surroundings?.host?.apiServerImage, known);
-    this.#last = { storage, atMs: nowMs(), readiness: readinessOf(surroundings), isReused: false };
+    const deleted = new Set<ByteString>();
+    this.#deletedMeanwhile.add(deleted);
+    // The values of the reader may be older than a change that was noted.
+    this.#hasChanges &&= known.length > 0;
+    const storage = await probe(surroundings?.host?.apiServerImage, known).finally(() =>
+      this.#deletedMeanwhile.delete(deleted),
+    );
+    const terminating = (storage.survey?.kinds ?? []).flatMap(({ deletions = [] }) => deletions.map(({ key }) => key));
+    this.#terminating = new Set(terminating.filter((key) => !deleted.has(key)));
+    this.#last = { storage, atMs: nowMs(), readiness: readinessOf(surroundings) };
+  }
+
+  #isRecent({ storage, atMs }: Survey): boolean {
+    const kinds = storage.survey?.kinds ?? [];
+    const share = Math.max(
+      sumOf(kinds, ({ read }) => read) / surveyBudget.values,
+      sumOf(kinds, ({ bytes }) => bytes) / surveyBudget.bytes,
+    );
+    // Values of a KMS use more of the budget than their number shows.
+    const isSpent = kinds.some((kind) => kind.problem === undefined && !isReadWhole(kind));
+    return this.#services.nowMs() - atMs < Math.max(pauseMs.least, (isSpent ? 1 : share) * pauseMs.ofWholeBudget);
   }
 }
+
+const hasFailed = ({ storage }: Survey): boolean =>
+  storage.survey?.kinds.some(({ problem }) => problem !== undefined) ?? true;
 
 const readinessOf = (surroundings: Surroundings | undefined): string | undefined =>
   surroundings?.hostApiServer?.readiness.kind;

@@ -19,7 +19,7 @@ import type { PaneContent, PaneLine, PaneModel, PaneSize, ViewContext } from '..
 import type { Binding } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
 import { listShownCommands, selectAdvice } from '../advice.js';
-import { itemKey, listFindings, listItems, selectDiagnosis } from '../diagnosis.js';
+import { itemKey, listFindings, listItems, selectDiagnosis, listOwnFindings } from '../diagnosis.js';
 import {
   type Comparison,
   findSelected,
@@ -207,7 +207,7 @@ function comparisonText(comparison: Comparison, evidence: ClusterEvidence): stri
 
 function verdictRow(state: TriageState): Row {
   const { kubernetes } = state;
-  const { critical, warning, unknown, ignored } = countFindings(listFindings(state));
+  const { critical, warning, unknown, ignored } = countFindings(listOwnFindings(state));
   const isReading = kubernetes.kind === 'reading' || (kubernetes.kind === 'judged' && kubernetes.isReading);
   const parts: Row[] = [
     ...(critical > 0 ? [[span(`${critical} critical`, 'critical')]] : []),

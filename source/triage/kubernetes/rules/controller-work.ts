@@ -201,7 +201,7 @@ function judgeKubelets(evidence: KubernetesEvidence): Verdict<Code> | undefined 
 
 /** The rule about namespaces reports a namespace that is being deleted, with its objects. */
 function judgeDeletions(evidence: KubernetesEvidence): Verdict<Code> | undefined {
-  const nowMs = findClusterTime(evidence).judgedAtMs - (evidence.storage.ageMs ?? 0);
+  const nowMs = findClusterTime(evidence).judgedAtMs;
   const ending = evidence.namespaces.items.filter(({ deletedAtMs }) => deletedAtMs !== undefined);
   const stuck = listLiveKinds(evidence.storage)
     .flatMap(({ resource, deletions = [] }) => deletions.map((each) => ({ ...each, resource })))

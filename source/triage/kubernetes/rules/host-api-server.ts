@@ -256,7 +256,7 @@ function isReadableWithFile(line: string, { storage }: KubernetesEvidence): bool
   );
   return (
     storage.survey?.keyring.origin.kind === 'host' &&
-    storage.ageMs === undefined &&
+    storage.isOutdated !== true &&
     kinds.length > 0 &&
     kinds.every(
       (kind) =>

@@ -53,15 +53,25 @@ test('large kinds do not use up the budget of a small one, and the rest is unkno
   assert.deepEqual(others, []);
 });
 
-test('values beyond the budget leave Kubernetes partly checked, but a survey that is only old does not', async () => {
+test('values beyond the budget leave Kubernetes partly checked, and so does a survey that failed', async () => {
   const keys = many('configmaps', 900, object('v1', 'ConfigMap'));
   const budget = { values: 300, bytes: 1e9, ms: 1 };
   const partial = await judgeFake(kubernetesWith([], { keys, budget }), nowMs);
   assert.equal(summarizeJudged(partial).word, 'partly checked');
   const whole = await lookAtFake(kubernetesWith([], { keys }), nowMs);
-  const aged = judgeKubernetes({ ...whole, storage: { ...whole.storage, ageMs: 5 * minuteMs } });
-  assert.ok(aged.some(({ code }) => code === 'coverage-unknown'));
-  assert.equal(summarizeJudged(aged).word, 'healthy');
+  const { survey = assert.fail() } = whole.storage;
+  const judge = (storage: typeof whole.storage) => summarizeJudged(judgeKubernetes({ ...whole, storage })).word;
+  const problem = 'No response came within 5 s.';
+  assert.equal(judge({ survey }), 'healthy');
+  assert.equal(judge({ survey: undefined, problem, hasFailed: true }), 'partly checked');
+  const kinds = survey.kinds.map((kind) => (kind.resource === 'configmaps' ? { ...kind, read: 0, problem } : kind));
+  assert.equal(judge({ survey: { ...survey, kinds } }), 'partly checked');
+});
+
+test('a small cluster is read whole, even if its time is over', async () => {
+  const keys = many('configmaps', 900, object('v1', 'ConfigMap'));
+  const budget = { values: 10_000, bytes: 1e9, ms: 0 };
+  assert.deepEqual(await listProblems(kubernetesWith([], { keys, budget })), []);
 });
 
 test('leftovers that no API server lists are no fault', async () => {
