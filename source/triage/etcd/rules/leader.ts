@@ -2,8 +2,15 @@ import { formatList } from '../../../base/text/format-list.js';
 import { formatAge, formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { ClusterEvidence, ClusterHistory, LeaderChange } from '../evidence.js';
+import { commandsOf } from '../host.js';
 import { findMeasuredMembers } from '../measured-members.js';
-import { findLeader, findRespondingMembers, labelOf, memberLabel } from '../responding-members.js';
+import {
+  findLeader,
+  findRespondingMembers,
+  findVoters,
+  labelOf,
+  memberLabel,
+} from '../responding-members.js';
 import { diskCheck } from './lag.js';
 import { isQuorumLost, measureMargin } from './quorum.js';
 
@@ -147,6 +154,15 @@ function judgeLeaderStability(evidence: ClusterEvidence): readonly Verdict<'freq
     return [reportUnknown('leader stability', 'elections show only over several probes', next)];
   }
   const all = history.leaderChanges.filter(({ atMs }) => probedAtMs - atMs <= windowMs);
+  const [only, ...others] = findVoters(evidence);
+  if (
+    only !== undefined &&
+    others.length === 0 &&
+    all.length > 0 &&
+    all.every(({ from }) => from === only.id)
+  ) {
+    return [reportRestarts(memberLabel(only), all, evidence)];
+  }
   const recent = all.filter((change) => !hasKnownCause(evidence, change));
   if (recent.length < changesWarning && counted !== undefined && areFrequent(counted)) {
     return [reportFrequentElections(counted)];
@@ -170,6 +186,28 @@ function judgeLeaderStability(evidence: ClusterEvidence): readonly Verdict<'freq
       evidence: `${moved}; ${formatCount(terms, 'term')} passed; leaders ${formatList(recent.map(({ to }) => labelOf(evidence, to)))}`,
     },
   ];
+}
+
+/** A single member has nobody to lose an election to. It elects itself once after each start. */
+function reportRestarts(
+  name: string,
+  changes: readonly LeaderChange[],
+  evidence: ClusterEvidence,
+): Verdict<'frequent-elections'> {
+  const times = ['once', 'twice'][changes.length - 1] ?? `${changes.length} times`;
+  const title = `${name} restarted ${times} in ${formatWatchedTime(evidence)}`;
+  const why = 'the cluster serves nothing while its only member restarts';
+  return changes.length < changesCritical
+    ? { ...reportOk(title, name), why: changes.length < changesWarning ? '' : why }
+    : {
+        severity: 'warning',
+        code: 'frequent-elections',
+        subject: name,
+        title,
+        why,
+        evidence: `it last started ${formatAge(evidence.probedAtMs - (changes.at(-1)?.atMs ?? 0))} ago`,
+        next: `unless the restarts were intended, read its log: ${commandsOf(evidence).log}`,
+      };
 }
 
 const causeOfElections = {

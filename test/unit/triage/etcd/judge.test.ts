@@ -213,6 +213,24 @@ test('leader stability: what was before a leader was seen is not called calm', (
   assert.equal(finding?.title, 'no election in 4s');
 });
 
+test('leader stability: the elections of a single member are its restarts', () => {
+  const members = membersOf(1);
+  const judgeRestarts = (count: number) => {
+    const leaderChanges = Array.from({ length: count }, (_, at) => ({
+      atMs: probedAtMs - (count - at) * 60_000,
+      from: memberId(1),
+      to: memberId(1),
+      terms: 1,
+    }));
+    const evidence = clusterOf(members, { history: { ...calmHistory(members), leaderChanges } });
+    const { severity, title, next } =
+      judgeCluster(evidence).find(({ rule }) => rule === 'leader-stability') ?? assert.fail();
+    return `${severity}: ${title}; ${next}`;
+  };
+  assert.match(judgeRestarts(2), /^ok: m1 restarted twice in \w+; $/u);
+  assert.match(judgeRestarts(4), /^warning: m1 restarted 4 times in .*read its log/u);
+});
+
 test('leader stability: elections with a known cause do not count', () => {
   const members = membersOf(3);
   const calm = calmHistory(members);
