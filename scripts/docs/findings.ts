@@ -177,7 +177,7 @@ const topics: Readonly<Record<RuleId, Topic>> = {
   'leader-stability': {
     title: 'Elections',
     about:
-      'Warning after two elections without a known cause in ten minutes, critical after four. Restarts and defragmentations of the leader, and moves by etcdscope, do not count. Before the inspector has run for ten minutes, the metrics say how many elections there were since a member was started: more than four an hour are a warning.',
+      'Warning after two elections without a known cause in ten minutes, critical after four. Restarts and defragmentations of the leader, and moves by etcdscope, do not count. The elections of a single member are its restarts: two are a remark, four a warning. Before the inspector has run for ten minutes, the metrics say how many elections there were since a member was started: more than four an hour are a warning.',
   },
   'peer-speed': {
     title: 'Slow network between members',
@@ -211,7 +211,7 @@ const topics: Readonly<Record<RuleId, Topic>> = {
   backups: {
     title: 'Backups',
     about:
-      'This rule checks the directory that `--backups DIR` names, the directory of an earlier `snapshot save --dir` by this user, or the backup directory of k3s, RKE2, KubeKey or kops’ etcd-manager. Without a quorum, Kubespray’s newest backup counts too. If no directory is known, this rule reports nothing. Warning when there is no good backup, when three backups in a row are missing, or when the last backup is older than eight days and the usual interval is not known. A backup that is dated in the future is a warning, and does not count. `snapshot list` shows the files.',
+      'This rule checks the directory that `--backups DIR` names, the directory of an earlier `snapshot save --dir` by this user, or the backup directory of k3s, RKE2, KubeKey or kops’ etcd-manager. Without a quorum, Kubespray’s newest backup counts too. If no directory is known, it only names this user’s last `snapshot save FILE` of the past eight days. Warning when there is no good backup, when three backups in a row are missing, or when the last backup is older than eight days and the usual interval is not known. A backup that is dated in the future is a warning, and does not count. `snapshot list` shows the files.',
   },
   'backup-store': {
     title: 'Backups off the host',

@@ -1,4 +1,7 @@
+import { existsSync } from 'node:fs';
+import { basename } from 'node:path';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
+import { shellWord } from '../../../node-core/shared/shell-word.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { fromBytes } from '../../base/bytes/byte-string.js';
 import { explainError } from '../../base/errors/explain-error.js';
@@ -128,21 +131,57 @@ async function runDiff(invocation: Invocation): Promise<number> {
   if (!isPrefix && flags.has('limit')) {
     throw new UsageError('--limit goes with --prefix');
   }
-  return exitAsDiff(io, () =>
-    withSources(sources, { ...invocation, canReadFile: !areApart }, async (before, after) => {
-      const nameSource = (at: number) => (areApart ? (sources[at] ?? 'the cluster') : undefined);
-      const from = { ...(await before(sides.from, 'from')), source: nameSource(0) };
-      const to = { ...(await after(sides.to, 'to')), source: nameSource(1) };
-      const query = {
-        key,
-        isSingle: !isPrefix,
-        forKind: isPrefix ? undefined : ['kube', 'diff', ...operands],
-      };
-      await explainWrongPath(to.past.probes, to.target, query, invocation);
-      const compare = isPrefix ? diffPrefix : diffKey;
-      return (await compare({ from, to, areApart }, key, invocation)) ? different : same;
-    }),
+  return exitAsDiff(io, async () => {
+    const isPlain = !(
+      isPrefix ||
+      areApart ||
+      flags.has(fileFlag.name) ||
+      flags.has('from') ||
+      flags.has('to')
+    );
+    const file = isPlain ? await findMeantSnapshot(key, invocation) : undefined;
+    return file !== undefined
+      ? diffWithCluster(file, invocation)
+      : withSources(sources, { ...invocation, canReadFile: !areApart }, async (before, after) => {
+          const nameSource = (at: number) => (areApart ? (sources[at] ?? 'the cluster') : undefined);
+          const from = { ...(await before(sides.from, 'from')), source: nameSource(0) };
+          const to = { ...(await after(sides.to, 'to')), source: nameSource(1) };
+          const query = {
+            key,
+            isSingle: !isPrefix,
+            forKind: isPrefix ? undefined : ['kube', 'diff', ...operands],
+          };
+          await explainWrongPath(to.past.probes, to.target, query, invocation);
+          const compare = isPrefix ? diffPrefix : diffKey;
+          return (await compare({ from, to, areApart }, key, invocation)) ? different : same;
+        });
+  });
+}
+
+/** Returns the operand if it names a snapshot on this host, and no key. */
+async function findMeantSnapshot(key: Uint8Array, invocation: Invocation): Promise<string | undefined> {
+  const [path = ''] = invocation.operands;
+  // `existsSync` spares the usual operand the code that reads snapshots.
+  const file = existsSync(path)
+    ? await (await import('../../etcd/snapshots/listed-file.js')).inspectFile(path, basename(path))
+    : undefined;
+  if (file === undefined || file.kind === 'foreign') {
+    return undefined;
+  }
+  const request = { key, countOnly: true, serializable: true };
+  const { count } = await withClient(invocation, (client) =>
+    client.kv.range(request, { signal: invocation.io.signal }),
   );
+  return count === 0 ? path : undefined;
+}
+
+async function diffWithCluster(file: string, invocation: Invocation): Promise<number> {
+  await write(
+    invocation.io.stderr,
+    `running etcdscope diff --prefix '' --file ${safeText(shellWord(file))} --live\n`,
+  );
+  const flags = new Map(invocation.flags).set('prefix', true).set('live', true).set(fileFlag.name, file);
+  return runDiff({ ...invocation, operands: [''], flags, repeated: new Map([[fileFlag.name, [file]]]) });
 }
 
 /** Gives a failure the exit code that diff(1) has for it. */

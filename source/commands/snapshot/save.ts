@@ -11,6 +11,7 @@ import { ArchiveError } from '../../etcd/snapshots/errors.js';
 import { inspectFile } from '../../etcd/snapshots/listed-file.js';
 import { type SnapshotChunk, saveSnapshot } from '../../etcd/snapshots/save-snapshot.js';
 import { reasonOf } from '../../etcd/snapshots/snapshot-file.js';
+import { rememberSnapshot } from '../../triage/host/last-snapshot.js';
 import type { Invocation } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { parseMomentFlags } from '../shared/moment-flags.js';
@@ -30,8 +31,8 @@ export async function runSave(invocation: Invocation, path: string): Promise<num
   if (isS3Url(path) || invocation.flags.has('encrypt-to')) {
     return saveVerified(invocation, path);
   }
-  return withClient({ ...invocation, checksWholeLog: true, canReadFile: true }, (client) =>
-    saveToFile(client, path, invocation),
+  return withClient({ ...invocation, checksWholeLog: true, canReadFile: true }, (client, target) =>
+    saveToFile(client, path, invocation, target.file === undefined),
   );
 }
 
@@ -41,18 +42,25 @@ async function saveVerified(invocation: Invocation, path: string): Promise<numbe
   const source = new Source();
   const { bytes, doubt, problems } = await withProgress(io, async (task) => {
     const target = await openSaveTarget(path, invocation, task);
-    return withClient({ ...invocation, checksWholeLog: true, canReadFile: true }, async (client) => {
-      const { header, dbSize } = await client.maintenance.status({ signal: io.signal });
-      await target.destination.requireRoom(dbSize);
-      if (isS3Url(path)) {
-        await protectOlderObject(path, target, header?.revision ?? 0);
-      } else {
-        await write(io.stderr, await protectOlderFile(path, header?.revision ?? 0));
-      }
-      return target.save((file) =>
-        receiveDraft(source.readChunks(client, io.signal), file, invocation, task),
-      );
-    });
+    return withClient(
+      { ...invocation, checksWholeLog: true, canReadFile: true },
+      async (client, { file: served }) => {
+        const { header, dbSize } = await client.maintenance.status({ signal: io.signal });
+        await target.destination.requireRoom(dbSize);
+        if (isS3Url(path)) {
+          await protectOlderObject(path, target, header?.revision ?? 0);
+        } else {
+          await write(io.stderr, await protectOlderFile(path, header?.revision ?? 0));
+        }
+        const saved = await target.save((file) =>
+          receiveDraft(source.readChunks(client, io.signal), file, invocation, task),
+        );
+        if (served === undefined && header !== undefined && saved.doubt === undefined && !isS3Url(path)) {
+          await rememberSnapshot(io.env, header.clusterId, path);
+        }
+        return saved;
+      },
+    );
   });
   const checked = doubt === undefined;
   return printSaved(invocation, problems, {
@@ -80,7 +88,12 @@ async function protectOlderObject(
   }
 }
 
-async function saveToFile(client: EtcdClient, path: string, { io, flags }: Invocation): Promise<number> {
+async function saveToFile(
+  client: EtcdClient,
+  path: string,
+  { io, flags }: Invocation,
+  isLive: boolean,
+): Promise<number> {
   const { header, dbSize } = await client.maintenance.status({ signal: io.signal });
   (await guardPath(path)).requireRoom(dbSize);
   await write(io.stderr, await protectOlderFile(path, header?.revision ?? 0));
@@ -96,6 +109,9 @@ async function saveToFile(client: EtcdClient, path: string, { io, flags }: Invoc
     );
   } finally {
     progress.end();
+  }
+  if (isLive && header !== undefined) {
+    await rememberSnapshot(io.env, header.clusterId, path);
   }
   await createPrinter({ flags, io }).print({
     json: () => ({ path, bytes, version: source.version || undefined }),

@@ -96,6 +96,8 @@ export interface ClusterEvidence {
   readonly seenBefore?: SeenCluster | undefined;
   /** The directories on this host that are known to get backups of the cluster. */
   readonly backups?: readonly BackupDirectory[] | undefined;
+  /** The file of this user's last `snapshot save FILE`. Read only if no directory is known. */
+  readonly lastSnapshot?: { readonly path: string; readonly savedAtMs: number } | undefined;
   /** The stores off this host that are known to get backups of the cluster. */
   readonly stores?: readonly StoreEvidence[] | undefined;
   /** The certificate files of this host. Undefined unless its files provided the connection. */

@@ -29,7 +29,7 @@ export interface LocalEvidenceOptions {
   readonly client?: EtcdClient;
 }
 
-type Recalled = Pick<ClusterEvidence, 'seenBefore' | 'backups'>;
+type Recalled = Pick<ClusterEvidence, 'seenBefore' | 'backups' | 'lastSnapshot'>;
 
 /** The age at which files are read and written again. */
 const ageMaxMs = 60_000;
@@ -52,6 +52,8 @@ export class LocalEvidence {
   #olderData: Promise<readonly OlderData[]> | undefined;
   /** The directories that are being read. They stay here when their file system hangs. */
   #reading: readonly string[] | undefined;
+  /** Stays set while the file system of the snapshot hangs. */
+  #readingSnapshot: Promise<Recalled['lastSnapshot']> | undefined;
 
   constructor(options: LocalEvidenceOptions) {
     this.#options = options;
@@ -166,7 +168,19 @@ export class LocalEvidence {
       (path) => path !== undefined,
     );
     const backups = await this.#readBackups(evidence, before, directories).catch(() => []);
-    return { seenBefore, backups };
+    const { clusterId } = evidence;
+    const isWanted = backups.length === 0 && seenBefore === undefined && clusterId !== undefined;
+    const lastSnapshot = isWanted ? await this.#readLastSnapshot(clusterId) : undefined;
+    return { seenBefore, backups, ...(lastSnapshot && { lastSnapshot }) };
+  }
+
+  async #readLastSnapshot(clusterId: bigint): Promise<Recalled['lastSnapshot']> {
+    this.#readingSnapshot ??= import('./last-snapshot.js')
+      .then(({ readLastSnapshot }) => readLastSnapshot(this.#options.environment, clusterId))
+      .finally(() => {
+        this.#readingSnapshot = undefined;
+      });
+    return findValue(await observe('reading the last snapshot', this.#readingSnapshot));
   }
 
   async #readBackups(

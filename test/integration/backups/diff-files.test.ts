@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
@@ -49,6 +50,26 @@ test('a backup is compared with the live cluster', async (t) => {
   const { code, stdout, stderr } = await runProgram(['diff', '--prefix', '/', '--file', backup, ...cluster]);
   assert.equal(code, 1, stderr);
   assert.match(stdout, /^- \/lost {2}rev 3\n$/u);
+  const guessed = await runProgram(['diff', backup, ...cluster.slice(1)]);
+  assert.deepEqual([guessed.code, guessed.stdout], [1, stdout], guessed.stderr);
+  await etcd.etcdctl('put', backup, 'a key with the name of the file');
+  assert.match((await runProgram(['diff', backup, ...cluster.slice(1)])).stdout, /a key with the name/u);
+});
+
+test('triage knows a single snapshot for as long as its file is there', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const etcd = await startEtcd({ version: '3.6' });
+  t.after(() => etcd.stop());
+  const directory = temporaryDirectory(t);
+  const [path, env] = [join(directory, 'a.db'), { XDG_STATE_HOME: directory }];
+  const run = async (...args: string[]) =>
+    (await runProgram([...args, '--endpoints', etcd.endpoints[0] ?? ''], { env })).stdout;
+  await run('snapshot', 'save', path);
+  assert.match(await run('triage', '--all'), /the last snapshot is \d+\w+ old.*a\.db/su);
+  await rm(path);
+  assert.doesNotMatch(await run('triage', '--all'), /last snapshot/u);
 });
 
 test('sources that cannot be compared are refused', async () => {

@@ -19,12 +19,17 @@ const codes = ['backup-dated-in-future', 'backup-too-old', 'no-good-backup'] as 
 type Code = (typeof codes)[number];
 export const backupsRule = defineRule('backups', 'storage', codes, judgeBackups);
 
-/** Says how old the last good backup is. Returns nothing when no directory of backups is known. */
+/** Says how old the last good backup is. Returns nothing when no directory of backups and no recent snapshot is known. */
 export function judgeBackups({
   backups = [],
   stores = [],
+  lastSnapshot,
   probedAtMs,
 }: ClusterEvidence): readonly Verdict<Code>[] {
+  if (lastSnapshot !== undefined && stores.length === 0 && probedAtMs - lastSnapshot.savedAtMs <= ageMaxMs) {
+    const title = `the last snapshot is ${formatAge(probedAtMs - lastSnapshot.savedAtMs)} old`;
+    return [{ ...reportOk(title), why: `${safeText(lastSnapshot.path)}; no regular backups are known` }];
+  }
   const misdated = backups.flatMap((directory) => judgeDates(directory) ?? []);
   const newest = findNewestBackup(backups);
   if (newest?.newest === undefined) {

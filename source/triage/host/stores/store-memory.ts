@@ -50,6 +50,16 @@ export class StoreMemory {
     return this.#writeJson(nameUpload(clusterId), { path, savedAtMs });
   }
 
+  /** Returns the last file that this user has saved of a cluster with `snapshot save FILE`. */
+  readOwnSnapshot(clusterId: bigint): Promise<UploadedBackup | undefined> {
+    return this.#readJson(`${nameUpload(clusterId)}.file`);
+  }
+
+  /** @throws the errors of the file system */
+  saveOwnSnapshot(clusterId: bigint, { path, savedAtMs }: UploadedBackup): Promise<void> {
+    return this.#writeJson(`${nameUpload(clusterId)}.file`, { path, savedAtMs });
+  }
+
   /** Undefined if there is none, or if the file was not written as it is: its second line is a checksum of the first. */
   async #readJson<T>(file: string): Promise<T | undefined> {
     const [json = '', checksum] = (await this.#read(file)).split('\n');
