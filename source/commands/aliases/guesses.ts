@@ -4,11 +4,12 @@
 export type Guess = readonly string[] | string;
 
 const restoreChoices = `choose by what was lost:
+  etcd, its quorum or the API server   etcdscope repair
   deleted keys or Kubernetes objects   etcdscope undelete
   a changed Kubernetes object          etcdscope kube rollback KIND/NAME
   a change made with etcdscope         etcdscope undo
   all data, and you have a backup      etcdscope rescue FILE --dry-run
-  the quorum                           etcdscope recover
+  the quorum, if repair cannot help    etcdscope recover
   one member                           etcdscope member replace MEMBER
   free space in the database           etcdscope reclaim`;
 
@@ -39,6 +40,7 @@ export const guesses: ReadonlyMap<string, Guess> = new Map<string, Guess>([
   ['role', ['role', 'list']],
   ['alarm', ['alarm', 'list']],
   ['restore', restoreChoices],
+  ['demo', 'for a throwaway demo cluster, use etcdscope local --demo'],
   ['backup', 'to save a backup, use etcdscope snapshot save FILE'],
   ['report', 'to write a report, use etcdscope triage --report FILE'],
   ['certs', 'etcdscope triage checks the certificates and shows when they expire'],

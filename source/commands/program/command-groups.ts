@@ -10,7 +10,7 @@ const commandGroups: readonly { title: string; main: string; others?: string }[]
   { title: 'Read', main: 'kube get tree search watch', others: 'history diff open decode export' },
   { title: 'Change keys', main: 'put del undo undelete', others: 'cp mv import copy' },
   { title: 'Maintain', main: 'snapshot reclaim member', others: 'compact defrag disarm move-leader' },
-  { title: 'After a lost quorum, in this order', main: 'recover rescue rejoin' },
+  { title: 'After a lost quorum: run repair first. By hand, in this order', main: 'recover rescue rejoin' },
   { title: 'Access', main: '', others: 'lease user role auth' },
   { title: 'Run etcd', main: '', others: 'local node' },
   {
