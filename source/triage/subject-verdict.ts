@@ -33,7 +33,11 @@ const createUnknown = (word: string, text = word): SubjectVerdict => ({
  * @param findings worst first
  * @param consequences count only if the subject has no problem of its own that is as severe
  */
-function summarizeFindings(findings: readonly Finding[], essential: readonly string[], consequences: readonly Finding[] = []): SubjectVerdict {
+function summarizeFindings(
+  findings: readonly Finding[],
+  essential: readonly string[],
+  consequences: readonly Finding[] = [],
+): SubjectVerdict {
   const severity = findWorstSeverity(findings, essential);
   const severe = findings.filter((finding) => finding.severity === severity);
   const causes = severe.filter((finding) => !consequences.includes(finding));
@@ -80,7 +84,10 @@ export function summarizeBackups(findings: readonly Finding[]): SubjectVerdict {
 }
 
 /** Undefined if there is no Kubernetes, or none was found so far. */
-export function summarizeKubernetes(check: KubernetesCheck, consequences: readonly Finding[] = []): SubjectVerdict | undefined {
+export function summarizeKubernetes(
+  check: KubernetesCheck,
+  consequences: readonly Finding[] = [],
+): SubjectVerdict | undefined {
   switch (check.kind) {
     case 'searching':
     case 'absent':
@@ -104,7 +111,10 @@ export const isUnreadObjects = ({ rule, severity, commands = [] }: Finding): boo
     ? commands.some(({ words }) => words.includes('storage'))
     : rule === 'encryption' || rule === 'reading');
 
-export function summarizeJudged(findings: readonly Finding[], consequences: readonly Finding[] = []): SubjectVerdict {
+export function summarizeJudged(
+  findings: readonly Finding[],
+  consequences: readonly Finding[] = [],
+): SubjectVerdict {
   const verdict = summarizeFindings(findings, essentialRules.kubernetes, consequences);
   return verdict.severity === 'ok' && findings.some(isUnreadObjects)
     ? createUnknown('partly checked')

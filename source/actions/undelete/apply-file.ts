@@ -129,7 +129,7 @@ export function describeHelmFields(objects: Objects): readonly string[] {
         'kubectl will own the fields of the objects from Helm: if helm upgrade reports a conflict, add --force-conflicts',
       ]
     : [
-        'objects from Helm need two runs of kubectl apply: the second run gives their fields back to Helm, so that helm upgrade reports no conflict',
+        'objects from Helm need two runs of kubectl apply: the second run makes Helm the manager of their fields again, so that helm upgrade reports no conflict',
       ];
 }
 

@@ -21,7 +21,9 @@ interface Scope extends Judgement {
 }
 
 export function printDiagnosis(
-  given: Omit<DiagnosisView, 'durationMs' | 'cost'> & { readonly kubernetes?: KubernetesEvidence | undefined },
+  given: Omit<DiagnosisView, 'durationMs' | 'cost'> & {
+    readonly kubernetes?: KubernetesEvidence | undefined;
+  },
   { findings, chain, verdict, fields }: Scope,
   { flags, io }: Invocation,
   printer: Printer,
@@ -37,8 +39,13 @@ export function printDiagnosis(
   });
 }
 
-function describeCost({ objectsRead: keys, bytesRead: bytes }: KubernetesEvidence, isAll: boolean): string | undefined {
-  return keys > 0 && (isAll || isLargeRead({ keys, bytes })) ? `${formatCount(keys, 'object')}, ${byteSize(bytes)}` : undefined;
+function describeCost(
+  { objectsRead: keys, bytesRead: bytes }: KubernetesEvidence,
+  isAll: boolean,
+): string | undefined {
+  return keys > 0 && (isAll || isLargeRead({ keys, bytes }))
+    ? `${formatCount(keys, 'object')}, ${byteSize(bytes)}`
+    : undefined;
 }
 
 export async function askRepair(examined: Examined, io: CommandIo): Promise<RepairAdvice | undefined> {

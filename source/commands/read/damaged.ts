@@ -8,7 +8,11 @@ import type { EtcdClient } from '../../etcd/client/api.js';
 import { commandText, etcdscopeCommand } from '../../etcd/distributions/typed-command.js';
 import { BeyondReachError, UnknownPastError } from '../../keyspace/history/log/past-errors.js';
 import { createPacedReads } from '../../keyspace/paced-reads.js';
-import { describeNotSearched, describeSearched, summarizeSearch } from '../../keyspace/search/describe-search.js';
+import {
+  describeNotSearched,
+  describeSearched,
+  summarizeSearch,
+} from '../../keyspace/search/describe-search.js';
 import {
   type KeyMatch,
   KeySearch,

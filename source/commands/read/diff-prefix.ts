@@ -1,6 +1,6 @@
-import { isLargeRead } from '../../base/large-read.js';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
+import { isLargeRead } from '../../base/large-read.js';
 import { bytesField, type Json, versionFields } from '../../base/text/json-output.js';
 import { duration, formatCount, formatKnown, formatNumber } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';

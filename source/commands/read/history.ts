@@ -1,5 +1,5 @@
-import { isLargeRead } from '../../base/large-read.js';
 import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
+import { isLargeRead } from '../../base/large-read.js';
 import { suggestHex } from '../../base/text/escape-hint.js';
 import { bytesField, type Json, leaseField } from '../../base/text/json-output.js';
 import {
@@ -46,7 +46,7 @@ export const historyCommand: Command = {
   name: 'history',
   summary: 'list the earlier revisions of a key, newest first',
   description:
-    'The list reaches as far back as etcd or its write-ahead log (WAL) has the revisions. For a Kubernetes object by its name, use kube history.',
+    'The list reaches as far back as etcd or its write-ahead log (WAL) has the revisions. A time such as >10:32:05 is the last known time before the change. For a Kubernetes object by its name, use kube history.',
   operands: 'KEY',
   isListing: () => true,
   flags: [
@@ -164,7 +164,10 @@ export async function showHistory(
   await write(io.stderr, end?.reason === undefined ? '' : `${end.reason}\n`);
   const { requests, bytes, ms } = reader.cost;
   if (isLargeRead({ requests, bytes })) {
-    await write(io.stderr, `${formatCount(requests, 'request')}, ${byteSize(bytes)} of values read, ${duration(ms)}\n`);
+    await write(
+      io.stderr,
+      `${formatCount(requests, 'request')}, ${byteSize(bytes)} of values read, ${duration(ms)}\n`,
+    );
   }
   await past.announce();
 }

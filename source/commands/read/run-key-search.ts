@@ -1,10 +1,17 @@
-import { isLargeRead } from '../../base/large-read.js';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { toBytes } from '../../base/bytes/byte-string.js';
+import { isLargeRead } from '../../base/large-read.js';
 import { keyText } from '../../base/text/safe-text.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { describeReadingCost } from '../../keyspace/search/describe-usage.js';
-import { type KeyMatch, type KeySearch, measureExtent, type SearchExtent, type SearchOptions, type SearchReport } from '../../keyspace/search/key-search.js';
+import {
+  type KeyMatch,
+  type KeySearch,
+  measureExtent,
+  type SearchExtent,
+  type SearchOptions,
+  type SearchReport,
+} from '../../keyspace/search/key-search.js';
 import type { ListingPorts } from '../../keyspace/tree/listing.js';
 import type { CommandIo, Invocation } from '../shared/command.js';
 import { write } from '../shared/output/write.js';

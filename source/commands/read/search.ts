@@ -7,7 +7,11 @@ import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyLine, keyText, safeText } from '../../base/text/safe-text.js';
 import { createPacedReads } from '../../keyspace/paced-reads.js';
 import type { RankedKey } from '../../keyspace/search/best-matches.js';
-import { describeNotSearched, describeSearched, summarizeSearch } from '../../keyspace/search/describe-search.js';
+import {
+  describeNotSearched,
+  describeSearched,
+  summarizeSearch,
+} from '../../keyspace/search/describe-search.js';
 import { KeySearch, type SearchOptions, type SearchReport } from '../../keyspace/search/key-search.js';
 import { keyMatcher, type MatchMode } from '../../keyspace/search/matcher.js';
 import {
@@ -201,11 +205,11 @@ class SearchOutput {
   #summary(report: SearchReport, failure: unknown): string {
     const { matchCount, isDone } = report;
     const hidden = matchCount > this.#printed ? `, ${formatNumber(this.#printed)} shown` : '';
-    const lines = [
-      `${formatCount(matchCount, 'match', 'matches')}${hidden}: ${summarizeSearch(report)}`,
-    ];
+    const lines = [`${formatCount(matchCount, 'match', 'matches')}${hidden}: ${summarizeSearch(report)}`];
     if (this.#options.value !== undefined) {
       lines.push('Values were searched in the form that is stored; encrypted ones after decryption.');
+    } else if (matchCount === 0) {
+      lines.push("Only the names of keys were searched. To search values: etcdscope search '' --value TEXT");
     }
     if (report.unreadable !== undefined) {
       lines.push(`More may match, because ${safeText(report.unreadable.text)}`);

@@ -1,6 +1,6 @@
-import { isLargeRead } from '../../base/large-read.js';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
+import { isLargeRead } from '../../base/large-read.js';
 import { bytesField, type Json } from '../../base/text/json-output.js';
 import { duration, formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
@@ -304,5 +304,7 @@ const countText = (count: number | undefined): string =>
   count === undefined ? '–' : formatCount(count, 'key');
 
 function costText({ requests, keysVisited, keysRead, ms }: ListingCost): string {
-  return isLargeRead({ requests, keys: keysVisited }) ? `${formatCount(requests, 'request')}, ${formatCount(keysRead, 'key')} read, ${formatNumber(keysVisited)} counted by the member, ${duration(ms)}\n` : '';
+  return isLargeRead({ requests, keys: keysVisited })
+    ? `${formatCount(requests, 'request')}, ${formatCount(keysRead, 'key')} read, ${formatNumber(keysVisited)} counted by the member, ${duration(ms)}\n`
+    : '';
 }

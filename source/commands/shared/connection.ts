@@ -1,7 +1,7 @@
-import { debugLog } from '../../base/debug/debug-log.js';
 import type { FileContents } from '../../../node-core/offline/open/file-contents.js';
 import { readBoundedFile, smallFileBytesMax } from '../../../node-core/shared/bounded-read.js';
 import { shellWord } from '../../../node-core/shared/shell-word.js';
+import { debugLog } from '../../base/debug/debug-log.js';
 import { userHome } from '../../base/files/user-home.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
@@ -85,7 +85,14 @@ export interface ConnectionRequest extends Invocation, FileRequest, HistoryReque
 }
 
 /** Another endpoint or certificate may cure these. */
-const connectionFaults: readonly EtcdErrorKind[] = ['unreachable', 'timeout', 'tls', 'not-etcd', 'unauthenticated', 'permission-denied'];
+const connectionFaults: readonly EtcdErrorKind[] = [
+  'unreachable',
+  'timeout',
+  'tls',
+  'not-etcd',
+  'unauthenticated',
+  'permission-denied',
+];
 
 /** Finds the cluster, connects, runs `use`, and closes the connection whatever happens. */
 export async function withClient<T>(

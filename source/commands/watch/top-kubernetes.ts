@@ -130,11 +130,13 @@ export function formatApiLoad({ resources, samples, users, problems }: ApiInterv
   const sections = [
     resources.length > 0 &&
       `Requests to etcd from this host's API server:\n${formatLoadTable(byResource, limit)}`,
+    resources.length === 0 && samples > 0 && "This host's API server has sent no request to etcd.\n",
     byUser.rows.length > 0 &&
       `Users with running requests. This is a correlation: IN ETCD counts all users.\n${formatLoadTable(byUser, limit)}`,
     byUser.rows.length === 0 &&
+      resources.length > 0 &&
       samples > 0 &&
-      `None of ${samples} samples had a request that reaches etcd.\n`,
+      `No user can be named: these requests ended between the ${samples} samples of running requests.\n`,
     cached.length > 0 &&
       linesText([
         'These requests hardly reach etcd, for example because the watch cache serves them:',

@@ -84,7 +84,7 @@ function formatLoad(load: ClusterLoad, { by, limit }: LoadOptions, atMs: number)
   const members =
     by === 'method' && load.members.length > 1 ? `\n${formatLoadTable(tabulateMembers(load), Infinity)}` : '';
   return [
-    linesText([head, summarizeLoad(load)].filter((line) => line !== '')),
+    linesText([head, summarizeLoad(load, by)].filter((line) => line !== '')),
     formatLoadTable(tabulateLoad(load, by), limit),
     members,
     linesText([...listLoadRemarks(load, by), '']),

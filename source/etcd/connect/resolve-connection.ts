@@ -261,14 +261,14 @@ async function resolveEndpoints(
     sqlStore ? { kind: 'service', unit: sqlStore.unit } : etcd?.installation,
   );
   const remarks = [
-      ...passedOver.map((reason) => `  not used: ${reason}`),
-      ...(isDown ? [`  ${own} accepts no connections; see why: ${status}; its log: ${log}`] : []),
-      ...(isDown && others.length > 0 ? [`  so other members are used: ${others.join(', ')}`] : []),
-      ...elsewhere.map(
-        ({ resource, endpoints: urls }) =>
-          `  ${resource} are in another etcd: etcdscope ${flagsText(settings, urls)}`,
-      ),
-];
+    ...passedOver.map((reason) => `  not used: ${reason}`),
+    ...(isDown ? [`  ${own} accepts no connections; see why: ${status}; its log: ${log}`] : []),
+    ...(isDown && others.length > 0 ? [`  so other members are used: ${others.join(', ')}`] : []),
+    ...elsewhere.map(
+      ({ resource, endpoints: urls }) =>
+        `  ${resource} are in another etcd: etcdscope ${flagsText(settings, urls)}`,
+    ),
+  ];
   // Another installation on this host may be the one that the operator expects.
   const isSurprising = remarks.length > 0 || isExpiring || attempts.some(({ isThere }) => isThere);
   return {

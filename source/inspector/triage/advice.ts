@@ -45,7 +45,10 @@ export function renewAdvice(
     return { advice: undefined };
   }
   const kept = state.advice?.headline === identifyFault(headline) ? state.advice : undefined;
-  const advice = kept?.explain !== undefined && nowMs === undefined ? { ...kept, explained: kept.explain(examined) } : kept;
+  const advice =
+    kept?.explain !== undefined && nowMs === undefined
+      ? { ...kept, explained: kept.explain(examined) }
+      : kept;
   const isOld = nowMs !== undefined && nowMs - (advice?.respondedAtMs ?? nowMs) >= ageMaxMs;
   if ((advice !== undefined && !isOld) || awaitsHost(state.kubernetes)) {
     return { advice };

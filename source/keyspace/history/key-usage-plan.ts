@@ -1,5 +1,5 @@
-import { isLargeRead } from '../../base/large-read.js';
 import type { ByteString } from '../../base/bytes/byte-string.js';
+import { isLargeRead } from '../../base/large-read.js';
 import { byteSize, formatCount, formatNumber } from '../../base/text/quantities.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { findBytesInUse } from '../../etcd/client/capabilities.js';

@@ -1,5 +1,5 @@
-import { isLargeRead } from '../../base/large-read.js';
 import { toBytes } from '../../base/bytes/byte-string.js';
+import { isLargeRead } from '../../base/large-read.js';
 import { byteSize, formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
 import type { SearchReport } from './key-search.js';

@@ -108,7 +108,11 @@ class Surveyor {
 
   get #isSpent(): boolean {
     const { values, bytes } = this.#budget;
-    return this.#spent.values >= values || this.#spent.bytes >= bytes || (this.#total > smallRegistryMax && this.#isLate);
+    return (
+      this.#spent.values >= values ||
+      this.#spent.bytes >= bytes ||
+      (this.#total > smallRegistryMax && this.#isLate)
+    );
   }
 
   #chooseRound(): readonly KindReading[] {

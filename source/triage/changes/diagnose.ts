@@ -1,5 +1,5 @@
-import { type Finding } from '../finding.js';
 import { observe } from '../collect/observe.js';
+import type { Finding } from '../finding.js';
 import { type Examined, findKubernetes } from '../observations.js';
 import { explainDiagnosis, listExplainable } from './explain.js';
 import { type ChangePorts, observeChanges, searchMaxMs } from './observe.js';
@@ -23,6 +23,7 @@ export const createExplainer =
   (examined: Examined): readonly Finding[] =>
     changes === undefined
       ? []
-      : explainDiagnosis({ ...examined, observations: { ...examined.observations, changes } }).findings.filter(
-          (each) => !examined.findings.includes(each),
-        );
+      : explainDiagnosis({
+          ...examined,
+          observations: { ...examined.observations, changes },
+        }).findings.filter((each) => !examined.findings.includes(each));

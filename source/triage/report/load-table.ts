@@ -1,7 +1,8 @@
 /** Describes a cluster's load for `top`, in the command and in the inspector. All texts are safe. */
 
+import { sumOf } from '../../base/collections.js';
 import { byteSize, formatCount, formatNumber, perSecond, unknownText } from '../../base/text/quantities.js';
-import type { ClusterLoad, LoadFigures, MemberLoad } from '../etcd/load-steps.js';
+import type { ClusterLoad, MemberLoad } from '../etcd/load-steps.js';
 
 export const loadDimensions = ['method', 'client'] as const;
 export type LoadDimension = (typeof loadDimensions)[number];
@@ -20,7 +21,12 @@ export const formatByteRate = (rate: number | undefined): string =>
   rate === undefined ? unknownText : `${byteSize(rate)}/s`;
 
 /** Such as `1,204 requests/s · 5.0 MB/s sent · 20 kB/s received · 14,000 watchers`. Unknown figures are left out. */
-export function summarizeLoad({ requests, sentBytes, receivedBytes, watchers }: LoadFigures): string {
+export function summarizeLoad(load: ClusterLoad, by?: LoadDimension): string {
+  const { requests, watchers } = load;
+  // The rows of clients count TCP bytes, and etcd's metrics only gRPC messages.
+  const [sentBytes, receivedBytes] = (['sentBytes', 'receivedBytes'] as const).map((field) =>
+    by === 'client' ? sumOf(load.clients, (client) => client[field] ?? 0) : load[field],
+  );
   const parts = [
     requests !== undefined && perSecond(requests).replace('/', ' requests/'),
     sentBytes !== undefined && `${formatByteRate(sentBytes)} sent`,

@@ -1,7 +1,5 @@
 /** Judges the observations of real broken masters again. test/stress/real-hosts/README.md says how they were recorded. */
 
-import { selectTabs } from '../../../source/inspector/app/layout/tabs.js';
-import { createExplainer } from '../../../source/triage/changes/diagnose.js';
 import assert from 'node:assert/strict';
 import { chmod } from 'node:fs/promises';
 import type { TestContext } from 'node:test';
@@ -17,6 +15,7 @@ import { focusOnKubernetes } from '../../../source/commands/kube/triage.js';
 import { commandText, noCommandFlags } from '../../../source/etcd/distributions/typed-command.js';
 import { machineHostFiles } from '../../../source/host/host-files.js';
 import { collectGaps, scaleTimeout } from '../../../source/host/probe-budget.js';
+import { selectTabs } from '../../../source/inspector/app/layout/tabs.js';
 import type { PaneContent } from '../../../source/inspector/components/pane-model.js';
 import { adjustTimeouts, runProbe } from '../../../source/inspector/effects/probe-timeouts.js';
 import type { Services } from '../../../source/inspector/effects/services.js';
@@ -33,6 +32,7 @@ import { findSelected } from '../../../source/inspector/triage/reduce.js';
 import { triagePane } from '../../../source/inspector/triage/view/pane.js';
 import { formatChain } from '../../../source/triage/chain/format-chain.js';
 import type { LinkId } from '../../../source/triage/chain/links.js';
+import { createExplainer } from '../../../source/triage/changes/diagnose.js';
 import { explainDiagnosis } from '../../../source/triage/changes/explain.js';
 import { worstSeverity } from '../../../source/triage/etcd/judge.js';
 import type { KubernetesEvidence } from '../../../source/triage/kubernetes/evidence.js';
@@ -217,10 +217,16 @@ for (const [name, { observations }] of recordings) {
   test(`${name}: Overview and the tab count the problems that triage does not fold`, () => {
     const examined = diagnose(observations, machineRules);
     const { state } = inspect(examined);
-    const own = examined.findings.filter((each) => isProblem(each.severity) && !examined.consequences.includes(each));
-    assert.equal(selectTabs(state).find((tab) => tab.name === 'Triage')?.count?.count ?? 0, own.length);
+    const own = examined.findings.filter(
+      (each) => isProblem(each.severity) && !examined.consequences.includes(each),
+    );
+    assert.equal(selectTabs(state).find((tab) => tab.name === 'Triage')?.count ?? 0, own.length);
     const overview = drawText(overviewContent(state.overview, size));
-    assert.equal(overview.match(/^ +why /gmu)?.length ?? 0, own.filter(({ why }) => why !== '').length, overview);
+    assert.equal(
+      overview.match(/^ +why /gmu)?.length ?? 0,
+      own.filter(({ why }) => why !== '').length,
+      overview,
+    );
   });
 }
 

@@ -46,7 +46,7 @@ function suggestNext(
   return earlier === undefined
     ? []
     : [
-        `To undo the change of rev ${formatNumber(revisionOf(change))}:`,
+        `To undo the change of rev ${formatNumber(revisionOf(change))} (an earlier --rev goes back further):`,
         `  ${formatRollback(object, revisionOf(earlier), flags)}`,
       ];
 }

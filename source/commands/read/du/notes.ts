@@ -1,6 +1,6 @@
-import { isLargeRead } from '../../../base/large-read.js';
 import { nameKey } from '../../../actions/keys/selection.js';
 import type { ByteString } from '../../../base/bytes/byte-string.js';
+import { isLargeRead } from '../../../base/large-read.js';
 import { byteSize, duration, formatCount, formatNumber, percent } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';

@@ -1,4 +1,3 @@
-import { selectDiagnosis } from '../../triage/diagnosis.js';
 import { cutMiddle } from '../../../base/text/cells.js';
 import { formatPastRevision } from '../../../base/text/format-past-revision.js';
 import {
@@ -20,6 +19,7 @@ import { summarizeMembers } from '../../members/reduce.js';
 import type { AppState } from '../../state/app.js';
 import type { ShownFile } from '../../state/session.js';
 import type { ClusterSummary, Health } from '../../state/summary.js';
+import { selectDiagnosis } from '../../triage/diagnosis.js';
 import { triageHealth } from '../../triage/reduce.js';
 import { type ShownVerdict, verdictsRow } from './status-verdicts.js';
 

@@ -1,15 +1,22 @@
-import { joinJudgements } from '../../../triage/chain/diagnosis.js';
 import { wrap } from '../../../base/text/cells.js';
 import { formatList } from '../../../base/text/format-list.js';
 import { clockTime, formatCount, formatNumber, formatProgress } from '../../../base/text/quantities.js';
 import { span } from '../../../base/text/rows.js';
 import { wrapCommand } from '../../../base/text/wrap-command.js';
 import { commandText } from '../../../etcd/distributions/typed-command.js';
+import { joinJudgements } from '../../../triage/chain/diagnosis.js';
 import { nameStore } from '../../../triage/etcd/sql-store/store.js';
 import { type Finding, findExplained, findSign, nextText, startSentence } from '../../../triage/finding.js';
 import { listRepairItems } from '../../../triage/repair-advice.js';
-import { isProblem, severityOrder, essentialRules, isEssential } from '../../../triage/severity.js';
-import { hasUnhealthyObjects, isAboutBackups, summarizeBackups, summarizeEtcd, summarizeKubernetes, isUnreadObjects } from '../../../triage/subject-verdict.js';
+import { essentialRules, isEssential, isProblem, severityOrder } from '../../../triage/severity.js';
+import {
+  hasUnhealthyObjects,
+  isAboutBackups,
+  isUnreadObjects,
+  summarizeBackups,
+  summarizeEtcd,
+  summarizeKubernetes,
+} from '../../../triage/subject-verdict.js';
 import type { ShownFile } from '../../state/session.js';
 import { isCutOff, type OverviewState } from '../state.js';
 import {
@@ -43,7 +50,10 @@ export interface Judged extends Statement {
 
 export function listJudged(state: OverviewState): readonly Judged[] {
   const { file, findings, kubernetes, explained } = state;
-  const { consequences } = joinJudgements({ findings, chain: [] }, kubernetes.kind === 'judged' ? kubernetes : undefined);
+  const { consequences } = joinJudgements(
+    { findings, chain: [] },
+    kubernetes.kind === 'judged' ? kubernetes : undefined,
+  );
   const subjects =
     file === undefined
       ? [judgeEtcd(state), ...judgeKubernetes(state), ...judgeBackups(state)]
@@ -51,7 +61,9 @@ export function listJudged(state: OverviewState): readonly Judged[] {
   const folded = new Set<AnyFinding>(consequences);
   return subjects.map((judged) => ({
     ...judged,
-    findings: judged.findings.filter((each) => !folded.has(each)).map((each) => findExplained(each, explained)),
+    findings: judged.findings
+      .filter((each) => !folded.has(each))
+      .map((each) => findExplained(each, explained)),
     consequences: judged.findings.filter((each) => folded.has(each)),
   }));
 }
@@ -222,7 +234,11 @@ export function verdictSection(
   };
   return {
     label: judged.label ?? name,
-    items: [...(items.length > 0 ? items : [summary]), ...consequenceItems(judged), ...uncheckedItems(judged)],
+    items: [
+      ...(items.length > 0 ? items : [summary]),
+      ...consequenceItems(judged),
+      ...uncheckedItems(judged),
+    ],
   };
 }
 
@@ -289,7 +305,9 @@ function explanationItems(
 function consequenceItems({ name, consequences = [] }: Judged): readonly Item[] {
   const text = `  ${formatCount(consequences.length, 'possible consequence')} of the first problem`;
   const link = { ...linkToTriage(consequences[0]), hint: 'which' };
-  return consequences.length === 0 ? [] : [{ key: `consequences ${name}`, rows: [[span(text, 'dim')]], rank: ranks.firstFine, link }];
+  return consequences.length === 0
+    ? []
+    : [{ key: `consequences ${name}`, rows: [[span(text, 'dim')]], rank: ranks.firstFine, link }];
 }
 
 /** Names what could not be judged, so that a verdict is not taken for more than it is. */

@@ -224,7 +224,9 @@ export class FollowedKubernetes {
 
   #report(check: JudgedKubernetes): void {
     const { findings, nodes, pods, workloads, gaps, isReading } = check;
-    const titles = findings.map(({ rule, severity, title, evidence }) => (severity === 'ok' ? rule : severity + title + evidence));
+    const titles = findings.map(({ rule, severity, title, evidence }) =>
+      severity === 'ok' ? rule : severity + title + evidence,
+    );
     const [summary, atMs] = [
       JSON.stringify([titles, nodes, pods, workloads, gaps, isReading]),
       this.#services.nowMs(),

@@ -63,7 +63,12 @@ async function findAdvice(
   const changed = await addChanges(examined, { ...services, host, nowMs: () => services.nowMs() });
   const found = await findRepairAdvice(changed, { host, environment }, services.nowMs());
   if (!signal.aborted) {
-    dispatch({ type: 'advice-found', found, explain: createExplainer(changed.observations.changes), nowMs: services.nowMs() });
+    dispatch({
+      type: 'advice-found',
+      found,
+      explain: createExplainer(changed.observations.changes),
+      nowMs: services.nowMs(),
+    });
   }
 }
 

@@ -1,8 +1,8 @@
-import { isReadWhole } from '../../../keyspace/storage/kind-storage.js';
 import { type Event, Event_EventType } from '../../../../proto/generated/mvccpb.js';
 import { type ByteString, fromBytes } from '../../../base/bytes/byte-string.js';
 import { sumOf } from '../../../base/collections.js';
 import { minuteMs } from '../../../base/text/quantities.js';
+import { isReadWhole } from '../../../keyspace/storage/kind-storage.js';
 import { type SurveyBudget, smallRegistryMax } from '../../../keyspace/storage/survey.js';
 import { Budget, ratesFor } from '../../../keyspace/tree/budget.js';
 import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
@@ -80,7 +80,8 @@ class StorageSurveys {
       return;
     }
     const key = fromBytes(kv.key);
-    this.#hasChanges ||= key.startsWith(root) && !heartbeatDirectories.some((each) => key.startsWith(root + each));
+    this.#hasChanges ||=
+      key.startsWith(root) && !heartbeatDirectories.some((each) => key.startsWith(root + each));
     if (isDeletion) {
       this.#terminating.delete(key);
       for (const deleted of this.#deletedMeanwhile) {
@@ -95,7 +96,10 @@ class StorageSurveys {
     return (
       last !== undefined &&
       this.#deletedMeanwhile.size === 0 &&
-      (this.#hasChanges || this.#hasOutage || hasFailed(last) || last.readiness !== readinessOf(surroundings)) &&
+      (this.#hasChanges ||
+        this.#hasOutage ||
+        hasFailed(last) ||
+        last.readiness !== readinessOf(surroundings)) &&
       !this.#isRecent(last)
     );
   }
@@ -135,7 +139,9 @@ class StorageSurveys {
     const storage = await probe(surroundings?.host?.apiServerImage, known).finally(() =>
       this.#deletedMeanwhile.delete(deleted),
     );
-    const terminating = (storage.survey?.kinds ?? []).flatMap(({ deletions = [] }) => deletions.map(({ key }) => key));
+    const terminating = (storage.survey?.kinds ?? []).flatMap(({ deletions = [] }) =>
+      deletions.map(({ key }) => key),
+    );
     this.#terminating = new Set(terminating.filter((key) => !deleted.has(key)));
     this.#last = { storage, atMs: nowMs(), readiness: readinessOf(surroundings) };
   }
@@ -148,7 +154,9 @@ class StorageSurveys {
     );
     // Values of a KMS use more of the budget than their number shows.
     const isSpent = kinds.some((kind) => kind.problem === undefined && !isReadWhole(kind));
-    return this.#services.nowMs() - atMs < Math.max(pauseMs.least, (isSpent ? 1 : share) * pauseMs.ofWholeBudget);
+    return (
+      this.#services.nowMs() - atMs < Math.max(pauseMs.least, (isSpent ? 1 : share) * pauseMs.ofWholeBudget)
+    );
   }
 }
 

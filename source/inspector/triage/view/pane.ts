@@ -19,7 +19,7 @@ import type { PaneContent, PaneLine, PaneModel, PaneSize, ViewContext } from '..
 import type { Binding } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
 import { listShownCommands, selectAdvice } from '../advice.js';
-import { itemKey, listFindings, listItems, selectDiagnosis, listOwnFindings } from '../diagnosis.js';
+import { itemKey, listFindings, listItems, listOwnFindings, selectDiagnosis } from '../diagnosis.js';
 import {
   type Comparison,
   findSelected,
@@ -224,7 +224,9 @@ function verdictRow(state: TriageState): Row {
 }
 
 function describeCost(check: KubernetesCheck): readonly string[] {
-  return check.kind === 'judged' && !check.isReading && isLargeRead({ keys: check.evidence.objectsRead, bytes: check.evidence.bytesRead })
+  return check.kind === 'judged' &&
+    !check.isReading &&
+    isLargeRead({ keys: check.evidence.objectsRead, bytes: check.evidence.bytesRead })
     ? [`read ${formatCount(check.evidence.objectsRead, 'object')}, ${byteSize(check.evidence.bytesRead)}`]
     : [];
 }

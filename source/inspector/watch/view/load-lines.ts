@@ -36,7 +36,7 @@ export function loadLines(
   const hasMembers =
     by === 'method' && load.members.length > 1 && shown.length + load.members.length + 2 <= room;
   return [
-    [span(`  ${summarizeLoad(load)}`)],
+    [span(`  ${summarizeLoad(load, by)}`)],
     ...drawTable({ ...table, rows: shown }, cursor - top, columns),
     ...(hidden > 0 ? [[span(`  ${hidden} more not shown`, 'dim')]] : []),
     ...(hasMembers ? [[], ...drawTable(tabulateMembers(load), -1, columns)] : []),

@@ -29,8 +29,8 @@ const delays: Readonly<Record<Delay, { readonly name: string; readonly next: str
     next: 'find what else uses the disk of its data directory (iostat -x 1), or give etcd a faster, dedicated disk',
   },
   agreement: {
-    name: 'agreement among the members',
-    next: 'check the disks of all members, and the network between them. Requests that waited for agreement are not the cause',
+    name: 'waiting for a quorum of members',
+    next: 'check the disks of all members, and the network between them. The requests that waited are not the cause',
   },
   size: {
     name: 'large ranges or responses',

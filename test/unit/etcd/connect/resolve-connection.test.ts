@@ -97,7 +97,8 @@ test('then the context in use, then the host, then loopback', async (t) => {
   const discovered = await resolve({ host, saved: saved(prod), loopback: 'plain' });
   assert.deepEqual([discovered.source, discovered.contextName], ['kubeadm', undefined]);
   assert.deepEqual(discovered.notes, []);
-  assert.equal(discovered.origin,
+  assert.equal(
+    discovered.origin,
     'found kubeadm manifest /etc/kubernetes/manifests/etcd.yaml, using the healthcheck-client certificate',
   );
   const loopback = await resolve({ loopback: 'plain' });

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { averageSteps, type LoadStep } from '../../../../source/triage/etcd/load-steps.js';
 import { measureClients } from '../../../../source/triage/host/load/connections.js';
+import { summarizeLoad } from '../../../../source/triage/report/load-table.js';
 
 const sample = (atMs: number, sent: Readonly<Record<string, number>>) => ({
   atMs,
@@ -41,4 +42,6 @@ test('traffic that no sampled connection carried is unattributed', () => {
   const load = averageSteps([createStep(1, 400, 400), createStep(3, 4_000, 0)]);
   assert.deepEqual([load.sentBytes, load.clients[0]?.sentBytes, load.unattributedBytes], [3_100, 100, 3_000]);
   assert.equal(load.requests, undefined);
+  assert.match(summarizeLoad(load, 'client'), /^100 B\/s sent/u, 'the sum of the rows');
+  assert.match(summarizeLoad(load, 'method'), /^3\.1 kB\/s sent/u);
 });

@@ -187,7 +187,12 @@ test('workloads that lack pods are followed, and the good verdict then names the
 test('a deletion that gets stuck after the start is found, ages, and ends with its object', async () => {
   await withCluster(kubernetesWith([]), async (cluster) => {
     const findTitle = () => cluster.check.findings.find(({ code }) => code === 'deletion-stuck')?.title;
-    const metadata = { name: 'held', namespace: 'shop', finalizers: ['acme.io/keep'], deletionTimestamp: timeBefore(600_000) };
+    const metadata = {
+      name: 'held',
+      namespace: 'shop',
+      finalizers: ['acme.io/keep'],
+      deletionTimestamp: timeBefore(600_000),
+    };
     cluster.write('/registry/configmaps/shop/held', { apiVersion: 'v1', kind: 'ConfigMap', metadata });
     await cluster.run(75_000);
     assert.match(findTitle() ?? '', /shop\/held has been Terminating for 11m$/u);
@@ -205,7 +210,10 @@ test('renewed leases cause no further survey, and leave no check outdated', asyn
     const range = t.mock.method(cluster.client.store, 'range');
     await cluster.run(75_000);
     const keys = range.mock.calls.map(({ arguments: [request] }) => String(Buffer.from(request?.key ?? [])));
-    assert.deepEqual(keys.filter((key) => key.startsWith('/registry/namespaces')), []);
+    assert.deepEqual(
+      keys.filter((key) => key.startsWith('/registry/namespaces')),
+      [],
+    );
     assert.ok(cluster.check.findings.every(({ rule }) => rule !== 'coverage'));
   });
 });

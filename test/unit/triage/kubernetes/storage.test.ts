@@ -60,11 +60,14 @@ test('values beyond the budget leave Kubernetes partly checked, and so does a su
   assert.equal(summarizeJudged(partial).word, 'partly checked');
   const whole = await lookAtFake(kubernetesWith([], { keys }), nowMs);
   const { survey = assert.fail() } = whole.storage;
-  const judge = (storage: typeof whole.storage) => summarizeJudged(judgeKubernetes({ ...whole, storage })).word;
+  const judge = (storage: typeof whole.storage) =>
+    summarizeJudged(judgeKubernetes({ ...whole, storage })).word;
   const problem = 'No response came within 5 s.';
   assert.equal(judge({ survey }), 'healthy');
   assert.equal(judge({ survey: undefined, problem, hasFailed: true }), 'partly checked');
-  const kinds = survey.kinds.map((kind) => (kind.resource === 'configmaps' ? { ...kind, read: 0, problem } : kind));
+  const kinds = survey.kinds.map((kind) =>
+    kind.resource === 'configmaps' ? { ...kind, read: 0, problem } : kind,
+  );
   assert.equal(judge({ survey: { ...survey, kinds } }), 'partly checked');
 });
 

@@ -32,11 +32,16 @@ export async function readIncidents(ports: TimelinePorts): Promise<IncidentList>
 
 function describeExtent({ origin, fromRevision, clock, endMs, holes }: Timeline): readonly string[] {
   const source = origin.kind === 'log' ? 'the write-ahead log' : "etcd's history";
-  const time =
-    clock.samples.length === 0 ? '' : ` (${formatBounds(boundRevisions(clock, fromRevision), endMs)})`;
+  const { latestMs } = clock.samples.length === 0 ? {} : boundRevisions(clock, fromRevision);
+  const revision = `rev ${formatNumber(fromRevision)}`;
+  // Both bounds of the beginning would read as the beginning and the end of the search.
+  const start =
+    latestMs === undefined
+      ? revision
+      : `${formatBounds({ earliestMs: undefined, latestMs }, endMs)} (${revision})`;
   const unknown = countRevisions(holes);
   return [
-    `Searched ${source} since rev ${formatNumber(fromRevision)}${time}.`,
+    `Searched ${source} since ${start}.`,
     ...(unknown === 0 ? [] : [`It is unknown what ${formatCount(unknown, 'revision')} in it changed.`]),
   ];
 }
