@@ -90,7 +90,7 @@ export async function planKeyUsage(
     bytesMax,
     changesMax: isWhole ? Number.POSITIVE_INFINITY : unaskedChangesMax,
     cost: `Reading ${history}${size}, and every value: ${describeReadingCost(larger.keys, bytes, budget)}.${risk}${omission}`,
-    isLarge: isHeavy || isLargeRead({ keys: larger.keys, bytes }),
+    isLarge: isHeavy || omission !== '' || isLargeRead({ keys: larger.keys, bytes }),
     needsConsent: isHeavy || (budget.isPaced && (larger.keys > unaskedKeysMax || bytes > unaskedBytesMax)),
   };
 }
