@@ -269,7 +269,7 @@ describe('tables of objects', () => {
       await screen.press('escape', 'escape');
       await see(/5,000 · ▲ 200 not read: m reads/);
       await screen.press('m');
-      await see(/ 5,200 · /);
+      await see(/ 5,200 ─╯/);
       await screen.press('end');
       assert.match(selected(screen), /web-05199/);
     });
