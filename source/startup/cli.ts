@@ -53,7 +53,8 @@ export async function runCommandLine(argv: readonly string[], io: CommandIo): Pr
   if (flags.has('help')) {
     return printInformation(await helpText(command, topic ?? operands[0], io), io);
   }
-  const invocation = { name: command.name, operands, flags, repeated, rest, io };
+  const runInstead = (meant: readonly string[]) => runCommandLine(meant, io);
+  const invocation = { name: command.name, operands, flags, repeated, rest, io, runInstead };
   if ('isTTY' in io.stderr && io.stderr.isTTY === true && etcdctlNames.has(command.name)) {
     await (await import('../commands/aliases/difference-note.js')).noteDifferences(command.name, invocation);
   }

@@ -21,7 +21,10 @@ const differences: readonly Difference[] = [
     id: 'watch-prefix',
     commands: ['watch'],
     applies: ({ operands, flags }) =>
-      operands.length === 1 && !operands[0]?.endsWith('/') && !flags.has('prefix') && !flags.has('exact'),
+      operands.length === 1 &&
+      !/\/$|^pods$/u.test(operands[0] ?? '') &&
+      !flags.has('prefix') &&
+      !flags.has('exact'),
     text: 'watch follows all keys that begin with KEY; --exact follows one',
   },
   {

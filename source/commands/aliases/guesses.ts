@@ -33,6 +33,8 @@ export const guesses: ReadonlyMap<string, Guess> = new Map<string, Guess>([
   ['logs', ['kube', 'logs']],
   ['describe', ['kube', 'describe']],
   ['tail -f', ['watch']],
+  ['tail pods', ['kube', 'watch', 'pods']],
+  ['watch pods', ['kube', 'watch', 'pods']],
   ['member', ['members']],
   ['members list', ['members']],
   ['lease', ['lease', 'list']],

@@ -64,6 +64,8 @@ export interface Invocation {
   /** The arguments after the command's name, unparsed, for commands that take another program's flags. */
   readonly rest: readonly string[];
   readonly io: CommandIo;
+  /** Runs another command line, for a command that finds out that the other one was meant. */
+  readonly runInstead?: (argv: readonly string[]) => Promise<number>;
   /** Set if the command is a step of a repair, which then shows or runs the checked plan. */
   readonly takePlan?: (planned: PlanResult, ports: MaintenancePorts) => Promise<void>;
   /** Wall time of that repair's plan. Paths with a time in their name use it, so that plan and run agree. */

@@ -4,7 +4,7 @@ import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { formatNumber } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import { EtcdError } from '../../etcd/client/errors.js';
+import { EtcdError, isTransient } from '../../etcd/client/errors.js';
 import { commandText, etcdscopeCommand } from '../../etcd/distributions/typed-command.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
 import { createDecryptingClient } from '../../kubernetes/encryption/decrypting-client.js';
@@ -75,6 +75,26 @@ export async function explainWrongPath(
     (await client.kv.range(range, { signal })).count === 0 &&
     suggestPath(client, target, query, invocation, signal);
   return (await ignoreFailure(signal, explain)) === true;
+}
+
+/**
+ * True if `word` is a built-in kind such as `pods` or `deploy/web`, unless etcd has keys that begin with it, or holds no
+ * Kubernetes. A busy master may not respond in time, and `kube watch` waits for it.
+ */
+export async function namesKubernetesKind(
+  client: EtcdClient,
+  target: ConnectionTarget,
+  word: string,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const range = { ...prefixRange(Buffer.from(word)), countOnly: true, serializable: true };
+  const check = async () =>
+    new KindCatalog().find(/^([a-z.]+)(?:\/[^/]+)?$/u.exec(word)?.[1] ?? '') !== undefined &&
+    (await client.kv.range(range, { signal })).count === 0 &&
+    (await openRegistry(client, target, signal)) !== undefined;
+  return check().catch((error: unknown) =>
+    error instanceof EtcdError ? isTransient(error) : Promise.reject(error),
+  );
 }
 
 async function suggestPath(

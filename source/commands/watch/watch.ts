@@ -20,7 +20,7 @@ import { type KeyRange, parseKeyOperand, prefixRange } from '../shared/key-range
 import { keyringFlags } from '../shared/keyring-flags.js';
 import { queueMessages } from '../shared/message-queue.js';
 import { findStart, type PastMoment, parseTimeFlag } from '../shared/moment-flags.js';
-import { explainNoKeys, warnOfUnknownKinds } from '../shared/no-keys.js';
+import { explainNoKeys, namesKubernetesKind, warnOfUnknownKinds } from '../shared/no-keys.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag, hasEtcdctlFormat } from '../shared/output/format.js';
 import { createPrinter, type Printer } from '../shared/output/printer.js';
@@ -113,13 +113,21 @@ export const watchCommand: Command = {
     const options = parseWatchFlags(invocation);
     const since = parseSince(invocation);
     const canReadFile = since !== undefined || invocation.flags.has('rev');
-    return withClient({ ...invocation, canReadFile }, async (client, target) => {
+    const { io, runInstead, rest } = invocation;
+    const code = await withClient({ ...invocation, canReadFile }, async (client, target) => {
+      if (
+        mayMeanKubeWatch(invocation) &&
+        (await namesKubernetesKind(client, target, operands[0] ?? '', io.signal))
+      ) {
+        return undefined;
+      }
       const startRevision =
         since === undefined
           ? options.startRevision
           : (await findSince(since, client, target, invocation)) + 1;
       const key = parseKeyOperand(operands[0] ?? '', flags.has('hex'));
-      const query = { key, forKind: ['kube', 'watch', ...operands] };
+      const namespace = flags.has('namespace') ? ['-n', String(flags.get('namespace'))] : [];
+      const query = { key, forKind: ['kube', 'watch', ...operands, ...namespace] };
       const ended = new AbortController();
       const [code] = await Promise.all([
         printChanges(client, target, invocation, { ...options, startRevision }).finally(() => ended.abort()),
@@ -128,8 +136,20 @@ export const watchCommand: Command = {
       ]);
       return code;
     });
+    return code ?? (await runInstead?.(['kube', 'watch', ...rest])) ?? 0;
   },
 };
+
+/** True on a terminal, if `kube watch` has the same meaning for all flags. A script keeps its prefix. */
+function mayMeanKubeWatch({ flags, io, runInstead }: Invocation): boolean {
+  const shared = ['namespace', 'since', 'rev', 'max-events', ...keyringFlags.map(({ name }) => name)];
+  return (
+    io.stdout.isTTY === true &&
+    runInstead !== undefined &&
+    !String(flags.get('namespace')).includes(',') &&
+    watchCommand.flags.every(({ name }) => !flags.has(name) || shared.includes(name))
+  );
+}
 
 /** The forms that only etcdctl has keep its output, and its meaning: KEY is one key without `--prefix`. */
 async function watchAsEtcdctl(invocation: Invocation): Promise<number> {

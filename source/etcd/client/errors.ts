@@ -70,3 +70,7 @@ export class EtcdError extends ExpectedError {
 
 /** A write that was sent, and that etcd may have applied in spite of the error. */
 export class UnknownOutcomeError extends EtcdError {}
+
+/** True if the same request may succeed a moment later. */
+export const isTransient = ({ kind }: EtcdError): boolean =>
+  ['unreachable', 'timeout', 'no-leader'].includes(kind);
