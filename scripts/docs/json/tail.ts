@@ -94,6 +94,10 @@ export const tailShape: Shape = {
       '`running` means running but not ready; `gone` means that the pod was evicted or preempted, and is deleted',
     ],
     ['pods[].node', 'string', "the pod's node", 'the pod is scheduled'],
+    ['pods[].status', 'string', 'the column STATUS of `kubectl get pods`'],
+    ['pods[].since', 'time', 'since when the pod is in its stage', ifKnown],
+    ['pods[].lastCrash', 'time', 'when a container last crashed', 'a container has crashed'],
+    ['pods[].waitsFor', 'prose', 'what the pod waits for', 'it is not ready, and not in trouble'],
     ['pods[].restarts', 'number', "restarts of all the pod's containers"],
     ['pods[].scheduledMs', 'number', "time from the pod's creation until it was scheduled", ifKnown],
     [

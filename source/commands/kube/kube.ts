@@ -92,6 +92,14 @@ const getFlags: readonly FlagSpec[] = [
 
 const watchFlags: readonly FlagSpec[] = [
   {
+    name: 'exclude',
+    type: 'string',
+    placeholder: 'TEXT[,TEXT]',
+    isRepeatable: true,
+    actions: ['watch'],
+    description: 'leave out the objects whose NAMESPACE/NAME contains this text',
+  },
+  {
     name: 'log',
     type: 'boolean',
     actions: ['watch'],

@@ -45,6 +45,7 @@ export type FlagName =
   | 'etcd-key'
   | 'etcd-prefix'
   | 'exact'
+  | 'exclude'
   | 'field-selector'
   | 'file'
   | 'filter'

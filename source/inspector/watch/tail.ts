@@ -3,7 +3,7 @@
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { clampIndex, listWindow } from '../../base/text/list-window.js';
 import type { TailPicture } from '../../kubernetes/tail/tail-picture.js';
-import type { TailLine, TailRoom } from '../../kubernetes/tail/workload-lines.js';
+import type { TailLayout, TailLine, TailRoom } from '../../kubernetes/tail/workload-lines.js';
 import type { Intent } from '../state/intent.js';
 import { type Step, step } from '../state/step.js';
 
@@ -23,6 +23,8 @@ export interface TailState {
   /** Why nothing can be followed, as a sentence. */
   readonly problem: string | undefined;
   readonly isPaused: boolean;
+  /** True if the last log line of each crashed pod is shown below it. */
+  readonly hasLogLines: boolean;
   readonly cursor: TailCursor;
   /** The workload that is shown alone, and the cursor to return to. */
   readonly opened: { readonly id: string; readonly cursor: TailCursor } | undefined;
@@ -37,6 +39,7 @@ export type TailEvent =
   | { readonly type: 'tail-failed'; readonly problem: string }
   | { readonly type: 'tail-moved'; readonly by: number }
   | { readonly type: 'tail-pause-toggled' }
+  | { readonly type: 'tail-log-lines-toggled' }
   | { readonly type: 'tail-entered' }
   | { readonly type: 'tail-value-wanted' }
   | { readonly type: 'tail-logs-wanted' }
@@ -45,7 +48,7 @@ export type TailEvent =
 
 export type TailEffect =
   /** Starts to follow, unless these pods are followed already, and sends pictures. */
-  | { readonly type: 'show-tail'; readonly namespace: string | undefined }
+  | { readonly type: 'show-tail'; readonly namespace: string | undefined; readonly hasLogLines: boolean }
   /** Sends no more pictures. The pods are still followed, so that their times and evictions are not missed. */
   | { readonly type: 'hide-tail' };
 
@@ -57,29 +60,30 @@ export const initialTail: TailState = {
   picture: undefined,
   problem: undefined,
   isPaused: false,
+  hasLogLines: false,
   cursor: topCursor,
   opened: undefined,
   filter: '',
   isTyping: false,
 };
 
-export const listTailLines = (
-  { picture, opened, filter, isTyping }: TailState,
-  room: TailRoom,
-): readonly TailLine[] =>
-  picture?.layOut({ columns: room.columns, rows: room.rows - (isTyping ? 1 : 0) }, opened?.id, filter) ?? [];
+export const layOutTail = ({ picture, opened, filter, isTyping }: TailState, room: TailRoom): TailLayout =>
+  picture?.layOut({ columns: room.columns, rows: room.rows - (isTyping ? 1 : 0) }, opened?.id, filter) ?? {
+    pinned: [],
+    lines: [],
+  };
 
 /** Returns the cursor after a move by `by` lines. On the first line it stays there, with the worst workload. */
 export function placeCursor(state: TailState, room: TailRoom, by = 0): TailCursor {
-  const lines = listTailLines(state, room);
+  const { pinned, lines } = layOutTail(state, room);
   const found = lines.findIndex(({ key }) => key === state.cursor.key);
   const index = clampIndex((found < 0 ? state.cursor.index : found) + by, lines.length);
-  const { top } = listWindow(state.cursor.top, index, lines.length, room.rows);
+  const { top } = listWindow(state.cursor.top, index, lines.length, Math.max(1, room.rows - pinned.length));
   return { key: index === 0 ? undefined : lines[index]?.key, index, top };
 }
 
 export const selectedTailLine = (state: TailState, room: TailRoom): TailLine | undefined =>
-  listTailLines(state, room)[placeCursor(state, room).index];
+  layOutTail(state, room).lines[placeCursor(state, room).index];
 
 /** The key of the selected pod, or of the only pod of the selected workload. */
 export function selectedPodKey(state: TailState, room: TailRoom): ByteString | undefined {
@@ -94,7 +98,7 @@ type TailStep = Step<TailState, TailEffect>;
 const showTail = (state: TailState, intents: readonly Intent[] = []): TailStep =>
   step(
     { ...state, isShown: true, isPaused: false, problem: undefined },
-    [{ type: 'show-tail', namespace: state.namespace }],
+    [{ type: 'show-tail', namespace: state.namespace, hasLogLines: state.hasLogLines }],
     intents,
   );
 
@@ -142,6 +146,8 @@ export function reduceTail(state: TailState, event: TailEvent, room: TailRoom): 
       return step({ ...state, cursor: placeCursor(state, room, event.by) });
     case 'tail-pause-toggled':
       return state.isPaused ? showTail(state) : step({ ...state, isPaused: true }, [{ type: 'hide-tail' }]);
+    case 'tail-log-lines-toggled':
+      return showTail({ ...state, hasLogLines: !state.hasLogLines });
     case 'tail-entered':
       return enterLine(state, room);
     case 'tail-value-wanted':

@@ -1,5 +1,6 @@
 import { type KubeMap, type KubeTree, listAt, textAt, textsAt, valueAt } from '../codec/tree.js';
 import { explainEnd, isLostByRuntime } from '../objects/lost-container.js';
+import { judgePod, type PodHealth, summarizePod } from '../objects/tables/pods.js';
 import { findCondition, isConditionTrue, isSet, numberAt } from '../objects/tables/read-fields.js';
 import { messageAt, type ObjectFacts, type ObjectName, readOwner, timeAt } from './object-facts.js';
 
@@ -27,7 +28,9 @@ export interface ContainerFacts {
   readonly restarts: number;
   /** True if it is ready again, or has succeeded. */
   readonly hasRecovered: boolean;
-  readonly isRunning: boolean;
+  /** The start of its present run. Undefined unless it runs. */
+  readonly runningMs: number | undefined;
+  readonly hasLivenessProbe: boolean;
   readonly waiting: Explanation | undefined;
   readonly exit: ContainerExit | undefined;
 }
@@ -36,8 +39,23 @@ export const milestones = ['scheduled', 'started', 'ready'] as const;
 
 export type Milestone = (typeof milestones)[number];
 
+export type StartStep =
+  | { readonly step: 'gates' | 'scheduler'; readonly name: string }
+  /** `node`: the pod came with the name of its node, and no kubelet has reported it. */
+  | { readonly step: 'node' | 'kubelet' | 'sandbox' | 'containers' | 'startup' | 'readiness' };
+
 export interface PodFacts extends ObjectFacts {
   readonly stage: PodStage;
+  /** The columns STATUS and RESTARTS of `kubectl get pods`. */
+  readonly status: string;
+  readonly restarts: number;
+  readonly health: PodHealth;
+  /** Since when the pod is in its stage. */
+  readonly sinceMs: number | undefined;
+  /** When a container last ended that should not have. */
+  readonly crashMs: number | undefined;
+  /** The next step of its start. It says nothing once the pod is ready or has ended. */
+  readonly awaited: StartStep;
   readonly node: string;
   /** The hash of its template, with which the name of its ReplicaSet or ControllerRevision ends. */
   readonly templateHash: string;
@@ -67,7 +85,12 @@ const statusFields = ['name', 'ready', 'started', 'restartCount', 'state', 'last
 
 export const podFields = [
   'metadata.finalizers',
-  'spec.nodeName',
+  'metadata.deletionGracePeriodSeconds',
+  ...['nodeName', 'restartPolicy', 'schedulerName', 'schedulingGates'].map((name) => `spec.${name}`),
+  ...['name', 'restartPolicy', 'livenessProbe.periodSeconds'].flatMap((name) => [
+    `spec.containers.${name}`,
+    `spec.initContainers.${name}`,
+  ]),
   'status.phase',
   'status.reason',
   'status.message',
@@ -87,9 +110,23 @@ export function readPod(base: ObjectFacts, pod: KubeMap): PodFacts {
   const initializing = inits.findLast(
     (each) => valueAt(each, 'state', 'running') && !isConditionTrue(pod, 'Initialized'),
   );
+  const stage = deadlineMs === undefined ? readStage(pod, containers) : 'terminating';
+  const summary = summarizePod(pod);
+  const troubled = [
+    ...inits.flatMap((each) => readContainer(pod, each, 'initContainers', 'init container')),
+    ...containers.flatMap((each) =>
+      readContainer(pod, each, 'containers', containers.length > 1 ? 'container' : ''),
+    ),
+  ];
   return {
     ...base,
-    stage: deadlineMs === undefined ? readStage(pod, containers) : 'terminating',
+    stage,
+    status: summary.status,
+    restarts: summary.restarts,
+    health: judgePod(pod, summary),
+    sinceMs: readSince(pod, stage) ?? base.createdMs,
+    crashMs: Math.max(0, ...troubled.map(({ exit }) => exit?.finishedMs ?? 0)) || undefined,
+    awaited: readAwaited(pod, containers),
     node: textAt(pod, 'spec', 'nodeName'),
     templateHash: readTemplateHash(pod),
     reachedMs: {
@@ -101,10 +138,7 @@ export function readPod(base: ObjectFacts, pod: KubeMap): PodFacts {
     deadlineMs,
     finalizers: textsAt(pod, 'metadata', 'finalizers'),
     initializing: initializing === undefined ? undefined : textAt(initializing, 'name'),
-    containers: [
-      ...inits.flatMap((each) => readContainer(each, 'init container')),
-      ...containers.flatMap((each) => readContainer(each, containers.length > 1 ? 'container' : '')),
-    ],
+    containers: troubled,
     unscheduled: explainFalse(scheduled),
     unready: explainFalse(ready),
     hasReadyContainers:
@@ -144,6 +178,37 @@ function readStage(pod: KubeMap, containers: readonly KubeTree[]): PodStage {
     return isReady ? 'ready' : 'running';
   }
   return textAt(pod, 'spec', 'nodeName') === '' ? 'pending' : 'starting';
+}
+
+function readSince(pod: KubeMap, stage: PodStage): number | undefined {
+  const graceMs = numberAt(pod, 'metadata', 'deletionGracePeriodSeconds') * 1_000;
+  if (stage === 'terminating') {
+    return (timeAt(pod, 'metadata', 'deletionTimestamp') ?? 0) - graceMs;
+  }
+  const type = stage === 'starting' ? 'PodScheduled' : 'Ready';
+  return stage === 'pending' ? undefined : timeAt(findCondition(pod, type), 'lastTransitionTime');
+}
+
+function readAwaited(pod: KubeMap, containers: readonly KubeTree[]): StartStep {
+  if (textAt(pod, 'spec', 'nodeName') === '') {
+    const gates = listAt(pod, 'spec', 'schedulingGates').map((each) => textAt(each, 'name'));
+    return gates.length > 0
+      ? { step: 'gates', name: gates.join(', ') }
+      : { step: 'scheduler', name: textAt(pod, 'spec', 'schedulerName') };
+  }
+  // The binding of a scheduler sets PodScheduled. Only the kubelet writes the status of containers.
+  if (containers.length === 0) {
+    return { step: findCondition(pod, 'PodScheduled') === undefined ? 'node' : 'kubelet' };
+  }
+  if (textAt(findCondition(pod, 'PodReadyToStartContainers'), 'status') === 'False') {
+    return { step: 'sandbox' };
+  }
+  if (containers.some((each) => isSet(valueAt(each, 'state', 'waiting')))) {
+    return { step: 'containers' };
+  }
+  const isStarting = (each: KubeTree): boolean =>
+    isSet(valueAt(each, 'state', 'running')) && valueAt(each, 'started') === false;
+  return { step: containers.some(isStarting) ? 'startup' : 'readiness' };
 }
 
 const areReady = (containers: readonly KubeTree[]): boolean =>
@@ -191,15 +256,25 @@ function readStart(containers: readonly KubeTree[]): number | undefined {
 
 const usualWaits: ReadonlySet<string> = new Set(['', 'ContainerCreating', 'PodInitializing']);
 
-function readContainer(status: KubeTree, noun: string): readonly ContainerFacts[] {
+function readContainer(
+  pod: KubeMap,
+  status: KubeTree,
+  list: 'containers' | 'initContainers',
+  noun: string,
+): readonly ContainerFacts[] {
+  const name = textAt(status, 'name');
+  const spec = listAt(pod, 'spec', list).find((each) => textAt(each, 'name') === name);
   const reason = textAt(status, 'state', 'waiting', 'reason');
   const restarts = numberAt(status, 'restartCount');
   const ended = valueAt(status, 'state', 'terminated');
-  const hasFailed = numberAt(ended, 'exitCode') !== 0;
+  const policy =
+    textAt(spec, 'restartPolicy') || (list === 'containers' && textAt(pod, 'spec', 'restartPolicy'));
+  // A container that must keep running has also failed if it exits with 0.
+  const isRestarted = policy === 'Always' && ['Pending', 'Running'].includes(textAt(pod, 'status', 'phase'));
+  const hasFailed = numberAt(ended, 'exitCode') !== 0 || (isSet(ended) && isRestarted);
   if (usualWaits.has(reason) && restarts === 0 && !hasFailed) {
     return [];
   }
-  const name = textAt(status, 'name');
   const exit = hasFailed ? ended : valueAt(status, 'lastState', 'terminated');
   return [
     {
@@ -207,7 +282,8 @@ function readContainer(status: KubeTree, noun: string): readonly ContainerFacts[
       label: noun && `${noun} ${name}`,
       restarts,
       hasRecovered: valueAt(status, 'ready') === true || (isSet(ended) && !hasFailed),
-      isRunning: isSet(valueAt(status, 'state', 'running')),
+      runningMs: timeAt(status, 'state', 'running', 'startedAt'),
+      hasLivenessProbe: isSet(valueAt(spec, 'livenessProbe')),
       waiting: usualWaits.has(reason)
         ? undefined
         : { reason, message: messageAt(status, 'state', 'waiting') },
@@ -230,6 +306,7 @@ const disruptions: ReadonlyMap<string, string> = new Map([
   ['PreemptionByScheduler', 'Preempted'],
   ['EvictionByEvictionAPI', 'Evicted'],
   ['DeletionByTaintManager', 'Evicted'],
+  ['DeletionByPodGC', 'node does not exist'],
 ]);
 
 function readDisruption(pod: KubeMap): PodFacts['disruption'] {

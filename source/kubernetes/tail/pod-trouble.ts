@@ -1,17 +1,29 @@
 /** Says why a pod died or waits. An event counts only if it fits the pod's stage and time. */
 
-import { hourMs, minuteMs } from '../../base/text/quantities.js';
+import { hourMs, minuteMs, secondMs } from '../../base/text/quantities.js';
 import type { EventFacts } from './event-facts.js';
 import type { ContainerExit, ContainerFacts, PodFacts } from './pod-facts.js';
 
-export interface Trouble {
-  /** `past` is over: a pod that failed long ago, or a container that runs again. */
-  readonly severity: 'critical' | 'warning' | 'past';
+export interface Cause {
   /** A few words that are equal for pods that fail alike: `OOMKilled, exit 137`. */
   readonly cause: string;
+  /** The cause for the column next to the pod's status, if `cause` is too long or repeats the status. */
+  readonly brief?: string | undefined;
   /** The message of Kubernetes. It may be empty. */
   readonly detail: string;
+}
+
+export interface Trouble extends Cause {
+  /** `past` is over: a pod that failed long ago, or a container that runs again. */
+  readonly severity: 'critical' | 'warning' | 'past';
   readonly restarts?: number;
+  /** The run of a container that crashed. The kubelet counts runs from 0. */
+  readonly crash?: { readonly container: string; readonly run: number };
+}
+
+/** A step of a start or a deletion that is not overdue yet. */
+export interface Wait extends Cause {
+  readonly severity: 'usual';
 }
 
 /** A start or a deletion that takes longer is trouble, also without a known cause. */
@@ -20,19 +32,22 @@ export const graceMs = 2 * minuteMs;
 /** A restart, a rollout or a pod that is gone stays in view for this time. */
 export const recentMs = 10 * minuteMs;
 
-/** @param events the events about the pod, newest first, and then the reboots of its node */
-export function findPodTrouble(
+/**
+ * Returns a cause for each pod that is not ready and has not succeeded, and for a recent crash.
+ * @param events the events about the pod, newest first, and then the reboots of its node
+ */
+export function explainPod(
   pod: PodFacts,
   events: readonly EventFacts[],
   nowMs: number,
-): Trouble | undefined {
+): Trouble | Wait | undefined {
   switch (pod.stage) {
     case 'succeeded':
       return undefined;
     case 'ready':
       return explainRestart(pod, events, nowMs);
     case 'terminating':
-      return explainLateDeletion(pod, events, nowMs) ?? explainDisruption(pod, 'warning');
+      return explainDeletion(pod, events, nowMs);
     case 'failed':
       return explainFailure(pod, events, nowMs);
     case 'pending':
@@ -57,6 +72,9 @@ export function explainDisruption(
 export const isOverdue = (sinceMs: number | undefined, nowMs: number): boolean =>
   nowMs - (sinceMs ?? nowMs) > graceMs;
 
+const rateWait = (sinceMs: number | undefined, nowMs: number): 'warning' | 'usual' =>
+  isOverdue(sinceMs, nowMs) ? 'warning' : 'usual';
+
 function explainFailure(pod: PodFacts, events: readonly EventFacts[], nowMs: number): Trouble {
   const container = pod.containers.find(({ exit, hasRecovered }) => exit !== undefined && !hasRecovered);
   const endMs =
@@ -68,18 +86,21 @@ function explainFailure(pod: PodFacts, events: readonly EventFacts[], nowMs: num
   );
 }
 
+/** The kubelet waits up to five minutes between the end of a container and its next start. */
+const findRestartMs = ({ exit, runningMs }: ContainerFacts): number | undefined =>
+  exit && (runningMs ?? exit.finishedMs);
+
 function explainRestart(pod: PodFacts, events: readonly EventFacts[], nowMs: number): Trouble | undefined {
-  const container = pod.containers.find(({ exit }) => nowMs - (exit?.finishedMs ?? 0) < recentMs);
+  const container = pod.containers.find((each) => nowMs - (findRestartMs(each) ?? 0) < recentMs);
   // A container in a crash loop is ready between its crashes. It keeps its place meanwhile.
-  const isOver = container?.exit?.isLost === true || isOverdue(container?.exit?.finishedMs, nowMs);
+  const isOver = container?.exit?.isLost === true || isOverdue(container && findRestartMs(container), nowMs);
   return container && explainExit(container, events, isOver ? 'past' : 'critical');
 }
 
 function explainContainers(pod: PodFacts, events: readonly EventFacts[], nowMs: number): Trouble | undefined {
   const container = pod.containers.find(
-    ({ hasRecovered, isRunning, waiting, exit }) =>
-      !hasRecovered &&
-      (waiting !== undefined || (exit !== undefined && !(isRunning && isOverdue(exit.finishedMs, nowMs)))),
+    ({ hasRecovered, runningMs, waiting, exit }) =>
+      !hasRecovered && (waiting !== undefined || (exit !== undefined && !isOverdue(runningMs, nowMs))),
   );
   if (container === undefined) {
     return undefined;
@@ -94,6 +115,7 @@ function explainContainers(pod: PodFacts, events: readonly EventFacts[], nowMs: 
   return {
     severity: 'critical',
     cause: withLabel(label, isPull ? 'ImagePullBackOff' : waiting.reason),
+    brief: isPull ? 'cannot pull the image' : undefined,
     detail: pull?.message ?? waiting.message,
   };
 }
@@ -101,41 +123,70 @@ function explainContainers(pod: PodFacts, events: readonly EventFacts[], nowMs: 
 const withLabel = (label: string, cause: string): string => (label === '' ? cause : `${label}: ${cause}`);
 
 function explainExit(
-  { name, label, exit, restarts, waiting }: ContainerFacts,
+  container: ContainerFacts,
   events: readonly EventFacts[],
   severity: Trouble['severity'],
 ): Trouble | undefined {
+  const { name, label, exit, restarts, waiting, runningMs } = container;
   if (exit === undefined) {
     return undefined;
   }
   if (exit.isLost) {
     return { severity, restarts, ...explainLoss(exit, events) };
   }
-  const kill = events.find(
-    ({ reason, message, atMs }) =>
-      reason === 'Killing' &&
-      ['Container', 'Init container'].some((noun) => message.startsWith(`${noun} ${name} failed `)) &&
-      atMs > (exit.startedMs ?? 0),
-  );
-  const probe =
-    exit.reason === 'OOMKilled' ? undefined : /failed (\w+ probe)/u.exec(kill?.message ?? '')?.[1];
-  const failed = probe && events.find(({ message }) => message.toLowerCase().startsWith(probe));
+  const kill = findProbeKill(container, exit, events);
+  const failed = kill && events.find(({ message }) => message.toLowerCase().startsWith(kill.probe));
   // `Completed` would read like a success, but this container was meant to go on.
   const ended = exit.reason === 'Completed' ? (waiting?.reason ?? 'ended') : exit.reason || 'Error';
-  const reason = probe === undefined ? ended : `${probe} failed`;
+  const reason = kill ? `${kill.probe}${kill.isProven ? '' : ' probably'} failed` : ended;
+  const code = ['', 'Error', 'Completed'].includes(exit.reason)
+    ? `exit ${exit.code}`
+    : `${ended}, exit ${exit.code}`;
+  const brief = kill ? (kill.isProven ? reason : `probably ${kill.probe}`) : code;
+  const hint = exit.code === 0 && !kill ? 'The container must keep running, so the kubelet restarts it.' : '';
   return {
     severity,
     cause: withLabel(label, `${reason}, exit ${exit.code}`),
-    detail: failed ? failed.message : exit.message,
+    brief: label === '' ? brief : `${brief} in ${name}`,
+    detail: failed ? failed.message : exit.message || hint,
     restarts,
+    crash: { container: name, run: runningMs === undefined ? restarts : restarts - 1 },
   };
 }
 
-/** The runtime dates the end of a lost container to its own start. The kubelet reports a reboot once it has an API server. */
-function explainLoss(
-  { reason, finishedMs = 0 }: ContainerExit,
+/** 128 plus SIGTERM or SIGKILL, which the kubelet sends. */
+const killCodes: readonly number[] = [143, 137];
+
+/**
+ * After 25 events about a pod, the kubelet sends one in five minutes, so most kills have no event of their own.
+ * They are inferred from the exit code, and from an earlier kill or the container's probe.
+ */
+function findProbeKill(
+  { name, hasLivenessProbe }: ContainerFacts,
+  { reason, code, startedMs = 0 }: ContainerExit,
   events: readonly EventFacts[],
-): Pick<Trouble, 'cause' | 'detail'> {
+): { readonly probe: string; readonly isProven: boolean } | undefined {
+  if (reason === 'OOMKilled') {
+    return undefined;
+  }
+  const kill = events.find(
+    ({ reason, message }) =>
+      reason === 'Killing' &&
+      ['Container', 'Init container'].some((noun) => message.startsWith(`${noun} ${name} failed `)),
+  );
+  const probe = /failed (\w+ probe)/u.exec(kill?.message ?? '')?.[1];
+  if (kill === undefined || probe === undefined) {
+    return hasLivenessProbe && killCodes.includes(code)
+      ? { probe: 'liveness probe', isProven: false }
+      : undefined;
+  }
+  const isProven = kill.atMs > startedMs;
+  // A program that handles SIGTERM exits with 0.
+  return isProven || code === 0 || killCodes.includes(code) ? { probe, isProven } : undefined;
+}
+
+/** The runtime dates the end of a lost container to its own start. The kubelet reports a reboot once it has an API server. */
+function explainLoss({ reason, finishedMs = 0 }: ContainerExit, events: readonly EventFacts[]): Cause {
   const hasRebooted = events.some(
     (event) => event.reason === 'Rebooted' && Math.abs(event.atMs - finishedMs) < recentMs,
   );
@@ -147,50 +198,80 @@ function explainLoss(
       };
 }
 
-function explainPending(pod: PodFacts, events: readonly EventFacts[], nowMs: number): Trouble | undefined {
-  const { unscheduled } = pod;
+function explainPending(pod: PodFacts, events: readonly EventFacts[], nowMs: number): Trouble | Wait {
+  const { unscheduled, awaited } = pod;
   const known = unscheduled ?? events.find(({ reason }) => reason === 'FailedScheduling');
   if (known !== undefined) {
     const cause = known.reason === 'Unschedulable' || known.reason === '' ? 'FailedScheduling' : known.reason;
-    return { severity: 'warning', cause, detail: known.message };
+    const brief = awaited.step === 'gates' ? describeStep(pod) : undefined;
+    return { severity: 'warning', cause, brief, detail: known.message };
   }
-  return isOverdue(pod.createdMs, nowMs)
-    ? { severity: 'warning', cause: 'not scheduled', detail: 'no scheduler has given a reason' }
-    : undefined;
+  const severity = rateWait(pod.createdMs, nowMs);
+  const detail = severity === 'usual' ? '' : 'no scheduler has given a reason';
+  return { severity, cause: 'not scheduled', brief: describeStep(pod), detail };
 }
 
-function explainStarting(pod: PodFacts, events: readonly EventFacts[], nowMs: number): Trouble | undefined {
-  const { initializing } = pod;
+function describeStep({ awaited, node }: PodFacts): string {
+  switch (awaited.step) {
+    case 'gates':
+      return `waits for gate ${awaited.name}`;
+    case 'scheduler':
+      return `waits for ${['', 'default-scheduler'].includes(awaited.name) ? 'the scheduler' : awaited.name}`;
+    case 'node':
+      return `waits for node ${node}`;
+    case 'kubelet':
+      return 'waits for the kubelet';
+    case 'sandbox':
+      // The kubelet reports the sandbox only after it has pulled the images, too.
+      return 'waits for image/sandbox';
+    case 'containers':
+      return 'waits for its containers';
+    case 'startup':
+    case 'readiness':
+      return `${awaited.step} probe pending`;
+  }
+}
+
+/** Kubernetes deletes the pods of a missing node after about a minute, so they never become overdue. */
+const unreportedMs = 15 * secondMs;
+
+function explainStarting(pod: PodFacts, events: readonly EventFacts[], nowMs: number): Trouble | Wait {
+  const { initializing, awaited, node, createdMs = nowMs } = pod;
   // A container that runs has its volumes and its sandbox, whatever failed before.
   const event =
     initializing === undefined ? events.find(({ reason }) => blocksStart.test(reason)) : undefined;
   if (event !== undefined) {
     return { severity: 'warning', cause: event.reason, detail: event.message };
   }
-  const cause = initializing === undefined ? 'not started' : `init container ${initializing} still runs`;
-  return isOverdue(pod.reachedMs.scheduled ?? pod.createdMs, nowMs)
-    ? { severity: 'warning', cause, detail: findUnreadyEvent(pod, events)?.message ?? '' }
-    : undefined;
+  const severity = rateWait(pod.reachedMs.scheduled ?? createdMs, nowMs);
+  const detail = findUnreadyEvent(pod, events)?.message ?? '';
+  if (initializing !== undefined) {
+    const brief = `${initializing} still runs`;
+    return { severity, cause: `init container ${brief}`, brief, detail };
+  }
+  const wait = { cause: 'not started', brief: describeStep(pod) };
+  const missing = `No kubelet has reported the pod. Check that ${node}, its spec.nodeName, exists and is Ready.`;
+  return awaited.step === 'node' && nowMs - createdMs > unreportedMs
+    ? { severity: 'warning', ...wait, detail: missing }
+    : { severity, ...wait, detail };
 }
 
 const blocksStart = /^(?:Failed(?!Scheduling|ToRetrieveImagePullSecret)|NetworkNotReady|NodeNotReady)/u;
 
 /** Probes fail during a usual start, so failed probes of a young pod are not a problem yet. */
-function explainUnready(pod: PodFacts, events: readonly EventFacts[], nowMs: number): Trouble | undefined {
+function explainUnready(pod: PodFacts, events: readonly EventFacts[], nowMs: number): Trouble | Wait {
   const { unreadyMs = 0, reachedMs, createdMs } = pod;
   const wasReady = unreadyMs > (reachedMs.started ?? Number.POSITIVE_INFINITY);
-  if (!wasReady && !isOverdue(reachedMs.started ?? createdMs, nowMs)) {
-    return undefined;
-  }
+  const severity = wasReady ? 'warning' : rateWait(reachedMs.started ?? createdMs, nowMs);
   const event = findUnreadyEvent(pod, events);
   if (event === undefined) {
-    return { severity: 'warning', ...explainUnreadyStatus(pod) };
+    return { severity, ...explainUnreadyStatus(pod) };
   }
   const probe = /^\w+ probe \w+/u.exec(event.message)?.[0].toLowerCase();
-  return { severity: 'warning', cause: probe ?? event.reason, detail: event.message };
+  return { severity, cause: probe ?? event.reason, detail: event.message };
 }
 
-function explainUnreadyStatus(pod: PodFacts): Pick<Trouble, 'cause' | 'detail'> {
+function explainUnreadyStatus(pod: PodFacts): Cause {
   const { closedGate, partlyDone, hasReadyContainers, unready } = pod;
   if (closedGate !== undefined) {
     return { cause: 'readiness gate closed', detail: closedGate };
@@ -205,11 +286,11 @@ function explainUnreadyStatus(pod: PodFacts): Pick<Trouble, 'cause' | 'detail'> 
           unready?.message ||
           'No reason is recorded. Kubernetes marks pods so when their node stops reporting.',
       }
-    : { cause: 'not ready', detail: unready?.message ?? '' };
+    : { cause: 'not ready', brief: describeStep(pod), detail: unready?.message ?? '' };
 }
 
 /** The failed probes that make a pod unready come shortly before that. They are over once its containers are ready. */
-export const findUnreadyEvent = (
+const findUnreadyEvent = (
   { unreadyMs = 0, hasReadyContainers }: PodFacts,
   events: readonly EventFacts[],
 ): EventFacts | undefined =>
@@ -219,16 +300,15 @@ export const findUnreadyEvent = (
       (reason === 'NodeNotReady' || (!hasReadyContainers && /^(?:Readiness|Startup) probe/u.test(message))),
   );
 
-function explainLateDeletion(
-  pod: PodFacts,
-  events: readonly EventFacts[],
-  nowMs: number,
-): Trouble | undefined {
-  if (!isOverdue(pod.deadlineMs, nowMs)) {
-    return undefined;
+function explainDeletion(pod: PodFacts, events: readonly EventFacts[], nowMs: number): Trouble | Wait {
+  const { finalizers, deadlineMs } = pod;
+  const brief = finalizers.length > 0 ? 'waits for finalizers' : 'waits for its shutdown';
+  const listed = finalizers.length > 0 ? `finalizers: ${finalizers.join(', ')}` : '';
+  if (!isOverdue(deadlineMs, nowMs)) {
+    return (
+      explainDisruption(pod, 'warning') ?? { severity: 'usual', cause: 'terminating', brief, detail: listed }
+    );
   }
   const event = events.find(({ reason }) => reason === 'FailedKillPod' || reason === 'NodeNotReady');
-  const detail =
-    pod.finalizers.length > 0 ? `finalizers: ${pod.finalizers.join(', ')}` : (event?.message ?? '');
-  return { severity: 'warning', cause: 'stuck terminating', detail };
+  return { severity: 'warning', cause: 'stuck terminating', brief, detail: listed || (event?.message ?? '') };
 }

@@ -5,7 +5,16 @@ import type { Trouble } from './pod-trouble.js';
 export interface TailTarget {
   readonly kind: string;
   readonly name?: string | undefined;
+  /** True if `name` may be any part of a name. */
+  readonly isPart?: boolean;
 }
+
+/** True if `NAMESPACE/NAME` contains one of the texts of `--exclude`. */
+export const isExcluded = (texts: readonly string[], namespace: string, name: string): boolean =>
+  texts.some((text) => `${namespace}/${name}`.includes(text));
+
+const covers = ({ name, isPart }: TailTarget, text = ''): boolean =>
+  name === undefined || (isPart === true && text.includes(name));
 
 /** A pod or a workload that has left the selection stays in view for this time. */
 const leavingMs = minuteMs;
@@ -14,21 +23,32 @@ export const leftWords = 'no longer selected';
 
 /** Chooses the pods and workloads of successive pictures, and remembers them, so that they can be shown leaving. */
 export class TailSelection {
+  readonly excluded: readonly string[];
   readonly #targets: readonly TailTarget[];
   readonly #isOnlyUnhealthy: boolean;
   /** The ids in the last picture and in the picture being made, each with the time at which it left. */
   #last = new Map<string, number | undefined>();
   #next = new Map<string, number | undefined>();
 
-  constructor(targets: readonly TailTarget[], isOnlyUnhealthy = false) {
+  constructor(targets: readonly TailTarget[], isOnlyUnhealthy = false, excluded: readonly string[] = []) {
+    this.excluded = excluded;
     this.#targets = targets;
     this.#isOnlyUnhealthy = isOnlyUnhealthy;
   }
 
+  get hasPodNames(): boolean {
+    return this.#targets.every(({ kind, name }) => kind === 'Pod' && name !== undefined);
+  }
+
   isTarget(kind: string | undefined, name: string | undefined): boolean {
     return this.#targets.some(
-      (target) => target.kind === kind && (target.name === undefined || target.name === name),
+      (target) => target.kind === kind && (target.name === name || covers(target, name)),
     );
+  }
+
+  /** True if any pod of the workload is asked for. The name of a pod begins with the name of its workload. */
+  hasAllPodsOf(workload: string | undefined): boolean {
+    return this.#targets.some((target) => target.kind === 'Pod' && covers(target, workload));
   }
 
   admits(trouble: Trouble | undefined): boolean {

@@ -22,7 +22,7 @@ const plans: ReadonlyMap<string, { readonly fields: readonly string[]; readonly 
   ['CronJob', { fields: workloadFields, limit: 10_000 }],
   ['ReplicaSet', { fields: versionFields, limit: 20_000 }],
   ['ControllerRevision', { fields: versionFields, limit: 10_000 }],
-  ['Pod', { fields: podFields, limit: 30_000 }],
+  ['Pod', { fields: podFields, limit: 60_000 }],
   ['Event', { fields: eventFields, limit: 20_000 }],
 ]);
 
@@ -105,6 +105,14 @@ export class TailModel {
 
   get incompleteKinds(): readonly ObjectKind[] {
     return [...this.#incomplete];
+  }
+
+  /** False if some pods were left out, or cannot be read. */
+  get hasAllPods(): boolean {
+    return (
+      this.#keys.get('Pod')?.size === this.pods.size &&
+      !this.incompleteKinds.some(({ kind }) => kind === 'Pod')
+    );
   }
 
   get unreadable(): UnreadableTally {

@@ -1,3 +1,4 @@
+import { isLargeRead } from '../../base/large-read.js';
 import { wrap } from '../../base/text/cells.js';
 import { byteSize, duration, formatCount, formatNumber } from '../../base/text/quantities.js';
 import type { Span } from '../../base/text/row.js';
@@ -5,10 +6,17 @@ import { span } from '../../base/text/rows.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { createRowTest, explainNoMatch } from '../objects/list-filter.js';
 import type { TailFollower, TailStream } from './follow.js';
+import { recentMs } from './pod-trouble.js';
 import type { TailSelection } from './selection.js';
 import { limitOf } from './tail-model.js';
-import { layOutPods, layOutWorkloads, type TailLine, type TailRoom } from './workload-lines.js';
-import { viewWorkloads, type WorkloadView } from './workload-view.js';
+import {
+  layOutPods,
+  layOutWorkloads,
+  type TailLayout,
+  type TailLine,
+  type TailRoom,
+} from './workload-lines.js';
+import { isQuiet, viewWorkloads, type WorkloadView } from './workload-view.js';
 import { sumUpWorkloads } from './workload-words.js';
 
 /** Returns the time until the next picture. In a large cluster, pictures take about a tenth of the time. */
@@ -24,11 +32,22 @@ export class TailPicture {
   readonly gaps: readonly string[];
   /** `read 5,210 objects, 18 MB, in 0.9 s` */
   readonly cost: string;
+  readonly isLargeRead: boolean;
+  readonly hasPodNames: boolean;
   readonly rereads: number;
   readonly nowMs: number;
-  #laidOut: { readonly id: string; readonly lines: readonly TailLine[] } | undefined;
+  readonly logLines: ReadonlyMap<string, string>;
+  #laidOut: { readonly id: string; readonly layout: TailLayout } | undefined;
 
-  constructor({ model, stream, cost, rereads }: TailFollower, selection: TailSelection, nowMs: number) {
+  constructor(
+    { model, stream, cost, rereads }: TailFollower,
+    selection: TailSelection,
+    nowMs: number,
+    logLines: ReadonlyMap<string, string> = new Map(),
+  ) {
+    this.logLines = logLines;
+    this.hasPodNames = selection.hasPodNames;
+    this.isLargeRead = isLargeRead({ keys: cost.objects, bytes: cost.bytes });
     this.stream = stream;
     this.rereads = rereads;
     this.nowMs = nowMs;
@@ -61,22 +80,31 @@ export class TailPicture {
 
   /** True if it shows an age, which is outdated after a second. */
   get hasClock(): boolean {
-    return this.views?.some(({ rollout, scaling }) => (rollout ?? scaling?.change) !== undefined) === true;
+    const hasSeconds = (view: WorkloadView): boolean =>
+      (view.rollout ?? view.scaling?.change) !== undefined ||
+      (!isQuiet(view) &&
+        view.pods.some(
+          ({ facts }) => this.nowMs - Math.max(facts.sinceMs ?? 0, facts.crashMs ?? 0) < recentMs,
+        ));
+    return this.views?.some(hasSeconds) === true;
   }
 
   /**
-   * Returns warnings, then the workloads.
    * @param opened the id of the workload to show alone, with all its pods
-   * @param filter applies to each pod's workload, name, node, problem and labels
+   * @param filter applies to each pod's workload, name, node, status, cause and labels
    */
-  layOut(room: TailRoom, opened?: string, filter = ''): readonly TailLine[] {
+  layOut(room: TailRoom, opened?: string, filter = ''): TailLayout {
     const id = JSON.stringify([room.columns, room.rows, opened, filter]);
     if (this.#laidOut?.id !== id) {
       const warnings = this.#drawWarnings(room.columns);
-      const lines = this.#drawViews({ ...room, rows: room.rows - warnings.length }, opened, filter);
-      this.#laidOut = { id, lines: [...warnings, ...lines] };
+      const { pinned, lines } = this.#drawViews(
+        { ...room, rows: room.rows - warnings.length },
+        opened,
+        filter,
+      );
+      this.#laidOut = { id, layout: { pinned: [...warnings, ...pinned], lines } };
     }
-    return this.#laidOut.lines;
+    return this.#laidOut.layout;
   }
 
   #drawWarnings(columns: number): readonly TailLine[] {
@@ -87,9 +115,9 @@ export class TailPicture {
       .map((text, index) => ({ key: `warning ${index}`, row: [span(text, 'warning')] }));
   }
 
-  #drawViews(room: TailRoom, opened: string | undefined, filter: string): readonly TailLine[] {
+  #drawViews(room: TailRoom, opened: string | undefined, filter: string): TailLayout {
     if (this.views === undefined) {
-      return [];
+      return { pinned: [], lines: [] };
     }
     const unfiltered = this.views.filter(({ id }) => opened === undefined || id === opened);
     const views = filterViews(unfiltered, filter);
@@ -101,11 +129,13 @@ export class TailPicture {
           : 'Nothing matches yet. New pods appear here.';
       const pods = unfiltered.reduce((sum, view) => sum + view.pods.length, 0);
       const text = unfiltered.length === 0 ? none : explainNoMatch(filter, pods, 'pod', true);
-      return wrap(text, room.columns).map((line, at) => ({ key: `empty ${at}`, row: [span(line, 'dim')] }));
+      const lines = wrap(text, room.columns).map((line, at) => ({
+        key: `empty ${at}`,
+        row: [span(line, 'dim')],
+      }));
+      return { pinned: [], lines };
     }
-    return opened === undefined
-      ? layOutWorkloads(views, room, this.nowMs)
-      : layOutPods(first, room.columns, this.nowMs);
+    return opened === undefined ? layOutWorkloads(views, room, this) : layOutPods(first, room.columns, this);
   }
 }
 
@@ -120,7 +150,10 @@ function filterViews(views: readonly WorkloadView[], filter: string): readonly W
       return matches(view.id.toLowerCase(), view.facts?.labels) ? [view] : [];
     }
     const pods = view.pods.filter(({ facts, trouble }) =>
-      matches(`${view.id} ${facts.name} ${facts.node} ${trouble?.cause ?? ''}`.toLowerCase(), facts.labels),
+      matches(
+        `${view.id} ${facts.name} ${facts.node} ${facts.status} ${trouble?.cause ?? ''}`.toLowerCase(),
+        facts.labels,
+      ),
     );
     return pods.length === 0 ? [] : [{ ...view, pods }];
   });

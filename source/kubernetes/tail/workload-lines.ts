@@ -1,23 +1,30 @@
-import { cellWidth, cutMiddle, fit, takeLastCells, wrap } from '../../base/text/cells.js';
+import { wrap } from '../../base/text/cells.js';
 import { progressBar } from '../../base/text/progress-bar.js';
 import type { Row, Span } from '../../base/text/row.js';
-import { cutRow, rowWidth, span, spreadRow } from '../../base/text/rows.js';
+import { cutRow, fitRow, rowWidth, span } from '../../base/text/rows.js';
 import { safeText } from '../../base/text/safe-text.js';
-import { recentMs } from './pod-trouble.js';
-import { identifyPod, isQuiet, type PodView, type WorkloadView } from './workload-view.js';
 import {
-  areOutdated,
+  type Cells,
+  type Columns,
+  createCells,
+  drawCells,
+  drawHeader,
+  gap,
+  indent,
+  planColumns,
+  statusWidth,
+} from './pod-columns.js';
+import { recentMs, type Trouble } from './pod-trouble.js';
+import { identifyPod, isQuiet, type PodView, type WorkloadView, workloadStates } from './workload-view.js';
+import {
   compareNames,
   describeAuthor,
-  describeFold,
-  describePod,
+  describeLeaving,
   describeProgress,
   describeScaling,
   describeVersion,
   foldTroubles,
   listFolds,
-  nameNodes,
-  namePods,
   nameWorkload,
   stateSign,
   sumUpPods,
@@ -37,14 +44,39 @@ export interface TailRoom {
   readonly rows: number;
 }
 
-interface Detail extends TailLine {
-  /** Its place among the lines of its workload. */
-  readonly order: number;
-  /** Replaces `row` if the next line has no room: it has the beginning of that line's message. */
-  readonly crowdedRow?: Row;
+export interface TailLayout {
+  /** The lines that stay at the top: warnings, and the header. */
+  readonly pinned: readonly TailLine[];
+  readonly lines: readonly TailLine[];
 }
 
-/** The lines of one workload. `wanted` has the most important lines first, and the first `shown` get room. */
+export interface TailMoment {
+  readonly nowMs: number;
+  /** True if pods were asked for by name. The healthy pods are then listed, too. */
+  readonly hasPodNames: boolean;
+  /** The last log line of crashed pods, by `identifyPod`. The texts are not safe for a terminal. */
+  readonly logLines: ReadonlyMap<string, string>;
+}
+
+/** One pod, pods that fail alike, or a trouble of the workload itself. */
+interface Entry {
+  readonly key: string;
+  readonly objectKey: string | undefined;
+  readonly cells: Cells;
+  readonly isTrouble: boolean;
+  readonly logLine: string | undefined;
+}
+
+/** Lines that are shown together or not at all. */
+interface Detail {
+  readonly lines: readonly TailLine[];
+  /** Its place among the details of its workload. */
+  readonly order: number;
+  /** Replaces `lines` if the next detail has no room: it has the beginning of that detail's message. */
+  readonly crowded?: readonly TailLine[] | undefined;
+}
+
+/** The lines of one workload. `wanted` has the most important details first, and the first `shown` get room. */
 interface Block {
   readonly head: readonly TailLine[];
   readonly wanted: readonly Detail[];
@@ -67,89 +99,136 @@ const activeLinesMin = 6;
 export function layOutWorkloads(
   views: readonly WorkloadView[],
   room: TailRoom,
-  nowMs: number,
-): readonly TailLine[] {
-  const blocks = keepRolloutsInSight(views, room.rows).map((view): Block => {
-    const isAlone = views.length === 1;
-    const wanted = isAlone || !isQuiet(view) ? listDetails(view, room, nowMs, isAlone) : [];
+  moment: TailMoment,
+): TailLayout {
+  const rows = room.rows - 1;
+  const listsAll = views.length === 1 || moment.hasPodNames;
+  // A failure during a rollout is more likely news than the failures around it.
+  const rank = ({ state, newReady }: WorkloadView): number =>
+    workloadStates.indexOf(state) + (newReady === undefined ? 0.5 : 0);
+  const listed = views
+    .toSorted((one, other) => rank(one) - rank(other))
+    .map((view) => ({
+      view,
+      entries: listsAll || !isQuiet(view) ? listEntries(view, rows, moment, listsAll) : [],
+    }));
+  const stackedRows = listed
+    .filter(({ view }) => isActive(view))
+    .reduce(
+      (sum, { view, entries: [first] }) => sum + (needsSum(view) ? 4 : 3) + (first?.logLine ? 1 : 0),
+      0,
+    );
+  const columns = plan(
+    views,
+    listed.flatMap(({ entries }) => entries),
+    room.columns,
+    stackedRows <= rows,
+  );
+  const blocks = listed.map(({ view, entries }): Block => {
+    const wanted = listDetails(view, entries, columns);
     const shown = isActive(view) && (isTroubled(view) || !needsSum(view)) ? Math.min(1, wanted.length) : 0;
-    return { head: drawHead(view, room.columns, nowMs), wanted, isActive: isActive(view), shown };
+    return { head: drawHead(view, columns, moment.nowMs), wanted, isActive: isActive(view), shown };
   });
   const active = blocks.filter((block) => block.isActive);
-  const others = blocks.filter((block) => !block.isActive).slice(0, Math.ceil(room.rows / 5));
-  const used = [...active, ...others].reduce((sum, { head, shown }) => sum + head.length + shown, 0);
-  const left = shareRows(active, room.rows - used, activeLinesMin);
-  shareRows([...active, ...others], left, room.rows);
-  return blocks.flatMap(({ head, wanted, shown }) => [
-    ...head,
-    ...wanted
-      .slice(0, shown)
-      .sort((one, other) => one.order - other.order)
-      .map((line, at, all) =>
-        line.crowdedRow === undefined || all[at + 1]?.order === line.order + 1
-          ? line
-          : { ...line, row: line.crowdedRow },
-      ),
-  ]);
+  const others = blocks.filter((block) => !block.isActive).slice(0, Math.ceil(rows / 5));
+  const used = [...active, ...others].reduce((sum, block) => sum + listLines(block).length, 0);
+  shareRows([...active, ...others], shareRows(active, rows - used, activeLinesMin), rows);
+  return { pinned: pinHeader(columns), lines: blocks.flatMap(listLines) };
 }
 
-/** Gives rows to the blocks in turn, up to `most` each. Returns the rows that are left. */
+const listLines = ({ head, wanted, shown }: Block): readonly TailLine[] => [
+  ...head,
+  ...wanted
+    .slice(0, shown)
+    .sort((one, other) => one.order - other.order)
+    .flatMap(({ lines, crowded = lines, order }, at, all) =>
+      all[at + 1]?.order === order + 1 ? lines : crowded,
+    ),
+];
+
+function plan(
+  views: readonly WorkloadView[],
+  entries: readonly Entry[],
+  total: number,
+  canStack: boolean,
+): Columns {
+  const headWidth = views.reduce((width, view) => Math.max(width, rowWidth(drawName(view))), 0);
+  return planColumns(
+    entries.map(({ cells }) => cells),
+    headWidth,
+    total,
+    canStack,
+  );
+}
+
+const pinHeader = (columns: Columns): readonly TailLine[] => [
+  { key: 'header', row: cutRow(drawHeader(columns), columns.total) },
+];
+
+/** Gives details to the blocks in turn, up to `most` each. Returns the rows that are left. */
 function shareRows(blocks: readonly Block[], rows: number, most: number): number {
   let left = rows;
-  for (let level = 0; left > 0 && level < most; level += 1) {
-    for (const block of blocks
-      .filter(({ wanted, shown }) => shown === level && wanted.length > shown)
-      .slice(0, left)) {
-      block.shown += 1;
-      left -= 1;
+  let open = blocks;
+  for (let level = 0; left > 0 && level < most && open.length > 0; level += 1) {
+    for (const block of open.filter(({ shown }) => shown === level)) {
+      const count = block.wanted[level]?.lines.length;
+      if (count !== undefined && count <= left) {
+        block.shown += 1;
+        left -= count;
+      }
     }
+    open = open.filter(({ shown }) => shown > level);
   }
   return left;
 }
 
-/** A cluster may have a screenful of old troubles. Two healthy rollouts then follow the first few of them. */
-function keepRolloutsInSight(views: readonly WorkloadView[], rows: number): readonly WorkloadView[] {
-  const first = Math.floor(rows / 5);
-  const moved = views
-    .slice(first)
-    .filter(({ newReady }) => newReady !== undefined)
-    .slice(0, 2);
-  return [...views.slice(0, first), ...moved, ...views.slice(first).filter((view) => !moved.includes(view))];
+function drawName(view: WorkloadView): Row {
+  const areStatic =
+    view.workload === undefined && view.pods.every(({ facts }) => facts.owner?.kind === 'Node');
+  return nameWorkload(view, areStatic ? 'static pods' : 'standalone pods');
 }
 
-const gap = span('  ');
+const padRow = (row: Row, width: number): Row => (rowWidth(row) < width ? fitRow(row, width) : row);
 
-const barWidth = { min: 4, max: 10 };
+const barWidth = 10;
 
-function drawHead(view: WorkloadView, columns: number, nowMs: number): readonly TailLine[] {
+function drawHead(view: WorkloadView, { head, total }: Columns, nowMs: number): readonly TailLine[] {
   const { id, replicas, newReady, rollout } = view;
-  const ready = newReady ?? replicas.ready;
+  const ready = newReady ?? view.ready;
   const hasBar = newReady !== undefined || (ready > 0 && ready < replicas.desired);
-  const progress = span(describeProgress(view), isActive(view) ? 'plain' : 'dim');
-  const least = hasBar ? barWidth.min + 1 : 0;
+  const progress = [
+    span(describeProgress(view), isActive(view) ? 'plain' : 'dim'),
+    ...(hasBar ? [span(' '), ...progressBar(ready / replicas.desired, barWidth)] : []),
+  ];
   const isChange = rollout?.previous !== undefined;
   const isScaled = view.scaling?.change !== undefined;
   const parts = [
-    span(describeVersion(view), isChange ? 'changed' : 'dim'),
+    span(describeVersion(view, 'image '), isChange ? 'changed' : 'dim'),
     span(describeAuthor(view, nowMs), 'dim'),
     span(describeScaling(view, nowMs), isScaled ? 'changed' : 'dim'),
   ];
-  const first = [stateSign(view.state), span(' '), ...nameWorkload(view)];
+  const named = cutRow(drawName(view), total - rowWidth([gap, gap, ...progress]));
+  const first = [
+    stateSign(view.state),
+    span(' '),
+    ...padRow(named, head),
+    gap,
+    ...padRow(progress, statusWidth),
+  ];
   const second: Span[] = [];
   for (const part of parts.filter(({ text }) => text !== '')) {
-    const fits = second.length === 0 && rowWidth([...first, gap, part, progress]) + least < columns;
+    const fits = second.length === 0 && rowWidth([...first, gap, part]) <= total;
     (fits ? first : second).push(gap, part);
   }
-  const width = Math.max(barWidth.min, Math.min(barWidth.max, columns - rowWidth([...first, gap, progress])));
-  const bar = hasBar ? [...progressBar(ready / replicas.desired, width), span(' ')] : [];
+  const sum = (): string => (view.hasLeft ? describeLeaving(view) : sumUpPods(view, total - 2));
   // Only a change of the template or the replicas is worth a second line for the parts that do not fit.
   const rows = [
-    [id, spreadRow(first, [...bar, progress], columns)],
+    [id, first],
     [`${id} change`, isChange || isScaled ? second : []],
-    [`${id} sum`, needsSum(view) ? [gap, span(sumUpPods(view, columns - 2), 'dim')] : []],
+    [`${id} sum`, needsSum(view) ? [gap, span(sum(), 'dim')] : []],
   ] as const;
   return rows.flatMap(([key, row]) =>
-    row.length === 0 ? [] : [{ key, row: cutRow(row, columns), workload: view, objectKey: view.facts?.key }],
+    row.length === 0 ? [] : [{ key, row: cutRow(row, total), workload: view, objectKey: view.facts?.key }],
   );
 }
 
@@ -163,48 +242,66 @@ function needsSum(view: WorkloadView): boolean {
   return isActive(view) && view.pods.length > 1 && !areAlike;
 }
 
+function createEntry(
+  view: WorkloadView,
+  {
+    id,
+    pods,
+    trouble,
+  }: { readonly id: string; readonly pods: readonly PodView[]; readonly trouble: Trouble | undefined },
+  { nowMs, logLines }: TailMoment,
+): Entry {
+  const [only] = pods.length === 1 ? pods : [];
+  const logged = logLines.size === 0 ? undefined : pods.find(({ facts }) => logLines.has(identifyPod(facts)));
+  return {
+    // The cursor stays on a pod whose status changes.
+    key: `${view.id} ${only ? identifyPod(only.facts) : id}`,
+    objectKey: only?.stage === 'gone' ? undefined : only?.facts.key,
+    cells: createCells(view, pods, trouble, nowMs),
+    isTrouble: trouble !== undefined,
+    logLine: logged && logLines.get(identifyPod(logged.facts)),
+  };
+}
+
+const createPodEntry = (view: WorkloadView, pod: PodView, moment: TailMoment): Entry =>
+  createEntry(view, { id: '', pods: [pod], trouble: pod.trouble }, moment);
+
+/** Troubles come first, then pods that start and pods that have just become ready. */
+function listEntries(
+  view: WorkloadView,
+  rows: number,
+  moment: TailMoment,
+  hasAllPods: boolean,
+): readonly Entry[] {
+  const others = view.pods.filter(
+    (pod) => pod.trouble === undefined && (hasAllPods || isNews(pod, moment.nowMs)),
+  );
+  return [
+    ...listFolds(view, true)
+      .slice(0, rows)
+      .map((fold) => createEntry(view, fold, moment)),
+    ...sortByNews(others)
+      .slice(0, rows)
+      .map((pod) => createPodEntry(view, pod, moment)),
+  ];
+}
+
 const messageLinesMax = 3;
 
-/** Causes come first, then their messages, then pods that start and pods that have just become ready. */
-function listDetails(
-  view: WorkloadView,
-  { columns, rows }: TailRoom,
-  nowMs: number,
-  hasAllPods: boolean,
-): readonly Detail[] {
-  const folds = listFolds(view).slice(0, rows);
-  const others = sortByNews(
-    view.pods.filter((pod) => pod.trouble === undefined && (hasAllPods || isNews(pod, nowMs))),
-  ).slice(0, rows);
-  const width = measureNames([
-    ...folds.map(({ pods }) => namePods(pods)),
-    ...others.map((pod) => namePods([pod])),
-  ]);
-  const groups = [
-    ...folds.map((fold) => {
-      const { detail } = fold.trouble;
-      const draw = (note: string) =>
-        drawPods(view, fold.id, fold.pods, describeFold(fold), { width, columns }, note);
-      return [
-        { ...draw(''), crowdedRow: draw(detail).row },
-        ...drawMessage(view, fold.id, detail, columns, messageLinesMax),
-      ];
-    }),
-    ...others.map((pod) => [
-      drawPods(view, pod.facts.key, [pod], span(describePod(pod, nowMs)), {
-        width: narrowNames(width, columns),
-        columns,
-      }),
-    ]),
-  ];
-  return groups
-    .flatMap((lines, index) =>
-      lines.map((line, depth) => ({
-        ...line,
+/** The messages of troubles come before the other pods. The message of a usual wait gets no line. */
+function listDetails(view: WorkloadView, entries: readonly Entry[], columns: Columns): readonly Detail[] {
+  return entries
+    .flatMap((entry, index) => {
+      const { lines, crowded, message } = drawEntry(view, entry, columns);
+      const below = entry.isTrouble
+        ? drawMessage(view, entry.key, message, columns.total, messageLinesMax)
+        : [];
+      return [{ lines, crowded }, ...below.map((line) => ({ lines: [line] }))].map((detail, depth) => ({
+        ...detail,
         order: index * 10 + depth,
-        priority: index < folds.length ? depth : 10,
-      })),
-    )
+        priority: entry.isTrouble ? depth : 10,
+      }));
+    })
     .sort((one, other) => one.priority - other.priority);
 }
 
@@ -234,50 +331,23 @@ function sortByNews(pods: readonly PodView[]): readonly PodView[] {
   return [...pairs.flat().filter((pod) => pod !== undefined), ...ending];
 }
 
-/** The times of a pod and a short name of a node take this many cells. */
-const timesAndNodeWidth = 57;
-
-const nameWidthMin = 12;
-
-const measureNames = (names: readonly string[]): number =>
-  names.reduce((width, name) => Math.max(width, cellWidth(name)), 0);
-
-const narrowNames = (width: number, columns: number): number =>
-  Math.min(width, Math.max(nameWidthMin, columns - timesAndNodeWidth));
-
-/** The name of a pod begins with the name of its workload, which is shown above it. */
-const fitName = (name: string, width: number): string =>
-  fit(cellWidth(name) > width ? `…${takeLastCells(name, width - 1)}` : name, width);
-
-/** A note in fewer cells says nothing. */
+/** The beginning of a message in fewer cells says nothing. */
 const noteWidthMin = 20;
 
-/**
- * The state is cut last: first the note goes, then the node, then the beginning of the name.
- * @param room `width` is the width of the name column
- */
-function drawPods(
-  workload: WorkloadView,
-  id: string,
-  pods: readonly PodView[],
-  state: Span,
-  { width, columns }: { readonly width: number; readonly columns: number },
-  note = '',
-): TailLine {
-  const [only] = pods.length === 1 ? pods : [];
-  const words = [state, ...(areOutdated(pods) ? [span(' (old)', 'dim')] : [])];
-  const nameWidth = Math.min(width, Math.max(nameWidthMin, columns - rowWidth([gap, gap, ...words])));
-  const left = [gap, ...(pods.length === 0 ? [] : [span(fitName(namePods(pods), nameWidth)), gap]), ...words];
-  const room = columns - rowWidth(left) - 1;
-  const node = room < 6 ? '' : cutMiddle(nameNodes(pods), room);
-  const noted =
-    note !== '' && room - cellWidth(node) > noteWidthMin ? [gap, span(safeText(note), 'dim')] : [];
-  return {
-    key: `${workload.id} ${id}`,
-    workload,
-    objectKey: only?.stage === 'gone' ? undefined : only?.facts.key,
-    row: spreadRow([...left, ...noted], node === '' ? [] : [span(node, 'dim')], columns),
-  };
+function drawEntry(workload: WorkloadView, { key, objectKey, cells, logLine }: Entry, columns: Columns) {
+  const { rows, message } = drawCells(cells, columns);
+  const log = logLine === undefined ? [] : [[indent, span('log ', 'dim'), span(safeText(logLine))]];
+  const toLines = (some: readonly Row[]): readonly TailLine[] =>
+    [...some, ...log].map((row, index) => ({
+      key: index === 0 ? key : `${key} row ${index}`,
+      row: cutRow(row, columns.total),
+      workload,
+      objectKey,
+    }));
+  const last = rows.at(-1) ?? [];
+  const hasRoom = message !== '' && columns.total - rowWidth(last) > noteWidthMin;
+  const crowded = hasRoom ? toLines(rows.with(-1, [...last, gap, span(message, 'dim')])) : undefined;
+  return { lines: toLines(rows), crowded, message };
 }
 
 function drawMessage(
@@ -287,7 +357,7 @@ function drawMessage(
   columns: number,
   linesMax: number,
 ): readonly TailLine[] {
-  const lines = message === '' ? [] : wrap(safeText(message), Math.max(1, columns - 6));
+  const lines = message === '' ? [] : wrap(message, Math.max(1, columns - 6));
   return lines.slice(0, linesMax).map((line, index) => ({
     key: `${workload.id} ${id} ${index}`,
     workload,
@@ -296,34 +366,27 @@ function drawMessage(
 }
 
 /** Returns every pod of one workload, troubled pods first, with whole messages. */
-export function layOutPods(view: WorkloadView, columns: number, nowMs: number): readonly TailLine[] {
+export function layOutPods(view: WorkloadView, total: number, moment: TailMoment): TailLayout {
   const pods = [
     ...foldTroubles(view.pods).flatMap((fold) => fold.pods),
     ...view.pods
       .filter((pod) => pod.trouble === undefined)
       .sort((one, other) => rankPod(one) - rankPod(other) || compareNames(one, other)),
   ];
-  const room = { width: narrowNames(measureNames(pods.map((pod) => namePods([pod]))), columns), columns };
-  const messageOf = (pod: PodView | undefined): string => pod?.trouble?.detail ?? pod?.waitsFor ?? '';
-  return [
-    ...drawHead(view, columns, nowMs),
-    ...listFolds({ ...view, pods: [] }).flatMap((fold) => [
-      drawPods(view, fold.id, [], describeFold(fold), room),
-      ...drawMessage(view, fold.id, fold.trouble.detail, columns, Number.POSITIVE_INFINITY),
-    ]),
-    ...pods.flatMap((pod, index) => {
-      const id = identifyPod(pod.facts);
-      const state =
-        pod.trouble === undefined
-          ? span(describePod(pod, nowMs))
-          : describeFold({ trouble: pod.trouble, pods: [pod] });
-      const message = messageOf(pod) === messageOf(pods[index - 1]) ? '' : messageOf(pod);
-      return [
-        drawPods(view, id, [pod], state, room),
-        ...drawMessage(view, id, message, columns, Number.POSITIVE_INFINITY),
-      ];
-    }),
+  const entries = [
+    ...listFolds({ ...view, pods: [] }).map((fold) => createEntry(view, fold, moment)),
+    ...pods.map((pod) => createPodEntry(view, pod, moment)),
   ];
+  const columns = plan([view], entries, total, true);
+  const details = entries.flatMap((entry, index) => {
+    const { lines, message } = drawEntry(view, entry, columns);
+    const isRepeated = entry.cells.message === entries[index - 1]?.cells.message;
+    return [
+      ...lines,
+      ...drawMessage(view, entry.key, isRepeated ? '' : message, total, Number.POSITIVE_INFINITY),
+    ];
+  });
+  return { pinned: pinHeader(columns), lines: [...drawHead(view, columns, moment.nowMs), ...details] };
 }
 
 const rankPod = ({ stage, isOutdated }: PodView): number =>

@@ -1,17 +1,12 @@
 import { secondMs } from '../../base/text/quantities.js';
+import { type PodHealth, ratePod } from '../objects/tables/pods.js';
 import { objectId } from './event-facts.js';
 import type { Images, ObjectName } from './object-facts.js';
 import { guessWorkload, type Milestone, milestones, type PodStage } from './pod-facts.js';
-import {
-  explainDisruption,
-  findPodTrouble,
-  findUnreadyEvent,
-  recentMs,
-  type Trouble,
-} from './pod-trouble.js';
+import { explainDisruption, explainPod, recentMs, type Trouble, type Wait } from './pod-trouble.js';
 import { findRollout, isOutdated, type Rollout } from './rollout.js';
 import type { Scaling } from './scaling.js';
-import type { TailSelection } from './selection.js';
+import { isExcluded, type TailSelection } from './selection.js';
 import type { TailedPod, TailModel } from './tail-model.js';
 import type { Replicas, WorkloadFacts } from './workload-facts.js';
 import { findSkippedRuns, findStuckUpdate, findWorkloadTrouble } from './workload-trouble.js';
@@ -21,10 +16,14 @@ export interface PodView {
   readonly stage: PodStage | 'gone';
   readonly isOutdated: boolean;
   readonly trouble: Trouble | undefined;
-  /** The kubelet's last message about a pod that runs and is not ready yet. */
-  readonly waitsFor: string | undefined;
+  /** What a pod without trouble waits for. */
+  readonly wait?: Wait | undefined;
+  /** The colour of its status, as in the table of pods. Undefined for a healthy pod. */
+  readonly severity?: PodHealth['severity'] | undefined;
   /** True if the pod was selected a short time ago, and no longer is. */
   readonly hasLeft?: boolean;
+  /** True if it has names, labels and fields that are asked for. If it has left, it is no longer unhealthy. */
+  readonly isMatch?: boolean;
 }
 
 /** In the order in which they are shown. `past`: its troubles are over. `changed`: a recent change is complete. */
@@ -50,6 +49,8 @@ export interface WorkloadView {
   readonly facts: WorkloadFacts | undefined;
   readonly state: WorkloadState;
   readonly replicas: Replicas;
+  /** `replicas.ready` as the pods have it. Their controller reports it later, or never if it is down. */
+  readonly ready: number;
   /** Ready pods that have the newest template. Undefined unless a rollout is under way. */
   readonly newReady: number | undefined;
   readonly images: Images;
@@ -58,6 +59,7 @@ export interface WorkloadView {
   readonly scaling: Scaling | undefined;
   /** True if the workload or one of its pods was selected a short time ago, and now none is. */
   readonly hasLeft: boolean;
+  readonly isMatch: boolean;
   readonly trouble: Trouble | undefined;
   /** What the trouble of the workload or its pods holds up. */
   readonly blocker: Trouble | undefined;
@@ -136,10 +138,13 @@ function groupObjects(model: TailModel, nowMs: number): readonly Group[] {
 /** True if the workload is shown with all its pods, and also without any. */
 function isAskedFor(group: Group, model: TailModel, selection: TailSelection): boolean {
   const { workload, facts, cronJob } = group;
+  if (isExcluded(selection.excluded, group.namespace, workload?.name ?? '')) {
+    return false;
+  }
   const wantsPods = facts === undefined ? listWantedSets(group).length > 0 : facts.kind !== 'CronJob';
   // "All pods" includes the pods that a workload fails to create.
   return (
-    (selection.isTarget('Pod', undefined) && wantsPods && model.selectsAll) ||
+    (selection.hasAllPodsOf(workload?.name) && wantsPods && model.selectsAll) ||
     (cronJob?.isSelected === true && selection.isTarget('CronJob', cronJob.name)) ||
     (selection.isTarget(workload?.kind, workload?.name) &&
       (facts?.isSelected ?? (model.selectsAll && group.pods.length > 0)))
@@ -156,7 +161,8 @@ function viewGroup(
   const sets = listWantedSets(group);
   const isWhole = isAskedFor(group, model, selection);
   const isMatch = (pod: TailedPod): boolean =>
-    isWhole || (pod.isSelected && selection.isTarget('Pod', pod.name));
+    (isWhole || (pod.isSelected && selection.isTarget('Pod', pod.name))) &&
+    !isExcluded(selection.excluded, namespace, pod.name);
   if (!isWhole && !selection.wasShown(id) && !group.pods.some(isMatch) && !group.gonePods.some(isMatch)) {
     return undefined;
   }
@@ -171,7 +177,6 @@ function viewGroup(
       stage: 'gone',
       isOutdated: false,
       trouble: explainDisruption(pod, 'past'),
-      waitsFor: undefined,
     };
   });
   const active = all.filter(
@@ -188,13 +193,18 @@ function viewGroup(
   const isRolling =
     active.some((pod) => pod.isOutdated) ||
     (isRecent && rollout?.previous !== undefined && newReady < replicas.desired);
-  const pods = [...(isOver ? all.map(endFailure) : all), ...gone].flatMap((pod) => {
-    const hasLeft = !isMatch(pod.facts) || !selection.admits(pod.trouble);
-    return selection.keep(identifyPod(pod.facts), !hasLeft, nowMs) ? [{ ...pod, hasLeft }] : [];
+  const pods = [...(isOver ? all.map((pod) => endFailure(pod, trouble)) : all), ...gone].flatMap((pod) => {
+    const isAsked = isMatch(pod.facts);
+    const hasLeft = !isAsked || !selection.admits(pod.trouble);
+    return selection.keep(identifyPod(pod.facts), !hasLeft, nowMs)
+      ? [{ ...pod, hasLeft, isMatch: isAsked }]
+      : [];
   });
   const hasLeft = !(isWhole && selection.admits(trouble)) && pods.every((pod) => pod.hasLeft);
   const view = {
     ...{ id, workload, namespace, facts, replicas, pods, hasLeft },
+    isMatch: isWhole,
+    ready: countReady(facts, ready, model),
     scaling: facts && model.findScaling(facts, nowMs),
     newReady: isRolling ? newReady : undefined,
     images: facts?.images ?? new Map(),
@@ -205,6 +215,9 @@ function viewGroup(
   return selection.keep(id, !hasLeft, nowMs) ? { ...view, state: judgeWorkload(view) } : undefined;
 }
 
+const countReady = (facts: WorkloadFacts | undefined, ready: readonly PodView[], model: TailModel): number =>
+  facts !== undefined && (facts.kind === 'Job' || !model.hasAllPods) ? facts.replicas.ready : ready.length;
+
 export const identifyPod = ({ key, uid }: TailedPod): string => `${key} ${uid}`;
 
 function viewPod(facts: TailedPod, rollout: Rollout | undefined, model: TailModel, nowMs: number): PodView {
@@ -213,12 +226,14 @@ function viewPod(facts: TailedPod, rollout: Rollout | undefined, model: TailMode
     stage === 'ready' && containers.length === 0
       ? []
       : [...model.findEvents('Pod', facts), ...model.findReboots(facts.node)];
+  const cause = explainPod(facts, events, nowMs);
   return {
     facts,
     stage,
     isOutdated: rollout !== undefined && isOutdated(facts, rollout),
-    trouble: findPodTrouble(facts, events, nowMs),
-    waitsFor: stage === 'running' ? findUnreadyEvent(facts, events)?.message : undefined,
+    trouble: cause?.severity === 'usual' ? undefined : cause,
+    wait: cause?.severity === 'usual' ? cause : undefined,
+    severity: ratePod(facts.health, nowMs),
   };
 }
 
@@ -255,9 +270,10 @@ function findBlocker(
   );
 }
 
-const endFailure = (pod: PodView): PodView =>
+/** As in the table of pods, the failed attempts of a Job are healthy once it has completed. */
+const endFailure = (pod: PodView, ofJob: Trouble | undefined): PodView =>
   pod.stage === 'failed' && pod.trouble !== undefined
-    ? { ...pod, trouble: { ...pod.trouble, severity: 'past' } }
+    ? { ...pod, trouble: { ...pod.trouble, severity: 'past' }, severity: ofJob && pod.severity }
     : pod;
 
 function judgeWorkload({

@@ -16,6 +16,7 @@ import { recentMs, type Trouble } from './pod-trouble.js';
 import { describeImages } from './rollout.js';
 import { isAutoscaler, type Scaler } from './scaling.js';
 import { leftWords } from './selection.js';
+import type { TailedPod } from './tail-model.js';
 import {
   listPodTimes,
   type PodTime,
@@ -32,17 +33,22 @@ export function stateSign(state: WorkloadState): Span {
   return state === 'idle' || state === 'past' ? span('·', 'dim') : span(text, tone);
 }
 
-export function nameWorkload({ namespace, workload }: WorkloadView): Row {
+/** @param unowned the words for the pods of a namespace that have no workload */
+export function nameWorkload(
+  { namespace, workload }: WorkloadView,
+  unowned = 'pods without a workload',
+): Row {
   if (workload === undefined) {
-    return [span(safeText(namespace), 'plain', true), span(' pods without a workload', 'dim')];
+    return [span(safeText(namespace), 'plain', true), span(` ${unowned}`, 'dim')];
   }
   const name = span(safeText(`${namespace}/${workload.name}`), 'plain', true);
   return workload.kind === 'Deployment' ? [name] : [name, span(` ${safeText(workload.kind)}`, 'dim')];
 }
 
 /** `1.4.2 → 1.5.0`, `rollback 1.5.0 → 1.4.2`, or the version alone. */
-export function describeVersion({ images, rollout, facts }: WorkloadView): string {
-  const change = `${rollout?.isRollback === true ? 'rollback ' : ''}${describeImages(rollout?.current?.images ?? images, rollout?.previous)}`;
+export function describeVersion({ images, rollout, facts }: WorkloadView, label = ''): string {
+  const tags = describeImages(rollout?.current?.images ?? images, rollout?.previous);
+  const change = `${rollout?.isRollback === true ? 'rollback ' : ''}${tags && label}${tags}`;
   return safeText(facts?.hold === undefined ? change : `${change} (${facts.hold})`.trimStart());
 }
 
@@ -77,7 +83,7 @@ export function describeScaling({ scaling }: WorkloadView, nowMs: number): strin
     : `scaled ${formatNumber(change.from)} → ${formatNumber(to)} ${author} ${formatAge(nowMs - change.atMs)} ago`;
 }
 
-export function describeProgress({ replicas: { ready, desired }, newReady, facts }: WorkloadView): string {
+export function describeProgress({ replicas: { desired }, ready, newReady, facts }: WorkloadView): string {
   if ((facts === undefined || facts.kind === 'CronJob') && desired === 0) {
     return '';
   }
@@ -85,10 +91,11 @@ export function describeProgress({ replicas: { ready, desired }, newReady, facts
   return `${formatNumber(newReady ?? ready)}/${formatNumber(desired)} ${noun}`;
 }
 
-const stageWords: ReadonlyMap<PodView['stage'], string> = new Map([
+const stageWords: ReadonlyMap<PodView['stage'] | 'waiting', string> = new Map([
   ['ready', 'ready'],
   ['running', 'not ready'],
   ['starting', 'starting'],
+  ['waiting', 'waiting'],
   ['pending', 'pending'],
   ['terminating', 'terminating'],
   ['failed', 'failed'],
@@ -101,8 +108,11 @@ export function sumUpPods(view: WorkloadView, width = Number.POSITIVE_INFINITY):
     return leftWords;
   }
   const pods = view.pods.filter(({ hasLeft }) => !hasLeft);
+  const byStage = Map.groupBy(pods, ({ stage, trouble }) =>
+    stage === 'starting' && trouble ? 'waiting' : stage,
+  );
   const parts = [...stageWords].flatMap(([stage, word]) => {
-    const some = pods.filter((pod) => pod.stage === stage);
+    const some = byStage.get(stage) ?? [];
     const old = stage === 'ready' ? some.filter((pod) => pod.isOutdated).length : 0;
     return some.length === 0
       ? []
@@ -118,23 +128,31 @@ function formatTime({ milestone, ms, isObserved }: PodTime): string {
   return `${milestone} ${ms < 2 * minuteMs ? `${seconds} s` : duration(ms)}`;
 }
 
+export const listTimes = (pod: TailedPod): readonly string[] => listPodTimes(pod).map(formatTime);
+
+/** Says why a pod or a workload will leave the screen. Empty for a pod that is starting or stopping. */
+export function describeLeaving({
+  isMatch,
+  stage = 'ready',
+}: Partial<Pick<PodView, 'isMatch' | 'stage'>>): string {
+  return isMatch ? (stage === 'ready' ? 'recovered' : '') : 'no longer matches';
+}
+
 /** `scheduled 0.1 s · started 4.2 s · ready 6.0 s`, or how far a pod without trouble is. */
-export function describePod({ facts, stage, hasLeft }: PodView, nowMs: number): string {
+export function describePod({ facts, stage, hasLeft, wait }: PodView, nowMs: number): string {
   const word = stageWords.get(stage) ?? stage;
   if (hasLeft) {
     return `${word}, ${leftWords}`;
   }
-  const { createdMs = nowMs, initializing, reachedMs } = facts;
-  if (stage === 'terminating' || stage === 'succeeded') {
-    return word;
+  const { createdMs = nowMs, sinceMs = nowMs, reachedMs } = facts;
+  if (stage !== 'ready') {
+    return wait ? `${word} for ${formatAge(nowMs - sinceMs)}, ${safeText(wait.brief ?? wait.cause)}` : word;
   }
   // The condition of an old pod has the time at which it last became ready, not the first.
-  if (stage === 'ready' && nowMs - createdMs > recentMs) {
+  if (nowMs - createdMs > recentMs) {
     return reachedMs.ready === undefined ? word : `ready for ${formatAge(nowMs - reachedMs.ready)}`;
   }
-  const times = listPodTimes(facts).map(formatTime);
-  const waiting = initializing === undefined ? word : `init container ${safeText(initializing)} runs`;
-  return [...times, ...(stage === 'ready' && times.length > 0 ? [] : [waiting])].join(' · ');
+  return listTimes(facts).join(' · ') || word;
 }
 
 /** Pods that fail alike. `trouble` belongs to the first pod. */
@@ -152,13 +170,16 @@ export const compareNames = (one: PodView, other: PodView): number =>
 export const areOutdated = (pods: readonly PodView[]): boolean =>
   pods.length > 0 && pods.every(({ isOutdated }) => isOutdated);
 
-/** Returns the worst first, but new pods before old pods: they decide whether a rollout goes on. */
-export function foldTroubles(pods: readonly PodView[]): readonly Fold[] {
+/**
+ * Returns the worst first, but new pods before old pods: they decide whether a rollout goes on.
+ * @param isByStatus true to fold only pods with the same status and colour
+ */
+export function foldTroubles(pods: readonly PodView[], isByStatus = false): readonly Fold[] {
   const troubled = pods.filter(({ trouble }) => trouble !== undefined).sort(compareNames);
   const groups = Map.groupBy(
     troubled,
-    ({ trouble, stage, isOutdated, hasLeft }) =>
-      `${trouble?.severity} ${trouble?.cause} ${stage === 'gone'} ${isOutdated} ${hasLeft}`,
+    ({ trouble, stage, isOutdated, hasLeft, facts, severity }) =>
+      `${trouble?.severity} ${trouble?.cause} ${stage === 'gone'} ${isOutdated} ${hasLeft}${isByStatus ? ` ${facts.status} ${severity} ${trouble?.brief}` : ''}`,
   );
   const rank = ({ trouble: { severity }, pods }: Fold): number =>
     severities.indexOf(severity) + (severity === 'past' || areOutdated(pods) ? severities.length : 0);
@@ -170,31 +191,39 @@ export function foldTroubles(pods: readonly PodView[]): readonly Fold[] {
 }
 
 /** Returns the troubles of a workload and of its pods, in the order in which they explain most. */
-export function listFolds({ trouble, blocker, pods, facts }: WorkloadView): readonly Fold[] {
+export function listFolds(
+  { trouble, blocker, pods, facts }: WorkloadView,
+  isByStatus = false,
+): readonly Fold[] {
   const toFolds = (id: string, own: Trouble | undefined) =>
     own === undefined ? [] : [{ id, trouble: own, pods: [] }];
   // A deadline or a limit of retries is only the effect of the pods' failures.
   const isEffect = trouble?.cause.endsWith('Exceeded') === true;
-  return foldTroubles(pods)
+  return foldTroubles(pods, isByStatus)
     .toSpliced(isEffect ? 1 : 0, 0, ...toFolds('own', trouble))
     .toSpliced(facts?.kind === 'Job' ? 1 : 0, 0, ...toFolds('blocker', blocker));
 }
 
+/** `3` or `3–5` */
+export function formatRange(counts: readonly number[]): string {
+  const sorted = counts.toSorted((one, other) => one - other);
+  const [least = 0, most = 0] = [sorted[0], sorted.at(-1)];
+  return least === most ? String(most) : `${least}–${most}`;
+}
+
 /** `✖ OOMKilled, exit 137, restart 3` */
-export function describeFold({ trouble, pods }: Omit<Fold, 'id'>): Span {
-  const restarts = pods.map((pod) => pod.trouble?.restarts ?? 0).sort((one, other) => one - other);
-  const [least = 0, most = 0] = [restarts[0], restarts.at(-1)];
+export function describeFold({ trouble, pods }: Fold): string {
+  const restarts = formatRange(pods.map((pod) => pod.trouble?.restarts ?? 0));
   const isAll = (stage: PodView['stage']): boolean =>
     pods.length > 0 && pods.every((pod) => pod.stage === stage);
   const text = [
     safeText(trouble.cause),
-    ...(most === 0 ? [] : [`restart ${least === most ? most : `${least}–${most}`}`]),
+    ...(restarts === '0' ? [] : [`restart ${restarts}`]),
     ...(isAll('gone') ? ['gone'] : []),
     ...(isAll('ready') ? ['ready again'] : []),
     ...(pods[0]?.hasLeft ? [leftWords] : []),
   ].join(', ');
-  const sign = stateSign(trouble.severity);
-  return span(`${sign.text} ${text}`, trouble.severity === 'past' ? 'plain' : sign.tone);
+  return `${stateSign(trouble.severity).text} ${text}`;
 }
 
 export const namePods = (pods: readonly PodView[]): string =>

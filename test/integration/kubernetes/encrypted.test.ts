@@ -135,7 +135,7 @@ test('an encrypted cluster reads as kubectl shows it', async (t) => {
   await t.test('the tail follows pods', async () => {
     assert.match(
       await run('kube', 'watch', 'pods', '--once', live),
-      /shop pods without a workload .*1 pod: 1 starting/u,
+      /shop pods without a workload .*1 pod: 1 (?:starting.*waits for node|waiting.*not started)/su,
     );
   });
 

@@ -17,6 +17,7 @@ import {
 } from '../../support/kubernetes/workloads.js';
 import { startProxy } from '../../support/network/tcp-proxy.js';
 import { runProgram, startProgram } from '../../support/program/run-program.js';
+import { openTerminal } from '../../support/program/terminal.js';
 
 test('kube watch', async (t) => {
   if (!haveEtcd(t, '3.4')) {
@@ -121,6 +122,36 @@ test('kube watch', async (t) => {
     await watch.see('etcdscope kube watch deploy/web', 'stderr');
     watch.signal('SIGINT');
     await watch.finished;
+  });
+
+  await t.test('takes a part of a name only on a terminal, and leaves out what is excluded', async (st) => {
+    assert.match((await run('kube watch pods 7d9f --once')).stderr, /nothing matches/u);
+    assert.doesNotMatch(
+      (await run('kube watch pods --exclude web2 --exclude cart --once')).stdout,
+      /web2|cart/u,
+    );
+    const { stdout } = await run('kube watch pods --exclude web2,5c8b --rev 1 --max-events 1');
+    assert.match(stdout, /^[^\n]*web-7d9f-x2k4[^\n]*\n$/u);
+    for (const words of [
+      ['tail', 'pods', '7d9f', '-n', 'shop'],
+      ['watch', 'pods', '7d9f', '-A'],
+    ]) {
+      const shell = openTerminal([...words, '--endpoints', endpoint], { columns: 120, rows: 24 });
+      st.after(() => shell.kill());
+      assert.doesNotMatch(await shell.see(/STATUS.*p8qq +CrashLoopBackOff.*x2k4/su), /web2|aaaa/u);
+    }
+  });
+
+  await t.test('waits for an etcd that cannot be reached at first', async (st) => {
+    const proxy = await startProxy(endpoint);
+    st.after(proxy.stop);
+    await proxy.cut();
+    const tail = startProgram(['kube', 'watch', 'pods', '--endpoints', proxy.endpoint]);
+    await tail.see('Retrying', 'stderr');
+    await proxy.restore();
+    await tail.see('OOMKilled');
+    tail.signal('SIGINT');
+    await tail.finished;
   });
 
   await t.test('reports a cut and a compaction, and catches up', async (cutting) => {

@@ -47,6 +47,7 @@ export class TailJournal {
   readonly #io: CommandIo;
   readonly #printer: Printer;
   readonly #listsAll: boolean;
+  readonly #isJson: boolean;
   #printed: ReadonlyMap<string, Printed> | undefined;
   #notes: readonly string[] = [];
   #isCut = false;
@@ -55,6 +56,7 @@ export class TailJournal {
   /** @param listsAll false to sum up the quiet workloads of the first picture */
   constructor(io: CommandIo, isJson: boolean, listsAll: boolean) {
     this.#listsAll = listsAll;
+    this.#isJson = isJson;
     this.#io = io;
     this.#printer = createPrinter({ flags: new Map(), io }, isJson ? 'json' : 'simple');
   }
@@ -67,7 +69,7 @@ export class TailJournal {
     }
     await this.#printStream(picture, isPast);
     const before = this.#printed;
-    const now = new Map(views.map((view) => [view.id, toPrinted(view)]));
+    const now = new Map(views.map((view) => [view.id, toPrinted(view, this.#isJson)]));
     this.#printed = now;
     const sumsUp = before === undefined && views.length > 1 && !this.#listsAll;
     const when = { time: new Date(nowMs).toISOString(), replayed: isPast || undefined };
@@ -87,7 +89,11 @@ export class TailJournal {
         return [];
       }
       const json = () => ({ type: 'workload', ...when, ...workloadJson(view), pods: news.map(podJson) });
-      return [toRecord(json, () => (sumsUp && isQuiet(view) ? [] : describeNews(view, news, nowMs)))];
+      // Later, a line for each step of each pod would bury the failures.
+      const waiting = before === undefined ? view.pods.filter(({ wait }) => wait).sort(compareNames) : [];
+      return [
+        toRecord(json, () => (sumsUp && isQuiet(view) ? [] : describeNews(view, news, waiting, nowMs))),
+      ];
     });
     const gone = [...(before?.values() ?? [])].flatMap(({ view }) => {
       const json = () => ({ type: 'gone', ...when, namespace: view.namespace, ...view.workload });
@@ -128,10 +134,11 @@ export class TailJournal {
 }
 
 /** Leaves out all that changes with the time alone. */
-function toPrinted(view: WorkloadView): Printed {
+function toPrinted(view: WorkloadView, isJson: boolean): Printed {
   const { trouble, blocker, images, facts } = view;
   const head = [
     describeProgress(view),
+    isJson && view.replicas.ready,
     sumUpPods(view),
     trouble?.cause,
     trouble?.severity,
@@ -147,11 +154,17 @@ function toPrinted(view: WorkloadView): Printed {
 const joinParts = (...parts: readonly string[]): string => parts.filter((part) => part !== '').join('  ');
 
 /** Each line names its workload, so that it can be found with grep. */
-function describeNews(view: WorkloadView, news: readonly PodView[], nowMs: number): readonly string[] {
+function describeNews(
+  view: WorkloadView,
+  news: readonly PodView[],
+  waiting: readonly PodView[],
+  nowMs: number,
+): readonly string[] {
   const name = rowText(nameWorkload(view));
   // A fold is printed with all its pods once one of them is new in it.
+  const isNews = new Set(news);
   const folds = listFolds(view).filter(
-    ({ pods }) => pods.length === 0 || pods.some((pod) => news.includes(pod)),
+    ({ pods }) => pods.length === 0 || pods.some((pod) => isNews.has(pod)),
   );
   const untroubled = news.filter(({ trouble }) => trouble === undefined);
   const ready = untroubled.filter(({ stage, hasLeft }) => stage === 'ready' && !hasLeft);
@@ -162,13 +175,13 @@ function describeNews(view: WorkloadView, news: readonly PodView[], nowMs: numbe
       ...folds.map((fold) =>
         joinParts(
           fold.pods.length === 0 ? '' : namePods(fold.pods),
-          `${describeFold(fold).text}${areOutdated(fold.pods) ? ' (old)' : ''}`,
+          `${describeFold(fold)}${areOutdated(fold.pods) ? ' (old)' : ''}`,
           nameNodes(fold.pods),
           safeText(fold.trouble.detail),
         ),
       ),
-      ...[...untroubled.filter(({ hasLeft }) => hasLeft), ...ready.slice(0, readyPodsMax)].map((pod) =>
-        joinParts(namePods([pod]), describePod(pod, nowMs), nameNodes([pod])),
+      ...[...untroubled.filter(({ hasLeft }) => hasLeft), ...ready.slice(0, readyPodsMax), ...waiting].map(
+        (pod) => joinParts(namePods([pod]), describePod(pod, nowMs), nameNodes([pod])),
       ),
       ...(more > 0 ? [`${formatCount(more, 'more pod')} ready`] : []),
     ].map((line) => `  ${name}  ${line}`),

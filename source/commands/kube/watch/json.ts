@@ -10,6 +10,9 @@ const troubleJson = (trouble: Trouble | undefined): JsonFields => ({
   message: trouble?.detail || undefined,
 });
 
+const formatTime = (ms: number | undefined): string | undefined =>
+  ms === undefined ? undefined : new Date(ms).toISOString();
+
 export function workloadJson(view: WorkloadView): JsonFields {
   const { namespace, workload, state, replicas, newReady, images, rollout, scaling, trouble, blocker } = view;
   return {
@@ -18,9 +21,9 @@ export function workloadJson(view: WorkloadView): JsonFields {
     images: [...images.values()],
     previousImages: rollout?.previous && [...rollout.previous.values()],
     writer: rollout?.writer,
-    changed: rollout?.atMs === undefined ? undefined : new Date(rollout.atMs).toISOString(),
+    changed: formatTime(rollout?.atMs),
     scaledFrom: scaling?.change?.from,
-    scaledAt: scaling?.change && new Date(scaling.change.atMs).toISOString(),
+    scaledAt: formatTime(scaling?.change?.atMs),
     scaledBy: scaling?.scaler?.name,
     autoscaled: (scaling?.scaler && isAutoscaler(scaling.scaler)) || undefined,
     leftSelection: view.hasLeft || undefined,
@@ -28,9 +31,13 @@ export function workloadJson(view: WorkloadView): JsonFields {
   };
 }
 
-export function podJson({ facts, stage, trouble, hasLeft }: PodView): Json {
+export function podJson({ facts, stage, trouble, wait, hasLeft }: PodView): Json {
   return {
     ...{ name: facts.name, stage, node: facts.node || undefined },
+    status: facts.status,
+    since: formatTime(facts.sinceMs),
+    lastCrash: formatTime(facts.crashMs),
+    waitsFor: wait && (wait.brief ?? wait.cause),
     restarts: facts.containers.reduce((sum, { restarts }) => sum + restarts, 0),
     ...Object.fromEntries(listPodTimes(facts).map(({ milestone, ms }) => [`${milestone}Ms`, ms])),
     leftSelection: hasLeft || undefined,

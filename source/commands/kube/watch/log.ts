@@ -14,6 +14,7 @@ import type { ObjectRange, ObjectSource } from '../../../kubernetes/objects/obje
 import type { Selector } from '../../../kubernetes/objects/selectors.js';
 import { selectUnhealthy } from '../../../kubernetes/objects/unhealthy.js';
 import { guessWorkloadOfObject } from '../../../kubernetes/tail/pod-facts.js';
+import { isExcluded } from '../../../kubernetes/tail/selection.js';
 import { isViewedByWorkload, type TailSelectors, tailedKinds } from '../../../kubernetes/tail/tail-model.js';
 import type { Invocation } from '../../shared/command.js';
 import { parseCountFlag } from '../../shared/numbers.js';
@@ -28,6 +29,7 @@ interface LogRequest {
   readonly selectors: TailSelectors;
   readonly past: TailPast | undefined;
   readonly isJson: boolean;
+  readonly excluded: readonly string[];
 }
 
 /** Keys from `from` up to `to`, and the selectors of their objects. */
@@ -78,7 +80,7 @@ const kindsBetween: ReadonlyMap<string, string> = new Map([
 /** A workload comes with its pods, a Deployment also with its ReplicaSets, and a CronJob with its Jobs. */
 function listParts(
   range: ObjectRange,
-  { source: { root }, selectors: { labels, fields } }: LogRequest,
+  { source: { root }, selectors: { labels, fields }, excluded }: LogRequest,
   isOnlyUnhealthy: boolean,
 ): readonly Part[] {
   const { kind, namespace, name } = range;
@@ -89,7 +91,10 @@ function listParts(
       );
     return {
       ...keysOf(root, keys),
-      hasKey: (key) => keys.name === undefined || placeOf(key, root, keys.kind).name === keys.name,
+      hasKey: (key) => {
+        const place = placeOf(key, root, keys.kind);
+        return (keys.name ?? place.name) === place.name && !isExcluded(excluded, place.namespace, place.name);
+      },
       selectors,
       selection: selectors(() => 0)
         .map((each) => each.selection)

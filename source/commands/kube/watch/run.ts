@@ -1,5 +1,7 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { formatPastRevision } from '../../../base/text/format-past-revision.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { EtcdError, isTransient } from '../../../etcd/client/errors.js';
 import type { ObjectRange } from '../../../kubernetes/objects/object-source.js';
 import { isOfHelm } from '../../../kubernetes/objects/tables/helm.js';
 import { isViewedByWorkload } from '../../../kubernetes/tail/tail-model.js';
@@ -16,8 +18,39 @@ import { printLog } from './log.js';
 import type { TailPast } from './replay.js';
 import { showWorkloads } from './workloads.js';
 
-/** `kube watch`: pods and workloads as a view by workload, anything as a log. */
+const retryMs = 2_000;
+
+/** `kube watch`: pods and workloads as a view by workload, anything as a log. Like `watch`, it waits for etcd. */
 export async function runKubeWatch(typed: Invocation, words: readonly string[]): Promise<number> {
+  const { io, flags } = typed;
+  let canRetry = !flags.has('once');
+  let reported = '';
+  const forbidRetry = (): void => {
+    canRetry = false;
+  };
+  for (;;) {
+    try {
+      return await watchOnce(typed, words, forbidRetry);
+    } catch (error) {
+      if (!(canRetry && error instanceof EtcdError && isTransient(error))) {
+        throw error;
+      }
+      await write(
+        io.stderr,
+        error.message === reported ? '' : `interrupted: ${safeText(error.message)} Retrying …\n`,
+      );
+      reported = error.message;
+      await sleep(retryMs, undefined, { signal: io.signal }).catch(() => Promise.reject(error));
+    }
+  }
+}
+
+/** @param forbidRetry is called before changes are printed, which a second attempt would repeat or miss */
+async function watchOnce(
+  typed: Invocation,
+  words: readonly string[],
+  forbidRetry: () => void,
+): Promise<number> {
   const { operands, isJson } = takeFormat(typed.flags, words);
   const targets = parseTargets(operands.length === 0 ? ['pods'] : operands);
   const labels = parseLabels(typed.flags);
@@ -25,7 +58,14 @@ export async function runKubeWatch(typed: Invocation, words: readonly string[]):
   const since = parseSince(typed);
   // Without a namespace, the operator of a master means the cluster: `default` is mostly empty.
   const namespace = typed.flags.has('all-namespaces') ? undefined : parseTextFlag(typed.flags, 'namespace');
-  const invocation = { ...typed, flags: withFormat(typed.flags, isJson), operands: ['watch', ...operands] };
+  const excluded = (typed.repeated?.get('exclude') ?? [])
+    .flatMap((text) => text.split(','))
+    .filter((text) => text !== '');
+  // The command that resumes a log is made from one value for each flag.
+  const flags = excluded.length === 0 ? typed.flags : new Map(typed.flags).set('exclude', excluded.join(','));
+  // A script that waits for the pod db-1 must not get db-10.
+  const hasNameParts = typed.io.stdout.isTTY === true && !isJson && targets.form === 'kinds';
+  const invocation = { ...typed, flags: withFormat(flags, isJson), operands: ['watch', ...operands] };
   // In the log, `--rev` is where changes begin, and no state to read.
   const present = { ...invocation, flags: new Map([...typed.flags].filter(([name]) => name !== 'rev')) };
   return withDecryptedObjects(
@@ -36,7 +76,7 @@ export async function runKubeWatch(typed: Invocation, words: readonly string[]):
       const found = await findRanges(targets, namespace ?? '', source, invocation);
       const ranges = found.map((range) => ({ ...range, namespace: range.namespace || undefined }));
       const isLog = choosesLog(ranges, typed.flags);
-      const subject = describeSubject(ranges, typed.flags);
+      const subject = describeSubject(ranges, flags, hasNameParts && !isLog);
       const fields =
         fieldText === undefined
           ? undefined
@@ -48,7 +88,10 @@ export async function runKubeWatch(typed: Invocation, words: readonly string[]):
       }
       const history = new CommandPast(objects.client, objects.target, typed.io);
       const past = since && (await findPast(since, history, objects, typed));
-      const request = { source, ranges, namespace, selectors, past, subject, isJson };
+      const request = { source, ranges, namespace, selectors, past, subject, isJson, excluded, hasNameParts };
+      if (isLog || past !== undefined) {
+        forbidRetry();
+      }
       return isLog
         ? printLog(objects, invocation, request)
         : history.run(() => showWorkloads(invocation, request));
@@ -106,10 +149,14 @@ function choosesLog(ranges: readonly ObjectRange[], flags: FlagValues): boolean 
 }
 
 /** `deployment/web with pods in all namespaces` */
-function describeSubject(ranges: readonly ObjectRange[], flags: FlagValues): string {
+function describeSubject(ranges: readonly ObjectRange[], flags: FlagValues, hasNameParts: boolean): string {
   const [selector, fields] = [parseTextFlag(flags, 'selector'), parseTextFlag(flags, 'field-selector')];
   const names = ranges.map(({ kind, name }) =>
-    name === undefined ? kind.plural : `${kind.singular}/${name}`,
+    name === undefined
+      ? kind.plural
+      : hasNameParts && kind.kind === 'Pod'
+        ? `pods named *${name}*`
+        : `${kind.singular}/${name}`,
   );
   const hasPods = ranges.some(({ kind }) => kind.kind !== 'Pod' && isViewedByWorkload(kind));
   const namespaced = ranges.find(({ kind }) => kind.isNamespaced);
@@ -123,6 +170,7 @@ function describeSubject(ranges: readonly ObjectRange[], flags: FlagValues): str
       ...(fields === undefined ? [] : [`where ${fields}`]),
       ...(hasPods ? ['with pods'] : []),
       ...(namespaced === undefined ? [] : [place]),
+      ...(flags.has('exclude') ? [`except ${flags.get('exclude')}`] : []),
     ].join(' '),
   );
 }

@@ -6,7 +6,7 @@ import type { TailPicture } from '../../../kubernetes/tail/tail-picture.js';
 import type { TailLine } from '../../../kubernetes/tail/workload-lines.js';
 import { sumUpWorkloads } from '../../../kubernetes/tail/workload-words.js';
 import type { CommandIo } from '../../shared/command.js';
-import { write } from '../../shared/output/write.js';
+import { linesText, write } from '../../shared/output/write.js';
 
 const [home, eraseLine, eraseBelow] = ['\x1b[H', '\x1b[2K', '\x1b[J'];
 
@@ -28,9 +28,12 @@ export class TailScreen {
   readonly intervalMs = 250;
   readonly #io: CommandIo;
   readonly #subject: string;
+  readonly #isOnce: boolean;
   #frame: string | undefined;
 
-  constructor(io: CommandIo, subject: string) {
+  /** @param isOnce true to print the whole view below the earlier output */
+  constructor(io: CommandIo, subject: string, isOnce: boolean) {
+    this.#isOnce = isOnce;
     this.#io = io;
     this.#subject = subject;
   }
@@ -38,21 +41,26 @@ export class TailScreen {
   async show(picture: TailPicture): Promise<void> {
     const { stdout } = this.#io;
     const isRead = picture.views !== undefined;
+    const [columns, height] = [stdout.columns || 80, stdout.rows || 24];
+    if (this.#isOnce) {
+      const { pinned, lines } = picture.layOut({ columns, rows: Number.POSITIVE_INFINITY });
+      return write(stdout, linesText([...pinned, ...lines].map(({ row }) => this.#paint(row))));
+    }
     if (!isRead && picture.stream.kind === 'reading' && picture.stream.objects === 0) {
       return;
     }
-    const [columns, height] = [stdout.columns || 80, stdout.rows || 24];
     // The last row is the cursor's.
     const rows = Math.max(2, height - 3);
+    const layout = picture.layOut({ columns, rows });
     const lines = [
       [
         span(this.#subject, 'plain', true),
         span(' · ', 'dim'),
         picture.status,
-        span(isRead ? ` · ${picture.cost}` : '', 'dim'),
+        span(picture.isLargeRead ? ` · ${picture.cost}` : '', 'dim'),
       ],
       [span(isRead ? `${picture.summary} · Ctrl-C ends` : '', 'dim')],
-      ...fitLines(picture.layOut({ columns, rows }), rows),
+      ...fitLines([...layout.pinned, ...layout.lines], rows),
     ];
     const frame = lines.map((row) => `${eraseLine}${this.#paint(cutRow(row, columns))}\n`).join('');
     if (frame !== this.#frame) {

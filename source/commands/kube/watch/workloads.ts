@@ -20,6 +20,9 @@ interface WorkloadsRequest {
   /** The words for what is followed. */
   readonly subject: string;
   readonly isJson: boolean;
+  readonly excluded: readonly string[];
+  /** True if the name of a pod may be any part of its name. */
+  readonly hasNameParts: boolean;
 }
 
 interface TailOutput {
@@ -38,14 +41,18 @@ const readingMs = 50;
 
 /** Shows the view by workload until the signal is aborted. A slow reader gets fewer pictures, and nothing queues up. */
 export async function showWorkloads({ io, flags }: Invocation, request: WorkloadsRequest): Promise<number> {
-  const { source, namespace, selectors, ranges, past, isJson } = request;
+  const { source, namespace, selectors, ranges, past, isJson, hasNameParts } = request;
   const isOnce = flags.has('once');
   const journal = new TailJournal(io, isJson, isOnce && past === undefined);
   // A screen that is redrawn would cover the past.
-  const isScreen = canRedraw(io) && !isJson && !isOnce && past === undefined;
-  const output: TailOutput = isScreen ? new TailScreen(io, request.subject) : journal;
-  const targets = ranges.map(({ kind, name }) => ({ kind: kind.kind, name }));
-  const selection = new TailSelection(targets, flags.has('unhealthy'));
+  const isScreen = canRedraw(io) && !isJson && past === undefined;
+  const output: TailOutput = isScreen ? new TailScreen(io, request.subject, isOnce) : journal;
+  const targets = ranges.map(({ kind, name }) => ({
+    kind: kind.kind,
+    name,
+    isPart: hasNameParts && kind.kind === 'Pod',
+  }));
+  const selection = new TailSelection(targets, flags.has('unhealthy'), request.excluded);
   const ended = new AbortController();
   const signal = AbortSignal.any([io.signal, ended.signal]);
   let wake = (): void => undefined;

@@ -278,6 +278,7 @@ export const runWatchEffect: RunEffect<WatchEffect, WatchEvent, Services> = (eff
         open.tail?.stop();
         open.tail = new TailRun(services, effect.namespace, dispatch);
       }
+      open.tail.hasLogLines = effect.hasLogLines;
       open.tail.setShown(true);
       break;
     case 'hide-tail':

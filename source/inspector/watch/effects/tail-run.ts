@@ -12,6 +12,7 @@ import { createSleep } from '../../effects/sleep.js';
 import { Ticker } from '../../effects/ticker.js';
 import { getListingPorts } from '../../keys/effects/run.js';
 import type { TailEvent } from '../tail.js';
+import { CrashLogs } from './crash-logs.js';
 
 /** Shortest time between two pictures, in milliseconds. Lines that change faster cannot be read. */
 const pictureMs = 250;
@@ -23,6 +24,8 @@ const quietMs = 15_000;
 export class TailRun {
   readonly namespace: string | undefined;
   hasFailed = false;
+  hasLogLines = false;
+  readonly #crashLogs: CrashLogs;
   readonly #services: Services;
   readonly #dispatch: (event: TailEvent) => void;
   readonly #stopped = new AbortController();
@@ -37,6 +40,7 @@ export class TailRun {
     this.#services = services;
     this.#dispatch = dispatch;
     this.#ticker = new Ticker(services, pictureMs, () => this.#sendPicture());
+    this.#crashLogs = new CrashLogs(services.environment, () => this.#ticker.schedule());
     const signal = AbortSignal.any([this.#stopped.signal, services.signal]);
     this.#follow(signal).catch((error: unknown) => {
       this.hasFailed = true;
@@ -84,7 +88,15 @@ export class TailRun {
     }
     const startMs = this.#services.nowMs();
     const nowMs = this.#services.dataTimeMs?.() ?? startMs;
-    const picture = new TailPicture(this.#follower, this.#selection, nowMs);
+    const picture = new TailPicture(
+      this.#follower,
+      this.#selection,
+      nowMs,
+      this.hasLogLines ? this.#crashLogs.lines : undefined,
+    );
+    if (this.hasLogLines) {
+      void this.#crashLogs.update(picture.views ?? []);
+    }
     this.#cancelClock = this.#services.after(picture.hasClock ? 1_000 : quietMs, () =>
       this.#ticker.schedule(),
     );

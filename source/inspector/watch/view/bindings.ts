@@ -3,7 +3,7 @@ import type { Binding } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
 import { currentChange } from '../selection.js';
 import type { WatchEvent, WatchState } from '../state.js';
-import { addTailMeaning, explainNoPod } from './tail-bindings.js';
+import { addTailMeaning, explainNoPod, explainNoTail } from './tail-bindings.js';
 
 type WatchBinding = Binding<WatchState, WatchEvent>;
 
@@ -138,6 +138,15 @@ export const watchBindings: readonly WatchBinding[] = [
     hint: ({ tail }) => (tail.isShown ? 'logs' : undefined),
     disabled: explainNoPod,
     run: () => [{ type: 'tail-logs-wanted' }],
+  },
+  {
+    keys: ['C'],
+    action: 'watch.crash-logs',
+    needs: 'registry',
+    description: 'in the pod tail, show or hide the last log line of each crashed pod on this host',
+    hint: ({ tail }) => (tail.isShown ? 'crash logs' : undefined),
+    disabled: explainNoTail,
+    run: () => [{ type: 'tail-log-lines-toggled' }],
   },
   ...logBindings.map(addTailMeaning),
 ];

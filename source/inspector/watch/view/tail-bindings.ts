@@ -10,9 +10,12 @@ const explainNoObject = (state: WatchState): string | undefined =>
     ? 'Select one pod or a workload first.'
     : undefined;
 
+export const explainNoTail = ({ tail }: WatchState): string | undefined =>
+  tail.isShown ? undefined : 'This shortcut works in the pod tail. Press p to show it.';
+
 export function explainNoPod(state: WatchState): string | undefined {
   if (!state.tail.isShown) {
-    return 'This shortcut works in the pod tail. Press w to show it.';
+    return explainNoTail(state);
   }
   return selectedPodKey(state.tail, state) === undefined
     ? 'Select one pod first. Press ⏎ to list all pods of a workload.'

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { eventually } from '../../../support/eventually.js';
+import { createHostTree } from '../../../support/hosts/host-tree.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { type Screen, startMs, withScreen } from '../../../support/inspector/harness.js';
-import { readyStatus, replica, stuckRollout } from '../../../support/kubernetes/workloads.js';
+import { crashingStatus, readyStatus, replica, stuckRollout } from '../../../support/kubernetes/workloads.js';
 
 const see = (screen: Screen, pattern: RegExp): Promise<unknown> =>
   eventually(`the screen shows ${pattern}`, async () => {
@@ -20,7 +21,7 @@ describe('the view by workload', () => {
       await screen.press('3', 'w');
       await see(
         screen,
-        /1\.4\.2 → 1\.5\.0.*1\/3 new ready.*web-7d9f-p8qq +✖ OOMKilled, exit 137, restart 3/su,
+        /NAME +STATUS.*1\/3 new ready.*1\.4\.2 → 1\.5\.0.*web-7d9f-p8qq +CrashLoopBackOff +3 .*OOMKilled, exit 137/su,
       );
 
       await screen.press('space');
@@ -32,7 +33,7 @@ describe('the view by workload', () => {
       await see(screen, /2\/3 new ready/u);
 
       await screen.press('return');
-      assert.match(screen.frame, /web-5c8b-aaaa +ready for .*\(old\).*esc back/su);
+      assert.match(screen.frame, /web-5c8b-aaaa +Running \(old\).*esc back/su);
       await screen.press('escape', '/');
       await screen.type('x2k4');
       assert.doesNotMatch(screen.frame, /p8qq/u);
@@ -55,6 +56,29 @@ describe('the view by workload', () => {
       assert.doesNotMatch(screen.frame, /╭ Keys/u);
       await screen.press('1');
       assert.match(screen.frame, /╭ Keys.*╭ Value/su);
+    });
+  });
+
+  test('shows the last log line of the run that crashed, as safe text', async (t) => {
+    const tree = await createHostTree();
+    t.after(tree.remove);
+    const log = (...texts: readonly string[]) =>
+      texts.map((text) => `2026-11-21T09:00:10Z stderr F ${text}\n`).join('');
+    const directory = '/var/log/pods/shop_web-7d9f-p8qq_uid-web-7d9f-p8qq/app';
+    await tree.write({
+      [`${directory}/2.log`]: log('an earlier run'),
+      [`${directory}/3.log`]: log('starting', 'fatal: \x1b[2Jno database', ''),
+    });
+    const elsewhere = replica('cart-a1-x', startMs, crashingStatus(startMs));
+    const keys = Object.fromEntries(
+      [...stuckRollout(startMs), elsewhere].map(({ key, value }) => [key, value]),
+    );
+    const client = new FakeClient({ ...demoCluster, keys }).up();
+    await withScreen({ client, environment: { ETCDSCOPE_ROOT: tree.root } }, async (screen) => {
+      await screen.press('3', 'w', 'C');
+      await see(screen, /1 crash log on this host.*p8qq.*log fatal: \\\S+no database/su);
+      await screen.press('C');
+      await see(screen, /^(?!.*fatal).*p8qq/su);
     });
   });
 

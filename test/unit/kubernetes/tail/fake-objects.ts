@@ -1,3 +1,4 @@
+import type { Row } from '../../../../source/base/text/row.js';
 import type { EtcdError } from '../../../../source/etcd/client/errors.js';
 import { keysOf, placeOf } from '../../../../source/kubernetes/objects/etcd-objects.js';
 import type {
@@ -10,6 +11,7 @@ import type {
   StoredObject,
 } from '../../../../source/kubernetes/objects/object-source.js';
 import { TailFollower } from '../../../../source/kubernetes/tail/follow.js';
+import type { TailLayout } from '../../../../source/kubernetes/tail/workload-lines.js';
 import type { StoredValue } from '../../../support/kubernetes/workloads.js';
 
 interface Watch {
@@ -90,6 +92,9 @@ export class FakeObjects implements ObjectSource {
     return { key, ...placeOf(key, this.root, kind), revision: 1, value };
   }
 }
+
+export const listRows = ({ pinned, lines }: TailLayout): readonly Row[] =>
+  [...pinned, ...lines].map(({ row }) => row);
 
 /** Lets the follower read and watch. It waits for nothing but promises. */
 export const settle = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));

@@ -20,15 +20,14 @@ import {
   writtenBy,
 } from '../../../support/kubernetes/workloads.js';
 import { type SeededRandom, seededRandom, testSeed } from '../../../support/seeded-random.js';
-import { FakeObjects, follow, settle } from './fake-objects.js';
+import { FakeObjects, follow, listRows, settle } from './fake-objects.js';
 
 const nowMs = Date.UTC(2026, 10, 21, 10);
 const pictureOf = (follower: TailFollower): TailPicture =>
   new TailPicture(follower, new TailSelection([{ kind: 'Pod' }]), nowMs);
 const textOf = (follower: TailFollower): string =>
-  pictureOf(follower)
-    .layOut({ columns: 110, rows: 40 })
-    .map(({ row }) => rowText(row))
+  listRows(pictureOf(follower).layOut({ columns: 120, rows: 40 }))
+    .map(rowText)
     .join('\n');
 const cut = new EtcdError('unreachable', 'No member responds.', 'ECONNREFUSED');
 
@@ -90,7 +89,7 @@ describe('the follower of pods', () => {
       const room = { columns: 30 + random.below(100), rows: 3 + random.below(40) };
       const draw = (picture: TailPicture) =>
         [undefined, ...(picture.views ?? []).map(({ id }) => id)].flatMap((id) =>
-          picture.layOut(room, id).map(({ row }) => row),
+          listRows(picture.layOut(room, id)),
         );
       assert.deepEqual(follower.model?.pods, (await follow(source)).model?.pods);
       assert.deepEqual(draw(followed), draw(read));
@@ -145,8 +144,8 @@ describe('the follower of pods', () => {
     writeAt(6_400, replica('web-a1-live', nowMs, readyStatus(nowMs)));
     writeAt(9_000, replica('web-a1-late', nowMs, {}));
     writeAt(9_000, replica('web-a1-late', nowMs, readyStatus(nowMs)));
-    assert.match(textOf(follower), /web-a1-live +scheduled 0\.1 s · started 4 s · ready 6\.2 s/u);
-    assert.match(textOf(follower), /web-a1-late +scheduled 0 s · started 4 s · ready 6 s/u);
+    assert.match(textOf(follower), /web-a1-live +Running .* scheduled 0\.1 s · started 4 s · ready 6\.2 s/u);
+    assert.match(textOf(follower), /web-a1-late +Running .* scheduled 0 s · started 4 s · ready 6 s/u);
   });
 
   test('remembers why a deleted pod was evicted, but not more pods than a limit', async () => {
@@ -162,7 +161,7 @@ describe('the follower of pods', () => {
       source.delete(pod.key);
     }
     source.deliver();
-    assert.match(textOf(follower), /500 pods +· Preempted, gone\s+to make room/u);
+    assert.match(textOf(follower), /500 pods +gone .* Preempted\s+to make room/u);
     assert.equal(follower.model?.pods.size, 0);
   });
 

@@ -30,7 +30,7 @@ async function start(objects: readonly StoredValue[], isOnlyUnhealthy = false) {
       source.write(each);
     }
     source.deliver();
-    const lines = new TailPicture(follower, selection, nowMs + afterMs).layOut({ columns: 80, rows: 24 });
+    const { lines } = new TailPicture(follower, selection, nowMs + afterMs).layOut({ columns: 80, rows: 24 });
     return lines.map(({ row }) => rowText(row)).join('\n');
   };
 }
@@ -39,13 +39,10 @@ describe('only unhealthy pods', () => {
   test('a pod that recovers is shown leaving, and is gone a minute later', async () => {
     const healthy = ['web-a1-fine', 'cart-b2-fine'].map((name) => replica(name, 0, readyStatus(0)));
     const draw = await start([...healthy, replica('web-a1-sick', 0, crashingStatus(earlier))], true);
-    assert.match(draw(), /web-a1-sick +✖ OOMKilled/u);
+    assert.match(draw(), /web-a1-sick +CrashLoopBackOff .*\s+OOMKilled/u);
     assert.doesNotMatch(draw(), /fine|cart/u);
-    assert.match(
-      draw([replica('web-a1-sick', 0, readyStatus(0))]),
-      /web-a1-sick +ready, no longer selected/u,
-    );
-    assert.match(draw([], 59_000), /no longer selected/u);
+    assert.match(draw([replica('web-a1-sick', 0, readyStatus(0))]), /web-a1-sick +Running .* recovered/u);
+    assert.match(draw([], 59_000), /recovered/u);
     assert.match(draw([], 61_000), /Nothing matches/u);
   });
 
@@ -55,7 +52,7 @@ describe('only unhealthy pods', () => {
     const attempt = storeObject('Pod', 'load-x', earlier, ownedBy('Job', 'load'), {
       status: { phase: 'Failed' },
     });
-    assert.match((await start([job([]), attempt], true))(), /load-x +✖ Failed/u);
+    assert.match((await start([job([]), attempt], true))(), /^✖ .*\n +load-x +Failed/u);
     assert.match(
       (await start([job([condition('Complete', 'True', nowMs)]), attempt], true))(),
       /Nothing matches/u,
@@ -102,7 +99,7 @@ describe('who scaled a workload', () => {
   });
 
   test('a scaling before the start has an author and no time', async () => {
-    assert.match((await start([scaled(5, kubectl)]))(), /last scaled by kubectl {2}/u);
+    assert.match((await start([scaled(5, kubectl)]))(), /last scaled by kubectl$/u);
   });
 });
 
@@ -124,10 +121,10 @@ describe('a container that the runtime lost', () => {
   test('is no failure once it is ready again, and the reboot is certain only with its event', async () => {
     assert.match(
       (await start([pod, reboot('node-1', nowMs)]))(),
-      /· node restarted, restart 1, ready again/u,
+      /^· .*Running +1 .*node restarted, ready again/su,
     );
     for (const other of [reboot('node-2', nowMs), reboot('node-1', nowMs - 3_600_000)]) {
-      assert.match((await start([pod, other]))(), /· node probably restarted/u);
+      assert.match((await start([pod, other]))(), /^· .*node probably restarted/su);
     }
   });
 });

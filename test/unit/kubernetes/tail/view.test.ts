@@ -32,8 +32,8 @@ async function draw(objects: readonly StoredValue[], columns = 120, rows = 30): 
     nowMs,
   );
   return picture
-    .layOut({ columns, rows })
-    .slice(0, rows)
+    .layOut({ columns, rows: rows + 1 })
+    .lines.slice(0, rows)
     .map(({ row }) => rowText(row))
     .join('\n');
 }
@@ -54,7 +54,7 @@ describe('the cause of a pod', () => {
     [
       'a crash loop',
       [replica(name, earlier, crashingStatus(recently))],
-      /✖ OOMKilled, exit 137, restart 3 +node-1/u,
+      /^✖ .*\n +web-a1-x +CrashLoopBackOff +3 +33s ago +38s +node-1 +OOMKilled, exit 137$/u,
     ],
     [
       'a failed init container',
@@ -66,7 +66,7 @@ describe('the cause of a pod', () => {
           ],
         }),
       ],
-      /✖ init container migrate: Error, exit 1/u,
+      /^✖ .*Init:Error .*exit 1 in migrate/su,
     ],
     [
       'a kill by a liveness probe',
@@ -75,15 +75,29 @@ describe('the cause of a pod', () => {
         podEvent(name, 'Killing', liveness, recently + 3_000),
         podEvent(name, 'Unhealthy', 'Liveness probe failed: timeout', recently + 3_000),
       ],
-      /✖ liveness probe failed, exit 137, restart 3.*Liveness probe failed: timeout/su,
+      /^✖ .* liveness probe failed\s+Liveness probe failed: timeout/su,
     ],
     [
-      'not the probe that killed an earlier run',
+      'probably the probe that killed an earlier run, since the kubelet throttles its events',
       [
         replica(name, earlier, crashingStatus(recently, 'Error')),
         podEvent(name, 'Killing', liveness, earlier),
       ],
-      /✖ Error, exit 137/u,
+      /^✖ .* probably liveness probe$/su,
+    ],
+    [
+      'not the probe that killed an earlier run, if the container has exited by itself',
+      [
+        replica(
+          name,
+          earlier,
+          waitingStatus(recently, 'CrashLoopBackOff', {
+            lastState: { terminated: { reason: 'Error', exitCode: 1, startedAt: stamp(recently) } },
+          }),
+        ),
+        podEvent(name, 'Killing', liveness, earlier),
+      ],
+      /^✖ .* exit 1$/su,
     ],
     [
       'an image that cannot be pulled',
@@ -91,7 +105,7 @@ describe('the cause of a pod', () => {
         replica(name, recently, waitingStatus(recently, 'ErrImagePull')),
         podEvent(name, 'Failed', 'Failed to pull image "web:9": not found', recently),
       ],
-      /✖ ImagePullBackOff.*"web:9": not found/su,
+      /^✖ .*ErrImagePull.*"web:9": not found/su,
     ],
     [
       'a volume',
@@ -99,7 +113,7 @@ describe('the cause of a pod', () => {
         replica(name, recently, waitingStatus(recently)),
         podEvent(name, 'FailedMount', 'secret "tls" not found', recently),
       ],
-      /▲ FailedMount.*secret "tls" not found/su,
+      /^▲ .*FailedMount.*secret "tls" not found/su,
     ],
     [
       'the scheduler',
@@ -113,9 +127,9 @@ describe('the cause of a pod', () => {
           ],
         }),
       ],
-      /▲ FailedScheduling.*0\/3 nodes are available/su,
+      /^▲ .*FailedScheduling.*0\/3 nodes are available/su,
     ],
-    ['no scheduler', [replica(name, earlier, {})], /▲ not scheduled/u],
+    ['no scheduler', [replica(name, earlier, {})], /^▲ .*waits for the scheduler/su],
     [
       'an eviction by the kubelet',
       [
@@ -125,12 +139,12 @@ describe('the cause of a pod', () => {
           message: 'The node was low on resource: memory.',
         }),
       ],
-      /✖ Evicted.*low on resource: memory/su,
+      /^✖ .*Evicted.*low on resource: memory/su,
     ],
     [
       'a readiness probe',
       [replica(name, longAgo, unready(longAgo, recently)), podEvent(name, 'Unhealthy', readiness, recently)],
-      /▲ readiness probe failed.*503/su,
+      /^▲ .*readiness probe failed.*503/su,
     ],
     [
       'a finalizer',
@@ -140,7 +154,7 @@ describe('the cause of a pod', () => {
           finalizers: ['acme.io/keep'],
         }),
       ],
-      /▲ stuck terminating.*acme.io\/keep/su,
+      /^▲ .*Terminating .*waits for finalizers.*acme.io\/keep/su,
     ],
   ];
   for (const [what, objects, expected] of causes) {
@@ -199,9 +213,12 @@ describe('a rollout', () => {
     replica('web-b2-new', recently, readyStatus(recently)),
   ];
 
-  test('has its images, writer, age and progress on one line of a pane at 80 columns', async () => {
+  test('has its images, writer, age and progress in a pane at 80 columns', async () => {
     const text = await draw([web(writtenBy('kubectl-set', recently)), ...versions, ...pods], 77);
-    assert.match(text, /^▸ shop\/web {2}1\.4\.2 → 1\.5\.0 {2}by kubectl-set 38s ago +█+░+ 1\/2 new ready$/mu);
+    assert.match(
+      text,
+      /^▸ shop\/web +1\/2 new ready █+░+ {2}image 1\.4\.2 → 1\.5\.0\s+by kubectl-set 38s ago$/mu,
+    );
   });
 
   test('is not given to a manager that wrote at another time', async () => {
@@ -217,7 +234,7 @@ describe('a rollout', () => {
     ];
     assert.match(
       await draw([...versions, ...back, ...pods]),
-      /rollback 1\.5\.0 → 1\.4\.2 {2}by kubectl 5s ago/u,
+      /rollback image 1\.5\.0 → 1\.4\.2 {2}by kubectl 5s ago/u,
     );
   });
 
@@ -254,7 +271,7 @@ describe('a rollout', () => {
       pod(0, 'a'),
       pod(1, 'b'),
     ]);
-    assert.match(text, /shop\/db StatefulSet {2}15 → 16 .* 1\/2 new ready/u);
+    assert.match(text, /shop\/db StatefulSet {2}1\/2 new ready .* image 15 → 16/u);
   });
 
   test('of 500 pods is read at 80×24, next to thirty workloads that fail', async () => {
@@ -271,10 +288,10 @@ describe('a rollout', () => {
       replica(`app${index}-a1-x`, longAgo, crashingStatus(earlier)),
     );
     const text = await draw([web({}, 500), ...versions, ...many, ...others], 77, 19);
-    assert.match(text, /^✖ shop\/app0/u);
+    assert.match(text, /^✖ shop\/web .*^✖ shop\/app0/msu);
     assert.match(
       text,
-      /125\/500 new ready\n +500 pods: 125 ready · 250 not ready · 125 starting\n +125 pods +✖ Error, exit 137/u,
+      /125\/500 new ready .*(?:\n.* ago)?\n +500 pods: 125 ready · 250 not ready · 125 starting\n +125 pods +CrashLoopBackOff .* exit 137/u,
     );
   });
 });
@@ -296,7 +313,7 @@ describe('at 80 columns', () => {
     });
     assert.match(
       await see([set], 2),
-      /^✖ shop\/web Rollout .* 0\/3 ready\n +✖ FailedCreate +exceeded quota: q/u,
+      /^✖ shop\/web Rollout .* 0\/3 ready *\n.* FailedCreate +exceeded quota: q/u,
     );
     assert.match(await see([set, replica(name, longAgo, readyStatus(longAgo))]), /^✖ .* 1\/3 ready/u);
   });
@@ -314,8 +331,8 @@ describe('at 80 columns', () => {
       jobPod({ phase: 'Failed' }),
     ];
     const succeeded = (atMs: number) => see([...failed, cronJob({}, { lastSuccessfulTime: stamp(atMs) })]);
-    assert.match(await succeeded(longAgo), /✖ BackoffLimitExceeded/u);
-    assert.match(await succeeded(recently), /^[^✖]*· BackoffLimitExceeded[^✖]*$/u);
+    assert.match(await succeeded(longAgo), /^✖ .*BackoffLimitExceeded/su);
+    assert.match(await succeeded(recently), /^· [^✖]*BackoffLimitExceeded[^✖]*$/u);
   });
 
   test('a Job in trouble holds up a CronJob that forbids concurrent runs', async () => {
@@ -325,7 +342,7 @@ describe('at 80 columns', () => {
       jobPod(status),
     ];
     const stuck = state('Forbid', crashingStatus(recently));
-    assert.match(await see(stuck), /▲ later runs are skipped/u);
+    assert.match(await see(stuck), /later runs are skipped/u);
     assert.doesNotMatch(await see(state('Allow', crashingStatus(recently))), /skipped/u);
     assert.doesNotMatch(await see(state('Forbid', readyStatus(earlier))), /skipped/u);
     const { views } = new TailPicture(
@@ -346,12 +363,12 @@ describe('at 80 columns', () => {
       ...waitingStatus(earlier, 'PodInitializing'),
       initContainerStatuses: [{ name: 'otel', restartCount: 4, state, lastState: { terminated: exit } }],
     });
-    assert.match(await see([sidecar]), /otel: CrashLoopBackOff, exit 0/u);
+    assert.match(await see([sidecar]), /^✖ .*Init:CrashLoopBackOff.*exit 0 in otel/su);
     const events = [
       podEvent(name, 'Killing', 'Init container otel failed startup probe', recently),
       podEvent(name, 'Unhealthy', 'Startup probe failed: no such file', recently),
     ];
-    assert.match(await see([sidecar, ...events]), /otel: startup probe failed, exit 0.*no such file/su);
+    assert.match(await see([sidecar, ...events]), /startup probe failed in otel.*no such file/su);
   });
 
   test('a pod that is not ready has the cause that its status holds', async () => {
@@ -404,7 +421,7 @@ describe('at 80 columns', () => {
           { spec: { nodeName: 'node-1' }, status },
         ),
       ]);
-    assert.match(await rollBack({}), /waits until the old pod db-0 is deleted.*ImagePullBackOff \(old\)/su);
+    assert.match(await rollBack({}), /waits until the old pod db-0 is deleted.*ErrImagePull \(old\)/su);
     const silent = { ...readyStatus(earlier), conditions: [condition('Ready', 'False', recently)] };
     for (const text of await Promise.all([
       rollBack({ podManagementPolicy: 'Parallel' }),
@@ -425,7 +442,7 @@ describe('at 80 columns', () => {
         { ...writtenBy('kubectl-client-side-apply', atMs), generation: 2 },
         { observedGeneration },
       );
-    assert.match(await see([web(earlier, 1)]), /^▲ shop\/web {2}web:1 .*change not observed/su);
+    assert.match(await see([web(earlier, 1)]), /^▲ shop\/web .* image web:1\b.*change not observed/su);
     assert.doesNotMatch(await see([web(recently, 1)]), /observed/u);
     const source = new FakeObjects([web(earlier, 2)], nowMs);
     const follower = await follow(source);
@@ -445,7 +462,7 @@ describe('at 80 columns', () => {
       replica('web-b2-x', earlier, waitingStatus(earlier)),
       podEvent('web-b2-x', 'FailedMount', 'secret "tls" not found', recently),
     ];
-    assert.match(await see(objects, 3), /▲ FailedMount/u);
-    assert.match(await see(objects), /2 pods +✖ OOMKilled, exit 137, restart 3 \(old\)/u);
+    assert.match(await see(objects, 3), /FailedMount/u);
+    assert.match(await see(objects), /2 pods +CrashLoopBackOff \(old\) +3 .*\s+OOMKilled, exit 137/u);
   });
 });

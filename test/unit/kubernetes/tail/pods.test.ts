@@ -1,0 +1,268 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { rowText } from '../../../../source/base/text/rows.js';
+import { describeValue } from '../../../../source/kubernetes/codec/describe.js';
+import { podTable } from '../../../../source/kubernetes/objects/tables/pods.js';
+import { TailSelection, type TailTarget } from '../../../../source/kubernetes/tail/selection.js';
+import { TailPicture } from '../../../../source/kubernetes/tail/tail-picture.js';
+import type { PlainObject } from '../../../support/kubernetes/encode-object.js';
+import {
+  condition,
+  crashingStatus,
+  deployment,
+  ownedBy,
+  readyStatus,
+  replica,
+  type StoredValue,
+  stamp,
+  storeObject,
+  waitingStatus,
+} from '../../../support/kubernetes/workloads.js';
+import { type SeededRandom, seededRandom, testSeed } from '../../../support/seeded-random.js';
+import { FakeObjects, follow, listRows } from './fake-objects.js';
+
+const nowMs = Date.UTC(2026, 10, 21, 10);
+const ago = (seconds: number): number => nowMs - seconds * 1_000;
+
+async function layOut(
+  objects: readonly StoredValue[],
+  columns = 160,
+  rows = 30,
+  selection = new TailSelection([{ kind: 'Pod' }]),
+) {
+  const picture = new TailPicture(await follow(new FakeObjects(objects, nowMs)), selection, nowMs);
+  return listRows(picture.layOut({ columns, rows }));
+}
+
+const draw = async (...args: Parameters<typeof layOut>): Promise<string> =>
+  (await layOut(...args)).map(rowText).join('\n');
+
+const pod = (createdMs: number, spec: PlainObject, status: PlainObject, metadata: PlainObject = {}) =>
+  storeObject('Pod', 'web', createdMs, metadata, {
+    spec: { restartPolicy: 'Always', containers: [{ name: 'app' }], ...spec },
+    status,
+  });
+
+function randomPod(random: SeededRandom) {
+  const time = () => ago(random.pick([1, 20, 90, 200, 5_000]));
+  const ended = () => ({
+    ...random.pick([
+      { reason: 'Completed' },
+      { reason: 'Error', exitCode: 143 },
+      { reason: 'OOMKilled', exitCode: 137 },
+      { reason: 'Unknown', exitCode: 255 },
+      { exitCode: 2 },
+    ]),
+    finishedAt: stamp(time()),
+  });
+  const reasons = [
+    'ContainerCreating',
+    'PodInitializing',
+    'CrashLoopBackOff',
+    'ErrImagePull',
+    'CreateContainerConfigError',
+  ];
+  const container = (name: string) => ({
+    name,
+    ...random.pick([{}, { restartCount: 1 + random.below(200), lastState: { terminated: ended() } }]),
+    ...random.pick([
+      { state: { waiting: { reason: random.pick(reasons) } } },
+      {
+        state: { running: { startedAt: stamp(time()) } },
+        started: random.chance(70),
+        ready: random.chance(50),
+      },
+      { state: { terminated: ended() } },
+    ]),
+  });
+  const [names, inits] = [random.pick([['app'], ['app', 'proxy']]), random.pick([[], [], ['init']])];
+  const conditions = ['PodScheduled', 'PodReadyToStartContainers', 'Initialized', 'Ready']
+    .filter(() => random.chance(80))
+    .map((type) => condition(type, random.pick(['True', 'False']), time()));
+  const phase = random.pick(['Pending', 'Pending', 'Running', 'Running', 'Failed', 'Succeeded', 'Unknown']);
+  const spec = {
+    nodeName: random.pick(['', 'node-1', 'node-1']),
+    restartPolicy: random.pick(['Always', 'OnFailure', 'Never']),
+    containers: names.map((name) => ({ name })),
+    initContainers: inits.map((name) => ({ name, ...random.pick([{}, { restartPolicy: 'Always' }]) })),
+  };
+  const reported = { containerStatuses: names.map(container), initContainerStatuses: inits.map(container) };
+  const status = {
+    phase,
+    conditions,
+    ...(random.chance(85) && reported),
+    ...(random.chance(5) && { reason: 'Evicted' }),
+  };
+  const isUnready = conditions.some((each) => each['type'] === 'Ready' && each['status'] === 'False');
+  return {
+    stored: pod(time(), spec, status, random.chance(15) ? { deletionTimestamp: stamp(time()) } : {}),
+    needsCause:
+      phase !== 'Succeeded' && (isUnready || (!('containerStatuses' in status) && conditions.length === 0)),
+  };
+}
+
+test('any pod has the status and colour of the table, and a cause and a time if it is not ready', async (t) => {
+  const seed = testSeed();
+  t.diagnostic(`TEST_SEED=${seed}`);
+  const random = seededRandom(seed);
+  for (let round = 0; round < Number(process.env['ETCDSCOPE_SEEDS'] ?? 200); round += 1) {
+    const { stored, needsCause } = randomPod(random);
+    const whole = describeValue(stored.value);
+    assert.ok(whole.kind === 'object');
+    const [header = [], , row = []] = await layOut([stored]);
+    const [heading, text] = [rowText(header), rowText(row)];
+    const [, , status, restarts] = podTable.cells(whole.tree, nowMs);
+    assert.deepEqual(text.trim().split(/ +/u).slice(1, 3), [status, String(restarts).split(' ')[0]]);
+    const tone = row.find((each) => each.text === status)?.tone;
+    const severity = podTable.isHealthy(whole.tree, nowMs) ? undefined : podTable.severityOf?.(whole.tree);
+    assert.equal(tone === 'plain' || tone === 'dim' ? undefined : tone, severity, text);
+    if (needsCause) {
+      assert.match(text.slice(heading.indexOf('SINCE')), /^\d/u, text);
+      assert.match(text.slice(heading.indexOf('CAUSE')), /^\w/u, text);
+    }
+  }
+});
+
+describe('a pod that waits says so at once, and only its colour depends on the time', () => {
+  const onNode = { nodeName: 'm9' };
+  const running = (atMs: number, started: boolean) => ({
+    ...waitingStatus(atMs),
+    phase: 'Running',
+    containerStatuses: [{ name: 'app', started, state: { running: { startedAt: stamp(atMs) } } }],
+  });
+  const cases: readonly (readonly [
+    cause: string,
+    spec: PlainObject,
+    status: (atMs: number) => PlainObject,
+  ])[] = [
+    ['waits for the scheduler', { schedulerName: 'default-scheduler' }, () => ({ phase: 'Pending' })],
+    ['waits for volcano', { schedulerName: 'volcano' }, () => ({ phase: 'Pending' })],
+    [
+      'waits for gate acme.io/ok',
+      { schedulingGates: [{ name: 'acme.io/ok' }] },
+      () => ({ phase: 'Pending' }),
+    ],
+    ['waits for node m9', onNode, () => ({ phase: 'Pending' })],
+    ['waits for the kubelet', onNode, (atMs) => ({ ...waitingStatus(atMs), containerStatuses: [] })],
+    ['waits for its containers', onNode, waitingStatus],
+    [
+      'wait-for-db still runs',
+      { ...onNode, initContainers: [{ name: 'wait-for-db' }] },
+      (atMs) => ({
+        ...waitingStatus(atMs, 'PodInitializing'),
+        initContainerStatuses: [{ name: 'wait-for-db', state: { running: { startedAt: stamp(atMs) } } }],
+      }),
+    ],
+    ['startup probe pending', onNode, (atMs) => running(atMs, false)],
+    ['readiness probe pending', onNode, (atMs) => running(atMs, true)],
+  ];
+  for (const [cause, spec, status] of cases) {
+    test(cause, async () => {
+      for (const [seconds, sign, age] of [
+        [3, '▸', '3s'],
+        [278, '▲', '4m38s'],
+      ] as const) {
+        const text = await draw([pod(ago(seconds), spec, status(ago(seconds)))]);
+        assert.match(text, new RegExp(`^${sign} shop standalone pods.*\\n.* ${age} .* ${cause}`, 'mu'));
+      }
+    });
+  }
+
+  test('a pod on a missing node is a problem before Kubernetes deletes it', async () => {
+    assert.match(await draw([pod(ago(30), onNode, { phase: 'Pending' })]), /▲.*Check that m9/su);
+  });
+});
+
+describe('a pod between two restarts', () => {
+  const terminated = { reason: 'Error', exitCode: 143, finishedAt: stamp(ago(311)) };
+  const restarted = {
+    ...readyStatus(ago(15)),
+    containerStatuses: [
+      {
+        name: 'app',
+        ready: true,
+        restartCount: 9,
+        state: { running: { startedAt: stamp(ago(11)) } },
+        lastState: { terminated },
+      },
+    ],
+  };
+
+  test('still fails after a back-off of five minutes', async () => {
+    assert.match(await draw([pod(0, {}, restarted)]), /✖.*Running +9 +5m11s ago .* exit 143, ready again/su);
+  });
+
+  test('was probably killed by its liveness probe, also without any event', async () => {
+    const containers = [{ name: 'app', livenessProbe: { periodSeconds: 8 } }];
+    assert.match(await draw([pod(0, { containers }, restarted)]), /probably liveness probe/u);
+  });
+
+  test('fails if it exits with 0 and must keep running', async () => {
+    const state = { terminated: { reason: 'Completed', finishedAt: stamp(ago(1)) } };
+    const status = {
+      ...waitingStatus(ago(3)),
+      phase: 'Running',
+      containerStatuses: [{ name: 'app', state }],
+    };
+    assert.match(await draw([pod(ago(3), {}, status)]), /✖.*Completed .* exit 0 /su);
+  });
+});
+
+describe('the columns', () => {
+  const failing = (count: number) =>
+    Array.from({ length: count }, (_, at) =>
+      replica(
+        `app${'x'.repeat(at)}-85c7854775-fm64s`,
+        ago(300),
+        at % 2 ? crashingStatus(ago(60)) : waitingStatus(ago(60), 'CreateContainerConfigError'),
+      ),
+    );
+
+  test('keep whole names at 80 columns while there are rows, with one sign for each workload', async () => {
+    const text = await draw(failing(4), 77, 19);
+    assert.doesNotMatch(text, /…/u);
+    assert.equal(text.match(/✖/gu)?.length, 4);
+    assert.match(text, /OOMKilled, exit 137.*55s ago/u);
+  });
+
+  test('have nine failures and their causes in one column at 80×24', async () => {
+    const [header = '', ...lines] = (await draw(failing(9), 77, 19)).split('\n');
+    assert.equal(lines.length, 18);
+    for (const line of lines.filter((each) => !each.startsWith('✖'))) {
+      assert.match(line, /^ {2}app/u);
+      assert.match(
+        line.slice(header.indexOf('STATUS')),
+        /^(?:CrashLoopBackOff|CreateContainerConfigError) /u,
+      );
+      assert.match(line.slice(header.indexOf('CAUSE')), /^(?:OOMKilled, exit 137|CreateContainer)/u);
+    }
+  });
+
+  test('have the pods as the only source of the counts', async () => {
+    const pods = [
+      replica('web-a1-x', 0, crashingStatus(0)),
+      replica('web-a1-y', 0, waitingStatus(0, 'ErrImagePull')),
+    ];
+    const text = await draw([deployment('web', 'web:1', 2, {}, { readyReplicas: 1 }), ...pods]);
+    assert.match(text, /0\/2 ready.*2 pods: 1 not ready · 1 waiting/su);
+  });
+
+  test('call the mirrors of static pods by their name', async () => {
+    assert.match(await draw([pod(0, {}, readyStatus(0), ownedBy('Node', 'm1'))]), /shop static pods/u);
+  });
+});
+
+test('a part of a name selects pods and workloads without pods, and --exclude leaves them out', async () => {
+  const objects = [
+    deployment('webhook', 'a:1', 1),
+    ...['web-a1-x', 'web-a1-canary', 'cart-a1-x'].map((name) => replica(name, ago(9), readyStatus(ago(9)))),
+  ];
+  const select = async (target: Omit<TailTarget, 'kind'>, ...excluded: readonly string[]) =>
+    (await draw(objects, 160, 30, new TailSelection([{ kind: 'Pod', ...target }], false, excluded)))
+      .match(/webhook|\w+-a1-\w+/gu)
+      ?.sort();
+  assert.equal(await select({ name: 'web' }), undefined);
+  assert.deepEqual(await select({ name: 'eb', isPart: true }), ['web-a1-canary', 'web-a1-x', 'webhook']);
+  assert.deepEqual(await select({ name: '', isPart: true }, 'canary', 'hook'), ['cart-a1-x', 'web-a1-x']);
+  assert.equal(await select({}, 'shop/'), undefined);
+});
