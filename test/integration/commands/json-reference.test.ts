@@ -322,6 +322,9 @@ async function loseOnlyMember(stage: Stage): Promise<void> {
   await run('top of the past', `top --since ${(header?.revision ?? 0) - 1}`);
   const tail = start('kube watch deploy/web');
   await tail.see('"workload"');
+  const pending = replica('web-7d9f-late', Date.now(), {});
+  await client.kv.put({ key: bytes(pending.key), value: pending.value });
+  await tail.see('"waitsFor"');
   const { key, value } = replica('web-7d9f-late', Date.now(), readyStatus(Date.now()));
   await client.kv.put({ key: bytes(key), value });
   await tail.see('"readyMs"');
