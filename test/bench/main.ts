@@ -21,6 +21,7 @@ import { kubeGet } from './kube-get.js';
 import { logins } from './logins.js';
 import { countPrefix, memoryOfKeys, startWithKeys } from './million-keys.js';
 import { openLargeFile } from './open-file.js';
+import { podTail } from './pod-tail.js';
 import { manyKeyRanges, oneKeyRanges } from './ranges.js';
 import { readAll } from './read-all.js';
 import { repair } from './repair.js';
@@ -55,6 +56,7 @@ const inspector: readonly Bench[] = [
   du,
   readAll,
   kubeGet,
+  podTail,
   kubeEncrypted,
   history,
 ];
