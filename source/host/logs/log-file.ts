@@ -28,7 +28,7 @@ export async function readLogFile(host: HostFiles, path: string, bytes = usualBy
 }
 
 /** Reads about `bytes` of a file's end. Rejects with the errors of `node:fs`. */
-export async function readLastLines(host: HostFiles, path: string, bytes: number): Promise<Lines> {
+async function readLastLines(host: HostFiles, path: string, bytes: number): Promise<Lines> {
   const end = await readWithRotated(host, path, bytes);
   return unwrapLines(end, end.length >= bytes);
 }

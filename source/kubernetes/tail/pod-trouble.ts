@@ -17,8 +17,8 @@ export interface Trouble extends Cause {
   /** `past` is over: a pod that failed long ago, or a container that runs again. */
   readonly severity: 'critical' | 'warning' | 'past';
   readonly restarts?: number;
-  /** The run of a container that crashed. The kubelet counts runs from 0. */
-  readonly crash?: { readonly container: string; readonly run: number };
+  /** The container that crashed. `run` is `previous` once it runs again. */
+  readonly crash?: { readonly container: string; readonly run: 'latest' | 'previous' };
 }
 
 /** A step of a start or a deletion that is not overdue yet. */
@@ -150,7 +150,7 @@ function explainExit(
     brief: label === '' ? brief : `${brief} in ${name}`,
     detail: failed ? failed.message : exit.message || hint,
     restarts,
-    crash: { container: name, run: runningMs === undefined ? restarts : restarts - 1 },
+    crash: { container: name, run: runningMs === undefined ? 'latest' : 'previous' },
   };
 }
 

@@ -2,7 +2,6 @@ import { wrap } from '../../base/text/cells.js';
 import { progressBar } from '../../base/text/progress-bar.js';
 import type { Row, Span } from '../../base/text/row.js';
 import { cutRow, fitRow, rowWidth, span } from '../../base/text/rows.js';
-import { safeText } from '../../base/text/safe-text.js';
 import {
   type Cells,
   type Columns,
@@ -54,7 +53,7 @@ export interface TailMoment {
   readonly nowMs: number;
   /** True if pods were asked for by name. The healthy pods are then listed, too. */
   readonly hasPodNames: boolean;
-  /** The last log line of crashed pods, by `identifyPod`. The texts are not safe for a terminal. */
+  /** The last log line of crashed pods, by `identifyPod`. The texts are safe for a terminal. */
   readonly logLines: ReadonlyMap<string, string>;
 }
 
@@ -336,7 +335,7 @@ const noteWidthMin = 20;
 
 function drawEntry(workload: WorkloadView, { key, objectKey, cells, logLine }: Entry, columns: Columns) {
   const { rows, message } = drawCells(cells, columns);
-  const log = logLine === undefined ? [] : [[indent, span('log ', 'dim'), span(safeText(logLine))]];
+  const log = logLine === undefined ? [] : [[indent, span('log ', 'dim'), span(logLine)]];
   const toLines = (some: readonly Row[]): readonly TailLine[] =>
     [...some, ...log].map((row, index) => ({
       key: index === 0 ? key : `${key} row ${index}`,

@@ -1,20 +1,24 @@
-import { explainError } from '../../../base/errors/explain-error.js';
 import { type HostFiles, openHost } from '../../../host/host-files.js';
-import { listPodDirectories } from '../../../host/logs/pod-log.js';
+import { PodFollower, safeLogText } from '../../../host/logs/follow/pod-follower.js';
+import { describeFailure } from '../../../host/logs/log-file.js';
+import { findRoot, listLoggedPods } from '../../../host/logs/pod-log.js';
 import { identifyPod, type PodView, type WorkloadView } from '../../../kubernetes/tail/workload-view.js';
-import { readContainerLogs } from '../../../triage/host/logs/read/container-logs.js';
 import type { Services } from '../../effects/services.js';
 
 /** A kubelet runs 110 pods by default, and keeps the logs of finished Jobs. */
 const podsMax = 200;
+/** Enough to get past the empty lines at the end of a log. */
+const linesMax = 10;
+/** The container may have started again, and write faster than it is read. */
+const blocksMax = 16;
 const lineLengthMax = 500;
 
 const identifyCrash = ({ facts, trouble }: PodView): string =>
-  `${identifyPod(facts)} ${trouble?.crash?.container} ${trouble?.crash?.run}`;
+  `${identifyPod(facts)} ${trouble?.crash?.container} ${facts.crashMs}`;
 
 /** Reads the last log line of the crashed pods of this host, once for each crash. */
 export class CrashLogs {
-  /** By `identifyPod`. A pod whose log cannot be read has the reason. */
+  /** Safe for a terminal, by `identifyPod`. A pod whose log cannot be read has the reason. */
   lines: ReadonlyMap<string, string> = new Map();
   readonly #environment: Services['environment'];
   readonly #onChange: () => void;
@@ -37,15 +41,14 @@ export class CrashLogs {
     }
     this.#isReading = true;
     const host = openHost(this.#environment);
-    const isLocal = await createLocalTest(host);
+    const root = await findRoot(host);
+    const isLocal = await createLocalTest(host, root);
     const known = new Map<string, string | undefined>();
     const lines = new Map<string, string>();
     for (const pod of crashed) {
       const crash = identifyCrash(pod);
       const isRead = lines.size < podsMax && isLocal(pod);
-      const line = isRead
-        ? (this.#known.get(crash) ?? (await readLastLine(host, pod).catch(explainError)))
-        : undefined;
+      const line = isRead ? (this.#known.get(crash) ?? (await readLastLine(host, root, pod))) : undefined;
       known.set(crash, line);
       if (line !== undefined) {
         lines.set(identifyPod(pod.facts), line);
@@ -57,23 +60,47 @@ export class CrashLogs {
 }
 
 /** If the directories cannot be listed, each pod is tried, so that the reason is shown. */
-async function createLocalTest(host: HostFiles): Promise<(pod: PodView) => boolean> {
-  const directories = await listPodDirectories(host).catch(() => undefined);
-  const names = new Set(directories?.map((directory) => directory.split('_', 2).join('_')));
-  return ({ facts }) => directories === undefined || names.has(`${facts.namespace}_${facts.name}`);
+async function createLocalTest(host: HostFiles, root: string): Promise<(pod: PodView) => boolean> {
+  const logged = await listLoggedPods(host, root).catch(() => undefined);
+  const names = new Set(logged?.map(({ namespace, name }) => `${namespace}/${name}`));
+  return ({ facts }) => logged === undefined || names.has(`${facts.namespace}/${facts.name}`);
 }
 
-async function readLastLine(host: HostFiles, { facts, trouble }: PodView): Promise<string | undefined> {
-  const logs = await readContainerLogs(host, { ...facts, isStatic: facts.owner?.kind === 'Node' });
-  if (logs.kind !== 'read') {
-    return logs.kind === 'failed' ? `(${logs.problem})` : undefined;
+async function readLastLine(
+  host: HostFiles,
+  root: string,
+  { facts, trouble }: PodView,
+): Promise<string | undefined> {
+  const pod = { ...facts, isStatic: facts.owner?.kind === 'Node' };
+  const follower = new PodFollower(() => host, {
+    root,
+    pod,
+    run: 'latest',
+    ...trouble?.crash,
+    tail: linesMax,
+  });
+  try {
+    if (!(await follower.open())) {
+      return undefined;
+    }
+    let texts: readonly string[] = [];
+    for (let blocks = 0; blocks < blocksMax; blocks += 1) {
+      const block = await follower.read();
+      if (block === undefined) {
+        break;
+      }
+      texts = [...texts, ...block.map(({ text }) => text)].slice(-linesMax);
+    }
+    const last = [...texts, ...follower.flush().map(({ text }) => text)].findLast(
+      (text) => text.trim() !== '',
+    );
+    const none = follower.containers.length === 0 ? '(the run that crashed has no log file)' : '(empty)';
+    return last === undefined
+      ? none
+      : safeLogText(last.trim().slice(0, lineLengthMax)).replaceAll('\t', '  ');
+  } catch (error) {
+    return safeLogText(`(${describeFailure(root, error)})`);
+  } finally {
+    await follower.close();
   }
-  const run = logs.runs.find(({ path }) =>
-    path.endsWith(`/${trouble?.crash?.container}/${trouble?.crash?.run}.log`),
-  );
-  if (run === undefined || run.problem !== undefined) {
-    return `(${run?.problem ?? 'the run that crashed has no log file'})`;
-  }
-  const last = run.lines.findLast(({ text }) => text.trim() !== '');
-  return last === undefined ? '(empty)' : last.text.trim().slice(0, lineLengthMax).replaceAll('\t', '  ');
 }

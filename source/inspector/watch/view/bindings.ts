@@ -140,7 +140,7 @@ export const watchBindings: readonly WatchBinding[] = [
     run: () => [{ type: 'tail-logs-wanted' }],
   },
   {
-    keys: ['C'],
+    keys: ['i'],
     action: 'watch.crash-logs',
     needs: 'registry',
     description: 'in the pod tail, show or hide the last log line of each crashed pod on this host',

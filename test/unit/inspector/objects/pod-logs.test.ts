@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { appendFile } from 'node:fs/promises';
 import { type TestContext, test } from 'node:test';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
+import { PodFollower } from '../../../../source/host/logs/follow/pod-follower.js';
 import type { LoggedPod } from '../../../../source/host/logs/pod-log.js';
-import { readContainerLogs } from '../../../../source/triage/host/logs/read/container-logs.js';
 import { eventually } from '../../../support/eventually.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
@@ -25,8 +25,27 @@ async function createRoot(t: TestContext, files: Readonly<Record<string, string>
 const web: LoggedPod = { namespace: 'shop', name: 'web', uid: 'u1', isStatic: false };
 
 async function readTexts(root: string, pod: LoggedPod) {
-  const logs = await readContainerLogs(machineHostFiles(root), pod);
-  return logs.kind === 'read' ? logs.runs.map(({ lines }) => lines.map(({ text }) => text)) : logs.kind;
+  const runs: string[][] = [];
+  for (const run of ['previous', 'latest'] as const) {
+    const follower = new PodFollower(() => machineHostFiles(root), {
+      root: '/var/log/pods',
+      pod,
+      run,
+      tail: 200,
+    });
+    if (!(await follower.open())) {
+      return 'absent';
+    }
+    const texts = new Map(follower.containers.map((name) => [name, [] as string[]]));
+    for (let block = await follower.read(); block !== undefined; block = await follower.read()) {
+      for (const { container, text } of block) {
+        texts.get(container)?.push(text);
+      }
+    }
+    runs.push(...texts.values());
+    await follower.close();
+  }
+  return runs;
 }
 
 test('the last two runs of each container are read, across partial lines and a rotation', async (t) => {

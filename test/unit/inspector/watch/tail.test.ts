@@ -75,9 +75,9 @@ describe('the view by workload', () => {
     );
     const client = new FakeClient({ ...demoCluster, keys }).up();
     await withScreen({ client, environment: { ETCDSCOPE_ROOT: tree.root } }, async (screen) => {
-      await screen.press('3', 'w', 'C');
+      await screen.press('3', 'w', 'i');
       await see(screen, /1 crash log on this host.*p8qq.*log fatal: \\\S+no database/su);
-      await screen.press('C');
+      await screen.press('i');
       await see(screen, /^(?!.*fatal).*p8qq/su);
     });
   });
