@@ -103,8 +103,8 @@ test('the member goes in the middle of a search, a listing, a history and a surv
   await shell.see('Search all keys');
   await shell.see('⏎ search');
   await loseAfter(setting, 400_000, '\r');
-  await shell.see(/✖ .*searched [\d,]+ of 80,\d+.*then it failed/u);
-  await shell.see('Not searched after');
+  // The notice about the connection covers the count in the lower border, so the last key tells how far it came.
+  await shell.see(/│ ✖ http[\s\S]*Not searched after.*\n│ \/big\/item-\d+/u);
   await regain(setting);
   shell.type('A');
   await shell.see('⏎ search');
@@ -169,6 +169,8 @@ test('esc cancels long work at once, even if the member does not respond', async
   const { etcd, shell } = setting;
   const [pid = 0] = etcd.pids();
   const silent = async (doing: () => Promise<void>): Promise<void> => {
+    // A notice would cover the lower border, which shows the progress.
+    await shell.see(/^╰/mu);
     process.kill(pid, 'SIGSTOP');
     try {
       await doing();
