@@ -76,7 +76,9 @@ const mayHideFault = (finding: AnyFinding): boolean =>
 /** Also counts the checks that could not run, unless they get a line of their own. */
 function countPassed(findings: readonly AnyFinding[]): string {
   const passed = findings.filter(({ severity, ignored }) => severity === 'ok' && !ignored).length;
-  const unknown = findings.filter((each) => each.severity === 'unknown' && !mayHideFault(each)).length;
+  const unknown = findings.some(mayHideFault)
+    ? 0
+    : findings.filter(({ severity }) => severity === 'unknown').length;
   return `${formatCount(passed, 'check')} passed${unknown === 0 ? '' : `, ${unknown} unknown`}`;
 }
 
@@ -310,14 +312,14 @@ function consequenceItems({ name, consequences = [] }: Judged): readonly Item[] 
     : [{ key: `consequences ${name}`, rows: [[span(text, 'dim')]], rank: ranks.firstFine, link }];
 }
 
-/** Names what could not be judged, so that a verdict is not taken for more than it is. */
+/** Names what could not be judged if that may hide a fault, so that a verdict is not taken for more than it is. */
 function uncheckedItems(judged: Judged): readonly Item[] {
-  const unchecked = judged.findings.filter(mayHideFault);
-  const [first] = unchecked;
+  const unchecked = judged.findings.filter(({ severity }) => severity === 'unknown');
+  const first = unchecked.find(mayHideFault);
   if (first === undefined || judged.name === 'Backups') {
     return [];
   }
-  const titles = [...new Set(unchecked.map(({ title }) => title))].join(', ');
+  const titles = [...new Set([first, ...unchecked].map(({ title }) => title))].join(', ');
   return [
     {
       key: `unchecked ${judged.name}`,
