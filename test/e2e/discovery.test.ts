@@ -192,7 +192,8 @@ test('flags replace the settings that were found', async (t) => {
   ];
   const { code, stderr } = await runProgram(['status', ...own], { env });
   assert.equal(code, 0, stderr);
-  assert.match(stderr, /the given client certificate/u);
+  const triage = await runProgram(['triage', '--all', ...own], { env });
+  assert.match(triage.stderr, /the given client certificate/u);
 });
 
 test("when this host's member is dead the others are asked", async (t) => {
