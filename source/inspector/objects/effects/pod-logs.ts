@@ -79,11 +79,15 @@ export async function followLogs(
   }
 }
 
+const formatId = ({ name, uid, isStatic }: LoggedPod): string =>
+  isStatic === true ? name : `${name}_${uid}`;
+
 class FollowedPods {
   readonly #open: () => HostFiles;
   readonly #root: string;
   readonly #namesPods: boolean;
-  readonly #followers = new Map<string, PodFollower>();
+  /** By name and uid, because the pod of a StatefulSet keeps its name. */
+  readonly #followers = new Map<string, { readonly name: string; readonly follower: PodFollower }>();
 
   constructor(open: () => HostFiles, root: string, namesPods: boolean) {
     this.#open = open;
@@ -92,21 +96,21 @@ class FollowedPods {
   }
 
   get count(): number {
-    return this.#followers.size;
+    return new Set([...this.#followers.values()].map(({ name }) => name)).size;
   }
 
   /** Returns the new lines of all pods, in the order of their times. */
   async read(pods: readonly LoggedPod[]): Promise<readonly ShownLogLine[]> {
     const lines: ShownLogLine[] = [];
-    for (const pod of pods.filter(({ name }) => !this.#followers.has(name))) {
-      lines.push(...(await this.#add(pod)));
+    for (const pod of pods) {
+      lines.push(...(this.#followers.has(formatId(pod)) ? [] : await this.#add(pod)));
     }
-    for (const [name, follower] of this.#followers) {
+    for (const [id, { name, follower }] of this.#followers) {
       const ended = await follower.refresh();
       const read = [...ended, ...(await readBlocks(follower))];
       lines.push(...this.#show(name, follower, read));
       if (follower.isGone && this.#namesPods && read.length === 0) {
-        this.#followers.delete(name);
+        this.#followers.delete(id);
         await follower.close();
       }
     }
@@ -114,7 +118,7 @@ class FollowedPods {
   }
 
   async close(): Promise<void> {
-    await Promise.all([...this.#followers.values()].map((follower) => follower.close()));
+    await Promise.all([...this.#followers.values()].map(({ follower }) => follower.close()));
   }
 
   /** Returns the end of the previous run, which has the cause of a crash. */
@@ -122,10 +126,10 @@ class FollowedPods {
     const request = { root: this.#root, pod, tail: firstLines };
     const latest = new PodFollower(this.#open, { ...request, run: 'latest' });
     const previous = new PodFollower(this.#open, { ...request, run: 'previous' });
-    this.#followers.set(pod.name, latest);
+    this.#followers.set(formatId(pod), { name: pod.name, follower: latest });
     try {
       if (!(await latest.open())) {
-        this.#followers.delete(pod.name);
+        this.#followers.delete(formatId(pod));
       }
       await previous.open();
       const lines = [...(await readBlocks(previous, Number.POSITIVE_INFINITY)), ...previous.flush()];
