@@ -6,6 +6,7 @@ import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { formatForRoot, hostCommand } from '../../etcd/distributions/typed-command.js';
 import { type HostFiles, openHost } from '../../host/host-files.js';
+import { listRunFiles } from '../../host/logs/follow/container-follower.js';
 import {
   listContainers,
   PodFollower,
@@ -137,7 +138,9 @@ async function explainNoContainer(
   if (container !== undefined && names.length > 0 && !names.includes(container)) {
     return safeText(`the pod has no log of a container ${container}, only of ${names.join(', ')}`);
   }
-  return run === 'ended' && names.length > 0
+  const wanted = names.filter((name) => name === (container ?? name));
+  const runs = await Promise.all(wanted.map((name) => listRunFiles(host, `${directory}/${name}`)));
+  return run === 'ended' && runs.flat().length > 0
     ? 'the container has not restarted, so it has no previous run: leave out --previous'
-    : 'no container of the pod has started, so it has no logs';
+    : 'the pod has no log files: no container has started, or the kubelet has removed them';
 }

@@ -167,6 +167,19 @@ test('following goes with a static pod to its new manifest, and back', async (t)
   assert.deepEqual(await read(), ['(a new pod of this name started)', 'reverted']);
 });
 
+test('following survives a manifest that is moved away and back, after which the kubelet counts from 0', async (t) => {
+  const directory = `shop_web_${'a'.repeat(32)}/app`;
+  const { at, put, follow } = await createHost(t, { [`${directory}/3.log`]: line('before') });
+  const read = await follow();
+  assert.deepEqual(await read(), ['before']);
+  for (const file of ['3.log', '0.log']) {
+    await rm(at(`${directory}/${file}`));
+    assert.deepEqual(await read(), []);
+    await put(`${directory}/0.log`, line(`after ${file}`));
+    assert.deepEqual(await read(), ['(the container started with a new log)', `after ${file}`]);
+  }
+});
+
 test('a line without an end is split, and does not pile up', async (t) => {
   const { follow } = await createHost(t, {
     'shop_web_u1/partial/0.log': line('x'.repeat(16_384), 'stdout P').repeat(130),

@@ -17,6 +17,7 @@ export interface RunFile {
   readonly restarts: number;
   readonly inode: number;
   readonly size: number;
+  readonly writtenMs: number;
 }
 
 /** Resolves to undefined for a file that is gone: the kubelet renames and removes files at any time. */
@@ -38,7 +39,7 @@ export async function listRunFiles(host: HostFiles, directory: string): Promise<
       const path = `${directory}/${name}`;
       const stats = await unlessGone(statFile(host, path));
       return stats?.isFile() === true
-        ? [{ path, restarts: Number.parseInt(name, 10), inode: stats.ino, size: stats.size }]
+        ? [{ path, restarts: Number.parseInt(name, 10), inode: stats.ino, size: stats.size, writtenMs: stats.mtimeMs }]
         : [];
     }),
   );
@@ -125,9 +126,14 @@ export class ContainerFollower {
     await this.#file?.handle.close();
   }
 
+  /** Lists the files from the current run on. */
   async #list(): Promise<readonly RunFile[]> {
+    const own = await this.#file?.handle.stat();
+    // A static pod whose manifest was moved away and back has the same directory, and counts from 0 again.
+    const isLater = ({ restarts, writtenMs }: RunFile): boolean =>
+      restarts > this.#restarts || (own?.nlink === 0 && writtenMs >= own.mtimeMs);
     return (await listRunFiles(this.#openHost(), this.#directory)).filter(
-      ({ restarts }) => restarts === this.#restarts || (restarts > this.#restarts && !this.#isOneRun),
+      (file) => file.restarts === this.#restarts || (!this.#isOneRun && isLater(file)),
     );
   }
 
@@ -161,13 +167,16 @@ export class ContainerFollower {
       return undefined;
     }
     const remark = (text: string): FollowedLine => ({ text, atMs: undefined, isRemark: true });
-    if (next.restarts === this.#restarts) {
+    // A rotation always leaves one rotated file, which would come first.
+    const isReplaced = isLastFileGone && next.path.endsWith('.log');
+    if (next.restarts === this.#restarts && !isReplaced) {
       return isLastFileGone ? [remark('the log was rotated more than once, so lines may be missing')] : [];
     }
+    const text = next.restarts > this.#restarts ? `the container restarted (restart ${next.restarts})` : 'the container started with a new log';
     this.#restarts = next.restarts;
     const unfinished = this.flush();
     this.#linesToSkip = 0;
-    return [...unfinished, remark(`the container restarted (restart ${next.restarts})`)];
+    return [...unfinished, remark(text)];
   }
 
   /** Operators truncate logs to free a full disk. */

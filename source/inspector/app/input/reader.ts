@@ -67,7 +67,7 @@ function drawPage(state: AppState, { page }: Reader, has: TextTest, columns: num
 
 const emptyTexts: Partial<Record<Reader['page'], string>> = {
   notices: 'No notices yet. Notices from the bottom of the screen are kept here.',
-  logs: 'No container has written a line yet.',
+  logs: 'The logs on this host have no lines yet.',
 };
 
 export function readerPage(state: AppState, reader: Reader): ReaderPage {
