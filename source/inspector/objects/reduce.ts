@@ -210,8 +210,12 @@ function showChanges(state: ObjectsState, open: OpenTable, applied: AppliedChang
   if (applied.touched.size === 0) {
     return state;
   }
+  // A cursor on the latest event stays at the top, or new events would soon arrive out of sight.
+  const staysAtTop =
+    open.cursorIndex === 0 && open.reading.kind !== 'reading' && firstSort(open.table) !== undefined;
   return placeCursor(state, {
     ...open,
+    cursor: staysAtTop ? undefined : open.cursor,
     rows: applied.rows,
     shown: rearrangeRows(open.shown, applied, open.table, open.arrangement),
     widths: growWidths(open.widths, applied.written),

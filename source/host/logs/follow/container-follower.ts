@@ -39,7 +39,15 @@ export async function listRunFiles(host: HostFiles, directory: string): Promise<
       const path = `${directory}/${name}`;
       const stats = await unlessGone(statFile(host, path));
       return stats?.isFile() === true
-        ? [{ path, restarts: Number.parseInt(name, 10), inode: stats.ino, size: stats.size, writtenMs: stats.mtimeMs }]
+        ? [
+            {
+              path,
+              restarts: Number.parseInt(name, 10),
+              inode: stats.ino,
+              size: stats.size,
+              writtenMs: stats.mtimeMs,
+            },
+          ]
         : [];
     }),
   );
@@ -172,7 +180,10 @@ export class ContainerFollower {
     if (next.restarts === this.#restarts && !isReplaced) {
       return isLastFileGone ? [remark('the log was rotated more than once, so lines may be missing')] : [];
     }
-    const text = next.restarts > this.#restarts ? `the container restarted (restart ${next.restarts})` : 'the container started with a new log';
+    const text =
+      next.restarts > this.#restarts
+        ? `the container restarted (restart ${next.restarts})`
+        : 'the container started with a new log';
     this.#restarts = next.restarts;
     const unfinished = this.flush();
     this.#linesToSkip = 0;

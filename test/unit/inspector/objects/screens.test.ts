@@ -379,14 +379,21 @@ test('events are sorted by their exact time, and have a line for their message',
     event('worker', 5, 'newest'),
   ];
   const keys = { ...objectsCluster.keys, ...Object.fromEntries(added) };
-  await withScreen({ client: new FakeClient({ ...objectsCluster, keys }).up() }, async (screen) => {
-    await run(screen, 'events');
-    assertGolden(screen, 'objects-events-80x24');
-    assert.match(
-      screen.frame,
-      /newest.*Failed to pull.*pod\/badimage-6d487d5d77-dv6wv.*preemption victims\..*oldest/su,
-    );
-  });
+  for (const [columns, rows] of sizes) {
+    const client = new FakeClient({ ...objectsCluster, keys }).up();
+    await withScreen({ client, columns, rows }, async (screen) => {
+      await run(screen, 'events');
+      assertGolden(screen, `objects-events-${columns}x${rows}`);
+      assert.match(
+        screen.frame,
+        /newest.*Failed to pull.*pod\/badimage-6d487d5d77-dv6wv.*preemption victims\..*oldest/su,
+      );
+      const [key = '', value] = event('late', 0, 'later');
+      client.write(key, value, screen.clock.nowMs());
+      await screen.advance(1_000);
+      assert.match(selected(screen), /pod\/late-/u);
+    });
+  }
 });
 
 test('a wide column in which no object has a text takes no room', () =>

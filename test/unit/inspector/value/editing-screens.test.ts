@@ -240,3 +240,12 @@ describe('editing a value on the screen', () => {
     });
   });
 });
+
+test('the plan of an edit shows the change first, and the etcdctl command last', async (t) => {
+  const place = await placeWith(t, 'printf 500 > "$1"');
+  await withKey(place, [120, 40], ['/config/rps', '250'], async (screen) => {
+    await screen.press('e');
+    await settleUntil(screen, 'Write /config/rps');
+    assert.match(screen.frame, /Changes.*\+500.*What happens.*Undo.*Same as.*etcdctl/su);
+  });
+});

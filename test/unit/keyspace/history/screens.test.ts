@@ -136,23 +136,25 @@ test('h lists the changes of an object with those of the spec marked, and ⏎ sh
     [29_100_000, deployment(3, 2)],
     [29_253_000, deployment(3, 3)],
   ];
-  await withScreen(
-    { client: pastClient('/registry/deployments/shop/web', past, compacted) },
-    async (screen) => {
-      await screen.type(':deploy');
-      await screen.press('return', 'h');
-      await screen.advance(10_000);
-      assertGolden(screen, 'history-object-80x24');
-      assert.match(
-        screen.frame,
-        /❯29,253,000 +unknown {3,}ready.*\n.*29,100,000 +unknown +\* replicas 2→3.*\n.*29,000,000 +unknown {3,}created/u,
-      );
-      await screen.press('down', 'return');
-      assert.match(screen.frame, /~ spec\.replicas: 2 → 3/u);
-      await screen.press('escape');
-      assert.match(screen.frame, /❯29,100,000/u);
-      await screen.press('escape');
-      assert.match(screen.frame, /readyReplicas: 3/u);
-    },
-  );
+  for (const [columns, rows] of sizes) {
+    await withScreen(
+      { client: pastClient('/registry/deployments/shop/web', past, compacted), columns, rows },
+      async (screen) => {
+        await screen.type(':deploy');
+        await screen.press('return', 'h');
+        await screen.advance(10_000);
+        assertGolden(screen, `history-object-${columns}x${rows}`);
+        assert.match(
+          screen.frame,
+          /❯29,253,000 +unknown {3,}ready.*\n.*29,100,000 +unknown +\* replicas 2→3.*\n.*29,000,000 +unknown {3,}created/u,
+        );
+        await screen.press('down', 'return');
+        assert.match(screen.frame, /~ spec\.replicas: 2 → 3/u);
+        await screen.press('escape');
+        assert.match(screen.frame, /❯29,100,000/u);
+        await screen.press('escape');
+        assert.match(screen.frame, /readyReplicas: 3/u);
+      },
+    );
+  }
 });
