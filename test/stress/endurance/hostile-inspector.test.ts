@@ -106,7 +106,8 @@ test('the inspector makes all text of a hostile cluster safe, and handles every 
   await shell.see(/Value ─ configmaps a\/each/u);
   await press(shell, 'h', 'd');
   await shell.see(/Value ─ .* ─ diff to/u);
-  await press(shell, ...Object.keys(values).map(() => 'h'), 'G', 'D', 'g', escapeKey, escapeKey);
+  await press(shell, ...Object.keys(values).flatMap(() => ['h', 'j', '\r']));
+  await press(shell, 'G', 'D', 'g', escapeKey, escapeKey, escapeKey);
   await press(
     shell,
     '3',
