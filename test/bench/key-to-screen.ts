@@ -26,6 +26,8 @@ const stillKeys = 12;
 
 interface Measured {
   readonly latenciesMs: readonly number[];
+  /** With the log on the screen. The raw writer always shows it, so it has none of its own. */
+  readonly logLatenciesMs: readonly number[];
   readonly bytesPerSecond: number;
   readonly loadCpu: number;
   readonly restCpu: number;
@@ -91,12 +93,13 @@ async function measure(
     await screen.until('for changes', () => changesShown(screen) > eventsPerSecond);
     await pause(warmUpMs);
     const flow = await measureFlow(screen);
+    const pausesMs = command.includes(bundle) ? await pauseLog(screen) : undefined;
     screen.type('1');
     await screen.until('for the selection', () => /❯.*key-00/u.test(screen.text()));
     const latenciesMs = await pressKeys(screen);
     writer.kill('SIGTERM');
     await once(writer, 'close');
-    return { latenciesMs, ...flow, ...(await atRest(screen)) };
+    return { latenciesMs, logLatenciesMs: pausesMs ?? latenciesMs, ...flow, ...(await atRest(screen)) };
   } finally {
     writer.kill('SIGKILL');
     await screen.close();
@@ -145,7 +148,27 @@ async function pressKeys(screen: WatchedScreen): Promise<readonly number[]> {
     screen.type(key);
     const arrivedMs = await screen.until(`for ${target}`, () => screen.line(row).slice(0, 4).includes('❯'));
     latenciesMs.push(arrivedMs - pressedMs);
-    await pause(pauseBetweenMs.min + Math.random() * (pauseBetweenMs.max - pauseBetweenMs.min));
+    await pauseBetweenKeys();
+  }
+  return latenciesMs;
+}
+
+const pauseBetweenKeys = (): Promise<void> =>
+  pause(pauseBetweenMs.min + Math.random() * (pauseBetweenMs.max - pauseBetweenMs.min));
+
+/** Pauses and continues the log in turn. */
+async function pauseLog(screen: WatchedScreen): Promise<readonly number[]> {
+  const latenciesMs: number[] = [];
+  for (let press = 0; press < pressesEach; press++) {
+    const isPaused = press % 2 === 0;
+    const pressedMs = performance.now();
+    screen.type(' ');
+    const arrivedMs = await screen.until(
+      'for the title',
+      () => screen.line(2).includes('paused') === isPaused,
+    );
+    latenciesMs.push(arrivedMs - pressedMs);
+    await pauseBetweenKeys();
   }
   return latenciesMs;
 }
@@ -174,15 +197,18 @@ function tell(ours: readonly Measured[], peer: readonly Measured[], report: (row
       peerName: 'raw ANSI writer',
       better: 'less',
     });
-  const latency = (share: number) => (measured: readonly Measured[]) =>
-    percentile(
-      measured.flatMap(({ latenciesMs }) => latenciesMs),
-      share,
-    );
+  const latency =
+    (share: number, pane: 'latenciesMs' | 'logLatenciesMs') => (measured: readonly Measured[]) =>
+      percentile(
+        measured.flatMap((each) => each[pane]),
+        share,
+      );
   const middle = (figure: (measured: Measured) => number) => (measured: readonly Measured[]) =>
     median(measured.map(figure));
-  compare('key to screen, p50', 'ms', latency(0.5));
-  compare('key to screen, p99', 'ms', latency(0.99));
+  compare('key to screen in Keys, p50', 'ms', latency(0.5, 'latenciesMs'));
+  compare('key to screen in Keys, p99', 'ms', latency(0.99, 'latenciesMs'));
+  compare('key to screen in Watch, p50', 'ms', latency(0.5, 'logLatenciesMs'));
+  compare('key to screen in Watch, p99', 'ms', latency(0.99, 'logLatenciesMs'));
   compare(
     'written under load',
     'kB/s',
