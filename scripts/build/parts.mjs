@@ -14,6 +14,7 @@ const firstFrameEntries = ['source/commands/inspect.ts', 'source/inspector/app/r
 const firstProbeEntries = [
   'source/inspector/members/effects/run.ts',
   'source/etcd/client/client.ts',
+  'source/actions/repair/unfinished.ts',
   'source/triage/host/backups.ts',
   'source/triage/host/probes.ts',
 ];

@@ -1,6 +1,5 @@
 /** Lets a connection fall back on what this host's data directory and earlier runs know about the cluster. */
 
-import { readUnfinishedRepair } from '../../actions/repair/unfinished.js';
 import type { ConnectOptions } from '../../etcd/connect/options.js';
 import type { Resolved } from '../../etcd/connect/resolve-connection.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
@@ -25,6 +24,7 @@ export function addHostKnowledge(
     options: { ...options, readKnownMembers: ownMember && createMemberReader(ownMember, options, io) },
     async readHost(host = openHost(io.env)) {
       const { createHostProbes, readSqlStore } = await import('../../triage/host/probes.js');
+      const { readUnfinishedRepair } = await import('../../actions/repair/unfinished.js');
       const ports = { acceptsConnections, isSwapInterrupted, addRenewal };
       return {
         ...(await readHost(host)),

@@ -1,7 +1,7 @@
 import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { clampIndex, listWindow } from '../../base/text/list-window.js';
 import { isOfHelm } from '../../kubernetes/objects/tables/helm.js';
-import { type ObjectTable, tableOf } from '../../kubernetes/objects/tables/table.js';
+import type { ObjectTable } from '../../kubernetes/objects/tables/table.js';
 import type { Intent } from '../state/intent.js';
 import { type Reduce, type Step, step } from '../state/step.js';
 import { type Arrangement, arrangeRows, firstSort, plainArrangement, rearrangeRows } from './arrange.js';
@@ -114,12 +114,14 @@ function reopen(state: ObjectsState): ObjectsStep {
   return openTable(state, query.root, target, { visit: visitOf(open), trail, takesFocus: false });
 }
 
-function showOpened(state: ObjectsState, { run, query, selected }: EventOf<'objects-opened'>): ObjectsStep {
+function showOpened(
+  state: ObjectsState,
+  { run, query, table, selected }: EventOf<'objects-opened'>,
+): ObjectsStep {
   if (run !== state.run) {
     return step(state);
   }
   const { visit, trail, takesFocus = true } = state.opening ?? { visit: plainVisit, trail: [] };
-  const table = tableOf(query.kind);
   const open: OpenTable = {
     run,
     query,

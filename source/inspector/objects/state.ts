@@ -115,6 +115,7 @@ export type ObjectsEvent =
       readonly type: 'objects-opened';
       readonly run: number;
       readonly query: ObjectsQuery;
+      readonly table: ObjectTable;
       /** The key of the row to select. */
       readonly selected: ByteString | undefined;
       /** True if the user went back to it, or if it is read at another moment. */

@@ -8,6 +8,7 @@ import type { KindCatalog } from '../../../kubernetes/objects/catalog.js';
 import { EtcdObjects, keysOf } from '../../../kubernetes/objects/etcd-objects.js';
 import type { ObjectKind } from '../../../kubernetes/objects/kind.js';
 import { type ProbeOptions, RegistryProbe } from '../../../kubernetes/objects/registry-probe.js';
+import { tableOf } from '../../../kubernetes/objects/tables/table.js';
 import { changeFeed } from '../../effects/change-feed.js';
 import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import { getSessionPast } from '../../effects/past.js';
@@ -122,7 +123,13 @@ class ObjectsRuns {
         return;
       }
       this.#table?.stop();
-      dispatch({ type: 'objects-opened', run, ...found, isReturn: effect.target.by === 'query' });
+      dispatch({
+        type: 'objects-opened',
+        run,
+        ...found,
+        table: tableOf(found.query.kind),
+        isReturn: effect.target.by === 'query',
+      });
       this.#table = new TableRun(
         this.#services,
         { run, query: found.query, moment, budget: this.#budget },

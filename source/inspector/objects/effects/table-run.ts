@@ -19,9 +19,9 @@ import type { Services } from '../../effects/services.js';
 import { sharedTicks } from '../../effects/shared-ticks.js';
 import { countPart, foundRowsMax, type ObjectsQuery } from '../query.js';
 import type { ObjectRow } from '../row.js';
-import { createRowReader, type RowReader } from '../rows.js';
 import { type ObjectsEvent, type ReadCost, shownTimeMs, type TableRead } from '../state.js';
 import { HarmlessRows } from './harmless-rows.js';
+import { createRowReader, type RowReader } from './row-reader.js';
 
 /** Objects are decoded for this time, in milliseconds, before key presses get their turn. */
 const sliceMs = 8;

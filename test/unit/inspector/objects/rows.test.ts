@@ -6,9 +6,10 @@ import {
   rearrangeRows,
 } from '../../../../source/inspector/objects/arrange.js';
 import { chooseColumns, growWidths, headingWidths } from '../../../../source/inspector/objects/columns.js';
+import { createRowReader } from '../../../../source/inspector/objects/effects/row-reader.js';
 import type { ObjectsQuery } from '../../../../source/inspector/objects/query.js';
 import type { ObjectRow } from '../../../../source/inspector/objects/row.js';
-import { applyRowChanges, createRowReader, judgeAgain } from '../../../../source/inspector/objects/rows.js';
+import { applyRowChanges, judgeAgain } from '../../../../source/inspector/objects/rows.js';
 import { KindCatalog } from '../../../../source/kubernetes/objects/catalog.js';
 import { tableOf } from '../../../../source/kubernetes/objects/tables/table.js';
 import { startMs } from '../../../support/inspector/harness.js';
