@@ -196,7 +196,7 @@ function adaptExample(
 /** Examples that run until they are stopped, or that need a member's host or another cluster, such as one of Kubernetes. */
 const isElsewhere = (line: string): boolean =>
   line.includes('| kubectl') ||
-  /^etcdscope (?:local|node|member(?! list)|downgrade|elect .* --listen|check upgrade|repair|rescue|rejoin|move-leader|context save|context use prod|kube serve|kube triage|(?:triage|top .*) --kubernetes)\b|^etcdscope open (?!backup)|--file (?:\/var\/lib|\.\/etcd-data)|^etcdscope$|^etcdscope --/u.test(
+  /^etcdscope (?:local|node|member(?! list)|downgrade|elect .* --listen|check upgrade|repair|rescue|rejoin|move-leader|context save|context use prod|kube (?:serve|triage|logs)|(?:triage|top .*) --kubernetes)\b|^etcdscope open (?!backup)|--file (?:\/var\/lib|\.\/etcd-data)|^etcdscope$|^etcdscope --/u.test(
     line,
   );
 
