@@ -218,7 +218,7 @@ describe('triage and the store', { skip: s3Skip, concurrency: true }, () => {
     const [old] = selectFindings(await triage(keys));
     assert.deepEqual(
       [old?.severity, old?.title],
-      ['warning', `the last backup in s3://${name}/prod/ is 10 d old`],
+      ['warning', `the last backup in s3://${name}/prod/ is 10d old`],
     );
     const { stderr } = await runProgram(['snapshot', 'list', `s3://${name}/prod`], { env });
     assert.match(stderr, /AWS_ENDPOINT_URL.*kubectl -n kube-system get secret s3 /u);
