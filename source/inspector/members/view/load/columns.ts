@@ -1,6 +1,6 @@
 /** Divides the samples of a member's load into columns of equal time. */
 
-import { clockTime } from '../../../../base/text/quantities.js';
+import { clockTime, minuteMs } from '../../../../base/text/quantities.js';
 import type { LoadSample } from '../../../../etcd/metrics/load-history.js';
 import type { Graph } from './graphs.js';
 
@@ -47,7 +47,6 @@ export function measureColumn({ fromMs, toMs, samples }: TimeColumn, graph: Grap
   return graph.isLatency === true ? highest : sum / coveredMs;
 }
 
-const minuteMs = 60_000;
 /** A label and a gap. */
 const tickWidth = 8;
 
