@@ -122,7 +122,7 @@ describe('the history of a value on the screen', () => {
   }
 });
 
-test('h lists the changes of an object with those of the spec marked, and ⏎ shows the diff of a row', async () => {
+test('h lists the changes of an object, marks the changes of its spec, and ⏎ shows the diff of a row', async () => {
   const deployment = (replicas: number, readyReplicas: number): string =>
     JSON.stringify({
       apiVersion: 'apps/v1',
