@@ -4,7 +4,7 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
 import { findHostEtcd, listListenedUrls, mayLeadTo, plainUrl } from '../../etcd/host.js';
 import { findRespondingMembers } from '../../etcd/responding-members.js';
-import type { Verdict } from '../../finding.js';
+import { reportUnknown, type Verdict } from '../../finding.js';
 import type { KubernetesEvidence } from '../evidence.js';
 import { formatNames, type KubernetesVerdict } from '../finding.js';
 
@@ -52,12 +52,11 @@ export function findWrongEtcdServers({
 
 /** Finds the etcd of `--etcd-servers-overrides` that a line of the API server's log names. Both fields are safe text. */
 export function findOtherEtcd({ hostApiServer: server }: KubernetesEvidence, line: string) {
-  const named: readonly string[] = line.match(/[\w.:[\]-]+:\d+/gu) ?? [];
-  const removeScheme = (url: string): string => url.replace(/^\w+:\/\/|\/$/gu, '');
-  const main = server?.etcdServers?.urls.map(removeScheme) ?? [];
+  const named: readonly string[] = line.toLowerCase().match(/[\w.:[\]-]+:\d+/gu) ?? [];
+  const main = server?.etcdServers?.urls.map(plainUrl) ?? [];
   return server?.otherEtcds
     ?.flatMap(({ resource, endpoints }) =>
-      endpoints.map((url) => ({ resource: safeText(resource), address: safeText(removeScheme(url)) })),
+      endpoints.map((url) => ({ resource: safeText(resource), address: safeText(plainUrl(url)) })),
     )
     .find(({ address }) => named.includes(address) && !main.includes(address));
 }
@@ -67,13 +66,23 @@ export function judgeOtherEtcds({
   hostApiServer: server,
 }: KubernetesEvidence): readonly KubernetesVerdict<'api-server-etcd-unreachable'>[] {
   const down = server?.otherEtcds?.filter(({ failure }) => failure !== undefined) ?? [];
-  return down.map(({ resource, endpoints, failure }) => ({
-    code: 'api-server-etcd-unreachable',
-    severity: 'warning',
-    subject: safeText(resource),
-    title: safeText(`the etcd for ${resource} does not respond`),
-    why: safeText(`requests for ${resource} hang, and the API server cannot start again without that etcd`),
-    evidence: safeText(`a connection to ${formatNames(endpoints.map(plainUrl))} fails with ${failure}`),
-    next: 'start that etcd, or correct --etcd-servers-overrides. Do not restart the API server before that',
-  }));
+  return down.map(({ resource, endpoints, failure }) => {
+    const subject = safeText(resource);
+    const evidence = safeText(
+      `a connection to ${formatNames(endpoints.map(plainUrl))} fails with ${failure}`,
+    );
+    if (failure === 'timeout' || failure === 'EAI_AGAIN') {
+      const next = 'check that etcd before you restart the API server, which cannot start without it';
+      return reportUnknown(`whether the etcd for ${subject} responds`, evidence, next, subject);
+    }
+    return {
+      code: 'api-server-etcd-unreachable',
+      severity: 'warning',
+      subject,
+      title: `the etcd for ${subject} does not respond`,
+      why: `requests for ${subject} hang, and the API server cannot start again without that etcd`,
+      evidence,
+      next: 'start that etcd, or correct --etcd-servers-overrides. Do not restart the API server before that',
+    };
+  });
 }

@@ -286,10 +286,11 @@ test('a ready API server is not healthy while its etcd for events is down', asyn
   const listTitles = (failure: string | undefined) => {
     const otherEtcds = [{ resource: 'events', endpoints: ['https://10.0.0.1:2381'], failure }];
     return judgeKubernetes({ ...evidence, hostApiServer: { ...hostApiServer, otherEtcds } })
-      .filter(({ link }) => link === 'api-server')
+      .filter(({ rule, severity }) => rule === 'api-server' && severity !== 'ok')
       .map(({ title }) => title);
   };
   assert.deepEqual(listTitles('ECONNREFUSED'), ['the etcd for events does not respond']);
+  assert.deepEqual(listTitles('timeout'), ['whether the etcd for events responds']);
   assert.deepEqual(listTitles(undefined), []);
 });
 
