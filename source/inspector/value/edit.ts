@@ -75,7 +75,7 @@ export function explainNoEdit(state: ValueState): string | undefined {
   if (state.past !== undefined) {
     return 'A past value cannot be edited. Press esc for the current one.';
   }
-  return isMasked(state) ? 'The value is masked. Press m to show it, then edit it.' : undefined;
+  return isMasked(state) ? 'The value is masked. Press x to show it, then edit it.' : undefined;
 }
 
 export function explainNoDelete(state: ValueState): string | undefined {

@@ -32,7 +32,7 @@ function foldableDocument(state: ValueState): TextDocument | undefined {
 /** Why nothing can be folded; undefined if it can. */
 export function explainNoFold(state: ValueState): string | undefined {
   if (isMasked(state)) {
-    return 'The value is masked. Press m to show it.';
+    return 'The value is masked. Press x to show it.';
   }
   return foldableDocument(state) === undefined ? 'Only JSON and YAML have blocks to fold.' : undefined;
 }
@@ -41,7 +41,7 @@ export function explainNoFold(state: ValueState): string | undefined {
 export function explainNoLine(state: ValueState): string | undefined {
   const document = shownDocument(state);
   if (isMasked(state)) {
-    return 'The value is masked. Press m to show it, then copy it.';
+    return 'The value is masked. Press x to show it, then copy it.';
   }
   if (document === undefined) {
     return 'There is no value to copy from.';

@@ -13,7 +13,7 @@ type ValueStep = Step<ValueState, ValueEffect>;
 
 export function explainNoSearch(state: ValueState): string | undefined {
   if (isMasked(state)) {
-    return 'The value is masked. Press m to show it, then search it.';
+    return 'The value is masked. Press x to show it, then search it.';
   }
   return shownDocument(state) === undefined ? 'There is no value to search in.' : undefined;
 }

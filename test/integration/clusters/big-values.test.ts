@@ -42,7 +42,7 @@ for (const version of chooseVersions(oldestAndNewest, '3.7')) {
     shell.type('1j');
     await shell.see(/Value ─ \/big\/text/u);
     await shell.see('│❯a line of a log');
-    shell.type('2wG');
+    shell.type('2\x17G');
     await shell.see(`❯${needle}`);
     shell.type('q');
     await shell.backInShell();

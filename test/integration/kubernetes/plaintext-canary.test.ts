@@ -195,7 +195,7 @@ test('the plaintext of encrypted values stays where it belongs', async (t) => {
     await put(mapKey, newKey, configMap(2));
     await command('since 2', /same content, re-encrypted/u);
     await command(`export ${join(home, 'log.jsonl')}`, /Saved \d+ changes/u);
-    await command(`key ${secretKey}`, /# Masked\. Press m/u);
+    await command(`key ${secretKey}`, /# Masked\. Press x/u);
     await command(`key ${mapKey}`, `second: ${mapCanary}`);
     await press('2', 'stored encrypted with aesgcm key new:1');
     await press('h', /REVISION[\s\S]*1 of 5/u);

@@ -84,7 +84,7 @@ test('the inspector makes all text of a hostile cluster safe, and handles every 
       'f',
       'f',
       'H',
-      'w',
+      '\x17',
       'G',
       'g',
       'h',
@@ -121,7 +121,7 @@ test('the inspector makes all text of a hostile cluster safe, and handles every 
     escapeKey,
     'B',
     escapeKey,
-    'n',
+    'Q',
     escapeKey,
     'G',
   );

@@ -63,7 +63,7 @@ describe('hostile values in the value pane', () => {
       await withScreen({ client, columns, rows }, async (screen) => {
         await openValue(screen, '/a/value');
         for (let form = 0; form < 5; form += 1) {
-          await pressAll(screen, rows, [...search, 'w', 'G', 'w', '_', 'f']);
+          await pressAll(screen, rows, [...search, 'ctrl+w', 'G', 'ctrl+w', '_', 'f']);
         }
         client.write('/a/value', Buffer.concat([value, Buffer.from(nasty)]), screen.clock.nowMs());
         await screen.advance(500);
@@ -79,7 +79,7 @@ describe('hostile values in the value pane', () => {
       for (const wanted of ['漢', '漢漢', '\u0301', 'pwned', 'e\u0301']) {
         await screen.press('/');
         await screen.paste(wanted);
-        await pressAll(screen, 24, ['return', 'n', 'w', 'n', 'N', 'w', 'escape']);
+        await pressAll(screen, 24, ['return', 'n', 'ctrl+w', 'n', 'N', 'ctrl+w', 'escape']);
       }
     });
   });

@@ -59,7 +59,7 @@ function valueToCopy(state: ValueState): Copyable {
   const content = shownContent(state);
   const document = shownDocument(state);
   if (isMasked(state) && !isListing(state)) {
-    return 'The value is masked. Press m to show it, then copy it.';
+    return 'The value is masked. Press x to show it, then copy it.';
   }
   if (content.kind !== 'present' || document === undefined) {
     return 'There is no value to copy.';

@@ -140,7 +140,7 @@ function remarkLines(
   const texts = [
     ...(phase.kind === 'failed' ? [`✖ ${safeText(phase.reason)}`] : []),
     ...(report !== undefined && !report.isDone && phase.kind !== 'running'
-      ? [`${describeNotSearched(report)}. Press a or A to search again from the start.`]
+      ? [`${describeNotSearched(report)}. Press m or A to search again from the start.`]
       : []),
     ...(report?.unreadable === undefined ? [] : [`▲ ${safeText(report.unreadable.text)}.`]),
     ...(report !== undefined && report.shifts.length > 0 ? [`Searched ${describeRevision(report)}.`] : []),

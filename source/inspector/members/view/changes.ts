@@ -73,7 +73,7 @@ export const changeBindings: readonly Binding<MembersState, MembersEvent>[] = [
     explainNoPromotion,
     'promote',
   ),
-  createBinding('add', 'a', 'add', 'add a member', always),
+  createBinding('add', 'N', 'add', 'add a member', always),
   createBinding('remove', 'delete', 'remove', 'remove the selected member', always),
   createBinding('update', 'e', 'update', 'change the peer URL of the selected member', always),
   createBinding('lead', 'L', 'lead', 'make the selected member the leader', explainNoLeader),

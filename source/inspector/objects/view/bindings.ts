@@ -227,7 +227,7 @@ export const objectsBindings: readonly ObjectsBinding[] = [
     run: () => [{ type: 'more-wanted' }],
   },
   {
-    keys: ['M'],
+    keys: ['A'],
     action: 'objects.search-rest',
     description: 'apply the filter to all objects of a large kind; the lower border shows the cost',
     disabled: explainNoSearch,

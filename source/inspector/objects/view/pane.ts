@@ -87,7 +87,7 @@ function restText({ query, reading, cost, arrangement }: OpenTable): string | un
   const next = Math.min(reading.left, countPart(query));
   return arrangement.filter === '' && !arrangement.onlyUnhealthy
     ? `${unread}: m reads ${formatNumber(next)}, ${sizeOf(next)}`
-    : `${unread}: M searches them, ${sizeOf(reading.left + cost.objects)}`;
+    : `${unread}: A searches them, ${sizeOf(reading.left + cost.objects)}`;
 }
 
 /** How far a search has come, which may take minutes. */

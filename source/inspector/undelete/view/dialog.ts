@@ -63,7 +63,7 @@ const hasSecrets = ({ restoration }: FoundDeletion): boolean =>
 
 const explainHiddenSecrets = ({ dialog }: UndeleteState): string | undefined =>
   dialog?.kind === 'shown' && hasSecrets(dialog.deletion) && !dialog.showsSecrets
-    ? 'There are Secrets in it. Press m to show them, then copy it.'
+    ? 'There are Secrets in it. Press x to show them, then copy it.'
     : undefined;
 
 const saveBinding: UndeleteBinding = {
@@ -84,7 +84,7 @@ const copyBinding: UndeleteBinding = {
 };
 
 const maskBinding: UndeleteBinding = {
-  keys: ['m'],
+  keys: ['x'],
   action: 'undelete.mask',
   description: 'show or mask the values of Secrets',
   hint: ({ dialog }) => (dialog?.kind === 'shown' && dialog.showsSecrets ? 'mask' : 'show secrets'),

@@ -20,7 +20,7 @@ import {
 
 type ValueBinding = Binding<ValueState, ValueEvent>;
 
-const masked = 'The value is masked. Press m to show it.';
+const masked = 'The value is masked. Press x to show it.';
 
 function explainNoLines(state: ValueState): string | undefined {
   if (isMasked(state)) {
@@ -87,6 +87,17 @@ function explainNoNewer(state: ValueState): string | undefined {
     : explainNoPast(state);
 }
 
+const nameOtherView = (state: ValueState): string => (isDiff(state) ? 'value' : 'diff');
+
+function findWayOut(state: ValueState) {
+  if (state.search !== undefined) {
+    return { hint: 'end search', type: 'search-left' } as const;
+  }
+  return hasListBehind(state)
+    ? ({ hint: 'list', type: 'history-listed' } as const)
+    : ({ hint: 'now', type: 'history-closed' } as const);
+}
+
 function goBack({ past }: ValueState): ValueEvent {
   if (past === undefined) {
     return { type: 'history-opened', compare: 'none' };
@@ -118,7 +129,7 @@ const historyBindings: readonly ValueBinding[] = [
     keys: ['d'],
     action: 'value.diff',
     description: 'show or hide what this revision changed',
-    hint: (state) => (isListing(state) ? undefined : isDiff(state) ? 'value' : 'diff'),
+    hint: (state) => (isListing(state) ? undefined : nameOtherView(state)),
     disabled: ({ key }) => explainNoKey(key),
     run: ({ past }) => [
       past === undefined
@@ -137,18 +148,9 @@ const historyBindings: readonly ValueBinding[] = [
     keys: ['escape'],
     action: 'value.live',
     description: 'end the search, go back to the list of changes, or leave the history',
-    hint: (state) => (state.search === undefined ? (hasListBehind(state) ? 'list' : 'now') : 'end search'),
+    hint: (state) => findWayOut(state).hint,
     disabled: (state) => (state.search === undefined ? explainNoPast(state) : undefined),
-    run: (state) => [
-      {
-        type:
-          state.search === undefined
-            ? hasListBehind(state)
-              ? 'history-listed'
-              : 'history-closed'
-            : 'search-left',
-      },
-    ],
+    run: (state) => [{ type: findWayOut(state).type }],
   },
 ];
 
@@ -217,7 +219,7 @@ const foldBindings: readonly ValueBinding[] = [
     run: () => [{ type: 'folds-opened' }],
   },
   {
-    keys: ['y'],
+    keys: ['Y'],
     action: 'value.copy-line',
     description: 'copy the value of the line at the cursor, or the block that begins there',
     disabled: explainNoLine,
@@ -303,7 +305,7 @@ export const valueBindings: readonly ValueBinding[] = [
     run: () => [{ type: 'hex-toggled' }],
   },
   {
-    keys: ['w'],
+    keys: ['ctrl+w'],
     action: 'value.wrap',
     description: 'wrap long lines, or cut them',
     hint: 'wrap',
@@ -311,7 +313,7 @@ export const valueBindings: readonly ValueBinding[] = [
     run: () => [{ type: 'wrap-toggled' }],
   },
   {
-    keys: ['m', 'x'],
+    keys: ['x'],
     action: 'value.mask',
     description: 'show a masked value and decode a Secret, or hide it again',
     hint: (state) => (isMasked(state) ? 'show' : 'mask'),

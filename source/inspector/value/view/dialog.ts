@@ -178,7 +178,7 @@ function conflictBindings({ merged, isSecret }: ConflictFacts): readonly DialogB
     run: () => [{ type: 'conflict-overwritten' }],
   };
   const reveal: DialogBinding = {
-    keys: ['m'],
+    keys: ['x'],
     action: 'value.reveal',
     description: 'show the changes of a secret, or hide them again',
     hint: 'show secret',

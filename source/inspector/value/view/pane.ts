@@ -140,7 +140,7 @@ function maskedText({ stored, nature }: PresentContent): string {
   const failure = explainFailedDecryption(stored.value);
   const encryption = failure === undefined ? '' : ` It is ${safeText(failure)}.`;
   const release = nature.helm === undefined ? '' : `${safeText(nature.helm.summary)} `;
-  return `${release}This may be a secret: ${safeText(kind)}${byteSize(storedBytesOf(stored.value).length)}, masked. Press m to show it on this screen.${encryption}`;
+  return `${release}This may be a secret: ${safeText(kind)}${byteSize(storedBytesOf(stored.value).length)}, masked. Press x to show it on this screen.${encryption}`;
 }
 
 function presentLines(state: ValueState, content: PresentContent, viewport: Viewport): readonly PaneLine[] {

@@ -41,7 +41,7 @@ const logBindings: readonly WatchBinding[] = [
     run: () => [{ type: 'filter-begun' }],
   },
   {
-    keys: ['n'],
+    keys: ['Q'],
     action: 'watch.noise',
     description: 'choose which routine changes, such as lease renewals, are counted and not listed',
     hint: 'noise',
@@ -79,7 +79,7 @@ const logBindings: readonly WatchBinding[] = [
     run: () => [{ type: 'restore-wanted' }],
   },
   {
-    keys: ['f'],
+    keys: ['*'],
     action: 'watch.follow-key',
     description: 'show only this key, noise included, or all keys again',
     hint: ({ filter }) => (filter.followed === undefined ? 'only this' : 'all keys'),

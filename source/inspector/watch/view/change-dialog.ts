@@ -134,7 +134,7 @@ function comparisonRows(
   }
   const isMasked = !isRevealed && holdsSecrets(change);
   const rows = differenceRows(change, columns, { isMasked, showsManagers });
-  return isMasked ? [...rows, [span('Values of Secrets are masked. Press m to show them.', 'dim')]] : rows;
+  return isMasked ? [...rows, [span('Values of Secrets are masked. Press x to show them.', 'dim')]] : rows;
 }
 
 function linesOf(dialog: ChangeDialog, columns: number): readonly Row[] {

@@ -53,14 +53,14 @@ export const changeBindings: readonly WatchBinding[] = [
     run: () => [{ type: 'restore-wanted' }],
   },
   {
-    keys: ['f'],
+    keys: ['*'],
     action: 'watch.change.follow',
     description: 'show only this key in the log',
     hint: 'only this',
     run: () => [{ type: 'follow-toggled' }],
   },
   {
-    keys: ['m'],
+    keys: ['x'],
     action: 'watch.change.mask',
     description: 'show or mask the values of a Secret',
     run: () => [{ type: 'secret-toggled' }],
@@ -90,7 +90,7 @@ export const noiseBindings: readonly WatchBinding[] = [
     hint: 'all',
     run: () => [{ type: 'folds-toggled' }],
   },
-  createLeaveBinding(['escape', 'q', 'n']),
+  createLeaveBinding(['escape', 'q', 'Q']),
 ];
 
 const explainNoChanges = ({ dialog }: WatchState): string | undefined =>
@@ -133,7 +133,7 @@ export const topBindings: readonly WatchBinding[] = [
     run: () => [{ type: 'top-chosen' }],
   },
   {
-    keys: ['f'],
+    keys: ['*'],
     action: 'watch.top.follow',
     description: 'list only these changes',
     hint: 'only these',

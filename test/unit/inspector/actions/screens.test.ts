@@ -50,7 +50,7 @@ for (const size of sizes) {
       { client: new FakeClient(demoCluster).up(), ...size, writable: true },
       async (screen) => {
         await screen.press('1');
-        await screen.press('n');
+        await screen.press('N');
         for (const answer of ['/maintenance', 'on', 'soon']) {
           await screen.press('ctrl+u');
           await screen.type(answer);

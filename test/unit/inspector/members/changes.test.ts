@@ -80,7 +80,7 @@ for (const size of sizes) {
     await withScreen({ client, ...size }, async (screen) => {
       await screen.press('5');
       await screen.advance(3_000);
-      await screen.press('a');
+      await screen.press('N');
       assertGolden(screen, `actions-recovery-${name}`);
     });
   });

@@ -40,7 +40,7 @@ for (const kind of ['Secret', 'ConfigMap'] as const) {
       await screen.press('return');
       assert.match(textOf(screen), /Helm release web, revision 11: pending-upgrade/u);
       assert.doesNotMatch(textOf(screen), /second-password/u);
-      await screen.press('m');
+      await screen.press('x');
       assert.match(textOf(screen), /password: second-password/u);
     });
   });

@@ -263,7 +263,7 @@ describe('tables of objects', () => {
       await screen.type('web-05150');
       await screen.press('return');
       await see(/hides 5,000 rows: nothing matches\. 200 more are not/);
-      await screen.press('M');
+      await screen.press('A');
       await see(/❯ +shop +web-05150/);
       await see(/5,200 searched/);
       await screen.press('escape', 'escape');
@@ -294,7 +294,7 @@ describe('tables of objects', () => {
       await see(/22,000 not read/);
       await screen.press('/');
       await screen.type('shop');
-      await screen.press('return', 'M');
+      await screen.press('return', 'A');
       await see(/2\d,\d{3} · ▲ [\d,]+ not read: m continues the search/);
       await screen.press('m');
       await see(/27,000 searched/);

@@ -81,7 +81,7 @@ const dialogLists: Readonly<Record<string, ListCase>> = {
   usage: { open: pressing(':du kind', 'return') },
   undelete: { options: withKeys({ '/registry/pods/default/a': ownedPod }), open: pressing(...toPod, 'u') },
   owners: { options: withKeys({ '/registry/pods/default/a': ownedPod }), open: pressing(...toPod, 'v', 'J') },
-  noise: { open: pressing('3', 'n') },
+  noise: { open: pressing('3', 'Q') },
   top: {
     open: async (screen, client) => {
       await fillLog(screen, client);

@@ -188,8 +188,8 @@ describe('editing a value on the screen', () => {
     const place = await placeWith(t, 'sed -i s/hunter1/hunter2/ "$1"');
     await withKey(place, [120, 40], ['/vault/secrets/db', 'hunter1\n'], async (screen) => {
       await screen.press('e');
-      assert.match(screen.frame, /masked\. Press m to show it, then edit it/u);
-      await screen.press('m', 'e');
+      assert.match(screen.frame, /masked\. Press x to show it, then edit it/u);
+      await screen.press('x', 'e');
       await settleUntil(screen, 'Write /vault/secrets/db');
       assert.doesNotMatch(screen.frame, /\+hunter2/u);
       await screen.press('tab');
@@ -217,15 +217,15 @@ describe('editing a value on the screen', () => {
   test('masks both sides of a conflict in a secret until asked, and again', async (t) => {
     const place = await placeWith(t, 'sed -i s/hunter1/hunter2/ "$1"');
     await withKey(place, [120, 40], ['/vault/secrets/db', 'hunter1\n'], async (screen, client) => {
-      await screen.press('m');
+      await screen.press('x');
       await untilConflict(screen, client, '/vault/secrets/db', 'hunter3\n');
       const sides = /[+-]hunter\d/u;
       assert.doesNotMatch(screen.frame, sides);
-      assert.match(screen.frame, /m show secret/u);
-      await screen.press('m');
+      assert.match(screen.frame, /x show secret/u);
+      await screen.press('x');
       assert.match(screen.frame, /\+hunter2/u);
       assert.match(screen.frame, /\+hunter3/u);
-      await screen.press('m');
+      await screen.press('x');
       assert.doesNotMatch(screen.frame, sides);
     });
   });

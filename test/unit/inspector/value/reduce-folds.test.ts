@@ -124,10 +124,10 @@ describe('folding a value on the screen', () => {
       ] as const;
       for (const [line, wanted] of cases) {
         await goTo(screen, line);
-        await screen.press('y');
+        await screen.press('Y');
         assert.equal(copied().replace(/^"labels": /u, ''), wanted);
       }
-      await screen.press('H', 'y');
+      await screen.press('H', 'Y');
       assert.match(screen.frame, /A binary value has no lines/u);
     });
   });

@@ -53,7 +53,7 @@ describe('the value pane on the screen', () => {
           await screen.advance(200);
           await screen.press('v');
           if (name === 'wrapped') {
-            await screen.press('w');
+            await screen.press('ctrl+w');
           }
           if (name === 'gone') {
             client.write(key, undefined, screen.clock.nowMs());

@@ -32,18 +32,18 @@ test('a masked Secret shows its labels and keys, is not copied, and one key deco
     await screen.type(':secrets');
     await screen.press('return', 'y');
     await screen.advance(200);
-    await screen.press('c', 'y');
+    await screen.press('c', 'Y');
     assert.match(screen.frame, /password: \(masked, 7 bytes\).*app: web.*name: db/su);
     assert.doesNotMatch(screen.frame, hidden);
     assert.deepEqual(screen.terminal.clipboard, []);
-    await screen.press('m', 'c');
+    await screen.press('x', 'c');
     assert.match(screen.frame, /password: hunter2/u);
     const [copied = ''] = screen.terminal.clipboard;
     assert.match(
       copied,
       /^stringData:\n {2}password: hunter2\napiVersion: v1\ndata:\n {2}store: G10wO3gH\nkind: Secret\n/u,
     );
-    await screen.press('m');
+    await screen.press('x');
     assert.doesNotMatch(screen.frame, hidden);
     await screen.press('escape', 'x');
     await screen.advance(200);

@@ -146,7 +146,7 @@ describe('the watch pane on the screen', () => {
         assert.match(screen.frame, /data\.password/);
         assert.doesNotMatch(screen.frame, hidden);
         assertGolden(screen, `watch-change-secret-${columns}x${rows}`);
-        await screen.press('m');
+        await screen.press('x');
         assert.match(screen.frame, /aHVudGVyMg==.*→.*aHVudGVyMw==/);
         await screen.press('p');
         assert.match(screen.frame, /created at rev/);
@@ -162,7 +162,7 @@ describe('the watch pane on the screen', () => {
         await screen.advance(500);
       }
       assert.doesNotMatch(screen.frame, /leases kube-node-lease/);
-      await screen.press('n', 'space', 'down', 'down');
+      await screen.press('Q', 'space', 'down', 'down');
       assert.match(screen.frame, /1 kind folded · 1 change/);
     }));
 
@@ -205,12 +205,12 @@ describe('the watch pane on the screen', () => {
         );
         await screen.advance(1_000);
       }
-      await screen.press('f');
+      await screen.press('*');
       assert.match(screen.frame, /only pods default\/web-3/);
       await screen.press('B', 'b', 'b');
       assert.match(screen.frame, /by writer/);
       assert.match(screen.frame, /kubelet/);
-      await screen.press('escape', 'B', 'f');
+      await screen.press('escape', 'B', '*');
       assert.match(screen.frame, /\/kind:leases/);
       assert.match(screen.frame, /leases kube-node-lease\/n1/);
       assert.doesNotMatch(screen.frame, /web-3/);
@@ -234,7 +234,7 @@ describe('the watch pane on the screen', () => {
       assert.doesNotMatch(screen.frame, /by key.*other/su);
       await screen.press('escape');
       assert.match(screen.frame, /by kind.*❯ leases/su);
-      await screen.press('return', 'f');
+      await screen.press('return', '*');
       assert.match(screen.frame, /only leases kube-node-lease\/n2/u);
     });
   });
@@ -274,10 +274,10 @@ describe('the watch pane on the screen', () => {
         client.write(key, 'v', screen.clock.nowMs());
         await screen.advance(500);
       }
-      await screen.press('up', 'f');
+      await screen.press('up', '*');
       assert.match(screen.lines[2] ?? '', /only \/config\/a/);
       assert.doesNotMatch(screen.frame, /config\/[bc]/);
-      await screen.press('f');
+      await screen.press('*');
       assert.match(screen.frame, /config\/b/);
     });
   });

@@ -115,7 +115,7 @@ describe('the history of a value on the screen', () => {
         await screen.press('escape', 'd');
         await screen.advance(10_000);
         assertGolden(screen, `history-masked-${name}`);
-        await screen.press('m');
+        await screen.press('x');
         assert.ok(has(screen, '~ data.token: "aHVudGVyMg==" → "aHVudGVyMw=="'), screen.frame);
       });
     });
