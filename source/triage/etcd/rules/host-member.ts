@@ -218,9 +218,10 @@ export function suggestWithoutQuorum(evidence: ClusterEvidence, forOthers: strin
   const canComplete = voters.filter(({ status }) => status.known).length + 1 >= quorumSize(voters.length);
   // An etcd that was started without a quorum serves nobody until it has one. A restart does not change that.
   const isWaiting = down?.data === 'intact' && down.isRunning && !canComplete;
+  // The commands are printed below the last step, so that step must be the start.
   const steps = isWaiting
     ? joinSteps(`${nameOf(down)} runs on this host, and may be waiting for a quorum`, forOthers)
-    : listSteps(listStartDoubts(evidence, down), down && describeStart(evidence, down), forOthers);
+    : listSteps(listStartDoubts(evidence, down), joinSteps(down && describeStart(evidence, down), forOthers));
   return {
     next: addNote(
       steps,
