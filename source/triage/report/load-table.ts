@@ -25,7 +25,7 @@ export function summarizeLoad(load: ClusterLoad, by?: LoadDimension): string {
   const { requests, watchers } = load;
   // The rows of clients count TCP bytes, and etcd's metrics only gRPC messages.
   const [sentBytes, receivedBytes] = (['sentBytes', 'receivedBytes'] as const).map((field) =>
-    by === 'client' ? sumOf(load.clients, (client) => client[field] ?? 0) : load[field],
+    by === 'client' && load.clients.length > 0 ? sumOf(load.clients, (client) => client[field]) : load[field],
   );
   const parts = [
     requests !== undefined && perSecond(requests).replace('/', ' requests/'),

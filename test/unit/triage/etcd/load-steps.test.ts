@@ -43,5 +43,6 @@ test('traffic that no sampled connection carried is unattributed', () => {
   assert.deepEqual([load.sentBytes, load.clients[0]?.sentBytes, load.unattributedBytes], [3_100, 100, 3_000]);
   assert.equal(load.requests, undefined);
   assert.match(summarizeLoad(load, 'client'), /^100 B\/s sent/u, 'the sum of the rows');
+  assert.match(summarizeLoad({ ...load, clients: [] }, 'client'), /^3\.1 kB\/s sent/u, 'no client was read');
   assert.match(summarizeLoad(load, 'method'), /^3\.1 kB\/s sent/u);
 });
