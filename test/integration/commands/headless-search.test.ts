@@ -45,6 +45,8 @@ for (const version of chooseVersions(oldestAndNewest, '3.7')) {
     const fuzzy = await runProgram(['search', 'shopcart', ...at]);
     assert.deepEqual([fuzzy.code, fuzzy.stdout], [0, '/registry/pods/shop/cart\n']);
     assert.match(fuzzy.stderr, /1 match: searched all 5 keys as of rev 6/u);
+    const notInNames = await runProgram(['search', 'pod w9', ...at]);
+    assert.match(notInNames.stderr, /^0 matches: .*\nOnly the names of keys were searched\. .* --value /u);
     const inAnyOrder = await runProgram(['search', 'cart shop', ...at]);
     assert.equal(inAnyOrder.stdout, fuzzy.stdout);
     const byValue = await runProgram(['search', '', '/registry/', '--value', 'pod w', '-w', 'json', ...at]);
