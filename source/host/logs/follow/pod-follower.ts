@@ -71,6 +71,19 @@ export class PodFollower {
     return undefined;
   }
 
+  /** Reads at most `blocksMax` blocks, because a container may write faster than it is read. Returns the last lines. */
+  async readLast(linesMax: number, blocksMax = 16): Promise<readonly PodLine[]> {
+    let lines: readonly PodLine[] = [];
+    for (let blocks = 0; blocks < blocksMax; blocks += 1) {
+      const block = await this.read();
+      if (block === undefined) {
+        break;
+      }
+      lines = lines.concat(block).slice(-linesMax);
+    }
+    return lines;
+  }
+
   /** Looks for new containers, and for a new pod of this name. Returns the lines that end the old pod. */
   async refresh(): Promise<readonly PodLine[]> {
     const { root, pod } = this.#request;

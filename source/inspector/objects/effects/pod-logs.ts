@@ -27,8 +27,6 @@ type LogsEffect = Extract<ObjectsEffect, { type: 'follow-logs' }>;
 /** The lines of each run that the page begins with. */
 const firstLines = 200;
 const lineLengthMax = 1_000;
-/** Blocks that are read of one pod between two frames. */
-const blocksMax = 16;
 /** After this time without etcd, a pod is found by its name alone. In milliseconds. */
 const etcdWaitMs = 1_000;
 
@@ -107,7 +105,7 @@ class FollowedPods {
     }
     for (const [id, { name, follower }] of this.#followers) {
       const ended = await follower.refresh();
-      const read = [...ended, ...(await readBlocks(follower))];
+      const read = [...ended, ...(await follower.readLast(logLinesMax))];
       lines.push(...this.#show(name, follower, read));
       if (follower.isGone && this.#namesPods && read.length === 0) {
         this.#followers.delete(id);
@@ -132,7 +130,10 @@ class FollowedPods {
         this.#followers.delete(formatId(pod));
       }
       await previous.open();
-      const lines = [...(await readBlocks(previous, Number.POSITIVE_INFINITY)), ...previous.flush()];
+      const lines = [
+        ...(await previous.readLast(logLinesMax, Number.POSITIVE_INFINITY)),
+        ...previous.flush(),
+      ];
       const ends = previous.containers.map((container) => ({
         container,
         text: 'the container restarted',
@@ -158,18 +159,6 @@ class FollowedPods {
       return { source, text: shown, atMs, sortMs, isRemark };
     });
   }
-}
-
-async function readBlocks(follower: PodFollower, max = blocksMax): Promise<readonly PodLine[]> {
-  let lines: readonly PodLine[] = [];
-  for (let blocks = 0; blocks < max; blocks += 1) {
-    const block = await follower.read();
-    if (block === undefined) {
-      break;
-    }
-    lines = lines.concat(block).slice(-logLinesMax);
-  }
-  return lines;
 }
 
 /** Undefined if the object does not exist. */
@@ -200,7 +189,8 @@ async function readSubject(
     const node = safeText(textAt(pod, 'spec', 'nodeName'));
     return {
       findPods: async () => [{ namespace, name, ...identifyPod(pod) }],
-      formatTitle: () => `logs of ${namespace}/${name}`,
+      formatTitle: () =>
+        `logs of ${namespace}/${name}${pod === undefined ? ', found by its name alone' : ''}`,
       absence:
         pod !== undefined && node === ''
           ? 'The pod is not scheduled, so it has no logs.'

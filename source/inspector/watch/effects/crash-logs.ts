@@ -9,8 +9,6 @@ import type { Services } from '../../effects/services.js';
 const podsMax = 200;
 /** Enough to get past the empty lines at the end of a log. */
 const linesMax = 10;
-/** The container may have started again, and write faster than it is read. */
-const blocksMax = 16;
 const lineLengthMax = 500;
 
 const identifyCrash = ({ facts, trouble }: PodView): string =>
@@ -83,17 +81,8 @@ async function readLastLine(
     if (!(await follower.open())) {
       return undefined;
     }
-    let texts: readonly string[] = [];
-    for (let blocks = 0; blocks < blocksMax; blocks += 1) {
-      const block = await follower.read();
-      if (block === undefined) {
-        break;
-      }
-      texts = [...texts, ...block.map(({ text }) => text)].slice(-linesMax);
-    }
-    const last = [...texts, ...follower.flush().map(({ text }) => text)].findLast(
-      (text) => text.trim() !== '',
-    );
+    const lines = [...(await follower.readLast(linesMax)), ...follower.flush()];
+    const last = lines.findLast(({ text }) => text.trim() !== '')?.text;
     const none = follower.containers.length === 0 ? '(the run that crashed has no log file)' : '(empty)';
     return last === undefined
       ? none
