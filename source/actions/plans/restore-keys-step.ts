@@ -9,7 +9,9 @@ import {
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import { EtcdError } from '../../etcd/client/errors.js';
 import { isInvalidRequest, isTooLarge } from '../../etcd/client/read-failure.js';
+import { isLeaseAlive } from '../keys/former-leases.js';
 import type { KeyToRestore, RestoreKeysStep } from './plan.js';
 
 /** Somebody else may create a key between two attempts, but hardly so often. */
@@ -21,14 +23,21 @@ interface Restored {
 }
 
 /**
- * Creates deleted keys again, in one transaction if the server's limits allow it. Keys that exist meanwhile are left out.
+ * Creates deleted keys again, in one transaction if the server's limits allow it. Keys that exist meanwhile are left out,
+ * and so are keys whose lease has ended since the plan.
  * @throws EtcdError
  */
-export async function restoreKeys(step: RestoreKeysStep, client: Pick<EtcdClient, 'kv'>): Promise<Restored> {
+export async function restoreKeys(
+  step: RestoreKeysStep,
+  client: Pick<EtcdClient, 'kv' | 'lease'>,
+): Promise<Restored> {
   const { keys } = step;
   try {
     return await createMissing(keys, client);
   } catch (error) {
+    if (error instanceof EtcdError && error.kind === 'not-found') {
+      return restoreLiving(step, client, error);
+    }
     if (keys.length === 1 || !(isTooLarge(error) || isInvalidRequest(error))) {
       throw error;
     }
@@ -40,6 +49,28 @@ export async function restoreKeys(step: RestoreKeysStep, client: Pick<EtcdClient
   }
   const second = await restoreKeys({ ...step, keys: keys.slice(middle) }, client);
   return { ...second, message: `${first.message}; ${second.message}` };
+}
+
+/** A short lease, such as the 15 s of an API server, can end while the operator reads the plan. */
+async function restoreLiving(
+  step: RestoreKeysStep,
+  client: Pick<EtcdClient, 'kv' | 'lease'>,
+  refusal: EtcdError,
+): Promise<Restored> {
+  const leases = [...new Set(step.keys.map(({ lease }) => lease))];
+  const areAlive = await Promise.all(leases.map((id) => id === 0n || isLeaseAlive({ client }, id)));
+  const { living = [], ended } = Object.groupBy(step.keys, ({ lease }) =>
+    areAlive[leases.indexOf(lease)] ? 'living' : 'ended',
+  );
+  if (ended === undefined) {
+    throw refusal;
+  }
+  const leftOut = `left out, because the lease has ended: ${nameKeys(ended)}`;
+  if (living.length === 0) {
+    return { outcome: 'done', message: `nothing was written; ${leftOut}` };
+  }
+  const rest = await restoreKeys({ ...step, keys: living }, client);
+  return { ...rest, message: `${rest.message}; ${leftOut}` };
 }
 
 async function createMissing(

@@ -181,10 +181,8 @@ const stepKinds: { readonly [Kind in PlanStep['kind']]: StepKind<StepOf<Kind>> }
     ...oneRequest,
     name: ({ keys }) => `restore ${formatCount(keys.length, 'key')}`,
     effects: ({ keys }) => [
-      {
-        ...createKeys(sumVolumes(keys.map(({ key, value }) => measureWrite(key, value.length)))),
-        leases: keys.map(({ lease }) => lease),
-      },
+      // No gate checks the leases: the step leaves out the keys whose lease has ended.
+      createKeys(sumVolumes(keys.map(({ key, value }) => measureWrite(key, value.length)))),
     ],
     perform: async (step, { ports }) =>
       (await import('./restore-keys-step.js')).restoreKeys(step, ports.client),

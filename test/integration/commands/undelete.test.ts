@@ -246,6 +246,24 @@ for (const version of etcdVersions) {
       assert.deepEqual(await read(), { '/a': 'theirs', '/b': 'old' });
     });
 
+    test('restores the other keys if a lease ends after the plan', async (t) => {
+      if (!haveEtcd(t, version)) {
+        return;
+      }
+      const { client, read } = await openStage(t, version);
+      const { id } = await client.lease.grant({ ttl: 600 });
+      const leases = { '/ended': id + 1n, '/leased': id, '/plain': 0n };
+      const keys = Object.entries(leases).map(([key, lease]) => ({
+        key: bytes(key),
+        value: bytes('old'),
+        lease,
+      }));
+      const { outcome, message } = await restoreKeys({ kind: 'restore-keys', keys }, client);
+      assert.equal(outcome, 'done');
+      assert.match(message, /^2 keys restored .* because the lease has ended: \/ended$/u);
+      assert.deepEqual(await read(), { '/leased': 'old', '/plain': 'old' });
+    });
+
     test('saves Kubernetes objects as YAML that only their owner can read', async (t) => {
       if (!haveEtcd(t, version)) {
         return;
