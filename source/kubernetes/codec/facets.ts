@@ -54,8 +54,14 @@ const podReady: Facet = {
   label: 'ready',
   of: (pod) => {
     const statuses = listAt(pod, 'status', 'containerStatuses');
-    const all = Math.max(statuses.length, listAt(pod, 'spec', 'containers').length);
-    return `${countItems(statuses, (status) => status.get('ready') === true)}/${all}`;
+    const sidecars = listAt(pod, 'spec', 'initContainers').flatMap((each) =>
+      textAt(each, 'restartPolicy') === 'Always' ? [textAt(each, 'name')] : [],
+    );
+    const ofSidecars = listAt(pod, 'status', 'initContainerStatuses').filter((each) =>
+      sidecars.includes(textAt(each, 'name')),
+    );
+    const all = Math.max(statuses.length, listAt(pod, 'spec', 'containers').length) + sidecars.length;
+    return `${countItems([...statuses, ...ofSidecars], (status) => status.get('ready') === true)}/${all}`;
   },
   covers: [],
 };

@@ -1,6 +1,6 @@
 import { type KubeMap, type KubeTree, listAt, textAt, textsAt, valueAt } from '../codec/tree.js';
 import { explainEnd, isLostByRuntime } from '../objects/lost-container.js';
-import { judgePod, type PodHealth, summarizePod } from '../objects/tables/pods.js';
+import { findEndPhase, judgePod, type PodHealth, summarizePod } from '../objects/tables/pods.js';
 import { findCondition, isConditionTrue, isSet, numberAt } from '../objects/tables/read-fields.js';
 import { messageAt, type ObjectFacts, type ObjectName, readOwner, timeAt } from './object-facts.js';
 
@@ -167,7 +167,7 @@ export const guessWorkloadOfObject = (pod: KubeMap): ObjectName | undefined =>
   guessWorkload({ owner: readOwner(pod), templateHash: readTemplateHash(pod) });
 
 function readStage(pod: KubeMap, containers: readonly KubeTree[]): PodStage {
-  const phase = textAt(pod, 'status', 'phase');
+  const phase = findEndPhase(pod) ?? textAt(pod, 'status', 'phase');
   if (phase === 'Succeeded' || phase === 'Failed') {
     return phase === 'Failed' ? 'failed' : 'succeeded';
   }
@@ -271,7 +271,9 @@ function readContainer(
     textAt(spec, 'restartPolicy') || (list === 'containers' && textAt(pod, 'spec', 'restartPolicy'));
   // A container that must keep running has also failed if it exits with 0.
   const isRestarted = policy === 'Always' && ['Pending', 'Running'].includes(textAt(pod, 'status', 'phase'));
-  const hasFailed = numberAt(ended, 'exitCode') !== 0 || (isSet(ended) && isRestarted);
+  // The kubelet kills the sidecars of a pod that has ended.
+  const isStopped = list === 'initContainers' && policy === 'Always' && findEndPhase(pod) !== undefined;
+  const hasFailed = !isStopped && (numberAt(ended, 'exitCode') !== 0 || (isSet(ended) && isRestarted));
   if (usualWaits.has(reason) && restarts === 0 && !hasFailed) {
     return [];
   }

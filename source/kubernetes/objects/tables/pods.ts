@@ -36,6 +36,7 @@ export const podTable: ObjectTable = defineTable({
   columns: 'Name, Ready, Status, Restarts, Age, +IP, +Node, +Nominated Node, +Readiness Gates',
   reads: [
     `spec.containers.${nothing}`,
+    'spec.restartPolicy',
     'spec.initContainers.name',
     'spec.initContainers.restartPolicy',
     'status.phase',
@@ -110,7 +111,7 @@ export function judgePod(pod: KubeMap, { status, ready, containers } = summarize
   }
   // A closed readiness gate or a lost node takes a pod out of its Services, although its containers are ready.
   const isReady = ready === containers && textAt(findCondition(pod, 'Ready'), 'status') !== 'False';
-  if (textAt(pod, 'status', 'phase') === 'Succeeded' || (status === 'Running' && isReady)) {
+  if (findEndPhase(pod) === 'Succeeded' || (status === 'Running' && isReady)) {
     return healthy;
   }
   if (startingStatus.test(status)) {
@@ -118,6 +119,22 @@ export function judgePod(pod: KubeMap, { status, ready, containers } = summarize
     return { severity: 'warning', fromMs: createdMs + startGraceMs || 0 };
   }
   return { severity: waitingStatus.test(status) ? 'warning' : 'critical', fromMs: 0 };
+}
+
+/** Undefined unless the pod has ended. Its phase follows its containers only after the kubelet has stopped the sidecars. */
+export function findEndPhase(pod: KubeMap): 'Succeeded' | 'Failed' | undefined {
+  const [phase, policy] = [textAt(pod, 'status', 'phase'), textAt(pod, 'spec', 'restartPolicy')];
+  if (phase === 'Succeeded' || phase === 'Failed') {
+    return phase;
+  }
+  const ends = listAt(pod, 'status', 'containerStatuses').map((each) => valueAt(each, 'state', 'terminated'));
+  if (!['Never', 'OnFailure'].includes(policy) || ends.length === 0 || !ends.every(isSet)) {
+    return undefined;
+  }
+  if (ends.every((end) => numberAt(end, 'exitCode') === 0)) {
+    return 'Succeeded';
+  }
+  return policy === 'Never' ? 'Failed' : undefined;
 }
 
 const healthy: PodHealth = { severity: 'warning', fromMs: undefined };

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { rowText } from '../../../../source/base/text/rows.js';
 import { describeValue } from '../../../../source/kubernetes/codec/describe.js';
+import { facetsOf } from '../../../../source/kubernetes/codec/facets.js';
 import { podTable } from '../../../../source/kubernetes/objects/tables/pods.js';
 import { TailSelection, type TailTarget } from '../../../../source/kubernetes/tail/selection.js';
 import { TailPicture } from '../../../../source/kubernetes/tail/tail-picture.js';
@@ -94,10 +95,16 @@ function randomPod(random: SeededRandom) {
     ...(random.chance(5) && { reason: 'Evicted' }),
   };
   const isUnready = conditions.some((each) => each['type'] === 'Ready' && each['status'] === 'False');
+  const isDone =
+    spec.restartPolicy !== 'Always' &&
+    phase !== 'Failed' &&
+    status.containerStatuses?.every(({ state }) => state.terminated?.reason === 'Completed');
   return {
     stored: pod(time(), spec, status, random.chance(15) ? { deletionTimestamp: stamp(time()) } : {}),
     needsCause:
-      phase !== 'Succeeded' && (isUnready || (!('containerStatuses' in status) && conditions.length === 0)),
+      phase !== 'Succeeded' &&
+      !isDone &&
+      (isUnready || (!('containerStatuses' in status) && conditions.length === 0)),
   };
 }
 
@@ -121,6 +128,48 @@ test('any pod has the status and colour of the table, and a cause and a time if 
       assert.match(text.slice(heading.indexOf('CAUSE')), /^\w/u, text);
     }
   }
+});
+
+describe('a pod with a sidecar', () => {
+  const spec = {
+    nodeName: 'm1',
+    restartPolicy: 'Never',
+    initContainers: [{ name: 'side', restartPolicy: 'Always' }],
+  };
+  const withStates = (phase: string, app: PlainObject, side: PlainObject) =>
+    pod(ago(20), spec, {
+      phase,
+      conditions: [condition('Initialized', 'True', ago(19)), condition('Ready', 'False', ago(1))],
+      containerStatuses: [{ name: 'app', ...app }],
+      initContainerStatuses: [{ name: 'side', ...side }],
+    });
+  const exit = (reason: string, exitCode: number) => ({
+    state: { terminated: { reason, exitCode, finishedAt: stamp(ago(1)) } },
+  });
+
+  test('does not fail when the kubelet kills the sidecar at its end', async () => {
+    assert.doesNotMatch(
+      await draw([withStates('Running', exit('Completed', 0), exit('Error', 137))]),
+      /✖|▲|137/u,
+    );
+    for (const phase of ['Running', 'Failed']) {
+      const text = await draw([withStates(phase, exit('Error', 3), exit('Error', 137))]);
+      assert.match(text, /exit 3/u);
+      assert.doesNotMatch(text, /137/u);
+    }
+  });
+
+  test('counts the sidecar as kubectl does, also in the change log', () => {
+    const ready = { ready: true, started: true, state: { running: { startedAt: stamp(ago(9)) } } };
+    const whole = describeValue(withStates('Running', ready, ready).value);
+    assert.ok(whole.kind === 'object');
+    assert.equal(
+      facetsOf('Pod')
+        .find(({ label }) => label === 'ready')
+        ?.of(whole.tree),
+      '2/2',
+    );
+  });
 });
 
 describe('a pod that waits says so at once, and only its colour depends on the time', () => {
