@@ -75,6 +75,8 @@ async function checkEndpoint(
     const raised = listed.alarms.map(({ alarm }) => (alarm === AlarmType.NOSPACE ? 'NOSPACE' : 'CORRUPT'));
     return createResult(raised.length === 0 ? '' : `alarm raised: ${[...new Set(raised)].join(', ')}`);
   } catch (error) {
+    // A cancelled check says nothing about the endpoint.
+    io.signal.throwIfAborted();
     return createResult(explainError(error));
   }
 }

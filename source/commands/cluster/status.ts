@@ -58,6 +58,8 @@ export async function showStatus(
       ? withHost
       : await new LocalEvidence({ environment: io.env, endpoints: client.endpoints }).add(withHost);
   const evidence = await new MetricsReader(ports).addMetrics(recalled);
+  // A cancelled probe says nothing about its member.
+  io.signal.throwIfAborted();
   await createPrinter({ flags, io }, 'table').print(describeStatus(evidence));
   const stray = (evidence.sqlStore === undefined ? [judgeSplitBrain, judgeSameCluster, judgeEndpoints] : [])
     .flatMap((judge): readonly Verdict[] => judge(omitOtherSides(evidence)))
