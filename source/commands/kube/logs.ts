@@ -6,7 +6,7 @@ import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { formatForRoot, hostCommand } from '../../etcd/distributions/typed-command.js';
 import { type HostFiles, openHost } from '../../host/host-files.js';
-import { listRunFiles } from '../../host/logs/follow/container-follower.js';
+import { listRunFiles, unlessGone } from '../../host/logs/follow/container-follower.js';
 import {
   listContainers,
   PodFollower,
@@ -46,6 +46,9 @@ export async function runLogs(invocation: Invocation, operands: readonly string[
     if (follower.isLatestInstead) {
       await write(io.stderr, `etcdscope: ${latestInsteadNote}\n`);
     }
+    if (request.tail === undefined) {
+      await noteCompressed(open(), request, follower.containers, io);
+    }
     await printLines(follower, follows, io);
     return 0;
   } catch (error) {
@@ -70,6 +73,24 @@ function parseRequest({ flags }: Invocation, operands: readonly string[]): Omit<
     run: flags.has('previous') ? 'ended' : 'latest',
     tail: flags.has('tail') && flags.get('tail') !== '-1' ? parseCountFlag(flags, 'tail', 0) : undefined,
   };
+}
+
+/** Like kubectl, this command does not read the files that the kubelet has compressed. */
+async function noteCompressed(
+  host: HostFiles,
+  { root, pod }: PodLogRequest,
+  containers: readonly string[],
+  io: CommandIo,
+): Promise<void> {
+  const directory = await findPodDirectory(host, root, pod);
+  for (const path of containers.map((name) => `${directory}/${name}`)) {
+    if ((await unlessGone(host.list(path)))?.some((name) => name.endsWith('.gz'))) {
+      await write(
+        io.stderr,
+        `etcdscope: older lines are compressed, and are not printed: ${safeText(path)}/*.gz\n`,
+      );
+    }
+  }
 }
 
 async function printLines(follower: PodFollower, follows: boolean, io: CommandIo): Promise<void> {

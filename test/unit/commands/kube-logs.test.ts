@@ -200,3 +200,13 @@ test('kube logs -f prints new lines until it is stopped', async (t) => {
   assert.equal(await ended, 0);
   assert.match(said.stderr, /restart 1/u);
 });
+
+test('kube logs names the compressed files that it leaves out', async (t) => {
+  const { run } = await createHost(t, {
+    'shop_web_u1/app/0.log.20261121-080000.gz': '',
+    'shop_web_u1/app/0.log': line('new'),
+  });
+  const { stdout, stderr } = await run('kube logs web -n shop');
+  assert.equal(stdout, 'new\n');
+  assert.match(stderr, /are not printed: \/var\/log\/pods\/shop_web_u1\/app\/\*\.gz\n$/u);
+});
