@@ -133,11 +133,14 @@ async function followGuess(
   if (guess.at(-1) === '--value' && (argv[at + 1] ?? '-').startsWith('-')) {
     throw new UsageError(`${error.message}; use ${meant} TEXT, which has none of grep's flags`);
   }
+  // A flag that has led to the guess stays if the new command has it.
+  const word = argv[wordAt] ?? '';
+  const isKept = word.startsWith('-') && areAllKnown([word], (await loadCommand(guess[0] ?? '', argv)).flags);
   await write(
     io.stderr,
-    `${safeText(`running ${meant}${argv.length > at + 1 && wordAt < 0 ? ' …' : ''}`)}\n`,
+    `${safeText(`running ${meant}${argv.length > at + 1 && (wordAt < 0 || isKept) ? ' …' : ''}`)}\n`,
   );
-  return { argv: argv.filter((_, index) => index !== wordAt).toSpliced(at, 1, ...guess), at };
+  return { argv: argv.filter((_, index) => isKept || index !== wordAt).toSpliced(at, 1, ...guess), at };
 }
 
 async function findGuess(name: string, rest: readonly string[]): Promise<Guess | undefined> {

@@ -20,7 +20,12 @@ import { type KeyRange, parseKeyOperand, prefixRange } from '../shared/key-range
 import { keyringFlags } from '../shared/keyring-flags.js';
 import { queueMessages } from '../shared/message-queue.js';
 import { findStart, type PastMoment, parseTimeFlag } from '../shared/moment-flags.js';
-import { explainNoKeys, namesKubernetesKind, warnOfUnknownKinds } from '../shared/no-keys.js';
+import {
+  explainNoKeys,
+  explainWrongPath,
+  namesKubernetesKind,
+  warnOfUnknownKinds,
+} from '../shared/no-keys.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag, hasEtcdctlFormat } from '../shared/output/format.js';
 import { createPrinter, type Printer } from '../shared/output/printer.js';
@@ -32,6 +37,8 @@ import { findFatalError } from './fatal-error.js';
 import { describeHole } from './hole-text.js';
 import { formatResumeCommand } from './resume-command.js';
 import { filterFlags, parseFilterFlags } from './watch-flags.js';
+
+const podTailHint = 'following all kinds; etcdscope tail pods shows only the pods, by workload\n';
 
 export const watchCommand: Command = {
   name: 'watch',
@@ -132,6 +139,8 @@ export const watchCommand: Command = {
       const [code] = await Promise.all([
         printChanges(client, target, invocation, { ...options, startRevision }).finally(() => ended.abort()),
         operands.length === 1 && explainNoKeys(client, target, query, invocation, ended.signal),
+        operands.length === 2 && explainWrongPath(client, target, query, invocation),
+        operands.length === 0 && namespace.length > 0 && createPrinter(invocation).hint(podTailHint),
         warnOfUnknownKinds(client, target, invocation, ended.signal),
       ]);
       return code;

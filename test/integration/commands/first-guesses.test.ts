@@ -24,6 +24,9 @@ const guesses: readonly (readonly [string, number, RegExp, RegExp])[] = [
   ['members list -o json', 0, /"peerUrls"/u, /etcdscope members/u],
   ['lease', 0, /^LEASE /u, /etcdscope lease list/u],
   ['pods', 0, /shop/u, /etcdscope kube/u],
+  ['get pods -n shop -o name', 0, /^pod\/web\n$/u, /^running etcdscope kube get …/u],
+  ['tail -A -l app=web --once', 0, /^$/u, /^running etcdscope kube watch ….*nothing matches/su],
+  ['events -n shop', 0, /^$/u, /^running etcdscope kube get events …/u],
   ['rm /config/a --yes', 64, /^$/u, /use etcdscope del KEY/u],
   ['restore', 64, /^$/u, /undelete.*rescue FILE.*recover.*member replace.*reclaim/su],
   ['check', 64, /^$/u, /etcdscope triage/u],
@@ -71,6 +74,7 @@ test('a first guess works, or says what to type', async (t) => {
   for (const [line, hint] of [
     ['tail -f /registry/pod/', 'no key begins with "/registry/pod/"'],
     ['watch --kind po,pdos', 'the kind "pdos" was not found'],
+    ['tail pods web', 'etcdscope kube watch pods web'],
     ['top pods', 'etcdscope top --by kind'],
   ] as const) {
     await t.test(line, async () => {
