@@ -26,7 +26,7 @@ export function readerRoom(screen: ScreenRoom, isFullScreen = false): ScreenRoom
   return {
     columns: Math.max(
       2,
-      Math.min(isFullScreen ? screen.columns : columnsMax, screen.columns - 2) - frameColumns,
+      (isFullScreen ? screen.columns : Math.min(columnsMax, screen.columns)) - frameColumns,
     ),
     rows: Math.max(1, screen.rows - 2 - frameRows),
   };
