@@ -117,13 +117,21 @@ async function tryKubeconfig(
       ...(serverName && { servername: serverName }),
       signal: AbortSignal.any([ports.signal, AbortSignal.timeout(scaleTimeout(ports.timeoutMs))]),
     });
-  const [reply, ofKubelet] = await Promise.all([
+  const [reply, kubeletFailure] = await Promise.all([
     read(selectObject(user, identity)),
-    user === 'admin' && node?.name
-      ? read(`/api/v1/nodes/${encodeURIComponent(node.name)}/proxy/healthz`)
-      : undefined,
+    user === 'admin' && node?.name ? findKubeletFailure(read, node.name) : undefined,
   ]);
-  return { ...about, ...explainReply(reply), kubeletFailure: ofKubelet && explainKubeletReply(ofKubelet) };
+  return { ...about, ...explainReply(reply), kubeletFailure };
+}
+
+/** An API server closes its connections to all kubelets when it loads a renewed client certificate, so it gets a retry. */
+async function findKubeletFailure(
+  read: (path: string) => Promise<Reply>,
+  node: string,
+): Promise<string | undefined> {
+  const request = () => read(`/api/v1/nodes/${encodeURIComponent(node)}/proxy/healthz`);
+  const reply = await request();
+  return explainKubeletReply('status' in reply && reply.status === 503 ? await request() : reply);
 }
 
 /** Another rule reports a missing Node, and a kubelet that calls itself unhealthy was reached. */

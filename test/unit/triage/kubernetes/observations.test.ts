@@ -58,9 +58,12 @@ const tls = {
   requestCert: true,
   rejectUnauthorized: false,
 };
-const api = createServer(tls, ({ socket }, response) =>
-  response.writeHead((socket as TLSSocket).authorized ? 200 : 401).end(),
-);
+/** The statuses of the next requests that go to the kubelet. */
+const kubeletStatuses: number[] = [];
+const api = createServer(tls, ({ socket, url }, response) => {
+  const status = url?.endsWith('/proxy/healthz') ? kubeletStatuses.shift() : undefined;
+  response.writeHead(status ?? ((socket as TLSSocket).authorized ? 200 : 401)).end();
+});
 await once(api.listen(0, '127.0.0.1'), 'listening');
 after(() => Promise.all([api.close(), ca.remove(), otherCa.remove()]));
 const { port } = api.address() as AddressInfo;
@@ -81,7 +84,7 @@ const keyFlags = [
   `--service-account-key-file=${pki}/old.pub`,
 ];
 
-async function judgeFiles(changes: Readonly<Record<string, string | undefined>>): Promise<readonly string[]> {
+async function observeFiles(changes: Readonly<Record<string, string | undefined>>) {
   const files = masterWith({
     [`${manifests}/kube-apiserver.yaml`]: manifest('kube-apiserver', keyFlags.join(', ')),
     // Port 0 turns the health endpoint off, so that no request goes to a port of this machine.
@@ -96,14 +99,27 @@ async function judgeFiles(changes: Readonly<Record<string, string | undefined>>)
   });
   const host = await readKubernetesHost(hostWith(files));
   assert.ok(host);
-  const observed = await observeHost(host, {
+  return observeHost(host, {
     environment: { HOME: '/home/ann' },
     timeoutMs: 60_000,
     nowMs: Date.now(),
     signal: new AbortController().signal,
   });
-  return listProblems(kubernetesWith([], { observed }));
 }
+
+const judgeFiles = async (changes: Readonly<Record<string, string | undefined>>) =>
+  listProblems(kubernetesWith([], { observed: await observeFiles(changes) }));
+
+test('one closed connection from the API server to the kubelet is no fault', async () => {
+  const findFailure = async (...statuses: number[]) => {
+    kubeletStatuses.push(...statuses);
+    const { kubeconfigs } = await observeFiles({});
+    assert.deepEqual(kubeletStatuses, []);
+    return kubeconfigs?.find(({ user }) => user === 'admin')?.kubeletFailure;
+  };
+  assert.equal(await findFailure(503), undefined);
+  assert.match((await findFailure(503, 503)) ?? '', /^HTTP 503/u);
+});
 
 test('keys must match, also while several public keys are in use', async () => {
   assert.deepEqual(await judgeFiles({}), []);
