@@ -13,6 +13,7 @@ const firstFrameEntries = ['source/commands/inspect.ts', 'source/inspector/app/r
 /** The dynamic imports between that frame and the verdict about etcd. */
 const firstProbeEntries = [
   'source/inspector/members/effects/run.ts',
+  'source/inspector/keys/effects/run.ts',
   'source/etcd/client/client.ts',
   'source/actions/repair/unfinished.ts',
   'source/triage/host/backups.ts',
