@@ -21,7 +21,7 @@ const pressesEach = 100;
 const pauseBetweenMs = { min: 40, max: 110 };
 const warmUpMs = 2_000;
 const quietMs = 3_000;
-const flowMs = 3_000;
+const flowMs = 5_000;
 const stillKeys = 12;
 
 interface Measured {
@@ -115,6 +115,10 @@ function changesShown(screen: WatchedScreen): number {
 
 /** Throws if the changes did not arrive on the screen, because the comparison is only valid under load. */
 async function measureFlow(screen: WatchedScreen): Promise<Pick<Measured, 'bytesPerSecond' | 'loadCpu'>> {
+  // The count is drawn only four times a second, so both ends of the period are moments at which it changes.
+  const awaitCount = (old = changesShown(screen)) =>
+    screen.until('for the next count', () => changesShown(screen) > old);
+  await awaitCount();
   const before = {
     ms: performance.now(),
     changes: changesShown(screen),
@@ -122,6 +126,7 @@ async function measureFlow(screen: WatchedScreen): Promise<Pick<Measured, 'bytes
     cpu: cpuSeconds(screen.pid),
   };
   await pause(flowMs);
+  await awaitCount();
   const seconds = (performance.now() - before.ms) / 1_000;
   const arrived = (changesShown(screen) - before.changes) / seconds;
   if (Math.abs(arrived - eventsPerSecond) > 0.1 * eventsPerSecond) {
