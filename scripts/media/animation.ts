@@ -44,7 +44,6 @@ function scheduleFrames(frames: readonly Frame[]): readonly number[] {
   return [0, ...ends];
 }
 
-/** A viewer that plays no animations shows the frame in the middle. */
 function buildStyle(frames: readonly Frame[], showings: readonly Showing[]): string {
   const times = scheduleFrames(frames);
   const totalMs = times.at(-1) ?? 0;
@@ -61,11 +60,18 @@ function buildStyle(frames: readonly Frame[], showings: readonly Showing[]): str
   ].join('\n');
 }
 
+/** A viewer that plays no animations shows this frame: the first from the middle on that is not nearly empty. */
+function chooseStill(frames: readonly Frame[]): number {
+  const middle = Math.floor(frames.length / 2);
+  const sizes = frames.slice(middle).map(({ rows }) => rows.join('').length);
+  return middle + sizes.findIndex((size) => size >= Math.max(...sizes) / 2);
+}
+
 /** Each distinct row is defined once, and shown wherever and whenever it occurs. */
 function animate(frames: readonly Frame[], rows: number): readonly string[] {
   const showings = Array.from({ length: rows }, (_, row) => listShowings(frames, row)).flat();
   const drawings = [...new Set(showings.map(({ drawn }) => drawn))];
-  const still = Math.floor(frames.length / 2);
+  const still = chooseStill(frames);
   return [
     buildStyle(frames, showings),
     '<defs>',
