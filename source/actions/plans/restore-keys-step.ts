@@ -11,7 +11,6 @@ import { keyText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { isInvalidRequest, isTooLarge } from '../../etcd/client/read-failure.js';
-import { isLeaseAlive } from '../keys/former-leases.js';
 import type { KeyToRestore, RestoreKeysStep } from './plan.js';
 
 /** Somebody else may create a key between two attempts, but hardly so often. */
@@ -58,7 +57,9 @@ async function restoreLiving(
   refusal: EtcdError,
 ): Promise<Restored> {
   const leases = [...new Set(step.keys.map(({ lease }) => lease))];
-  const areAlive = await Promise.all(leases.map((id) => id === 0n || isLeaseAlive({ client }, id)));
+  const areAlive = await Promise.all(
+    leases.map(async (id) => id === 0n || (await client.lease.timeToLive({ id })).ttl > 0),
+  );
   const { living = [], ended } = Object.groupBy(step.keys, ({ lease }) =>
     areAlive[leases.indexOf(lease)] ? 'living' : 'ended',
   );
