@@ -8,9 +8,15 @@ import { realDisk } from '../../../../../node-core/ports/real-disk.js';
 import { User } from '../../../../../proto/generated/authpb.js';
 import { AuthUserAddRequest, InternalRaftRequest } from '../../../../../proto/generated/etcdserverpb.js';
 import { temporaryDirectory } from '../../../../support/node-core/temporary-backend.js';
-import { databasePath, type Files, listSegments, memberId, runHistory } from './member-files.js';
-import { text } from './model.js';
-import { openSalvage, readKeys } from './open-salvage.js';
+import {
+  databasePath,
+  type Files,
+  listSegments,
+  memberId,
+  runHistory,
+} from '../../../../support/salvage/member-files.js';
+import { text } from '../../../../support/salvage/model.js';
+import { openSalvage, readKeys } from '../../../../support/salvage/open-salvage.js';
 
 const pageBytes = 4096;
 const none = Buffer.of();

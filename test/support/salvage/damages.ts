@@ -1,6 +1,6 @@
 /** What a power cut or a bad disk does to the files of a member. */
 
-import type { SeededRandom } from '../../../../support/seeded-random.js';
+import type { SeededRandom } from '../seeded-random.js';
 import { databasePath, type Files, type History, listSegments } from './member-files.js';
 
 export type Damage = (files: Files, random: SeededRandom, history: History) => void;

@@ -1,9 +1,13 @@
 import assert from 'node:assert/strict';
 import { after, before, type TestContext, test } from 'node:test';
-import { type CertificateAuthority, createAuthority, loopbackHosts } from '../support/etcd/certificates.js';
-import { type EtcdVersion, haveEtcd, oldestAndNewest } from '../support/etcd/etcd-binaries.js';
-import { type RunningEtcd, startEtcd } from '../support/etcd/start-etcd.js';
-import { openShell, type Shell } from '../support/program/shell.js';
+import {
+  type CertificateAuthority,
+  createAuthority,
+  loopbackHosts,
+} from '../../support/etcd/certificates.js';
+import { type EtcdVersion, haveEtcd, oldestAndNewest } from '../../support/etcd/etcd-binaries.js';
+import { type RunningEtcd, startEtcd } from '../../support/etcd/start-etcd.js';
+import { openShell, type Shell } from '../../support/program/shell.js';
 
 let authority: CertificateAuthority;
 

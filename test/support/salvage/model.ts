@@ -7,9 +7,9 @@ import {
   Compare_CompareResult as Result,
   Compare_CompareTarget as Target,
   type TxnRequest,
-} from '../../../../../proto/generated/etcdserverpb.js';
-import { KeyValue } from '../../../../../proto/generated/mvccpb.js';
-import { covers } from '../../../../support/node-core/naive-store.js';
+} from '../../../proto/generated/etcdserverpb.js';
+import { KeyValue } from '../../../proto/generated/mvccpb.js';
+import { covers } from '../node-core/naive-store.js';
 
 export interface Change {
   readonly main: number;

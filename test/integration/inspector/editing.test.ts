@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { chmod, readdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { emptyFolder } from '../support/empty-folder.js';
-import { haveEtcd, oldestAndNewest } from '../support/etcd/etcd-binaries.js';
-import { type RunningEtcd, startEtcd } from '../support/etcd/start-etcd.js';
-import { openShell, type Shell } from '../support/program/shell.js';
-import { openTerminal, type Terminal, type TerminalOptions } from '../support/program/terminal.js';
+import { emptyFolder } from '../../support/empty-folder.js';
+import { haveEtcd, oldestAndNewest } from '../../support/etcd/etcd-binaries.js';
+import { type RunningEtcd, startEtcd } from '../../support/etcd/start-etcd.js';
+import { openShell, type Shell } from '../../support/program/shell.js';
+import { openTerminal, type Terminal, type TerminalOptions } from '../../support/program/terminal.js';
 
 const key = '/config/limits';
 

@@ -1,11 +1,11 @@
 import { join } from 'node:path';
-import type { LogOptions } from '../../../../../node-core/offline/open/file-contents.js';
-import type { OfflineState } from '../../../../../node-core/offline/open/open-state.js';
-import type { SalvageOptions } from '../../../../../node-core/offline/open/salvage.js';
-import { openOrSalvage } from '../../../../../node-core/offline/salvage/salvage.js';
-import { realClock } from '../../../../../node-core/ports/real-clock.js';
-import { Turns } from '../../../../../node-core/ports/turns.js';
-import { KeyValue } from '../../../../../proto/generated/mvccpb.js';
+import type { LogOptions } from '../../../node-core/offline/open/file-contents.js';
+import type { OfflineState } from '../../../node-core/offline/open/open-state.js';
+import type { SalvageOptions } from '../../../node-core/offline/open/salvage.js';
+import { openOrSalvage } from '../../../node-core/offline/salvage/salvage.js';
+import { realClock } from '../../../node-core/ports/real-clock.js';
+import { Turns } from '../../../node-core/ports/turns.js';
+import { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { type Files, writeFiles } from './member-files.js';
 import { text } from './model.js';
 

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { emptyFolder } from '../support/empty-folder.js';
-import { haveEtcd, oldestAndNewest } from '../support/etcd/etcd-binaries.js';
-import { startEtcd } from '../support/etcd/start-etcd.js';
-import { runProgram } from '../support/program/run-program.js';
+import { emptyFolder } from '../../support/empty-folder.js';
+import { haveEtcd, oldestAndNewest } from '../../support/etcd/etcd-binaries.js';
+import { startEtcd } from '../../support/etcd/start-etcd.js';
+import { runProgram } from '../../support/program/run-program.js';
 
 async function stateHome(t: TestContext): Promise<string> {
   const directory = await emptyFolder(t);

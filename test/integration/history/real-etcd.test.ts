@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { randomInt } from 'node:crypto';
 import { test } from 'node:test';
-import { diffCommand } from '../../../../source/commands/read/diff.js';
-import { historyCommand } from '../../../../source/commands/read/history.js';
-import type { EtcdClient } from '../../../../source/etcd/client/api.js';
-import { KeyHistory } from '../../../../source/keyspace/history/key-history.js';
-import type { RangeFunction } from '../../../../source/keyspace/tree/listing.js';
-import { bytes, connect } from '../../../support/etcd/connect.js';
-import { etcdVersions, haveEtcd } from '../../../support/etcd/etcd-binaries.js';
-import { portsOf, randomFrom } from '../../../support/etcd/fake-range.js';
-import { startEtcd } from '../../../support/etcd/start-etcd.js';
-import { runCommand, runCommandWith } from '../../../support/program/run-command.js';
+import { diffCommand } from '../../../source/commands/read/diff.js';
+import { historyCommand } from '../../../source/commands/read/history.js';
+import type { EtcdClient } from '../../../source/etcd/client/api.js';
+import { KeyHistory } from '../../../source/keyspace/history/key-history.js';
+import type { RangeFunction } from '../../../source/keyspace/tree/listing.js';
+import { bytes, connect } from '../../support/etcd/connect.js';
+import { etcdVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { portsOf, randomFrom } from '../../support/etcd/fake-range.js';
+import { startEtcd } from '../../support/etcd/start-etcd.js';
+import { runCommand, runCommandWith } from '../../support/program/run-command.js';
 
 const rangeOf =
   (client: EtcdClient): RangeFunction =>

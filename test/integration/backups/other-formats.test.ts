@@ -6,11 +6,11 @@ import { basename, join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { type TestContext, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { findNewestSnapshot } from '../../../../source/etcd/snapshots/list-snapshots.js';
-import { sampleDatabase, withHash } from '../../../support/etcd/snapshots.js';
-import { packTar } from '../../../support/etcd/tar.js';
-import { temporaryDirectory } from '../../../support/node-core/temporary-backend.js';
-import { runProgram } from '../../../support/program/run-program.js';
+import { findNewestSnapshot } from '../../../source/etcd/snapshots/list-snapshots.js';
+import { sampleDatabase, withHash } from '../../support/etcd/snapshots.js';
+import { packTar } from '../../support/etcd/tar.js';
+import { temporaryDirectory } from '../../support/node-core/temporary-backend.js';
+import { runProgram } from '../../support/program/run-program.js';
 
 const snapshot = withHash(await sampleDatabase('3.6.0'));
 

@@ -3,10 +3,10 @@ import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import { type EtcdVersion, haveEtcd, oldestAndNewest, skip } from '../support/etcd/etcd-binaries.js';
-import { type RunningEtcd, startEtcd } from '../support/etcd/start-etcd.js';
-import { freePorts } from '../support/network/free-ports.js';
-import { runProgram, startProgram } from '../support/program/run-program.js';
+import { type EtcdVersion, haveEtcd, oldestAndNewest, skip } from '../../support/etcd/etcd-binaries.js';
+import { type RunningEtcd, startEtcd } from '../../support/etcd/start-etcd.js';
+import { freePorts } from '../../support/network/free-ports.js';
+import { runProgram, startProgram } from '../../support/program/run-program.js';
 
 const lines = (stdout: string): Record<string, unknown>[] =>
   stdout

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { Server as GrpcServer, ServerCredentials, type ServerDuplexStream } from '@grpc/grpc-js';
-import { WatchRequest, WatchResponse, WatchService } from '../../../../proto/generated/etcdserverpb.js';
-import type { EtcdClient, WatchMessage, WatchOptions } from '../../../../source/etcd/client/api.js';
-import { bytes, connect, text } from '../../../support/etcd/connect.js';
-import { type EtcdVersion, etcdVersions, haveEtcd } from '../../../support/etcd/etcd-binaries.js';
-import { type EtcdOptions, type RunningEtcd, startEtcd } from '../../../support/etcd/start-etcd.js';
-import { eventually, eventuallySucceeds } from '../../../support/eventually.js';
-import { startProxy } from '../../../support/network/tcp-proxy.js';
+import { WatchRequest, WatchResponse, WatchService } from '../../../proto/generated/etcdserverpb.js';
+import type { EtcdClient, WatchMessage, WatchOptions } from '../../../source/etcd/client/api.js';
+import { bytes, connect, text } from '../../support/etcd/connect.js';
+import { type EtcdVersion, etcdVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { type EtcdOptions, type RunningEtcd, startEtcd } from '../../support/etcd/start-etcd.js';
+import { eventually, eventuallySucceeds } from '../../support/eventually.js';
+import { startProxy } from '../../support/network/tcp-proxy.js';
 
 /** All messages of a watch, and the revisions of its events. */
 interface Recorder {

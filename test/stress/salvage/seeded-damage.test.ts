@@ -2,15 +2,22 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { OfflineState } from '../../../../../node-core/offline/open/open-state.js';
-import { ExpectedError } from '../../../../../node-core/shared/expected-error.js';
-import type { KeyValue } from '../../../../../proto/generated/mvccpb.js';
-import { temporaryDirectory } from '../../../../support/node-core/temporary-backend.js';
-import { type SeededRandom, seededRandom } from '../../../../support/seeded-random.js';
-import { addNoise, type Damage, logDamages, silentDamages, stalePage, visibleDamages } from './damages.js';
-import { databasePath, type History, runHistory } from './member-files.js';
-import { text } from './model.js';
-import { openSalvage, readKeys } from './open-salvage.js';
+import type { OfflineState } from '../../../node-core/offline/open/open-state.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
+import type { KeyValue } from '../../../proto/generated/mvccpb.js';
+import { temporaryDirectory } from '../../support/node-core/temporary-backend.js';
+import {
+  addNoise,
+  type Damage,
+  logDamages,
+  silentDamages,
+  stalePage,
+  visibleDamages,
+} from '../../support/salvage/damages.js';
+import { databasePath, type History, runHistory } from '../../support/salvage/member-files.js';
+import { text } from '../../support/salvage/model.js';
+import { openSalvage, readKeys } from '../../support/salvage/open-salvage.js';
+import { type SeededRandom, seededRandom } from '../../support/seeded-random.js';
 
 const firstSeed = Number(process.env['TEST_SEED'] ?? 1);
 const histories = Number(process.env['SALVAGE_HISTORIES'] ?? 3);

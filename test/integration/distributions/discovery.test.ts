@@ -9,16 +9,16 @@ import {
   type CertificateFiles,
   createAuthority,
   loopbackHosts,
-} from '../support/etcd/certificates.js';
-import { findEtcd, haveEtcd, skip } from '../support/etcd/etcd-binaries.js';
-import { spawnEtcd } from '../support/etcd/etcd-process.js';
-import { type RunningEtcd, startEtcd } from '../support/etcd/start-etcd.js';
-import { eventuallySucceeds } from '../support/eventually.js';
-import { createHostTree, type HostTree, kubeadmManifest } from '../support/hosts/host-tree.js';
-import { freePorts } from '../support/network/free-ports.js';
-import { bundle } from '../support/program/bundle.js';
-import { type Finished, runProgram } from '../support/program/run-program.js';
-import { openTerminal } from '../support/program/terminal.js';
+} from '../../support/etcd/certificates.js';
+import { findEtcd, haveEtcd, skip } from '../../support/etcd/etcd-binaries.js';
+import { spawnEtcd } from '../../support/etcd/etcd-process.js';
+import { type RunningEtcd, startEtcd } from '../../support/etcd/start-etcd.js';
+import { eventuallySucceeds } from '../../support/eventually.js';
+import { createHostTree, type HostTree, kubeadmManifest } from '../../support/hosts/host-tree.js';
+import { freePorts } from '../../support/network/free-ports.js';
+import { bundle } from '../../support/program/bundle.js';
+import { type Finished, runProgram } from '../../support/program/run-program.js';
+import { openTerminal } from '../../support/program/terminal.js';
 
 const pki = '/etc/kubernetes/pki/etcd';
 const manifestPath = '/etc/kubernetes/manifests/etcd.yaml';

@@ -15,8 +15,8 @@ import {
   Compare_CompareResult as Result,
   Compare_CompareTarget as Target,
   TxnRequest,
-} from '../../../../../proto/generated/etcdserverpb.js';
-import type { SeededRandom } from '../../../../support/seeded-random.js';
+} from '../../../proto/generated/etcdserverpb.js';
+import type { SeededRandom } from '../seeded-random.js';
 import type { Model } from './model.js';
 
 type Fields = Partial<InternalRaftRequest>;

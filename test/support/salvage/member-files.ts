@@ -2,30 +2,20 @@
 
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { DatabaseEntry } from '../../../../../node-core/formats/bbolt/entry.js';
-import { writeDatabase } from '../../../../../node-core/formats/bbolt/writer.js';
-import { type BucketName, bucketNames } from '../../../../../node-core/formats/schema/buckets.js';
-import { encodeLease, leaseKey } from '../../../../../node-core/formats/schema/lease-record.js';
-import {
-  encodeCompactRevision,
-  encodeCounter,
-  metaKeys,
-} from '../../../../../node-core/formats/schema/meta.js';
-import { encodeRevisionKey } from '../../../../../node-core/formats/schema/revision-key.js';
-import { RecordEncoder } from '../../../../../node-core/formats/wal/record-encoder.js';
-import { segmentName } from '../../../../../node-core/formats/wal/segment-name.js';
-import { AlarmMember, AlarmType, Metadata } from '../../../../../proto/generated/etcdserverpb.js';
-import { KeyValue } from '../../../../../proto/generated/mvccpb.js';
-import {
-  ConfChange,
-  ConfChangeType,
-  ConfState,
-  Entry,
-  EntryType,
-} from '../../../../../proto/generated/raftpb.js';
-import { SimulatedDisk } from '../../../../support/ports/simulated-disk.js';
-import { SimulatedEntropy } from '../../../../support/ports/simulated-entropy.js';
-import { seededRandom } from '../../../../support/seeded-random.js';
+import type { DatabaseEntry } from '../../../node-core/formats/bbolt/entry.js';
+import { writeDatabase } from '../../../node-core/formats/bbolt/writer.js';
+import { type BucketName, bucketNames } from '../../../node-core/formats/schema/buckets.js';
+import { encodeLease, leaseKey } from '../../../node-core/formats/schema/lease-record.js';
+import { encodeCompactRevision, encodeCounter, metaKeys } from '../../../node-core/formats/schema/meta.js';
+import { encodeRevisionKey } from '../../../node-core/formats/schema/revision-key.js';
+import { RecordEncoder } from '../../../node-core/formats/wal/record-encoder.js';
+import { segmentName } from '../../../node-core/formats/wal/segment-name.js';
+import { AlarmMember, AlarmType, Metadata } from '../../../proto/generated/etcdserverpb.js';
+import { KeyValue } from '../../../proto/generated/mvccpb.js';
+import { ConfChange, ConfChangeType, ConfState, Entry, EntryType } from '../../../proto/generated/raftpb.js';
+import { SimulatedDisk } from '../ports/simulated-disk.js';
+import { SimulatedEntropy } from '../ports/simulated-entropy.js';
+import { seededRandom } from '../seeded-random.js';
 import { Model } from './model.js';
 import { Workload } from './workload.js';
 

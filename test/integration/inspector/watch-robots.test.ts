@@ -3,14 +3,14 @@ import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
-import { RequestOp } from '../../proto/generated/etcdserverpb.js';
-import type { EtcdClient } from '../../source/etcd/client/api.js';
-import { clientOf } from '../support/etcd/connect.js';
-import { type EtcdVersion, haveEtcd, oldestAndNewest } from '../support/etcd/etcd-binaries.js';
-import { startEtcd } from '../support/etcd/start-etcd.js';
-import { eventually } from '../support/eventually.js';
-import { entry, field, int, stored } from '../support/kubernetes/wire-writer.js';
-import { openShell, type Shell } from '../support/program/shell.js';
+import { RequestOp } from '../../../proto/generated/etcdserverpb.js';
+import type { EtcdClient } from '../../../source/etcd/client/api.js';
+import { clientOf } from '../../support/etcd/connect.js';
+import { type EtcdVersion, haveEtcd, oldestAndNewest } from '../../support/etcd/etcd-binaries.js';
+import { startEtcd } from '../../support/etcd/start-etcd.js';
+import { eventually } from '../../support/eventually.js';
+import { entry, field, int, stored } from '../../support/kubernetes/wire-writer.js';
+import { openShell, type Shell } from '../../support/program/shell.js';
 
 /** Encodes managedFields with each manager and the second of its last write. */
 const managers = (...written: readonly (readonly [string, number])[]): readonly Buffer[] =>

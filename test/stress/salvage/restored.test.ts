@@ -9,12 +9,12 @@ import {
   PutRequest,
   RequestOp,
   TxnRequest,
-} from '../../../../../proto/generated/etcdserverpb.js';
-import { temporaryDirectory } from '../../../../support/node-core/temporary-backend.js';
-import { type SeededRandom, seededRandom } from '../../../../support/seeded-random.js';
-import { databasePath, encodeDatabase, LogFiles, listBuckets } from './member-files.js';
-import { Model } from './model.js';
-import { openSalvage } from './open-salvage.js';
+} from '../../../proto/generated/etcdserverpb.js';
+import { temporaryDirectory } from '../../support/node-core/temporary-backend.js';
+import { databasePath, encodeDatabase, LogFiles, listBuckets } from '../../support/salvage/member-files.js';
+import { Model } from '../../support/salvage/model.js';
+import { openSalvage } from '../../support/salvage/open-salvage.js';
+import { type SeededRandom, seededRandom } from '../../support/seeded-random.js';
 
 const seeds = Number(process.env['ETCDSCOPE_SEEDS'] ?? 200);
 
