@@ -1,4 +1,4 @@
-// The part of a value that `y` copies: the value of a line, or the block that begins there.
+// The part of a value that `Y` copies: the value of a line, or the block that begins there.
 
 import { jsonTokens } from '../../base/text/json-text.js';
 import { formatCount } from '../../base/text/quantities.js';

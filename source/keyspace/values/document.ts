@@ -171,7 +171,7 @@ export function detectNature(key: ByteString, value: Uint8Array): ValueNature {
 }
 
 function buildOutline(object: KubeObject, helm: ValueNature['helm']): TextDocument | undefined {
-  const head = `${helm === undefined ? '' : `# ${safeText(helm.summary)}\n`}# Masked. Press x or x to show the contents.\n`;
+  const head = `${helm === undefined ? '' : `# ${safeText(helm.summary)}\n`}# Masked. Press x to show the contents.\n`;
   return toTextDocument(
     printUnlessTooLarge(() => head + outlineYaml(object)),
     'yaml',

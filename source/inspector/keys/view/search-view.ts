@@ -101,7 +101,7 @@ function noMatchText({ text, wide, isDone, isTyping, isWhole, searched }: KeysSe
     if (text === '' || !isDone) {
       return text === '' ? 'Type a part of a key.' : '';
     }
-    const widen = `Press ${isTyping ? '⏎, then ' : ''}a to search all keys below this directory, or A to search all keys.`;
+    const widen = `Press ${isTyping ? '⏎, then ' : ''}m to search all keys below this directory, or A to search all keys.`;
     return isWhole
       ? explainNoMatch(text, searched, 'key', false)
       : `${explainNoMatch(text, searched, 'loaded key', false)} ${widen}`;

@@ -22,11 +22,17 @@ const globalKeys = globalBindings.flatMap(({ keys }) => keys);
 const paneKeys = [...new Set(paneIds.flatMap(keysOf))].filter((key) => !globalKeys.includes(key));
 
 /** screens/k9s-habits.test.ts covers the shortcuts that have advice of their own. */
+/** These keys name the key to press instead. */
+const advised: Partial<Record<PaneId, string[]>> = {
+  keys: [...'deanR'],
+  value: [...'mwy'],
+  objects: [...'ep'],
+  watch: [...'orfn'],
+  members: [...'pua'],
+};
+
 const isHandled = (id: PaneId, key: string): boolean =>
-  keysOf(id).includes(key) ||
-  ['keys d', 'keys e', 'objects e', 'objects p', 'watch o', 'watch r', 'members p', 'members u'].includes(
-    `${id} ${key}`,
-  );
+  keysOf(id).includes(key) || advised[id]?.includes(key) === true;
 
 const focusOn = (state: AppState, id: PaneId): AppState => pressKeys(state, `${paneIds.indexOf(id)}`).state;
 

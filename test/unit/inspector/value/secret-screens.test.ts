@@ -33,7 +33,10 @@ test('a masked Secret shows its labels and keys, is not copied, and one key deco
     await screen.press('return', 'y');
     await screen.advance(200);
     await screen.press('c', 'Y');
-    assert.match(screen.frame, /password: \(masked, 7 bytes\).*app: web.*name: db/su);
+    assert.match(
+      screen.frame,
+      /Press x to show the contents.*password: \(masked, 7 bytes\).*app: web.*name: db/su,
+    );
     assert.doesNotMatch(screen.frame, hidden);
     assert.deepEqual(screen.terminal.clipboard, []);
     await screen.press('x', 'c');
