@@ -381,14 +381,14 @@ const cases: Readonly<Record<string, (stage: Stage) => Promise<void>>> = {
         await screen.press('escape');
         assert.deepEqual(await stage.read(), keys);
       };
-      await begin('/a/x', 'n', String.raw`/a/\xff`, 'two', '1h');
+      await begin('/a/x', 'N', String.raw`/a/\xff`, 'two', '1h');
       await confirm({ '/a/x': '1', '/a/\xff': 'two' });
       await begin('/a/', 'C', '/b/');
       const all = { '/a/x': '1', '/a/\xff': 'two', '/b/x': '1', '/b/\xff': 'two' };
       await confirm(all);
       await begin('/b/', 'E', '~/b.json');
       await see(/exported 2 keys/u);
-      await begin('/b/', 'R', '/c/');
+      await begin('/b/', 'M', '/c/');
       await confirm({ '/a/x': '1', '/a/\xff': 'two', '/c/x': '1', '/c/\xff': 'two' });
       await begin('/c/', 'delete');
       await confirm({ '/a/x': '1', '/a/\xff': 'two' });
