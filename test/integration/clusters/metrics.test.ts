@@ -292,13 +292,19 @@ const faults: Readonly<Record<string, readonly [answer: RequestListener, message
 for (const [what, [answer, message]] of Object.entries(faults)) {
   test(`a metrics port that ${what} is one sentence`, async (t) => {
     const asked: (string | undefined)[] = [];
+    // Only the pages that hang reach this limit.
+    const timeoutMs = what.startsWith('hangs') ? 300 : 60_000;
+    // It counts from the request's arrival, because a busy machine may take longer than that to connect.
+    const timeout = new AbortController();
+    t.mock.method(AbortSignal, 'timeout', () => timeout.signal);
     const url = await serve(t, (request, response) => {
       asked.push(request.url);
+      if (request.url === '/metrics') {
+        setTimeout(() => timeout.abort(), timeoutMs).unref();
+      }
       answer(request, response);
     });
     const client = connect(t, { endpoints: [url] });
-    // Only the pages that hang reach this limit.
-    const timeoutMs = what.startsWith('hangs') ? 300 : 60_000;
     const error = await failure(client.metricsPage(url, { timeoutMs }));
     assert.match(error.message, message);
     assert.ok(error.message.startsWith(`${url}/metrics `));
