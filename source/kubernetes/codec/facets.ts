@@ -1,3 +1,4 @@
+import { findSidecars } from './sidecars.js';
 import { isList, isMap, type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from './tree.js';
 
 /** A property of an object that is worth mentioning when it changes. */
@@ -54,13 +55,11 @@ const podReady: Facet = {
   label: 'ready',
   of: (pod) => {
     const statuses = listAt(pod, 'status', 'containerStatuses');
-    const sidecars = listAt(pod, 'spec', 'initContainers').flatMap((each) =>
-      textAt(each, 'restartPolicy') === 'Always' ? [textAt(each, 'name')] : [],
-    );
+    const sidecars = findSidecars(listAt(pod, 'spec', 'initContainers'));
     const ofSidecars = listAt(pod, 'status', 'initContainerStatuses').filter((each) =>
-      sidecars.includes(textAt(each, 'name')),
+      sidecars.has(textAt(each, 'name')),
     );
-    const all = Math.max(statuses.length, listAt(pod, 'spec', 'containers').length) + sidecars.length;
+    const all = Math.max(statuses.length, listAt(pod, 'spec', 'containers').length) + sidecars.size;
     return `${countItems([...statuses, ...ofSidecars], (status) => status.get('ready') === true)}/${all}`;
   },
   covers: [],

@@ -1,4 +1,5 @@
 import { isBeingDeleted } from '../../codec/deletion.js';
+import { findSidecars } from '../../codec/sidecars.js';
 import { type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from '../../codec/tree.js';
 import { ageOf, ageSince } from './age.js';
 import { defineTable, nameOf, type ObjectTable } from './object-table.js';
@@ -187,15 +188,6 @@ export function summarizePod(pod: KubeMap): PodSummary {
 
 /** Most pods have no init containers. */
 const noNames: ReadonlySet<string> = new Set();
-
-/** The names of the init containers that continue running. */
-function findSidecars(initContainers: readonly KubeTree[]): ReadonlySet<string> {
-  return new Set(
-    initContainers.flatMap((each) =>
-      textAt(each, 'restartPolicy') === 'Always' ? [textAt(each, 'name')] : [],
-    ),
-  );
-}
 
 function podReason(pod: KubeMap): string {
   const isGated = textAt(findCondition(pod, 'PodScheduled'), 'reason') === 'SchedulingGated';
