@@ -47,7 +47,7 @@ export async function runLogs(invocation: Invocation, operands: readonly string[
       await write(io.stderr, `etcdscope: ${latestInsteadNote}\n`);
     }
     if (request.tail === undefined) {
-      await noteCompressed(open(), request, follower.containers, io);
+      await noteCompressed(open(), follower, io);
     }
     await printLines(follower, follows, io);
     return 0;
@@ -78,11 +78,9 @@ function parseRequest({ flags }: Invocation, operands: readonly string[]): Omit<
 /** Like kubectl, this command does not read the files that the kubelet has compressed. */
 async function noteCompressed(
   host: HostFiles,
-  { root, pod }: PodLogRequest,
-  containers: readonly string[],
+  { directory, containers }: PodFollower,
   io: CommandIo,
 ): Promise<void> {
-  const directory = await findPodDirectory(host, root, pod);
   for (const path of containers.map((name) => `${directory}/${name}`)) {
     if ((await unlessGone(host.list(path)))?.some((name) => name.endsWith('.gz'))) {
       await write(

@@ -46,6 +46,11 @@ export class PodFollower {
     this.#request = request;
   }
 
+  /** Undefined until the pod's files are found. */
+  get directory(): string | undefined {
+    return this.#directory;
+  }
+
   get containers(): readonly string[] {
     return [...this.#followers.keys()];
   }
