@@ -140,7 +140,10 @@ export const watchCommand: Command = {
         printChanges(client, target, invocation, { ...options, startRevision }).finally(() => ended.abort()),
         operands.length === 1 && explainNoKeys(client, target, query, invocation, ended.signal),
         operands.length === 2 && explainWrongPath(client, target, query, invocation),
-        operands.length === 0 && namespace.length > 0 && createPrinter(invocation).hint(podTailHint),
+        operands.length === 0 &&
+          namespace.length > 0 &&
+          mayMeanKubeWatch(invocation) &&
+          createPrinter(invocation).hint(podTailHint),
         warnOfUnknownKinds(client, target, invocation, ended.signal),
       ]);
       return code;
