@@ -296,7 +296,7 @@ for (const [what, [answer, message]] of Object.entries(faults)) {
     const timeoutMs = what.startsWith('hangs') ? 300 : 60_000;
     // It counts from the request's arrival, because a busy machine may take longer than that to connect.
     const timeout = new AbortController();
-    t.mock.method(AbortSignal, 'timeout', () => timeout.signal);
+    const { mock } = t.mock.method(AbortSignal, 'timeout', () => timeout.signal);
     const url = await serve(t, (request, response) => {
       asked.push(request.url);
       if (request.url === '/metrics') {
@@ -306,6 +306,10 @@ for (const [what, [answer, message]] of Object.entries(faults)) {
     });
     const client = connect(t, { endpoints: [url] });
     const error = await failure(client.metricsPage(url, { timeoutMs }));
+    assert.deepEqual(
+      mock.calls.map((call) => call.arguments),
+      [[timeoutMs]],
+    );
     assert.match(error.message, message);
     assert.ok(error.message.startsWith(`${url}/metrics `));
     assert.deepEqual(

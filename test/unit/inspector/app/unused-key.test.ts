@@ -21,8 +21,7 @@ const keysOf = (id: PaneId): readonly string[] =>
 const globalKeys = globalBindings.flatMap(({ keys }) => keys);
 const paneKeys = [...new Set(paneIds.flatMap(keysOf))].filter((key) => !globalKeys.includes(key));
 
-/** screens/k9s-habits.test.ts covers the shortcuts that have advice of their own. */
-/** These keys name the key to press instead. */
+/** These keys name the key to press instead. screens/k9s-habits.test.ts covers the habits from k9s. */
 const advised: Partial<Record<PaneId, string[]>> = {
   keys: [...'deanR'],
   value: [...'mwy'],
@@ -64,6 +63,19 @@ describe('a key that does nothing', () => {
           const isNamed = text.includes(`${panes[other].name} (`);
           assert.ok(isNamed ? others.includes(other) : !isAlways, `${other}: ${text}`);
         }
+      }
+    }
+  });
+
+  test('names the key that has replaced it', () => {
+    const moved = { keys: ['am', 'nN', 'RM'], value: ['mx', 'yY'], watch: ['f*', 'nQ'], members: ['aN'] };
+    for (const [id, pairs] of Object.entries(moved)) {
+      for (const [old = '', now = ''] of pairs) {
+        const text = pressKeys(focusOn(readOnly, id as PaneId), old).state.ui.keyAdvice?.text ?? '';
+        assert.ok(
+          text.startsWith(`Press ${now} `) && keysOf(id as PaneId).includes(now),
+          `${old} in ${id}: ${text}`,
+        );
       }
     }
   });
