@@ -89,22 +89,27 @@ async function runGroups(...groups) {
 }
 
 /**
+ * A larger space for new objects saves a tenth of the time. All cores are busy, so more threads for the garbage would only
+ * wait for each other.
+ */
+const gcFlags = ['--max-semi-space-size=64', '--single-threaded-gc'];
+
+/**
  * Runs each file in its own process. Some long tests keep a core busy and others wait for elections, so any fixed number
  * at a time would starve them in one minute and leave the cores idle in the next.
  */
 async function runEachAlone(summary, { files }) {
-  const jobs = files.map((file) => () => runTests(summary, { flags: [], files: [file] }));
+  const jobs = files.map((file) => () => runTests(summary, { flags: gcFlags, files: [file] }));
   return !(await runOnIdleCores(jobs, { least: 3, most: 7 })).includes(false);
 }
 
 /**
  * Starting a process and loading the program takes longer than most tests. So each process runs many files, one after
- * the other. Neighbours take about as long, and so they are dealt out in turn. A larger space for new objects saves a
- * tenth of the time. All cores are busy, so more threads for the garbage would only wait for each other.
+ * the other. Neighbours take about as long, and so they are dealt out in turn.
  */
 const inSharedProcesses = (processes, files, options) =>
   Array.from({ length: processes }, (_, first) => ({
-    flags: ['--max-semi-space-size=64', '--single-threaded-gc', '--test', '--test-isolation=none'],
+    flags: [...gcFlags, '--test', '--test-isolation=none'],
     files: [...files.filter((_, index) => index % processes === first), 'test/support/all-loaded.ts'],
     ...options,
   }));
