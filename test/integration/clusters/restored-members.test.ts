@@ -5,7 +5,7 @@ import { type TestContext, test } from 'node:test';
 import { inspect } from 'node:util';
 import { ClusterService, KVService } from '../../../proto/generated/etcdserverpb.js';
 import { waitForSameData } from '../../support/etcd/ask-members.js';
-import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { chooseVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import {
   type NodeCluster,
   type NodeClusterMember,
@@ -65,8 +65,7 @@ async function restore(
 }
 
 for (const [source, tool, flags] of [
-  ['3.4', '3.4', []],
-  ['3.6', '3.6', []],
+  ...chooseVersions(['3.4', '3.6'], '3.4').map((version) => [version, version, []] as const),
   ['node-core', '3.6', ['--bump-revision=1000', '--mark-compacted']],
 ] as const) {
   test(`a snapshot of ${source} is restored for three members, with the data that etcd restores`, async (t) => {
