@@ -9,7 +9,7 @@ import { chooseScenario, layouts, versions } from './scenario.js';
 
 const seeds = Array.from({ length: 12 }, (_, index) => index + 1);
 
-test('the dozen seeds of CI cover all layouts, versions and shapes, and each kind of fault', () => {
+test('the first dozen seeds cover all layouts, versions and shapes, and each kind of fault', () => {
   const scenarios = seeds.map((seed) => chooseScenario(seed));
   assert.deepEqual(new Set(scenarios.map(({ layout }) => layout)), new Set(layouts));
   assert.deepEqual(new Set(scenarios.map(({ version }) => version)), new Set(versions));
