@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { emptyFolder } from '../support/empty-folder.js';
-import { chooseVersions, type EtcdVersion, haveEtcd } from '../support/etcd/etcd-binaries.js';
+import { type EtcdVersion, haveEtcd } from '../support/etcd/etcd-binaries.js';
 import { runProgram } from '../support/program/run-program.js';
 import {
   fill,
@@ -33,7 +33,7 @@ const allVersions: readonly EtcdVersion[] = ['3.4', '3.6', '3.7'];
 /** etcd 3.6 refuses the storage version of 3.7. */
 const isTakenBy = (source: SubjectName, version: EtcdVersion) => source !== '3.7' || version !== '3.6';
 
-for (const source of ['node-core', ...chooseVersions(allVersions, '3.6')] as const) {
+for (const source of ['node-core', ...allVersions] as const) {
   test(`a snapshot of ${source} can be restored with the same data in every etcd, and in node-core`, async (t) => {
     if (!allVersions.every((version) => haveEtcd(t, version))) {
       return;
@@ -56,7 +56,7 @@ for (const source of ['node-core', ...chooseVersions(allVersions, '3.6')] as con
   });
 }
 
-for (const version of chooseVersions(['3.4', '3.6'], '3.4')) {
+for (const version of ['3.4', '3.6'] as const) {
   test(`node-core starts on a directory that the tool of etcd ${version} restored, and asks when etcd has run on it`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { emptyFolder } from '../../support/empty-folder.js';
 import { connect } from '../../support/etcd/connect.js';
-import { chooseVersions, haveEtcd, oldestAndNewest } from '../../support/etcd/etcd-binaries.js';
+import { haveEtcd, oldestAndNewest } from '../../support/etcd/etcd-binaries.js';
 import { type RunningEtcd, startEtcd } from '../../support/etcd/start-etcd.js';
 import { field, stored } from '../../support/kubernetes/wire-writer.js';
 import { runProgram } from '../../support/program/run-program.js';
@@ -165,7 +165,7 @@ test('u in a table brings back what was deleted from it', async (t) => {
   await screen.see('1 deleted object ─ as of rev 4');
 });
 
-for (const version of chooseVersions(oldestAndNewest, '3.4')) {
+for (const version of oldestAndNewest) {
   test(`etcd ${version}: what a backup has and the cluster lacks comes back after a compaction`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

@@ -4,7 +4,7 @@ import { rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { chooseVersions, findEtcd, haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { type EtcdVersion, findEtcd, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { type RunningEtcd, startEtcd } from '../../support/etcd/start-etcd.js';
 import { eventually } from '../../support/eventually.js';
 import { runProgram } from '../../support/program/run-program.js';
@@ -84,8 +84,12 @@ async function restoreAll(
 
 const forKubernetes = ['--bump-revision', '1000000000', '--mark-compacted'];
 
-for (const version of [...chooseVersions(['3.4', '3.5', '3.6'], '3.5'), '3.7'] as const) {
-  const flags = version === '3.7' ? forKubernetes : [];
+for (const [version, flags] of [
+  ['3.4', []],
+  ['3.5', []],
+  ['3.6', []],
+  ['3.7', forKubernetes],
+] as const satisfies readonly (readonly [EtcdVersion, readonly string[]])[]) {
   test(`three members of etcd ${version} start on a restored snapshot, with the same data as after etcd's own restore`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

@@ -5,7 +5,7 @@ import { type TestContext, test } from 'node:test';
 import { inspect } from 'node:util';
 import { ClusterService, KVService } from '../../../proto/generated/etcdserverpb.js';
 import { waitForSameData } from '../../support/etcd/ask-members.js';
-import { chooseVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import {
   type NodeCluster,
   type NodeClusterMember,
@@ -65,7 +65,8 @@ async function restore(
 }
 
 for (const [source, tool, flags] of [
-  ...chooseVersions(['3.4', '3.6'], '3.4').map((version) => [version, version, []] as const),
+  ['3.4', '3.4', []],
+  ['3.6', '3.6', []],
   ['node-core', '3.6', ['--bump-revision=1000', '--mark-compacted']],
 ] as const) {
   test(`a snapshot of ${source} is restored for three members, with the data that etcd restores`, async (t) => {

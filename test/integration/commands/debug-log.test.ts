@@ -6,12 +6,7 @@ import { join } from 'node:path';
 import { after, type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
 import { createAuthority, loopbackHosts } from '../../support/etcd/certificates.js';
-import {
-  chooseVersions,
-  type EtcdVersion,
-  haveEtcd,
-  oldestAndNewest,
-} from '../../support/etcd/etcd-binaries.js';
+import { type EtcdVersion, haveEtcd, oldestAndNewest } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { eventually } from '../../support/eventually.js';
 import { bundle } from '../../support/program/bundle.js';
@@ -55,7 +50,7 @@ async function startGuardedEtcd(t: TestContext, version: EtcdVersion) {
   return { etcd, flags, tlsFlags, assertNoSecret };
 }
 
-for (const version of chooseVersions(oldestAndNewest, '3.7')) {
+for (const version of oldestAndNewest) {
   test(`etcd ${version} with TLS and a login: commands log their requests, and no secret`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

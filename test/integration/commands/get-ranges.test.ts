@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { PutRequest, RequestOp } from '../../../proto/generated/etcdserverpb.js';
 import { getCommand } from '../../../source/commands/read/get.js';
 import { bytes, connect } from '../../support/etcd/connect.js';
-import { chooseVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { runCommand } from '../../support/program/run-command.js';
 
@@ -27,7 +27,7 @@ const ranges = [
 const options = [[], ['--limit=129'], ['--limit=2001', '--consistency=l'], ['--rev=40'], ['--keys-only']];
 
 // From 3.7 on, a stream reads the rest of a range. Before, a listing does.
-for (const version of chooseVersions(['3.4', '3.6', '3.7'], '3.7')) {
+for (const version of ['3.4', '3.6', '3.7'] as const) {
   test(`etcd ${version}: get prints any range as etcdctl does`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

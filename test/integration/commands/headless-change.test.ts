@@ -3,7 +3,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { emptyFolder } from '../../support/empty-folder.js';
-import { chooseVersions, haveEtcd, oldestAndNewest } from '../../support/etcd/etcd-binaries.js';
+import { haveEtcd, oldestAndNewest } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { runProgram } from '../../support/program/run-program.js';
 
@@ -12,7 +12,7 @@ async function stateHome(t: TestContext): Promise<string> {
   return directory;
 }
 
-for (const version of chooseVersions(oldestAndNewest, '3.7')) {
+for (const version of oldestAndNewest) {
   test(`etcd ${version}: put and del show a plan, write once confirmed, and leave a line in the audit log`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

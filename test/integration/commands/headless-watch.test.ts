@@ -3,13 +3,7 @@ import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import {
-  chooseVersions,
-  type EtcdVersion,
-  haveEtcd,
-  oldestAndNewest,
-  skip,
-} from '../../support/etcd/etcd-binaries.js';
+import { type EtcdVersion, haveEtcd, oldestAndNewest, skip } from '../../support/etcd/etcd-binaries.js';
 import { type RunningEtcd, startEtcd } from '../../support/etcd/start-etcd.js';
 import { freePorts } from '../../support/network/free-ports.js';
 import { runProgram, startProgram } from '../../support/program/run-program.js';
@@ -28,7 +22,7 @@ async function oneEtcd(t: TestContext, version: EtcdVersion): Promise<RunningEtc
 
 const at = (etcd: RunningEtcd): string[] => ['--endpoints', etcd.endpoints[0] ?? ''];
 
-for (const version of chooseVersions(oldestAndNewest, '3.7')) {
+for (const version of oldestAndNewest) {
   test(`etcd ${version}: watch replays from a revision and ends after the events asked for`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

@@ -8,12 +8,7 @@ import { undeleteCommand } from '../../../source/commands/change/undelete/comman
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import { emptyFolder } from '../../support/empty-folder.js';
 import { bytes, connect, text } from '../../support/etcd/connect.js';
-import {
-  chooseVersions,
-  type EtcdVersion,
-  etcdVersions,
-  haveEtcd,
-} from '../../support/etcd/etcd-binaries.js';
+import { type EtcdVersion, etcdVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { randomFrom } from '../../support/etcd/fake-range.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { encryptValue, testKey, writeConfiguration } from '../../support/kubernetes/encryption.js';
@@ -69,7 +64,7 @@ const object = (kind: string, metadata: object, spec?: object) =>
 
 const seed = Number(process.env['ETCDSCOPE_SEED'] ?? randomInt(2 ** 31));
 
-for (const version of chooseVersions(etcdVersions, '3.6')) {
+for (const version of etcdVersions) {
   describe(`etcd ${version}: undelete`, () => {
     test('writes one key back byte for byte, without its dead lease, and leaves an audit line', async (t) => {
       if (!haveEtcd(t, version)) {

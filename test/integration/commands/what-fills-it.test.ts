@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { PutRequest, RequestOp } from '../../../proto/generated/etcdserverpb.js';
 import { clientOf } from '../../support/etcd/connect.js';
-import { chooseVersions, haveEtcd, oldestAndNewest } from '../../support/etcd/etcd-binaries.js';
+import { haveEtcd, oldestAndNewest } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { openShell } from '../../support/program/shell.js';
 
@@ -46,7 +46,7 @@ async function load(endpoint: string): Promise<void> {
   }
 }
 
-for (const version of chooseVersions(oldestAndNewest, '3.4')) {
+for (const version of oldestAndNewest) {
   test(`etcd ${version}: the inspector shows which kind and namespace fill the database`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

@@ -5,12 +5,7 @@ import {
   createAuthority,
   loopbackHosts,
 } from '../../support/etcd/certificates.js';
-import {
-  chooseVersions,
-  type EtcdVersion,
-  haveEtcd,
-  oldestAndNewest,
-} from '../../support/etcd/etcd-binaries.js';
+import { type EtcdVersion, haveEtcd, oldestAndNewest } from '../../support/etcd/etcd-binaries.js';
 import { type RunningEtcd, startEtcd } from '../../support/etcd/start-etcd.js';
 import { openShell, type Shell } from '../../support/program/shell.js';
 
@@ -56,7 +51,7 @@ async function quit(shell: Shell): Promise<void> {
   assert.equal(await shell.backInShell(), 0);
 }
 
-for (const version of chooseVersions(oldestAndNewest, '3.7')) {
+for (const version of oldestAndNewest) {
   test(`etcd ${version} over TLS: a pod that is put appears in the log, the tree and the value`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

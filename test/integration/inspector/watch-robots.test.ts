@@ -6,12 +6,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { RequestOp } from '../../../proto/generated/etcdserverpb.js';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import { clientOf } from '../../support/etcd/connect.js';
-import {
-  chooseVersions,
-  type EtcdVersion,
-  haveEtcd,
-  oldestAndNewest,
-} from '../../support/etcd/etcd-binaries.js';
+import { type EtcdVersion, haveEtcd, oldestAndNewest } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { eventually } from '../../support/eventually.js';
 import { entry, field, int, stored } from '../../support/kubernetes/wire-writer.js';
@@ -99,7 +94,7 @@ async function quit(shell: Shell): Promise<void> {
   assert.equal(await shell.backInShell(), 0);
 }
 
-for (const version of chooseVersions(oldestAndNewest, '3.7')) {
+for (const version of oldestAndNewest) {
   test(`etcd ${version}: a failing pod is found by live tail, among leases and events`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { chooseVersions, haveEtcd, oldestAndNewest } from '../../support/etcd/etcd-binaries.js';
+import { haveEtcd, oldestAndNewest } from '../../support/etcd/etcd-binaries.js';
 import { type RunningEtcd, startEtcd } from '../../support/etcd/start-etcd.js';
 import { runProgram } from '../../support/program/run-program.js';
 import { openShell } from '../../support/program/shell.js';
@@ -31,7 +31,7 @@ async function renew(etcd: RunningEtcd, renewTime: Date): Promise<void> {
   await etcd.etcdctl('put', '/registry/leases/kube-system/kube-controller-manager', JSON.stringify(lease));
 }
 
-for (const version of chooseVersions(oldestAndNewest, '3.7')) {
+for (const version of oldestAndNewest) {
   test(`etcd ${version}: back to a revision, and to now when compaction overtakes it on a host without the log`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;
