@@ -43,10 +43,16 @@ async function runAll(...commands) {
 /** A test that hangs fails after this time, and its name is shown. No test needs a tenth of it. */
 const hangMs = 600_000;
 
+/**
+ * A larger space for new objects saves a tenth of the time. All cores are busy, so more threads for the garbage would only
+ * wait for each other.
+ */
+const gcFlags = ['--max-semi-space-size=64', '--single-threaded-gc'];
+
 /** Runs test files in one process. More than one file needs `--test` among the flags. Returns false if a test failed. */
 function runTests(summary, { flags, files, env }) {
   const reporting = ['--test-reporter=./scripts/report-tests.mjs', '--test-reporter-destination=stdout'];
-  const args = [...sourceFlags, `--test-timeout=${hangMs}`, ...reporting, ...flags, ...files];
+  const args = [...sourceFlags, ...gcFlags, `--test-timeout=${hangMs}`, ...reporting, ...flags, ...files];
   return new Promise((resolve, reject) => {
     const child = spawn(process.execPath, args, {
       cwd: root,
@@ -89,17 +95,11 @@ async function runGroups(...groups) {
 }
 
 /**
- * A larger space for new objects saves a tenth of the time. All cores are busy, so more threads for the garbage would only
- * wait for each other.
- */
-const gcFlags = ['--max-semi-space-size=64', '--single-threaded-gc'];
-
-/**
  * Runs each file in its own process. Some long tests keep a core busy and others wait for elections, so any fixed number
  * at a time would starve them in one minute and leave the cores idle in the next.
  */
 async function runEachAlone(summary, { files }) {
-  const jobs = files.map((file) => () => runTests(summary, { flags: gcFlags, files: [file] }));
+  const jobs = files.map((file) => () => runTests(summary, { flags: [], files: [file] }));
   return !(await runOnIdleCores(jobs, { least: 3, most: 7 })).includes(false);
 }
 
@@ -109,7 +109,7 @@ async function runEachAlone(summary, { files }) {
  */
 const inSharedProcesses = (processes, files, options) =>
   Array.from({ length: processes }, (_, first) => ({
-    flags: [...gcFlags, '--test', '--test-isolation=none'],
+    flags: ['--test', '--test-isolation=none'],
     files: [...files.filter((_, index) => index % processes === first), 'test/support/all-loaded.ts'],
     ...options,
   }));
