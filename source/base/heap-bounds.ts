@@ -3,6 +3,7 @@
 import { PerformanceObserver } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { isWholeProcess } from './current-run.js';
 
 /**
  * Largest size of the young generation, in bytes. V8 needs it twice. V8 starts with this size, but after a
@@ -22,6 +23,13 @@ const transferGrowthPercent = 200;
 
 let isBounded = false;
 
+/** V8's flags outlast a run, and would slow down the other work of a shared process. */
+function tuneHeap(flag: string): void {
+  if (isWholeProcess()) {
+    setFlagsFromString(flag);
+  }
+}
+
 function youngBytes(): number {
   return getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space')?.space_size ?? 0;
 }
@@ -39,7 +47,7 @@ function boundYoungHeap(): void {
       return;
     }
     grows = mayGrow;
-    setFlagsFromString(`--semi-space-growth-factor=${grows ? 2 : 1}`);
+    tuneHeap(`--semi-space-growth-factor=${grows ? 2 : 1}`);
   });
   observer.observe({ entryTypes: ['gc'] });
 }
@@ -50,23 +58,23 @@ function boundYoungHeap(): void {
  */
 export function boundHeap(): void {
   boundTransferHeap();
-  setFlagsFromString(`--heap-growing-percent=${oldGrowthPercent}`);
+  tuneHeap(`--heap-growing-percent=${oldGrowthPercent}`);
 }
 
 /** As `boundHeap`, for gigabytes that pass through buffers. A stricter bound stays. */
 export function boundTransferHeap(): void {
-  if (!isBounded) {
+  if (!isBounded && isWholeProcess()) {
     isBounded = true;
     boundYoungHeap();
-    setFlagsFromString(`--heap-growing-percent=${transferGrowthPercent}`);
+    tuneHeap(`--heap-growing-percent=${transferGrowthPercent}`);
   }
 }
 
 /** As `boundHeap`, for long work that gives no observer a turn. A salvage of 2 GB takes 430 MB instead of 650. */
 export function boundBusyHeap(): void {
   isBounded = true;
-  setFlagsFromString('--semi-space-growth-factor=1');
-  setFlagsFromString(`--heap-growing-percent=${oldGrowthPercent}`);
+  tuneHeap('--semi-space-growth-factor=1');
+  tuneHeap(`--heap-growing-percent=${oldGrowthPercent}`);
 }
 
 const sweepEveryBytes = 8 << 20;

@@ -3,6 +3,7 @@
 import { realpathSync } from 'node:fs';
 import { errorCode } from '../../node-core/shared/disk-error.js';
 import { isDefect } from '../../node-core/shared/expected-error.js';
+import { currentRun } from '../base/current-run.js';
 import { type DebugFields, setDebugLog } from '../base/debug/debug-log.js';
 import { safeText } from '../base/text/safe-text.js';
 import { etcdctlNames } from './aliases/global-flags.js';
@@ -92,7 +93,7 @@ async function openLog(path: string): Promise<string | undefined> {
     process.once('exit', (code) => log.event('exit', { code }));
     // Members and file servers that this process starts append to the same file. They do not share this
     // process's `/dev/stderr`.
-    process.env[variable] = log.isRegularFile ? realpathSync(path) : '';
+    currentRun().environment[variable] = log.isRegularFile ? realpathSync(path) : '';
     return undefined;
   } catch (error) {
     if (!(error instanceof Error) || isDefect(error)) {

@@ -73,7 +73,7 @@ export async function inspectCluster(
   if (canDraw(invocation.io)) {
     return runOnTerminal(client, invocation, target);
   }
-  if (isTerminal()) {
+  if (isTerminal(invocation.io)) {
     await write(invocation.io.stderr, dumbTerminalText);
   }
   if (file !== undefined) {

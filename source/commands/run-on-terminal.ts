@@ -12,9 +12,9 @@ const deferredWorkMs = 1_000;
 /** Ink is loaded only when the inspector runs. */
 export const loadInspector = () => import('../inspector/app/run.js');
 
-export const isTerminal = (): boolean => process.stdin.isTTY && process.stdout.isTTY;
+export const isTerminal = ({ stdout }: CommandIo): boolean => stdout.isTTY === true && process.stdin.isTTY;
 
-export const canDraw = ({ env }: CommandIo): boolean => isTerminal() && env['TERM'] !== 'dumb';
+export const canDraw = (io: CommandIo): boolean => isTerminal(io) && io.env['TERM'] !== 'dumb';
 
 /** Runs the inspector until it ends. Needs a terminal that can draw. @returns the exit code */
 export async function runOnTerminal(

@@ -4,6 +4,7 @@
  */
 
 import { spawn } from 'node:child_process';
+import { readEnvironment } from '../base/current-run.js';
 import { extendPath } from '../base/sudo/program-path.js';
 import { scaleTimeout } from './probe-budget.js';
 
@@ -41,7 +42,7 @@ export function isDiskHung(databaseDirectory: string, walDirectory: string): Pro
   wait(steps);
   // Without a shell, or without memory for it, the files are read unguarded.
   try {
-    const options = { env: { PATH: extendPath(process.env['PATH']) }, stdio: 'ignore' } as const;
+    const options = { env: { PATH: extendPath(readEnvironment()['PATH']) }, stdio: 'ignore' } as const;
     spawn('/bin/sh', ['-c', script, 'sh', databaseDirectory, walDirectory], options)
       .on('error', end)
       .on('exit', end)

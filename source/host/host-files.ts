@@ -2,6 +2,7 @@ import { access, type FileHandle, open, readdir, readlink, stat } from 'node:fs/
 import { join } from 'node:path';
 import { readFlags } from '../../node-core/shared/bounded-read.js';
 import { ExpectedError } from '../../node-core/shared/expected-error.js';
+import { oncePerRun } from '../base/current-run.js';
 
 /** The files of the inspected host. Rejects with the errors of `node:fs`, which have a `code`. */
 export interface HostFiles {
@@ -31,11 +32,11 @@ const namesMax = 1_000;
 export const hungDiskCode = 'ETIMEDOUT';
 
 /** The WAL directory of each data directory that discovery has found. */
-const guarded = new Map<string, string>();
+const guarded = oncePerRun(() => new Map<string, string>());
 
 /** Makes each opened host probe the member's disk before it gives out a path of its data. */
 export function guardMemberData(dataDirectory: string, walDirectory = `${dataDirectory}/member/wal`): void {
-  guarded.set(dataDirectory, walDirectory);
+  guarded().set(dataDirectory, walDirectory);
 }
 
 /**
@@ -50,11 +51,11 @@ export function machineHostFiles(root: string): HostFiles {
   const isHung = cacheByPath(async (data: string) =>
     (await import('./disk-probe.js')).isDiskHung(
       await locate(`${data}/member/snap`),
-      await locate(guarded.get(data) ?? data),
+      await locate(guarded().get(data) ?? data),
     ),
   );
   const actualPath = async (path: string): Promise<string> => {
-    for (const [data, wal] of guarded) {
+    for (const [data, wal] of guarded()) {
       const isData = path === data || [`${data}/member/`, `${wal}/`].some((at) => `${path}/`.startsWith(at));
       if (isData && (await isHung(data))) {
         throw createFileError(hungDiskCode, `the disk of ${data} does not respond: run etcdscope triage`);

@@ -1,5 +1,6 @@
 import { readlink } from 'node:fs/promises';
 import { hostname } from 'node:os';
+import { readEnvironment } from '../base/current-run.js';
 import type { HostFiles } from './host-files.js';
 
 /** Says how much of the host this process sees. Below `ETCDSCOPE_ROOT` it may see only some files. */
@@ -34,6 +35,6 @@ async function mayBeSameMachine(host: HostFiles): Promise<boolean> {
   const name = (await host.read('/etc/hostname').catch(() => '')).toString().trim();
   const shorten = (full: string) => full.toLowerCase().split('.')[0];
   return name === ''
-    ? process.env['KUBERNETES_SERVICE_HOST'] === undefined
+    ? readEnvironment()['KUBERNETES_SERVICE_HOST'] === undefined
     : shorten(name) === shorten(hostname());
 }

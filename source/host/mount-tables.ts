@@ -3,6 +3,7 @@
 import { readFile } from 'node:fs/promises';
 import { posix } from 'node:path';
 import { textOfFile } from '../../node-core/shared/text-file.js';
+import { readEnvironment } from '../base/current-run.js';
 import { type HostFiles, listNames } from './host-files.js';
 import type { HostView } from './host-view.js';
 import { isWithin } from './resolve-links.js';
@@ -52,7 +53,7 @@ export async function listMounts(view: HostView): Promise<readonly Mount[]> {
     ofHost !== undefined ||
     (view.hasNetwork &&
       !isReadOnly(top?.options ?? '') &&
-      process.env['KUBERNETES_SERVICE_HOST'] === undefined);
+      readEnvironment()['KUBERNETES_SERVICE_HOST'] === undefined);
   return entries
     .filter((entry) => entry === top || isWithin(entry.point, root))
     .map((entry) => ({

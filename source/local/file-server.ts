@@ -9,6 +9,7 @@ import type {
   LogOptions,
 } from '../../node-core/offline/open/file-contents.js';
 import { ExpectedError } from '../../node-core/shared/expected-error.js';
+import { readEnvironment } from '../base/current-run.js';
 import { explainError } from '../base/errors/explain-error.js';
 import { type Fetching, fetchBackup } from '../etcd/backup-store/backup-fetcher.js';
 import type { FetchStep, LocalBackup } from '../etcd/backup-store/local-backup.js';
@@ -106,7 +107,7 @@ async function startOnLocalFile(file: LocalBackup, options: FileServerOptions): 
     // The server ends when this pipe closes, so it never outlives this program.
     stdio: ['pipe', 'pipe', 'pipe'],
     env: {
-      ...process.env,
+      ...readEnvironment(),
       [socketVariable]: socketPath,
       [nameVariable]: file.name,
       [logVariable]: JSON.stringify(log),

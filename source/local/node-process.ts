@@ -1,5 +1,6 @@
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import type { Readable, Writable } from 'node:stream';
+import { readEnvironment } from '../base/current-run.js';
 import { findOwnProgram } from './own-program.js';
 
 /** A process of this program that runs `etcdscope node`. It ends when this program does. */
@@ -84,7 +85,7 @@ function listFlags({ name, dataDirectory, clientUrl, peerUrl, cluster, more = []
 
 /** The operator's `ETCD_` variables are meant for another member, and etcd reads them as flags. */
 function environmentWithoutEtcd(): NodeJS.ProcessEnv {
-  return Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('ETCD_')));
+  return Object.fromEntries(Object.entries(readEnvironment()).filter(([name]) => !name.startsWith('ETCD_')));
 }
 
 /** The newest part of a member's log. The pipe is always read, so that the member never has to wait. */

@@ -19,9 +19,14 @@ const usageExitCode = 64;
 const failureExitCode = 1;
 
 /** Runs one command line. @returns the exit code; never rejects. */
-export async function main(argv: readonly string[]): Promise<number> {
+export function main(argv: readonly string[]): Promise<number> {
   const io = processIo();
   exitOnUnhandledErrors();
+  return runAndReport(argv, io);
+}
+
+/** As `main`, but leaves the signals and streams of the process alone. */
+export async function runAndReport(argv: readonly string[], io: CommandIo): Promise<number> {
   try {
     return await runCommandLine(await startDebugLog(argv, io), io);
   } catch (error) {

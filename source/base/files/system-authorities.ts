@@ -1,6 +1,7 @@
 import { readdirSync, readlinkSync } from 'node:fs';
 import path from 'node:path';
 import { readBoundedFileSync, smallFileBytesMax } from '../../../node-core/shared/bounded-read.js';
+import { readEnvironment } from '../current-run.js';
 import { loadTls } from '../lazy-builtins.js';
 
 /**
@@ -23,7 +24,7 @@ const certificateBlock = /-----BEGIN CERTIFICATE-----[\s\S]+?-----END CERTIFICAT
  * authorities in `NODE_EXTRA_CA_CERTS`. Node's own list is used only on a system without any.
  */
 export function readSystemAuthorities(
-  environment: Readonly<Record<string, string | undefined>> = process.env,
+  environment: Readonly<Record<string, string | undefined>> = readEnvironment(),
 ): readonly string[] {
   const named = environment['SSL_CERT_FILE'] || environment['SSL_CERT_DIR'];
   const system =

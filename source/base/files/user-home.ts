@@ -1,4 +1,5 @@
 import { homedir } from 'node:os';
+import { readEnvironment } from '../current-run.js';
 
 /**
  * The user's home directory. Users in a container may have none. They get the root directory, where etcdscope
@@ -6,7 +7,7 @@ import { homedir } from 'node:os';
  */
 export function userHome(): string {
   try {
-    return homedir();
+    return readEnvironment()['HOME'] || homedir();
   } catch {
     return '/';
   }

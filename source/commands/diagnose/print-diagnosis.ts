@@ -1,3 +1,4 @@
+import { currentRun } from '../../base/current-run.js';
 import { isLargeRead } from '../../base/large-read.js';
 import type { Json } from '../../base/text/json-output.js';
 import { byteSize, formatCount } from '../../base/text/quantities.js';
@@ -30,8 +31,7 @@ export function printDiagnosis(
 ): Promise<void> {
   const { advice, commandFlags, kubernetes } = given;
   const cost = kubernetes && describeCost(kubernetes, flags.has('all'));
-  // The time since the start of the process.
-  const view = { ...given, cost, durationMs: performance.now() };
+  const view = { ...given, cost, durationMs: performance.now() - currentRun().startMs };
   const remedy = advice && adviceJson(advice, commandFlags);
   return printer.print({
     ...describeFindings(findings, verdict, commandFlags, { chain: chainJson(chain), remedy, ...fields }),

@@ -6,6 +6,7 @@ import { setTimeout } from 'node:timers/promises';
 import { findSegments } from '../../../node-core/formats/wal/segment-name.js';
 import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
+import { readEnvironment } from '../../base/current-run.js';
 import { measureFreeSpace } from '../../base/files/free-space.js';
 import { identify, listAncestors, resolveLinks } from '../../base/files/real-path.js';
 import { safeText } from '../../base/text/safe-text.js';
@@ -176,7 +177,7 @@ interface HostMember extends MemberDirectories {
  * contexts have no effect on this.
  */
 async function findHostMembers(...realPaths: readonly string[]): Promise<readonly HostMember[]> {
-  const host = openHost(process.env);
+  const host = openHost(readEnvironment());
   const procs = new Set(['/proc', await host.actualPath('/proc')]);
   const [configured, ...running] = await Promise.all([
     unlessHanging(findConfigured(host)),

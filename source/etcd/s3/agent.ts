@@ -5,6 +5,7 @@ import { Agent as HttpAgent } from 'node:http';
 import { Agent as HttpsAgent } from 'node:https';
 import { BlockList, isIP, type LookupFunction } from 'node:net';
 import { createSecureContext } from 'node:tls';
+import { readEnvironment } from '../../base/current-run.js';
 import { readSystemAuthorities } from '../../base/files/system-authorities.js';
 import { createError } from './http.js';
 import { S3Error } from './s3-error.js';
@@ -90,18 +91,23 @@ const lookupInChild: LookupFunction = (name, options, callback) => {
     return lookup(name, options, callback);
   }
   const startMs = performance.now();
-  execFile('getent', ['ahosts', name], { signal: exiting.signal }, (_error, output) => {
-    const addresses = [...new Set(output.split(/\s/u).filter(isIP))].map((address) => ({
-      address,
-      family: isIP(address),
-    }));
-    const [first] = addresses;
-    if (first !== undefined) {
-      callback(null, options.all ? addresses : first.address, first.family);
-    } else if (performance.now() - startMs < promptMs && !exiting.signal.aborted) {
-      lookup(name, options, callback);
-    } else {
-      callback(createError('EAI_AGAIN', 'no name server responds'), []);
-    }
-  });
+  execFile(
+    'getent',
+    ['ahosts', name],
+    { env: readEnvironment(), signal: exiting.signal },
+    (_error, output) => {
+      const addresses = [...new Set(output.split(/\s/u).filter(isIP))].map((address) => ({
+        address,
+        family: isIP(address),
+      }));
+      const [first] = addresses;
+      if (first !== undefined) {
+        callback(null, options.all ? addresses : first.address, first.family);
+      } else if (performance.now() - startMs < promptMs && !exiting.signal.aborted) {
+        lookup(name, options, callback);
+      } else {
+        callback(createError('EAI_AGAIN', 'no name server responds'), []);
+      }
+    },
+  );
 };

@@ -1,5 +1,6 @@
 /** Reads the traces that earlier readings of this host's clock have left. */
 
+import { readEnvironment } from '../../base/current-run.js';
 import { calendarDay } from '../../base/text/quantities.js';
 import type { MemberDirectories } from '../absent-mounts.js';
 import { type HostFiles, listNames, readText, statFile } from '../host-files.js';
@@ -63,7 +64,7 @@ async function isSynchronized(host: HostFiles, nowMs: number): Promise<boolean> 
   }
   const command = ['timedatectl', 'show', '-p', 'NTPSynchronized', '-p', 'TimeUSec'];
   const output = (await isThisMachine(host))
-    ? await readOutput(command, process.env, timedatectlTimeoutMs)
+    ? await readOutput(command, readEnvironment(), timedatectlTimeoutMs)
     : undefined;
   return output?.includes('NTPSynchronized=yes') === true && output.includes(calendarDay(nowMs));
 }

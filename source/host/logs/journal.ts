@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { errorCode } from '../../../node-core/shared/disk-error.js';
+import { readEnvironment } from '../../base/current-run.js';
 import { type HostFiles, listNames, oncePerHost } from '../host-files.js';
 import { noteGap, scaleTimeout } from '../probe-budget.js';
 import { isTraceFrame, isTraceHead, type Log, type LogLine, parseObject } from './log.js';
@@ -115,7 +116,7 @@ function runJournalctl(
   take: (line: string) => boolean,
 ): Promise<string | undefined> {
   return new Promise((resolve) => {
-    const env = { ...process.env, SYSTEMD_COLORS: '0' };
+    const env = { ...readEnvironment(), SYSTEMD_COLORS: '0' };
     const child = spawn('journalctl', args, { env, stdio: ['ignore', 'pipe', 'ignore'] });
     // It does not wait for the exit: a process that reads a dead disk survives SIGKILL.
     const finish = (problem?: string): void => {

@@ -1,5 +1,6 @@
 /** Finds processes that a signal has stopped, or whose cgroup is frozen. */
 
+import { readEnvironment } from '../../base/current-run.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { hostCommand } from '../../etcd/distributions/typed-command.js';
 import { findCgroupUnit, listCgroups } from '../../host/cgroups.js';
@@ -89,7 +90,7 @@ async function planThaw({ version, directory, file, thawed }: Freezer): Promise<
   const steps: RemedyStep[] = [];
   for (const [pattern, args] of runtimes) {
     const id = pattern.exec(directory)?.[1];
-    if (id !== undefined && (await isInstalled(args[0], process.env))) {
+    if (id !== undefined && (await isInstalled(args[0], readEnvironment()))) {
       const text = 'Resume the container, if the runtime has paused it';
       steps.push({ text, command: hostCommand(...args, id), acceptedCodes: [1] });
     }

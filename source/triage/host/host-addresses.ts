@@ -2,6 +2,7 @@ import { createSocket } from 'node:dgram';
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { errorCode } from '../../../node-core/shared/disk-error.js';
+import { readEnvironment } from '../../base/current-run.js';
 import { type HostFiles, readText } from '../../host/host-files.js';
 import { readKernelFile } from '../../host/kernel-files.js';
 import { readOutput } from '../../host/programs.js';
@@ -32,7 +33,7 @@ export async function hasAddress(address: string): Promise<boolean> {
   // The kernel has a local route for each address of this host, also on a link that is down.
   const routes = await readOutput(
     ['ip', `-${family.at(-1)}`, 'route', 'show', 'table', 'local', 'type', 'local', 'match', address],
-    process.env,
+    readEnvironment(),
     3_000,
   );
   return routes === undefined
@@ -105,7 +106,7 @@ export async function readNetwork(): Promise<HostNetwork> {
 }
 
 async function readLinks(): Promise<readonly IpLink[] | undefined> {
-  const output = await readOutput(['ip', '-json', '-statistics', 'address'], process.env, 3_000);
+  const output = await readOutput(['ip', '-json', '-statistics', 'address'], readEnvironment(), 3_000);
   return output === undefined
     ? undefined
     : (JSON.parse(output) as readonly IpLink[]).filter(({ addr_info }) => Array.isArray(addr_info));

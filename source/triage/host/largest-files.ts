@@ -3,6 +3,7 @@
 import { execFile } from 'node:child_process';
 import { lstat } from 'node:fs/promises';
 import { posix } from 'node:path';
+import { oncePerRun, readEnvironment } from '../../base/current-run.js';
 import { formatList } from '../../base/text/format-list.js';
 import { byteSize, duration } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
@@ -20,13 +21,18 @@ const blocksMin = 20_000;
 
 /** The inspector probes often, so the search is repeated only when the free space has changed by this much. */
 const changeBytes = 16e6;
-let latest: { readonly key: string; readonly search: Promise<string | undefined> } | undefined;
+const memory = oncePerRun<{
+  latest?: { readonly key: string; readonly search: Promise<string | undefined> };
+}>(() => ({}));
 
 /** Lists the largest files of the file system. etcd's database and WAL files are left out, because they must not be deleted. Never rejects. */
 export async function addLargestFiles(host: HostFiles, disk: DiskEvidence): Promise<DiskEvidence> {
   const key = `${disk.device} ${disk.directory} ${Math.floor(disk.freeBytes / changeBytes)}`;
-  latest = latest?.key === key ? latest : { key, search: search(host, disk).catch(() => undefined) };
-  return { ...disk, largestFiles: await latest.search };
+  const kept = memory();
+  if (kept.latest?.key !== key) {
+    kept.latest = { key, search: search(host, disk).catch(() => undefined) };
+  }
+  return { ...disk, largestFiles: await kept.latest.search };
 }
 
 async function search(host: HostFiles, { directory }: DiskEvidence): Promise<string | undefined> {
@@ -55,7 +61,7 @@ function listLargeFiles(top: string): Promise<{ readonly paths: string[]; readon
   const args = [top, '-xdev', '-type', 'f', '-size', `+${blocksMin}`];
   // `find` buffers its own output, which would be lost when it is stopped.
   const print = ['-exec', 'printf', String.raw`%s\0`, '{}', ';'];
-  const options = { env: addProgramPath(process.env), timeout: searchMs };
+  const options = { env: addProgramPath(readEnvironment()), timeout: searchMs };
   return new Promise((done) => {
     execFile('find', [...args, ...print], options, (error, output) =>
       done({ paths: output.split('\0').slice(0, -1), isCut: error?.killed === true }),

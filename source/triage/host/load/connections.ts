@@ -3,6 +3,7 @@
 import { execFile } from 'node:child_process';
 import { isIP } from 'node:net';
 import { errorCode } from '../../../../node-core/shared/disk-error.js';
+import { readEnvironment } from '../../../base/current-run.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import type { HostFiles } from '../../../host/host-files.js';
@@ -87,7 +88,7 @@ function listClientListeners({ clientUrls, settings }: Pick<HostEtcd, 'clientUrl
 function runSs(ports: readonly number[]): Promise<string | { readonly problem: string }> {
   const filter = [...new Set(ports)].map((port) => `sport = :${port} or dport = :${port}`).join(' or ');
   // Red Hat installs it in /usr/sbin, which cron leaves out of the path.
-  const env = { ...process.env, PATH: `${process.env['PATH'] ?? '/usr/bin'}:/usr/sbin:/sbin` };
+  const env = { ...readEnvironment(), PATH: `${readEnvironment()['PATH'] ?? '/usr/bin'}:/usr/sbin:/sbin` };
   const options = { env, timeout: timeoutMs, killSignal: 'SIGKILL', maxBuffer: outputBytesMax } as const;
   const running = new Promise<string | { problem: string }>((resolve) => {
     execFile('ss', ['-tinp', 'state', 'established', `( ${filter} )`], options, (error, output) => {

@@ -3,6 +3,7 @@ import { readSegmentOwner } from '../../../../../node-core/formats/wal/outline.j
 import { errorCode } from '../../../../../node-core/shared/disk-error.js';
 import { errorMessage } from '../../../../../node-core/shared/error-message.js';
 import { findLockHolder } from '../../../../../node-core/shared/file-lock.js';
+import { oncePerRun } from '../../../../base/current-run.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import type { HostEtcd } from '../../../../etcd/distributions/installation.js';
 import type { HostFiles } from '../../../../host/host-files.js';
@@ -31,11 +32,11 @@ class LatestScan<T> {
 }
 
 /** An etcd in a crash loop writes to its database at each start, and leaves its WAL alone. So they are kept apart. */
-const databaseScans = new LatestScan<DatabaseScan>();
-const logScans = new LatestScan<LogScan>();
-let latest:
-  | { readonly stamp: string; readonly examination: Examination; readonly isLocked: boolean }
-  | undefined;
+const databaseScans = oncePerRun(() => new LatestScan<DatabaseScan>());
+const logScans = oncePerRun(() => new LatestScan<LogScan>());
+const memory = oncePerRun<{
+  latest?: { readonly stamp: string; readonly examination: Examination; readonly isLocked: boolean };
+}>(() => ({}));
 
 /** An etcd that runs passes through the other causes, as while it appends to its WAL or installs a snapshot. */
 const lastingCauses: readonly CauseId[] = [
@@ -85,6 +86,7 @@ async function examineOnce(
   }
   const holder = files.database && findLockHolder(files.database.actualPath);
   const isLocked = holder !== undefined;
+  const { latest } = memory();
   const unchanged = latest?.stamp === stamp ? latest : undefined;
   if (isLocked && unchanged?.isLocked === false) {
     return unchanged.examination;
@@ -100,7 +102,7 @@ async function examineOnce(
     causes: findDataCauses(scans).filter(({ id }) => !isLocked || lastingCauses.includes(id)),
     unchecked: [...(isLocked ? skip(directory, running).unchecked : []), ...listUnread(scans)],
   };
-  latest = { stamp, examination, isLocked };
+  memory().latest = { stamp, examination, isLocked };
   return examination;
 }
 
@@ -114,11 +116,11 @@ async function scanFiles(files: MemberFiles, options: ReadOptions): Promise<Data
     files,
     owners,
     raftSnapshots: await listIntactSnapshots(files, options),
-    log: await logScans.read(segments, options, () => scanLog(segments, options)),
+    log: await logScans().read(segments, options, () => scanLog(segments, options)),
     database:
       database === undefined || database.size === 0
         ? undefined
-        : await databaseScans.read([database], options, () => scanDatabase(database, options)),
+        : await databaseScans().read([database], options, () => scanDatabase(database, options)),
   };
 }
 

@@ -2,6 +2,7 @@
 
 import type { Stats } from 'node:fs';
 import { errorCode } from '../../../../../../node-core/shared/disk-error.js';
+import { readEnvironment } from '../../../../../base/current-run.js';
 import { listAncestors } from '../../../../../base/files/real-path.js';
 import { readAccounts, readGroups } from '../../../../../etcd/connect/discovery/accounts.js';
 import { statFile } from '../../../../../host/host-files.js';
@@ -111,7 +112,7 @@ async function isAllowed(
 
 /** Node cannot read extended attributes. `ls` marks a file that has an ACL with a plus. */
 const hasAcl = async (path: string): Promise<boolean> =>
-  (await readOutput(['ls', '-ldnL', '--', path], process.env, 2_000))?.[10] === '+';
+  (await readOutput(['ls', '-ldnL', '--', path], readEnvironment(), 2_000))?.[10] === '+';
 
 export async function nameOwner({ host }: Member, { uid }: Stats): Promise<string> {
   return (await readAccounts(host)).find((account) => account.uid === uid)?.name ?? `user ${uid}`;
