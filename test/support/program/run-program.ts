@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { afterTimeout, longTimeoutVariablesFor } from '../timeouts.js';
 import { bundle } from './bundle.js';
+import { needsProcess } from './needs-process.js';
 
 export interface Finished {
   readonly code: number | null;
@@ -27,16 +28,16 @@ export interface RunningProgram {
   readonly finished: Promise<Finished>;
 }
 
+const createEnvironment = (args: readonly string[], { env }: RunOptions): Record<string, string> => ({
+  PATH: process.env['PATH'] ?? '',
+  HOME: process.env['HOME'] ?? '',
+  TZ: 'UTC',
+  ...longTimeoutVariablesFor(args[0]),
+  ...env,
+});
+
 export function startProgram(args: readonly string[], options: RunOptions = {}): RunningProgram {
-  const child = spawn(process.execPath, [bundle, ...args], {
-    env: {
-      PATH: process.env['PATH'] ?? '',
-      HOME: process.env['HOME'] ?? '',
-      TZ: 'UTC',
-      ...longTimeoutVariablesFor(args[0]),
-      ...options.env,
-    },
-  });
+  const child = spawn(process.execPath, [bundle, ...args], { env: createEnvironment(args, options) });
   const watchers = new Set<() => void>();
   let stdout = '';
   let stderr = '';
@@ -89,7 +90,24 @@ export function startProgram(args: readonly string[], options: RunOptions = {}):
   };
 }
 
-/** Runs the built program without a terminal, until it ends by itself. */
-export function runProgram(args: readonly string[], options: RunOptions = {}): Promise<Finished> {
+/**
+ * Runs the built program without a terminal, until it ends by itself. Use it if the test is about the process: its id,
+ * its locks, its memory, or what its exit releases.
+ */
+export function spawnProgram(args: readonly string[], options: RunOptions = {}): Promise<Finished> {
   return startProgram(args, options).finished;
+}
+
+/**
+ * Runs a command line without a terminal, until it ends by itself. It runs in this process, which takes a tenth of the
+ * time, unless it needs a process of its own. With ETCDSCOPE_SPAWN=1 it always gets one.
+ */
+export async function runProgram(args: readonly string[], options: RunOptions = {}): Promise<Finished> {
+  const environment = createEnvironment(args, options);
+  if (process.env['ETCDSCOPE_SPAWN'] === '1' || needsProcess(args, environment)) {
+    return spawnProgram(args, options);
+  }
+  // A test file that only spawns does not load the source.
+  const { runInProcess } = await import('./run-in-process.js');
+  return runInProcess(args, environment, options.stdin ?? '');
 }
