@@ -23,8 +23,10 @@ export async function checkLeases(
   { leases }: KeysEffect,
 ): Promise<readonly PlanCheck[]> {
   const ids = [...new Set(leases)].filter((id) => id !== 0n).slice(0, leasesMax);
-  const responses = await Promise.all(ids.map((id) => client.lease.timeToLive({ id }, { signal })));
-  const ended = ids.find((_, index) => (responses[index]?.ttl ?? -1) < 0);
+  const haveEnded = await Promise.all(
+    ids.map(async (id) => (await client.lease.timeToLive({ id }, { signal })).ttl < 0),
+  );
+  const ended = ids.find((_, index) => haveEnded[index]);
   return ended === undefined ? [] : [failCheck(`lease ${hexLease(ended)} does not exist, or has expired`)];
 }
 

@@ -16,10 +16,11 @@ export function checkCertificates(context: HostContext): readonly PlanCheck[] {
   const { effects, nowMs } = context;
   const issued = effects.flatMap((effect) => (effect.kind === 'writes-certificates' ? effect.files : []));
   const groups = Map.groupBy(issued, ({ before, after }) => JSON.stringify([before, after]));
-  return [
-    checkClock(context),
-    ...[...groups.values()].flatMap((group) => checkGroup(group, groups.size === 1, nowMs)),
-  ];
+  const checks = [...groups.values()].flatMap((group) => {
+    const files = groups.size === 1 ? 'the new certificates' : formatList(group.map(({ path }) => path));
+    return group.slice(0, 1).map((first) => checkProfile(files, first, nowMs));
+  });
+  return [checkClock(context), ...checks];
 }
 
 function checkClock({ cluster, kubernetes, nowMs }: HostContext): PlanCheck {
@@ -34,17 +35,7 @@ function checkClock({ cluster, kubernetes, nowMs }: HostContext): PlanCheck {
   return problem.state === 'doubtful' ? doubtCheck('clock', text) : failCheck(text);
 }
 
-function checkGroup(
-  group: readonly IssuedCertificate[],
-  isAll: boolean,
-  nowMs: number,
-): readonly PlanCheck[] {
-  const [first] = group;
-  if (first === undefined) {
-    return [];
-  }
-  const { before, after } = first;
-  const files = isAll ? 'the new certificates' : formatList(group.map(({ path }) => path));
+function checkProfile(files: string, { before, after }: IssuedCertificate, nowMs: number): PlanCheck {
   const result = `${files} will have ${after.keyType} keys, and expire on ${calendarDay(nowMs + after.lifetimeMs)}`;
   const losses = [
     ...(before.keyType === after.keyType ? [] : [`the key type ${before.keyType}`]),
@@ -53,12 +44,10 @@ function checkGroup(
       : [`the lifetime, which would end on ${calendarDay(nowMs + before.lifetimeMs)}`]),
   ];
   if (losses.length === 0) {
-    return [passCheck(result)];
+    return passCheck(result);
   }
   const text = `${result}: the installed kubeadm cannot keep ${losses.join(' and ')}`;
-  return [
-    before.lifetimeMs > clearlyLonger * after.lifetimeMs
-      ? doubtCheck('shorter-lifetime', text)
-      : cautionCheck(text),
-  ];
+  return before.lifetimeMs > clearlyLonger * after.lifetimeMs
+    ? doubtCheck('shorter-lifetime', text)
+    : cautionCheck(text);
 }

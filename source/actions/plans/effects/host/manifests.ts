@@ -30,7 +30,7 @@ export async function checkInstalled(
   const moved = copies.find(({ path }) => path === file);
   const manifest = moved ?? (await readManifest(context.files, file));
   const proof = await proveManifest(toTask(context), { program, manifest });
-  const ageMs = moved && Math.max(0, context.nowMs - moved.movedAtMs);
+  const ageMs = moved && context.nowMs - moved.movedAtMs;
   const when = ageMs === undefined ? '' : `moved ${formatAge(ageMs)} ago`;
   const doubt = describeManifestDoubt(file, program, proof);
   if (doubt === undefined) {
@@ -128,10 +128,7 @@ export async function checkPendingManifests(context: HostContext): Promise<reado
     }
     const proof = await proveManifest(toTask(context), { program, manifest });
     // Without a mirror pod, only a change of etcd's manifest is worth stopping for: it can name other data.
-    if (
-      proof.kind !== 'proven' &&
-      (proof.kind === 'differs' || (program === 'etcd' && proof.kind === 'superseded'))
-    ) {
+    if (proof.kind === 'differs' || (program === 'etcd' && proof.kind === 'superseded')) {
       checks.push(
         doubtCheck(
           'unproven-manifest',
