@@ -93,7 +93,7 @@ export class BatchChecks {
 
   async #measure(): Promise<void> {
     const startMs = this.#ports.nowMs();
-    this.#readDisks ??= await locateMemberDisks(this.#evidence, this.#ports.readHost);
+    this.#readDisks ??= await locateMemberDisks(this.#evidence, this.#ports);
     this.#disks = await this.#readDisks();
     const members = await Promise.all(this.#evidence.members.map((member) => this.#measureMember(member)));
     this.#evidence = { ...this.#evidence, members };

@@ -5,7 +5,6 @@ import { safeText } from '../../../base/text/safe-text.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { EtcdError } from '../../../etcd/client/errors.js';
 import { checkFileWrite } from '../../../etcd/files/write-guard.js';
-import type { ReadHost } from '../../../triage/collect/host-report.js';
 import type { MetricsReader } from '../../../triage/collect/metrics-reader.js';
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
 import {
@@ -30,18 +29,17 @@ import type { StepEffect } from '../step-kinds.js';
 import type { KeysEffect } from './effect.js';
 import type { HostContext } from './host/context.js';
 import { checkLearnerUpdate, checkReadAtRevision } from './known-bugs.js';
-import { listProbedDisks, locateMemberDisks } from './member-disks.js';
+import { type DiskPorts, listProbedDisks, locateMemberDisks } from './member-disks.js';
 import { checkRoom, notableBytes } from './room.js';
 import { checkLeases, checkLimits } from './server-refusal.js';
 import { checkHistory, checkSnapshotFile, checkUpToDate } from './way-back.js';
 
-export interface CheckPorts {
+export interface CheckPorts extends DiskPorts {
   readonly client: Pick<
     EtcdClient,
     'kv' | 'cluster' | 'watch' | 'lease' | 'maintenance' | 'metricsPage' | 'commandTimeoutMs'
   >;
   readonly signal?: AbortSignal | undefined;
-  readonly readHost?: ReadHost | undefined;
   /** Wall time in milliseconds. */
   nowMs(): number;
 }
@@ -167,11 +165,11 @@ async function checkKeys(effect: KeysEffect, context: CheckContext): Promise<Che
     // An earlier step of the plan saves the snapshot.
     wayBack === 'none' || wayBack.snapshot === undefined || isPlan ? [] : checkSnapshotFile(wayBack.snapshot),
   ]);
-  const { evidence, readHost } = context;
+  const { evidence } = context;
   const disks =
     effect.volume.storedBytes < notableBytes
       ? listProbedDisks(evidence)
-      : await (await locateMemberDisks(evidence, readHost))();
+      : await (await locateMemberDisks(evidence, context))();
   return [...checkRoom(evidence, disks, effect), ...checks.flat()];
 }
 

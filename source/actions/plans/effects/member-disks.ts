@@ -19,13 +19,19 @@ export const listProbedDisks = (evidence: ClusterEvidence): MemberDisks => {
   );
 };
 
+export interface DiskPorts {
+  readonly readHost?: ReadHost | undefined;
+  /** The mount point of this machine's `/proc`. */
+  readonly proc?: string;
+}
+
 /**
  * Finds the cluster's members on this host: by the host's configuration, or else by the ids in the WAL of each running
  * etcd. Returns a function that reads their disks. Neither rejects.
  */
 export async function locateMemberDisks(
   evidence: ClusterEvidence,
-  readHost: ReadHost | undefined,
+  { readHost, proc = '/proc' }: DiskPorts,
 ): Promise<() => Promise<MemberDisks>> {
   const { host } = evidence;
   if (host?.etcd !== undefined && listProbedDisks(evidence).size > 0) {
@@ -37,7 +43,7 @@ export async function locateMemberDisks(
       });
   }
   const files = machineHostFiles('/');
-  const found = await observe('the search for running members', findRunningMembers('/proc'));
+  const found = await observe('the search for running members', findRunningMembers(proc));
   const running = await Promise.all(
     (findValue(found)?.members ?? []).map(async ({ database, wal }) => {
       const directories = { dataDirectory: database ?? dirname(wal), walDirectory: wal };
