@@ -1,0 +1,192 @@
+/** The checks of steps that start a member, replace its data, or may get in the way of a colleague. */
+
+import { mkdir, utimes } from 'node:fs/promises';
+import type { TestContext } from 'node:test';
+import { machineHostFiles } from '../../../../../../source/host/host-files.js';
+import { collectGaps } from '../../../../../../source/host/probe-budget.js';
+import type { HostEffect } from '../../../../../../source/triage/host-effect.js';
+import type { KeyCheck } from '../../../../../../source/triage/key-check.js';
+import { writeDatabase } from '../../../../../support/hosts/mirror-pods.js';
+import { hostOf } from '../../../../../support/triage/cluster-evidence.js';
+import { test } from '../../../../../support/untimed-test.js';
+import { assertChecks, assertObjections, type Expected } from '../assert-checks.js';
+import { checkOnHost, createHost, kubernetesWith } from './example-hosts.js';
+
+const { etcd } = hostOf();
+const change = { kind: 'changes-host' } as const;
+const start = { kind: 'starts-member' } as const;
+const replace = { kind: 'replaces-data' } as const;
+const startOn = (directory: string, ...declined: readonly string[]): HostEffect => ({
+  kind: 'starts-on-data',
+  manifest: '/etc/kubernetes/manifests/etcd.yaml',
+  directory,
+  declined,
+});
+
+/** Later than the creation of any file of a test, so that only the revisions decide which data is newer. */
+const writtenAt = new Date('2100-01-01T00:00:00Z');
+const nowMs = writtenAt.getTime() + 120_000;
+
+/** @param revisions the last revision in each data directory */
+async function createData(t: TestContext, revisions: Readonly<Record<string, number>>, files = {}) {
+  const host = await createHost(t, files);
+  for (const [directory, revision] of Object.entries(revisions)) {
+    const snap = `${host.root}${directory}/member/snap`;
+    await mkdir(snap, { recursive: true });
+    const pair = { key: Buffer.from('k'), value: Buffer.from('v') };
+    await writeDatabase(
+      `${snap}/db`,
+      Array.from({ length: revision - 1 }, () => pair),
+    );
+    await utimes(`${snap}/db`, writtenAt, writtenAt);
+  }
+  return host;
+}
+
+const withNewer = { '/var/lib/etcd': 5, '/var/lib/etcd-restored': 6 };
+const startsOnOwn: Expected = [
+  'passed',
+  /etcd starts on \/var\/lib\/etcd \(revision 5, last write 2m ago\)/u,
+];
+const newerData: Expected = [
+  'doubt newer-data',
+  /etcd-restored \(revision 6, last write 2m ago\) has a later revision/u,
+];
+
+test('newer data next to the data directory is a doubt of a start, and of any other step', async (t) => {
+  const older = await createData(t, { '/var/lib/etcd': 5, '/var/lib/etcd-old': 5 });
+  assertChecks(await older.check(start, { etcd, nowMs }), startsOnOwn);
+  assertChecks(await older.check(change, { etcd, nowMs }));
+  const { check } = await createData(t, withNewer);
+  assertChecks(await check(start, { etcd, nowMs }), startsOnOwn, newerData);
+  assertChecks(await check(change, { etcd, nowMs }), newerData);
+  assertChecks(await check([change, start], { etcd, nowMs }), startsOnOwn, newerData);
+});
+
+test('newer data is no doubt if the operator has declined it, or the plan replaces the data', async (t) => {
+  const { check } = await createData(t, withNewer);
+  assertChecks(
+    await check([change, startOn('/var/lib/etcd', '/var/lib/etcd-restored')], { etcd, nowMs }),
+    startsOnOwn,
+  );
+  assertChecks(
+    await check(startOn('/var/lib/etcd', '/var/lib/other'), { etcd, nowMs }),
+    startsOnOwn,
+    newerData,
+  );
+  assertChecks(await check([change, replace], { etcd, nowMs }));
+  assertChecks(await check([replace, start], { etcd, nowMs }));
+});
+
+test('a new manifest is judged by the directory that it names, also on a host without a member', async (t) => {
+  const { check } = await createData(t, withNewer);
+  for (const scene of [{ etcd }, {}]) {
+    assertChecks(await check(startOn('/var/lib/etcd-restored'), scene), [
+      'passed',
+      /starts on \/var\/lib\/etcd-restored \(revision 6/u,
+    ]);
+  }
+});
+
+test('a start on unknown or missing data is a caution', async (t) => {
+  const { check } = await createData(t, {});
+  assertChecks(await check(start, { etcd }), [
+    'caution',
+    /starts on \/var\/lib\/etcd, which has no readable database/u,
+  ]);
+  for (const scene of [{}, { etcd: hostOf({ dataDirectory: undefined }).etcd }]) {
+    assertChecks(await check([change, start], scene), ['caution', /do not say on which data directory/u]);
+    assertChecks(await check(change, scene));
+  }
+});
+
+const unmounted = { '/etc/fstab': '/dev/sdb /var/lib/etcd xfs nofail\n' };
+const absentMount: Expected = [
+  'doubt absent-mount',
+  /plans \/dev\/sdb on \/var\/lib\/etcd, but it is not mounted/u,
+];
+
+test('a volume that is not mounted is a doubt of a start, and refuses new data', async (t) => {
+  const { check } = await createData(t, { '/var/lib/etcd': 5 }, unmounted);
+  assertChecks(await check(start, { etcd, nowMs }), startsOnOwn, absentMount);
+  assertChecks(await check(replace, { etcd }), [
+    'failed',
+    /\/dev\/sdb on \/var\/lib\/etcd.* would hide the new data/u,
+  ]);
+  assertChecks(await check(replace));
+});
+
+test("a new manifest keeps the member's WAL directory, whose volume must be mounted", async (t) => {
+  const { check } = await createData(t, { '/var/lib/etcd': 5 }, { '/etc/fstab': '/dev/sdc /wal xfs\n' });
+  const scene = { etcd: hostOf({ walDirectory: '/wal/etcd' }).etcd };
+  assertObjections(await check(startOn('/var/lib/etcd'), scene), [
+    'doubt absent-mount',
+    /\/dev\/sdc on \/wal/u,
+  ]);
+});
+
+test('data that is not read in time is a doubt of a start, and of any other step', async (t) => {
+  const { root, check } = await createData(t, { '/var/lib/etcd': 5 }, unmounted);
+  const mounted = machineHostFiles(root);
+  await mounted.actualPath('/var/lib/etcd/member/snap');
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const actualPath = (path: string): Promise<string> => {
+    if (!path.endsWith('/snap/db')) {
+      return mounted.actualPath(path);
+    }
+    setImmediate(() => t.mock.timers.tick(60_000));
+    return Promise.withResolvers<string>().promise;
+  };
+  const checkHanging = async (effect: HostEffect) =>
+    (await collectGaps(() => check(effect, { etcd, files: { ...mounted, actualPath } }), 1)).value;
+  const unread: Expected = ['doubt unread-data', /^\/var\/lib\/etcd and .* not read in time/u];
+  assertChecks(await checkHanging(start), absentMount, unread);
+  assertChecks(await checkHanging(change), unread);
+});
+
+test('a kubeadm that runs is a doubt of a step on the control plane, but not on another data directory', async (t) => {
+  const pid = process.pid + 1;
+  const { check } = await createHost(t, {
+    [`/proc/${pid}/stat`]: `${pid} (kubeadm) S 0 1`,
+    [`/proc/${pid}/cmdline`]: 'kubeadm\0upgrade\0apply\0',
+  });
+  for (const scene of [{ etcd }, { kubernetes: kubernetesWith() }]) {
+    assertChecks(await check(change, scene), [
+      'doubt other-operator',
+      new RegExp(`kubeadm upgrade runs as process ${pid}`, 'u'),
+    ]);
+  }
+  assertChecks(await check(change));
+});
+
+test('a new cluster is a doubt while the host of another member is up', async () => {
+  assertChecks(await checkOnHost({ kind: 'creates-cluster', idlePeers: [] }));
+  assertChecks(await checkOnHost({ kind: 'creates-cluster', idlePeers: ['m2', 'm3'] }), [
+    'doubt idle-peer',
+    /^m2 and m3: the host is up/u,
+  ]);
+});
+
+const checkBackup = (result: KeyCheck['result'], more: Partial<KeyCheck> = {}) =>
+  checkOnHost({ ...replace, keys: { result, details: ['3 values need key1'], ...more } });
+
+test('a backup that the API server cannot decrypt is a doubt', async () => {
+  const unreadable: Expected = [
+    'doubt unreadable-values',
+    /cannot decrypt .*: 3 values need key1\. .*EncryptionConfiguration/u,
+  ];
+  assertChecks(await checkBackup('unreadable'), unreadable);
+  assertChecks(await checkBackup('unknown', { lacksConfiguration: true }), unreadable);
+  assertChecks(await checkBackup('unknown'), ['caution', /not checked whether .*: 3 values need key1$/u]);
+  assertChecks(await checkBackup('readable'), ['passed', /^3 values need key1 of the backup$/u]);
+  assertChecks(await checkBackup('plain'));
+  assertChecks(await checkBackup('unknown', { seemsPlain: true }));
+});
+
+test('a check names at most four groups of values', async () => {
+  assertChecks(await checkBackup('unknown', { details: [...'abcd'] }), ['caution', /: a; b; c; d$/u]);
+  assertChecks(await checkBackup('unknown', { details: [...'abcdef'] }), [
+    'caution',
+    /: a; b; c; d; 2 more groups of values$/u,
+  ]);
+});
