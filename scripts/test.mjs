@@ -137,6 +137,7 @@ await runAll(
   ['lint', tool('biome'), ['check', '--error-on-warnings', '.']],
   ['imports', tool('depcruise'), ['--config', '.dependency-cruiser.cjs', 'source', 'node-core', 'proto']],
   ['dead code', tool('knip'), ['--no-progress', '--cache']],
+  ['coverage', process.execPath, ['scripts/check-coverage.mjs']],
 );
 
 function classify(file) {
