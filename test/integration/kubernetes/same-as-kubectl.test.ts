@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { kubeCommand } from '../../../source/commands/kube/kube.js';
 import { createEtcdClient } from '../../../source/etcd/client/client.js';
 import { systemEnvironment } from '../../../source/etcd/client/environment.js';
 import { localConnection } from '../../../source/etcd/connect/options.js';
@@ -19,7 +18,6 @@ import { toServedObject } from '../../../source/kubernetes/objects/served-form.j
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { haveKubernetes } from '../../support/kubernetes/api-server.js';
 import { differences } from '../../support/kubernetes/same.js';
-import { runCommandWith } from '../../support/program/run-command.js';
 import { typeCommand } from '../../support/program/type-command.js';
 import { startShopCluster } from './shop-cluster.js';
 
@@ -136,24 +134,13 @@ test('objects from etcd are those that the API server returns', async (t) => {
   });
 
   const type = (line: string) => typeCommand(`etcdscope kube ${line} --endpoints ${endpoint}`, '3.6');
-  /** Runs in this process, because starting the program for each of more than 50 kinds takes a minute. */
-  async function readTable(line: string): Promise<ReturnType<typeof readCells>> {
-    const { code, stdout, stderr } = await runCommandWith(
-      {},
-      kubeCommand,
-      { endpoints: [endpoint] },
-      ...line.split(' '),
-    );
-    assert.equal(code, 0, stderr);
-    return readCells(stdout);
-  }
   const tables = new Map<string, ReturnType<typeof readCells>>();
 
   await t.test('in every cell of every table', async () => {
     for (const kind of await listServedKinds()) {
       const line = `get ${fullName(kind)} -A -o wide`;
       const wanted = readCells(await api.kubectl(line.split(' ')));
-      assert.deepEqual(await readTable(line), wanted, line);
+      assert.deepEqual(readCells(await type(line)), wanted, line);
       tables.set(line, wanted);
     }
   });
@@ -237,7 +224,7 @@ test('objects from etcd are those that the API server returns', async (t) => {
   await t.test('also when the API server is dead', async () => {
     await api.stop();
     for (const [line, wanted] of tables) {
-      assert.deepEqual(await readTable(line), wanted, line);
+      assert.deepEqual(readCells(await type(line)), wanted, line);
     }
   });
 });
