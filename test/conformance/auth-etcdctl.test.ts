@@ -76,7 +76,7 @@ const commands: readonly string[] = [
 
 // The output for the role root is not compared with 3.4, which does not show that this role permits
 // everything.
-for (const version of chooseVersions(etcdVersions, '3.6')) {
+for (const version of chooseVersions(etcdVersions)) {
   test(`etcdctl ${version} tells of users and roles as with etcd ${version}`, async (t) => {
     if (haveEtcd(t, version)) {
       const [ours, theirs] = await Promise.all([runAll('node-core', version), runAll(version, version)]);

@@ -52,7 +52,7 @@ const commands = [
   'member list',
 ] as const;
 
-for (const version of chooseVersions(['3.4', '3.6', '3.7'], '3.7')) {
+for (const version of chooseVersions(['3.4', '3.6', '3.7'])) {
   test(`etcdctl ${version} prints the same of three node-core members as of three etcds`, async (t) => {
     if (!haveEtcd(t, version) || !haveEtcd(t, '3.6')) {
       return;

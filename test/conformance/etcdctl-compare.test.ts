@@ -26,7 +26,7 @@ const scripts = {
   watches: watchCommands,
 } as const;
 
-for (const version of chooseVersions(etcdVersions, '3.6')) {
+for (const version of chooseVersions(etcdVersions)) {
   for (const [name, commands] of Object.entries(scripts)) {
     test(`etcdctl ${version} prints the same of node-core as of etcd 3.6: ${name}`, async (t) => {
       if (!haveEtcd(t, version) || !haveEtcd(t, '3.6')) {

@@ -170,7 +170,7 @@ test('a member continues alone after the others are lost permanently, and takes 
   }
 });
 
-for (const version of chooseVersions(['3.4', '3.6', '3.7'], '3.4')) {
+for (const version of chooseVersions(['3.4', '3.6', '3.7'])) {
   const binaries = findEtcd(version);
   test(`etcdctl ${version} adds, promotes and removes members`, async (t) => {
     if (!haveEtcd(t, version)) {

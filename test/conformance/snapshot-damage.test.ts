@@ -39,7 +39,7 @@ test('verify finds a change of any byte of a snapshot', async (t) => {
   assert.equal(await changeEachByte('verify', path), (await stat(path)).size);
 });
 
-for (const version of chooseVersions(['3.4', '3.6', '3.7'], '3.6')) {
+for (const version of chooseVersions(['3.4', '3.6', '3.7'])) {
   test(`without the SHA-256 of a snapshot of etcd ${version}, no change of a byte hides or moves an entry`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

@@ -102,7 +102,7 @@ async function refuse(host: MemberHost, ...words: readonly string[]): Promise<st
   return stderr;
 }
 
-for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'], '3.7')) {
+for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'])) {
   test(`etcd ${version}: restored, a snapshot of a moment has the HashKV, leases, users and alarms of then`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

@@ -93,7 +93,7 @@ async function writeEveryKind(
   return revision;
 }
 
-for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'], '3.4')) {
+for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'])) {
   test(`etcd ${version}: every replay of a WAL gives the database that etcd made of it`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

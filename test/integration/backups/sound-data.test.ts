@@ -113,7 +113,7 @@ function listRepairs(
   };
 }
 
-for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'], '3.6')) {
+for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'])) {
   for (let round = 0; round < rounds; round += 1) {
     const seed = testSeed() + round;
     test(`etcd ${version}: a member is sound after restores, rescues, stops and kills (TEST_SEED=${seed})`, async (t) => {

@@ -4,7 +4,7 @@ import { chooseVersions, haveEtcd, oldestAndNewest } from '../../support/etcd/et
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { openShell } from '../../support/program/shell.js';
 
-for (const version of chooseVersions(oldestAndNewest, '3.7')) {
+for (const version of chooseVersions(oldestAndNewest)) {
   test(`etcd ${version}: values of 15 MB are read, laid out, scrolled and searched`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

@@ -84,7 +84,7 @@ async function compared(t: TestContext, evidence: ClusterEvidence, endpoints: re
   return dataFinding({ ...evidence, dataCheck });
 }
 
-for (const version of chooseVersions(etcdVersions, '3.6')) {
+for (const version of chooseVersions(etcdVersions)) {
   test(`etcd ${version}: members with different data are critical, by their revisions or by a hash`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

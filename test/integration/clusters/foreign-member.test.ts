@@ -158,7 +158,7 @@ async function followAdvice(t: TestContext, etcd: RunningEtcd): Promise<void> {
   });
 }
 
-for (const version of chooseVersions(etcdVersions, '3.4')) {
+for (const version of chooseVersions(etcdVersions)) {
   test(`etcd ${version}: a member that runs as a cluster of its own is named, and never mixed in`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

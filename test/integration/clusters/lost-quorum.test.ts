@@ -92,7 +92,7 @@ async function addNewHosts(hosts: MemberHosts, { ways }: Guide): Promise<void> {
   }
 }
 
-for (const version of chooseVersions(['3.4', '3.7'], '3.7')) {
+for (const version of chooseVersions(['3.4', '3.7'])) {
   test(`etcd ${version}: two of three members are lost, and the last one continues with all data`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

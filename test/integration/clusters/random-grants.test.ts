@@ -77,7 +77,7 @@ async function createUser(
   return connect(t, { endpoints: root.endpoints, user: { name, password: 'x' } });
 }
 
-for (const version of chooseVersions(['3.4', '3.6', '3.7'], '3.6')) {
+for (const version of chooseVersions(['3.4', '3.6', '3.7'])) {
   test(`etcd ${version}: with random grants, the tree and the plans allow what etcd allows`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

@@ -14,7 +14,7 @@ import { openShell } from '../../support/program/shell.js';
 import { backUp, createMemberHost } from '../backups/member-host.js';
 import { put } from '../backups/writes.js';
 
-for (const version of chooseVersions(etcdVersions, '3.6')) {
+for (const version of chooseVersions(etcdVersions)) {
   test(`etcd ${version} over TLS: a full cluster accepts writes again after one command`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

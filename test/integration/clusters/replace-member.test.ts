@@ -23,7 +23,7 @@ async function assertWell({ etcd, certificates }: MemberHosts): Promise<void> {
   assert.deepEqual(problemsIn(await triage(etcd.endpoints, certificates)), []);
 }
 
-for (const version of chooseVersions(['3.4', '3.6', '3.7'], '3.7')) {
+for (const version of chooseVersions(['3.4', '3.6', '3.7'])) {
   test(`etcd ${version}: a lost member is replaced by the lines that are printed, typed as they stand`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;
@@ -46,7 +46,7 @@ for (const version of chooseVersions(['3.4', '3.6', '3.7'], '3.7')) {
   });
 }
 
-for (const version of chooseVersions(['3.4', '3.6'], '3.4')) {
+for (const version of chooseVersions(['3.4', '3.6'])) {
   test(`etcd ${version}: new members get the quota of the cluster, also where its files are not`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

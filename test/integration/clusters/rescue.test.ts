@@ -10,7 +10,7 @@ import { startProgram } from '../../support/program/run-program.js';
 import { everyKey, listKept, startHost } from './rescue-host.js';
 import { connect, writeLate } from './stopped-member.js';
 
-for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'], '3.5')) {
+for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'])) {
   test(`etcd ${version}: a killed follower with --wal-dir keeps every acknowledged write, and the others join it`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

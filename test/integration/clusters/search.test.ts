@@ -114,7 +114,7 @@ function namespaceOf(key: string): string | undefined {
   return more.length === 0 ? '' : first;
 }
 
-for (const version of chooseVersions(etcdVersions, '3.4')) {
+for (const version of chooseVersions(etcdVersions)) {
   test(`etcd ${version}: keys and bytes are added up as they are`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

@@ -48,7 +48,7 @@ async function readFromEtcd(version: EtcdVersion, directory: string): Promise<un
 /** Leaves nearly everything to the log. */
 const writesDatabaseLate = ['--backend-batch-interval=1h', '--backend-batch-limit=1000000'];
 
-for (const version of chooseVersions(allVersions, '3.4')) {
+for (const version of chooseVersions(allVersions)) {
   test(`the data of a killed etcd ${version} is taken over when asked, with what only its log has`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;
@@ -137,7 +137,7 @@ async function look(
   }
 }
 
-for (const version of chooseVersions(allVersions, '3.7')) {
+for (const version of chooseVersions(allVersions)) {
   test(`one of three members of etcd ${version} continues alone only when told, without what the others lack`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

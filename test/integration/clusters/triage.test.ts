@@ -13,7 +13,7 @@ for (const cluster of healthyClusters) {
   });
 }
 
-for (const version of chooseVersions(['3.4', '3.6', '3.7'], '3.6')) {
+for (const version of chooseVersions(['3.4', '3.6', '3.7'])) {
   test(`etcd ${version}: the commands for a full quota end it, typed in their order`, async (t) => {
     if (haveEtcd(t, version)) {
       await repairFullQuota(t, version);
@@ -21,7 +21,7 @@ for (const version of chooseVersions(['3.4', '3.6', '3.7'], '3.6')) {
   });
 }
 
-for (const version of chooseVersions(['3.4', '3.6', '3.7'], '3.7')) {
+for (const version of chooseVersions(['3.4', '3.6', '3.7'])) {
   test(`etcd ${version}: the commands for a lost member replace it, typed in their order`, async (t) => {
     if (haveEtcd(t, version)) {
       await replaceLostMember(t, version);
@@ -41,7 +41,7 @@ for (const [version, who, stoppedMs, runningMs] of [
   });
 }
 
-for (const version of chooseVersions(['3.4', '3.7'], '3.4')) {
+for (const version of chooseVersions(['3.4', '3.7'])) {
   test(`etcd ${version}: a rolling restart is not taken for an unstable leader`, async (t) => {
     if (haveEtcd(t, version)) {
       await restartOneByOne(t, version);

@@ -35,7 +35,7 @@ async function countLeft(client: EtcdClient): Promise<readonly number[]> {
   return [count, (await client.lease.list()).leases.length];
 }
 
-for (const version of chooseVersions(etcdVersions, '3.4')) {
+for (const version of chooseVersions(etcdVersions)) {
   test(`etcd ${version}: a load is written with TLS and a login, and removed`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

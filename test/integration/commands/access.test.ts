@@ -204,7 +204,7 @@ async function testRoles(t: TestContext, { etcd, run, json }: Shell): Promise<vo
   });
 }
 
-for (const version of chooseVersions(['3.4', '3.6', '3.7'], '3.6')) {
+for (const version of chooseVersions(['3.4', '3.6', '3.7'])) {
   test(`etcd ${version}: leases, users, roles and authentication`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

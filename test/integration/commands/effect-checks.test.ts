@@ -132,7 +132,7 @@ testOn(
   },
 );
 
-for (const version of chooseVersions(etcdVersions, '3.4')) {
+for (const version of chooseVersions(etcdVersions)) {
   for (const size of [2_050, 60_000, 400_000]) {
     testOn(
       { version, flags: withQuota },
@@ -380,7 +380,7 @@ for (const version of chooseVersions(etcdVersions, '3.4')) {
   );
 }
 
-for (const version of chooseVersions(etcdVersions, '3.5')) {
+for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'])) {
   testOn(
     { version, members: 3 },
     'a transaction with a failing read changes no member',

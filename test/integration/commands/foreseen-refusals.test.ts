@@ -21,7 +21,7 @@ async function say(endpoints: readonly string[], name: string, ...argv: string[]
     .finally(() => rm(state, { recursive: true }));
 }
 
-for (const version of chooseVersions(etcdVersions, '3.6')) {
+for (const version of chooseVersions(etcdVersions)) {
   test(`put --dry-run refuses what etcd ${version} would refuse, and writes nothing`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

@@ -4,7 +4,7 @@ import { chooseVersions, haveEtcd, oldestAndNewest } from '../../support/etcd/et
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { runProgram } from '../../support/program/run-program.js';
 
-for (const version of chooseVersions(oldestAndNewest, '3.7')) {
+for (const version of chooseVersions(oldestAndNewest)) {
   test(`etcd ${version}: du and search are right, and report how much they have read`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

@@ -438,7 +438,7 @@ async function createStage(t: TestContext, version: RunningEtcd['version']): Pro
   return new Stage(etcd, connect(t, { endpoints: etcd.endpoints }), directory);
 }
 
-for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'], '3.4')) {
+for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'])) {
   test(`changes of many keys on etcd ${version}`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

@@ -14,7 +14,7 @@ import { encodeObject } from '../../support/kubernetes/encode-object.js';
 import { runProgram } from '../../support/program/run-program.js';
 import { triage } from '../../support/triage/run-triage.js';
 
-for (const version of chooseVersions(oldestAndNewest, '3.4')) {
+for (const version of chooseVersions(oldestAndNewest)) {
   const start = async (t: TestContext, quotaBytes: number) => {
     const etcd = await startEtcd({ version, flags: [`--quota-backend-bytes=${quotaBytes}`] });
     const [endpoint = ''] = etcd.endpoints;

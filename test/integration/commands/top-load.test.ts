@@ -73,7 +73,7 @@ async function repeat(times: number, request: () => Promise<unknown>): Promise<v
   }
 }
 
-for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'], '3.6')) {
+for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'])) {
   test(`etcd ${version}: top --by method agrees with the load, also across a restart`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

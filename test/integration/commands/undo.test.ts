@@ -219,7 +219,7 @@ async function playRound(
   }
 }
 
-for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'], '3.6')) {
+for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'])) {
   test(`the printed undo on etcd ${version}`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

@@ -61,7 +61,7 @@ async function readAt(history: OpenedHistory | { reason: string }, revision: num
   return past?.response.kvs.map(({ value }) => text(value)).join() ?? 'beyond the reach';
 }
 
-for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'], '3.5')) {
+for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'])) {
   test(`the log of a running etcd ${version} is found without any file, and followed`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

@@ -60,7 +60,7 @@ async function setUp(t: TestContext, version: EtcdVersion) {
   return { etcd, apiServer: connectAs(master), ann: connectAs(ann), run, elsewhere };
 }
 
-for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'], '3.5')) {
+for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'])) {
   test(`tells an incident from the log of etcd ${version}, and each command leads on`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

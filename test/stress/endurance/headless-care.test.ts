@@ -56,7 +56,7 @@ async function fill(etcd: RunningEtcd, megabytes: number): Promise<void> {
   }
 }
 
-for (const version of chooseVersions(oldestAndNewest, '3.4')) {
+for (const version of chooseVersions(oldestAndNewest)) {
   test(`etcd ${version}: triage finds a healthy member healthy`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;

@@ -15,7 +15,7 @@ function assertSound(t: TestContext, outcome: Outcome): void {
   assert.deepEqual(failures.slice(0, 10), [], `${failures[0]}; see ${directory}`);
 }
 
-for (const version of chooseVersions(['3.4', '3.7'], '3.7')) {
+for (const version of chooseVersions(['3.4', '3.7'])) {
   test(`the logs of a control plane on etcd ${version} give what a watch saw`, async (t) => {
     if (haveEtcd(t, version) && haveKubernetes(t)) {
       assertSound(t, await runControlPlane({ version, seed: 1, isShort: true }));
@@ -23,7 +23,7 @@ for (const version of chooseVersions(['3.4', '3.7'], '3.7')) {
   });
 }
 
-for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'], '3.5')) {
+for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'])) {
   test(`the history of a random program on etcd ${version} is exact with a base, and never wrong without`, async (t) => {
     if (haveEtcd(t, version)) {
       assertSound(t, await runProgram(version, seeds[version]));

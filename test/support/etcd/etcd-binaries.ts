@@ -17,11 +17,20 @@ export const oldestAndNewest: readonly EtcdVersion[] = (['3.4', '3.7'] as const)
   (version) => version === (process.env['ETCDSCOPE_TEST_ETCD'] ?? version),
 );
 
-/** Returns all versions for a slow test, or only `one` of them under `ETCDSCOPE_FEW_VERSIONS=1`, which keeps CI in its time. */
-export const chooseVersions = <Version extends EtcdVersion>(
-  all: readonly Version[],
-  one: Version,
-): readonly Version[] => (process.env['ETCDSCOPE_FEW_VERSIONS'] === '1' ? [one] : all);
+/**
+ * Returns all versions for a slow test. Under `ETCDSCOPE_VERSION_TURN=N` it returns only the version whose turn it is.
+ * CI's queue sets another N for each commit.
+ */
+export function chooseVersions<Version extends EtcdVersion>(all: readonly Version[]): readonly Version[] {
+  const turn = process.env['ETCDSCOPE_VERSION_TURN'];
+  if (turn === undefined) {
+    return all;
+  }
+  if (!/^\d+$/u.test(turn)) {
+    throw new Error(`ETCDSCOPE_VERSION_TURN must be a number, not ${JSON.stringify(turn)}`);
+  }
+  return all.filter((_, index) => index === Number(turn) % all.length);
+}
 
 export interface EtcdBinaries {
   readonly version: EtcdVersion;
