@@ -1,5 +1,4 @@
 import { resolve } from 'node:path';
-import { loadCommands } from '../../../source/commands/registry.js';
 import { campaignOptions } from '../../support/campaign-options.js';
 import { bundle } from '../../support/program/bundle.js';
 import { defaultJobs, findObstacle, hasFailed, playSeed } from '../game-day/run-seeds.js';
@@ -71,11 +70,15 @@ async function playCells(cells: readonly Pair[]): Promise<void> {
   process.exitCode = failures.length > 0 ? 1 : 0;
 }
 
-const uncovered = findUncovered(await loadCommands(), operations);
-if (uncovered.length > 0) {
-  fail(
-    `The hazard matrix cannot run ${uncovered.join(', ')}. Add an operation in test/stress/hazards/operations/.`,
-  );
+// Loading all commands would take a good part of the time of one cell.
+if (options.text('command') === undefined) {
+  const { loadCommands } = await import('../../../source/commands/registry.js');
+  const uncovered = findUncovered(await loadCommands(), operations);
+  if (uncovered.length > 0) {
+    fail(
+      `The hazard matrix cannot run ${uncovered.join(', ')}. Add an operation in test/stress/hazards/operations/.`,
+    );
+  }
 }
 const isChosen = (option: string, name: string): boolean => (options.text(option) ?? name) === name;
 const chosen = pairs.filter(

@@ -5,7 +5,7 @@ import { hostFaults } from './host.js';
 import { membershipFaults } from './membership.js';
 import { outageFaults } from './outages.js';
 
-/** The faults of seeds 1 to 12. CI plays the first four. */
+/** The faults of seeds 1 to 12. */
 const firstNames: readonly string[] = [
   'removed-member',
   'stale-database',

@@ -14,40 +14,8 @@ import {
   waitForMirrorPods,
 } from '../../../support/real-hosts/saved-hosts.js';
 import { seededRandom } from '../../../support/seeded-random.js';
-import { addressCases } from './addresses.js';
 import type { ClusterKind, RepairCase } from './case.js';
-import { certificateCases } from './certificates.js';
-import { dataCases } from './data.js';
-import { endpointCases } from './endpoint.js';
-import { hostCases } from './host.js';
-import { kubesprayCases } from './kubespray.js';
-import { leftoverCases } from './leftovers.js';
-import { otherOperatorCases } from './other-operators.js';
-import { proofCases } from './proof.js';
-import { restoreCases } from './restores.js';
-import { revertCases } from './reverts.js';
-import { serviceCases } from './services.js';
-import { setupCases } from './setups.js';
-import { sudoCases } from './sudo.js';
-import { unitCases } from './unit.js';
-
-const allCases = [
-  ...serviceCases,
-  ...hostCases,
-  ...certificateCases,
-  ...sudoCases,
-  ...dataCases,
-  ...addressCases,
-  ...leftoverCases,
-  ...otherOperatorCases,
-  ...proofCases,
-  ...restoreCases,
-  ...revertCases,
-  ...setupCases,
-  ...unitCases,
-  ...endpointCases,
-  ...kubesprayCases,
-];
+import { allCases, isCheap } from './case-list.js';
 
 const command = 'npm run real-hosts-repairs --';
 const options = campaignOptions({
@@ -84,10 +52,7 @@ const weigh = ({ cluster }: RepairCase): number => cluster.hostCount * (cluster.
 
 function drawSample(cases: readonly RepairCase[], count: number): readonly RepairCase[] {
   const random = seededRandom(seed);
-  // Three masters, or the files of another kind of lab, would take all the time that CI has for the sample.
-  const left = cases.filter(
-    ({ cluster }) => cluster.kind === undefined && (cluster.hostCount === 1 || !cluster.hasKubernetes),
-  );
+  const left = cases.filter(isCheap);
   return Array.from({ length: count }, () => left.splice(random.below(left.length), 1)).flat();
 }
 

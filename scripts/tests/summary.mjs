@@ -8,6 +8,12 @@ import path from 'node:path';
 const logEveryMs = 30_000;
 const redrawEveryMs = 500;
 
+/** Formats a duration as `12:05`. */
+export function formatMinutes(ms) {
+  const seconds = Math.round(ms / 1_000);
+  return `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`;
+}
+
 export class TestSummary {
   #root;
   #filesMax;
@@ -27,7 +33,7 @@ export class TestSummary {
     this.#timer = setInterval(() => this.#showProgress(), this.#out.isTTY ? redrawEveryMs : logEveryMs);
   }
 
-  /** Adds an event from `report-tests.mjs`, or output of a process. */
+  /** Adds an event from `reporter.mjs`, or output of a process. */
   take(event) {
     if (event.type === 'output') {
       // Ink shows the cursor at the end of a process, also after it drew on a terminal of the tests.
@@ -77,8 +83,7 @@ export class TestSummary {
   }
 
   #showProgress() {
-    const seconds = Math.round((performance.now() - this.#startMs) / 1_000);
-    const time = `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`;
+    const time = formatMinutes(performance.now() - this.#startMs);
     const tests = this.#passed + this.#failures.length;
     const text = `… ${time}: ${tests} tests done, ${this.#failures.length} of them failed, in file ${this.#files.size} of ${this.#filesMax}`;
     if (this.#out.isTTY) {

@@ -1,0 +1,26 @@
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+export const root = join(import.meta.dirname, '../..');
+
+export const readProjectFile = (file: string): string => readFileSync(join(root, file), 'utf8');
+
+interface TestFiles {
+  /** The files of `npm test`. */
+  readonly usual: readonly string[];
+  readonly long: readonly string[];
+  /** The usual files that `npm test` runs on the oldest etcd, and the long tests on the newest. */
+  readonly withTwoVersions: readonly string[];
+}
+
+/** The paths are relative to `root`. */
+export function listTestFiles(): TestFiles {
+  const all = globSync('test/**/*.test.{ts,tsx}', { cwd: root }).sort();
+  const isLong = (file: string): boolean => /^test\/(integration|conformance|stress)\//u.test(file);
+  const usual = all.filter((file) => !isLong(file));
+  return {
+    usual,
+    long: all.filter(isLong),
+    withTwoVersions: usual.filter((file) => readProjectFile(file).includes('oldestAndNewest')),
+  };
+}
