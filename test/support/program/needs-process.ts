@@ -11,10 +11,13 @@ const commands: ReadonlySet<string> = new Set([
   // They tell their own connections and locks from others by the process id.
   'top',
   'repair',
+  // Only the build knows the version.
+  'version',
+  'manual',
 ]);
 
-/** The debug log, the files of the process, and the command that `watch` runs after `--`. */
-const argumentPattern = /^--debug(?:=|$)|\/dev\/(?:std|fd\/|tty)|\/proc\/self\/|^--$/u;
+/** The debug log, the version, the files of the process, and the command that `watch` runs after `--`. */
+const argumentPattern = /^--debug(?:=|$)|^--version$|\/dev\/(?:std|fd\/|tty)|\/proc\/self\/|^--$/u;
 
 /** Node or the C library reads these variables, and `ETCDSCOPE_DEBUG` starts the debug log. */
 const variablePattern = /^(?:NODE_|UV_|LD_|LC_|LANG$|OPENSSL_|TMPDIR$|ETCDSCOPE_DEBUG$)/u;

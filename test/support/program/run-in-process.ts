@@ -1,5 +1,7 @@
+import { subscribe } from 'node:diagnostics_channel';
+import type { Socket } from 'node:net';
 import { PassThrough, Writable } from 'node:stream';
-import { startRun } from '../../../source/base/current-run.js';
+import { readEnvironment, startRun } from '../../../source/base/current-run.js';
 import { Stopped } from '../../../source/commands/shared/process-io.js';
 import { runAndReport } from '../../../source/startup/cli.js';
 import { afterTimeout } from '../timeouts.js';
@@ -20,6 +22,12 @@ class Output extends Writable {
   }
 }
 
+/** The sockets that each run has opened, by its environment. */
+const sockets = new WeakMap<object, Socket[]>();
+subscribe('net.client.socket', (message) =>
+  sockets.get(readEnvironment())?.push((message as { socket: Socket }).socket),
+);
+
 /** Runs a command line as `main` does. The servers that it starts are processes of the built program. */
 export async function runInProcess(
   args: readonly string[],
@@ -33,13 +41,17 @@ export async function runInProcess(
   const endWait = afterTimeout((waited) =>
     hung.reject(new Error(`etcdscope ${args.join(' ')} did not end in ${waited}; stderr: ${stderr.text}`)),
   );
+  sockets.set(environment, []);
   try {
     const running = startRun({ environment, program: bundle }, () => runAndReport(args, io));
     const code = await Promise.race([running, hung.promise]);
     return { code, stdout: stdout.text, stderr: stderr.text };
   } finally {
     endWait();
-    // No exit ends the work that the command has left behind.
+    // An exit would end the remaining work, and close the connections to servers that do not respond.
     stop.abort(Stopped.bySignal('SIGTERM'));
+    for (const socket of sockets.get(environment) ?? []) {
+      socket.destroy();
+    }
   }
 }
