@@ -19,7 +19,7 @@ import { createHostTree } from '../../support/hosts/host-tree.js';
 import { readyStatus, replica, stuckRollout } from '../../support/kubernetes/workloads.js';
 import { freePorts } from '../../support/network/free-ports.js';
 import { JsonReference } from '../../support/program/json-reference.js';
-import { type RunningProgram, startProgram } from '../../support/program/run-program.js';
+import { type RunningProgram, runProgram, startProgram } from '../../support/program/run-program.js';
 
 /**
  * Fields that need a race, a fault, enough time or members on other hosts. They are validated when they appear. Otherwise the test
@@ -123,9 +123,9 @@ async function setUp(t: TestContext, size: number) {
     ETCDCTL_ENDPOINTS: endpoints.join(),
     SUDO_USER: 'ada',
   };
-  const start = (line: string): RunningProgram =>
-    startProgram([...line.replaceAll('~', host.root).split(' '), '-w', 'json'], { env });
-  const finish = async (title: string, program: RunningProgram): Promise<void> => {
+  const toArguments = (line: string) => [...line.replaceAll('~', host.root).split(' '), '-w', 'json'];
+  const start = (line: string): RunningProgram => startProgram(toArguments(line), { env });
+  const finish = async (title: string, program: Pick<RunningProgram, 'finished'>): Promise<void> => {
     const { stdout, stderr } = await program.finished;
     assert.notEqual(stdout, '', `${title}: ${stderr}`);
     validate(title, stdout);
@@ -138,7 +138,7 @@ async function setUp(t: TestContext, size: number) {
     file,
     start,
     finish,
-    run: (title: string, line: string) => finish(title, start(line)),
+    run: (title: string, line: string) => finish(title, { finished: runProgram(toArguments(line), { env }) }),
     validateFile: async (title: string, name: string) => validate(title, await readFile(file(name), 'utf8')),
   };
 }

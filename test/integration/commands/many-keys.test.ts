@@ -415,7 +415,6 @@ const cases: Readonly<Record<string, (stage: Stage) => Promise<void>>> = {
     await stage.run(`${reclaim.replace('after-', '~/after-')} --yes`);
     const { dbSize } = await stage.client.maintenance.status();
     assert.ok(dbSize < 100_000, `the database of ${dbSize} bytes still has deleted values`);
-    // Only the built program can serve a file: in this process, that would start the test again.
     const words = [
       'undelete',
       '/flood/0',

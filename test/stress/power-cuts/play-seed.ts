@@ -6,7 +6,7 @@ import { examineData } from '../../../source/triage/host/start/data/examine-data
 import { damages } from '../../support/etcd/damage.js';
 import { startApiServer } from '../../support/kubernetes/api-server.js';
 import { freePorts } from '../../support/network/free-ports.js';
-import { runProgram } from '../../support/program/run-program.js';
+import { spawnProgram } from '../../support/program/run-program.js';
 import { seededRandom } from '../../support/seeded-random.js';
 import { apiServerFlags, copyFiles, type Fixture } from './fixtures.js';
 import { type Claim, countReturned, judge } from './judge.js';
@@ -141,7 +141,7 @@ async function runRescue({ fixture, backup }: Scenario, traces: Traces, director
     ...(backup === undefined ? [] : [`--backups=${backup}`]),
     ...(traces.hasSoundBase ? ['--bump-revision=0'] : []),
   ];
-  const finished = await runProgram(args, { env: { HOME: home, ETCDSCOPE_ROOT: home } });
+  const finished = await spawnProgram(args, { env: { HOME: home, ETCDSCOPE_ROOT: home } });
   writeFileSync(
     join(directory, 'rescue.txt'),
     `etcdscope ${args.join(' ')}\n${finished.stderr}\n${finished.stdout}`,

@@ -8,7 +8,7 @@ import { writeUserText } from '../../../../source/etcd/files/user-file.js';
 import { fileOf, sampleDatabase, withHash } from '../../../support/etcd/snapshots.js';
 import { eventually } from '../../../support/eventually.js';
 import { temporaryDirectory } from '../../../support/node-core/temporary-backend.js';
-import { runProgram } from '../../../support/program/run-program.js';
+import { spawnProgram } from '../../../support/program/run-program.js';
 
 /** Runs a module until it calls `hang()`. @returns a function that sends SIGKILL to its process group */
 async function startWriter(t: TestContext, code: string, ...args: string[]): Promise<() => Promise<unknown>> {
@@ -66,7 +66,7 @@ test('a killed restore leaves nothing, and a rerun removes what a power cut woul
     join(directory, 'wal'),
   );
   const restore = (into: string) =>
-    runProgram(['snapshot', 'restore', snapshot, `--data-dir=${into}/data`, `--wal-dir=${into}/wal`], {
+    spawnProgram(['snapshot', 'restore', snapshot, `--data-dir=${into}/data`, `--wal-dir=${into}/wal`], {
       env: { HOME: home, ETCDSCOPE_ROOT: home },
     });
   assert.match((await restore(directory)).stderr, /is not empty/u, 'a running restore is not removed');
