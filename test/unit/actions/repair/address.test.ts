@@ -9,7 +9,7 @@ import { deriveHostChecks } from '../../../../source/actions/plans/effects/deriv
 import { failedChecks, listDoubts } from '../../../../source/actions/plans/plan.js';
 import { noChoices } from '../../../../source/actions/repair/choices.js';
 import { findAddressRemedy } from '../../../../source/actions/repair/remedies/address.js';
-import type { Choices, Refusal, Remedy } from '../../../../source/actions/repair/remedy.js';
+import type { Choices, Remedy, RemedyContext } from '../../../../source/actions/repair/remedy.js';
 import { findMember } from '../../../../source/etcd/connect/discovery/discover.js';
 import { formatForRoot } from '../../../../source/etcd/distributions/typed-command.js';
 import { type HostFiles, machineHostFiles } from '../../../../source/host/host-files.js';
@@ -20,7 +20,29 @@ import { omitObjects } from '../../../../source/triage/kubernetes/observe.js';
 import { createAuthority } from '../../../support/etcd/certificates.js';
 import { fakeNetwork } from '../../../support/hosts/fake-network.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';
-import { aloneAndDown, downWithQuorum, withStartCause } from '../../../support/triage/start-causes.js';
+import {
+  allDown,
+  apiServerOf,
+  masterOf,
+  problemOf,
+  withData,
+  withEtcd,
+  withHost,
+} from '../../../support/repair/diagnoses.js';
+import {
+  classify,
+  listAfterwards,
+  listOptions,
+  outline,
+  toRefusal,
+  toRemedy,
+} from '../../../support/repair/outline.js';
+import {
+  aloneAndDown,
+  downWithQuorum,
+  staleDatabase,
+  withStartCause,
+} from '../../../support/triage/start-causes.js';
 import { test } from '../../../support/untimed-test.js';
 
 const manifests = '/etc/kubernetes/manifests';
@@ -76,7 +98,11 @@ async function createMaster(t: TestContext, links = [`eth0 ${moved}/24`]) {
     return { ...files, actualPath: async (path) => (path === '/' ? path : files.actualPath(path)) };
   };
   const { signal } = new AbortController();
-  const plan = async (given: ClusterEvidence = aloneAndDown, choices: Choices = noChoices) => {
+  const plan = async (
+    given: ClusterEvidence = aloneAndDown,
+    choices: Choices = noChoices,
+    change = (diagnosis: RemedyContext) => diagnosis,
+  ) => {
     const host = open();
     const cause = { id: 'address-missing', concerns: 'host', title: '', evidence: '', next: '' } as const;
     const [own, ...others] = given.members;
@@ -95,7 +121,8 @@ async function createMaster(t: TestContext, links = [`eth0 ${moved}/24`]) {
     const evidence = omitObjects({ ...surroundings, etcd }, 'etcd is down', Date.now());
     const environment = { HOME: '/root', XDG_STATE_HOME: tree.root };
     const common = { choices, host, environment, directory: '/kept' };
-    return findAddressRemedy(finding, { ...common, etcd, kubernetes: evidence, findings: [finding] });
+    const diagnosis = change({ ...common, etcd, kubernetes: evidence, findings: [finding] });
+    return findAddressRemedy(diagnosis.findings[0], diagnosis);
   };
   /** Runs the commands that only change files, with their paths in the tree. */
   const edit = ({ steps }: Remedy): void => {
@@ -139,8 +166,6 @@ async function createMaster(t: TestContext, links = [`eth0 ${moved}/24`]) {
   return { tree, plan, edit, assertFiles, check };
 }
 
-const toRemedy = (answer: Remedy | Refusal | undefined): Remedy =>
-  answer !== undefined && 'steps' in answer ? answer : assert.fail(answer?.reason ?? 'no remedy');
 const findStep = ({ steps }: Remedy, pattern: RegExp): number => {
   const index = steps.findIndex(({ command }) => pattern.test(command.words.join(' ')));
   return index < 0 ? assert.fail(`no step matches ${pattern}`) : index;
@@ -223,12 +248,13 @@ test('no move goes to a floating address, or keeps a foreign certificate with th
   assert.ok('reason' in ((await plan()) ?? {}));
 });
 
-test('the check passes after each step of a move, and fails once the host has its old address again', async (t) => {
+test('the check passes after each edit of a move, and fails once the host has its old address again', async (t) => {
   const { tree, plan, edit, check } = await createMaster(t);
   const remedy = toRemedy(await plan());
-  for (const step of remedy.steps) {
-    assert.equal(await check(), 'passed', step.text);
+  assert.equal(await check(), 'passed');
+  for (const step of remedy.steps.filter(({ changes }) => changes !== undefined)) {
     edit({ ...remedy, steps: [step] });
+    assert.equal(await check(), 'passed', step.text);
   }
   await fakeNetwork(t, tree, [`eth0 ${old}/24`]);
   assert.equal(await check(), 'refused');
@@ -241,4 +267,142 @@ test('the check refuses a clone, and doubts a move to another network while a li
   t.after(() => original.close());
   await once(original, 'listening');
   assert.equal(await check('127.0.0.1', (original.address() as AddressInfo).port), 'refused');
+});
+
+const changingEtcd = (change: (etcd: ClusterEvidence) => ClusterEvidence) => (diagnosis: RemedyContext) => ({
+  ...diagnosis,
+  etcd: change(diagnosis.etcd),
+});
+const withPeerUrl = (etcd: ClusterEvidence, index: number, address: string): ClusterEvidence => ({
+  ...etcd,
+  members: etcd.members.map((each, at) =>
+    at === index ? { ...each, peerUrls: [`https://${address}:2380`] } : each,
+  ),
+});
+const newCluster = { ...noChoices, isNewCluster: true };
+
+test('a member is not moved with data on which it cannot start safely, or to the address of another member', async (t) => {
+  const { plan } = await createMaster(t);
+  for (const change of [
+    (etcd: ClusterEvidence) => withData(etcd, undefined),
+    (etcd: ClusterEvidence) => withStartCause(etcd, staleDatabase),
+    (etcd: ClusterEvidence) => withEtcd(etcd, { forceNewClusterIn: ['etcd.yaml'] }),
+    (etcd: ClusterEvidence) => ({
+      ...etcd,
+      members: etcd.members.map((each) => ({ ...each, id: undefined })),
+    }),
+  ]) {
+    assert.deepEqual(listOptions(await plan(aloneAndDown, noChoices, changingEtcd(change))), ['triage']);
+  }
+  const taken = await plan(
+    downWithQuorum,
+    noChoices,
+    changingEtcd((etcd) => withPeerUrl(etcd, 1, moved)),
+  );
+  assert.deepEqual(listOptions(taken), ['ip -brief address', 'repair']);
+  const unlisted = toRefusal(await plan(withData({ ...aloneAndDown, knownFrom: [] }, { revision: 77 })));
+  assert.deepEqual(listOptions(unlisted), ['repair', 'repair --new-cluster', 'repair --join PEER_URL']);
+  assert.match(unlisted.options[1]?.text ?? '', /this host has 77/u);
+});
+
+test('a member list that has the new address already is not updated again', async (t) => {
+  const { plan } = await createMaster(t);
+  const remedy = await plan(
+    downWithQuorum,
+    noChoices,
+    changingEtcd((etcd) => withPeerUrl(etcd, 0, moved)),
+  );
+  assert.ok(!outline(remedy).some((line) => line.startsWith('member')));
+});
+
+test('a move answers only a lost address of a member that repair manages, on this machine', async (t) => {
+  const { plan } = await createMaster(t);
+  const other = problemOf('other');
+  const behind = (diagnosis: RemedyContext) => ({ ...diagnosis, findings: [other, ...diagnosis.findings] });
+  assert.equal(await plan(aloneAndDown, noChoices, behind), undefined);
+  assert.equal(classify(await plan(aloneAndDown, newCluster, behind)), 'remedy');
+  const installation = { kind: 'static-pod', manifest: `${manifests}/etcd.yaml` } as const;
+  assert.equal(
+    await plan(
+      aloneAndDown,
+      noChoices,
+      changingEtcd((etcd) => withEtcd(etcd, { installation })),
+    ),
+    undefined,
+  );
+  assert.equal(
+    await plan(aloneAndDown, noChoices, (diagnosis) => ({
+      ...diagnosis,
+      host: { ...diagnosis.host, actualPath: async (path) => `/mnt${path}` },
+    })),
+    undefined,
+  );
+});
+
+test('the objects and the other nodes follow only if the old address was the endpoint', async (t) => {
+  const { tree, plan } = await createMaster(t);
+  const [wait, forWorkers] = [
+    'systemctl start kubelet, until api-server-ready',
+    ['sed', 'systemctl restart kubelet'],
+  ];
+  const ofEndpoint = toRemedy(await plan());
+  assert.deepEqual(outline(ofEndpoint).slice(-4), [wait, 'sh', 'sh', 'kubectl']);
+  assert.deepEqual(listAfterwards(ofEndpoint), ['kubectl', 'etcdscope repair', ...forWorkers]);
+  assert.match(ofEndpoint.afterwards?.[0]?.text ?? '', /in \/etc\/hosts$/u);
+  assert.match(ofEndpoint.title, /^Move m1 /u);
+  const restored = toRemedy(await plan(allDown, { ...noChoices, backup: '/b.db' }));
+  assert.deepEqual(listAfterwards(restored), [
+    'kubectl',
+    ...forWorkers,
+    `etcdscope repair --join https://${moved}:2380`,
+  ]);
+  assert.match(restored.cautions?.join() ?? '', /after the backup are lost/u);
+  const withoutKubernetes = await plan(aloneAndDown, noChoices, (diagnosis) => ({
+    ...diagnosis,
+    kubernetes: undefined,
+  }));
+  assert.match(outline(withoutKubernetes).at(-1) ?? '', update);
+  assert.deepEqual(listAfterwards(withoutKubernetes), []);
+  await tree.write({ '/etc/kubernetes/admin.conf': formatKubeconfig('lb.example') });
+  const balanced = await plan();
+  assert.deepEqual([outline(balanced).at(-1), listAfterwards(balanced)], [wait, ['kubectl']]);
+});
+
+test('a master with an external etcd moves its files, and restarts its control plane', async (t) => {
+  const { plan } = await createMaster(t);
+  const external =
+    (
+      lostAddress: string | undefined,
+      code = 'api-server-address-unreachable',
+      kind: 'kubeadm' | 'static-pods' = 'kubeadm',
+    ) =>
+    (diagnosis: RemedyContext) => ({
+      ...diagnosis,
+      etcd: withHost(downWithQuorum, { etcd: undefined }),
+      findings: [problemOf(code)],
+      kubernetes: masterOf(
+        { hostApiServer: { ...apiServerOf('refused').hostApiServer, lostAddress } },
+        { kind },
+      ),
+    });
+  const remedy = toRemedy(await plan(aloneAndDown, noChoices, external(old)));
+  assert.deepEqual(outline(remedy).slice(0, 8), [
+    'sed',
+    'cp -p kube-apiserver.yaml kube-apiserver.yaml.new',
+    'sed',
+    'mv kube-apiserver.yaml.new kube-apiserver.yaml',
+    'pkill kube-apiserver',
+    'pkill kube-controller',
+    'pkill kube-scheduler',
+    'systemctl restart kubelet',
+  ]);
+  assert.deepEqual(remedy.steps[0]?.effects, [{ kind: 'changes-address', from: old, to: moved, port: 6443 }]);
+  assert.equal(await plan(aloneAndDown, newCluster, external(old)), undefined);
+  for (const change of [
+    external(undefined),
+    external(old, 'other'),
+    external(old, undefined, 'static-pods'),
+  ]) {
+    assert.equal(await plan(aloneAndDown, noChoices, change), undefined);
+  }
 });

@@ -1,5 +1,15 @@
 import assert from 'node:assert/strict';
-import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  existsSync,
+  mkdtempSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -11,6 +21,7 @@ import {
   removeJournal,
   writeJournal,
 } from '../../../../source/actions/repair/journal.js';
+import { keepFiles } from '../../../../source/actions/repair/kept-files.js';
 import { findRunningRepair, lockRepairs } from '../../../../source/actions/repair/lock.js';
 import type { RemedyStep } from '../../../../source/actions/repair/remedy.js';
 import { readUnfinishedRepair } from '../../../../source/actions/repair/unfinished.js';
@@ -75,9 +86,55 @@ test('a program gets its arguments without a shell, and each failure is one sent
 test('only one repair runs at a time', { skip: process.platform !== 'linux' }, async (t) => {
   const path = join(makeFolder(t), 'lock');
   const first = await lockRepairs(path);
-  await assert.rejects(lockRepairs(path), /another repair runs/u);
+  await assert.rejects(lockRepairs(path), new RegExp(`another repair runs .* process ${process.pid}:`, 'u'));
   assert.equal(findRunningRepair(path), process.pid);
   await first.release();
   assert.equal(findRunningRepair(path), undefined);
   await (await lockRepairs(path)).release();
+});
+
+test('triage reads the progress and the flags from a journal of this format only', async (t) => {
+  const folder = makeFolder(t);
+  const environment = { XDG_STATE_HOME: folder };
+  const steps = ['Stop', 'Restore'].map((text) => ({ text, command: hostCommand('true') }));
+  const journal = { ...journalOf(folder, steps), choices: { ...noChoices, backup: '/b.db' } };
+  await writeJournal(environment, journal);
+  assert.partialDeepStrictEqual(await readUnfinishedRepair(environment), {
+    doneSteps: 1,
+    steps: 2,
+    nextStep: 'Restore',
+    flags: ['--from', '/b.db'],
+  });
+  const path = join(folder, 'etcdscope/repairs/journal.json');
+  for (const stored of [
+    { format: 2, journal },
+    { format: 1, journal: { remedy: { steps: 'none' } } },
+  ]) {
+    writeFileSync(path, JSON.stringify(stored));
+    assert.equal(await readJournal(environment), undefined);
+  }
+});
+
+test('a repair stops if it cannot write its journal or copy a file', async (t) => {
+  const folder = makeFolder(t);
+  const journal = journalOf(folder, []);
+  writeFileSync(join(folder, 'file'), '');
+  await assert.rejects(writeJournal({ XDG_STATE_HOME: join(folder, 'file') }, journal), /XDG_STATE_HOME/u);
+  await assert.rejects(keepFiles({ ...journal, kept: [join(folder, 'missing')] }), /nothing was changed/u);
+});
+
+test('a link is kept as a link, even without its target, and staged files are written before the first step', async (t) => {
+  const folder = makeFolder(t);
+  const [link, staged] = [join(folder, 'link'), join(folder, 'repair/etcd.yaml')];
+  const command = hostCommand('true');
+  await keepFiles(
+    journalOf(folder, [
+      { text: '', command },
+      { text: '', command, writes: { path: staged, text: 'secret', sameAs: command } },
+    ]),
+  );
+  assert.deepEqual([readFileSync(staged, 'utf8'), statSync(staged).mode & 0o777], ['secret', 0o600]);
+  symlinkSync('gone', link);
+  await keepFiles({ ...journalOf(folder, []), kept: [link] });
+  assert.equal(readlinkSync(join(folder, 'repair/files', link)), 'gone');
 });

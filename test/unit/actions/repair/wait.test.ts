@@ -5,6 +5,7 @@ import { WaitFailure, waitUntil } from '../../../../source/actions/repair/run-st
 import { findWaitObstacle, type WaitEvidence } from '../../../../source/actions/repair/wait-obstacle.js';
 import type { CauseId, StartCause } from '../../../../source/triage/etcd/start/cause.js';
 import type { LogCause } from '../../../../source/triage/kubernetes/evidence.js';
+import { masterOf } from '../../../support/repair/diagnoses.js';
 import { aloneAndDown, withStartCause } from '../../../support/triage/start-causes.js';
 
 interface Scene {
@@ -124,4 +125,25 @@ test('an API server that exits counts, unless it lacks etcd or the line is old',
   assert.ok(judge(exit('flag', sinceMs + 1)));
   assert.equal(judge(exit('flag', sinceMs - 1)), undefined);
   assert.equal(judge(exit('etcd-unreachable', sinceMs + 1)), undefined);
+});
+
+test('damage that etcd repairs by itself does not end a wait', () => {
+  const { start } = startOf('torn-wal', sinceMs + 1);
+  const causes = [{ ...causeOf('torn-wal'), concerns: 'self-repair' }] as const;
+  assert.equal(judge({ start: { ...start, causes } }), undefined);
+});
+
+test('a service that is down ends a wait, unless the plan has known that', () => {
+  const causes = [causeOf('kubelet-down')];
+  const evidence = { start: undefined, services: causes, apiServer: undefined };
+  const hostChecks = { services: { known: true, value: { running: [], causes } } } as const;
+  const plans = [
+    undefined,
+    { etcd: { ...aloneAndDown, hostChecks }, kubernetes: undefined },
+    { etcd: aloneAndDown, kubernetes: masterOf({ downServices: causes }) },
+  ];
+  assert.deepEqual(
+    plans.map((planned) => findWaitObstacle(evidence, sinceMs, planned)?.id),
+    ['kubelet-down', undefined, undefined],
+  );
 });

@@ -1,0 +1,47 @@
+/** Reduces a remedy or a refusal to its commands, so that no test depends on its sentences. */
+
+import assert from 'node:assert/strict';
+import { basename } from 'node:path';
+import type { Refusal, Remedy, RemedyStep } from '../../../source/actions/repair/remedy.js';
+
+type Answer = Remedy | Refusal | undefined;
+
+export const toRemedy = (answer: Answer): Remedy =>
+  answer !== undefined && 'steps' in answer ? answer : assert.fail(answer?.reason ?? 'no remedy');
+
+export const toRefusal = (answer: Answer): Refusal =>
+  answer !== undefined && 'reason' in answer ? answer : assert.fail(answer?.title ?? 'no refusal');
+
+export const classify = (answer: Answer): 'remedy' | 'refusal' | undefined =>
+  answer && ('steps' in answer ? 'remedy' : 'refusal');
+
+/** Leaves out directories, scripts and the flags of pkill. */
+function shorten([program = '', ...args]: readonly string[]): string {
+  if (program === 'pkill') {
+    return `pkill ${args.includes('-f') ? 'etcd' : args.at(-1)}`;
+  }
+  const shown = args
+    .filter((word) => !word.startsWith('--config='))
+    .map((word) => (word.startsWith('/') ? basename(word) : word));
+  return ['sh', 'sed', 'kubectl'].includes(program) ? program : [program, ...shown].join(' ');
+}
+
+/** Such as `systemctl restart kubelet, until member-serves`. */
+export const outlineSteps = (steps: readonly RemedyStep[]): readonly string[] =>
+  steps.map(({ command, until }) => shorten(command.words) + (until ? `, until ${until.kind}` : ''));
+
+export const outline = (answer: Answer): readonly string[] => outlineSteps(toRemedy(answer).steps);
+
+const listCommands = (items: Remedy['afterwards'] = []): readonly string[] =>
+  items.flatMap(({ commands }) => commands.map(({ words }) => shorten(words)));
+
+export const listOptions = (answer: Answer): readonly string[] => listCommands(toRefusal(answer).options);
+
+export const listAfterwards = (answer: Answer): readonly string[] =>
+  listCommands(toRemedy(answer).afterwards);
+
+/** The kinds of the effects that the steps declare, sorted. */
+export const listEffects = (answer: Answer): readonly string[] =>
+  [
+    ...new Set(toRemedy(answer).steps.flatMap(({ effects = [] }) => effects.map(({ kind }) => kind))),
+  ].toSorted();
