@@ -54,12 +54,13 @@ export const parseData = (text: string) =>
 export const saveRecording = (name: string, recording: Recording) =>
   writeFileSync(join(directory, name + suffix), gzipSync(formatData(recording), { level: 9 }));
 
+export const readRecording = (name: string): Recording =>
+  parseData(String(gunzipSync(readFileSync(join(directory, name + suffix)))));
+
 export const readRecordings = (): ReadonlyMap<string, Recording> =>
   new Map(
     readdirSync(directory)
       .filter((file) => file.endsWith(suffix))
-      .map((file) => [
-        file.slice(0, -suffix.length),
-        parseData(String(gunzipSync(readFileSync(join(directory, file))))),
-      ]),
+      .map((file) => file.slice(0, -suffix.length))
+      .map((name) => [name, readRecording(name)]),
   );

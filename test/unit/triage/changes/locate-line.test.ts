@@ -34,3 +34,26 @@ test('the line of a file is found by the position or by a word in the messages o
     assert.equal(locateLine(path, text, [message]), line, message);
   }
 });
+
+test('a word counts only if one line has it, the longest word first, and never the path of the file itself', () => {
+  const text =
+    'a: /etc/ca.crt\nb: /etc/ca.crt\nmax_pods: 1\nsocket: unix:///run/cri/cri.sock\nself: /etc/k.yaml\n';
+  for (const [message, line] of [
+    ['open /etc/ca.crt: no such file or directory', undefined],
+    ['unknown field max_pods', 3],
+    ['max_pods: dial unix /run/cri/cri.sock: no such file or directory', 4],
+    ['cannot reach "unix:///run/cri/cri.sock"', 4],
+    ['cannot load /etc/k.yaml', undefined],
+  ] as const) {
+    assert.equal(locateLine('/etc/k.yaml', text, [message]), line, message);
+  }
+});
+
+test('a position comes before a word, if the file has that line', () => {
+  const locate = (line: number) =>
+    locateLine('/etc/k.yaml', 'a: 1\nmax_pods: 1', [
+      `max_pods: yaml: line ${line}: did not find expected key`,
+    ]);
+  assert.deepEqual([0, 1, 2, 3].map(locate), [2, 1, 2, 2]);
+  assert.equal(locateLine('/etc/k.yaml', 'a: 1\nb: 1', ['yaml: line 2: did not find expected key']), 2);
+});
