@@ -1,6 +1,7 @@
 /** The state that each kind of step needs. Changes of the member list are in `membership.test.ts`. */
 
 import assert from 'node:assert/strict';
+import { checkDiskSpace } from '../../../../../source/actions/plans/disk-checks.js';
 import type { PlanStep } from '../../../../../source/actions/plans/plan.js';
 import type {
   ClusterEvidence,
@@ -197,6 +198,22 @@ test("a defragmentation of this host's member needs room for a copy and a WAL se
   const unread = { ...onDisk(diskOf(0)), host: { ...hostOf(), disks: notRead('the disk hangs') } };
   assertObjections(await check(defragment(1), unread), ['caution', /not known: the disk hangs/u]);
   assertObjections(await check(compaction, unread));
+});
+
+test('a snapshot on the same disk must fit next to the copy of a defragmentation', () => {
+  const checkWith = (bytes: number, device: number) => {
+    const disk = diskOf(200e6);
+    return checkDiskSpace(onDisk(disk), [defragment(1)], {
+      bytes,
+      space: { ...disk, device, isInMemory: false },
+    });
+  };
+  assertObjections(checkWith(36e6, 1));
+  assertObjections(checkWith(36e6 + 1, 1), [
+    'failed',
+    /the snapshot and the copy of m1 need 200 MB.*another disk/u,
+  ]);
+  assertObjections(checkWith(36e6 + 1, 2));
 });
 
 test('a compaction needs 16 MiB in free pages or on the disk', async () => {
