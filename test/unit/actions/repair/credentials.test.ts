@@ -416,3 +416,24 @@ test('each version of kubeadm gets the nearest profile that it can issue', () =>
     '{"encryptionAlgorithm":"RSA-3072","certificateValidityPeriod":"17520h"}',
   );
 });
+
+test('a file that no program loads is left alone, and a kubeconfig without a server is generated anew', async () => {
+  const manifest = `${manifests}/etcd.yaml`;
+  assert.equal(
+    await ask({ ...expire('etcd/peer'), [manifest]: valid[manifest]?.replaceAll('/peer.', '/own.') }),
+    undefined,
+  );
+  const withoutServer = {
+    [admin]: valid[admin]?.replace(/server: "[^"]+", /u, ''),
+    '/var/lib/kubelet/pki/kubelet-client-current.pem': '',
+  };
+  assert.deepEqual(outline(await ask(withoutServer)).slice(1), [
+    'mv --backup=numbered admin.conf admin.conf.old',
+    'kubeadm init phase kubeconfig admin',
+  ]);
+});
+
+test('a lost certificate does not count as a proof of the CA', async () => {
+  const lost = { [`${pki}/etcd/peer.crt`]: undefined, [`${pki}/etcd/healthcheck-client.crt`]: undefined };
+  assert.match(toRefusal(await ask({ ...lost, ...foreign('etcd/server') })).reason, /wrong CA/u);
+});

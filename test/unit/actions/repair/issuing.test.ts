@@ -99,7 +99,7 @@ test('files with different lifetimes get their own configuration, and two files 
     renew('etcd-server'),
     renew('etcd-peer'),
   ]);
-  const steps = await list([server, short]);
+  const steps = await list([server, { ...short, authority: server.authority }]);
   assert.deepEqual(outlineSteps(steps), ['sh', renew('etcd-server'), 'sh', renew('apiserver')]);
   assert.ok(steps[0]?.command.words.includes('certificateValidityPeriod: "9600h"'));
 });
@@ -187,4 +187,12 @@ test('openssl signs the certificate of the operator if its key is known, and res
     ({ ...after(0), certificateFiles: { certificates: [{ path, key }] } }) as unknown as ClusterEvidence;
   assert.deepEqual(await sign(expire('etcd/peer'), finding(`${pki}/etcd/peer.key`)), [[[path], []]]);
   assert.deepEqual(await sign(expire('etcd/peer'), finding(undefined)), []);
+});
+
+test('openssl never signs a CA again, even if a program uses it as its certificate', async () => {
+  const authority = {
+    [client]: valid[`${pki}/etcd/ca.crt`] ?? '',
+    [`${pki}/apiserver-etcd-client.key`]: valid[`${pki}/etcd/ca.key`] ?? '',
+  };
+  assert.deepEqual(await sign(authority, after(999)), []);
 });

@@ -228,3 +228,18 @@ test('only the faults that the move corrects do not prevent new data', async () 
     assert.equal(classify(await replace(evidence, choice)), 'refusal');
   }
 });
+
+test('the files of Kubernetes are edited only on a host of kubeadm', async () => {
+  const [configuration, manifest] = ['/var/lib/kubelet/config.yaml', `${manifests}/kube-scheduler.yaml`];
+  const files = {
+    ...unit,
+    [configuration]: 'address: 10.0.0.1',
+    [manifest]: formatPod('kube-scheduler', ['kube-scheduler', '--bind-address=10.0.0.1']),
+  };
+  const listEdited = async (kind: 'kubeadm' | 'static-pods') => {
+    const { steps } = toRemedy(await move(files, { kubernetes: masterOf({}, { kind }) }));
+    return [configuration, manifest].map((path) => steps.some(({ changes }) => changes?.includes(path)));
+  };
+  assert.deepEqual(await listEdited('kubeadm'), [true, true]);
+  assert.deepEqual(await listEdited('static-pods'), [false, false]);
+});

@@ -216,3 +216,17 @@ test('an undo says that it starts etcd, and that it leaves the member list', () 
   assert.match(undo([remove, stop, start], [])?.text ?? '', /start etcd.*member list/u);
   assert.doesNotMatch(undo([edit], ['/a'])?.text ?? assert.fail(), /start etcd|member list/u);
 });
+
+test('the way back to the old data parks the manifest only if it is in place', () => {
+  const park = stepOf('mv /m /p', { etcd: 'stops', changes: ['/m', '/p'] });
+  const keptData = { data: '/d', wal: undefined, name: 'before', canReturn: true };
+  const journal = journalOf([park, stop, rejoin, start], { kept: ['/m'], keptData });
+  const list = (...files: string[]) =>
+    findUndo(journal, { begunSteps: 4, isDataReplaced: true, files: new Set(files) })?.commands.map(
+      ({ words }) => words.slice(0, 2).join(' '),
+    );
+  const rest = ['systemctl stop', 'sh -c', 'mv -bt', 'cp -aT', 'systemctl start'];
+  assert.deepEqual(list('/m'), ['mv /m', ...rest]);
+  assert.deepEqual(list('/p'), rest);
+  assert.deepEqual(list(), rest.toSpliced(2, 1));
+});
