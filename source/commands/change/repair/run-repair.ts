@@ -171,7 +171,7 @@ async function planFirst(
   return plans.find(({ plan }) => plan.steps.length > 0);
 }
 
-function checkProcess({ flags, io }: Invocation): PlanCheck {
+export function checkProcess({ flags, io }: Invocation): PlanCheck {
   const obstacle = findProcessObstacle(io);
   return obstacle === undefined
     ? passCheck('the repair runs as root, and changes only this host and its cluster')
