@@ -111,6 +111,7 @@ export const run = (name: string, age = usualAge - 5): Run => ({
 export interface Stored {
   /** Below the registry's root. */
   readonly key: string;
+  /** Empty for a deletion. */
   readonly json: string;
   readonly age: number;
 }
@@ -418,7 +419,11 @@ function serve(pairs: readonly Pair[], { root = '/registry/', onRequest }: Maste
     '{"kind":"Namespace","apiVersion":"v1","metadata":{"name":"default"}}',
   );
   for (const [key, value] of pairs) {
-    history.put(key, value);
+    if (value === '') {
+      history.delete(key);
+    } else {
+      history.put(key, value);
+    }
   }
   const range: FakeHistory['range'] = async (request, options) => {
     onRequest?.(Buffer.from(request.key ?? []).toString());
@@ -469,7 +474,9 @@ export async function examine(master: Master) {
     };
     const examined = await addChanges({ ...before, observations }, ports);
     const { headline, findings } = examined;
-    const changes = examined.observations.changes;
+    const { changes } = examined.observations;
+    // A comparison that fails names nothing, which must not pass for a decision.
+    assert.ok(changes?.known !== false || ports.signal.aborted, JSON.stringify(changes));
     const answer = await findChangeRemedy(headline, {
       etcd: observations.etcd,
       kubernetes: findKubernetes(observations),

@@ -449,3 +449,23 @@ test('an earlier error of the kubelet still points at the line in the configurat
   const master = { ...noSandbox([replace(toml, pause, lacking, 5 * minute)]), journal: { kubelet } };
   assert.equal(await findNamed(master), `correlation ${toml} 3+`);
 });
+
+test('an error that names a file and none of its lines makes the file the cause', async () => {
+  const { edits = [], ...master } = brokenPolicy(day);
+  const twice = write(policy, 'rules:\n- level: MetaData\n- level: MetaData\n');
+  assert.equal(await findNamed({ ...master, edits: [...edits, twice] }), `cause ${policy}`);
+});
+
+test('a node without a socket of its own, as before kubeadm 1.34, has the empty socket of the ConfigMap', async () => {
+  const edits = [replace(config, /unix:.*/u, '""'), remove('/var/lib/kubelet/instance-config.yaml')];
+  assert.equal(await findNamed(kubeletDown(edits)), `correlation ${config}`);
+});
+
+test('a line that sed cannot write safely gets only the restart as a command', async () => {
+  const objects = [...working, editObject(stored(kubeletConfigKey), 'pki/ca.crt', 'pki/zürich.crt')];
+  const { finding } = await examine({ ...kubeletDown([wrongCa], lacksCa), objects });
+  assert.deepEqual(
+    finding.commands?.map(({ words }) => words[0]),
+    ['systemctl'],
+  );
+});

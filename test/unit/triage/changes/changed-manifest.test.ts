@@ -478,3 +478,9 @@ test('nothing is blamed while kubeadm changes the host', async () => {
   assert.deepEqual([named, remedy], ['nothing', undefined]);
   await assertCause({ ...badFlag(api), processes: { 'etcdutl defrag': 90, 'kubeadm version': 1 } }, api);
 });
+
+test('etcd needs no other pod, so an error about a timeout is its own while the API server is being replaced', async () => {
+  const edits = [addFlags('etcd', ['--election-timeout=10']), touch(apiPath)];
+  const pods = { etcd: [run('etcd rejects its election timeout')] };
+  await assertCause({ outage: 'etcd-manifest-moved', edits, pods }, 'etcd');
+});

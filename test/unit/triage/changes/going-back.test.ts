@@ -216,3 +216,10 @@ test('--force-new-cluster is left out of the version that worked', async () => {
   });
   assert.equal(written, textOf(manifestPath('etcd')));
 });
+
+test('finishing a restore changes only the volume and its mount', async () => {
+  const workingDirectory = '    workingDir: /var/lib/etcd\n';
+  const master = edited('etcd', newDirectory, ['    image:', `${workingDirectory}$&`]);
+  const { written } = await examine({ ...master, data: restored(1, 1), choice: 'finish-change' });
+  assert.ok(written?.includes(workingDirectory));
+});

@@ -152,3 +152,8 @@ test('a comparison that is cancelled adds its reason to the headline, and to no 
     );
   }
 });
+
+test('the history is read past the deletion of the mirror pod that worked', async () => {
+  const objects = [...working, { ...workingPod(api), json: '' }, broken];
+  assert.equal(await findNamed({ ...badFlag, objects, data: {} }), cause);
+});
