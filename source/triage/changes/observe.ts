@@ -83,12 +83,15 @@ export async function observeChanges(
   const failing = new Set(suspects.flatMap(([part]) => part ?? []));
   const complaints: Partial<Record<StaticPod, string>> = {};
   const changes: (Change | undefined)[] = [];
-  for (const file of await listPodFiles(comparison, new Set(suspects.flat()), failing)) {
+  for (const file of await listPodFiles(comparison, new Set(suspects.flat()))) {
     const complaint =
       isReady(file.program, comparison) && !failing.has(file.program)
         ? undefined
         : await findComplaint(comparison, file);
     Object.assign(complaints, complaint && { [file.program]: complaint.text });
+    if (isLongUnchanged(comparison, file, failing)) {
+      continue;
+    }
     const late = `its mirror pod was not found within ${duration(searchMaxMs)}`;
     changes.push(
       await unlessLate(compareManifest(comparison, file, complaint?.isFinal === true), () =>
@@ -109,20 +112,21 @@ export async function observeChanges(
   return { changes: changes.filter((each) => each !== undefined), failedAtMs, complaints };
 }
 
-/** The kubelet applies a manifest at once, so a file that is much older than the failure has worked. */
 async function listPodFiles(
   comparison: Comparison,
   suspects: ReadonlySet<Part>,
-  failing: ReadonlySet<Part>,
 ): Promise<readonly PodFile[]> {
-  const { failedAtMs, nowMs } = comparison;
   const files = await Promise.all(
     staticPods.filter((each) => suspects.has(each)).map((each) => findPodFile(comparison, each)),
   );
-  return files
-    .filter((file) => file !== undefined)
-    .filter(
-      ({ program, changedAtMs = nowMs }) =>
-        (failedAtMs ?? nowMs) - changedAtMs < (failing.has(program) ? 30 * 24 : 1) * hourMs,
-    );
+  return files.filter((file) => file !== undefined);
+}
+
+/** The kubelet applies a manifest at once, so a file that is much older than the failure has worked. */
+function isLongUnchanged(
+  { failedAtMs, nowMs }: Comparison,
+  { program, changedAtMs = nowMs }: PodFile,
+  failing: ReadonlySet<Part>,
+): boolean {
+  return (failedAtMs ?? nowMs) - changedAtMs >= (failing.has(program) ? 30 * 24 : 1) * hourMs;
 }

@@ -100,3 +100,7 @@ test('an Event is no reason if it is normal, a back-off, older than the file, or
     'correlation: no reason',
   );
 });
+
+test('a pod gets the reason however old its manifest is, because an image can be lost at any time', async () => {
+  assert.match(await explain({ journal: { kubelet: [cannotPull(50)] } }), /^no change: .*v1\.34\.39/u);
+});
