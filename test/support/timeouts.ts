@@ -1,4 +1,5 @@
 import { availableParallelism, loadavg } from 'node:os';
+import { runInNewContext } from 'node:vm';
 
 /** Time limits that are long enough for a busy machine, for both etcdscope and etcdctl. */
 export const longTimeoutVariables: Readonly<Record<string, string>> = {
@@ -45,4 +46,12 @@ export function afterTimeout(giveUp: (waited: string) => void, scale = 1): () =>
     }
   }
   return () => clearTimeout(timer);
+}
+
+/**
+ * Runs synchronous work, and interrupts it with an error if it hangs. The `timeout` of a test cannot do that, because its
+ * timer never fires while the work runs.
+ */
+export function runWithTimeout<T>(work: () => T): T {
+  return runInNewContext('work()', { work }, { timeout: Math.ceil(patienceMs()) });
 }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createSeriesParser } from '../../../../source/etcd/metrics/parse-series.js';
+import { runWithTimeout } from '../../../support/timeouts.js';
 
 const parseSeries = createSeriesParser(['wanted', 'wanted_bucket']);
 const parse = (page: string) =>
@@ -49,13 +50,18 @@ test('a page with more series than etcd has is refused', () => {
   assert.equal(parse('wanted 1\n'.repeat(20_000))?.length, 20_000);
 });
 
-test('hostile lines of a megabyte take no time', { timeout: 20_000 }, () => {
-  const long = 1_000_000;
-  for (const piece of ['{a="', '\\', 'a="x",', '}', ' ', '{', '"', 'a', '1', '\\"', '\t}']) {
-    const line = piece.repeat(long / piece.length);
-    parse(`wanted${line}`);
-    parse(`wanted{a="${line}`);
-    parse(`wanted{${line}`);
-    parse(line);
-  }
+// A parser that is quadratic in the length of a line needs hours for these lines.
+test('hostile lines of four megabytes are refused or skipped, without a hang', () => {
+  const length = 4_000_000;
+  runWithTimeout(() => {
+    for (const piece of ['{a="', '\\', 'a="x",', '}', ' ', '{', '"', 'a', '1', '\\"', '\t}']) {
+      const line = piece.repeat(length / piece.length);
+      // A letter or a digit continues the name, so the line belongs to another series.
+      assert.deepEqual(parse(`wanted${line}`), /^\w/u.test(piece) ? [] : undefined, piece);
+      assert.equal(parse(`wanted{a="${line}`), undefined, piece);
+      assert.equal(parse(`wanted{${line}`), undefined, piece);
+      assert.equal(parse(`wanted ${line}x`), undefined, piece);
+      assert.deepEqual(parse(`${line}\nwanted 1`), [['wanted', {}, 1]], piece);
+    }
+  });
 });

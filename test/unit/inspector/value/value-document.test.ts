@@ -18,6 +18,7 @@ import {
   type ValueFormat,
 } from '../../../../source/keyspace/values/document.js';
 import { field, stored } from '../../../support/kubernetes/wire-writer.js';
+import { runWithTimeout } from '../../../support/timeouts.js';
 
 const bytes = (text: string): Uint8Array => new Uint8Array(Buffer.from(text));
 
@@ -157,10 +158,11 @@ describe('scrolling', () => {
   });
 
   test('stays quick in one line of a megabyte', () => {
-    const document = documentFor(bytes('x'.repeat(1_000_000)));
-    const end = lastScreen(document, view(true));
+    const document = runWithTimeout(() => documentFor(bytes('x'.repeat(1_000_000))));
+    const end = runWithTimeout(() => lastScreen(document, view(true)));
     assert.equal(end.line, 0);
     assert.ok(end.offset > 999_000);
-    assert.deepEqual(scrollPlace(document, end, -10, view(true)), { line: 0, offset: end.offset - 100 });
+    const above = runWithTimeout(() => scrollPlace(document, end, -10, view(true)));
+    assert.deepEqual(above, { line: 0, offset: end.offset - 100 });
   });
 });

@@ -6,6 +6,7 @@ import { editsMax, findLineEdits, linesMax } from '../../../../source/keyspace/h
 import { describeDiff, diffLines, diffValues } from '../../../../source/keyspace/history/value-diff.js';
 import { randomFrom } from '../../../support/etcd/fake-range.js';
 import { entry, field, int, stored } from '../../../support/kubernetes/wire-writer.js';
+import { runWithTimeout } from '../../../support/timeouts.js';
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 const lines = (before: string | undefined, after: string | undefined): readonly string[] =>
@@ -198,10 +199,10 @@ describe('a diff of values', () => {
 
   test('stays bounded for values of megabytes in one line, or in a line each', () => {
     const string = (fill: string): string => JSON.stringify({ a: [fill.repeat(2_000_000)] });
-    assert.equal(lines(string('x'), string('y')).length, 1);
+    assert.equal(runWithTimeout(() => lines(string('x'), string('y'))).length, 1);
     const rows = (from: number): string =>
       Array.from({ length: 300_000 }, (_, index) => from + index).join('\n');
-    assert.equal(lines(rows(0), rows(1_000_000)).length, 600_001);
+    assert.equal(runWithTimeout(() => lines(rows(0), rows(1_000_000))).length, 600_001);
   });
 });
 

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { parseConfigFile } from '../../../../node-core/config/config-file.js';
 import { buildNodeConfig } from '../../../../node-core/config/node-config.js';
 import { clientTlsFlags } from '../../../../node-core/config/tls-settings.js';
+import { runWithTimeout } from '../../../support/timeouts.js';
 
 const path = '/etc/etcd/etcd.yaml';
 const configOf = (text: string) => buildNodeConfig(parseConfigFile(text, path));
@@ -160,7 +161,7 @@ for (const [text, message] of refused) {
 
 test('aliases that grow without bound are refused, quickly', () => {
   const levels = Array.from({ length: 12 }, (_, i) => `l${i + 1}: &l${i + 1} [${`*l${i},`.repeat(9)}]`);
-  assert.throws(() => configOf(['l0: &l0 [x]', ...levels].join('\n')), {
+  assert.throws(() => runWithTimeout(() => configOf(['l0: &l0 [x]', ...levels].join('\n'))), {
     name: 'ConfigError',
     message: /has too many YAML aliases$/,
   });
