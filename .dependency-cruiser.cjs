@@ -160,8 +160,9 @@ module.exports = {
   ],
   options: {
     doNotFollow: { path: 'node_modules' },
+    skipAnalysisNotInRules: true,
     tsPreCompilationDeps: true,
-    tsConfig: { fileName: 'tsconfig.json' },
+    webpackConfig: { fileName: 'scripts/import-resolution.cjs' },
     enhancedResolveOptions: {
       extensions: ['.ts', '.tsx', '.js', '.mjs', '.json'],
       conditionNames: ['import', 'node', 'types', 'default'],
