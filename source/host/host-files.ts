@@ -26,6 +26,7 @@ export interface HostFiles {
 
 /** Largest file that is read. Manifests and certificates have a few kilobytes. */
 export const fileBytesMax = 256 * 1024;
+const pageBytes = 4_096;
 /** The maximum number of names that are read from a directory. Directories of manifests or certificates have fewer. */
 const namesMax = 1_000;
 
@@ -182,10 +183,14 @@ async function readRegular(
   }
 }
 
-async function readBounded(file: FileHandle): Promise<Buffer> {
-  const bytes = Buffer.alloc(fileBytesMax + 1);
+/** `size` is only a first guess: a file can grow, and the files in /proc have the size 0. */
+async function readBounded(file: FileHandle, size: number): Promise<Buffer> {
+  let bytes = Buffer.alloc(Math.min(Math.max(size, pageBytes), fileBytesMax) + 1);
   let length = 0;
-  for (let more = -1; more !== 0; length += more) {
+  for (let more = -1; more !== 0 && length <= fileBytesMax; length += more) {
+    if (length === bytes.length) {
+      bytes = Buffer.concat([bytes], fileBytesMax + 1);
+    }
     more = (await file.read(bytes, length, bytes.length - length)).bytesRead;
   }
   if (length > fileBytesMax) {
