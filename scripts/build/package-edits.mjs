@@ -1,4 +1,4 @@
-/** Changes to packages. Only the bundle has them: tests load the packages as they were published. */
+/** Changes to packages. The bundle has all of them, and tests have the patches. */
 
 import { readFileSync } from 'node:fs';
 import { applyPatch, parsePatch } from 'diff';
@@ -55,7 +55,7 @@ const editsForBundling = [
  * The patches for speed that `bundlePatches` in package.json names. Each file says why it exists.
  * @type {readonly PackageEdit[]}
  */
-const patches = Object.entries(JSON.parse(readProjectFile('package.json')).bundlePatches).flatMap(
+export const patches = Object.entries(JSON.parse(readProjectFile('package.json')).bundlePatches).flatMap(
   ([name, file]) =>
     parsePatch(readProjectFile(file)).map((patch) => ({
       file: patch.newFileName.replace(/^b\//u, `${name}/`),
