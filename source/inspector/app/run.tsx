@@ -87,6 +87,8 @@ export interface InspectorOptions extends Fetching {
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** The system's clock when left out. */
   readonly clock?: Clock;
+  /** Limits the frames that no key press causes, per second of real time; 60 when left out. */
+  readonly maxFps?: number;
   /** Source of the signals and errors that end the inspector; this process when left out. */
   readonly host?: Host;
   /** Stops the inspector until the shell continues it; `stopJob` when left out. */
@@ -273,7 +275,7 @@ function renderApp(app: ReactNode, options: InspectorOptions, stdin: TerminalInp
     interactive: true,
     alternateScreen: true,
     incrementalRendering: true,
-    maxFps: 60,
+    maxFps: options.maxFps ?? 60,
     patchConsole: false,
     exitOnCtrlC: false,
     isScreenReaderEnabled: usesScreenReader(options.environment),

@@ -100,6 +100,16 @@ const usesFiles = (): boolean =>
 
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
+/** Lets the event loop turn. Returns true if files are in use, after a pause that leaves the core to their threads. */
+async function takeTurn(): Promise<boolean> {
+  await turn();
+  const isBusy = usesFiles();
+  if (isBusy) {
+    await pause(1);
+  }
+  return isBusy;
+}
+
 /** The home directory of the inspector in tests, so that it does not touch the real one. */
 const home = mkdtempSync(path.join(tmpdir(), 'etcdscope-screens-'));
 process.once('exit', () => rmSync(home, { recursive: true, force: true }));
@@ -125,6 +135,8 @@ export class Screen {
         stderr: this.terminal.stdout,
         environment: { ...ownHome, ETCDSCOPE_FIRST_PANE: 'keys', ...options.environment },
         clock: this.clock,
+        // `settle` draws the frame that a test reads. Nobody sees the frames before it.
+        maxFps: 1,
         ...(options.host === undefined ? {} : { host: options.host }),
         ...(options.clusters === undefined ? {} : { clusters: options.clusters }),
         ...(options.ownMembers === undefined ? {} : { ownMembers: options.ownMembers }),
@@ -149,11 +161,11 @@ export class Screen {
 
   /** Waits until all work that needs no time is done and drawn. */
   async settle(): Promise<void> {
-    for (let quiet = 0; quiet < settleTurns; quiet = usesFiles() ? 0 : quiet + 1) {
-      await turn();
+    for (let quiet = 0; quiet < settleTurns; ) {
+      quiet = (await takeTurn()) ? 0 : quiet + 1;
     }
-    for (let count = 0; count < checkTurnsMax && this.#isCheckingKubernetes(); count += usesFiles() ? 0 : 1) {
-      await turn();
+    for (let count = 0; count < checkTurnsMax && this.#isCheckingKubernetes(); ) {
+      count += (await takeTurn()) ? 0 : 1;
     }
     await this.inspector.instance.waitUntilRenderFlush();
     await this.terminal.flushed();
