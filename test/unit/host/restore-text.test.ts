@@ -55,6 +55,7 @@ for (const [program, from] of [
   test(`${program}: after any edit of any line, the restored file means the same as before, and keeps its comments`, () => {
     const { text, wanted } = load(program);
     const lines = text.replace('\nstatus: {}\n', '').split('\n');
+    const meaning = readMeaning(text);
     const random = seededRandom(1);
     for (const [index, line] of [...lines.entries()].slice(lines.indexOf(from))) {
       for (const [name, edit] of Object.entries(lineEdits)) {
@@ -68,7 +69,7 @@ for (const [program, from] of [
           continue;
         }
         assert.ok(restored.startsWith('# kept\n'), context);
-        assert.deepEqual(readMeaning(restored), readMeaning(text), context);
+        assert.deepEqual(readMeaning(restored), meaning, context);
         if (name !== 're-indent' && name !== 'delete' && restored !== edited) {
           assert.ok(
             listDiffLines(restored, edited).some(({ number }) => number === index + 2),
