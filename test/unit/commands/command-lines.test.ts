@@ -4,6 +4,7 @@ import { listAcceptedFlags } from '../../../source/commands/aliases/global-flags
 import { parseArguments } from '../../../source/commands/parse.js';
 import { loadCommands } from '../../../source/commands/registry.js';
 import { type FlagSpec, UsageError } from '../../../source/commands/shared/command.js';
+import { scaleRounds } from '../../support/rounds.js';
 import { type SeededRandom, seededRandom, testSeed } from '../../support/seeded-random.js';
 
 const commands = (await loadCommands()).filter(({ raw }) => raw !== true);
@@ -91,7 +92,7 @@ function spellFlag(spec: FlagSpec, random: SeededRandom): { value: string | true
 test("any flags and operands, in any order and any of pflag's spellings, arrive unchanged", () => {
   const seed = testSeed();
   const random = seededRandom(seed);
-  for (let round = 0; round < 1_000; round += 1) {
+  for (let round = 0; round < scaleRounds(1_000); round += 1) {
     const command = random.pick(commands);
     const operands = Array.from({ length: random.below(4) }, () => random.pick([...texts, '', '"a"']));
     const groups: (readonly string[])[] = operands.map((operand) => [operand]);
@@ -112,7 +113,7 @@ test('no other argument crashes the parser, drops --dry-run, or makes a yes of -
   const seed = testSeed();
   const random = seededRandom(seed);
   const changes = commands.filter(({ flags }) => flags.some(({ name }) => name === 'dry-run'));
-  for (let round = 0; round < 2_000; round += 1) {
+  for (let round = 0; round < scaleRounds(2_000); round += 1) {
     const command = random.pick(changes);
     const names = listAcceptedFlags(command).flatMap(({ name }) =>
       /^(?:yes|dry-run)$/u.test(name) ? [] : `--${name}`,

@@ -12,6 +12,7 @@ import {
 } from '../../../../source/base/text/cells.js';
 import { safeText } from '../../../../source/base/text/safe-text.js';
 import { nastyTexts } from '../../../support/nasty-text.js';
+import { scaleRounds } from '../../../support/rounds.js';
 
 describe('cells', () => {
   test('counts what a terminal draws', () => {
@@ -59,7 +60,7 @@ describe('cells', () => {
   });
 
   test('keeps every text within its width', () => {
-    for (const nasty of nastyTexts(600)) {
+    for (const nasty of nastyTexts(scaleRounds(600))) {
       const text = safeText(nasty);
       for (const width of [0, 1, 2, 3, 7, 20]) {
         assert.ok(cellWidth(cutEnd(text, width)) <= width, `${text} at ${width}`);

@@ -9,6 +9,7 @@ import {
 import { compareKeys } from '../../../../source/etcd/identity/compare-keys.js';
 import { explainOtherCluster } from '../../../../source/etcd/identity/other-cluster.js';
 import { createRescuedClusterId } from '../../../../source/etcd/identity/rescued-cluster.js';
+import { scaleRounds } from '../../../support/rounds.js';
 import { type SeededRandom, seededRandom, testSeed } from '../../../support/seeded-random.js';
 import {
   compact,
@@ -131,7 +132,11 @@ class Lineages {
 function testLineages(name: string, check: (lineages: Lineages) => Promise<void>): void {
   test(name, async () => {
     const first = testSeed();
-    for (let seed = first; seed < first + Number(process.env['ETCDSCOPE_SEEDS'] ?? 25); seed += 1) {
+    for (
+      let seed = first;
+      seed < first + Number(process.env['ETCDSCOPE_SEEDS'] ?? scaleRounds(25));
+      seed += 1
+    ) {
       await check(new Lineages(seed)).catch((error: unknown) => assert.fail(`TEST_SEED=${seed}: ${error}`));
     }
   });

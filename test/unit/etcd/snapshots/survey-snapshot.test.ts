@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { surveySnapshot } from '../../../../source/etcd/snapshots/survey-snapshot.js';
 import { CountedFile, sampleDatabase } from '../../../support/etcd/snapshots.js';
+import { scaleRounds } from '../../../support/rounds.js';
 import { seededRandom, testSeed } from '../../../support/seeded-random.js';
 
 const signal = new AbortController().signal;
@@ -40,7 +41,7 @@ test(`damage of every kind ends in a sentence, without a hang and without much r
     (bytes) => move(bytes, random.below(pages), random.below(pages)),
   ];
   let refused = 0;
-  for (let round = 0; round < 800; round += 1) {
+  for (let round = 0; round < scaleRounds(800); round += 1) {
     const damaged = random.pick(damages)(Buffer.from(sound));
     const file = new CountedFile(damaged);
     try {
@@ -52,7 +53,7 @@ test(`damage of every kind ends in a sentence, without a hang and without much r
     }
     assert.ok(file.readBytes <= 16 * sound.length, `round ${round} read ${file.readBytes} bytes`);
   }
-  assert.ok(refused > 200, `${refused} were refused`);
+  assert.ok(refused > scaleRounds(200), `${refused} were refused`);
 });
 
 function flip(bytes: Buffer, at: number): Buffer {

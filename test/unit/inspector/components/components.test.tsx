@@ -26,6 +26,7 @@ import type { ScreenRoom } from '../../../../source/inspector/components/screen-
 import { columnWidth, tableHeading, tableRow } from '../../../../source/inspector/components/table.js';
 import { findTabAt, type Tab, Tabs } from '../../../../source/inspector/components/tabs.js';
 import { nastyTexts } from '../../../support/nasty-text.js';
+import { scaleRounds } from '../../../support/rounds.js';
 
 /** Returns the lines that Ink draws, without colours. */
 function draw(children: ReactNode, { columns, rows }: ScreenRoom): readonly string[] {
@@ -73,7 +74,7 @@ describe('pane', () => {
   });
 
   test('is exactly as large as it should be, whatever is in it', () => {
-    for (const nasty of nastyTexts(150)) {
+    for (const nasty of nastyTexts(scaleRounds(150))) {
       const text = safeText(nasty);
       const row = [span(text), span(text, 'dim')];
       const lines = [
@@ -122,7 +123,7 @@ describe('modal', () => {
   });
 
   test('keeps the width of every row', () => {
-    for (const nasty of nastyTexts(200)) {
+    for (const nasty of nastyTexts(scaleRounds(200))) {
       const text = `|${safeText(nasty)}漢字漢字漢字|`;
       const width = stringWidth(text);
       for (const line of cover(text, width)) {

@@ -3,6 +3,7 @@ import { describe, test } from 'node:test';
 import { sortOrders } from '../../../../source/inspector/keys/sort.js';
 import { childOf } from '../../../../source/keyspace/tree/child.js';
 import { randomFrom } from '../../../support/etcd/fake-range.js';
+import { scaleRounds } from '../../../support/rounds.js';
 import { testSeed } from '../../../support/seeded-random.js';
 import { KeysSession } from './keys-session.js';
 import { VersionedCluster } from './versioned-cluster.js';
@@ -154,7 +155,7 @@ async function liveThrough(random: () => number): Promise<void> {
 describe('a live tree', () => {
   test('shows the keys of the cluster, whatever the order of responses and changes', async () => {
     const firstSeed = testSeed();
-    for (let seed = firstSeed; seed < firstSeed + 25; seed += 1) {
+    for (let seed = firstSeed; seed < firstSeed + scaleRounds(25); seed += 1) {
       try {
         await liveThrough(randomFrom(seed));
       } catch (error) {

@@ -9,6 +9,7 @@ import {
 import type { RangeFunction } from '../../../../source/keyspace/tree/listing.js';
 import { FakeHistory } from '../../../support/etcd/fake-history.js';
 import { portsOf, randomFrom } from '../../../support/etcd/fake-range.js';
+import { scaleRounds } from '../../../support/rounds.js';
 
 async function readAll(
   range: RangeFunction,
@@ -160,7 +161,7 @@ describe('random histories', () => {
   }
 
   test(`are read correctly, or the number of unchecked revisions is reported (seed ${seed})`, async () => {
-    for (let round = 0; round < 300; round += 1) {
+    for (let round = 0; round < scaleRounds(300); round += 1) {
       const store = randomStore(5 + Math.floor(random() * 300), random());
       const expected = truth(store, Math.max(1, store.compacted));
       const { steps, end } = await readAll(store.range);
@@ -185,7 +186,7 @@ describe('random histories', () => {
   });
 
   test(`are bounded and true while they are compacted (seed ${seed})`, async () => {
-    for (let round = 0; round < 300; round += 1) {
+    for (let round = 0; round < scaleRounds(300); round += 1) {
       const store = randomStore(200, 0.5);
       const whole = truth(store, 1);
       store.beforeAnswer = () => {

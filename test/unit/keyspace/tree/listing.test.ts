@@ -6,6 +6,7 @@ import { childOf } from '../../../../source/keyspace/tree/child.js';
 import type { Discovery } from '../../../../source/keyspace/tree/discovery.js';
 import { DirectoryListing, type ListingStart } from '../../../../source/keyspace/tree/listing.js';
 import { FakeRange, portsOf, randomFrom } from '../../../support/etcd/fake-range.js';
+import { scaleRounds } from '../../../support/rounds.js';
 import { testSeed } from '../../../support/seeded-random.js';
 
 /** The result of a full scan: every child and its number of keys, in key order. */
@@ -91,7 +92,7 @@ function randomKeys(random: () => number): readonly string[] {
 describe('listing', () => {
   test('finds what a full scan finds, in key order, with the same counts', async () => {
     const firstSeed = testSeed();
-    for (let seed = firstSeed; seed < firstSeed + 60; seed += 1) {
+    for (let seed = firstSeed; seed < firstSeed + scaleRounds(60); seed += 1) {
       const random = randomFrom(seed);
       const keys = randomKeys(random);
       const separator = ['/', '/', '/', ':', '-', '', '-n', '\xff'][Math.floor(random() * 8)] ?? '/';

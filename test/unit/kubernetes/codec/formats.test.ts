@@ -9,6 +9,7 @@ import { previewText } from '../../../../source/keyspace/watch/preview.js';
 import { recognizeValue } from '../../../../source/kubernetes/codec/formats/recognize.js';
 import { isYamlText } from '../../../../source/kubernetes/codec/formats/yaml.js';
 import { isSecretValue } from '../../../../source/kubernetes/codec/secret-value.js';
+import { scaleRounds } from '../../../support/rounds.js';
 import { seededRandom, testSeed } from '../../../support/seeded-random.js';
 
 const hex = (text: string): Buffer => Buffer.from(text.replaceAll(' ', ''), 'hex');
@@ -105,7 +106,7 @@ test('ciphertext is rarely mistaken for a format', (t) => {
 test('damaged values never throw, structures stay JSON, and no preview has a control character', () => {
   const seed = testSeed();
   const random = seededRandom(seed);
-  for (let round = 0; round < 10_000; round += 1) {
+  for (let round = 0; round < scaleRounds(10_000); round += 1) {
     const [sample] = random.pick(samples);
     const bytes = Buffer.concat(random.chance(20) ? [sample, random.pick(samples)[0]] : [sample]);
     bytes[random.below(bytes.length)] = random.below(256);

@@ -5,6 +5,7 @@ import { kubectlJson } from '../../../../source/kubernetes/codec/print-json.js';
 import { TooLargeError } from '../../../../source/kubernetes/codec/print-lines.js';
 import { yamlText } from '../../../../source/kubernetes/codec/print-yaml.js';
 import { entry, field, head, int, stored } from '../../../support/kubernetes/wire-writer.js';
+import { scaleRounds } from '../../../support/rounds.js';
 import { seededRandom, testSeed } from '../../../support/seeded-random.js';
 
 /** Describes and prints a value in every form, which must work for all bytes. */
@@ -176,7 +177,7 @@ describe('random damage', () => {
   test('never throws, hangs or goes unnoticed', () => {
     const seed = testSeed();
     const random = seededRandom(seed);
-    for (let round = 0; round < 1_500; round += 1) {
+    for (let round = 0; round < scaleRounds(1_500); round += 1) {
       const bytes = Buffer.from(pod);
       for (let change = random.below(4); change >= 0; change -= 1) {
         bytes[4 + random.below(bytes.length - 4)] = random.below(256);
@@ -193,7 +194,7 @@ describe('random damage', () => {
   test('of noise behind the magic', () => {
     const seed = testSeed();
     const random = seededRandom(seed);
-    for (let round = 0; round < 1_000; round += 1) {
+    for (let round = 0; round < scaleRounds(1_000); round += 1) {
       const noise = Buffer.from(Array.from({ length: random.below(60) }, () => random.below(256)));
       try {
         survived(Buffer.concat([Buffer.from('k8s\0'), noise]));

@@ -11,6 +11,7 @@ import type { BackupPart } from '../../../../../source/etcd/snapshots/gardener/s
 import { openSnapshotFile } from '../../../../../source/etcd/snapshots/snapshot-file.js';
 import { encodeDelta, nameOfPart } from '../../../../support/etcd/gardener.js';
 import { fileOf, sampleDatabase, withHash } from '../../../../support/etcd/snapshots.js';
+import { scaleRounds } from '../../../../support/rounds.js';
 import { seededRandom, testSeed } from '../../../../support/seeded-random.js';
 
 const fullRevision = 701;
@@ -71,7 +72,7 @@ const listValues = (last: number) => listEvents(fullRevision + 1, last).map(({ k
 test(`any deltas of one history merge up to the first revision that none has intact (TEST_SEED=${seed})`, async (t) => {
   const random = seededRandom(seed);
   const merge = await createMerger(t);
-  for (let round = 0; round < 40; round += 1) {
+  for (let round = 0; round < scaleRounds(40); round += 1) {
     const deltas = listRevisions(1, 2 + random.below(8)).map((seconds) => {
       const first = fullRevision - 3 + random.below(16);
       const last = Math.max(fullRevision + 1, first + random.below(10));
@@ -105,7 +106,7 @@ test(`deltas that disagree end the history at a delta that opens by itself (TEST
   const random = seededRandom(seed);
   const merge = await createMerger(t);
   const sound = [createDelta(702, 706, 1), createDelta(707, 712, 2), createDelta(713, 720, 3)];
-  for (let round = 0; round < 20; round += 1) {
+  for (let round = 0; round < scaleRounds(20); round += 1) {
     const first = 702 + random.below(19);
     const last = first + random.below(8);
     const differing = first + random.below(Math.min(last, 720) - first + 1);

@@ -9,6 +9,7 @@ import {
 } from '../../../../../source/etcd/snapshots/gardener/read-delta.js';
 import { pack, suffixes } from '../../../../support/etcd/gardener.js';
 import { withHash } from '../../../../support/etcd/snapshots.js';
+import { scaleRounds } from '../../../../support/rounds.js';
 import { seededRandom, testSeed } from '../../../../support/seeded-random.js';
 
 /** Events as etcdbrctl 0.44 wrote them. */
@@ -114,7 +115,7 @@ test('random damage is reported, or changes nothing', async () => {
     assert.ok(error instanceof DamagedDeltaError, `TEST_SEED=${seed}: ${error}`);
     return expected;
   };
-  for (let round = 0; round < 1_000; round += 1) {
+  for (let round = 0; round < scaleRounds(1_000); round += 1) {
     const suffix = random.pick(suffixes);
     const damaged = damage(pack(withHash(Buffer.from(json)), suffix));
     assert.deepEqual(await read([damaged], suffix).catch(tolerate), expected, `TEST_SEED=${seed}`);

@@ -5,6 +5,7 @@ import { builtInKinds } from '../../../../../source/kubernetes/objects/built-in-
 import { apiVersionOf } from '../../../../../source/kubernetes/objects/kind.js';
 import { checkRow } from '../../../../support/kubernetes/check-row.js';
 import { encodeObject } from '../../../../support/kubernetes/encode-object.js';
+import { scaleRounds } from '../../../../support/rounds.js';
 import { createRandomObject } from './random-object.js';
 
 describe('a row of the fields that its table declares is the row of the whole object', () => {
@@ -13,7 +14,7 @@ describe('a row of the fields that its table declares is the row of the whole ob
     const message = kindMessage(apiVersion, kind.kind);
     test(`for objects with random fields: ${kind.plural} ${apiVersion}`, () => {
       assert.ok(message !== undefined);
-      for (let seed = 1; seed <= 40; seed += 1) {
+      for (let seed = 1; seed <= scaleRounds(40); seed += 1) {
         const value = encodeObject(apiVersion, kind.kind, createRandomObject(message, seed));
         checkRow(kind, value, `seed ${seed}`);
       }

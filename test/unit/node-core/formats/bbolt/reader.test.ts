@@ -16,6 +16,7 @@ import {
   writeFileAt,
 } from '../../../../support/node-core/databases.js';
 import { SimulatedEntropy } from '../../../../support/ports/simulated-entropy.js';
+import { scaleRounds } from '../../../../support/rounds.js';
 
 const pageBytes = 4096;
 
@@ -133,7 +134,7 @@ test('whatever bytes are changed, reading ends, with the entries or a CorruptDat
   ]);
   const random = new SimulatedEntropy(2024);
   let errors = 0;
-  for (let round = 0; round < 1500; round += 1) {
+  for (let round = 0; round < scaleRounds(1500); round += 1) {
     const damaged = Buffer.from(bytes);
     for (let change = 0; change <= random.drawBelow(3); change += 1) {
       const page = 2 + random.drawBelow(bytes.length / pageBytes - 2);
@@ -158,5 +159,5 @@ test('whatever bytes are changed, reading ends, with the entries or a CorruptDat
       errors += 1;
     }
   }
-  assert.ok(errors > 300, `${errors} errors`);
+  assert.ok(errors > scaleRounds(300), `${errors} errors`);
 });

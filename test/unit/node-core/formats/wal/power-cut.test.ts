@@ -6,6 +6,7 @@ import type { Wal, WalContents } from '../../../../../node-core/formats/wal/type
 import type * as raftpb from '../../../../../proto/generated/raftpb.js';
 import type { SimulatedDisk } from '../../../../support/ports/simulated-disk.js';
 import { SimulatedEntropy } from '../../../../support/ports/simulated-entropy.js';
+import { scaleRounds } from '../../../../support/rounds.js';
 import {
   directory,
   entryOf,
@@ -17,7 +18,7 @@ import {
   summary,
 } from './logs.js';
 
-const seeds = Number(process.env['ETCDSCOPE_SEEDS'] ?? 100);
+const seeds = Number(process.env['ETCDSCOPE_SEEDS'] ?? scaleRounds(100));
 const firstSeed = Number(process.env['ETCDSCOPE_SEED'] ?? 1);
 const boots = 4;
 const savesPerBoot = 25;

@@ -1,0 +1,24 @@
+/** Runs the unit tests that `npm test` shortens with `scaleRounds`, at their full length. */
+
+import assert from 'node:assert/strict';
+import { globSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { test } from 'node:test';
+import { pathToFileURL } from 'node:url';
+
+process.env['ETCDSCOPE_ALL_ROUNDS'] = '1';
+
+const unit = path.join(import.meta.dirname, '../../unit');
+const files = globSync('**/*.test.{ts,tsx}', { cwd: unit })
+  .map((file) => path.join(unit, file))
+  .filter((file) => readFileSync(file, 'utf8').includes('scaleRounds('))
+  .sort();
+const loads = await Promise.allSettled(files.map((file) => import(pathToFileURL(file).href)));
+
+test('every file with scaled rounds has loaded to its end', () => {
+  assert.ok(files.length > 0);
+  assert.deepEqual(
+    loads.filter(({ status }) => status === 'rejected'),
+    [],
+  );
+});
