@@ -15,7 +15,8 @@ const writerWaitMs = 2_000;
 /** A synchronous read delays signals, so it waits no longer for a slow writer. */
 const syncWaitMs = 5_000;
 const pauseMsMax = 20;
-const chunkBytes = 65_536;
+/** All reads share this buffer, because each chunk is copied at once. */
+const room = Buffer.allocUnsafe(65_536);
 
 /** A shell has connected the writer of such a pipe, so its end means an empty input. */
 const inheritedPath = /^\/(?:dev\/stdin$|dev\/fd\/|proc\/)/u;
@@ -58,10 +59,9 @@ function* readChunks(path: string, bytesMax: number, chunks: Buffer[]): Generato
     if (stats.isDirectory()) {
       throw refuse('EISDIR', 'it is a directory');
     }
-    const room = Buffer.allocUnsafe(chunkBytes);
     let lacksWriter = stats.isFIFO() && !inheritedPath.test(path);
     for (let length = 0, idleMs = 0; ; ) {
-      const count = readAvailable(descriptor, room);
+      const count = readAvailable(descriptor);
       lacksWriter &&= count === 0;
       if (count === undefined || lacksWriter) {
         if (lacksWriter && idleMs >= writerWaitMs) {
@@ -90,7 +90,7 @@ const formatLimit = (bytes: number): string =>
   bytes % 1_000_000 === 0 ? `${bytes / 1_000_000} MB` : `${Math.floor(bytes / 1024)} KiB`;
 
 /** Returns 0 at the end, and undefined while a writer has not written more. */
-function readAvailable(descriptor: number, room: Buffer): number | undefined {
+function readAvailable(descriptor: number): number | undefined {
   try {
     return readSync(descriptor, room);
   } catch (error) {
