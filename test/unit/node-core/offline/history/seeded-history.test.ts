@@ -8,12 +8,13 @@ import { after, describe, test } from 'node:test';
 import { createLogHistory } from '../../../../../node-core/offline/history/history.js';
 import type { LogHistory } from '../../../../../node-core/offline/history/log-history.js';
 import { ExpectedError } from '../../../../../node-core/shared/expected-error.js';
+import { scaleRounds } from '../../../../support/rounds.js';
 import { type SeededRandom, seededRandom, testSeed } from '../../../../support/seeded-random.js';
 import { auditChanges, auditRange, everything, type Span } from './audit.js';
 import { Clients, drawHabits, type Habits, kubernetesHabits } from './clients.js';
 import { RecordedCluster, RecordedLog } from './recorded-cluster.js';
 
-const seeds = Number(process.env['ETCDSCOPE_SEEDS'] ?? 15);
+const seeds = Number(process.env['ETCDSCOPE_SEEDS'] ?? scaleRounds(15));
 const directory = mkdtempSync(join(tmpdir(), 'etcdscope-history-'));
 after(() => rmSync(directory, { recursive: true }));
 

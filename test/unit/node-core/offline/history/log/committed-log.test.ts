@@ -12,10 +12,11 @@ import { openCommittedLog } from '../../../../../../node-core/offline/history/lo
 import { OfflineError } from '../../../../../../node-core/offline/open/errors.js';
 import { Entry, HardState } from '../../../../../../proto/generated/raftpb.js';
 import { LogWriter } from '../../../../../support/node-core/log-writer.js';
+import { scaleRounds } from '../../../../../support/rounds.js';
 import { type SeededRandom, seededRandom, testSeed } from '../../../../../support/seeded-random.js';
 import { identity, RandomMember } from './random-member.js';
 
-const seeds = Number(process.env['ETCDSCOPE_SEEDS'] ?? 12);
+const seeds = Number(process.env['ETCDSCOPE_SEEDS'] ?? scaleRounds(12));
 
 function makeDirectory(t: TestContext): string {
   const directory = fs.mkdtempSync(join(tmpdir(), 'etcdscope-log-'));
