@@ -23,6 +23,8 @@ const testVariables = {
   GOGC: '400',
   // Each start of Node would parse the machine's extra certificates, and no test needs them.
   NODE_EXTRA_CA_CERTS: undefined,
+  // In another time zone, `runProgram` would have to start a process for each command.
+  TZ: 'UTC',
 };
 
 interface Options {
