@@ -12,14 +12,9 @@ const hangMs = 600_000;
 
 /**
  * A larger space for new objects saves a tenth of the time. All cores are busy, so more threads for the garbage would only
- * wait for each other. The last two flags keep buffers from forcing full collections, and those from discarding code.
+ * wait for each other.
  */
-const gcFlags = [
-  '--max-semi-space-size=64',
-  '--single-threaded-gc',
-  '--external-memory-accounted-in-global-limit',
-  '--no-flush-bytecode',
-];
+const gcFlags = ['--max-semi-space-size=64', '--single-threaded-gc'];
 
 const testVariables = {
   // The program has the production build of React, too. The other one takes a fifth more time.
