@@ -4,7 +4,9 @@ import type { Entry } from './entries.js';
 /** This share of the queue also starts after the deadline, so that a slow machine cannot pass without it. */
 const minimumShare = 0.05;
 
-const buildLimitMinutes = 20;
+/** kine, the larger build, takes about six minutes of CPU time. */
+const buildLimitMinutes = 30;
+const buildWeight = 2;
 
 export interface QueuePorts {
   readonly isPastDeadline: () => boolean;
@@ -55,7 +57,9 @@ export async function runQueue(entries: readonly Entry[], ports: QueuePorts): Pr
       if (ports.signal.aborted || (index >= minimumShare * entries.length && ports.isPastDeadline())) {
         return;
       }
-      yield { weight: entry.weight, run: async () => ((await runEntry(entry)) ? undefined : entry) };
+      const isBuilding = entry.builds.some((command) => !builds.has(command));
+      const weight = entry.weight + (isBuilding ? buildWeight : 0);
+      yield { weight, run: async () => ((await runEntry(entry)) ? undefined : entry) };
     }
   }
 
