@@ -61,11 +61,7 @@ export async function findChangedFile(
   const { configuration } = await readKubeletSettings(host);
   // Only kubeadm's own file is written from the ConfigMap.
   if (best?.path === configFile && configuration?.path === configFile) {
-    // Somebody may have stopped the kubelet in order to edit the file.
-    const hasRun =
-      errors.get('kubelet')?.fatal.length ||
-      comparison.kubernetes?.components?.some(({ program }) => program === 'kubelet');
-    return compareKubeletConfig(comparison, best, suspects[0] === 'kubelet' && Boolean(hasRun));
+    return compareKubeletConfig(comparison, best);
   }
   return best?.part === 'kubelet' && best.path.endsWith('/kubelet')
     ? compareKubeletVersion(comparison, best)

@@ -5,20 +5,20 @@ import { safeText } from '../../base/text/safe-text.js';
 import { restartKubeletCommand } from '../../etcd/distributions/service-control.js';
 import { hostCommand } from '../../etcd/distributions/typed-command.js';
 import { readFileTimes } from '../../host/file-times.js';
-import { readText } from '../../host/host-files.js';
+import { type HostFiles, listNames, readText } from '../../host/host-files.js';
 import { instanceFile } from '../../host/kubelet/kubeadm-paths.js';
 import { readUnitJournal } from '../../host/logs/journal.js';
-import type { Schema } from '../../host/yaml/differences.js';
-import { parseYaml } from '../../host/yaml/read-yaml.js';
+import { isEmpty, listDifferences, type Schema, type YamlDifference } from '../../host/yaml/differences.js';
+import { parseYaml, YamlError } from '../../host/yaml/read-yaml.js';
 import { restoreText } from '../../host/yaml/restore-text.js';
 import { loadYamlFile } from '../../host/yaml/yaml-file.js';
-import { findYamlValue, itemsOf, textOf, type YamlValue } from '../../host/yaml/yaml-value.js';
+import { findYamlValue, itemsOf, textOf, type YamlMap, type YamlValue } from '../../host/yaml/yaml-value.js';
 import type { Advice } from '../finding.js';
 import { findRuns } from '../host/logs/runs.js';
 import { readPackageVersion } from '../host/start/configuration/flags/version.js';
 import { type Comparison, isShortlyBefore, kubeletConfigKey, nodeKey } from './context.js';
 import { listDiffLines, listSedArguments } from './diff-lines.js';
-import type { Errors } from './errors.js';
+import { type Errors, readErrors } from './errors.js';
 import type { FileChange } from './evidence.js';
 
 const containerdFile = '/etc/containerd/config.toml';
@@ -38,25 +38,30 @@ const kubeletSchema: Schema = {
   isText: ([first = '']) => /^eviction|Reserved$/u.test(first),
 };
 
-/** More differences than this were made on purpose, by a patch of kubeadm or by hand. */
+/** A longer list of differences says nothing about the failure. */
 const linesMax = 8;
 
-/** kubeadm writes the file from the ConfigMap `kubelet-config` and the node's own `instance-config.yaml`. */
+const differs = 'it differs from the ConfigMap kubelet-config';
+
+/**
+ * kubeadm writes the file from the ConfigMap `kubelet-config` and the node's own `instance-config.yaml`. Its patches and
+ * edits by hand give a node further settings, so a difference alone is no mistake.
+ */
 export async function compareKubeletConfig(
   { host, records }: Comparison,
   change: FileChange,
-  isKubeletFailing: boolean,
 ): Promise<FileChange> {
-  const stored = textOf(findYamlValue(await records.readLast(kubeletConfigKey), 'data', 'kubelet'));
+  const stored = textOf(findYamlValue(await records.readLast(kubeletConfigKey), 'data', 'kubelet')) ?? '';
   const [file, instance] = await Promise.all([
     loadYamlFile(host, change.path),
     loadYamlFile(host, instanceFile),
   ]);
-  const ofCluster = await Promise.resolve(stored ?? '')
-    .then(parseYaml)
-    .catch(() => null);
-  if (!(ofCluster instanceof Map)) {
+  const ofCluster = parseSettings(stored);
+  if (ofCluster === undefined) {
     return { ...change, detail: 'its earlier state is gone: the ConfigMap kubelet-config was not found' };
+  }
+  if (!(file.document instanceof Map)) {
+    return change;
   }
   const endpoint = 'containerRuntimeEndpoint';
   const ownEndpoint = findYamlValue(instance.document, endpoint) ?? findYamlValue(file.document, endpoint);
@@ -64,27 +69,94 @@ export async function compareKubeletConfig(
     ...ofCluster,
     ...(ownEndpoint ? [[endpoint, ownEndpoint] as const] : []),
   ]);
-  const restored =
-    restoreText(file.text, wanted, kubeletSchema) ??
-    restoreText(stored ?? '', wanted, kubeletSchema) ??
-    file.text;
-  const lines = listDiffLines(restored, file.text);
-  if (lines.length === 0 || lines.length > linesMax) {
-    return change;
+  const faults = await listFaults(host, change, file.document, wanted);
+  if (faults.length > 0) {
+    return undoFaults(change, file.text, wanted, faults);
   }
-  // Only this setting decides about the static pods.
-  const isCause =
-    isKubeletFailing ||
-    change.isCause ||
-    findYamlValue(file.document, 'staticPodPath') !== wanted.get('staticPodPath');
-  const detail = 'it differs from the ConfigMap kubelet-config';
-  return {
-    ...change,
-    lines,
-    isCause,
-    detail,
-    advice: adviseEdit(change.path, file.text, restored, 'kubelet'),
+  const lines = listDiffLines(restoreText(file.text, wanted, kubeletSchema) ?? file.text, file.text);
+  return change.isCause || lines.length === 0 || lines.length > linesMax
+    ? change
+    : { ...change, lines, detail: `${differs}, perhaps on purpose` };
+}
+
+function parseSettings(text: string): YamlMap | undefined {
+  try {
+    const document = parseYaml(text);
+    return document instanceof Map ? document : undefined;
+  } catch (error) {
+    if (error instanceof YamlError) {
+      return undefined;
+    }
+    throw error;
+  }
+}
+
+/** Lists the differences that explain the failure. */
+async function listFaults(
+  host: HostFiles,
+  { changedAtMs = 0 }: FileChange,
+  own: YamlValue,
+  wanted: YamlMap,
+): Promise<readonly YamlDifference[]> {
+  const differences = listDifferences(own, wanted, kubeletSchema);
+  const errors = (await readErrors(host, 'kubelet')).fatal
+    .filter(({ atMs = 0 }) => atMs >= changedAtMs - 1_000)
+    // The error for a missing `kind` continues with the whole file.
+    .map(({ message }) => message.replace(/ is missing in .*/su, ''));
+  if (errors.length > 0) {
+    return differences.filter((each) => errors.some((error) => isNamedBy(error, each)));
+  }
+  // The kubelet logs no error if it looks for the static pods in the wrong place.
+  const hasPods = async (settings: YamlValue): Promise<boolean> => {
+    const path = textOf(findYamlValue(settings, 'staticPodPath'));
+    return (
+      path !== undefined && ((await listNames(host, path)).length > 0 || (await readText(host, path)) !== '')
+    );
   };
+  return !(await hasPods(own)) && (await hasPods(wanted))
+    ? differences.filter(({ names, wantedKey }) => (wantedKey ?? names.join()) === 'staticPodPath')
+    : [];
+}
+
+/** A key such as `mode` and a value such as `true` are in too many messages. */
+function isNamedBy(error: string, { names, own }: YamlDifference): boolean {
+  const words = error.split(/[\s"'\\,=()[\]]+/u).map((word) => word.replace(/:$/u, ''));
+  const key = names.join('.');
+  const isKeyNamed = /[A-Z.]/u.test(key) && words.some((word) => `.${word}`.endsWith(`.${key}`));
+  const isValueNamed =
+    typeof own === 'string' &&
+    (/^(?:true|false|-?\d*)$/u.test(own) ? error.includes(`duration "${own}"`) : words.includes(own));
+  return isKeyNamed || isValueNamed || (key === 'kind' && error.includes("'Kind'"));
+}
+
+function undoFaults(
+  change: FileChange,
+  text: string,
+  wanted: YamlMap,
+  faults: readonly YamlDifference[],
+): FileChange {
+  const keys = faults.flatMap(({ names, wantedKey }) =>
+    wantedKey === undefined ? [names] : [names, names.with(-1, wantedKey)],
+  );
+  const isIgnored = (names: readonly string[]): boolean =>
+    !keys.some((key) => key.every((name, depth) => name === (names[depth] ?? name)));
+  const restored = restoreText(text, wanted, { ...kubeletSchema, isIgnored }) ?? text;
+  const lines = listDiffLines(restored, text);
+  // Nothing has the earlier value of a setting that the ConfigMap lacks, and the node may need that setting.
+  const canUndo = faults.every(
+    (each) =>
+      each.wantedKey !== undefined ||
+      (each.wanted !== undefined && (typeof each.own === 'string' || isEmpty(each.own))),
+  );
+  return lines.length === 0
+    ? { ...change, isCause: true }
+    : {
+        ...change,
+        lines,
+        isCause: true,
+        detail: differs,
+        advice: canUndo ? adviseEdit(change.path, text, restored, 'kubelet') : undefined,
+      };
 }
 
 function adviseEdit(path: string, text: string, restored: string, unit: string): Advice {

@@ -305,10 +305,9 @@ test('a setting is the cause if the kubelet ends with it, and a correlation if t
   const edits = [replace(config, 'mode: Webhook', 'mode: Webhok')];
   const lines = changedLine('mode: Webhook');
   assert.equal(await findNamed(kubeletDown(edits, run('kubelet rejects a setting'))), `cause ${lines}`);
-  const { named, finding, before, steps } = await examine(kubeletDown(edits, run('kubelet starts', day)));
+  const { named, finding, before } = await examine(kubeletDown(edits, run('kubelet starts', day)));
   assert.equal(named, `correlation ${lines}`);
-  assert.match(steps, /If that does not help, undo .*config\.yaml, and restart the kubelet/u);
-  assert.deepEqual(finding.commands, before.commands);
+  assert.deepEqual([finding.next, finding.commands], [before.next, before.commands]);
 });
 
 test('of the settings of the kubelet, only staticPodPath or one that an error names is the cause for a static pod', async () => {
@@ -323,11 +322,6 @@ test('of the settings of the kubelet, only staticPodPath or one that an error na
   assert.equal(await findNamed(etcdDown), `cause ${changedLine('staticPodPath')}`);
   assert.equal(await withEdit(wrongCa), `correlation ${changedLine('clientCAFile')}`);
   assert.equal(await withEdit(wrongCa, lacksCa), `cause ${changedLine('clientCAFile')}`);
-});
-
-test('a configuration that is no valid YAML is compared with the text of the ConfigMap', async () => {
-  const master = kubeletDown([replace(config, '  webhook:', ' webhook:')], run('kubelet rejects its YAML'));
-  assert.equal(await findNamed(master), `cause ${changedLine('  webhook:')}`);
 });
 
 test('the socket of the runtime and resolvConf belong to the node, and are no difference', async () => {
@@ -354,7 +348,7 @@ test('a threshold of the kubelet is written back as text, which the kubelet requ
   assert.match(finding.change?.lines[0]?.text ?? '', /nodefs\.available: (["'])0\1$/u);
 });
 
-test('many differences from the ConfigMap were made on purpose, and are not undone', async () => {
+test('many differences from the ConfigMap do not hide the setting that the error names', async () => {
   const own = Array.from({ length: 7 }, (_, index) => `setting${index}: 1\n`).join('');
   const { finding, steps } = await examine(kubeletDown([write(config, wrongCa.text + own)], lacksCa));
   assert.equal(finding.change?.basis, 'cause');
