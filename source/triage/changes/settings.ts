@@ -13,6 +13,7 @@ import { parseYaml, YamlError } from '../../host/yaml/read-yaml.js';
 import { restoreText } from '../../host/yaml/restore-text.js';
 import { loadYamlFile } from '../../host/yaml/yaml-file.js';
 import { findYamlValue, itemsOf, textOf, type YamlMap, type YamlValue } from '../../host/yaml/yaml-value.js';
+import { findLineEdits } from '../../keyspace/history/line-edits.js';
 import type { Advice } from '../finding.js';
 import { findRuns } from '../host/logs/runs.js';
 import { readPackageVersion } from '../host/start/configuration/flags/version.js';
@@ -61,7 +62,7 @@ export async function compareKubeletConfig(
     return { ...change, detail: 'its earlier state is gone: the ConfigMap kubelet-config was not found' };
   }
   if (!(file.document instanceof Map)) {
-    return change;
+    return undoSyntaxError(change, file.text, stored);
   }
   const endpoint = 'containerRuntimeEndpoint';
   const ownEndpoint = findYamlValue(instance.document, endpoint) ?? findYamlValue(file.document, endpoint);
@@ -89,6 +90,32 @@ function parseSettings(text: string): YamlMap | undefined {
     }
     throw error;
   }
+}
+
+/** Each attempt parses the file again. */
+const attemptsMax = 20;
+
+/** Puts back the indentation and punctuation of one place, if the file is then valid. All keys and values stay. */
+function undoSyntaxError(change: FileChange, text: string, stored: string): FileChange {
+  const [own, ofCluster] = [text.split('\n'), stored.split('\n')];
+  const omitSyntax = (line: string): string => line.replaceAll(/[\s:"'[\]{}]/gu, '');
+  const restored = findLineEdits(own, ofCluster)
+    .filter(({ beforeFrom, beforeTo, afterFrom, afterTo }) => beforeTo > beforeFrom && afterTo > afterFrom)
+    .slice(0, attemptsMax)
+    .map(({ beforeFrom, beforeTo, afterFrom, afterTo }) => {
+      const earlier = new Map(ofCluster.slice(afterFrom, afterTo).map((line) => [omitSyntax(line), line]));
+      const place = own.slice(beforeFrom, beforeTo).map((line) => earlier.get(omitSyntax(line)) ?? line);
+      return [...own.slice(0, beforeFrom), ...place, ...own.slice(beforeTo)].join('\n');
+    })
+    .find((each) => parseSettings(each) !== undefined);
+  return restored === undefined
+    ? change
+    : {
+        ...change,
+        lines: listDiffLines(restored, text),
+        detail: differs,
+        advice: adviseEdit(change.path, text, restored, 'kubelet'),
+      };
 }
 
 /** Lists the differences that explain the failure. */

@@ -117,3 +117,25 @@ test('staticPodPath is put back only if it leads to no manifests', async () => {
     assert.equal((await followAdvice(elsewhere)).result, undefined, path);
   }
 });
+
+const rejectsYaml = run('kubelet rejects its YAML');
+
+test('in a file that is no valid YAML, the advice corrects the syntax and keeps resolvConf', async () => {
+  for (const [from, to] of [
+    ['  webhook:', ' webhook:'],
+    ['rotateCertificates', ' rotateCertificates'],
+    ['healthzPort:', 'healthzPort'],
+  ] as const) {
+    const { result, named } = await followAdvice(replaceIn(own, from, to), rejectsYaml);
+    assert.equal(result, own, to);
+    assert.equal(named, `cause ${config} ${findLine(own, from)}- ${findLine(own, from)}+`);
+  }
+});
+
+test('a syntax error in a setting of the node is left to the operator', async () => {
+  for (const key of ['resolvConf', 'cgroupDriver']) {
+    const { result, steps } = await followAdvice(replaceIn(own, key, ` ${key}`), rejectsYaml);
+    assert.equal(result, undefined, key);
+    assert.ok(steps.startsWith(`correct ${config}`), steps);
+  }
+});
