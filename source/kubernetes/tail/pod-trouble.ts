@@ -157,6 +157,9 @@ function explainExit(
 /** 128 plus SIGTERM or SIGKILL, which the kubelet sends. */
 const killCodes: readonly number[] = [143, 137];
 
+/** These ends have the code 137 too. The kubelet invents it for a container that it cannot find, or has removed. */
+const otherKills: readonly string[] = ['OOMKilled', 'ContainerStatusUnknown', 'RestartingAllContainers'];
+
 /**
  * After 25 events about a pod, the kubelet sends one in five minutes, so most kills have no event of their own.
  * They are inferred from the exit code, and from an earlier kill or the container's probe.
@@ -166,7 +169,7 @@ function findProbeKill(
   { reason, code, startedMs = 0 }: ContainerExit,
   events: readonly EventFacts[],
 ): { readonly probe: string; readonly isProven: boolean } | undefined {
-  if (reason === 'OOMKilled') {
+  if (otherKills.includes(reason)) {
     return undefined;
   }
   const kill = events.find(

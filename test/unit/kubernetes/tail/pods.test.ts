@@ -246,6 +246,17 @@ describe('a pod between two restarts', () => {
     assert.match(await draw([pod(0, { containers }, restarted)]), /probably liveness probe/u);
   });
 
+  test('was not killed by its probe if the kubelet has invented the exit code', async () => {
+    const containers = [{ name: 'app', livenessProbe: { periodSeconds: 8 } }];
+    for (const reason of ['ContainerStatusUnknown', 'RestartingAllContainers']) {
+      const lastState = { terminated: { reason, exitCode: 137 } };
+      const containerStatuses = restarted.containerStatuses.map((each) => ({ ...each, lastState }));
+      const text = await draw([pod(0, { containers }, { ...restarted, containerStatuses })]);
+      assert.ok(text.includes(reason), text);
+      assert.doesNotMatch(text, /liveness/u);
+    }
+  });
+
   test('fails if it exits with 0 and must keep running', async () => {
     const state = { terminated: { reason: 'Completed', finishedAt: stamp(ago(1)) } };
     const status = {
