@@ -57,8 +57,12 @@ export const podTable: ObjectTable = defineTable({
     ...podHealthFields,
   ],
   readsMore: {
-    fields: ['status.conditions.type', 'status.conditions.status', 'status.conditions.reason'],
-    isNeeded: needsConditions,
+    fields: [
+      ...['type', 'status', 'reason'].map((field) => `status.conditions.${field}`),
+      ...['name', 'restartPolicy', 'restartPolicyRules'].map((field) => `spec.containers.${field}`),
+      'status.containerStatuses.name',
+    ],
+    isNeeded: needsMore,
   },
   cells: (pod, nowMs) => {
     const { status, ready, containers, restarts, lastRestart } = summarizePod(pod);
@@ -80,8 +84,8 @@ export const podTable: ObjectTable = defineTable({
   severityOf: (pod) => judgePod(pod).severity,
 });
 
-/** The conditions of a pod whose containers just run say nothing more. */
-function needsConditions(pod: KubeMap): boolean {
+/** The conditions and restart rules of a pod whose containers just run say nothing more. */
+function needsMore(pod: KubeMap): boolean {
   const containers = listAt(pod, 'status', 'containerStatuses');
   return (
     containers.length === 0 ||
@@ -124,18 +128,36 @@ export function judgePod(pod: KubeMap, { status, ready, containers } = summarize
 
 /** Undefined unless the pod has ended. Its phase follows its containers only after the kubelet has stopped the sidecars. */
 export function findEndPhase(pod: KubeMap): 'Succeeded' | 'Failed' | undefined {
-  const [phase, policy] = [textAt(pod, 'status', 'phase'), textAt(pod, 'spec', 'restartPolicy')];
+  const phase = textAt(pod, 'status', 'phase');
   if (phase === 'Succeeded' || phase === 'Failed') {
     return phase;
   }
-  const ends = listAt(pod, 'status', 'containerStatuses').map((each) => valueAt(each, 'state', 'terminated'));
-  if (!['Never', 'OnFailure'].includes(policy) || ends.length === 0 || !ends.every(isSet)) {
+  const statuses = listAt(pod, 'status', 'containerStatuses');
+  if (statuses.length === 0 || !statuses.every((status) => hasEnded(pod, status))) {
     return undefined;
   }
-  if (ends.every((end) => numberAt(end, 'exitCode') === 0)) {
-    return 'Succeeded';
+  return statuses.every((status) => numberAt(status, 'state', 'terminated', 'exitCode') === 0)
+    ? 'Succeeded'
+    : 'Failed';
+}
+
+/** True if the kubelet will not restart the container. Its own rules come first, then its own policy, then the pod's. */
+function hasEnded(pod: KubeMap, status: KubeTree): boolean {
+  const end = valueAt(status, 'state', 'terminated');
+  if (!isSet(end) || textAt(end, 'reason') === 'RestartingAllContainers') {
+    return false;
   }
-  return policy === 'Never' ? 'Failed' : undefined;
+  const code = numberAt(end, 'exitCode');
+  const spec = listAt(pod, 'spec', 'containers').find(
+    (each) => textAt(each, 'name') === textAt(status, 'name'),
+  );
+  // The action of every rule is a restart.
+  const hasRule = listAt(spec, 'restartPolicyRules').some((rule) => {
+    const isListed = listAt(rule, 'exitCodes', 'values').some((value) => numberAt(value) === code);
+    return textAt(rule, 'exitCodes', 'operator') === (isListed ? 'In' : 'NotIn');
+  });
+  const policy = textAt(spec, 'restartPolicy') || textAt(pod, 'spec', 'restartPolicy');
+  return !hasRule && (policy === 'Never' || (policy === 'OnFailure' && code === 0));
 }
 
 const healthy: PodHealth = { severity: 'warning', fromMs: undefined };

@@ -3,9 +3,11 @@ import { describe, test } from 'node:test';
 import { rowText } from '../../../../source/base/text/rows.js';
 import { describeValue } from '../../../../source/kubernetes/codec/describe.js';
 import { facetsOf } from '../../../../source/kubernetes/codec/facets.js';
-import { podTable } from '../../../../source/kubernetes/objects/tables/pods.js';
+import { builtInKinds } from '../../../../source/kubernetes/objects/built-in-kinds.js';
+import { findEndPhase, podTable } from '../../../../source/kubernetes/objects/tables/pods.js';
 import { TailSelection, type TailTarget } from '../../../../source/kubernetes/tail/selection.js';
 import { TailPicture } from '../../../../source/kubernetes/tail/tail-picture.js';
+import { checkRow } from '../../../support/kubernetes/check-row.js';
 import type { PlainObject } from '../../../support/kubernetes/encode-object.js';
 import {
   condition,
@@ -127,6 +129,39 @@ test('any pod has the status and colour of the table, and a cause and a time if 
       assert.match(text.slice(heading.indexOf('SINCE')), /^\d/u, text);
       assert.match(text.slice(heading.indexOf('CAUSE')), /^\w/u, text);
     }
+  }
+});
+
+test("a container's own restart rules and policy decide whether its pod has ended", () => {
+  const kind = builtInKinds.find((each) => each.kind === 'Pod') ?? assert.fail();
+  const restartIf = (operator: string, ...values: number[]) => ({
+    restartPolicy: 'Never',
+    restartPolicyRules: [{ action: 'Restart', exitCodes: { operator, values } }],
+  });
+  for (const [restartPolicy, own, exitCode, phase] of [
+    ['Never', {}, 1, 'Failed'],
+    ['OnFailure', {}, 1, undefined],
+    ['OnFailure', {}, 0, 'Succeeded'],
+    ['Never', { restartPolicy: 'OnFailure' }, 1, undefined],
+    ['Never', { restartPolicy: 'Always' }, 0, undefined],
+    ['Always', { restartPolicy: 'Never' }, 0, 'Succeeded'],
+    ['OnFailure', { restartPolicy: 'Never' }, 1, 'Failed'],
+    ['Never', restartIf('In', 42), 42, undefined],
+    ['Never', restartIf('In', 42), 1, 'Failed'],
+    ['Never', restartIf('In', 0), 0, undefined],
+    ['Never', restartIf('NotIn', 42), 42, 'Failed'],
+    ['Never', restartIf('NotIn', 42), 0, undefined],
+  ] as const) {
+    const terminated = { exitCode, reason: exitCode === 0 ? 'Completed' : 'Error' };
+    const { value } = pod(
+      ago(20),
+      { restartPolicy, containers: [{ name: 'app', ...own }] },
+      { phase: 'Running', containerStatuses: [{ name: 'app', state: { terminated } }] },
+    );
+    const [whole, name] = [describeValue(value), JSON.stringify([restartPolicy, own, exitCode])];
+    assert.ok(whole.kind === 'object');
+    assert.equal(findEndPhase(whole.tree), phase, name);
+    checkRow(kind, value, name);
   }
 });
 
