@@ -272,7 +272,7 @@ function endReason(state: KubeMap): string | undefined {
 
 /**
  * Adds the containers to `tally`. Returns what the first of them waits for or why it ended; undefined when
- * all run. A first container that completed does not hide a container that failed; API servers before 1.36
+ * all run. A first container that completed does not hide a container that failed; API servers before 1.35
  * show `Completed` then.
  */
 function tallyContainers(pod: KubeMap, tally: Tally): string | undefined {
