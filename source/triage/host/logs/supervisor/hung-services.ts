@@ -2,8 +2,9 @@
 
 import { safeText } from '../../../../base/text/safe-text.js';
 import { hostCommand } from '../../../../etcd/distributions/typed-command.js';
-import { oncePerHost } from '../../../../host/host-files.js';
+import { type HostFiles, oncePerHost } from '../../../../host/host-files.js';
 import { isRepeatedProbe, noteGap } from '../../../../host/probe-budget.js';
+import { listUnitFiles } from '../../../../host/systemd/read-unit.js';
 import { correctBy, type StartCause } from '../../../etcd/start/cause.js';
 import { connectPort } from '../../connect-port.js';
 import { findFrozenService } from '../../frozen-processes.js';
@@ -33,7 +34,7 @@ export const findHungRuntime = oncePerHost(async (host, unit: string): Promise<S
   if (outcome === 'timeout') {
     noteGap({ probe: 'the request to the container runtime', hides: 'host', isTentative: true });
   }
-  const command = hostCommand('systemctl', 'restart', unit === 'docker' ? 'cri-docker' : unit);
+  const command = hostCommand('systemctl', 'restart', await findSocketUnit(host, unit));
   const problem = outcome && (outcome !== 'timeout' || isRepeatedProbe()) && problems[outcome];
   return socket && problem
     ? {
@@ -46,3 +47,11 @@ export const findHungRuntime = oncePerHost(async (host, unit: string): Promise<S
       }
     : undefined;
 });
+
+/** cri-dockerd serves the socket for Docker. Its packages name the unit `cri-docker`, and Kubespray `cri-dockerd`. */
+async function findSocketUnit(host: HostFiles, runtime: string): Promise<string> {
+  if (runtime !== 'docker') {
+    return runtime;
+  }
+  return (await listUnitFiles(host)).has('cri-dockerd.service') ? 'cri-dockerd' : 'cri-docker';
+}
