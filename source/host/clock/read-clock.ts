@@ -4,6 +4,7 @@ import { readEnvironment } from '../../base/current-run.js';
 import { calendarDay } from '../../base/text/quantities.js';
 import type { MemberDirectories } from '../absent-mounts.js';
 import { type HostFiles, listNames, readText, statFile } from '../host-files.js';
+import { findRoot } from '../logs/pod-log.js';
 import { isThisMachine, readOutput } from '../programs.js';
 import { type ClockEvidence, isDiscontinuous, type Write } from './judge-clock.js';
 
@@ -25,7 +26,7 @@ export async function readClock(
     readText(host, '/proc/uptime'),
     listFiles(host, etcd?.walDirectory ?? `${member}/wal`, 1),
     listFiles(host, `${member}/snap`, 1),
-    listFiles(host, '/var/log/pods', 3, /^kube-system_(?:etcd|kube)-/u),
+    findRoot(host).then((root) => listFiles(host, root, 3, /^kube-system_(?:etcd|kube)-/u)),
     listFiles(host, '/var/log/journal', 2),
   ]);
   const evidence = {

@@ -196,7 +196,7 @@ spec:
   const steps = await ask();
   assert.ok(Array.isArray(steps));
   assert.deepEqual(
-    steps.flatMap((line) => / sh kube-system_(\S+)-m1$/u.exec(line)?.[1] ?? []),
+    steps.flatMap((line) => / sh \/var\/log\/pods\/kube-system_(\S+)-m1$/u.exec(line)?.[1] ?? []),
     ['kube-vip', 'user'],
   );
 });

@@ -5,7 +5,10 @@ import type { X509Certificate } from 'node:crypto';
 import { realpath, rm, symlink, utimes, writeFile } from 'node:fs/promises';
 import { planCallerCopy } from '../../../../source/actions/repair/remedies/kubeadm/caller-copy.js';
 import type { Credential } from '../../../../source/actions/repair/remedies/kubeadm/credentials.js';
-import { findDependentPods } from '../../../../source/actions/repair/remedies/kubeadm/dependent-pods.js';
+import {
+  endPod,
+  findDependentPods,
+} from '../../../../source/actions/repair/remedies/kubeadm/dependent-pods.js';
 import {
   addLinkTargets,
   listIssueSteps,
@@ -153,6 +156,21 @@ test('a pod is ended for a changed file unless it is etcd, or another step resta
     found.map(({ id }) => id),
     ['kube-system/agent', 'kube-system/exporter'],
   );
+});
+
+test("the processes of a pod are found through the kubelet's podLogsDir", async () => {
+  for (const [setting, root] of [
+    ['', '/var/log/pods'],
+    ['podLogsDir: /data/pod_logs/\n', '/data/pod_logs'],
+  ]) {
+    const host = filesOf({
+      [`${manifests}/kube-vip.yaml`]: formatPod('kube-vip', ['kube-vip'], adminPath),
+      '/var/lib/kubelet/config.yaml': `kind: KubeletConfiguration\n${setting}`,
+    });
+    const steps = [{ text: '', command: hostCommand('true'), changes: [adminPath] }];
+    const [pod = assert.fail()] = await findDependentPods(steps, [], diagnosisOf(healthy, { host }));
+    assert.equal(endPod(pod, 'm1').command.words.at(-1), `${root}/kube-system_kube-vip-m1`);
+  }
 });
 
 const client = `${pki}/apiserver-etcd-client.crt`;

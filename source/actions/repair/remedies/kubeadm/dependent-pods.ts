@@ -2,6 +2,7 @@
 
 import { safeText } from '../../../../base/text/safe-text.js';
 import { hostCommand } from '../../../../etcd/distributions/typed-command.js';
+import { findRoot } from '../../../../host/logs/pod-log.js';
 import { readManifests } from '../../../../host/manifests/directory.js';
 import { isValid } from '../../../../host/manifests/manifest.js';
 import type { Container } from '../../../../host/manifests/pod.js';
@@ -13,6 +14,8 @@ export interface DependentPod {
   readonly id: string;
   /** True if it provides the address in admin.conf. */
   readonly holdsEndpoint: boolean;
+  /** The directory in which the kubelet keeps the logs of all pods. */
+  readonly logsRoot: string;
 }
 
 /** @param restarted the programs that other steps restart */
@@ -32,6 +35,7 @@ export async function findDependentPods(
     if (id !== undefined && users.length > 0) {
       pods.set(id, {
         id,
+        logsRoot: await findRoot(host),
         holdsEndpoint:
           id.endsWith('/kube-vip') || users.some(({ processName }) => processName === 'kube-vip'),
       });
@@ -57,14 +61,14 @@ function usesFile({ mounts, command, variables }: Container, path: string): bool
  * uid, and each of its containers mounts a file below that uid. A first process without a handler ignores SIGTERM.
  */
 const endScript = [
-  'pids=$(for logs in /var/log/pods/"$1"_*; do',
+  'pids=$(for logs in "$1"_*; do',
   `grep -ls "/pods/\${logs##*_}/containers/" /proc/[0-9]*/mountinfo; done | cut -d/ -f3);`,
   'test -z "$pids" || { kill $pids; sleep 2; kill -KILL $pids; true; } 2>/dev/null',
 ].join(' ');
 
 /** The kubelet starts the pod again. It appends the name of the node to the name of a static pod. */
-export const endPod = ({ id }: DependentPod, nodeName: string): RemedyStep => ({
+export const endPod = ({ id, logsRoot }: DependentPod, nodeName: string): RemedyStep => ({
   text: `End the static pod ${safeText(id)}, which has loaded a changed file`,
-  command: hostCommand('sh', '-c', endScript, 'sh', `${id.replace('/', '_')}-${nodeName}`),
+  command: hostCommand('sh', '-c', endScript, 'sh', `${logsRoot}/${id.replace('/', '_')}-${nodeName}`),
   effects: [{ kind: 'ends-pod' }, ...runsPrograms('grep', 'cut', 'sleep')],
 });
