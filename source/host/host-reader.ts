@@ -1,3 +1,5 @@
+import { lstat } from 'node:fs/promises';
+import { posix } from 'node:path';
 import { errorCode } from '../../node-core/shared/disk-error.js';
 import type { HostFiles } from './host-files.js';
 import { directoryOf } from './shell-words.js';
@@ -57,6 +59,16 @@ export class HostReader {
       this.#explain(directory, error);
       return [];
     }
+  }
+
+  /** The paths of all files below a directory, as Go's `filepath.Walk` visits them: sorted, and not through links. */
+  async walk(directory: string): Promise<readonly string[]> {
+    const paths = (await this.list(directory)).map(async (name) => {
+      const stats = await lstat(`${await this.files.actualPath(directory)}/${name}`).catch(() => undefined);
+      const path = posix.join(directory, name);
+      return stats?.isDirectory() ? this.walk(path) : [path];
+    });
+    return (await Promise.all(paths)).flat();
   }
 
   /** True only when the path is certainly not there. */

@@ -65,8 +65,8 @@ async function parseSettings(host: HostReader): Promise<KubeletSettings> {
   const readFile = async (path: string) => ({ ...(await host.readYaml(path)), path });
   const [named, directory] = [flags.get('config'), flags.get('config-dir')];
   const configuration = named ? await readFile(named) : undefined;
-  const names = directory ? (await host.list(directory)).filter((name) => name.endsWith('.conf')) : [];
-  const dropIns = await Promise.all(names.toReversed().map((name) => readFile(`${directory}/${name}`)));
+  const paths = directory ? (await host.walk(directory)).filter((path) => path.endsWith('.conf')) : [];
+  const dropIns = await Promise.all(paths.toReversed().map(readFile));
   const files = [...dropIns, ...(configuration ? [configuration] : [])];
   // The kubelet accepts an empty drop-in, but no empty configuration.
   const isUnread = (file: ConfigurationFile) =>

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { symlink } from 'node:fs/promises';
 import { type TestContext, test } from 'node:test';
 import { machineHostFiles } from '../../../source/host/host-files.js';
 import { findKubeletKubeconfig, readKubeletSettings } from '../../../source/host/kubelet/settings.js';
@@ -46,6 +47,19 @@ test('the last flag wins over the last drop-in, which wins over the configuratio
     [extra]: 'KUBELET_EXTRA_ARGS="--config-dir=/d\n  --cgroup-driver late"\n',
   };
   assert.deepEqual(await readDriver(t, flags), { kind: 'set', value: 'late', file: undefined });
+});
+
+test('drop-ins in subdirectories apply in the order of a walk, which follows no link to a directory', async (t) => {
+  const host = await openHost(t, {
+    [extra]: 'KUBELET_EXTRA_ARGS=--config-dir=/d',
+    '/d/10-a/z.conf': 'cgroupDriver: below\nhealthzPort: 1',
+    '/d/10-a.conf': 'healthzPort: 2',
+    '/other/a.conf': 'cgroupDriver: linked',
+  });
+  await symlink('../other', await host.actualPath('/d').then((path) => `${path}/20-link`));
+  const { get } = await readKubeletSettings(host);
+  assert.deepEqual(get('cgroupDriver'), { kind: 'set', value: 'below', file: '/d/10-a/z.conf' });
+  assert.equal(get('healthzPort').value, '2');
 });
 
 test('text that the kubelet does not read sets nothing', async (t) => {
