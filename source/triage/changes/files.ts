@@ -7,6 +7,7 @@ import { readFileTimes } from '../../host/file-times.js';
 import { type HostFiles, listNames, readText } from '../../host/host-files.js';
 import { configFile } from '../../host/kubelet/kubeadm-paths.js';
 import { readKubeletSettings } from '../../host/kubelet/settings.js';
+import { listRuntimeFiles } from '../../host/runtime-files.js';
 import { readUnitSources } from '../../host/systemd/read-unit.js';
 import { findYamlValue } from '../../host/yaml/yaml-value.js';
 import { quoteLine } from '../host/logs/quote.js';
@@ -16,7 +17,7 @@ import { type Comparison, isShortlyBefore, nodeKey } from './context.js';
 import { quoteFileLine } from './diff-lines.js';
 import { type Errors, isOfCriPlugin, isOfSystemd, locateLine, readErrors } from './errors.js';
 import type { FileChange, Part } from './evidence.js';
-import { compareKubeletConfig, compareKubeletVersion, findMissingSandbox, runtimeFiles } from './settings.js';
+import { compareKubeletConfig, compareKubeletVersion, findMissingSandbox } from './settings.js';
 
 /** A file takes effect at the next start of its program, which may be much later. */
 const ageMaxMs = 30 * dayMs;
@@ -124,7 +125,7 @@ async function listFiles({ host, own }: Comparison, part: Part): Promise<readonl
     }
     case 'runtime': {
       const unit = (await findRuntimeUnit(host)) ?? 'containerd';
-      return [...(await listOfUnit(host, unit)), ...(runtimeFiles[unit] ?? [])];
+      return [...(await listOfUnit(host, unit)), ...(await listRuntimeFiles(host, unit))];
     }
     default:
       return own.programs.get(part)?.neededFiles.map(({ path }) => path) ?? [];

@@ -8,6 +8,7 @@ import { readFileTimes } from '../../host/file-times.js';
 import { type HostFiles, listNames, readText } from '../../host/host-files.js';
 import { instanceFile } from '../../host/kubelet/kubeadm-paths.js';
 import { readUnitJournal } from '../../host/logs/journal.js';
+import { containerdFile, readContainerdFiles } from '../../host/runtime-files.js';
 import { isEmpty, listDifferences, type Schema, type YamlDifference } from '../../host/yaml/differences.js';
 import { parseYaml, YamlError } from '../../host/yaml/read-yaml.js';
 import { restoreText } from '../../host/yaml/restore-text.js';
@@ -21,14 +22,6 @@ import { type Comparison, isShortlyBefore, kubeletConfigKey, nodeKey } from './c
 import { listDiffLines, listSedArguments } from './diff-lines.js';
 import { type Errors, readErrors } from './errors.js';
 import type { FileChange } from './evidence.js';
-
-const containerdFile = '/etc/containerd/config.toml';
-
-export const runtimeFiles: Readonly<Record<string, readonly string[]>> = {
-  containerd: [containerdFile],
-  crio: ['/etc/crio/crio.conf'],
-  docker: ['/etc/docker/daemon.json'],
-};
 
 const kubeletSchema: Schema = {
   // kubeadm sets it on each node that runs systemd-resolved.
@@ -238,18 +231,20 @@ export async function findMissingSandbox(
   const [present] = itemsOf(findYamlValue(await records.readLast(nodeKey(node)), 'status', 'images'))
     .flatMap((each) => itemsOf(findYamlValue(each, 'names')).map(String))
     .filter((name) => /^[\w./:-]*\bpause:[\w.-]+$/u.test(name) && name !== image);
-  const text = await readText(host, containerdFile);
+  const { path, text } = (await readContainerdFiles(host)).findLast((file) =>
+    [`"${image}"`, `'${image}'`].some((quoted) => file.text.includes(quoted)),
+  ) ?? { path: containerdFile, text: '' };
   const restored =
     present === undefined
       ? text
       : text.replace(`"${image}"`, `"${present}"`).replace(`'${image}'`, `'${present}'`);
   const lines = listDiffLines(restored, text);
-  const editedAtMs = (await readFileTimes(host, containerdFile))?.editedAtMs ?? 0;
+  const editedAtMs = (await readFileTimes(host, path))?.editedAtMs ?? 0;
   const has = present === undefined ? [] : [`its Node lists ${present}`];
   return {
     kind: 'file',
     part: 'runtime',
-    path: containerdFile,
+    path,
     changedAtMs: isShortlyBefore(editedAtMs, comparison) ? editedAtMs : undefined,
     lines,
     isCause: true,
@@ -259,10 +254,10 @@ export async function findMissingSandbox(
     ].join('; '),
     advice:
       lines.length > 0
-        ? adviseEdit(containerdFile, text, restored, 'containerd')
+        ? adviseEdit(path, text, restored, 'containerd')
         : {
             next: [
-              `import ${image} with "ctr -n k8s.io images import", or name a pause image of this host as the sandbox image in ${containerdFile}`,
+              `import ${image} with "ctr -n k8s.io images import", or name a pause image of this host as the sandbox image in ${safeText(path)}`,
               'restart containerd',
             ],
             commands: [hostCommand('ctr', '-n', 'k8s.io', 'images', 'list', '-q')],

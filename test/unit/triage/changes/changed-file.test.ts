@@ -222,8 +222,11 @@ test('a CRI plugin that rejects the configuration is the cause, although contain
 });
 
 test('the files of the runtime follow the socket that the kubelet uses', async () => {
-  const others = { 'crio/crio.sock': '/etc/crio/crio.conf', 'cri-dockerd.sock': '/etc/docker/daemon.json' };
-  for (const [socket, path] of Object.entries(others)) {
+  for (const [socket, path] of [
+    ['crio/crio.sock', '/etc/crio/crio.conf'],
+    ['crio/crio.sock', '/etc/crio/crio.conf.d/10-crio.conf'],
+    ['cri-dockerd.sock', '/etc/docker/daemon.json'],
+  ] as const) {
     const endpoint = replace(
       flags,
       'ARGS="',
@@ -417,6 +420,22 @@ test('a sandbox image that the host lacks is replaced by the pause image of the 
   );
   assert.match(steps, /Restart containerd: sed .*pause:3\.10\.1.*; systemctl restart containerd$/u);
   assert.equal(await findNamed(noSandbox([replace(toml, `"${pause}"`, `'${lacking}'`)])), named);
+});
+
+test('a drop-in of containerd counts if the configuration imports it', async () => {
+  const dropIn = '/etc/containerd/conf.d/10-pause.toml';
+  const edit = write(dropIn, `[plugins."io.containerd.grpc.v1.cri"]\n  sandbox_image = "${lacking}"\n`);
+  const importing = (pattern: string) => replace(toml, '\n', `\nimports = [${pattern}]\n`, 40 * day);
+  for (const pattern of [
+    "'/etc/containerd/conf.d/*.toml'",
+    '\n  "config.toml",\n  "conf.d/10-pause.toml"\n',
+  ]) {
+    assert.equal(await findNamed(nodeFails([importing(pattern), edit])), `correlation ${dropIn}`);
+  }
+  assert.equal(await findNamed(nodeFails([edit])), 'nothing');
+  const { named, finding } = await examine(noSandbox([importing('"conf.d/*"'), edit]));
+  assert.equal(named, `cause ${dropIn} 2- 2+`);
+  assert.equal(finding.commands?.[0]?.words.at(-1), dropIn);
 });
 
 test('a missing sandbox image is the cause however old the setting is, but only while it is asked for', async () => {

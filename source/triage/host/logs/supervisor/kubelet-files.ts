@@ -14,11 +14,10 @@ import {
   parseBoolean,
   readKubeletSettings,
 } from '../../../../host/kubelet/settings.js';
+import { readContainerdFiles } from '../../../../host/runtime-files.js';
 import { buildCause, type StartCause } from '../../../etcd/start/cause.js';
 import { kubeletMessages } from '../../../etcd/start/messages/host.js';
 import { addNote } from '../../../finding.js';
-
-const containerdFile = '/etc/containerd/config.toml';
 
 /** The path of the socket at which the kubelet expects the container runtime. */
 export async function findRuntimeSocket(host: HostFiles): Promise<string | undefined> {
@@ -88,12 +87,12 @@ async function findExpiredCertificate(host: HostFiles, nowMs: number): Promise<s
 }
 
 async function findDisabledCri(host: HostFiles): Promise<string | undefined> {
-  const disabled = /^disabled_plugins *= *\[([^\]#]{0,2000})/mu.exec(
-    await readText(host, containerdFile),
-  )?.[1];
-  const isDisabled = /["'](?:io\.containerd\.grpc\.v1\.)?cri["']/u.test(disabled ?? '');
-  return isDisabled && (await findRuntimeUnit(host)) === 'containerd'
-    ? `${containerdFile} has "cri" in disabled_plugins`
+  const file = (await readContainerdFiles(host)).find(({ text }) => {
+    const disabled = /^disabled_plugins *= *\[([^\]#]{0,2000})/mu.exec(text)?.[1];
+    return /["'](?:io\.containerd\.grpc\.v1\.)?cri["']/u.test(disabled ?? '');
+  });
+  return file !== undefined && (await findRuntimeUnit(host)) === 'containerd'
+    ? `${file.path} has "cri" in disabled_plugins`
     : undefined;
 }
 
@@ -113,10 +112,13 @@ export async function describeCgroupConflict(host: HostFiles): Promise<string | 
   }
   const { value } = (await readKubeletSettings(host)).get('cgroupDriver');
   const ofKubelet = ['systemd', 'cgroupfs'].find((driver) => driver === value);
-  const isSystemd = /^\s*SystemdCgroup *= *(true|false)/mu.exec(await readText(host, containerdFile))?.[1];
+  const setting = /^\s*SystemdCgroup *= *(true|false)/mu;
+  const { path = '', text = '' } =
+    (await readContainerdFiles(host)).findLast((file) => setting.test(file.text)) ?? {};
+  const isSystemd = setting.exec(text)?.[1];
   return ofKubelet === undefined ||
     isSystemd === undefined ||
     (ofKubelet === 'systemd') === (isSystemd === 'true')
     ? undefined
-    : `the kubelet has the cgroup driver ${ofKubelet}, but ${containerdFile} has SystemdCgroup = ${isSystemd}`;
+    : `the kubelet has the cgroup driver ${ofKubelet}, but ${safeText(path)} has SystemdCgroup = ${isSystemd}`;
 }
