@@ -62,7 +62,7 @@ export async function loadUnit(
 
 export async function readVariables(paths: readonly string[], read: ReadOptional): Promise<Variables> {
   const texts = await Promise.all(paths.map((path) => read(path)));
-  return new Map(texts.flatMap((text) => [...parseEnvironmentFile(text ?? '')]));
+  return new Map(texts.flatMap((text) => [...parseEnvironmentFile(text ?? '', 'systemd')]));
 }
 
 /** Below another root directory, as in a debug pod, the kernel has the name of the pod. */

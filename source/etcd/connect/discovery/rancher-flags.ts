@@ -84,7 +84,7 @@ async function readUsualVariables(host: HostFiles, name: 'k3s' | 'rke2'): Promis
     `/etc/rancher/${name}/${name}.env`,
   ];
   const texts = await Promise.all(paths.map((path) => readOptionalText(host, path, name)));
-  return parseEnvironmentFile(texts.join('\n'));
+  return parseEnvironmentFile(texts.join('\n'), 'shell');
 }
 
 /** Adds the flags of a file. They override earlier flags, unless a `+` after the name adds to them. */

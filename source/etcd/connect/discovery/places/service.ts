@@ -1,4 +1,4 @@
-import { type HostFiles, listNames } from '../../../../host/host-files.js';
+import { type HostFiles, listNames, readText } from '../../../../host/host-files.js';
 import { sameOnHost } from '../../../../host/host-path.js';
 import {
   type Settings,
@@ -6,7 +6,7 @@ import {
   settingsFromVariables,
 } from '../../../../host/settings.js';
 import { baseName, type Variables } from '../../../../host/shell-words.js';
-import { parseEnvironmentFile } from '../../../../host/systemd/environment-file.js';
+import { parseEnvironmentFile, type Reader } from '../../../../host/systemd/environment-file.js';
 import { ConnectionError } from '../../connection-error.js';
 import { readNamedText } from '../../pem-files.js';
 import type { Candidate, DiscoveryPlace } from '../candidate.js';
@@ -42,7 +42,10 @@ interface Configured extends Omit<ServerContext, 'installation' | 'clients'> {
 
 async function detect(host: HostFiles): Promise<Candidate | undefined> {
   const unit = await readUnit(host);
-  const configured = unit !== undefined && isConfigured(unit.settings) ? unit : await readFiles(host);
+  const configured =
+    unit !== undefined && isConfigured(unit.settings)
+      ? unit
+      : await readFiles(host, unit?.launch?.files ?? []);
   if (configured === undefined && unit !== undefined) {
     throw new ConnectionError(
       `${unit.evidence} sets no address, so etcd uses its default, which is tried below.`,
@@ -76,9 +79,12 @@ function isConfigured(settings: Settings): boolean {
 
 async function readUnit(host: HostFiles): Promise<Configured | undefined> {
   const found = await findService(host, 'etcd');
+  // An operator's shell may load the same file, for the variables of etcdctl that it exports.
+  const texts = await Promise.all((found?.launch.files ?? []).map((path) => readText(host, path)));
   return (
     found && {
       ...found,
+      variables: new Map([...parseEnvironmentFile(texts.join('\n'), 'shell'), ...found.variables]),
       source: 'systemd',
       evidence: `systemd unit ${found.path}`,
       settings: await withConfigurationFile(found.settings, host, 'systemd', found.hostPath),
@@ -86,7 +92,8 @@ async function readUnit(host: HostFiles): Promise<Configured | undefined> {
   );
 }
 
-async function readFiles(host: HostFiles): Promise<Configured | undefined> {
+/** @param unitFiles the files that systemd reads. An init script or a wrapper loads any other file with a shell */
+async function readFiles(host: HostFiles, unitFiles: readonly string[]): Promise<Configured | undefined> {
   const names = await listNames(host, '/etc/etcd', /\.(ya?ml|conf|env)$/u);
   const paths = [
     ...names.map((name) => `/etc/etcd/${name}`),
@@ -100,19 +107,21 @@ async function readFiles(host: HostFiles): Promise<Configured | undefined> {
     '/var/snap/etcd/common/etcd.conf.yml',
   ];
   return findFirst(paths, async (path) => {
-    const configured = await ignoreMissing(readConfigured(host, path));
+    const configured = await ignoreMissing(
+      readConfigured(host, path, unitFiles.includes(path) ? 'systemd' : 'shell'),
+    );
     return configured !== undefined && isConfigured(configured.settings) ? configured : undefined;
   });
 }
 
-async function readConfigured(host: HostFiles, path: string): Promise<Configured> {
+async function readConfigured(host: HostFiles, path: string, reader: Reader): Promise<Configured> {
   const source = baseName(path);
   const file = { value: path, source };
   const evidence = `etcd's settings in ${path}`;
   const unit = path.startsWith('/var/snap/') ? 'snap.etcd.etcd' : 'etcd';
   const text = await readNamedText(file, 'file', host.read);
   const isYaml = /\.ya?ml$/u.test(path) || (path.endsWith('.conf') && !/^\s*(export\s+)?ETCD_/mu.test(text));
-  const variables = isYaml ? new Map<string, string>() : parseEnvironmentFile(text);
+  const variables = isYaml ? new Map<string, string>() : parseEnvironmentFile(text, reader);
   const settings = isYaml
     ? settingsFromConfiguration(await readYamlFile(host, file))
     : settingsFromVariables(variables);

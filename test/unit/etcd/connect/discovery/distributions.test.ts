@@ -238,6 +238,31 @@ test('systemd: flags of the unit, over variables, over files; a drop-in changes 
   assert.deepEqual(settingsOf(await found(host), host), { endpoints: 'http://127.0.0.1:9' });
 });
 
+test('systemd: an exported variable is not in effect, but a shell may use the file too', async (t) => {
+  const exported = 'export ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:9\n';
+  const host = await tree(t, { '/etc/default/etcd': exported, '/var/lib/etcd/member/wal/0.wal': '' });
+  assert.equal(settingsOf(await found(host), host)['endpoints'], 'http://127.0.0.1:9');
+  await host.write({
+    '/lib/systemd/system/etcd.service':
+      '[Service]\nEnvironmentFile=/etc/default/etcd\nExecStart=/usr/bin/etcd --data-dir=/var/lib/etcd\n',
+  });
+  assert.match(String(settingsOf(await found(host), host)['endpoints']), /:2379$/u);
+  await host.writePair('/pki/server', server);
+  await host.writePair('/home/operator', client);
+  await host.write({
+    '/pki/ca.crt': authority.certificate,
+    '/etc/default/etcd': `ETCD_LISTEN_CLIENT_URLS=https://127.0.0.1:9
+ETCD_CERT_FILE=/pki/server.crt
+ETCD_KEY_FILE=/pki/server.key
+ETCD_TRUSTED_CA_FILE=/pki/ca.crt
+ETCD_CLIENT_CERT_AUTH=true
+export ETCDCTL_CERT=/home/operator.crt
+export ETCDCTL_KEY=/home/operator.key
+`,
+  });
+  assert.equal(settingsOf(await found(host), host)['cert'], '/home/operator.crt');
+});
+
 test('systemd: a configuration file is all that counts', async (t) => {
   const host = await tree(t, {
     '/etc/systemd/system/etcd.service':

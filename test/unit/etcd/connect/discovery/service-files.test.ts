@@ -69,7 +69,7 @@ test("etcd's variables by the names of its flags", () => {
 test('an environment file: comments, quotes, export, lines that continue', () => {
   const text = '# c\n; c\nA=1\nexport B="x y"\nC=\'z "q"\'\nD=a\\\nb\n\nnot a line\nE="a\\"b" # c\nF=a#b\r\n';
   assert.deepEqual(
-    [...parseEnvironmentFile(text)],
+    [...parseEnvironmentFile(text, 'shell')],
     [
       ['A', '1'],
       ['B', 'x y'],
@@ -79,6 +79,12 @@ test('an environment file: comments, quotes, export, lines that continue', () =>
       ['F', 'a#b'],
     ],
   );
+});
+
+// The values are those that the environment generator of systemd 252 prints for this text.
+test('systemd ignores an assignment with export, and accepts blanks around the equals sign', () => {
+  const text = 'A=1\nexport B="x y"\nG = 1\nH="a\\nb"\nexport J="x\nK=1"\n';
+  assert.deepEqual(Object.fromEntries(parseEnvironmentFile(text, 'systemd')), { A: '1', G: '1', H: 'a\\nb' });
 });
 
 test('a unit and its drop-ins: lists add up, and begin anew where they are given empty', () => {
