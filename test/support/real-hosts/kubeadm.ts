@@ -1,8 +1,8 @@
 import { eventuallySucceeds } from '../eventually.js';
 import type { Lab, RealHost } from './lab.js';
 
-/** The check reads the kernel's configuration and modules, which the hosts do not have. */
-const ignoredChecks = '--ignore-preflight-errors=SystemVerification';
+/** The hosts have no configuration and modules of the kernel to check, and the machine may have only one core. */
+const ignoredChecks = '--ignore-preflight-errors=SystemVerification,NumCPU';
 
 type Flags = Readonly<Record<string, string>>;
 
