@@ -22,7 +22,7 @@ export interface Observed {
 const unrelated: ReadonlySet<string | undefined> = new Set([
   ...['clock', 'host-clock', 'repair', 'alarms', 'data', 'split-brain', 'webhooks', 'values', 'floods'],
   ...['host-certificates', 'kubelet-certificate', 'kubelet-swap'],
-  ...['kubeconfig-broken', 'admin-not-authorized'],
+  ...['kubeconfig-broken', 'admin-not-authorized', 'api-server-uses-other-etcd'],
   ...['disk-space', 'disk-speed'],
   ...['disk-full', 'disk-error', 'disk-hung', 'unmounted-directory'],
   ...['process-frozen', 'cgroup-frozen', 'port-blocked'],

@@ -183,7 +183,7 @@ export interface HostApiServer {
   /** Its `--advertise-address`, which names its key in etcd. */
   readonly address: string | undefined;
   readonly readiness: Readiness;
-  /** Its `--etcd-servers`, and the line of that flag. Only read while it is not ready. */
+  /** Its `--etcd-servers`, and the line of that flag. */
   readonly etcdServers?:
     | { readonly urls: readonly string[]; readonly path: string; readonly line: number | undefined }
     | undefined;

@@ -82,6 +82,19 @@ export const stoppedKubernetes: FakeKubernetes = {
 };
 
 /** The API server renews its own lease, and no other lease is renewed. */
+/** The API server is ready on an etcd of another host, and the former etcd still runs. */
+export const movedKubernetes: FakeKubernetes = {
+  ...stoppedKubernetes,
+  files: masterWith({
+    [`${manifests}/kube-apiserver.yaml`]: manifest(
+      'kube-apiserver',
+      '--client-ca-file=/etc/kubernetes/pki/ca.crt, "--etcd-servers=https://10.0.0.9:2379"',
+    ),
+  }),
+  readiness: { kind: 'ready' },
+  etcd: clusterOf([memberOf(1)]),
+};
+
 const cutOffKubernetes: FakeKubernetes = {
   objects: [
     ...stoppedKubernetes.objects.filter(({ metadata }) => !metadata.name.startsWith('apiserver-')),
@@ -354,6 +367,7 @@ export const exampleFaults: Readonly<Record<KubernetesRule, readonly FakeKuberne
     cutOffKubernetes,
     kubernetesWith([apiServerLease('master-2', 20 * minuteMs)]),
     { ...stoppedKubernetes, files: masterFiles, readiness: { kind: 'ready' } },
+    movedKubernetes,
     kubernetesWith([], { files: masterFiles, readiness: refused }),
     exitingWith('failed to create listener: listen tcp 0.0.0.0:6443: bind: address already in use'),
     exitingWith('error while parsing file: resources[0].providers: Required value'),

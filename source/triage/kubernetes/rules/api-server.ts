@@ -9,7 +9,7 @@ import { describeLastLogLine, showProgram } from '../host-commands.js';
 import { hasJustStarted, leaseTakeoverMs } from '../host-state.js';
 import { findOutage, judgeEndpoint } from './endpoint.js';
 import { isEtcdOut } from './etcd.js';
-import { judgeOtherEtcds } from './etcd-servers.js';
+import { compareEtcdServers, judgeOtherEtcds } from './etcd-servers.js';
 import {
   hostApiServerCodes,
   isHostApiServerDown,
@@ -25,6 +25,7 @@ const codes = [
   'api-server-cut-off',
   'api-server-instance-down',
   'leases-not-renewed',
+  'api-server-uses-other-etcd',
   'readyz-not-checked',
   ...hostApiServerCodes,
   ...accessCodes,
@@ -80,7 +81,8 @@ function judgeLeases(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
     return [reportUnknown('whether the components reach the API server', reason, 'check again in a minute')];
   }
   if (halt === 'stopped') {
-    return [isRunning ? reportUnwritten(evidence, judgedAtMs) : reportStopped(evidence, judgedAtMs)];
+    const report = isRunning ? reportUnwritten : reportStopped;
+    return [judgeMove(evidence, judgedAtMs) ?? report(evidence, judgedAtMs)];
   }
   if (halt === 'cut-off') {
     return [reportCutOff(evidence, judgedAtMs)];
@@ -99,6 +101,22 @@ function describeLastWrite({ systemLeases, nodeLeases, probedAtMs }: KubernetesE
     .map(({ renewedAtMs }) => probedAtMs - renewedAtMs)
     .filter((ageMs) => ageMs >= 0);
   return ages.length === 0 ? 'just now' : `${formatAge(Math.min(...ages))} ago`;
+}
+
+/** `/readyz` checks etcd, so a ready API server that writes nothing here writes elsewhere. */
+function judgeMove(evidence: KubernetesEvidence, writtenAtMs: number): Verdict<Code> | undefined {
+  const servers =
+    evidence.hostApiServer?.readiness.kind === 'ready' ? compareEtcdServers(evidence) : undefined;
+  return (
+    servers && {
+      code: 'api-server-uses-other-etcd',
+      severity: 'critical',
+      title: 'the API server of this host is ready, but uses another etcd',
+      why: 'this etcd has old data, so its backups and all other findings about objects describe the past',
+      evidence: `${servers.evidence}; the last lease here was renewed at ${clockTime(writtenAtMs)}`,
+      next: 'examine the etcd that --etcd-servers names, with --endpoints. If the cluster was moved on purpose, stop this etcd',
+    }
+  );
 }
 
 /** Reports that all leases are old, although an API server runs or may run. */

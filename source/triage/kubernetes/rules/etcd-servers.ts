@@ -17,8 +17,12 @@ const listPorts = (urls: readonly string[]): readonly number[] => [
   ...new Set(urls.flatMap((url) => parseEndpointUrl(url)?.port ?? [])),
 ];
 
+/** The flag of a ready API server is no mistake. */
+export const findWrongEtcdServers = (evidence: KubernetesEvidence): WrongEtcdServers | undefined =>
+  evidence.hostApiServer?.readiness.kind === 'ready' ? undefined : compareEtcdServers(evidence);
+
 /** Undefined unless etcd responds, and no URL of the flag can be one of its client URLs. */
-export function findWrongEtcdServers({
+export function compareEtcdServers({
   etcd,
   hostApiServer,
 }: KubernetesEvidence): WrongEtcdServers | undefined {

@@ -14,6 +14,7 @@ import {
   manifests,
   masterFiles,
   masterWith,
+  movedKubernetes,
   refused,
   stoppedKubernetes,
   webhookWithBundle,
@@ -61,6 +62,13 @@ const gaveUp =
 test('leases that NOSPACE made old are its consequence', async () => {
   const full = { ...stoppedKubernetes, files: masterFiles, etcd: fullEtcd };
   assert.deepEqual(await codesOf(full), ['kube-etcd-alarm', 'leases-not-renewed']);
+});
+
+test('a ready API server that names another etcd, and writes nothing here, is said to use that etcd', async () => {
+  assert.deepEqual(await codesOf(movedKubernetes), ['api-server-uses-other-etcd']);
+  assert.ok(
+    !(await codesOf({ ...movedKubernetes, readiness: refused })).includes('api-server-uses-other-etcd'),
+  );
 });
 
 test('a cluster is never healthy while /readyz fails, however fresh its leases are', async () => {

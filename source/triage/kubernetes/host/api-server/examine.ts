@@ -43,7 +43,7 @@ export async function examineApiServer(
     (log?.fatal ?? log?.complaint)?.socket,
     readiness.kind === 'not-ready' ? findMissingSocket(readiness.reason) : undefined,
   ].find((path) => path !== undefined && apiServer?.isMounted(path) === false);
-  const urls = readiness.kind === 'ready' ? undefined : apiServer?.settings.get('etcd-servers')?.split(',');
+  const urls = apiServer?.settings.get('etcd-servers')?.split(',');
   const etcdServers = urls &&
     pod && { urls, path: pod.path, line: findLine(await reader.readOrEmpty(pod.path), '--etcd-servers') };
   const address = apiServer?.settings.get('advertise-address');
