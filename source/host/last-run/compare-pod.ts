@@ -17,7 +17,7 @@ export const hiddenValue = '(not shown)';
 export const mayBeSecret = /passw|secret|token|credential/iu;
 
 export const comparePod = (manifest: YamlValue, mirror: YamlValue): readonly Difference[] =>
-  listDifferences(manifest, toManifest(mirror), podSchema)
+  listDifferences(manifest, toManifest(mirror, manifest), podSchema)
     .filter(({ names }) => names[0] === 'spec')
     .flatMap(splitList)
     .map(describe);

@@ -3,6 +3,7 @@
 import { parseQuantity } from '../../base/text/parse-quantity.js';
 import { isEmpty, listDifferences, type Schema } from '../yaml/differences.js';
 import { findYamlValue, itemsOf, textOf, type YamlMap, type YamlValue } from '../yaml/yaml-value.js';
+import { findNamed, findSent, undoReplacements } from './admission.js';
 
 export interface MirrorPod {
   /** The hash of the manifest, which is the uid of the pod on its host. */
@@ -34,7 +35,6 @@ const defaults: ReadonlyMap<string, string> = new Map(
     successThreshold: '1',
     failureThreshold: '3',
     scheme: 'HTTP',
-    protocol: 'TCP',
     defaultMode: '420',
     priority: '0',
   }),
@@ -48,6 +48,9 @@ function isDefault(key: string, parent: YamlMap): boolean {
       return value === 'Always' && parent.has('containers');
     case 'apiVersion':
       return parent.has('fieldPath');
+    case 'protocol':
+      // Kubernetes 1.38 gives a protocol to each HTTP probe.
+      return value === (parent.has('port') ? 'HTTP1' : 'TCP');
     case 'hostPort':
       return value === parent.get('containerPort');
     case 'imagePullPolicy':
@@ -88,24 +91,33 @@ export const podSchema: Schema = {
 const omitKeys = (value: YamlValue | undefined, isOmitted: (key: string) => boolean): YamlMap =>
   new Map(value instanceof Map ? [...value].filter(([key]) => !isOmitted(key)) : []);
 
-/** Returns the manifest, with the defaults that the API server has added. */
-export function toManifest(mirror: YamlValue): YamlMap {
+/**
+ * Returns the manifest, with the defaults that the API server has added, and without the known work of admission.
+ * @param document the file that it is compared with, which decides where the mirror pod is ambiguous
+ * @param text the text of that file, for a container that cannot be parsed
+ */
+export function toManifest(mirror: YamlValue, document: YamlValue = null, text = ''): YamlMap {
   const find = (...path: string[]) => findYamlValue(mirror, ...path) ?? null;
   const isOverwritten = (key: string): boolean => overwritten.includes(key);
-  const spec = new Map(omitKeys(find('spec'), isOverwritten));
+  const spec = new Map(omitKeys(findSent(mirror, 'spec'), isOverwritten));
   for (const key of ['containers', 'initContainers'].filter((each) => spec.has(each))) {
-    spec.set(
-      key,
-      itemsOf(spec.get(key)).map((each) => omitKeys(each, isOverwritten)),
-    );
+    const containers = itemsOf(spec.get(key)).map((each) => {
+      const own = findNamed(findYamlValue(document, 'spec', key), findYamlValue(each, 'name'));
+      return undoReplacements(omitKeys(each, isOverwritten), mirror, (field) =>
+        own === undefined
+          ? new RegExp(`^[ -]*${field}: *["']?([^\\s"']+)`, 'mu').exec(text)?.[1]
+          : textOf(findYamlValue(own, field)),
+      );
+    });
+    spec.set(key, containers);
   }
   const [name = '', node] = [textOf(find('metadata', 'name')), textOf(find('spec', 'nodeName'))];
   const metadata = new Map<string, YamlValue>([
     [
       'annotations',
-      omitKeys(find('metadata', 'annotations'), (key) => key.startsWith('kubernetes.io/config.')),
+      omitKeys(findSent(mirror, 'metadata', 'annotations'), (key) => key.startsWith('kubernetes.io/config.')),
     ],
-    ['labels', find('metadata', 'labels')],
+    ['labels', findSent(mirror, 'metadata', 'labels')],
     ['name', name.endsWith(`-${node}`) ? name.slice(0, -`-${node}`.length) : name],
     ['namespace', find('metadata', 'namespace')],
   ]);

@@ -9,6 +9,9 @@ export type Part = 'runtime' | 'kubelet' | StaticPod;
 export const isStaticPod = (name: string | undefined): name is StaticPod =>
   staticPods.some((each) => each === name);
 
+export const isController = (program: StaticPod): boolean =>
+  program !== 'etcd' && program !== 'kube-apiserver';
+
 /** How this host differs from its last working state. It is read only while something fails. Times are wall time in milliseconds. */
 export interface Changes {
   readonly changes: readonly Change[];
@@ -40,6 +43,12 @@ export interface ManifestChange extends ChangedFile {
   readonly isRebuilt: boolean;
   /** `starting` may yet become ready. */
   readonly state: 'starting' | 'failed' | 'became-ready';
+  /** Set if a question before a revert is open: the reason, as safe text. The change is then only a correlation. */
+  readonly doubt?: string | undefined;
+  /** True if the failure's own error points at another file or part. `doubt` then says so. */
+  readonly isOutranked?: boolean;
+  /** True if another minor version has served. Going back is then never suggested. */
+  readonly isUpgraded?: boolean;
   /** The reasons why going back can do harm, as safe text. */
   readonly risks: readonly string[];
   /** For etcd: its data directory before the change, and now if that is another directory. */

@@ -96,7 +96,7 @@ function explainFindings(
 function rank(change: Change): number {
   switch (change.kind) {
     case 'manifest':
-      return { failed: 0, starting: 3, 'became-ready': 4 }[change.state];
+      return { failed: change.doubt ? 3 : 0, starting: 3, 'became-ready': 4 }[change.state];
     case 'unloaded':
       return 2;
     case 'file':

@@ -3,23 +3,24 @@
 import { minuteMs } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { readFileTimes } from '../../host/file-times.js';
-import { parseMirrorPod, podSchema, toManifest } from '../../host/last-run/mirror-pod.js';
+import { podSchema } from '../../host/last-run/mirror-pod.js';
 import { findManifestDirectory } from '../../host/manifests/directory.js';
 import { type Manifest, readManifest } from '../../host/manifests/manifest.js';
 import { listMovedManifests } from '../../host/manifests/moved-copies.js';
-import { listDifferences } from '../../host/yaml/differences.js';
 import { formatYaml, restoreText } from '../../host/yaml/restore-text.js';
 import { findYamlValue, type YamlValue } from '../../host/yaml/yaml-value.js';
 import { findHostEtcd } from '../etcd/host.js';
 import { findRespondingMembers } from '../etcd/responding-members.js';
 import type { DiffLine } from '../finding.js';
 import { readComponentLog } from '../host/logs/component-log.js';
-import { findFailedRun } from '../host/logs/runs.js';
-import { leaseTakeoverMs } from '../kubernetes/host-state.js';
-import { type Comparison, isShortlyBefore, type PodFile, podKey } from './context.js';
+import { findFailedRun, type Run } from '../host/logs/runs.js';
+import { findComponent, leaseTakeoverMs } from '../kubernetes/host-state.js';
+import type { Complaint } from './complaints.js';
+import { type Comparison, isShortlyBefore, type PodFile } from './context.js';
 import { listDiffLines, omitComment, quoteFileLine } from './diff-lines.js';
-import type { Change, ManifestChange, StaticPod } from './evidence.js';
-import type { StoredVersion } from './records.js';
+import { doubtCause, type Edit, findEdit } from './edit.js';
+import { type Change, isController, type ManifestChange, type StaticPod } from './evidence.js';
+import { findLastWorking } from './last-working.js';
 import { judgeReturn } from './risks.js';
 import { findLastRenewal, isReady } from './suspects.js';
 
@@ -46,35 +47,11 @@ export async function findPodFile(
     : undefined;
 }
 
-const differs = (document: YamlValue, mirror: YamlValue): boolean =>
-  listDifferences(document, toManifest(mirror), podSchema).length > 0;
-
-/** Undefined if the file is the version that worked, and `gone` if no version that was ready is recorded. */
-async function findLastWorking(comparison: Comparison, { program, manifest, changedAtMs }: PodFile) {
-  const { records, node } = comparison;
-  let present: YamlValue | undefined;
-  for await (const version of records.read(podKey(program, node))) {
-    const id = findYamlValue(version.object, 'metadata', 'uid') ?? null;
-    if (!parseMirrorPod(version.object).isReady || id === present) {
-      continue;
-    }
-    if (differs(manifest.document, version.object)) {
-      return { ...version, hasWorked: present !== undefined };
-    }
-    // A version that became ready can still break other parts, if the failure began with it.
-    if (present !== undefined || !isShortlyBefore(changedAtMs ?? 0, comparison)) {
-      return undefined;
-    }
-    present = id;
-  }
-  return present === undefined ? 'gone' : undefined;
-}
-
-/** @param isRejected true if the kubelet has said why it does not run the pod @throws the reason of the records' signal */
+/** @throws the reason of the records' signal */
 export async function compareManifest(
   comparison: Comparison,
   file: PodFile,
-  isRejected: boolean,
+  complaint: Complaint | undefined,
 ): Promise<Change | undefined> {
   const { program: part, manifest, changedAtMs } = file;
   const common = { part, path: manifest.path, changedAtMs };
@@ -85,15 +62,39 @@ export async function compareManifest(
   if (last === 'gone') {
     return reportGone(comparison, file, 'its earlier state is gone from etcd and its backups');
   }
+  const runs = (await readComponentLog(comparison.host, part)).runs.filter(
+    ({ startMs = 0 }) => startMs >= (changedAtMs ?? 0) - 1_000,
+  );
+  const error = [findFailedRun(runs)?.fatal?.message, complaint?.text].join(' ');
+  const edit = findEdit(file, last.object, error);
+  const written = writeEarlier(manifest, edit);
+  const way = await judgeReturn(comparison, file, written.restored, last);
+  if (way === undefined) {
+    return undefined;
+  }
+  const { isOtherMinor, otherData, ...rest } = way;
+  const hasServed = last.hasWorked || runs.some((run) => part === 'etcd' && run.hasServed);
   // A controller is called ready as soon as it listens, so its lease shows whether it has worked.
-  const hasWorked = last.hasWorked && !(isController(part) && isIdleSince(comparison, file));
-  const state = hasWorked ? 'became-ready' : await judgeStart(comparison, file, isRejected);
+  const hasWorked =
+    (last.hasWorked && !(isController(part) && isIdleSince(comparison, file))) || (isOtherMinor && hasServed);
+  const state = hasWorked ? 'became-ready' : await judgeStart(comparison, file, runs, complaint);
   if (state === 'became-ready' && !isShortlyBefore(changedAtMs ?? 0, comparison)) {
     return undefined;
   }
-  const written = writeEarlier(manifest, last);
-  const way = await judgeReturn(comparison, file, written.restored, last);
-  return way && { kind: 'manifest', ...common, ...written, ...way, state, text: manifest.text };
+  const otherCause = await doubtCause(comparison, file, edit, last.object, error);
+  // A new data directory is younger than each record, which adds nothing to the risk of leaving it.
+  const ofRecord = way.data?.present === undefined ? (otherData ?? last.doubt) : undefined;
+  return {
+    kind: 'manifest',
+    ...common,
+    ...written,
+    ...rest,
+    state,
+    text: manifest.text,
+    doubt: safeText([ofRecord, edit.doubt, otherCause].filter(Boolean).join('; ')) || undefined,
+    isOutranked: otherCause !== undefined,
+    isUpgraded: isOtherMinor && (state === 'became-ready' || last.isOutlived),
+  };
 }
 
 /** Says that the file cannot be compared, if it may have been changed. @param reason safe text */
@@ -130,10 +131,10 @@ function omitForcedCluster(value: YamlValue): YamlValue {
 
 function writeEarlier(
   { text, problem }: Manifest,
-  { object }: StoredVersion,
+  { earlier, schema }: Edit,
 ): Pick<ManifestChange, 'restored' | 'isRebuilt' | 'lines'> {
-  const wanted = omitForcedCluster(toManifest(object));
-  const edited = restoreText(text, wanted, podSchema);
+  const wanted = omitForcedCluster(earlier);
+  const edited = restoreText(text, wanted, schema);
   if (edited !== undefined) {
     return { restored: edited, isRebuilt: false, lines: listDiffLines(edited, text) };
   }
@@ -169,8 +170,6 @@ function listDamagedLines(restored: string, text: string, problem = ''): readonl
   return [...damaged.filter(isNear), ...damaged.filter((line) => !isNear(line))];
 }
 
-const isController = (program: StaticPod): boolean => program !== 'etcd' && program !== 'kube-apiserver';
-
 /** True if the leases that need the program have not been renewed since its old pod has ended. */
 function isIdleSince({ kubernetes }: Comparison, { program, changedAtMs = 0 }: PodFile): boolean {
   const sinceChangeMs = (findLastRenewal(program, kubernetes) ?? Number.NaN) - changedAtMs;
@@ -180,21 +179,33 @@ function isIdleSince({ kubernetes }: Comparison, { program, changedAtMs = 0 }: P
 /** The kubelet has needed up to two minutes to replace a pod. */
 const startMaxMs = 3 * minuteMs;
 
-/** A deliberate change must get its time: the old pod ends, an image may be pulled, and the new pod starts. */
+/** Returns the time after which the kubelet gives up on a container that has not started. 0 without a startup probe. */
+function findStartupTime({ containers }: Manifest, program: StaticPod): number {
+  const { spec } =
+    containers.find((each) => findYamlValue(each.spec, 'name') === program) ?? containers[0] ?? {};
+  const probe = findYamlValue(spec, 'startupProbe');
+  const read = (key: string, usual: number): number => Number(findYamlValue(probe, key)) || usual;
+  return probe
+    ? (read('initialDelaySeconds', 0) + read('failureThreshold', 3) * read('periodSeconds', 10)) * 1_000
+    : 0;
+}
+
+/**
+ * A deliberate change must get its time: the old pod ends, an image may be pulled, and the new pod starts.
+ * @param runs the runs since the change
+ */
 async function judgeStart(
   comparison: Comparison,
   file: PodFile,
-  isRejected: boolean,
+  runs: readonly Run[],
+  complaint: Complaint | undefined,
 ): Promise<ManifestChange['state']> {
-  const { host, own, nowMs } = comparison;
+  const { host, own, nowMs, kubernetes } = comparison;
   const { program, manifest, changedAtMs = 0 } = file;
-  const runs = (await readComponentLog(host, program)).runs.filter(
-    ({ startMs = 0 }) => startMs >= changedAtMs - 1_000,
-  );
   const hasFault = own.evidence.staticPods.some(
     (pod) => pod.program === program && pod.state.kind !== 'there',
   );
-  if (isRejected || hasFault || changedAtMs === 0) {
+  if (complaint?.isFinal || hasFault || changedAtMs === 0) {
     return 'failed';
   }
   const failed = findFailedRun(runs);
@@ -221,6 +232,11 @@ async function judgeStart(
   const mayPass =
     /connection refused|deadline exceeded|timeout|forbidden|leaderelection|PostStartHook/iu.test(message);
   const hasFailed = message !== '' && !message.includes('address already in use') && (isAlone || !mayPass);
-  const isOverdue = isAlone && ranMs > (isOfController ? 1 : 2) * leaseTakeoverMs;
-  return hasFailed || isOverdue || nowMs - changedAtMs > startMaxMs ? 'failed' : 'starting';
+  // A controller that passes its health check has started, and only waits for its lease.
+  const hasStarted = isOfController && kubernetes && findComponent(kubernetes, program)?.state === 'healthy';
+  // An earlier run without a last word was killed, for example for memory or by the probe itself.
+  const hasEnded = failed !== undefined || runs.slice(0, -1).some(({ fatal }) => fatal === undefined);
+  const startupMs = hasStarted || hasEnded || runs.length === 0 ? 0 : findStartupTime(manifest, program);
+  const isOverdue = isAlone && ranMs > Math.max(startupMs, (isOfController ? 1 : 2) * leaseTakeoverMs);
+  return hasFailed || isOverdue || nowMs - changedAtMs > startMaxMs + startupMs ? 'failed' : 'starting';
 }

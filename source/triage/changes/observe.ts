@@ -94,7 +94,7 @@ export async function observeChanges(
     }
     const late = `its mirror pod was not found within ${duration(searchMaxMs)}`;
     changes.push(
-      await unlessLate(compareManifest(comparison, file, complaint?.isFinal === true), () =>
+      await unlessLate(compareManifest(comparison, file, complaint), () =>
         reportGone(comparison, file, late),
       ),
     );
@@ -103,7 +103,8 @@ export async function observeChanges(
   // The other findings wait for the next diagnosis, because one time of failure cannot date them all.
   if (
     !changes.some(
-      (each) => each?.kind === 'manifest' && each.state !== 'became-ready' && each.part === first[0],
+      (each) =>
+        each?.kind === 'manifest' && each.state !== 'became-ready' && !each.doubt && each.part === first[0],
     )
   ) {
     const parts = first.filter((part, index) => index === 0 || !isStaticPod(part));

@@ -3,6 +3,7 @@
 import { isIP } from 'node:net';
 import { formatList } from '../../base/text/format-list.js';
 import { safeText } from '../../base/text/safe-text.js';
+import { parseEndpointUrl } from '../../etcd/connect/endpoint.js';
 import { listNames } from '../../host/host-files.js';
 import { readLastStart } from '../../host/last-run/last-run.js';
 import { parseMirrorPod, podSchema } from '../../host/last-run/mirror-pod.js';
@@ -11,7 +12,7 @@ import { listContainers } from '../../host/manifests/pod.js';
 import { isThisMachine } from '../../host/programs.js';
 import { parseYaml } from '../../host/yaml/read-yaml.js';
 import { restoreText } from '../../host/yaml/restore-text.js';
-import { findYamlValue, type YamlValue } from '../../host/yaml/yaml-value.js';
+import type { YamlValue } from '../../host/yaml/yaml-value.js';
 import { hasAddress } from '../host/host-addresses.js';
 import { readStoredCluster } from '../host/stored-cluster.js';
 import { describeProgram, type ManifestProgram } from '../kubernetes/host/manifest.js';
@@ -19,7 +20,13 @@ import type { Comparison, PodFile } from './context.js';
 import type { FinishedChange, ManifestChange } from './evidence.js';
 import type { StoredVersion } from './records.js';
 
-type WayBack = Pick<ManifestChange, 'risks' | 'data' | 'finished'>;
+type DataRisks = Pick<ManifestChange, 'risks' | 'data' | 'finished'>;
+
+interface WayBack extends DataRisks {
+  readonly isOtherMinor: boolean;
+  /** Set if the API server was pointed at other data, which has the mirror pods of all later versions. It is not safe text. */
+  readonly otherData: string | undefined;
+}
 
 /** Undefined if that manifest cannot work any more: it needs an address or data that this host has lost. */
 export async function judgeReturn(
@@ -43,16 +50,51 @@ export async function judgeReturn(
   }
   const areThere = await Promise.all(earlier.neededFiles.map(({ path }) => host.exists(path)));
   const lacked = earlier.neededFiles.filter((_, index) => !areThere[index]).map(({ path }) => path);
+  const ofImage = compareImages(earlier.launch.image, manifest);
   const risks = [
     ...data.risks,
-    compareImages(earlier.launch.image, manifest),
+    ofImage,
     changesEncryption(earlier, present, manifest) &&
       'the change concerns encryption, so going back can lock objects that were written since',
     lacked.length > 0 &&
       `the earlier version needs ${formatList([...new Set(lacked)])}, which this host lacks`,
-    ...(data.risks.length > 0 ? [] : doubtRecord(comparison, file, version)),
   ];
-  return { ...data, risks: risks.flatMap((risk) => (risk ? safeText(risk) : [])) };
+  return {
+    ...data,
+    risks: risks.flatMap((risk) => (risk ? safeText(risk) : [])),
+    isOtherMinor: ofImage !== undefined,
+    otherData: program === 'kube-apiserver' ? compareStorage(earlier, present, manifest) : undefined,
+  };
+}
+
+/** Compares the flags that decide which data the API server uses. */
+function compareStorage(
+  { settings }: ManifestProgram,
+  present: ManifestProgram | undefined,
+  { text }: Manifest,
+): string | undefined {
+  const lines = text.replaceAll(/^\s*#.*/gmu, '');
+  // An invalid file has only its text. With a misspelled flag, the API server does not start on any data.
+  const read = (flag: string): string | undefined =>
+    present?.settings.get(flag) ??
+    new RegExp(`--${flag}=([^\\s"']+)`, 'u').exec(lines)?.[1] ??
+    (lines.trim() === '' || lines.split(/[\s"']+/u).some((word) => word.endsWith(`=${settings.get(flag)}`))
+      ? settings.get(flag)
+      : undefined);
+  const listHosts = (urls = ''): readonly string[] =>
+    urls.split(',').flatMap((url) => parseEndpointUrl(url)?.host ?? []);
+  const known = [...listHosts(settings.get('etcd-servers')), settings.get('advertise-address')];
+  const isLoopback = (name = ''): boolean => /^(?:127\.[\d.]+|localhost|::1)$/u.test(name);
+  const wasLocal = listHosts(settings.get('etcd-servers')).some(isLoopback);
+  const isOther = (name: string): boolean =>
+    !(wasLocal && isLoopback(name)) && !known.includes(name) && (isIP(name) !== 0 || /[a-z]/iu.test(name));
+  const trimPrefix = (prefix = '/registry'): string => prefix.replaceAll(/^\/|\/$/gu, '');
+  const flag = [
+    listHosts(read('etcd-servers')).some(isOther) && 'etcd-servers',
+    read('etcd-servers-overrides') !== settings.get('etcd-servers-overrides') && 'etcd-servers-overrides',
+    trimPrefix(read('etcd-prefix')) !== trimPrefix(settings.get('etcd-prefix')) && 'etcd-prefix',
+  ].find((each) => each !== false);
+  return flag && `--${flag} names other data now, and the earlier data lacks all writes since the change`;
 }
 
 /** The remedy for a new address knows more. The addresses of a mounted host are not known. */
@@ -93,20 +135,6 @@ function changesEncryption(
   );
 }
 
-/** The record may be older than a version that has worked since. */
-function doubtRecord({ places }: Comparison, { changedAtMs }: PodFile, { backup, object }: StoredVersion) {
-  return [
-    backup !== undefined &&
-      `the earlier version comes from the backup ${backup}, so a later version may have worked too`,
-    (places[0]?.createdAtMs ?? 0) > (changedAtMs ?? Infinity) &&
-      'the data of etcd was replaced after the file was changed, so its mirror pod may be outdated',
-    // Its deletion raises the generation too.
-    Number(findYamlValue(object, 'metadata', 'generation')) >
-      (findYamlValue(object, 'metadata', 'deletionTimestamp') ? 2 : 1) &&
-      'somebody has edited the mirror pod itself, so it may differ from the manifest that worked',
-  ];
-}
-
 const locateData = (program: ManifestProgram | undefined, flag: string): string | undefined => {
   const path = program?.settings.get(flag);
   return path && program?.hostPath(path);
@@ -118,7 +146,7 @@ async function compareData(
   earlier: ManifestProgram,
   present: ManifestProgram | undefined,
   { object }: StoredVersion,
-): Promise<WayBack | undefined> {
+): Promise<DataRisks | undefined> {
   const { host } = comparison;
   const { manifest, changedAtMs } = file;
   const directory = locateData(earlier, 'data-dir');

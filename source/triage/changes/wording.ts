@@ -112,7 +112,7 @@ function correlate(finding: Finding, change: Change, context: Context, detail?: 
 }
 
 function explainByManifest(finding: Finding, change: ManifestChange, context: Context): Finding {
-  const { state, changedAtMs, lines } = change;
+  const { state, changedAtMs, lines, doubt } = change;
   // The rule has seen a fault that no waiting ends.
   const { kubernetes, part } = context;
   const isNamed =
@@ -122,16 +122,16 @@ function explainByManifest(finding: Finding, change: ManifestChange, context: Co
   if (state === 'starting' && !isKnown) {
     return {
       ...correlate(finding, change, context, 'the new version has not become ready yet'),
-      next: 'wait for the kubelet, which needs up to three minutes to replace a pod, and then run triage again',
+      next: 'wait for the kubelet, which needs a few minutes to replace and start a pod, and then run triage again',
       commands: [],
     };
   }
   const hasWorked = state === 'became-ready' && !(isKnown && change.data?.present !== undefined);
-  if (hasWorked || (change.part === 'etcd' && !isKnown && mayLackPeers(context))) {
-    return {
-      ...correlate(finding, change, context, hasWorked ? 'the new version has become ready' : undefined),
-      next: addNote(finding.next, `if the change is the cause, put it back with: etcdscope repair --revert`),
-    };
+  if (hasWorked) {
+    return offerRevert(finding, change, context, 'the new version has become ready');
+  }
+  if (doubt || change.isUpgraded || (change.part === 'etcd' && !isKnown && mayLackPeers(context))) {
+    return offerRevert(finding, change, context, doubt);
   }
   const what =
     changedAtMs === undefined
@@ -142,6 +142,14 @@ function explainByManifest(finding: Finding, change: ManifestChange, context: Co
       ? `${safeText(change.path)} is lost, and its mirror pod is recorded`
       : undefined;
   return { ...blame(finding, change, context, detail), next: what, commands: [repairCommand] };
+}
+
+function offerRevert(finding: Finding, change: ManifestChange, context: Context, detail?: string): Finding {
+  const note = 'if the change is the cause, put it back with: etcdscope repair --revert';
+  return {
+    ...correlate(finding, change, context, detail),
+    next: change.isUpgraded || change.isOutranked ? finding.next : addNote(finding.next, note),
+  };
 }
 
 /** A member that runs does not become ready without a quorum, whatever its manifest says. */

@@ -116,7 +116,7 @@ export async function bootForEdits({ lab, judge }: SavedCluster): Promise<void> 
 const waitForPods = 'kubectl wait pods --all -n kube-system --for condition=Ready --timeout 2m';
 
 /** Runs triage again for as long as it says to wait. */
-async function runTriage(host: RealHost, attempts = 12): Promise<FirstFinding | undefined> {
+async function runTriage(host: RealHost, attempts = 24): Promise<FirstFinding | undefined> {
   const { findings } = JSON.parse((await host.ssh('sudo etcdscope triage --kubernetes -w json')).stdout);
   const first = findings.find(({ link }: { link?: string }) => link !== undefined);
   if (attempts > 1 && /^wait |check again in a minute/u.test(first?.next ?? '')) {

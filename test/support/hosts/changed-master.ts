@@ -107,7 +107,7 @@ export const run = (name: string, age = usualAge - 5): Run => ({
   age,
 });
 
-/** An object as JSON, which the API server also reads. All its times are set to `age`. */
+/** An object as JSON, which the API server also reads. All its times are set to `age`, and `AGE(90)` stands for the time 90 s ago. */
 export interface Stored {
   /** Below the registry's root. */
   readonly key: string;
@@ -186,6 +186,8 @@ export interface Master {
   readonly journal?: Readonly<Record<string, readonly Run[]>>;
   /** The runs of an edited manifest, or of the working manifest if there is no edit. */
   readonly pods?: Readonly<Record<string, readonly Run[]>>;
+  /** The version between the recorded and the present manifest, with the age of its first and its last log line. */
+  readonly between?: { readonly program: string; readonly ages: readonly [number, number] };
   /** The age of each process in `/proc`, by its command line. */
   readonly processes?: Readonly<Record<string, number>>;
   readonly stoppedUnits?: readonly string[];
@@ -315,7 +317,9 @@ class Disk {
   toPairs = (list: readonly Stored[] = []): Pair[] =>
     list.map(({ key, json, age }) => [
       this.#registry + key,
-      json.replaceAll(/\d{4}-\d\d-\d\dT[\d:.]+Z/gu, new Date(this.timeOf(age)).toISOString()),
+      json.replaceAll(/\d{4}-\d\d-\d\dT[\d:.]+Z|AGE\((\d+)\)/gu, (_, own = age) =>
+        new Date(this.timeOf(Number(own))).toISOString(),
+      ),
     ]);
 
   edit({ path, text, age, kind }: Edit): void {
@@ -337,7 +341,14 @@ class Disk {
     this.times.set(`${directory}/member`, { birthtimeMs: this.timeOf(data.createdAge ?? installedAge) });
   }
 
-  addPodLogs({ pods = {}, edits = [] }: Master): void {
+  addPodLogs({ pods = {}, edits = [], between }: Master): void {
+    if (between !== undefined) {
+      const { program, ages } = between;
+      this.files.set(
+        `/var/log/pods/kube-system_${program}-m1_${'e'.repeat(32)}/${program}/0.log`,
+        ages.map((age) => criFile(run(`${program} starts`).lines, this.timeOf(age))).join(''),
+      );
+    }
     for (const program of programs) {
       const isEdited = edits.some(({ path }) => path === manifestPath(program));
       const add = (hash: string, number: number, { lines, age }: Run) =>

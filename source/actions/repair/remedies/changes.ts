@@ -27,10 +27,25 @@ export const findChangeRemedy: FindRemedy = (finding, diagnosis) => {
   }
   // While etcd starts on other data, the remedies for a member without data would pass over its earlier data.
   const switching = listManifests(diagnosis, ['correlation']).find(
-    ({ state, data }) => state === 'starting' && data?.present !== undefined,
+    ({ state, data, isUpgraded }) => state === 'starting' && data?.present !== undefined && !isUpgraded,
   );
   if (switching !== undefined && !hasChoice(choices)) {
     return offerChoices(switching);
+  }
+  const doubted = listManifests(diagnosis, ['correlation']).find(
+    ({ path, state, doubt, isOutranked, isUpgraded }) =>
+      safeText(path) === finding?.change?.path &&
+      state === 'failed' &&
+      doubt !== undefined &&
+      !isOutranked &&
+      !isUpgraded,
+  );
+  if (doubted !== undefined && basis === 'correlation') {
+    // Without options, the finding keeps its own steps, which may correct the one wrong line.
+    return {
+      reason: `only repair --revert puts the change back: ${listReasons(doubted).join('; ')}`,
+      options: [],
+    };
   }
   const causes = listManifests(diagnosis, ['cause']);
   const first = causes.find(({ path }) => safeText(path) === finding?.change?.path);
@@ -55,15 +70,21 @@ const listManifests = (
 
 const nameFile = ({ path }: ManifestChange): string => safeText(basename(path));
 
+const listReasons = ({ risks, doubt }: ManifestChange): readonly string[] =>
+  doubt === undefined ? risks : [...risks, doubt];
+
 function offerChoices(change: ManifestChange): Refusal {
-  const { risks, finished } = change;
+  const { finished } = change;
   const choose = (text: string, flag: string) => ({
     text,
     commands: [hostCommand(...repairCommand.words, flag)],
   });
   const revert = choose(`Here: put ${nameFile(change)} back all the same`, '--revert');
   if (finished === undefined) {
-    return { reason: `putting the change back needs your choice: ${risks.join('; ')}`, options: [revert] };
+    return {
+      reason: `putting the change back needs your choice: ${listReasons(change).join('; ')}`,
+      options: [revert],
+    };
   }
   const directory = safeText(finished.dataDirectory);
   return {
@@ -79,7 +100,11 @@ function offerChoices(change: ManifestChange): Refusal {
 }
 
 async function planChoice(diagnosis: RemedyContext): Promise<Remedy | Refusal> {
-  const [change] = listManifests(diagnosis, ['cause', 'correlation']);
+  // The finding names the file that has outranked a manifest.
+  const outranked = diagnosis.changes
+    ?.filter((each) => each.kind === 'manifest')
+    .find(({ doubt }) => doubt !== undefined);
+  const [change = outranked] = listManifests(diagnosis, ['cause', 'correlation']);
   if (change === undefined) {
     return {
       reason: 'no manifest of a part that fails is known to differ from its last working version',
@@ -133,7 +158,9 @@ async function planRevert(changes: readonly ManifestChange[], diagnosis: RemedyC
   return {
     title: isRebuilt
       ? `Rebuild ${names} from the last mirror pod that was ready`
-      : `Put ${names} back as ${changes.length === 1 ? 'it' : 'they'} last worked`,
+      : changes.some(({ doubt }) => doubt !== undefined)
+        ? `Put ${names} back as its mirror pod records it`
+        : `Put ${names} back as ${changes.length === 1 ? 'it' : 'they'} last worked`,
     diff: changes.flatMap((change) =>
       formatDiff(
         change,
@@ -150,7 +177,7 @@ async function planRevert(changes: readonly ManifestChange[], diagnosis: RemedyC
       ...listRestarts(changes, diagnosis),
     ],
     cautions: changes.flatMap((change) => [
-      ...change.risks,
+      ...listReasons(change),
       ...(change.changedAtMs === undefined
         ? ['if somebody has stopped the control plane on purpose, ask first']
         : []),

@@ -108,7 +108,7 @@ test('a record may be outdated if the data of etcd is newer than the change', as
 test('a mirror pod that somebody has edited is a risk, and a mirror pod that was deleted is none', async () => {
   const withMetadata = (fields: string) => ({
     ...edited(api, typo),
-    objects: recorded(api, ['"generation":1', fields]),
+    objects: recorded(api, ['"generation":1', fields]).map((each) => ({ ...each, age: age + 5 })),
   });
   const deleted = '"deletionTimestamp":"2026-01-01T00:00:00Z"';
   await assertRisk(withMetadata('"generation":2'), /edited the mirror pod/u);

@@ -57,7 +57,7 @@ test('the newest backup that has the pod is the last source, and needs a choice'
     { name: 'other.db', age: day, objects: [] },
   ];
   const { named, refusal } = await examine({ ...badFlag, objects: [], backups });
-  assert.equal(named, cause);
+  assert.equal(named, cause.replace('cause', 'correlation'));
   assert.match(refusal ?? '', /comes from the backup \S+\/new\.db/u);
 });
 

@@ -1,0 +1,127 @@
+/** Answers the other two questions before a revert: did the operator write a difference, and is it the cause? */
+
+import { readFileTimes } from '../../host/file-times.js';
+import { findNamed, isOtherRegistry, listSentFields } from '../../host/last-run/admission.js';
+import { podSchema, toManifest } from '../../host/last-run/mirror-pod.js';
+import { listContainers } from '../../host/manifests/pod.js';
+import { listDifferences, type Schema, type YamlDifference } from '../../host/yaml/differences.js';
+import { findYamlValue, textOf, type YamlValue } from '../../host/yaml/yaml-value.js';
+import { describeProgram } from '../kubernetes/host/manifest.js';
+import type { Comparison, PodFile } from './context.js';
+import { findReadTime } from './last-working.js';
+
+export interface Edit {
+  /** The manifest that worked. */
+  readonly earlier: YamlValue;
+  /** The differences to put back. */
+  readonly differences: readonly YamlDifference[];
+  /** Ignores the other differences. */
+  readonly schema: Schema;
+  /** Set if the operator may have written none of the differences. */
+  readonly doubt: string | undefined;
+}
+
+/** True if the error has the flag or the key of a difference, or its value in the file. */
+function isNamed({ names, own }: YamlDifference, error: string): boolean {
+  const words = new Set(error.split(/[\s"'=,\\()[\]]+|[:.](?=\s|$)/u));
+  const last = names.at(-1) ?? '';
+  const values = (textOf(own) ?? '').split(/[=,]/u).filter((each) => !/^(?:.{0,3}|true|false)$/u.test(each));
+  return [last, last.replace(/^--?/u, '-'), last.replace(/^--/u, ''), ...values].some((each) =>
+    words.has(each),
+  );
+}
+
+/** The scalar fields of kubeadm's manifests. A new Kubernetes version may add a default for any other field. */
+const usualKey =
+  /^(?:apiVersion|kind|name|namespace|image|host|path|port|scheme|type|cpu|memory|value|mountPath|readOnly|containerPort|hostNetwork|priorityClassName|failureThreshold|\w+Seconds)$/u;
+const admitted = /^(?:resources|securityContext|env|initContainers|nodeSelector|affinity)$/u;
+
+/** `unsure` is a key that the kubelet may have dropped, or a value that admission may have replaced. */
+function findAuthor(difference: YamlDifference, mirror: YamlValue): 'operator' | 'unsure' | 'cluster' {
+  const { path, names, own, wanted, wantedKey } = difference;
+  if (wantedKey !== undefined || typeof path.at(-1) === 'number') {
+    return 'operator';
+  }
+  if (wanted === undefined) {
+    return 'unsure';
+  }
+  const mayBeAdmitted = names.some((name) => admitted.test(name));
+  if (own === undefined) {
+    const isNewDefault = typeof wanted === 'string' && !usualKey.test(names.at(-1) ?? '');
+    const isAdded = mayBeAdmitted ? listSentFields(mirror).length === 0 : isNewDefault;
+    return isAdded ? 'cluster' : 'operator';
+  }
+  // Since Kubernetes 1.33, the status has the resources with which the container ran.
+  const status = findNamed(findYamlValue(mirror, 'status', 'containerStatuses'), names[2]);
+  const isReplaced =
+    names.at(-1) === 'image'
+      ? isOtherRegistry(String(own), String(wanted))
+      : mayBeAdmitted && findYamlValue(status, ...names.slice(3)) !== wanted;
+  return isReplaced ? 'unsure' : 'operator';
+}
+
+/** @param error the failure of the present file, in the words of its program and of the kubelet */
+export function findEdit({ manifest }: PodFile, mirror: YamlValue, error: string): Edit {
+  const earlier = toManifest(mirror, manifest.document, manifest.text);
+  const all = listDifferences(manifest.document, earlier, podSchema);
+  const certain = all.filter((each) => findAuthor(each, mirror) === 'operator' || isNamed(each, error));
+  // A key that has moved is missing in another place.
+  const isExplained =
+    certain.some((each) => isNamed(each, error)) &&
+    !certain.some(({ own, path }) => own === undefined && typeof path.at(-1) === 'string');
+  const unsure = all.filter(
+    (each) =>
+      findAuthor(each, mirror) === 'unsure' &&
+      (each.wanted === undefined ? !isExplained : certain.length === 0),
+  );
+  const written = all.filter((each) => certain.includes(each) || unsure.includes(each));
+  const differences = written.length > 0 ? written : all;
+  const left = new Set(
+    all.filter((each) => !differences.includes(each)).map(({ names }) => names.join('\n')),
+  );
+  return {
+    earlier,
+    differences,
+    schema: { ...podSchema, isIgnored: (names) => left.has(names.join('\n')) || podSchema.isIgnored(names) },
+    doubt:
+      written.length === 0
+        ? 'only the mirror pod has these fields, so they may come from defaults or admission'
+        : undefined,
+  };
+}
+
+/** Returns the reason why the edit may only have restarted a program that was bound to fail. It is not safe text. */
+export async function doubtCause(
+  { host }: Comparison,
+  { program, manifest }: PodFile,
+  { earlier, differences }: Edit,
+  mirror: YamlValue,
+  error: string,
+): Promise<string | undefined> {
+  // An error cannot name a flag that is gone, and a wrong mount or user also makes a file unreadable.
+  const isUnnamedFlag = (each: YamlDifference): boolean =>
+    each.own !== undefined && each.names.at(-1)?.startsWith('--') === true && !isNamed(each, error);
+  if (!differences.every(isUnnamedFlag)) {
+    return undefined;
+  }
+  const flags = differences.map(({ names }) => names.at(-1)).join();
+  if (error.includes('error creating storage factory') && !/etcd|storage|egress/u.test(flags)) {
+    return 'the API server cannot reach etcd, and no changed line concerns etcd';
+  }
+  const [before, now] = [
+    { ...manifest, document: earlier, containers: listContainers(earlier) },
+    manifest,
+  ].map((each) => describeProgram(each, program));
+  for (const { path, namedBy } of before?.neededFiles ?? []) {
+    const inside = now?.settings.get(namedBy.slice(2));
+    if (
+      inside !== undefined &&
+      now?.hostPath(inside) === path &&
+      error.includes(inside) &&
+      ((await readFileTimes(host, path))?.changedAtMs ?? Infinity) > findReadTime(mirror)
+    ) {
+      return `the error names ${path}, and no changed line`;
+    }
+  }
+  return undefined;
+}

@@ -1,0 +1,155 @@
+/** Answers the first question before a revert: is the record the last version that worked? */
+
+import { minuteMs } from '../../base/text/quantities.js';
+import { parseMirrorPod, podSchema, toManifest } from '../../host/last-run/mirror-pod.js';
+import { readPodLog } from '../../host/logs/pod-log.js';
+import { listDifferences } from '../../host/yaml/differences.js';
+import { findYamlValue, itemsOf, type YamlValue } from '../../host/yaml/yaml-value.js';
+import { findRuns, type Run } from '../host/logs/runs.js';
+import { type Comparison, isShortlyBefore, type PodFile, podKey } from './context.js';
+import { isController } from './evidence.js';
+import type { StoredVersion } from './records.js';
+import { findLastRenewal } from './suspects.js';
+
+interface LastWorking extends StoredVersion {
+  /** True if the present file has a ready mirror pod too. */
+  readonly hasWorked: boolean;
+  /** The reason why a later version may have worked. It is not safe text. */
+  readonly doubt: string | undefined;
+  /** True if a later version is known to have served. */
+  readonly isOutlived: boolean;
+}
+
+/** NaN if the field is not set. */
+const readTime = (value: YamlValue | undefined, ...path: readonly string[]): number =>
+  Date.parse(String(findYamlValue(value, ...path)));
+
+/** The time at which the kubelet read the manifest of this mirror pod. */
+export const findReadTime = (mirror: YamlValue): number =>
+  readTime(mirror, 'metadata', 'annotations', 'kubernetes.io/config.seen');
+
+const isRunOf = ({ pod = '' }: Run, mirror: YamlValue): boolean =>
+  pod.includes(`_${parseMirrorPod(mirror).uid}/`);
+
+/** Undefined if the file is the version that worked, and `gone` if no version that was ready is recorded. */
+export async function findLastWorking(
+  comparison: Comparison,
+  file: PodFile,
+): Promise<LastWorking | 'gone' | undefined> {
+  const { host, records, node } = comparison;
+  const { program, changedAtMs } = file;
+  // The kubelet keeps two runs of each version, until it collects the version's containers.
+  const runs = findRuns(await readPodLog(host, { program, runs: 6, bytes: 64 * 1024 }));
+  const later: YamlValue[] = [];
+  let present: YamlValue | undefined;
+  for await (const version of records.read(podKey(program, node))) {
+    const { object } = version;
+    const id = findYamlValue(object, 'metadata', 'uid') ?? null;
+    later.push(object);
+    if (!parseMirrorPod(object).isReady || id === present) {
+      continue;
+    }
+    const ofPod = later.filter((each) => findYamlValue(each, 'metadata', 'uid') === id);
+    const isPresent = isMadeFrom(comparison, file, object, runs);
+    const untilMs = (isPresent ? undefined : changedAtMs) ?? comparison.nowMs;
+    if (isController(program) && isBetweenCrashes(object, ofPod, untilMs)) {
+      continue;
+    }
+    if (!isPresent) {
+      const verdict = judgeRecord(comparison, file, version, ofPod, runs);
+      return { ...version, ...verdict, hasWorked: present !== undefined };
+    }
+    // A version that became ready can still break other parts, if the failure began with it.
+    if (present !== undefined || !isShortlyBefore(changedAtMs ?? 0, comparison)) {
+      return undefined;
+    }
+    present = id;
+  }
+  return present === undefined ? 'gone' : undefined;
+}
+
+/** The kubelet reads its manifests every 20 s. */
+const rereadMs = 30_000;
+
+/** True if the mirror pod comes from the present file, whatever defaults, admission and unknown keys have made of it. */
+function isMadeFrom(
+  { nowMs }: Comparison,
+  { manifest, changedAtMs = Number.NaN }: PodFile,
+  mirror: YamlValue,
+  runs: readonly Run[],
+): boolean {
+  const [last, readAtMs] = [runs.at(-1), findReadTime(mirror)];
+  // The times alone would miss a symbolic link that was pointed at an older file.
+  const isLastRun = last !== undefined && isRunOf(last, mirror) && manifest.rejection === undefined;
+  const isReadSince =
+    (changedAtMs < readAtMs && readAtMs < nowMs) ||
+    (last?.isCut === false && (last.startMs ?? 0) > changedAtMs + rereadMs);
+  const recorded = toManifest(mirror, manifest.document, manifest.text);
+  return (isLastRun && isReadSince) || listDifferences(manifest.document, recorded, podSchema).length === 0;
+}
+
+/**
+ * A controller is ready as soon as it listens, also if it crashes as soon as it leads.
+ * @param ofPod this version of the mirror pod, and its later versions
+ */
+function isBetweenCrashes(mirror: YamlValue, ofPod: readonly YamlValue[], untilMs: number): boolean {
+  const findStatus = (pod: YamlValue) => itemsOf(findYamlValue(pod, 'status', 'containerStatuses'))[0];
+  const startMs = readTime(findStatus(mirror), 'state', 'running', 'startedAt');
+  const ends = ofPod.flatMap((pod) =>
+    ['state', 'lastState'].flatMap((key) => findYamlValue(findStatus(pod), key, 'terminated') ?? []),
+  );
+  const isEarlyCrash = (end: YamlValue | undefined): boolean =>
+    Number(findYamlValue(end, 'exitCode')) > 0 &&
+    readTime(end, 'finishedAt') - readTime(end, 'startedAt') < minuteMs;
+  const own = ends.find((end) => readTime(end, 'startedAt') === startMs);
+  return own === undefined
+    ? isEarlyCrash(findYamlValue(findStatus(mirror), 'lastState', 'terminated')) &&
+        untilMs - startMs < minuteMs
+    : isEarlyCrash(own);
+}
+
+/** A version that has served for this long has worked. An API server without etcd ends after 20 s. */
+const servedMinMs = 30_000;
+
+/** Pod Security can refuse a mirror pod, and a restore brings back an old mirror pod. The logs and the leases know better. */
+function judgeRecord(
+  { places, kubernetes, failedAtMs }: Comparison,
+  { program, changedAtMs = Infinity }: PodFile,
+  { backup, object }: StoredVersion,
+  ofPod: readonly YamlValue[],
+  runs: readonly Run[],
+): Pick<LastWorking, 'doubt' | 'isOutlived'> {
+  const renewedAtMs = findLastRenewal(program, kubernetes) ?? failedAtMs;
+  const untilMs = Math.min(changedAtMs, renewedAtMs ?? Infinity);
+  const own = runs.findLast((run) => isRunOf(run, object));
+  const recordedAtMs = Math.max(findReadTime(object) || 0, own?.endMs ?? 0);
+  const hasOtherRun = runs.some(
+    (run) =>
+      !isRunOf(run, object) &&
+      run.fatal === undefined &&
+      Math.min(run.endMs ?? 0, untilMs) - Math.max(recordedAtMs, run.isCut ? 0 : (run.startMs ?? 0)) >
+        servedMinMs,
+  );
+  // The kubelet deletes a mirror pod when it replaces the static pod, and removes that pod's logs a minute later.
+  const deletedAtMs = ofPod.map((each) => readTime(each, 'metadata', 'deletionTimestamp')).find(Boolean);
+  const isOutlived =
+    hasOtherRun ||
+    (renewedAtMs !== undefined && untilMs - Math.max(deletedAtMs ?? Infinity, recordedAtMs) > servedMinMs);
+  const restoredAtMs = places[0]?.createdAtMs ?? 0;
+  // Its deletion raises the generation too.
+  const generationMax = findYamlValue(object, 'metadata', 'deletionTimestamp') ? 2 : 1;
+  const doubts = [
+    isOutlived &&
+      'a later version than the recorded one has served, and going back would undo that version too',
+    backup !== undefined &&
+      `the earlier version comes from the backup ${backup}, so a later version may have worked too`,
+    restoredAtMs > changedAtMs &&
+      'the data of etcd was replaced after the file was changed, so its mirror pod may be outdated',
+    own === undefined &&
+      restoredAtMs > Math.max(recordedAtMs, renewedAtMs ?? Infinity) &&
+      'the data of etcd was replaced, and no API server has run since, so its mirror pod may be outdated',
+    Number(findYamlValue(object, 'metadata', 'generation')) > generationMax &&
+      'somebody has edited the mirror pod itself, so it may differ from the manifest that worked',
+  ];
+  return { isOutlived, doubt: doubts.find((each) => each !== false) };
+}
