@@ -7,6 +7,7 @@ import { hostTimeoutScale, type RealHost } from '../../../support/real-hosts/lab
 import { assertNothingDone, reboot, runRepair, waitUntilEnded } from '../../../support/real-hosts/repair.js';
 import { waitForMirrorPods } from '../../../support/real-hosts/saved-hosts.js';
 import { onMaster, type RepairCase } from './case.js';
+import { runWhenPossible } from './changes.js';
 import { expectWorking } from './services.js';
 
 const manifests = '/etc/kubernetes/manifests';
@@ -36,6 +37,25 @@ const waitForBlame = (host: RealHost, pattern: RegExp, basis?: string): Promise<
     async () => assert.match((await listBlamed(host, basis)).join(' '), pattern),
     hostTimeoutScale,
   );
+
+const addFlag = (host: RealHost, flag: string): Promise<string> =>
+  edit(host, 'kube-apiserver', `s,^    - kube-apiserver$,&\\n    - ${flag},`);
+
+const getApiServer = 'kubectl --request-timeout 10s get pod -n kube-system kube-apiserver-m1';
+
+/** Waits until the mirror pod with this flag is ready. @returns the kubelet's hash of the manifest */
+async function waitForRecord(host: RealHost, flag: string): Promise<string> {
+  const fields =
+    '{.spec.containers[0].command} {.status.conditions[?(@.type=="Ready")].status} {.metadata.annotations.kubernetes\\.io/config\\.hash}';
+  const line = await runWhenPossible(
+    host,
+    `${getApiServer} -o 'jsonpath=${fields}' | grep -e '${flag}.* True '`,
+  );
+  return line.trim().slice(-32);
+}
+
+const waitForLog = (host: RealHost, text: string): Promise<string> =>
+  runWhenPossible(host, `sudo grep -rqs '${text}' /var/log/pods`);
 
 export const revertCases: readonly RepairCase[] = [
   onMaster(
@@ -69,6 +89,46 @@ export const revertCases: readonly RepairCase[] = [
       await runRepair(host);
       assert.equal(await read(host, 'kube-scheduler'), before);
       await expectWorking(judge, host);
+    },
+  ),
+
+  onMaster(
+    'good-edit-broken-policy',
+    'a good edit restarts the API server, whose audit policy is broken',
+    async ({ host }) => {
+      const policy = '/etc/kubernetes/pki/audit.yaml';
+      await host.run(
+        `sudo tee ${policy}`,
+        'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n- level: Metadata\n',
+      );
+      await addFlag(host, `--audit-policy-file=${policy}\\n    - --audit-log-path=/tmp/audit.log`);
+      await waitForRecord(host, '--audit-policy-file');
+      await host.run(`sudo sed -i s/Metadata/MetaData/ ${policy}`);
+      await addFlag(host, '--audit-log-maxage=30');
+      await waitForLog(host, 'Unsupported value');
+      await waitForBlame(host, /^\/etc\/kubernetes\/pki\/audit\.yaml: /u);
+      await assertNothingDone(host);
+      await host.run(`sudo sed -i s/MetaData/Metadata/ ${policy}`);
+      await waitForRecord(host, '--audit-log-maxage');
+    },
+  ),
+
+  onMaster(
+    'mirror-pod-refused',
+    'Pod Security keeps a good edit from being recorded, so a later typo needs --revert',
+    async ({ host }) => {
+      await host.run('kubectl label namespace kube-system pod-security.kubernetes.io/enforce=baseline');
+      await addFlag(host, '--profiling=false');
+      await runWhenPossible(host, `${getApiServer} 2>&1 | grep -q NotFound`);
+      // The good edit has served once the leases have been renewed for a minute.
+      const later = Number(await host.run('date +%s')) + 60;
+      const renewal =
+        "kubectl get lease -n kube-system kube-controller-manager -o 'jsonpath={.spec.renewTime}'";
+      await runWhenPossible(host, `sleep 5; test $(date +%s -d "$(${renewal})") -gt ${later}`);
+      await addFlag(host, '--profilling=false');
+      await waitForLog(host, 'unknown flag: --profilling');
+      await waitForBlame(host, /kube-apiserver\.yaml.*a later version/u, 'correlation');
+      assert.match(await assertNothingDone(host), /repair --revert/u);
     },
   ),
 
