@@ -12,8 +12,9 @@ export function checkRestart({ cluster, hasChoice, effects }: HostContext): read
     case 'outage':
       return [failCheck(cost.reason)];
     case 'pause':
-      // A member that has lost its address serves only this host, so Kubernetes is down already.
-      return effects.some(({ kind }) => kind === 'changes-address')
+      // A member that has lost its address serves only this host, so Kubernetes is down already. A stray copy of
+      // a manifest cannot be removed without the pause.
+      return effects.some(({ kind }) => kind === 'changes-address' || kind === 'removes-manifest')
         ? [cautionCheck(cost.reason)]
         : [doubtCheck('pauses-cluster', cost.reason)];
     default:

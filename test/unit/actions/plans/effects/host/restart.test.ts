@@ -55,6 +55,19 @@ test('the restart of the only voter is a doubt, unless the host has lost its add
   ]);
 });
 
+test('the only voter may pause for the removal of a stray copy of its manifest', async (t) => {
+  const file = '/etc/kubernetes/manifests/etcd.yaml';
+  const { check } = await createHost(t, {
+    [file]: kubeadmManifest([]),
+    [`${file}.bak`]: kubeadmManifest([]),
+  });
+  const removal = { kind: 'removes-manifest', program: 'etcd', file } as const;
+  assertObjections(await check([restart, removal], { cluster: onM1(membersOf(1)) }), [
+    'caution',
+    /no writes while m1 restarts/u,
+  ]);
+});
+
 test('a member whose open database was deleted is not restarted', async (t) => {
   // This process stands in for etcd: it listens on the member's port, and has the database open.
   const server = createServer().listen(0, '127.0.0.1');
