@@ -45,8 +45,8 @@ export type HostEffect =
     }
   /** Replaces the data directory of this host's stopped member. `keys` is set if the new data comes from a backup. */
   | { readonly kind: 'replaces-data'; readonly keys?: KeyCheck | undefined }
-  /** `idlePeers` names the other members whose hosts are up while their etcd is not. Safe text. */
-  | { readonly kind: 'creates-cluster'; readonly idlePeers: readonly string[] };
+  /** It has no check of the plan: the step itself probes the other members, while it holds the peer port. */
+  | { readonly kind: 'creates-cluster' };
 
 export const runsPrograms = (...programs: readonly string[]): readonly HostEffect[] =>
   programs.map((program) => ({ kind: 'runs-program', program }));

@@ -41,6 +41,12 @@ export function isEtcdLeftStopped({ remedy: { steps }, step }: Journal): boolean
   return isStopping || steps.slice(0, step).findLast(({ etcd }) => etcd !== undefined)?.etcd === 'stops';
 }
 
+/** True if an interrupted repair has built a new cluster, and the remaining steps start it. */
+export const isNewClusterPending = ({ remedy }: Journal, remaining: readonly RemedyStep[]): boolean =>
+  remedy.steps.some((step) => replacesData(step) && step.command.words[0] === 'rescue') &&
+  !remaining.some(replacesData) &&
+  remaining.some(({ etcd }) => etcd === 'starts');
+
 export interface Present {
   readonly choices: Choices;
   /** True if no link of the chain is broken. */

@@ -23,6 +23,7 @@ import { type DataStep, type PlanCheck, type PlanResult, refusePlan } from '../p
 import { failCheck } from '../plans/plan-checks.js';
 import { checkRescueSource, readBackupIdentity } from './backup-origin.js';
 import { buildRescuedData } from './build-rescued.js';
+import { createClaim, describeRival, isClusterVisible } from './cluster-claim.js';
 import { measureDatabase } from './data-in-use.js';
 import { RescueError } from './errors.js';
 import { type FoundBackups, findBackups } from './find-backups.js';
@@ -37,7 +38,7 @@ import { isRunning } from './probe-members.js';
 import { recallCluster, rememberCluster } from './remember-cluster.js';
 import { assumeRemovals, probeAfterRemovals } from './removed-members.js';
 import { createDataStep, nameKeptDirectory } from './replace-data.js';
-import { findObstacle, listIdlePeers, type RescueSource } from './rescue-checks.js';
+import { findObstacle, type RescueSource } from './rescue-checks.js';
 import { describeKept, mayLackWrites, planRescue } from './rescue-plan.js';
 import { auditSalvage, writeSalvageReport } from './salvage-record.js';
 import { describeOrigin } from './save-moment.js';
@@ -226,10 +227,13 @@ const listSalvagedMembers = ({ stored }: LocalMember, read: DataFacts | undefine
 async function planFinishing(member: LocalMember, ports: RescuePorts): Promise<PlanResult> {
   const { others } = await probeSituation(member, await listKnownMembers(member, ports), ports);
   const running = others.find(isRunning);
+  const rival = others.find(({ claimant }) => claimant !== undefined);
   return planInterruptedSwap(
     'rescue',
     member,
-    running && `${running.label} runs meanwhile; stop it, or use etcdscope rejoin`,
+    rival === undefined
+      ? running && `${running.label} runs meanwhile; stop it, or use etcdscope rejoin`
+      : describeRival(rival.label),
   );
 }
 
@@ -324,7 +328,7 @@ interface PlanInputs {
 
 function createRescueStep(
   {
-    situation: { member, own, others },
+    situation: { member, own },
     snapshot,
     origin,
     rebuilt,
@@ -344,14 +348,12 @@ function createRescueStep(
       ? reader.take({ ...task, fetcher })
       : serveData(snapshot, {}, { ...task, fetcher });
   let result: { readonly clusterId: bigint; readonly revision: number } | undefined;
-  return createDataStep({
+  const claim = createClaim(member, known);
+  const step = createDataStep({
     member,
     keptName,
     fingerprint: reader.fingerprint,
-    effects: [
-      { kind: 'replaces-data', keys },
-      { kind: 'creates-cluster', idlePeers: listIdlePeers(others) },
-    ],
+    effects: [{ kind: 'replaces-data', keys }, { kind: 'creates-cluster' }],
     details: {
       data_dir: safeText(member.directories.data),
       source:
@@ -368,6 +370,7 @@ function createRescueStep(
       if (source === undefined) {
         throw new InvariantError('a rescue runs without data that was read');
       }
+      await claim.hold();
       const rescued = {
         member,
         snapshot,
@@ -380,6 +383,7 @@ function createRescueStep(
       };
       const built = await buildRescuedData(rescued, staged, { ...task, fetcher });
       task.onProgress('probing the other members again');
+      await claim.listen(task.signal);
       const now = await chooseProbe({ snapshot })(member, known, { ...ports, ...task });
       const obstacle = findObstacle(now, {
         ...describeSource(snapshot !== undefined, source, ownData),
@@ -391,9 +395,15 @@ function createRescueStep(
       result = built;
       const alarm =
         built.alarms === 0 ? '' : '; an alarm is still raised, see etcdscope triage once etcd runs';
-      return `${safeText(member.name)} has ${describeData(built)} as cluster ${hexId(built.clusterId)}, verified by ${built.server}${alarm}`;
+      const hidden = claim.isHidden
+        ? '; its peer port could not be opened, so make sure that no other host was rescued meanwhile'
+        : '';
+      return `${safeText(member.name)} has ${describeData(built)} as cluster ${hexId(built.clusterId)}, verified by ${built.server}${alarm}${hidden}`;
     },
     afterSwap: async () => {
+      if (ports.repairEnd !== undefined) {
+        void claim.send(() => isClusterVisible(member, openHost(ports.environment)), ports.repairEnd);
+      }
       const { clusterId, members = [] } = member.stored ?? identity ?? {};
       const rescue = {
         revision: source?.revision ?? 0,
@@ -413,4 +423,5 @@ function createRescueStep(
         : `the list of keys was not saved: ${explainError(report.reason)}`;
     },
   });
+  return { ...step, perform: (...args) => step.perform(...args).finally(() => claim.release()) };
 }

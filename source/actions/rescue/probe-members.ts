@@ -19,6 +19,7 @@ import {
   readPeerCluster,
   readPeerRevision,
 } from '../../triage/host/peer-port.js';
+import { readClaim } from './cluster-claim.js';
 
 export interface CandidateMember extends KnownMember {
   /** True if only a source that may be out of date names it. It then counts only while it runs under this name. */
@@ -33,6 +34,8 @@ export interface ProbedMember {
   readonly port: PortState;
   /** True if its host is up behind a firewall, so that it may run unseen. */
   readonly isBlocked?: boolean;
+  /** Set if a rescue holds its peer port. Its etcd does not run then, so `port` is `closed`. */
+  readonly claimant?: string | undefined;
   /** Set if it has left the cluster before a restore, or is about to. It then does not count as running. */
   readonly removal?: 'done' | 'planned';
   /** The client URL at which it has responded. */
@@ -109,7 +112,8 @@ export async function probeMember(
     served === undefined && peerUrl !== undefined ? await readPeerCluster(peerUrl, options) : undefined;
   signal.throwIfAborted();
   if (cluster === undefined || peerUrl === undefined) {
-    return { ...silent, ...served };
+    const claimant = served === undefined && peerUrl !== undefined ? await readClaim(peerUrl) : undefined;
+    return claimant === undefined ? { ...silent, ...served } : { ...silent, port: 'closed', claimant };
   }
   // This host may know no client URL of the member, or an old one.
   const advertised = cluster.members.find((each) => sharesUrl(each.peerUrls, peerUrls))?.clientUrls ?? [];

@@ -2,10 +2,10 @@
 
 import { formatList } from '../../base/text/format-list.js';
 import { formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
-import { isLoopbackUrl } from '../../etcd/connect/endpoint.js';
 import { quorumSize } from '../../triage/etcd/responding-members.js';
 import type { PlanCheck } from '../plans/plan.js';
 import { cautionCheck, passCheck } from '../plans/plan-checks.js';
+import { describeRival } from './cluster-claim.js';
 import { isRunning, type ProbedMember } from './probe-members.js';
 import type { Situation } from './situation.js';
 
@@ -40,6 +40,10 @@ export const countVoters = ({ own, others }: Situation): number => [own, ...othe
 /** Returns the first reason why a new cluster must not be made here. A member that runs is never taken for lost. */
 export function findObstacle(situation: Situation, source: RescueSource): Obstacle | undefined {
   const { member, own, others } = situation;
+  const rival = others.find(({ claimant }) => claimant !== undefined);
+  if (rival !== undefined) {
+    return { text: describeRival(rival.label), command: 'triage' };
+  }
   const running = others.filter(isRunning);
   const ownCluster = member.stored?.clusterId;
   const foreign = running.find(
@@ -180,15 +184,6 @@ function findSoundMember(
   };
 }
 
-const isIdle = ({ port, isBlocked, removal }: ProbedMember): boolean =>
-  port === 'closed' && !isBlocked && removal === undefined;
-
-const isOnThisHost = ({ member }: ProbedMember): boolean => member.peerUrls.every(isLoopbackUrl);
-
-/** The members on other hosts that are up, on which another operator could create a cluster at the same time. */
-export const listIdlePeers = (others: readonly ProbedMember[]): readonly string[] =>
-  others.filter((each) => isIdle(each) && !isOnThisHost(each)).map(({ label }) => label);
-
 /** Says what is known about the others once there is no obstacle. Silence does not show that a member is lost. */
 export function checkOthers(situation: Situation): readonly PlanCheck[] {
   const { member } = situation;
@@ -206,7 +201,7 @@ export function checkOthers(situation: Situation): readonly PlanCheck[] {
     ];
   }
   const blocked = others.filter(({ isBlocked }) => isBlocked);
-  const closed = others.filter((each) => isIdle(each) && isOnThisHost(each));
+  const closed = others.filter(({ port, isBlocked }) => port === 'closed' && !isBlocked);
   const unreachable = others.filter(({ port, isBlocked }) => port === 'unreachable' && !isBlocked);
   const withoutRevision = others.filter((each) => isRunning(each) && each.revision === undefined);
   const caution = (members: readonly ProbedMember[], text: string) =>
@@ -231,6 +226,9 @@ export const describeOthers = ({ others }: Situation): readonly string[] =>
   others.map((each) => `${each.label}${each.member.isLearner ? ', a learner,' : ''} ${describeState(each)}.`);
 
 function describeState(probed: ProbedMember): string {
+  if (probed.claimant !== undefined) {
+    return 'is being rescued';
+  }
   if (probed.removal !== undefined) {
     return probed.removal === 'done' ? 'was removed from the cluster' : 'is removed from the cluster first';
   }

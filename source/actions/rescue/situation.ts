@@ -20,6 +20,7 @@ import { readKnownMembers } from '../../triage/host/known-members.js';
 import { listConfigured } from '../../triage/host/merge-members.js';
 import { readPeerTls } from '../../triage/host/peer-port.js';
 import type { PlanHost } from '../plans/effects/host/context.js';
+import { nameClaimant } from './cluster-claim.js';
 import { isDatabaseLocked } from './data-in-use.js';
 import { RescueError } from './errors.js';
 import { findLocalMember, type LocalMember, type MemberOptions } from './local-member.js';
@@ -42,6 +43,8 @@ export interface RescuePorts extends Task, Fetching {
   nowMs(): number;
   /** The time that names the kept data, if a repair has shown that name already. */
   readonly plannedAtMs?: number | undefined;
+  /** Set if a repair starts etcd after the step. It is aborted when that repair ends. */
+  readonly repairEnd?: AbortSignal | undefined;
 }
 
 export interface Situation {
@@ -52,11 +55,15 @@ export interface Situation {
   readonly others: readonly ProbedMember[];
 }
 
-export const describeHost = ({ etcd }: LocalMember, ports: Pick<RescuePorts, 'environment'>): PlanHost => ({
+export const describeHost = (
+  { etcd }: LocalMember,
+  ports: Pick<RescuePorts, 'environment' | 'repairEnd'>,
+): PlanHost => ({
   files: openHost(ports.environment),
   environment: ports.environment,
   etcd,
   hasChoice: true,
+  leavesStopped: ports.repairEnd === undefined,
 });
 
 /** @throws RescueError */
@@ -187,10 +194,17 @@ export async function probeSituation(
     isLearner: listed[0]?.isLearner === true,
   };
   const probePorts = { ...ports, peerTls: await readPeerTls(openHost(ports.environment), etcd) };
-  const probeOther = async (each: CandidateMember) =>
-    each.isHint === true && !(await isStillThere(each, probePorts))
-      ? []
-      : [await probeMember(each, false, probePorts)];
+  const probeOther = async (each: CandidateMember): Promise<readonly ProbedMember[]> => {
+    if (each.isHint === true && !(await isStillThere(each, probePorts))) {
+      return [];
+    }
+    const probed = await probeMember(each, false, probePorts);
+    if (probed.claimant !== nameClaimant(member)) {
+      return [probed];
+    }
+    // Its URL leads to this host, so it counts as it did while the peer port was closed.
+    return each.isHint === true ? [] : [{ ...probed, claimant: undefined }];
+  };
   const [own, others] = await Promise.all([
     probeMember(self, true, probePorts),
     Promise.all(known.filter((each) => !isOwn(each)).map(probeOther)),

@@ -98,7 +98,7 @@ async function findEtcdCluster(invocation: Invocation): Promise<MemberConnection
 export const createRescuePorts = (
   client: EtcdClient,
   { readHost, commandFlags }: MemberConnection,
-  { io, flags, plannedAtMs }: Invocation,
+  { io, flags, plannedAtMs, repairEnd }: Invocation,
   { signal, onProgress }: Pick<RescuePorts, 'signal' | 'onProgress'>,
 ): RescuePorts => ({
   client,
@@ -107,6 +107,7 @@ export const createRescuePorts = (
   environment: io.env,
   nowMs: io.now,
   plannedAtMs,
+  repairEnd,
   fetcher: fetcherOf({ io, flags }),
   signal,
   onProgress,

@@ -70,6 +70,8 @@ export interface Invocation {
   readonly takePlan?: (planned: PlanResult, ports: MaintenancePorts) => Promise<void>;
   /** Wall time of that repair's plan. Paths with a time in their name use it, so that plan and run agree. */
   readonly plannedAtMs?: number | undefined;
+  /** Aborted when that repair ends. */
+  readonly repairEnd?: AbortSignal;
 }
 
 /** Command lines, each with what it does. */

@@ -198,7 +198,7 @@ test('a restore says whether the API server of this host can read the backup', a
     ['plain.db', { secrets: [old] }, /secrets in plaintext/u],
     ['plain.db', undefined, undefined],
   ];
-  for (const [backup, configuration, doubt] of cases) {
+  for (const [backup, configuration, warning] of cases) {
     const flag = configuration === undefined ? '' : '--encryption-provider-config=/etc/enc.yaml';
     await host.write(
       '/etc/systemd/system/kube-apiserver.service',
@@ -206,8 +206,12 @@ test('a restore says whether the API server of this host can read the backup', a
     );
     await host.write('/etc/enc.yaml', formatConfiguration(configuration ?? {}));
     const { code, output, hasDoubt } = await host.plan(`rescue ${backup}`);
-    assert.deepEqual([code, hasDoubt], [64, doubt !== undefined], output);
-    assert.match(output, doubt ?? /./u);
+    const isWarned = output.includes('cannot decrypt');
+    assert.deepEqual([code, hasDoubt, isWarned], [64, false, warning !== undefined], output);
+    assert.match(output, warning ?? /./u);
     assert.ok([old, other].every(({ secret }) => !output.includes(secret.toString('base64'))));
   }
+  // Unlike a rescue, a repair starts etcd on the backup.
+  const repair = await host.plan('repair --from b.db');
+  assert.ok(repair.hasDoubt && repair.output.includes('secrets with k1'), repair.output);
 });

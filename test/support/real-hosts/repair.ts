@@ -119,12 +119,7 @@ async function typeCommands(host: RealHost, flags: string): Promise<string> {
   const shown = await host.run(`sudo etcdscope repair --dry-run ${flags}`);
   for (const [index, line] of commands.entries()) {
     // There is no terminal on which to confirm.
-    const typed = line
-      .replace(/^sudo \S*etcdscope .*/u, '$& --yes')
-      .replace(
-        /^sudo \S*etcdscope rescue (?!.*--confirm).*/u,
-        `$& ${/--confirm \S+/u.exec(flags)?.[0] ?? ''}`,
-      );
+    const typed = line.replace(/^sudo \S*etcdscope .*/u, '$& --yes');
     await (commands[index - 1]?.startsWith('#')
       ? eventuallySucceeds(line, () => host.run(typed), hostTimeoutScale)
       : host.run(typed));

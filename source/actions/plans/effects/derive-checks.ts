@@ -138,9 +138,7 @@ const effectChecks: { readonly [Kind in StepEffect['kind']]: EffectChecks<Effect
   'changes-address': {
     host: async (effect, context) => (await import('./host/address.js')).checkAddressChange(effect, context),
   },
-  'creates-cluster': {
-    host: async (effect) => (await import('./host/new-cluster.js')).checkIdlePeers(effect),
-  },
+  'creates-cluster': {},
 };
 
 const findChecks = <Kind extends StepEffect['kind']>(kind: Kind): EffectChecks<EffectOf<Kind>> =>

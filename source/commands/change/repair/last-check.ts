@@ -6,12 +6,16 @@ import { hasChoice } from '../../../actions/repair/choices.js';
 import { chooseRemedy } from '../../../actions/repair/choose-remedy.js';
 import { explainGaps } from '../../../actions/repair/gaps.js';
 import type { Repair } from '../../../actions/repair/repair-plan.js';
+import { hasRivalQuorum } from '../../../actions/repair/resume.js';
 import { takeTurn } from '../../../actions/repair/turn.js';
+import { createClaim, isClusterVisible } from '../../../actions/rescue/cluster-claim.js';
+import { listHostMembers, locateMember } from '../../../actions/rescue/situation.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { duration, minuteMs } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
+import { openHost } from '../../../host/host-files.js';
 import type { Invocation } from '../../shared/command.js';
 import { ProgressLine } from '../../shared/progress.js';
 import type { RepairSession } from './session.js';
@@ -45,6 +49,25 @@ export async function waitForTurn(
     }
     line.announce(problem);
     return undefined;
+  }
+}
+
+/** The claim of the new cluster has ended with the interrupted run. @throws ExpectedError if there is another cluster */
+export async function claimAgain(session: RepairSession): Promise<void> {
+  const { env: environment, signal } = session.invocation.io;
+  const member = await locateMember({ environment }, {});
+  const claim = createClaim(member, await listHostMembers(member, { environment }));
+  try {
+    await claim.hold();
+    await claim.listen(signal);
+    void claim.send(() => isClusterVisible(member, openHost(environment)), session.end.signal);
+  } finally {
+    claim.release();
+  }
+  if (hasRivalQuorum((await session.diagnose()).etcd)) {
+    throw new ExpectedError(
+      'nothing was done, because another cluster has started since the plan was made; run the command again',
+    );
   }
 }
 

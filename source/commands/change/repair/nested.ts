@@ -27,10 +27,14 @@ const catchUpMaxMs = 15 * minuteMs;
 export class NestedCommands {
   readonly #commands: ProgramCommands;
   readonly #request: ConnectionRequest;
-  readonly #plannedAtMs: number | undefined;
+  readonly #repair: Pick<Invocation, 'plannedAtMs' | 'repairEnd'>;
 
-  constructor(commands: ProgramCommands, request: ConnectionRequest, plannedAtMs: number | undefined) {
-    this.#plannedAtMs = plannedAtMs;
+  constructor(
+    commands: ProgramCommands,
+    request: ConnectionRequest,
+    repair: Pick<Invocation, 'plannedAtMs' | 'repairEnd'>,
+  ) {
+    this.#repair = repair;
     this.#commands = commands;
     this.#request = request;
   }
@@ -136,8 +140,7 @@ export class NestedCommands {
     if (command !== undefined) {
       const parsed = parseArguments(rest, listAcceptedFlags(command), command);
       const flags = new Map([...this.#request.flags, ...parsed.flags]);
-      const plannedAtMs = this.#plannedAtMs;
-      await command.run({ ...this.#request, ...parsed, name, rest, flags, takePlan, plannedAtMs });
+      await command.run({ ...this.#request, ...parsed, ...this.#repair, name, rest, flags, takePlan });
     }
     if (used === undefined) {
       throw new InvariantError(`the step ${name} of a repair has made no plan`);

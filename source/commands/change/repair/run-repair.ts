@@ -10,7 +10,12 @@ import { keepFiles, listFilesToKeep } from '../../../actions/repair/kept-files.j
 import { lockRepairs } from '../../../actions/repair/lock.js';
 import type { Choices, RemedyContext } from '../../../actions/repair/remedy.js';
 import { addKeptData, type Repair } from '../../../actions/repair/repair-plan.js';
-import { explainStale, hasRivalQuorum, listRemainingSteps } from '../../../actions/repair/resume.js';
+import {
+  explainStale,
+  hasRivalQuorum,
+  isNewClusterPending,
+  listRemainingSteps,
+} from '../../../actions/repair/resume.js';
 import { needsTurn } from '../../../actions/repair/turn.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { commandText, etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
@@ -20,7 +25,7 @@ import { type ConnectionTarget, withClient } from '../../shared/connection.js';
 import { readIgnoredNames } from '../../shared/ignored-findings.js';
 import { write } from '../../shared/output/write.js';
 import { confirmAndRunPlan } from '../run-maintenance.js';
-import { checkAgain, waitForTurn } from './last-check.js';
+import { checkAgain, claimAgain, waitForTurn } from './last-check.js';
 import { finishRepair, reportInterruption, reportNoRemedy } from './outcome.js';
 import { findProcessObstacle, requireOwnCluster } from './own-cluster.js';
 import { RepairSession } from './session.js';
@@ -42,6 +47,7 @@ export async function runRepair(
         : reportNoRemedy({ finding: undefined, answer: refusal }, diagnosis, target.commandFlags, invocation);
     });
   } finally {
+    session.end.abort();
     await lock?.release();
   }
 }
@@ -115,6 +121,9 @@ async function confirmAndRun(
         endTurn = needsTurn(steps, diagnosis) ? await waitForTurn(client, invocation) : undefined;
         if (endTurn !== undefined || io.now() - shownAtMs > planAgeMaxMs) {
           await checkAgain(session, repair, plan);
+        }
+        if (isNewClusterPending(journal, steps)) {
+          await claimAgain(session);
         }
         await (isResumed || keepFiles(journal));
         await session.createPorts().record({ ...journal, hasFailed: false, updatedAtMs: io.now() });

@@ -33,6 +33,8 @@ export class RepairSession {
   readonly mayChange: boolean;
   /** The journal as it was written last. */
   journal: Journal | undefined;
+  /** Ends the work that a step has left running. */
+  readonly end = new AbortController();
   readonly #commands: ProgramCommands;
   /** The first diagnosis. */
   #planned: RemedyContext | undefined;
@@ -93,7 +95,10 @@ export class RepairSession {
   }
 
   #nest(journal: Journal | undefined): NestedCommands {
-    return new NestedCommands(this.#commands, this.request, journal?.plannedAtMs);
+    return new NestedCommands(this.#commands, this.request, {
+      plannedAtMs: journal?.plannedAtMs,
+      repairEnd: this.end.signal,
+    });
   }
 
   createPorts(preview?: Repair['preview']): RepairPorts {

@@ -5,7 +5,6 @@ import { eventuallySucceeds } from '../../../support/eventually.js';
 import type { Judge } from '../../../support/real-hosts/judge.js';
 import { hostTimeoutScale, type Lab, type RealHost } from '../../../support/real-hosts/lab.js';
 import {
-  assertDoubted,
   listFindingCodes,
   reboot,
   runRepair,
@@ -200,9 +199,7 @@ export const dataCases: readonly RepairCase[] = [
       await eventuallySucceeds('etcd runs', () => first.run('pidof etcd'), hostTimeoutScale);
       await waitForFinding(first, /quorum-lost|no-member-responds/u);
       await assertRefused(first, '--new-cluster');
-      // The hosts of the other members are up, so somebody may start etcd there.
-      await assertDoubted(first, '--new-cluster');
-      assertJoinPrinted(await repair(first, '--new-cluster --confirm m1'));
+      assertJoinPrinted(await repair(first, '--new-cluster'));
       await waitUntilServing(first);
       await repair(second, join);
       await repair(third, join);

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { etcdctl } from '../../../support/real-hosts/judge.js';
+import type { RealHost } from '../../../support/real-hosts/lab.js';
 import {
   assertDoubted,
   listFindingCodes,
@@ -50,14 +51,22 @@ export const otherOperatorCases: readonly RepairCase[] = [
       const survivors = [second, third];
       await Promise.all(survivors.map((host) => parkEtcd(host)));
       await first.cutPower();
-      await Promise.all(survivors.map((host) => assertDoubted(host, '--new-cluster')));
-      for (const host of survivors) {
-        await host.run(`! pidof etcd && sudo test ! -e ${manifests}/etcd.yaml`);
-      }
       // Every kubeconfig leads to m1, so the repair cannot prove that Kubernetes works.
-      const { stdout } = await second.ssh('sudo etcdscope repair --new-cluster --confirm m2 2>&1');
-      assert.equal((await second.ssh(`${etcdctl} put /probe x`)).code, 0, stdout);
-      await second.run(`${etcdctl} get /registry/configmaps/default/witness --keys-only | grep witness`);
+      const repair = (host: RealHost) => host.ssh('sudo etcdscope repair --new-cluster --yes 2>&1');
+      const listWritable = async () => {
+        const puts = await Promise.all(survivors.map((host) => host.ssh(`${etcdctl} put /probe x`)));
+        return survivors.filter((_, index) => puts[index]?.code === 0);
+      };
+      const runs = await Promise.all(survivors.map(repair));
+      // Each run may give way to the other.
+      if ((await listWritable()).length === 0) {
+        runs.push(await repair(second));
+      }
+      const writable = await listWritable();
+      assert.equal(writable.length, 1, runs.map(({ stdout }) => stdout).join('\n'));
+      await writable[0]?.run(
+        `${etcdctl} get /registry/configmaps/default/witness --keys-only | grep witness`,
+      );
     },
   ),
 ];

@@ -8,12 +8,7 @@ import { eventuallySucceeds } from '../../../support/eventually.js';
 import { temporaryDirectory } from '../../../support/node-core/temporary-backend.js';
 import { peerUrl, unitData } from '../../../support/real-hosts/etcd-unit.js';
 import { hostTimeoutScale, type Lab, type RealHost } from '../../../support/real-hosts/lab.js';
-import {
-  assertDoubted,
-  reboot,
-  waitForFinding,
-  waitUntilServing,
-} from '../../../support/real-hosts/repair.js';
+import { reboot, waitForFinding, waitUntilServing } from '../../../support/real-hosts/repair.js';
 import { onThreeUnits, onUnit, type RepairCase } from './case.js';
 
 const etcdctl = '/opt/judge/etcdctl';
@@ -150,8 +145,7 @@ export const unitCases: readonly RepairCase[] = [
         await host.runAsRoot(`systemctl stop etcd; rm -r ${unitData}/member`);
       }
       await waitForFinding(first, /quorum-lost/u);
-      await assertDoubted(first, '--new-cluster');
-      await repair(first, '--new-cluster --confirm m1');
+      await repair(first, '--new-cluster');
       await waitUntilServing(first);
       await repair(second, `--join ${peerUrl(first)}`);
       await repair(third, `--join ${peerUrl(first)}`);

@@ -97,6 +97,6 @@ test('a step may not lose more than the confirmed plan, nor change another clust
     ],
     [true, true, true, true],
   );
-  const doubtful = { ...planOf(), checks: [doubtCheck('idle-peer', 'm2 is up')] };
+  const doubtful = { ...planOf(), checks: [doubtCheck('other-operator', 'kubeadm runs')] };
   assert.deepEqual([exceeds(doubtful, doubtful), exceeds(doubtful, planOf())], [false, true]);
 });

@@ -12,6 +12,8 @@ export interface PlanHost {
   readonly etcd: HostEtcd | undefined;
   /** True if the operator has chosen other data for the member, with a flag of `repair`, or by `rescue` or `rejoin`. */
   readonly hasChoice?: boolean;
+  /** True for `rescue` and `rejoin` outside of a repair, which start nothing on the new data. */
+  readonly leavesStopped?: boolean;
   /** Only a repair has run triage. */
   readonly cluster?: ClusterEvidence | undefined;
   readonly kubernetes?: KubernetesEvidence | undefined;

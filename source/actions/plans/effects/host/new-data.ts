@@ -7,28 +7,30 @@ import type { HostContext, HostEffectOf } from './context.js';
 
 export async function checkNewData(
   { keys }: HostEffectOf<'replaces-data'>,
-  { files, etcd }: HostContext,
+  { files, etcd, leavesStopped = false }: HostContext,
 ): Promise<readonly PlanCheck[]> {
   const absent = await findAbsentMounts(files, etcd ?? {});
   return [
     ...(absent.length === 0 ? [] : [failCheck(explainAbsentMounts(absent))]),
-    ...(keys === undefined || keys.result === 'plain' || keys.seemsPlain === true ? [] : [judgeKeys(keys)]),
+    ...(keys === undefined || keys.result === 'plain' || keys.seemsPlain === true
+      ? []
+      : [judgeKeys(keys, leavesStopped)]),
   ];
 }
 
 const detailsMax = 4;
 
 /** Unreadable values do not refuse the plan, because the backup may be all that is left. */
-function judgeKeys({ result, details, lacksConfiguration }: KeyCheck): PlanCheck {
+function judgeKeys({ result, details, lacksConfiguration }: KeyCheck, leavesStopped: boolean): PlanCheck {
   const more = details.length > detailsMax ? [`${details.length - detailsMax} more groups of values`] : [];
   const text = [...details.slice(0, detailsMax), ...more].join('; ');
   if (result === 'readable') {
     return passCheck(`${text} of the backup`);
   }
-  return result === 'unreadable' || lacksConfiguration === true
-    ? doubtCheck(
-        'unreadable-values',
-        `the API server of this host cannot decrypt or read the backup: ${text}. One such value keeps it from becoming ready. First add the providers from the time of the backup to its EncryptionConfiguration, after the current providers. Plaintext needs "identity: {}"`,
-      )
-    : cautionCheck(`not checked whether the API servers can decrypt the backup: ${text}`);
+  if (result !== 'unreadable' && lacksConfiguration !== true) {
+    return cautionCheck(`not checked whether the API servers can decrypt the backup: ${text}`);
+  }
+  const warning = `the API server of this host cannot decrypt or read the backup: ${text}. One such value keeps it from becoming ready. First add the providers from the time of the backup to its EncryptionConfiguration, after the current providers. Plaintext needs "identity: {}"`;
+  // A script may restore the configuration after the data, and before the start.
+  return leavesStopped ? cautionCheck(warning) : doubtCheck('unreadable-values', warning);
 }

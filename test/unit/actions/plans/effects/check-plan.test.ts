@@ -168,16 +168,17 @@ test('a file is refused if its disk cannot take it, and needs no quorum', async 
 });
 
 const host = { files: machineHostFiles('/nonexistent'), environment: {}, etcd: undefined };
-const createCluster = (...idlePeers: readonly string[]) => ({ kind: 'creates-cluster', idlePeers }) as const;
+const restore = (problem: string) =>
+  ({ kind: 'replaces-data', keys: { result: 'unreadable', details: [problem] } }) as const;
 
 test("the checks of a host follow the plan's own checks, need no cluster, and are made once", async () => {
   const replacement: PlanStep = {
     kind: 'replace-data',
-    effects: [createCluster('m3')],
+    effects: [restore('key3'), { kind: 'creates-cluster' }],
     details: {},
     perform: () => assert.fail(),
   };
-  const steps = [hostStepWith(createCluster('m2')), proposal, replacement];
+  const steps = [hostStepWith(restore('key2')), proposal, replacement];
   const plan = await checkPlan(
     planOf(steps, { host, evidence: undefined, checks: [passCheck('its own')] }),
     portsOf(),
@@ -185,8 +186,8 @@ test("the checks of a host follow the plan's own checks, need no cluster, and ar
   assertChecks(
     plan.checks,
     ['passed', /its own/u],
-    ['doubt idle-peer', /^m2:/u],
-    ['doubt idle-peer', /^m3:/u],
+    ['doubt unreadable-values', /key2/u],
+    ['doubt unreadable-values', /key3/u],
   );
   assert.equal(plan.host, undefined);
   assert.ok(canRun(plan));
@@ -194,9 +195,9 @@ test("the checks of a host follow the plan's own checks, need no cluster, and ar
 });
 
 test('a plan on a host and a cluster gets the checks of both', async () => {
-  const steps = [proposal, hostStepWith(createCluster('m2'))];
+  const steps = [proposal, hostStepWith(restore('key2'))];
   const { checks } = await checkPlan(planOf(steps, { host, evidence: noQuorum }), portsOf());
-  assertObjections(checks, ['failed', /no linearizable read/u], ['doubt idle-peer', /m2/u]);
+  assertObjections(checks, ['failed', /no linearizable read/u], ['doubt unreadable-values', /key2/u]);
 });
 
 test('a step on a host runs without a probe of the cluster, and every other step has one', async () => {

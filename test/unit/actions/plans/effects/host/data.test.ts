@@ -159,14 +159,6 @@ test('a kubeadm that runs is a doubt of a step on the control plane, but not on 
   assertChecks(await check(change));
 });
 
-test('a new cluster is a doubt while the host of another member is up', async () => {
-  assertChecks(await checkOnHost({ kind: 'creates-cluster', idlePeers: [] }));
-  assertChecks(await checkOnHost({ kind: 'creates-cluster', idlePeers: ['m2', 'm3'] }), [
-    'doubt idle-peer',
-    /^m2 and m3: the host is up/u,
-  ]);
-});
-
 const checkBackup = (result: KeyCheck['result'], more: Partial<KeyCheck> = {}) =>
   checkOnHost({ ...replace, keys: { result, details: ['3 values need key1'], ...more } });
 
@@ -181,6 +173,14 @@ test('a backup that the API server cannot decrypt is a doubt', async () => {
   assertChecks(await checkBackup('readable'), ['passed', /^3 values need key1 of the backup$/u]);
   assertChecks(await checkBackup('plain'));
   assertChecks(await checkBackup('unknown', { seemsPlain: true }));
+});
+
+test('such a backup is only a caution if nothing is started on it', async () => {
+  const keys = { result: 'unreadable', details: ['3 values need key1'] } as const;
+  assertChecks(await checkOnHost({ ...replace, keys }, { leavesStopped: true }), [
+    'caution',
+    /cannot decrypt/u,
+  ]);
 });
 
 test('a check names at most four groups of values', async () => {

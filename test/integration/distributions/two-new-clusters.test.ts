@@ -1,0 +1,97 @@
+/** Two hosts create a cluster, with real etcd. The tests start etcd in place of systemd, so they choose the timing. */
+
+import assert from 'node:assert/strict';
+import { existsSync, rmSync } from 'node:fs';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { eventually, eventuallySucceeds } from '../../support/eventually.js';
+import { createHosts, type NamespaceHost } from './namespace-hosts.js';
+
+const systemctl = `#!/bin/sh
+case $1 in start | restart) touch "$HOME/start-requested" ;; esac\n`;
+
+const listFlags = (n: number): string =>
+  [
+    `--name m${n} --data-dir /var/lib/etcd`,
+    `--initial-cluster ${[1, 2, 3].map((each) => `m${each}=http://10.9.0.${each}:2380`).join()}`,
+    `--listen-peer-urls http://10.9.0.${n}:2380 --initial-advertise-peer-urls http://10.9.0.${n}:2380`,
+    `--listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://10.9.0.${n}:2379`,
+  ].join(' ');
+
+const startEtcd = (host: NamespaceHost) => host.start(`exec etcd ${listFlags(Number(host.address.at(-1)))}`);
+
+/** Returns m2 and m3, whose etcd is stopped. m1 cannot be reached. */
+async function loseQuorum(t: TestContext): Promise<readonly [NamespaceHost, NamespaceHost]> {
+  const [, second, third] = await createHosts(t, 3);
+  assert.ok(second && third);
+  for (const [index, host] of [second, third].entries()) {
+    await mkdir(join(host.root, 'bin'));
+    await writeFile(join(host.root, 'bin/systemctl'), systemctl, { mode: 0o755 });
+    await mkdir(join(host.root, 'etc/systemd/system'), { recursive: true });
+    await writeFile(
+      join(host.root, 'etc/systemd/system/etcd.service'),
+      `[Service]\nExecStart=/usr/bin/etcd ${listFlags(index + 2)}\n`,
+    );
+    await host.run('ip route add unreachable 10.9.0.1');
+  }
+  const members = [second, third].map(startEtcd);
+  await eventuallySucceeds('the cluster takes a write', () => second.run('etcdctl put kept yes'));
+  await third.run('etcdctl get kept && etcdctl snapshot save night.db');
+  await Promise.all(members.map((member) => member.kill()));
+  return [second, third];
+}
+
+/** Runs a repair until it has exited, or waits for the start of etcd. */
+async function repair(host: NamespaceHost, flags = '--new-cluster') {
+  const request = join(host.root, 'start-requested');
+  rmSync(request, { force: true });
+  // The process namespace keeps the repair from signalling other processes.
+  const run = host.start(
+    `PATH=$PWD/bin:$PATH exec unshare --pid --fork --kill-child --mount-proc etcdscope repair --yes ${flags}`,
+  );
+  let hasEnded = false;
+  void run.ended.then(() => {
+    hasEnded = true;
+  });
+  await eventually('the repair starts etcd, or exits', () => hasEnded || existsSync(request), 5);
+  return { ...run, startsEtcd: existsSync(request) };
+}
+
+async function assertGivesWay(host: NamespaceHost, reason: RegExp, flags?: string): Promise<void> {
+  const run = await repair(host, flags);
+  assert.equal(run.startsEtcd, false, run.output());
+  assert.equal((await run.ended).code, 1);
+  assert.match(run.output(), reason);
+}
+
+test('of two repairs that begin together, at most one creates a cluster', async (t) => {
+  if (haveEtcd(t, '3.6')) {
+    const runs = await Promise.all((await loseQuorum(t)).map((host) => repair(host)));
+    const output = runs.map((run) => run.output()).join('\n');
+    assert.ok(runs.filter(({ startsEtcd }) => startsEtcd).length <= 1, output);
+    assert.match(output, /is creating a new cluster on m[23]/u);
+  }
+});
+
+test('a repair gives way until and after the etcd of another repair starts, but not to a killed repair', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const [second, third] = await loseQuorum(t);
+  const killed = await repair(second);
+  assert.ok(killed.startsEtcd, killed.output());
+  await assertGivesWay(third, /is creating a new cluster on m2/u, '--from night.db');
+
+  await killed.kill();
+  const restore = await repair(third, '--from night.db');
+  assert.ok(restore.startsEtcd, restore.output());
+  // The data of m2 is a new cluster already, and only its start is left.
+  await assertGivesWay(second, /is creating a new cluster on m3/u);
+
+  startEtcd(third);
+  assert.equal((await restore.ended).code, 0, restore.output());
+  assert.match(await third.run('etcdctl get kept'), /yes/u);
+  await assertGivesWay(second, /cluster/u);
+});
