@@ -93,6 +93,29 @@ export const revertCases: readonly RepairCase[] = [
   ),
 
   onMaster(
+    'typo-under-limit-range',
+    'a typo goes, and the limit that only the mirror pod has is not written',
+    async ({ host, repair }) => {
+      const limits = [{ type: 'Container', default: { memory: '128Mi' } }];
+      const metadata = { name: 'defaults', namespace: 'kube-system' };
+      await host.run(
+        'kubectl apply -f -',
+        JSON.stringify({ apiVersion: 'v1', kind: 'LimitRange', metadata, spec: { limits } }),
+      );
+      await addFlag(host, '--goaway-chance=0');
+      const hash = await waitForRecord(host, '--goaway-chance');
+      assert.match(await host.run(`${getApiServer} -o yaml`), /memory: 128Mi/u);
+      const before = await read(host, 'kube-apiserver');
+      await edit(host, 'kube-apiserver', 's/--goaway-chance/--goaway-chanse/');
+      await waitForLog(host, 'unknown flag: --goaway-chanse');
+      await repair(host);
+      assert.equal(await read(host, 'kube-apiserver'), before);
+      // The container has its pod's hosts file, below the kubelet's hash of the manifest.
+      await host.run(`sudo grep -q /pods/${hash}/ /proc/$(pidof kube-apiserver)/mountinfo`);
+    },
+  ),
+
+  onMaster(
     'good-edit-broken-policy',
     'a good edit restarts the API server, whose audit policy is broken',
     async ({ host }) => {
