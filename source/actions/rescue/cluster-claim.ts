@@ -33,10 +33,18 @@ export const nameClaimant = ({ name, peerUrls }: LocalMember): string =>
 export const describeRival = (label: string): string =>
   `etcdscope is creating a new cluster on ${label}, and there must never be two: let that run end, and join its cluster. If it has stopped too, run the command again on one host only`;
 
-/** Ends the connection. @returns the claimant, as safe text */
-function receiveClaim(socket: Socket): Promise<string | undefined> {
+interface ClaimResponse {
+  /** Safe text. */
+  readonly claimant?: string;
+  /** True if the connection was accepted, and nothing came in time. A run on a stalled host looks like that, and so does etcd. */
+  readonly isSilent?: boolean;
+}
+
+/** Ends the connection. */
+function receiveClaim(socket: Socket): Promise<ClaimResponse> {
   return new Promise((resolve) => {
     let text = '';
+    let isLate = false;
     socket.setEncoding('utf8').setTimeout(scaleTimeout(responseTimeoutMs));
     socket.on('data', (chunk) => {
       text += chunk;
@@ -45,20 +53,29 @@ function receiveClaim(socket: Socket): Promise<string | undefined> {
       }
     });
     // On a busy host the claim may have arrived while this process waited for the CPU.
-    socket.on('timeout', () => setImmediate(() => socket.destroy()));
+    socket.on('timeout', () =>
+      setImmediate(() => {
+        isLate = !socket.connecting;
+        socket.destroy();
+      }),
+    );
     socket.on('error', () => undefined);
     socket.on('close', () => {
       const [line = ''] = text.slice(0, claimLengthMax).split('\n');
-      resolve(line.startsWith(claimPrefix) ? safeText(line.slice(claimPrefix.length)) : undefined);
+      resolve(
+        line.startsWith(claimPrefix)
+          ? { claimant: safeText(line.slice(claimPrefix.length)) }
+          : { isSilent: isLate && claimPrefix.startsWith(text) },
+      );
     });
   });
 }
 
-/** Returns the claimant that holds this peer port. Sends nothing, unless `own` is given. */
-export async function readClaim(url: string, own = ''): Promise<string | undefined> {
+/** Asks who holds this peer port. A closed port or a host that is off has no claimant. Sends nothing, unless `own` is given. */
+export async function readClaim(url: string, own = ''): Promise<ClaimResponse> {
   const address = parseEndpointUrl(url);
   if (address === undefined) {
-    return undefined;
+    return {};
   }
   const socket = connect(address);
   socket.write(own);
@@ -92,7 +109,16 @@ export class ClusterClaim {
     await Promise.all(this.#listenUrls.map((url) => this.#listen(url)));
     this.#listenedAtMs = performance.now();
     // The first rival ends this run, so that the rival's last check finds the port free.
-    await Promise.all(this.#otherUrls.map(async (url) => this.#refuseRival(await readClaim(url))));
+    await Promise.all(this.#otherUrls.map((url) => this.#ask(url)));
+  }
+
+  async #ask(url: string): Promise<void> {
+    const { claimant, isSilent } = await readClaim(url);
+    this.#refuseRival(claimant);
+    // A stalled run finds this claim when it continues, and gives way.
+    if (isSilent) {
+      void readClaim(url, this.#text);
+    }
   }
 
   async #listen(url: string): Promise<void> {
@@ -102,7 +128,7 @@ export class ClusterClaim {
     }
     const server = createServer((socket) => {
       socket.unref().write(this.#text);
-      void receiveClaim(socket).then((claimant) => {
+      void receiveClaim(socket).then(({ claimant }) => {
         this.#rival ??= claimant;
       });
     });

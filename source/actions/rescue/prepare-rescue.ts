@@ -38,7 +38,7 @@ import { isRunning } from './probe-members.js';
 import { recallCluster, rememberCluster } from './remember-cluster.js';
 import { assumeRemovals, probeAfterRemovals } from './removed-members.js';
 import { createDataStep, nameKeptDirectory } from './replace-data.js';
-import { findObstacle, type RescueSource } from './rescue-checks.js';
+import { findObstacle, listSilences, type RescueSource } from './rescue-checks.js';
 import { describeKept, mayLackWrites, planRescue } from './rescue-plan.js';
 import { auditSalvage, writeSalvageReport } from './salvage-record.js';
 import { describeOrigin } from './save-moment.js';
@@ -398,7 +398,10 @@ function createRescueStep(
       const hidden = claim.isHidden
         ? '; its peer port could not be opened, so make sure that no other host was rescued meanwhile'
         : '';
-      return `${safeText(member.name)} has ${describeData(built)} as cluster ${hexId(built.clusterId)}, verified by ${built.server}${alarm}${hidden}`;
+      const silence = listSilences(now)
+        .map((text) => `; ${text}`)
+        .join('');
+      return `${safeText(member.name)} has ${describeData(built)} as cluster ${hexId(built.clusterId)}, verified by ${built.server}${alarm}${hidden}${silence}`;
     },
     afterSwap: async () => {
       if (ports.repairEnd !== undefined) {

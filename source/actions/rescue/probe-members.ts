@@ -36,6 +36,8 @@ export interface ProbedMember {
   readonly isBlocked?: boolean;
   /** Set if a rescue holds its peer port. Its etcd does not run then, so `port` is `closed`. */
   readonly claimant?: string | undefined;
+  /** True if its open peer port says nothing, so that a stalled rescue may hold it. It counts as running. */
+  readonly isSilent?: boolean;
   /** Set if it has left the cluster before a restore, or is about to. It then does not count as running. */
   readonly removal?: 'done' | 'planned';
   /** The client URL at which it has responded. */
@@ -112,8 +114,11 @@ export async function probeMember(
     served === undefined && peerUrl !== undefined ? await readPeerCluster(peerUrl, options) : undefined;
   signal.throwIfAborted();
   if (cluster === undefined || peerUrl === undefined) {
-    const claimant = served === undefined && peerUrl !== undefined ? await readClaim(peerUrl) : undefined;
-    return claimant === undefined ? { ...silent, ...served } : { ...silent, port: 'closed', claimant };
+    const { claimant, isSilent } =
+      served === undefined && peerUrl !== undefined ? await readClaim(peerUrl) : {};
+    return claimant === undefined
+      ? { ...silent, ...served, ...(isSilent && { isSilent }) }
+      : { ...silent, port: 'closed', claimant };
   }
   // This host may know no client URL of the member, or an old one.
   const advertised = cluster.members.find((each) => sharesUrl(each.peerUrls, peerUrls))?.clientUrls ?? [];

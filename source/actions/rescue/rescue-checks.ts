@@ -218,7 +218,18 @@ export function checkOthers(situation: Situation): readonly PlanCheck[] {
     ),
     ...caution(blocked, 'the host is up behind a firewall. If etcd runs there, you would have two clusters'),
     ...caution(withoutRevision, 'runs, but does not report its revision, so it may have newer data'),
+    ...listSilences(situation).map((text) => cautionCheck(text)),
   ];
+}
+
+/** Has at most one sentence. */
+export function listSilences({ others }: Situation): readonly string[] {
+  const silent = others.filter((each) => isRunning(each) && each.isSilent);
+  return silent.length === 0
+    ? []
+    : [
+        `${namesOf(silent)}: the peer port is open and does not respond, so it is unknown whether etcd or another rescue holds it`,
+      ];
 }
 
 /** One line for each other member. */

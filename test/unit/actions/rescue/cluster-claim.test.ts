@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import type { TestContext } from 'node:test';
 import { ClusterClaim, readClaim } from '../../../../source/actions/rescue/cluster-claim.js';
+import { collectGaps } from '../../../../source/host/probe-budget.js';
 import { eventually } from '../../../support/eventually.js';
 import { freePorts } from '../../../support/network/free-ports.js';
 import { test } from '../../../support/untimed-test.js';
@@ -47,7 +48,7 @@ test('a run whose host is also listed under another URL does not give way to its
   const claim = new ClusterClaim('m1', [url], [url]);
   t.after(() => claim.release());
   await claim.hold();
-  assert.equal(await readClaim(url), 'm1');
+  assert.equal((await readClaim(url)).claimant, 'm1');
 });
 
 test('a released claim leaves the port to etcd, and stops nobody', async (t) => {
@@ -78,7 +79,25 @@ test('a claim is heard while its etcd has not started', async (t) => {
 test('another program on the peer port is no claim, and hides the claim of its host', async (t) => {
   const { first, port, url } = await createClaims(t);
   await listen(t, port, 'HTTP/1.1 400 Bad Request\r\n');
-  assert.equal(await readClaim(url), undefined);
+  assert.equal((await readClaim(url)).claimant, undefined);
   await first.hold();
   assert.ok(first.isHidden);
+});
+
+test('a silent peer port is unknown and is sent the claim, and a closed port has no rival', async (t) => {
+  const { second, port, url } = await createClaims(t);
+  assert.deepEqual(await readClaim(url), { isSilent: false });
+  let received = '';
+  const stalled = createServer((socket) =>
+    socket
+      .on('error', () => undefined)
+      .on('data', (chunk) => {
+        received += chunk;
+      }),
+  );
+  t.after(() => stalled.close());
+  await once(stalled.listen(port, '127.0.0.1'), 'listening');
+  const { value } = await collectGaps(() => Promise.all([readClaim(url), second.hold()]), 1);
+  assert.deepEqual(value[0], { isSilent: true });
+  await eventually('the stalled run gets the claim', () => received.endsWith('m2\n'));
 });
