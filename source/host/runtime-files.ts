@@ -1,7 +1,8 @@
 /** Lists the configuration files of a container runtime, in the order in which they apply. */
 
 import { posix } from 'node:path';
-import { type HostFiles, listNames, readText } from './host-files.js';
+import { errorCode } from '../../node-core/shared/disk-error.js';
+import type { HostFiles } from './host-files.js';
 import { HostReader } from './host-reader.js';
 
 export const containerdFile = '/etc/containerd/config.toml';
@@ -9,7 +10,7 @@ export const containerdFile = '/etc/containerd/config.toml';
 export async function listRuntimeFiles(host: HostFiles, unit: string): Promise<readonly string[]> {
   switch (unit) {
     case 'containerd':
-      return (await readContainerdFiles(host)).map(({ path }) => path);
+      return (await readContainerdFiles(host)).files.map(({ path }) => path);
     case 'crio':
       return ['/etc/crio/crio.conf', ...(await new HostReader(host).walk('/etc/crio/crio.conf.d'))];
     default:
@@ -19,33 +20,43 @@ export async function listRuntimeFiles(host: HostFiles, unit: string): Promise<r
 
 const filesMax = 100;
 
+interface ContainerdFiles {
+  readonly files: readonly { readonly path: string; readonly text: string }[];
+  /** The first file or directory that exists and cannot be read. Its settings and its imports are unknown. */
+  readonly unread: string | undefined;
+}
+
 /** containerd reads `conf.d` only if a file has it in `imports`, as the default configuration of 2.2 does. */
-export async function readContainerdFiles(
-  host: HostFiles,
-): Promise<readonly { readonly path: string; readonly text: string }[]> {
+export async function readContainerdFiles(host: HostFiles): Promise<ContainerdFiles> {
   const files = [];
   const paths = new Set([containerdFile]);
+  let unread: string | undefined;
+  const noteFailure = (path: string, error: unknown): [] => {
+    unread ??= errorCode(error) === 'ENOENT' ? undefined : path;
+    return [];
+  };
+  const list = (directory: string) => host.list(directory).catch((error) => noteFailure(directory, error));
   for (const path of paths) {
-    const text = await readText(host, path);
+    const text = String(await host.read(path).catch((error) => noteFailure(path, error)));
     files.push({ path, text });
     const imports = /^[ \t]*imports *= *\[([^\]]{0,2000})/mu.exec(text)?.[1]?.replaceAll(/#.*/gu, '') ?? '';
     for (const [, pattern = ''] of imports.matchAll(/["']([^"'\n]+)["']/gu)) {
-      const found = await expandName(host, posix.resolve(posix.dirname(path), pattern));
+      const found = await expandName(list, posix.resolve(posix.dirname(path), pattern));
       for (const each of found.slice(0, filesMax - paths.size)) {
         paths.add(each);
       }
     }
   }
-  return files;
+  return { files, unread };
 }
 
 /** Expands one `*` in the name of a file. */
-async function expandName(host: HostFiles, pattern: string): Promise<readonly string[]> {
+async function expandName(list: HostFiles['list'], pattern: string): Promise<readonly string[]> {
   const { dir, base } = posix.parse(pattern);
   const [start = '', end] = base.split('*');
   return end === undefined
     ? [pattern]
-    : (await listNames(host, dir))
+    : (await list(dir))
         .filter((name) => name.startsWith(start) && name.slice(start.length).endsWith(end))
         .map((name) => posix.join(dir, name));
 }

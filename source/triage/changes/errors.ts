@@ -4,9 +4,11 @@ import { posix } from 'node:path';
 import type { HostFiles } from '../../host/host-files.js';
 import { readUnitJournal } from '../../host/logs/journal.js';
 import { readUnitActivity } from '../../host/units.js';
+import type { YamlDifference } from '../../host/yaml/differences.js';
+import { textOf } from '../../host/yaml/yaml-value.js';
 import { readComponentLog } from '../host/logs/component-log.js';
 import type { Entry } from '../host/logs/entry.js';
-import { findFailedRun, findRuns } from '../host/logs/runs.js';
+import { findFailedRun, findRuns, type Run } from '../host/logs/runs.js';
 import { findRuntimeUnit } from '../host/logs/supervisor/kubelet-files.js';
 import { isStaticPod, type Part } from './evidence.js';
 
@@ -44,8 +46,56 @@ export async function readErrors(host: HostFiles, part: Part): Promise<Errors> {
     .toReversed();
   const ofPlugin = others.filter(({ message }) => part === 'runtime' && isOfCriPlugin(message));
   return isDown
-    ? { fatal: [...ofSystemd, ...(failed?.fatal ? [failed.fatal] : [])], others }
+    ? { fatal: [...ofSystemd, ...listFatal(failed)], others }
     : { fatal: ofPlugin, others: [...ofSystemd, ...others] };
+}
+
+const badKubeconfig = 'unable to read existing bootstrap client config from ';
+
+/** The last line of the kubelet and of containerd 2 may lack the file that an earlier line names. */
+function listFatal(failed: Run | undefined): readonly Entry[] {
+  const { entries = [], fatal } = failed ?? {};
+  if (fatal === undefined) {
+    return [];
+  }
+  if (fatal.message.includes('unable to load bootstrap kubeconfig')) {
+    // A kubeconfig is not at fault for a certificate that is gone.
+    const isReason = ({ message }: Entry): boolean =>
+      message.includes(badKubeconfig) && !/unable to read (?:client-|certificate-)/u.test(message);
+    return [entries.findLast(isReason) ?? fatal];
+  }
+  const file = entries.findLast(({ message }) => message.startsWith('Failure unmarshaling TOML'))?.fields?.[
+    'file'
+  ];
+  return [typeof file === 'string' ? { ...fatal, message: `${file}: ${fatal.message}` } : fatal];
+}
+
+/** True if the message says that another of these files cannot be parsed. It then says nothing about `path`. */
+export const isAboutOther = (message: string, path: string, paths: readonly string[]): boolean =>
+  (/yaml: |TOML/u.test(message) || message.includes(badKubeconfig)) &&
+  !message.includes(path) &&
+  paths.some((each) => message.includes(each));
+
+/** True if the error has the flag or the key of a difference, or its value in the file. */
+export function isNamed({ names, own }: Pick<YamlDifference, 'names' | 'own'>, error: string): boolean {
+  const words = error.split(/[\s"'=,\\()[\]]+|[:.](?=\s|$)/u);
+  const [last = '', path] = [names.at(-1), names.join('.')];
+  const isOfPod = /^(?:spec|metadata|--)/u.test(path);
+  // The kubelet names a setting by its path. A key such as `address` alone is in too many messages.
+  const isKeyNamed = isOfPod
+    ? [last, last.replace(/^--?/u, '-'), last.replace(/^--/u, '')].some((each) => words.includes(each))
+    : /[A-Z.]/u.test(path)
+      ? words.some((word) => `.${word}`.endsWith(`.${path}`))
+      : path === 'kind' && error.includes("'Kind'");
+  // So is a value such as `true` or `10`.
+  const isValueNamed = (textOf(own) ?? '')
+    .split(/[=,]/u)
+    .some((value) =>
+      /^(?:true|false|-?\d{0,3}|.{0,2})$/u.test(value)
+        ? error.includes(`duration "${value}"`)
+        : words.includes(value),
+    );
+  return isKeyNamed || isValueNamed;
 }
 
 /** A path, a flag, an address, an image, or a quoted word. Other words are in too many messages. */
@@ -58,7 +108,11 @@ const withoutCri = 'unknown service runtime.v1';
 export function locateLine(path: string, text: string, messages: readonly string[]): number | undefined {
   const lines = text.split('\n').map((line) => (/^\s*[#;]/u.test(line) ? [] : line.split(/[\s"'=,[\]{}]+/u)));
   const ofPosition = messages
-    .filter((message) => message.includes(posix.basename(path)) || /yaml:|toml/iu.test(message))
+    .filter(
+      (message) =>
+        message.includes(posix.basename(path)) ||
+        (path.endsWith('.toml') ? /toml/iu : /yaml:/iu).test(message),
+    )
     .map((message) => /\.(?:service|conf):(\d+): |\b(?:line|row) (\d+)|: \((\d+), \d+\)/u.exec(message))
     .map((match) => Number(match?.slice(1).find(Boolean)));
   const ofWord = messages.flatMap((message) =>

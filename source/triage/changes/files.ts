@@ -7,7 +7,7 @@ import { readFileTimes } from '../../host/file-times.js';
 import { type HostFiles, listNames, readText } from '../../host/host-files.js';
 import { configFile } from '../../host/kubelet/kubeadm-paths.js';
 import { readKubeletSettings } from '../../host/kubelet/settings.js';
-import { listRuntimeFiles } from '../../host/runtime-files.js';
+import { listRuntimeFiles, readContainerdFiles } from '../../host/runtime-files.js';
 import { readUnitSources } from '../../host/systemd/read-unit.js';
 import { findYamlValue } from '../../host/yaml/yaml-value.js';
 import { quoteLine } from '../host/logs/quote.js';
@@ -15,9 +15,9 @@ import { findRuntimeUnit } from '../host/logs/supervisor/kubelet-files.js';
 import { cniDirectory } from '../kubernetes/host/pod-network.js';
 import { type Comparison, isShortlyBefore, nodeKey } from './context.js';
 import { quoteFileLine } from './diff-lines.js';
-import { type Errors, isOfCriPlugin, isOfSystemd, locateLine, readErrors } from './errors.js';
+import { type Errors, isAboutOther, isOfCriPlugin, isOfSystemd, locateLine, readErrors } from './errors.js';
 import type { FileChange, Part } from './evidence.js';
-import { compareKubeletConfig, compareKubeletVersion, findMissingSandbox } from './settings.js';
+import { compareKubeletConfig, compareKubeletVersion, findMissingSandbox, listUnread } from './settings.js';
 
 /** A file takes effect at the next start of its program, which may be much later. */
 const ageMaxMs = 30 * dayMs;
@@ -64,6 +64,10 @@ export async function findChangedFile(
   if (best?.path === configFile && configuration?.path === configFile) {
     return compareKubeletConfig(comparison, best);
   }
+  if (best?.part === 'runtime' && best.path.includes('containerd')) {
+    const { unread } = await readContainerdFiles(host);
+    return { ...best, detail: [best.detail ?? [], listUnread(unread)].flat().join('; ') || undefined };
+  }
   return best?.part === 'kubelet' && best.path.endsWith('/kubelet')
     ? compareKubeletVersion(comparison, best)
     : best;
@@ -96,7 +100,10 @@ async function listChanged(
       return [];
     }
     const listSince = (entries: Errors['fatal']) =>
-      entries.filter(({ atMs = 0 }) => atMs >= changedAtMs - 1_000).map(({ message }) => message);
+      entries
+        .filter(({ atMs = 0 }) => atMs >= changedAtMs - 1_000)
+        .map(({ message }) => message)
+        .filter((message) => !isAboutOther(message, path, [...paths]));
     const text = await readText(host, path);
     const error = listSince(fatal).find(
       (message) =>
@@ -114,7 +121,14 @@ async function listChanged(
       ? [{ kind: 'file', part, path, changedAtMs, lines, isCause, detail }]
       : [];
   });
-  return (await Promise.all(changes)).flat();
+  const found = (await Promise.all(changes)).flat();
+  // containerd gives the position of a wrong type without the file, so only a single candidate is proven.
+  const blamed = found.filter(({ path, isCause }) => isCause && path.endsWith('.toml'));
+  return blamed.length > 1 && own.fatal.some(({ message }) => message.includes('unmarshal TOML'))
+    ? found
+        .map((each) => (blamed.includes(each) ? { ...each, lines: [], isCause: false } : each))
+        .filter(({ isCause, changedAtMs = 0 }) => isCause || isShortlyBefore(changedAtMs, comparison))
+    : found;
 }
 
 async function listFiles({ host, own }: Comparison, part: Part): Promise<readonly string[]> {

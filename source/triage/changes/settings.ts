@@ -20,7 +20,7 @@ import { findRuns } from '../host/logs/runs.js';
 import { readPackageVersion } from '../host/start/configuration/flags/version.js';
 import { type Comparison, isShortlyBefore, kubeletConfigKey, nodeKey } from './context.js';
 import { listDiffLines, listSedArguments } from './diff-lines.js';
-import { type Errors, readErrors } from './errors.js';
+import { type Errors, isNamed, readErrors } from './errors.js';
 import type { FileChange } from './evidence.js';
 
 const kubeletSchema: Schema = {
@@ -124,7 +124,7 @@ async function listFaults(
     // The error for a missing `kind` continues with the whole file.
     .map(({ message }) => message.replace(/ is missing in .*/su, ''));
   if (errors.length > 0) {
-    return differences.filter((each) => errors.some((error) => isNamedBy(error, each)));
+    return differences.filter((each) => errors.some((error) => isNamed(each, error)));
   }
   // The kubelet logs no error if it looks for the static pods in the wrong place.
   const hasPods = async (settings: YamlValue): Promise<boolean> => {
@@ -136,17 +136,6 @@ async function listFaults(
   return !(await hasPods(own)) && (await hasPods(wanted))
     ? differences.filter(({ names, wantedKey }) => (wantedKey ?? names.join()) === 'staticPodPath')
     : [];
-}
-
-/** A key such as `mode` and a value such as `true` are in too many messages. */
-function isNamedBy(error: string, { names, own }: YamlDifference): boolean {
-  const words = error.split(/[\s"'\\,=()[\]]+/u).map((word) => word.replace(/:$/u, ''));
-  const key = names.join('.');
-  const isKeyNamed = /[A-Z.]/u.test(key) && words.some((word) => `.${word}`.endsWith(`.${key}`));
-  const isValueNamed =
-    typeof own === 'string' &&
-    (/^(?:true|false|-?\d*)$/u.test(own) ? error.includes(`duration "${own}"`) : words.includes(own));
-  return isKeyNamed || isValueNamed || (key === 'kind' && error.includes("'Kind'"));
 }
 
 function undoFaults(
@@ -211,6 +200,9 @@ export async function compareKubeletVersion(
       };
 }
 
+export const listUnread = (path: string | undefined): readonly string[] =>
+  path === undefined ? [] : [`${safeText(path)} cannot be read, so its settings and imports are unknown`];
+
 /** The kubelet retries a sandbox every few seconds. */
 const complaintMaxMs = 2 * minuteMs;
 
@@ -231,9 +223,10 @@ export async function findMissingSandbox(
   const [present] = itemsOf(findYamlValue(await records.readLast(nodeKey(node)), 'status', 'images'))
     .flatMap((each) => itemsOf(findYamlValue(each, 'names')).map(String))
     .filter((name) => /^[\w./:-]*\bpause:[\w.-]+$/u.test(name) && name !== image);
-  const { path, text } = (await readContainerdFiles(host)).findLast((file) =>
+  const { files, unread } = await readContainerdFiles(host);
+  const { path, text } = files.findLast((file) =>
     [`"${image}"`, `'${image}'`].some((quoted) => file.text.includes(quoted)),
-  ) ?? { path: containerdFile, text: '' };
+  ) ?? { path: unread ?? containerdFile, text: '' };
   const restored =
     present === undefined
       ? text
@@ -251,6 +244,7 @@ export async function findMissingSandbox(
     detail: [
       `containerd needs the sandbox image ${image}, which this host lacks and cannot pull`,
       ...has,
+      ...listUnread(unread),
     ].join('; '),
     advice:
       lines.length > 0

@@ -12,7 +12,7 @@ export interface Entry {
   readonly kind: 'fatal' | 'logged' | 'plain' | 'systemd' | 'other';
   /** True for the levels of a warning and of an error. */
   readonly isError?: boolean;
-  /** The fields of zap. */
+  /** The fields of zap, or the `file` of logrus. */
   readonly fields?: Readonly<Record<string, unknown>>;
 }
 
@@ -152,7 +152,14 @@ function parseLogrus(text: string): Entry | undefined {
   }
   const error = / error="((?:[^"\\]|\\.)*)"/u.exec(rest)?.[1];
   const kind = level === 'fatal' || level === 'panic' ? 'fatal' : 'logged';
-  return { message: joinError(said, error && unquote(error)), atMs, kind, isError: isErrorLevel(level) };
+  const file = / file="?([^\s"]+)/u.exec(rest)?.[1];
+  return {
+    message: joinError(said, error && unquote(error)),
+    atMs,
+    kind,
+    isError: isErrorLevel(level),
+    ...(file && { fields: { file } }),
+  };
 }
 
 /** Undoes Go's `%q` as far as matching needs it. Other escapes stay visible. */

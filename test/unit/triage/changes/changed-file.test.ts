@@ -18,6 +18,7 @@ import {
   type Run,
   remove,
   replace,
+  replaceIn,
   run,
   stored,
   textOf,
@@ -206,6 +207,51 @@ test('containerd names the line of a syntax error', async () => {
   });
   assert.equal(named, `cause ${toml} 1+`);
   assert.equal(steps, `correct ${toml}, line 1. Restart containerd: systemctl restart containerd`);
+});
+
+const editLines = ({ lines, age }: Run, from: string | RegExp, to: string): Run => ({
+  lines: replaceIn(lines.join('\n'), from, to).split('\n'),
+  age,
+});
+
+test('a syntax error is blamed only on the file of containerd that has it', async () => {
+  const [broken, sound] = ['/etc/containerd/conf.d/10-a.toml', '/etc/containerd/conf.d/20-config.toml'];
+  const main = replace(toml, '\n', `\nimports = ["${broken}", "${sound}"]\n`, 58);
+  const edits = [main, write(broken, 'a = = 1\n'), write(sound, 'b = 1\n', 57)];
+  const failWith = (lines: string, files = edits): Promise<string> =>
+    findNamed({
+      outage: 'healthy',
+      findings: [{ rule: 'host-services', link: 'host', cause: 'runtime-down' }],
+      edits: files,
+      journal: { containerd: [editLines(run('containerd rejects its TOML'), /^containerd: .*/mu, lines)] },
+    });
+  assert.equal(
+    await failWith(`containerd: failed to load TOML: ${broken}: (1, 5): unexpected`),
+    `cause ${broken} 1+`,
+  );
+  // As loadConfigFile of containerd 2 words them.
+  const logged = `time="2026-12-31T14:00:00Z" level=error msg="Failure unmarshaling TOML" column=5 error="toml: incomplete number" file=${broken} row=1`;
+  const unnamed = 'containerd: failed to unmarshal TOML at row 1 column 5: toml: incomplete number';
+  assert.equal(await failWith(`${logged}\n${unnamed}`), `cause ${broken} 1+`);
+  assert.equal(await failWith(unnamed), `correlation ${sound}`);
+  const single = [
+    { ...main, age: 40 * day },
+    write(broken, 'a = = 1\n'),
+    touch('/usr/lib/systemd/system/containerd.service', 57),
+  ];
+  assert.equal(await failWith(unnamed, single), `cause ${broken} 1+`);
+});
+
+test('a corrupt kubeconfig is the cause, although the last line of the kubelet names another file', async () => {
+  const corrupt = write(kubeconfig, 'apiVersion: v1\nclusters:\n- cluster:\n   server: a\n  x\n b: [\n');
+  const rejects = run('kubelet rejects its kubeconfig');
+  assert.equal(await findNamed(kubeletDown([corrupt, touch(unit, 58)], rejects)), `cause ${kubeconfig} 6+`);
+  const failWith = (error: string) =>
+    editLines(rejects, /error loading.*':'/u, `invalid configuration: ${error}`);
+  const empty = kubeletDown([write(kubeconfig, '')], failWith('no configuration has been provided'));
+  assert.equal(await findNamed(empty), `cause ${kubeconfig}`);
+  const lost = failWith('unable to read client-cert /var/lib/kubelet/pki/lost.pem for default-auth');
+  assert.equal(await findNamed(kubeletDown([touch(kubeconfig)], lost)), `correlation ${kubeconfig}`);
 });
 
 test('a CRI plugin that rejects the configuration is the cause, although containerd runs on', async () => {
@@ -436,6 +482,14 @@ test('a drop-in of containerd counts if the configuration imports it', async () 
   const { named, finding } = await examine(noSandbox([importing('"conf.d/*"'), edit]));
   assert.equal(named, `cause ${dropIn} 2- 2+`);
   assert.equal(finding.commands?.[0]?.words.at(-1), dropIn);
+});
+
+test('a file of containerd that cannot be read does not pass for a file without imports', async () => {
+  const tooLarge = write(toml, '#'.repeat(300_000));
+  const unknown = /config\.toml cannot be read, so its settings and imports are unknown/u;
+  assert.match((await examine(noSandbox([tooLarge]))).finding.evidence, unknown);
+  assert.match((await examine(nodeFails([tooLarge]))).finding.evidence, unknown);
+  assert.doesNotMatch((await examine(noSandbox([remove(toml)]))).finding.evidence, unknown);
 });
 
 test('a missing sandbox image is the cause however old the setting is, but only while it is asked for', async () => {

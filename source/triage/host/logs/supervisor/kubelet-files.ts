@@ -87,7 +87,7 @@ async function findExpiredCertificate(host: HostFiles, nowMs: number): Promise<s
 }
 
 async function findDisabledCri(host: HostFiles): Promise<string | undefined> {
-  const file = (await readContainerdFiles(host)).find(({ text }) => {
+  const file = (await readContainerdFiles(host)).files.find(({ text }) => {
     const disabled = /^disabled_plugins *= *\[([^\]#]{0,2000})/mu.exec(text)?.[1];
     return /["'](?:io\.containerd\.grpc\.v1\.)?cri["']/u.test(disabled ?? '');
   });
@@ -113,10 +113,12 @@ export async function describeCgroupConflict(host: HostFiles): Promise<string | 
   const { value } = (await readKubeletSettings(host)).get('cgroupDriver');
   const ofKubelet = ['systemd', 'cgroupfs'].find((driver) => driver === value);
   const setting = /^\s*SystemdCgroup *= *(true|false)/mu;
-  const { path = '', text = '' } =
-    (await readContainerdFiles(host)).findLast((file) => setting.test(file.text)) ?? {};
+  const { files, unread } = await readContainerdFiles(host);
+  const { path = '', text = '' } = files.findLast((file) => setting.test(file.text)) ?? {};
   const isSystemd = setting.exec(text)?.[1];
+  // A file that was not read may override the setting.
   return ofKubelet === undefined ||
+    unread !== undefined ||
     isSystemd === undefined ||
     (ofKubelet === 'systemd') === (isSystemd === 'true')
     ? undefined
