@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { shellWord } from '../../node-core/shared/shell-word.js';
 import { maskArgument } from '../base/text/mask-password.js';
+import { findNearestWord } from '../base/text/nearest-word.js';
 import { safeText } from '../base/text/safe-text.js';
 import { listAcceptedFlags } from './aliases/global-flags.js';
 import { type Guess, guesses } from './aliases/guesses.js';
@@ -12,7 +13,6 @@ import { commandEntries, findCommand, loadCommands, loadInspector } from './regi
 import { type Command, type CommandIo, countOperands, type FlagSpec, UsageError } from './shared/command.js';
 import { connectionFlags } from './shared/connection-flags.js';
 import { informationFlags } from './shared/information-flags.js';
-import { findNearestWord } from './shared/nearest-word.js';
 import { formatFlag } from './shared/output/format.js';
 import { write } from './shared/output/write.js';
 

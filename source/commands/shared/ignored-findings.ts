@@ -1,8 +1,8 @@
 import { userHome } from '../../base/files/user-home.js';
+import { findNearestWord } from '../../base/text/nearest-word.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { loadSettings, settingsPath } from '../../inspector/config/settings-file.js';
 import { type CommandIo, type Invocation, UsageError } from './command.js';
-import { findNearestWord } from './nearest-word.js';
 import { write } from './output/write.js';
 
 /** Returns a message for each name that is neither a code nor a rule id. The rules are loaded only if there are names. */

@@ -49,7 +49,7 @@ export class StoredValues {
   readonly #signal: AbortSignal;
   readonly #scans = new Map<ScanFile, Promise<readonly (readonly [keyEnd: string, Uint8Array])[]>>();
 
-  /** @param keyEnds the ends of the keys, because the API server's prefix may be unknown */
+  /** @param keyEnds the ends of the keys, because the API server's prefix may be unknown. A final `/` stands for all keys below */
   constructor(keyEnds: readonly string[], signal: AbortSignal) {
     this.#keyEnds = keyEnds;
     this.#signal = signal;
@@ -75,7 +75,10 @@ export class StoredValues {
     await file({
       mayHaveKey: (record) => wanted.some((bytes) => bufferOf(record).includes(bytes)),
       take: ({ key, value }) => {
-        const end = this.#keyEnds.find((each) => bufferOf(key).toString().endsWith(each));
+        const name = bufferOf(key).toString();
+        const end = this.#keyEnds.find((each) =>
+          each.endsWith('/') ? name.includes(each) : name.endsWith(each),
+        );
         found.push(
           ...(end === undefined || value.length === 0 ? [] : [[end, Uint8Array.from(value)] as const]),
         );

@@ -23,7 +23,7 @@ export async function readLogFile(host: HostFiles, path: string, bytes = usualBy
     const head = isLost ? cutAtTraceHead(await readWithRotated(host, path, traceBytesMax), bytes) : undefined;
     return { parts: [{ source: path, ...(head ?? { lines, isCut }) }] };
   } catch (error) {
-    return { parts: [], problem: describeFailure(path, error) };
+    return reportFailure(path, error);
   }
 }
 
@@ -39,6 +39,12 @@ export const readWriteTime = (host: HostFiles, path: string): Promise<number> =>
     ({ mtimeMs }) => mtimeMs,
     () => 0,
   );
+
+export const reportFailure = (path: string, error: unknown): Log => ({
+  parts: [],
+  problem: describeFailure(path, error),
+  ...(errorCode(error) !== 'ENOENT' && { hasUnread: true }),
+});
 
 export function describeFailure(path: string, error: unknown): string {
   const code = errorCode(error);

@@ -29,6 +29,8 @@ export interface Log {
   readonly parts: readonly LogPart[];
   /** The reason why there are no parts, or why some are missing. */
   readonly problem?: string | undefined;
+  /** True if a log exists and could not be read, so that the parts may lack a run. */
+  readonly hasUnread?: boolean;
 }
 
 /** The first lines of Go's traces. */

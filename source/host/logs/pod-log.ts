@@ -5,7 +5,7 @@ import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { type HostFiles, listNames } from '../host-files.js';
 import { readKubeletSettings } from '../kubelet/settings.js';
 import type { Log, LogPart } from './log.js';
-import { describeFailure, readLogFile, readWriteTime, usualBytes } from './log-file.js';
+import { readLogFile, readWriteTime, reportFailure, usualBytes } from './log-file.js';
 
 const podsMax = 100;
 /** Only the end of an earlier run matters. */
@@ -42,10 +42,15 @@ export async function readPodLog(host: HostFiles, query: PodQuery): Promise<Log>
       files.map((file, index) => readFile(host, file, index === files.length - 1 ? bytes : earlierBytes)),
     );
     const problem = files.length === 0 ? `${root} has no log of ${program}` : logs.at(-1)?.problem;
+    const hasUnread = [...pods, ...logs].some((each) => each.hasUnread);
     // Earlier runs alone would be mistaken for the last run.
-    return { parts: problem === undefined ? logs.flatMap(({ parts }) => parts) : [], problem };
+    return {
+      parts: problem === undefined ? logs.flatMap(({ parts }) => parts) : [],
+      problem,
+      ...(hasUnread && { hasUnread }),
+    };
   } catch (error) {
-    return { parts: [], problem: describeFailure(root, error) };
+    return reportFailure(root, error);
   }
 }
 
@@ -116,12 +121,20 @@ type PodFile = Required<Pick<LogPart, 'source' | 'pod' | 'restarts'>>;
 export async function findFiles(
   host: HostFiles,
   pod: string,
-): Promise<{ files: PodFile[]; writtenAtMs: number }> {
-  const files = (await listNames(host, pod, /^\d{1,9}\.log$/u))
+): Promise<{ files: PodFile[]; writtenAtMs: number; hasUnread: boolean }> {
+  const names = await host
+    .list(pod)
+    .catch((error: unknown) => (errorCode(error) === 'ENOENT' ? [] : undefined));
+  const files = (names ?? [])
+    .filter((name) => /^\d{1,9}\.log$/u.test(name))
     .map((name) => ({ source: `${pod}/${name}`, pod, restarts: Number.parseInt(name, 10) }))
     .toSorted((one, other) => one.restarts - other.restarts);
   const newest = files.at(-1);
-  return { files, writtenAtMs: newest === undefined ? 0 : await findWriteTime(host, newest.source) };
+  return {
+    files,
+    writtenAtMs: newest === undefined ? 0 : await findWriteTime(host, newest.source),
+    hasUnread: names === undefined,
+  };
 }
 
 /** The time in the last line survives a copy of the files. An empty file has only its own time. */
@@ -132,6 +145,6 @@ async function findWriteTime(host: HostFiles, path: string): Promise<number> {
 }
 
 async function readFile(host: HostFiles, file: PodFile, bytes: number): Promise<Log> {
-  const { parts, problem } = await readLogFile(host, file.source, bytes);
-  return { parts: parts.map((part) => ({ ...part, ...file })), problem };
+  const log = await readLogFile(host, file.source, bytes);
+  return { ...log, parts: log.parts.map((part) => ({ ...part, ...file })) };
 }

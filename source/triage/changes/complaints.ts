@@ -29,7 +29,7 @@ export async function findComplaint(
     return { text: quoteLine(entry), isFinal: true };
   }
   // The kubelet logs no failed probe unless it is verbose, but it writes an Event.
-  const event = (await records.list(`events/kube-system/${program}-${node}.`))
+  const event = ((await records.list(`events/kube-system/${program}-${node}.`)) ?? [])
     .map((each) => (name: string) => String(findYamlValue(each, name) ?? ''))
     .filter(
       (read) =>

@@ -27,6 +27,9 @@ export interface PodFile {
 export const podKey = (program: string, node: string): string => `pods/kube-system/${program}-${node}`;
 export const nodeKey = (node: string): string => `minions/${node}`;
 export const kubeletConfigKey = 'configmaps/kube-system/kubelet-config';
+export const systemNamespaceKey = 'namespaces/kube-system';
+export const mutatingWebhooksKey = 'mutatingwebhookconfigurations/';
+export const mutatingPoliciesKey = 'mutatingadmissionpolicies/';
 
 /** A lease is renewed for the last time a little before the change that ends its holder. */
 const slackMs = 20_000;

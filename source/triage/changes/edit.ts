@@ -1,13 +1,16 @@
 /** Answers the other two questions before a revert: did the operator write a difference, and is it the cause? */
 
+import { formatList } from '../../base/text/format-list.js';
 import { readFileTimes } from '../../host/file-times.js';
 import { findNamed, isOtherRegistry, listSentFields } from '../../host/last-run/admission.js';
 import { podSchema, toManifest } from '../../host/last-run/mirror-pod.js';
 import { listContainers } from '../../host/manifests/pod.js';
-import { listDifferences, type Schema, type YamlDifference } from '../../host/yaml/differences.js';
-import { findYamlValue, textOf, type YamlValue } from '../../host/yaml/yaml-value.js';
+import { listDifferences, nameItem, type Schema, type YamlDifference } from '../../host/yaml/differences.js';
+import { findYamlValue, type YamlValue } from '../../host/yaml/yaml-value.js';
 import { describeProgram } from '../kubernetes/host/manifest.js';
 import type { Comparison, PodFile } from './context.js';
+import { isNamed } from './errors.js';
+import { listUnwitnessed, mayMutatePods, omitArguments } from './injected-arguments.js';
 import { findReadTime } from './last-working.js';
 
 export interface Edit {
@@ -19,16 +22,6 @@ export interface Edit {
   readonly schema: Schema;
   /** Set if the operator may have written none of the differences. */
   readonly doubt: string | undefined;
-}
-
-/** True if the error has the flag or the key of a difference, or its value in the file. */
-function isNamed({ names, own }: YamlDifference, error: string): boolean {
-  const words = new Set(error.split(/[\s"'=,\\()[\]]+|[:.](?=\s|$)/u));
-  const last = names.at(-1) ?? '';
-  const values = (textOf(own) ?? '').split(/[=,]/u).filter((each) => !/^(?:.{0,3}|true|false)$/u.test(each));
-  return [last, last.replace(/^--?/u, '-'), last.replace(/^--/u, ''), ...values].some((each) =>
-    words.has(each),
-  );
 }
 
 /** The scalar fields of kubeadm's manifests. A new Kubernetes version may add a default for any other field. */
@@ -61,9 +54,34 @@ function findAuthor(difference: YamlDifference, mirror: YamlValue): 'operator' |
 }
 
 /** @param error the failure of the present file, in the words of its program and of the kubelet */
-export function findEdit({ manifest }: PodFile, mirror: YamlValue, error: string): Edit {
-  const earlier = toManifest(mirror, manifest.document, manifest.text);
-  const all = listDifferences(manifest.document, earlier, podSchema);
+export async function findEdit(
+  { records }: Comparison,
+  { manifest }: PodFile,
+  mirror: YamlValue,
+  error: string,
+): Promise<Edit> {
+  const { document, text } = manifest;
+  const recorded = toManifest(mirror, document, text);
+  const whole = selectDifferences(document, recorded, mirror, error);
+  const unwitnessed = listUnwitnessed(recorded, text, error);
+  if (unwitnessed.length === 0 || !(await mayMutatePods(records))) {
+    return whole;
+  }
+  const rest = selectDifferences(document, omitArguments(recorded, unwitnessed), mirror, error);
+  // A file that is lost or cut short may have had these arguments.
+  if (manifest.containers.length > 0 && rest.doubt === undefined) {
+    return rest;
+  }
+  // A value may be a secret.
+  const flags = unwitnessed.map((each) => nameItem(each) ?? 'an argument');
+  return {
+    ...whole,
+    doubt: `only the mirror pod has ${formatList([...new Set(flags)])}, which a mutating webhook may have added`,
+  };
+}
+
+function selectDifferences(document: YamlValue, earlier: YamlValue, mirror: YamlValue, error: string): Edit {
+  const all = listDifferences(document, earlier, podSchema);
   const certain = all.filter((each) => findAuthor(each, mirror) === 'operator' || isNamed(each, error));
   // A key that has moved is missing in another place.
   const isExplained =

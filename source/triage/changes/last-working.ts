@@ -2,10 +2,10 @@
 
 import { minuteMs } from '../../base/text/quantities.js';
 import { parseMirrorPod, podSchema, toManifest } from '../../host/last-run/mirror-pod.js';
-import { readPodLog } from '../../host/logs/pod-log.js';
 import { listDifferences } from '../../host/yaml/differences.js';
 import { findYamlValue, itemsOf, type YamlValue } from '../../host/yaml/yaml-value.js';
-import { findRuns, type Run } from '../host/logs/runs.js';
+import type { ComponentLog } from '../host/logs/component-log.js';
+import type { Run } from '../host/logs/runs.js';
 import { type Comparison, isShortlyBefore, type PodFile, podKey } from './context.js';
 import { isController } from './evidence.js';
 import type { StoredVersion } from './records.js';
@@ -35,11 +35,10 @@ const isRunOf = ({ pod = '' }: Run, mirror: YamlValue): boolean =>
 export async function findLastWorking(
   comparison: Comparison,
   file: PodFile,
+  log: ComponentLog,
 ): Promise<LastWorking | 'gone' | undefined> {
-  const { host, records, node } = comparison;
+  const { records, node } = comparison;
   const { program, changedAtMs } = file;
-  // The kubelet keeps two runs of each version, until it collects the version's containers.
-  const runs = findRuns(await readPodLog(host, { program, runs: 6, bytes: 64 * 1024 }));
   const later: YamlValue[] = [];
   let present: YamlValue | undefined;
   for await (const version of records.read(podKey(program, node))) {
@@ -50,13 +49,13 @@ export async function findLastWorking(
       continue;
     }
     const ofPod = later.filter((each) => findYamlValue(each, 'metadata', 'uid') === id);
-    const isPresent = isMadeFrom(comparison, file, object, runs);
+    const isPresent = isMadeFrom(comparison, file, object, log.runs);
     const untilMs = (isPresent ? undefined : changedAtMs) ?? comparison.nowMs;
     if (isController(program) && isBetweenCrashes(object, ofPod, untilMs)) {
       continue;
     }
     if (!isPresent) {
-      const verdict = judgeRecord(comparison, file, version, ofPod, runs);
+      const verdict = judgeRecord(comparison, file, version, ofPod, log);
       return { ...version, ...verdict, hasWorked: present !== undefined };
     }
     // A version that became ready can still break other parts, if the failure began with it.
@@ -117,7 +116,7 @@ function judgeRecord(
   { program, changedAtMs = Infinity }: PodFile,
   { backup, object }: StoredVersion,
   ofPod: readonly YamlValue[],
-  runs: readonly Run[],
+  { runs, hasUnread }: ComponentLog,
 ): Pick<LastWorking, 'doubt' | 'isOutlived'> {
   const renewedAtMs = findLastRenewal(program, kubernetes) ?? failedAtMs;
   const untilMs = Math.min(changedAtMs, renewedAtMs ?? Infinity);
@@ -150,6 +149,8 @@ function judgeRecord(
       'the data of etcd was replaced, and no API server has run since, so its mirror pod may be outdated',
     Number(findYamlValue(object, 'metadata', 'generation')) > generationMax &&
       'somebody has edited the mirror pod itself, so it may differ from the manifest that worked',
+    hasUnread === true &&
+      `a log of ${program} cannot be read, so it is unknown whether a later version has served`,
   ];
   return { isOutlived, doubt: doubts.find((each) => each !== false) };
 }

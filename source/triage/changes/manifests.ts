@@ -12,7 +12,7 @@ import { findYamlValue, type YamlValue } from '../../host/yaml/yaml-value.js';
 import { findHostEtcd } from '../etcd/host.js';
 import { findRespondingMembers } from '../etcd/responding-members.js';
 import type { DiffLine } from '../finding.js';
-import { readComponentLog } from '../host/logs/component-log.js';
+import { readComponentRuns } from '../host/logs/component-log.js';
 import { findFailedRun, type Run } from '../host/logs/runs.js';
 import { findComponent, leaseTakeoverMs } from '../kubernetes/host-state.js';
 import type { Complaint } from './complaints.js';
@@ -55,20 +55,20 @@ export async function compareManifest(
 ): Promise<Change | undefined> {
   const { program: part, manifest, changedAtMs } = file;
   const common = { part, path: manifest.path, changedAtMs };
-  const last = await findLastWorking(comparison, file);
+  // The kubelet keeps two runs of each version, until it collects the version's containers.
+  const log = await readComponentRuns(comparison.host, part, 6);
+  const last = await findLastWorking(comparison, file, log);
   if (last === undefined) {
     return undefined;
   }
   if (last === 'gone') {
     return reportGone(comparison, file, 'its earlier state is gone from etcd and its backups');
   }
-  const runs = (await readComponentLog(comparison.host, part)).runs.filter(
-    ({ startMs = 0 }) => startMs >= (changedAtMs ?? 0) - 1_000,
-  );
+  const runs = log.runs.slice(-2).filter(({ startMs = 0 }) => startMs >= (changedAtMs ?? 0) - 1_000);
   const error = [findFailedRun(runs)?.fatal?.message, complaint?.text].join(' ');
-  const edit = findEdit(file, last.object, error);
+  const edit = await findEdit(comparison, file, last.object, error);
   const written = writeEarlier(manifest, edit);
-  const way = await judgeReturn(comparison, file, written.restored, last);
+  const way = await judgeReturn(comparison, file, written.restored, last, runs);
   if (way === undefined) {
     return undefined;
   }

@@ -13,7 +13,16 @@ import { findObjectsRoot } from '../../kubernetes/objects/find-root.js';
 import { findRespondingMembers } from '../etcd/responding-members.js';
 import { readKubernetesHost } from '../kubernetes/host/read-host.js';
 import { findComplaint } from './complaints.js';
-import { type Comparison, kubeletConfigKey, nodeKey, type PodFile, podKey } from './context.js';
+import {
+  type Comparison,
+  kubeletConfigKey,
+  mutatingPoliciesKey,
+  mutatingWebhooksKey,
+  nodeKey,
+  type PodFile,
+  podKey,
+  systemNamespaceKey,
+} from './context.js';
 import { type Change, type Changes, isStaticPod, type Part, type StaticPod, staticPods } from './evidence.js';
 import { findChangedFile } from './files.js';
 import { compareManifest, findPodFile, reportGone } from './manifests.js';
@@ -72,7 +81,14 @@ export async function observeChanges(
     root === undefined
       ? undefined
       : { root, client: createDecryptingClient(ports.client, ports.openKeyring) };
-  const keys = [...staticPods.map((program) => podKey(program, node)), nodeKey(node), kubeletConfigKey];
+  const keys = [
+    ...staticPods.map((program) => podKey(program, node)),
+    nodeKey(node),
+    kubeletConfigKey,
+    systemNamespaceKey,
+    mutatingWebhooksKey,
+    mutatingPoliciesKey,
+  ];
   const records = new Records({ host, etcd, registry, places, keys, signal, nowMs: ports.nowMs });
   const failedAtMs = isResponding ? findLastRenewal(first[0] ?? 'etcd', kubernetes) : places[0]?.writtenAtMs;
   const comparison = { ...observed, host, own, node, records, places, failedAtMs, nowMs: ports.nowMs() };

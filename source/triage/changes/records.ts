@@ -41,7 +41,7 @@ export interface DataPlace {
 
 /** A pod that crashes again and again writes its status about once a minute. Its files have the rest. */
 const requestsMax = 120;
-const eventsMax = 100;
+const listMax = 100;
 
 /**
  * Lists the data directories that the manifest of etcd names or has probably named, the latest write first.
@@ -73,7 +73,7 @@ interface Sources {
   /** Undefined while etcd does not respond, or has no objects. */
   readonly registry: Registry | undefined;
   readonly places: readonly DataPlace[];
-  /** All keys that will be asked for, below the registry's root. */
+  /** All keys and prefixes that will be asked for, below the registry's root. */
   readonly keys: readonly string[];
   readonly signal: AbortSignal;
   readonly nowMs: () => number;
@@ -109,18 +109,41 @@ export class Records {
     return (await this.read(key).next()).value?.object;
   }
 
-  /** Lists the objects below a prefix that etcd has now. Empty if they cannot be read. */
-  async list(prefix: string): Promise<readonly YamlValue[]> {
+  /** Lists the objects below a prefix that etcd has now, and null for a value that is no object. Undefined if they cannot be read. */
+  async list(prefix: string): Promise<readonly YamlValue[] | undefined> {
     const { registry, signal } = this.#sources;
     const from = `${registry?.root}${prefix}`;
     const range = {
       key: toBytes(from),
       rangeEnd: toBytes(prefixEnd(from)),
-      limit: eventsMax,
+      limit: listMax,
       serializable: true,
     };
     const response = await registry?.client.kv.range(range, { signal }).catch(() => undefined);
-    return response?.kvs.flatMap(({ value }) => [decodeObject(value) ?? null]) ?? [];
+    return response?.kvs.flatMap(({ value }) => [decodeObject(value) ?? null]);
+  }
+
+  /** Like `list`, but also without etcd, and with the versions and deleted objects that the WAL still has. */
+  async listRecent(prefix: string): Promise<readonly YamlValue[] | undefined> {
+    const isServed = this.#sources.registry !== undefined;
+    const present = isServed ? await this.list(prefix) : [];
+    if (present === undefined || present.length === listMax) {
+      return undefined;
+    }
+    const found = [...present];
+    this.#files ??= this.#listFiles();
+    try {
+      for (const { files } of (await this.#files).filter(({ backup }) => backup === undefined)) {
+        // The last file is the database, which takes long to read.
+        for await (const value of this.#values.read(isServed ? files.slice(0, -1) : files, `/${prefix}`)) {
+          found.push(decodeObject(value) ?? null);
+        }
+      }
+      return found;
+    } catch {
+      // The search has timed out.
+      return undefined;
+    }
   }
 
   async *#readHistory(key: string): AsyncGenerator<Uint8Array> {

@@ -14,10 +14,13 @@ import { parseYaml } from '../../host/yaml/read-yaml.js';
 import { restoreText } from '../../host/yaml/restore-text.js';
 import type { YamlValue } from '../../host/yaml/yaml-value.js';
 import { hasAddress } from '../host/host-addresses.js';
+import type { Run } from '../host/logs/runs.js';
 import { readStoredCluster } from '../host/stored-cluster.js';
+import { isLoopback } from '../kubernetes/host/local-address.js';
 import { describeProgram, type ManifestProgram } from '../kubernetes/host/manifest.js';
 import type { Comparison, PodFile } from './context.js';
 import type { FinishedChange, ManifestChange } from './evidence.js';
+import { isMovedToOtherPort } from './other-port.js';
 import type { StoredVersion } from './records.js';
 
 type DataRisks = Pick<ManifestChange, 'risks' | 'data' | 'finished'>;
@@ -28,12 +31,16 @@ interface WayBack extends DataRisks {
   readonly otherData: string | undefined;
 }
 
-/** Undefined if that manifest cannot work any more: it needs an address or data that this host has lost. */
+/**
+ * Undefined if that manifest cannot work any more: it needs an address or data that this host has lost.
+ * @param runs the runs since the change
+ */
 export async function judgeReturn(
   comparison: Comparison,
   file: PodFile,
   restored: string,
   version: StoredVersion,
+  runs: readonly Run[],
 ): Promise<WayBack | undefined> {
   const { host } = comparison;
   const { program, manifest } = file;
@@ -63,16 +70,21 @@ export async function judgeReturn(
     ...data,
     risks: risks.flatMap((risk) => (risk ? safeText(risk) : [])),
     isOtherMinor: ofImage !== undefined,
-    otherData: program === 'kube-apiserver' ? compareStorage(earlier, present, manifest) : undefined,
+    otherData:
+      program === 'kube-apiserver'
+        ? await compareStorage(comparison, file, earlier, present, runs)
+        : undefined,
   };
 }
 
 /** Compares the flags that decide which data the API server uses. */
-function compareStorage(
+async function compareStorage(
+  comparison: Comparison,
+  { manifest: { text }, changedAtMs = 0 }: PodFile,
   { settings }: ManifestProgram,
   present: ManifestProgram | undefined,
-  { text }: Manifest,
-): string | undefined {
+  runs: readonly Run[],
+): Promise<string | undefined> {
   const lines = text.replaceAll(/^\s*#.*/gmu, '');
   // An invalid file has only its text. With a misspelled flag, the API server does not start on any data.
   const read = (flag: string): string | undefined =>
@@ -84,13 +96,15 @@ function compareStorage(
   const listHosts = (urls = ''): readonly string[] =>
     urls.split(',').flatMap((url) => parseEndpointUrl(url)?.host ?? []);
   const known = [...listHosts(settings.get('etcd-servers')), settings.get('advertise-address')];
-  const isLoopback = (name = ''): boolean => /^(?:127\.[\d.]+|localhost|::1)$/u.test(name);
   const wasLocal = listHosts(settings.get('etcd-servers')).some(isLoopback);
   const isOther = (name: string): boolean =>
     !(wasLocal && isLoopback(name)) && !known.includes(name) && (isIP(name) !== 0 || /[a-z]/iu.test(name));
   const trimPrefix = (prefix = '/registry'): string => prefix.replaceAll(/^\/|\/$/gu, '');
+  const urls = { earlier: settings.get('etcd-servers'), present: read('etcd-servers') };
   const flag = [
-    listHosts(read('etcd-servers')).some(isOther) && 'etcd-servers',
+    (listHosts(urls.present).some(isOther) ||
+      (await isMovedToOtherPort(comparison, { ...urls, changedAtMs, runs }))) &&
+      'etcd-servers',
     read('etcd-servers-overrides') !== settings.get('etcd-servers-overrides') && 'etcd-servers-overrides',
     trimPrefix(read('etcd-prefix')) !== trimPrefix(settings.get('etcd-prefix')) && 'etcd-prefix',
   ].find((each) => each !== false);

@@ -1,8 +1,8 @@
 import { explainError } from '../../../base/errors/explain-error.js';
 import { maskArgument } from '../../../base/text/mask-password.js';
+import { findNearestWord } from '../../../base/text/nearest-word.js';
 import { restoreBytes } from '../../shared/argument-bytes.js';
 import type { CommandIo } from '../../shared/command.js';
-import { findNearestWord } from '../../shared/nearest-word.js';
 import { linesText } from '../../shared/output/write.js';
 import { findLostOutput, Stopped } from '../../shared/process-io.js';
 import { ExitError, exitCodes } from '../exit-error.js';

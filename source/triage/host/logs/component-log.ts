@@ -1,17 +1,25 @@
 import { type HostFiles, oncePerHost } from '../../../host/host-files.js';
+import type { Log } from '../../../host/logs/log.js';
 import { readPodLog } from '../../../host/logs/pod-log.js';
 import { quoteLine } from './quote.js';
-import { findRuns } from './runs.js';
+import { findRuns, type Run } from './runs.js';
 
-/** Reads the last two runs of a static pod of Kubernetes. The API server writes the most. */
-export const readComponentLog = oncePerHost(async (host, program: string) => {
-  const log = await readPodLog(host, {
-    program,
-    runs: 2,
-    bytes: (program === 'kube-apiserver' ? 256 : 64) * 1024,
-  });
-  return { runs: findRuns(log), problem: log.problem };
-});
+export interface ComponentLog extends Omit<Log, 'parts'> {
+  readonly runs: readonly Run[];
+}
+
+/** Reads the last runs of a static pod of Kubernetes. The API server writes the most. */
+export async function readComponentRuns(
+  host: HostFiles,
+  program: string,
+  count: number,
+): Promise<ComponentLog> {
+  const bytes = (program === 'kube-apiserver' ? 256 : 64) * 1024;
+  const { parts, ...rest } = await readPodLog(host, { program, runs: count, bytes });
+  return { runs: findRuns({ parts }), ...rest };
+}
+
+export const readComponentLog = oncePerHost((host, program: string) => readComponentRuns(host, program, 2));
 
 /** The line with which the last run of a static pod's program failed, as safe text. Undefined when it has none. */
 export async function findLastFatalLine(host: HostFiles, program: string): Promise<string | undefined> {

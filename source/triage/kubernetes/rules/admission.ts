@@ -1,10 +1,4 @@
-import type {
-  KubernetesEvidence,
-  LabelRequirement,
-  NamespaceEvidence,
-  WebhookEvidence,
-  WebhookRule,
-} from '../evidence.js';
+import type { LabelRequirement, NamespaceEvidence, WebhookEvidence, WebhookRule } from '../evidence.js';
 
 /** A change that a webhook may be asked about. */
 export interface Change {
@@ -14,11 +8,13 @@ export interface Change {
   readonly namespace: string;
 }
 
+type Labelled = Pick<NamespaceEvidence, 'name' | 'labels'>;
+
 /** True when the API server asks the webhook before it accepts the change. */
 export function matchesRequest(
   webhook: WebhookEvidence,
   change: Change,
-  { namespaces }: Pick<KubernetesEvidence, 'namespaces'>,
+  { namespaces }: { readonly namespaces: { readonly items: readonly Labelled[] } },
 ): boolean {
   const namespace = namespaces.items.find(({ name }) => name === change.namespace);
   return (
@@ -40,7 +36,7 @@ function isRuleFor({ operations, apiGroups, resources, scope }: WebhookRule, cha
   );
 }
 
-function isMet({ key, operator, values }: LabelRequirement, { labels }: NamespaceEvidence): boolean {
+function isMet({ key, operator, values }: LabelRequirement, { labels }: Labelled): boolean {
   const label = labels.get(key);
   const exists = label !== undefined;
   const isIn = exists && values.includes(label);

@@ -29,8 +29,8 @@ const establishedState = '01';
 const listenState = '0A';
 
 /** Lists the TCP sockets of this network namespace, with addresses in hex. Rejects on a system without `/proc`. */
-async function listSockets() {
-  const tables = [await readFile('/proc/net/tcp', 'latin1'), await readKernelFile('/proc/net/tcp6')];
+async function listSockets(proc = '/proc') {
+  const tables = [await readFile(`${proc}/net/tcp`, 'latin1'), await readKernelFile(`${proc}/net/tcp6`)];
   return tables
     .flatMap((table) => table.split('\n'))
     .map((line) => {
@@ -41,8 +41,8 @@ async function listSockets() {
     });
 }
 
-export async function listListeningSockets(): Promise<readonly ListeningSocket[]> {
-  return (await listSockets())
+export async function listListeningSockets(proc?: string): Promise<readonly ListeningSocket[]> {
+  return (await listSockets(proc))
     .filter(({ state }) => state === listenState)
     .map(({ local, port, queue = '0', inode }) => ({
       host: parseAddress(local),
