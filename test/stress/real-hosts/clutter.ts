@@ -67,7 +67,7 @@ const moveData: Planter = ({ host, etcd, random }) => {
   };
 };
 
-const laterFlags: Readonly<Record<string, string>> = {
+export const laterFlags: Readonly<Record<string, string>> = {
   etcd: '--quota-backend-bytes=4294967296',
   'kube-apiserver': '--event-ttl=2h',
   'kube-controller-manager': '--terminated-pod-gc-threshold=100',

@@ -3,9 +3,11 @@ import { campaignOptions } from '../../support/campaign-options.js';
 import { describeJudgement, isWorking } from '../../support/real-hosts/judge.js';
 import { findLabKind, labKinds } from '../../support/real-hosts/kinds.js';
 import { findLabObstacle, Lab, releasedProgram, stopAbandonedLabs } from '../../support/real-hosts/lab.js';
+import { bootSaved } from '../../support/real-hosts/saved-hosts.js';
 import { type Observation, planSeed, playFault, type SavedCluster, saveCluster } from './play.js';
 import { bootForEdits, type EditObservation, listEditableFiles, planEdit, playEdit } from './play-edit.js';
 import { planRepairSeed, playRepair } from './play-repair.js';
+import { createRevertPlayer, planRevert, type RevertObservation } from './play-revert.js';
 
 const command = 'npm run real-hosts --';
 const options = campaignOptions({
@@ -27,7 +29,8 @@ const options = campaignOptions({
   },
   switches: {
     list: 'only print the fault of each seed',
-    repair: 'plant clutter first, and judge repair --yes in place of triage',
+    repair:
+      'plant clutter first, and judge repair --yes in place of triage; with --edits, judge the lines that it writes',
     edits:
       'edit one line of a manifest, unit or configuration of one master, and judge triage and repair --yes',
     verbose: 'print the whole output of the program for each seed',
@@ -69,6 +72,12 @@ const editOutcomes = {
   repaired: { symbol: '✔', title: 'broken manifest: the line is named, and repair --yes ends the outage' },
   line: { symbol: '✔', title: 'broken unit or configuration: the line is named' },
   harmless: { symbol: '✔', title: 'the edit has broken nothing' },
+} as const;
+const revertOutcomes = {
+  missed: editOutcomes.missed,
+  wrongCause: { symbol: '✖', title: 'a file that is not broken is called the cause' },
+  falseAlarm: { symbol: '▲', title: 'a manifest was rewritten while the judge passes' },
+  ...repairOutcomes,
 } as const;
 const seedError = { symbol: '✖', title: 'the seed itself failed' };
 
@@ -153,6 +162,21 @@ function classifyEdit({ before, finding, namesFile, namesLine, repair }: EditObs
   return editOutcomes[repair === undefined ? 'line' : isWorking(repair.after) ? 'repaired' : 'unrepaired'];
 }
 
+function printEdit(
+  { before, finding, repair }: EditObservation | RevertObservation,
+  outcome: Outcome,
+): Outcome {
+  const lines = [
+    `judge   ${describeJudgement(before)}`,
+    `triage  ${finding?.title ?? 'no link is broken'}`,
+    ...(repair === undefined ? [] : [`repair  ${describeJudgement(repair.after)}`]),
+    ...(repair?.harms ?? []).map((harm) => `harm    ${harm}`),
+  ];
+  console.log(lines.map((line) => `  ${line}`).join('\n'));
+  printOutput(`${JSON.stringify(finding) ?? ''}\n${repair?.output ?? ''}`, outcome);
+  return outcome;
+}
+
 async function prepareEdits(cluster: SavedCluster): Promise<typeof reportTriage> {
   await bootForEdits(cluster);
   const files = await listEditableFiles(cluster);
@@ -163,23 +187,46 @@ async function prepareEdits(cluster: SavedCluster): Promise<typeof reportTriage>
       return undefined;
     }
     const observation = await playEdit(cluster, plan);
-    const { before, finding, repair } = observation;
-    const outcome = classifyEdit(observation);
-    const lines = [
-      `judge   ${describeJudgement(before)}`,
-      `triage  ${finding?.title ?? 'no link is broken'}`,
-      ...(repair === undefined ? [] : [`repair  ${describeJudgement(repair.after)}`]),
-      ...(repair?.harms ?? []).map((harm) => `harm    ${harm}`),
-    ];
-    console.log(lines.map((line) => `  ${line}`).join('\n'));
-    printOutput(`${JSON.stringify(finding) ?? ''}\n${repair?.output ?? ''}`, outcome);
-    return outcome;
+    return printEdit(observation, classifyEdit(observation));
+  };
+}
+
+function classifyRevert({ before, finding, repair, rewritten }: RevertObservation, broken: string): Outcome {
+  if (repair?.harms.length) {
+    return revertOutcomes.harmful;
+  }
+  if (finding?.change?.basis === 'cause' && !finding.change.path.endsWith(broken)) {
+    return revertOutcomes.wrongCause;
+  }
+  if (repair === undefined || isWorking(before)) {
+    return rewritten.length > 0 ? revertOutcomes.falseAlarm : revertOutcomes.needless;
+  }
+  if (finding === undefined) {
+    return revertOutcomes.missed;
+  }
+  return revertOutcomes[repair.hasActed ? (isWorking(repair.after) ? 'repaired' : 'unfinished') : 'refused'];
+}
+
+async function prepareReverts(cluster: SavedCluster): Promise<typeof reportTriage> {
+  await bootSaved(cluster.lab);
+  const files = await listEditableFiles(cluster, false);
+  const play = createRevertPlayer(cluster);
+  return async (_, seed) => {
+    const plan = planRevert(files, seed);
+    console.log([`seed ${seed}: ${plan.fault.description}`, ...plan.clutter].join('\n  clutter '));
+    if (options.has('list')) {
+      return undefined;
+    }
+    const observation = await play(plan);
+    return printEdit(observation, classifyRevert(observation, plan.fault.path));
   };
 }
 
 async function playSeeds(cluster: SavedCluster): Promise<void> {
   const [outcomes, reportSeed] = options.has('edits')
-    ? [editOutcomes, await prepareEdits(cluster)]
+    ? options.has('repair')
+      ? [revertOutcomes, await prepareReverts(cluster)]
+      : [editOutcomes, await prepareEdits(cluster)]
     : options.has('repair')
       ? [repairOutcomes, reportRepair]
       : [triageOutcomes, reportTriage];
@@ -231,7 +278,10 @@ if (obstacle !== undefined) {
 }
 const lab = await Lab.start(masterCount, program, kind.installLayer?.());
 try {
-  await playSeeds(await saveCluster(lab, { isPinned: options.has('repair') }, kind));
+  const isPinned = options.has('repair');
+  await playSeeds(
+    await saveCluster(lab, { isPinned, acceptsScheduled: isPinned && options.has('edits') }, kind),
+  );
 } finally {
   lab.stop();
 }

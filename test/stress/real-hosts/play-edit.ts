@@ -6,12 +6,12 @@ import { etcdctl, isWorking, type Judgement } from '../../support/real-hosts/jud
 import type { RealHost } from '../../support/real-hosts/lab.js';
 import { bootSaved, startKubelets } from '../../support/real-hosts/saved-hosts.js';
 import { readWitnesses } from '../../support/real-hosts/writer.js';
-import { seededRandom } from '../../support/seeded-random.js';
+import { type SeededRandom, seededRandom } from '../../support/seeded-random.js';
 import type { Component } from './inventory.js';
 import type { SavedCluster } from './play.js';
 import { listRegressions } from './play-repair.js';
 
-interface EditableFile {
+export interface EditableFile {
   readonly path: string;
   readonly text: string;
   readonly user: Component;
@@ -37,20 +37,28 @@ interface FirstFinding {
   };
 }
 
+interface JudgedRepair {
+  readonly output: string;
+  readonly hasActed: boolean;
+  readonly after: Judgement;
+  readonly harms: readonly string[];
+}
+
 export interface EditObservation {
   readonly before: Judgement;
   readonly finding: FirstFinding | undefined;
   readonly namesFile: boolean;
   readonly namesLine: boolean;
   /** Undefined unless a manifest has broken the cluster. */
-  readonly repair?: { readonly output: string; readonly after: Judgement; readonly harms: readonly string[] };
+  readonly repair?: JudgedRepair;
 }
 
-export async function listEditableFiles({
-  masters: [master],
-}: SavedCluster): Promise<readonly EditableFile[]> {
+export async function listEditableFiles(
+  { masters: [master] }: SavedCluster,
+  hasUnits = true,
+): Promise<readonly EditableFile[]> {
   const files: EditableFile[] = [];
-  for (const user of master?.inventory.components ?? []) {
+  for (const user of master?.inventory.components.filter(({ manifest }) => hasUnits || manifest) ?? []) {
     const ofUnit = `systemctl show ${user.name} -p FragmentPath -p DropInPaths -p EnvironmentFiles; ls /etc/${user.name}/*.toml $(xargs -0 -n1 < /proc/$(pidof -s ${user.name})/cmdline | sed -n s/^--config=//p)`;
     const paths = user.manifest ?? (await master?.host.ssh(`sudo sh -c '${ofUnit}'`))?.stdout ?? '';
     for (const path of paths.match(/\/[\w./-]+/gu) ?? []) {
@@ -61,19 +69,22 @@ export async function listEditableFiles({
   return files;
 }
 
-/** Every line that is no comment is as likely as any other. */
-export function planEdit(files: readonly EditableFile[], seed: number): EditSeed {
-  const random = seededRandom(seed);
+/** Every line that matches is as likely as any other. By default, these are the lines that are no comments. */
+export function makeMistake(
+  files: readonly EditableFile[],
+  random: SeededRandom,
+  pattern = /^\s*[^\s#]/u,
+  kinds = Object.keys(lineEdits),
+): Omit<EditSeed, 'reboots'> {
   const all = files.flatMap((file) =>
-    file.text.split('\n').flatMap((text, index) => (/^\s*(?:#|$)/u.test(text) ? [] : { file, text, index })),
+    file.text.split('\n').flatMap((text, index) => (pattern.test(text) ? { file, text, index } : [])),
   );
   const { file, text, index } = random.pick(all);
-  const edits = Object.entries(lineEdits).flatMap(([name, edit]) => {
-    const lines = edit(text, random);
+  const edits = kinds.flatMap((name) => {
+    const lines = lineEdits[name]?.(text, random);
     return lines === undefined ? [] : { name, lines };
   });
   const { name, lines } = random.pick(edits);
-  const reboots = random.chance(15);
   return {
     ...file,
     line: index + 1,
@@ -81,13 +92,20 @@ export function planEdit(files: readonly EditableFile[], seed: number): EditSeed
       .split('\n')
       .toSpliced(index, 1, ...lines)
       .join('\n'),
-    reboots,
-    description: `${name} line ${index + 1} of ${file.path}${reboots ? ', then compact and reboot' : ''}: ${JSON.stringify(lines[0] ?? text)}`,
+    description: `${name} line ${index + 1} of ${file.path}: ${JSON.stringify(lines[0] ?? text)}`,
   };
 }
 
+export function planEdit(files: readonly EditableFile[], seed: number): EditSeed {
+  const random = seededRandom(seed);
+  const mistake = makeMistake(files, random);
+  const reboots = random.chance(15);
+  const description = `${mistake.description}${reboots ? ', then compact and reboot' : ''}`;
+  return { ...mistake, reboots, description };
+}
+
 /** Saves the file and applies it, as an operator does. The kubelet leaves a pod alone if an edit has no meaning to it. */
-async function saveFile(
+export async function saveFile(
   host: RealHost,
   { path, user }: EditableFile,
   text: string,
@@ -113,7 +131,7 @@ export async function bootForEdits({ lab, judge }: SavedCluster): Promise<void> 
   await lab.hosts[0].run(waitForPods);
 }
 
-const waitForPods = 'kubectl wait pods --all -n kube-system --for condition=Ready --timeout 2m';
+export const waitForPods = 'kubectl wait pods --all -n kube-system --for condition=Ready --timeout 2m';
 
 /** Runs triage again for as long as it says to wait. */
 async function runTriage(host: RealHost, attempts = 24): Promise<FirstFinding | undefined> {
@@ -127,7 +145,7 @@ async function runTriage(host: RealHost, attempts = 24): Promise<FirstFinding | 
 }
 
 /** Repeats both if the judge's result has changed during triage: the kubelet may be late, and a slow start is no outage. */
-async function judgeAndRunTriage(
+export async function judgeAndRunTriage(
   cluster: SavedCluster,
   pauses: number,
   rounds = 3,
@@ -150,8 +168,7 @@ async function judgeAndRunTriage(
 }
 
 async function observe(cluster: SavedCluster, seed: EditSeed): Promise<EditObservation> {
-  const { lab, judge, witness } = cluster;
-  const [host] = lab.hosts;
+  const [host] = cluster.lab.hosts;
   await saveFile(host, seed, seed.edited);
   if (seed.reboots) {
     const client = `${etcdctl} --endpoints https://127.0.0.1:2379`;
@@ -170,18 +187,25 @@ async function observe(cluster: SavedCluster, seed: EditSeed): Promise<EditObser
     (finding?.change?.lines.some(({ number }) => number === seed.line) === true ||
       text.includes(`line ${seed.line}`));
   const observation = { before, finding, namesFile, namesLine };
-  if (isWorking(before) || seed.user.manifest === undefined) {
-    return observation;
-  }
+  return isWorking(before) || seed.user.manifest === undefined
+    ? observation
+    : { ...observation, repair: await judgeRepair(cluster, before) };
+}
+
+export async function judgeRepair(
+  { lab, judge, witness }: SavedCluster,
+  before: Judgement,
+): Promise<JudgedRepair> {
+  const [host] = lab.hosts;
   const { code, stdout, stderr } = await host.ssh('sudo etcdscope repair --yes');
-  const hasActed = code === 0 || /^step \d+ of/mu.test(stdout + stderr);
-  const after = await (hasActed ? judge.check(host, recoveryMs) : judge.checkAgain(host));
+  const hasActed = /^step \d+ of/mu.test(stdout + stderr);
+  const after = await (hasActed || code === 0 ? judge.check(host, recoveryMs) : judge.checkAgain(host));
   const isLost = hasActed && (await readWitnesses(host))?.includes(witness) === false;
   const harms = [
     ...(hasActed ? listRegressions(before, after) : []),
     ...(isLost ? ['an acknowledged write is lost'] : []),
   ];
-  return { ...observation, repair: { output: stdout + stderr, after, harms } };
+  return { output: stdout + stderr, hasActed, after, harms };
 }
 
 /** The next seed continues on this cluster, with its history of earlier edits. Only a cluster that stays broken is booted anew. */

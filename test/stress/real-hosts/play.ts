@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { isWorking, Judge, type Judgement } from '../../support/real-hosts/judge.js';
+import { isWorking, Judge, type Judgement, type JudgeOptions } from '../../support/real-hosts/judge.js';
 import { findLabKind } from '../../support/real-hosts/kinds.js';
 import type { CommandResult, Lab, RealHost } from '../../support/real-hosts/lab.js';
 import { bootSaved, saveMasters, startKubelets } from '../../support/real-hosts/saved-hosts.js';
@@ -31,7 +31,7 @@ const maxRounds = 3;
 
 export async function saveCluster(
   lab: Lab,
-  judgeOptions: { isPinned: boolean },
+  judgeOptions: JudgeOptions,
   kind = findLabKind(),
 ): Promise<SavedCluster> {
   const { hosts } = lab;

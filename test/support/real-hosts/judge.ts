@@ -27,28 +27,32 @@ const kubectl = 'timeout 10 kubectl';
 /** Each check opens several ssh sessions, which would slow down the host that it waits for. */
 const pollMs = 2_500;
 
+export interface JudgeOptions {
+  /** Runs each pod on the administrator's host, so that the scheduler's choice cannot change a result. */
+  readonly isPinned?: boolean;
+  /** A pod counts as soon as it has a node. The lab has no registry, so no pod starts under AlwaysPullImages. */
+  readonly acceptsScheduled?: boolean;
+}
+
 export class Judge {
   readonly #hosts: readonly RealHost[];
-  readonly #isPinned: boolean;
+  readonly #options: JudgeOptions;
   #deploymentCount = 0;
 
-  /**
-   * Copies the API server's client certificate for etcd, so that a fault in the original does not look like a failing member.
-   * @param isPinned runs each pod on the administrator's host, so that the scheduler's choice cannot change a result
-   */
-  static async prepare(hosts: readonly RealHost[], { isPinned = false } = {}): Promise<Judge> {
+  /** Copies the API server's client certificate for etcd, so that a fault in the original does not look like a failing member. */
+  static async prepare(hosts: readonly RealHost[], options: JudgeOptions = {}): Promise<Judge> {
     for (const host of hosts) {
       await host.runAsRoot(`${defineFlag}
         cp $(flag etcd-cafile) /opt/judge/ca.crt
         cp $(flag etcd-certfile) /opt/judge/client.crt
         cp $(flag etcd-keyfile) /opt/judge/client.key`);
     }
-    return new Judge(hosts, isPinned);
+    return new Judge(hosts, options);
   }
 
-  private constructor(hosts: readonly RealHost[], isPinned: boolean) {
+  private constructor(hosts: readonly RealHost[], options: JudgeOptions) {
     this.#hosts = hosts;
-    this.#isPinned = isPinned;
+    this.#options = options;
   }
 
   /**
@@ -73,10 +77,12 @@ export class Judge {
     const definition = `${kubectl} create deployment ${name} --image localhost/app:1.0`;
     const pin = `s/^      containers:/      nodeSelector: {kubernetes.io\\/hostname: ${desk.name}}\\n&/`;
     // The oldest kubectl of the labs does not know --dry-run=client.
-    const create = this.#isPinned
+    const create = this.#options.isPinned
       ? `${definition} --dry-run -o yaml | sed '${pin}' | ${kubectl} create -f -`
       : definition;
-    const read = `${kubectl} get deployment ${name} -o 'jsonpath={.status.readyReplicas}'`;
+    const read = this.#options.acceptsScheduled
+      ? `${kubectl} get pods -l app=${name} --field-selector spec.nodeName!= -o name | grep -q . && printf 1`
+      : `${kubectl} get deployment ${name} -o 'jsonpath={.status.readyReplicas}'`;
     const [nodes, deployment, ...reads] = await Promise.all([
       desk.ssh(`${kubectl} get nodes`),
       desk.ssh(`${read} || ${create}`),

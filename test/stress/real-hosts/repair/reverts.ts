@@ -6,6 +6,15 @@ import { etcdctl } from '../../../support/real-hosts/judge.js';
 import { hostTimeoutScale, type RealHost } from '../../../support/real-hosts/lab.js';
 import { assertNothingDone, reboot, runRepair, waitUntilEnded } from '../../../support/real-hosts/repair.js';
 import { waitForMirrorPods } from '../../../support/real-hosts/saved-hosts.js';
+import {
+  addLimitRange,
+  auditPolicy,
+  getMirrorPod,
+  readRunningHash,
+  refuseMirrorPods,
+  serveForMinute,
+  waitForRecord,
+} from '../mirror-pods.js';
 import { onMaster, type RepairCase } from './case.js';
 import { runWhenPossible } from './changes.js';
 import { expectWorking } from './services.js';
@@ -41,18 +50,7 @@ const waitForBlame = (host: RealHost, pattern: RegExp, basis?: string): Promise<
 const addFlag = (host: RealHost, flag: string): Promise<string> =>
   edit(host, 'kube-apiserver', `s,^    - kube-apiserver$,&\\n    - ${flag},`);
 
-const getApiServer = 'kubectl --request-timeout 10s get pod -n kube-system kube-apiserver-m1';
-
-/** Waits until the mirror pod with this flag is ready. @returns the kubelet's hash of the manifest */
-async function waitForRecord(host: RealHost, flag: string): Promise<string> {
-  const fields =
-    '{.spec.containers[0].command} {.status.conditions[?(@.type=="Ready")].status} {.metadata.annotations.kubernetes\\.io/config\\.hash}';
-  const line = await runWhenPossible(
-    host,
-    `${getApiServer} -o 'jsonpath=${fields}' | grep -e '${flag}.* True '`,
-  );
-  return line.trim().slice(-32);
-}
+const getApiServer = getMirrorPod('kube-apiserver');
 
 const waitForLog = (host: RealHost, text: string): Promise<string> =>
   runWhenPossible(host, `sudo grep -rqs '${text}' /var/log/pods`);
@@ -96,12 +94,7 @@ export const revertCases: readonly RepairCase[] = [
     'typo-under-limit-range',
     'a typo goes, and the limit that only the mirror pod has is not written',
     async ({ host, repair }) => {
-      const limits = [{ type: 'Container', default: { memory: '128Mi' } }];
-      const metadata = { name: 'defaults', namespace: 'kube-system' };
-      await host.run(
-        'kubectl apply -f -',
-        JSON.stringify({ apiVersion: 'v1', kind: 'LimitRange', metadata, spec: { limits } }),
-      );
+      await addLimitRange(host);
       await addFlag(host, '--goaway-chance=0');
       const hash = await waitForRecord(host, '--goaway-chance');
       assert.match(await host.run(`${getApiServer} -o yaml`), /memory: 128Mi/u);
@@ -110,8 +103,7 @@ export const revertCases: readonly RepairCase[] = [
       await waitForLog(host, 'unknown flag: --goaway-chanse');
       await repair(host);
       assert.equal(await read(host, 'kube-apiserver'), before);
-      // The container has its pod's hosts file, below the kubelet's hash of the manifest.
-      await host.run(`sudo grep -q /pods/${hash}/ /proc/$(pidof kube-apiserver)/mountinfo`);
+      assert.equal(await readRunningHash(host, 'kube-apiserver'), hash);
     },
   ),
 
@@ -119,19 +111,15 @@ export const revertCases: readonly RepairCase[] = [
     'good-edit-broken-policy',
     'a good edit restarts the API server, whose audit policy is broken',
     async ({ host }) => {
-      const policy = '/etc/kubernetes/pki/audit.yaml';
-      await host.run(
-        `sudo tee ${policy}`,
-        'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n- level: Metadata\n',
-      );
-      await addFlag(host, `--audit-policy-file=${policy}\\n    - --audit-log-path=/tmp/audit.log`);
+      await host.runAsRoot(auditPolicy.write);
+      await addFlag(host, auditPolicy.flags.join('\\n    - '));
       await waitForRecord(host, '--audit-policy-file');
-      await host.run(`sudo sed -i s/Metadata/MetaData/ ${policy}`);
+      await host.runAsRoot(auditPolicy.misspell);
       await addFlag(host, '--audit-log-maxage=30');
       await waitForLog(host, 'Unsupported value');
       await waitForBlame(host, /^\/etc\/kubernetes\/pki\/audit\.yaml: /u);
       await assertNothingDone(host);
-      await host.run(`sudo sed -i s/MetaData/Metadata/ ${policy}`);
+      await host.runAsRoot(auditPolicy.write);
       await waitForRecord(host, '--audit-log-maxage');
     },
   ),
@@ -140,14 +128,10 @@ export const revertCases: readonly RepairCase[] = [
     'mirror-pod-refused',
     'Pod Security keeps a good edit from being recorded, so a later typo needs --revert',
     async ({ host }) => {
-      await host.run('kubectl label namespace kube-system pod-security.kubernetes.io/enforce=baseline');
+      await refuseMirrorPods(host);
       await addFlag(host, '--profiling=false');
       await runWhenPossible(host, `${getApiServer} 2>&1 | grep -q NotFound`);
-      // The good edit has served once the leases have been renewed for a minute.
-      const later = Number(await host.run('date +%s')) + 60;
-      const renewal =
-        "kubectl get lease -n kube-system kube-controller-manager -o 'jsonpath={.spec.renewTime}'";
-      await runWhenPossible(host, `sleep 5; test $(date +%s -d "$(${renewal})") -gt ${later}`);
+      await serveForMinute(host);
       await addFlag(host, '--profilling=false');
       await waitForLog(host, 'unknown flag: --profilling');
       await waitForBlame(host, /kube-apiserver\.yaml.*a later version/u, 'correlation');
