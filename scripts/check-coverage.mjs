@@ -6,14 +6,13 @@ import { spawnSync } from 'node:child_process';
 import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { transformSync } from 'esbuild';
 import { sourceFlags } from '../test/support/program/source-flags.ts';
+import { root } from './tests/files.ts';
 
 const sources = 'source/actions/plans/effects';
 const tests = 'test/unit/actions/plans/effects';
 
-const root = fileURLToPath(new URL('..', import.meta.url));
 const listFiles = (pattern) => globSync(pattern, { cwd: root }).sort();
 
 /** Returns Node's coverage report in the lcov format, or undefined if a test has failed. */
