@@ -11,6 +11,7 @@ import { replaceData } from '../../../../source/actions/repair/remedies/moves/re
 import type { Choices, RemedyContext } from '../../../../source/actions/repair/remedy.js';
 import { findMember } from '../../../../source/etcd/connect/discovery/discover.js';
 import type { HostEtcd } from '../../../../source/etcd/distributions/installation.js';
+import { findParkingPath } from '../../../../source/etcd/distributions/service-control.js';
 import { hostCommand } from '../../../../source/etcd/distributions/typed-command.js';
 import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { readMember } from '../../../../source/triage/host/start/configuration/member.js';
@@ -185,6 +186,19 @@ test('the manifest of etcd is edited where it is parked, and a drop-in of the ku
     '/etc/systemd/system/kubelet.service': '[Service]\nExecStart=/usr/bin/kubelet --node-ip=10.0.0.1\n',
   };
   assert.deepEqual(outline(await move({ ...pod, ...dropIn })), ['sed', 'systemctl daemon-reload']);
+});
+
+test('the manifest of a running etcd is edited where it will be parked, and other files of etcd stay in place', async () => {
+  const pod = {
+    [`${manifests}/etcd.yaml`]: formatPod(
+      'etcd',
+      ['etcd', '--config-file=/etc/etcd.conf', '--listen-peer-urls=https://10.0.0.1:2380'],
+      '/etc/etcd.conf',
+    ),
+    '/etc/etcd.conf': 'data-dir: /var/lib/etcd\nlisten-peer-urls: https://10.0.0.1:2380\n',
+  };
+  const [step] = toRemedy(await move(pod)).steps;
+  assert.deepEqual(step?.changes?.toSorted(), ['/etc/etcd.conf', findParkingPath(`${manifests}/etcd.yaml`)]);
 });
 
 const edit = { text: '', command: hostCommand('edit') };
