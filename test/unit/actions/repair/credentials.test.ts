@@ -246,7 +246,7 @@ test('the repair waits for admin.conf only if this host provides its endpoint', 
   assert.deepEqual(outline(await ask(withPod('other', 'sh'))).slice(2), ['sh', untilReady]);
 });
 
-test('an expired kubelet.conf is generated anew, and rotation resumes once the cluster works', async () => {
+test('an expired kubelet.conf is regenerated, and rotation resumes once the cluster works', async () => {
   const pair = 'kubelet-client-current.pem';
   const files = { ...expire('kubelet'), [`/var/lib/kubelet/pki/${pair}`]: '' };
   const rotating = { ...files, '/var/lib/kubelet/config.yaml': 'rotateCertificates: true' };
@@ -370,7 +370,7 @@ test('a valid file is replaced if a check of etcd rejects more than its dates', 
 
 const yearMs = 365 * dayMs;
 
-test('a certificate keeps its key type and lifetime, and a lost one gets those of its siblings', async () => {
+test('a certificate keeps its key type and lifetime, and a lost certificate takes both from its siblings', async () => {
   const credentialOf = (name: string, authority: string, pem?: string, isSigned = true) =>
     ({
       name,
@@ -417,7 +417,7 @@ test('each version of kubeadm gets the nearest profile that it can issue', () =>
   );
 });
 
-test('a file that no program loads is left alone, and a kubeconfig without a server is generated anew', async () => {
+test('a file that no program loads is left alone, and a kubeconfig without a server is regenerated', async () => {
   const manifest = `${manifests}/etcd.yaml`;
   assert.equal(
     await ask({ ...expire('etcd/peer'), [manifest]: valid[manifest]?.replaceAll('/peer.', '/own.') }),

@@ -1,4 +1,4 @@
-/** Files other than manifests: those of the kubelet and the runtime, and those that a manifest names. */
+/** The files of the kubelet and the runtime, and the files that a manifest names. */
 
 import assert from 'node:assert/strict';
 import {
@@ -317,7 +317,7 @@ test('a cause counts for a warning too, although nothing dates its failure', asy
   assert.equal(await findNamed(master), `cause ${policy} 4+`);
 });
 
-test('a failing pod is compared with its own files and those of the kubelet, but not those of other pods', async () => {
+test('a failing pod is compared with its own files and the kubelet’s files, but not the files of other pods', async () => {
   const master = { outage: 'scheduler-flag', findings: [controllerDown('kube-scheduler')] };
   assert.equal(await findNamed({ ...master, edits: [touch(flags)] }), `correlation ${flags}`);
   assert.equal(await findNamed({ ...master, edits: [touch('/etc/kubernetes/pki/sa.pub')] }), 'nothing');

@@ -148,7 +148,7 @@ test('a manifest that means the same as its mirror pod is not named', async () =
   }
 });
 
-test('the manifest of the failing part is compared for 30 days, and that of a part which it needs for an hour', async () => {
+test('the manifest of the failing part is compared for 30 days, and the manifest of a part that it needs for an hour', async () => {
   await assertCause({ ...badFlag(api, 29 * day), failedAge: minute }, api);
   assert.equal(await findNamed({ ...badFlag(api, 31 * day), failedAge: minute }), 'nothing');
   await assertCause(badFlag(api, 31 * day), api);
@@ -217,7 +217,7 @@ const withText = (text: string, age?: number): Master => ({
   edits: [write(apiPath, text, age)],
 });
 
-test('an invalid manifest shows its damaged lines, first those near the syntax error', async () => {
+test('an invalid manifest shows its damaged lines, first the lines near the syntax error', async () => {
   const damaged = `${imageLine}- ${imageLine}+`;
   assert.equal(await findNamed(withText(invalid, 5)), `cause ${apiPath} ${damaged}`);
   const twice = invalid.replace('--allow-privileged', '--alow-privileged');

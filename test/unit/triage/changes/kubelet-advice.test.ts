@@ -1,4 +1,4 @@
-/** The printed `sed` runs on a copy of the kubelet's configuration. The errors are those of the kubelet 1.34.3. */
+/** The printed `sed` runs on a copy of the kubelet's configuration. The kubelet 1.34.3 prints these errors. */
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -79,7 +79,10 @@ test('the advice undoes the setting that the error names, and keeps the settings
 
 test('an error that quotes the whole file names only the missing kind', async () => {
   const text = replaceIn(own, 'kind: KubeletConfiguration\n', '');
-  const error = failToDecode(`Object 'Kind' is missing in '${text.replaceAll('\n', ' ')}'`);
+  const { lines, age } = failToDecode(`Object 'Kind' is missing in '${text}'`);
+  // klog writes an error with line ends as a block.
+  const toBlock = (quoted: string): string => `<\n\t${JSON.parse(quoted).replaceAll('\n', '\n\t')}\n >`;
+  const error = { age, lines: lines.flatMap((line) => line.replace(/(?<=err=).*/u, toBlock).split('\n')) };
   const { result = '' } = await followAdvice(text, error);
   assert.deepEqual(result.split('\n').toSorted(), own.split('\n').toSorted());
 });

@@ -87,7 +87,7 @@ test('systemd ignores an assignment with export, and accepts blanks around the e
   assert.deepEqual(Object.fromEntries(parseEnvironmentFile(text, 'systemd')), { A: '1', G: '1', H: 'a\\nb' });
 });
 
-test('a unit and its drop-ins: lists add up, and begin anew where they are given empty', () => {
+test('a unit and its drop-ins: lists add up, and an empty value resets them', () => {
   const unit = parseServiceUnit('etcd.service', [
     [
       '[Unit]',
