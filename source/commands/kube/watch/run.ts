@@ -19,11 +19,14 @@ import type { TailPast } from './replay.js';
 import { showWorkloads } from './workloads.js';
 
 const retryMs = 2_000;
+/** A script gets an exit code if etcd stays down, and still outlasts a restart of etcd. */
+const scriptWaitMs = 60_000;
 
-/** `kube watch`: pods and workloads as a view by workload, anything as a log. Like `watch`, it waits for etcd. */
+/** `kube watch`: pods and workloads as a view by workload, anything as a log. It waits for etcd, on a terminal without a limit. */
 export async function runKubeWatch(typed: Invocation, words: readonly string[]): Promise<number> {
   const { io, flags } = typed;
   let canRetry = !flags.has('once');
+  const untilMs = io.stdout.isTTY === true ? Infinity : io.now() + scriptWaitMs;
   let reported = '';
   const forbidRetry = (): void => {
     canRetry = false;
@@ -32,7 +35,7 @@ export async function runKubeWatch(typed: Invocation, words: readonly string[]):
     try {
       return await watchOnce(typed, words, forbidRetry);
     } catch (error) {
-      if (!(canRetry && error instanceof EtcdError && isTransient(error))) {
+      if (!(canRetry && io.now() < untilMs && error instanceof EtcdError && isTransient(error))) {
         throw error;
       }
       await write(
