@@ -51,8 +51,10 @@ export async function checkInstalled(
   ]
     .filter(Boolean)
     .join('. ');
-  // Data that is lost has no record, and the operator has chosen what replaces it.
-  const isOnlyWay = context.hasChoice === true && proof.kind === 'unknown' && others.length === 0;
+  // Data that is lost has no record, and the operator has chosen what replaces it. A controller's manifest names no data.
+  const namesData = program === 'etcd' || program === 'kube-apiserver';
+  const isOnlyWay =
+    (context.hasChoice === true || !namesData) && proof.kind === 'unknown' && others.length === 0;
   return [isOnlyWay ? cautionCheck(text) : doubtCheck('unproven-manifest', text)];
 }
 

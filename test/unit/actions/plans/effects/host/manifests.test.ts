@@ -96,16 +96,19 @@ test('a manifest that differs from the last run is a doubt, which names the othe
   ]);
 });
 
-test('after a choice of other data, the only copy needs no record', async (t) => {
+test('the only copy needs no record after a choice of other data, or if it is a controller’s', async (t) => {
   const unproven: Expected = ['doubt unproven-manifest', /nothing proves that \/tmp\/kube-scheduler\.yaml/u];
-  const only = await createMaster(t, { [moved]: original }, { recorded: [] });
-  assertChecks(await only.checkMoved(), unproven);
-  assertChecks(await only.checkMoved({ hasChoice: true }), ['caution', /nothing proves .* moved 120m ago$/u]);
+  const [api, apiFile] = ['kube-apiserver', '/tmp/kube-apiserver.yaml'];
+  const only = await createMaster(t, { [moved]: original, [apiFile]: manifestOf(api) }, { recorded: [] });
+  assertChecks(await only.checkMoved(), ['caution', /nothing proves .* moved 120m ago$/u]);
+  assertChecks(await only.check(install(apiFile, api)), ['doubt unproven-manifest', /nothing proves/u]);
+  assertChecks(await only.check(install(apiFile, api), { hasChoice: true }), ['caution', /nothing proves/u]);
   const several = await createMaster(
     t,
     { [moved]: original, [`/root/${scheduler}.yaml`]: edited },
     { recorded: [] },
   );
+  assertChecks(await several.checkMoved(), unproven);
   assertChecks(await several.checkMoved({ hasChoice: true }), unproven);
   const differing = await createMaster(t, { [moved]: edited });
   assertChecks(await differing.checkMoved({ hasChoice: true }), ['doubt unproven-manifest', /differs/u]);
