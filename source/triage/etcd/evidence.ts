@@ -168,8 +168,8 @@ export interface OlderData {
 }
 
 export interface NewerData extends OlderData {
-  /** `restored` is a snapshot that was restored lately, and that no etcd has run on. */
-  readonly sign: 'restored' | 'later-revision' | 'later-write';
+  /** `restored` is a snapshot that was restored lately, and that no etcd has run on. A `copy` has the member's present state. */
+  readonly sign: 'restored' | 'later-revision' | 'later-write' | 'copy';
 }
 
 export interface HostEvidence {

@@ -15,6 +15,7 @@ const signs = {
   restored: 'was restored from a snapshot, and has not been started',
   'later-revision': 'has a later revision than the member’s data',
   'later-write': 'was created or written after the member’s last write',
+  copy: 'is a copy of the member’s present data',
 } as const;
 
 export function explainNewerData(newer: readonly NewerData[], nowMs: number): string {

@@ -27,7 +27,7 @@ import { readDatabase, readRaftSnapshot } from './stored/membership.js';
 interface DataSurvey {
   /** Undefined if the member has no readable database. */
   readonly own: OlderData | undefined;
-  /** The latest write first. */
+  /** The latest write first, and copies last. */
   readonly newer: readonly NewerData[];
 }
 
@@ -49,6 +49,7 @@ async function compareData(host: HostFiles, etcd: HostEtcd, dataDirectory: strin
   const own = await read(dataDirectory);
   // A member that has just rejoined has no database yet. It gets its revision from the leader.
   const last = own ?? {
+    path: dataDirectory,
     revision: Infinity,
     writtenAtMs: await readWriteTime(host, `${dataDirectory}/member`),
   };
@@ -68,12 +69,15 @@ async function compareData(host: HostFiles, etcd: HostEtcd, dataDirectory: strin
   return {
     own,
     newer: [...newer.values()]
-      .toSorted((one, other) => other.writtenAtMs - one.writtenAtMs)
+      .toSorted(
+        (one, other) =>
+          Number(one.sign === 'copy') - Number(other.sign === 'copy') || other.writtenAtMs - one.writtenAtMs,
+      )
       .slice(0, shownMax),
   };
 }
 
-type LastWrite = Pick<OlderData, 'revision' | 'writtenAtMs'>;
+type LastWrite = Pick<OlderData, 'path' | 'revision' | 'writtenAtMs'>;
 
 async function findSign(
   host: HostFiles,
@@ -90,7 +94,19 @@ async function findSign(
   if (data.revision > own.revision) {
     return 'later-revision';
   }
-  return madeAtMs > own.writtenAtMs ? 'later-write' : undefined;
+  if (madeAtMs <= own.writtenAtMs) {
+    return undefined;
+  }
+  return (await isCopy(host, data, own).catch(() => false)) ? 'copy' : 'later-write';
+}
+
+/** True if both databases have applied the same Raft entries for the same members. */
+async function isCopy(host: HostFiles, data: DataDirectory, own: LastWrite): Promise<boolean> {
+  const describe = async ({ path }: LastWrite): Promise<string> => {
+    const { index, members } = await readDatabase(await host.actualPath(`${path}/member/snap/db`));
+    return [index, ...members.map(({ id }) => id)].join();
+  };
+  return data.revision === own.revision && (await describe(data)) === (await describe(own));
 }
 
 /** A restore writes one WAL entry for each member, and a Raft snapshot after them. The first start applies more entries. */

@@ -130,7 +130,12 @@ test('a start shows its data, and needs more than --yes next to newer data', asy
   assert.match(explained.output, /starts on \/var\/lib\/etcd \(revision 3, last write/u);
   assert.deepEqual([explained.code, explained.hasDoubt], [64, false], explained.output);
 
-  await host.run('cp -a /var/lib/etcd-old /var/lib/copy');
+  await host.run('cp -a /var/lib/etcd /var/lib/etcd.bak');
+  const copied = await host.plan('repair');
+  assert.match(copied.output, /\/var\/lib\/etcd\.bak \(revision 3/u);
+  assert.deepEqual([copied.code, copied.hasDoubt], [64, false], copied.output);
+
+  await host.run('rm -r /var/lib/etcd.bak; cp -a /var/lib/etcd-old /var/lib/copy');
   assert.match((await host.plan('repair')).output, /\/var\/lib\/copy \(revision 2.*--confirm/u);
   await host.run(
     'rm -r /var/lib/copy; mv /var/lib/etcd /var/lib/etcd.real; cp -r /var/lib/etcd-old /var/lib/etcd',

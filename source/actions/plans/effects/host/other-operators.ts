@@ -1,10 +1,11 @@
 import { listOperatorProcesses } from '../../../../host/operator-processes.js';
 import { findValue } from '../../../../triage/etcd/probe-result.js';
-import { explainNewerData, explainUnreadData } from '../../../../triage/etcd/start-doubt.js';
+import { explainUnreadData } from '../../../../triage/etcd/start-doubt.js';
 import { surveyData } from '../../../../triage/host/newer-data.js';
 import type { PlanCheck } from '../../plan.js';
 import { doubtCheck } from '../../plan-checks.js';
 import type { HostContext } from './context.js';
+import { judgeNewerData } from './start.js';
 
 export async function checkOtherOperators(context: HostContext): Promise<readonly PlanCheck[]> {
   const { files, etcd, kubernetes } = context;
@@ -33,5 +34,5 @@ async function checkNewerData({ files, etcd, effects, nowMs }: HostContext): Pro
   if (newer === undefined) {
     return [doubtCheck('unread-data', explainUnreadData(etcd.dataDirectory))];
   }
-  return newer.length === 0 ? [] : [doubtCheck('newer-data', explainNewerData(newer, nowMs))];
+  return judgeNewerData(newer, nowMs);
 }

@@ -1,5 +1,6 @@
 import { safeText } from '../../../../base/text/safe-text.js';
 import { findAbsentMounts } from '../../../../host/absent-mounts.js';
+import type { NewerData } from '../../../../triage/etcd/evidence.js';
 import {
   describeDirectory,
   explainMountDoubt,
@@ -45,6 +46,15 @@ export async function checkStart(
       ? cautionCheck(`etcd starts on ${directory}, which has no readable database`)
       : passCheck(`etcd starts on ${describeDirectory(own, nowMs)}`),
     ...mounts,
-    ...(newer.length === 0 ? [] : [doubtCheck('newer-data', explainNewerData(newer, nowMs))]),
+    ...judgeNewerData(newer, nowMs),
   ];
+}
+
+/** A copy is usually a precaution, and has no write that the member lacks. */
+export function judgeNewerData(newer: readonly NewerData[], nowMs: number): readonly PlanCheck[] {
+  if (newer.length === 0) {
+    return [];
+  }
+  const text = explainNewerData(newer, nowMs);
+  return [newer.every(({ sign }) => sign === 'copy') ? cautionCheck(text) : doubtCheck('newer-data', text)];
 }

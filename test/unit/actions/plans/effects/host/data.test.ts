@@ -63,6 +63,18 @@ test('newer data next to the data directory is a doubt of a start, and of any ot
   assertChecks(await check([change, start], { etcd, nowMs }), startsOnOwn, newerData);
 });
 
+test('a copy of the present data is only a caution, and a copy of earlier data is a doubt', async (t) => {
+  for (const [revision, expected] of [
+    [5, ['caution', /etcd-copy \(revision 5.* is a copy/u]],
+    [4, ['doubt newer-data', /etcd-copy \(revision 4.* after the member’s last write/u]],
+  ] as const) {
+    const { root, check } = await createData(t, { '/var/lib/etcd': 5, '/var/lib/etcd-copy': revision });
+    await utimes(`${root}/var/lib/etcd-copy/member/snap/db`, new Date(nowMs), new Date(nowMs));
+    assertChecks(await check(start, { etcd, nowMs }), startsOnOwn, expected);
+    assertChecks(await check(change, { etcd, nowMs }), expected);
+  }
+});
+
 test('newer data is no doubt if the operator has declined it, or the plan replaces the data', async (t) => {
   const { check } = await createData(t, withNewer);
   assertChecks(
