@@ -5,7 +5,7 @@ import { cellWidth, wrap } from '../base/text/cells.js';
 import { clockTime } from '../base/text/quantities.js';
 import { type CommandFlags, commandText } from '../etcd/distributions/typed-command.js';
 import { type Finding, type FindingChange, startSentence } from './finding.js';
-import { type AdviceItem, listRepairItems, type RepairAdvice } from './repair-advice.js';
+import { type AdviceItem, listCorrectionItems, listRepairItems, type RepairAdvice } from './repair-advice.js';
 
 export interface DetailLine {
   /** A label or the number of a step, padded to its column. Blank where a line continues. */
@@ -13,6 +13,8 @@ export interface DetailLine {
   readonly text: string;
   /** A command is not wrapped, because it is copied. */
   readonly isCommand?: true;
+  /** A line for a file gets no margin, because it is copied with its indentation. */
+  readonly isPasted?: true;
 }
 
 const labelWidth = 10;
@@ -43,8 +45,9 @@ export function listDetailLines(
     ...(finding.change === undefined ? [] : listChangeLines(finding.change, width)),
     ...(evidence === '' ? [] : layOut('evidence', labelWidth, evidence, splitItems)),
     ...(why === '' ? [] : layOut('why', labelWidth, why)),
-    ...listAdviceItems(finding, advice).flatMap(({ label, text, commands }) => [
+    ...listAdviceItems(finding, advice).flatMap(({ label, text, commands, pasted = [] }) => [
       ...(text === '' ? [] : layOut(label, numberWidth, addSudoInText(startSentence(text), flags.sudo))),
+      ...pasted.map((line) => ({ prefix: '', text: line, isPasted: true as const })),
       ...commands.map((each) => ({
         prefix: commandIndent,
         text: commandText(each, flags),
@@ -86,6 +89,13 @@ export function listAdviceItems(finding: Finding, advice?: RepairAdvice): readon
   }
   const { next, commands = [] } = finding;
   const steps = [next].flat();
+  const correction = finding.change?.correction;
+  if (correction !== undefined) {
+    return [
+      ...listCorrectionItems(correction),
+      ...steps.slice(1).map((text) => ({ label: '→', text, commands })),
+    ];
+  }
   return steps.map((text, index) => ({
     label: steps.length === 1 ? '→' : `${index + 1}.`,
     text,

@@ -62,6 +62,15 @@ export interface FindingChange {
   readonly changedAtMs: number | undefined;
   readonly workedUntilMs?: number | undefined;
   readonly lines: readonly DiffLine[];
+  /** The first of the finding's steps, if the edit can be kept. The later steps are the second choice. */
+  readonly correction?: Correction | undefined;
+}
+
+/** Ends a failure without taking the operator's edit out. All text is safe for a terminal. */
+export interface Correction {
+  readonly text: string;
+  /** Lines for the file, with their indentation there. */
+  readonly pastes: readonly { readonly place: string; readonly lines: readonly string[] }[];
 }
 
 /** A line that a file had (`-`) or has (`+`), without secrets. */

@@ -3,7 +3,7 @@
 import { dropPeriod } from '../base/text/sentence.js';
 import { etcdscopeCommand, type TypedCommand } from '../etcd/distributions/typed-command.js';
 import { toCommand } from './etcd/control-commands.js';
-import type { Finding } from './finding.js';
+import type { Correction, Finding } from './finding.js';
 import type { Examined } from './observations.js';
 import type { RemedyStep } from './remedy-steps.js';
 import { isProblem } from './severity.js';
@@ -14,7 +14,17 @@ export interface AdviceItem {
   readonly label: string;
   readonly text: string;
   readonly commands: readonly TypedCommand[];
+  /** Lines for a file, which are printed with their own indentation and no other. */
+  readonly pasted?: readonly string[];
 }
+
+/** Marks a warning that `--yes` does not pass. */
+export const doubtSign = '◆';
+
+export const listCorrectionItems = ({ text, pastes }: Correction): readonly AdviceItem[] => [
+  { label: '→', text, commands: [] },
+  ...pastes.map(({ place, lines }) => ({ label: '', text: `${place}:`, commands: [], pasted: lines })),
+];
 
 export type RepairAdvice = { readonly finding: Finding } & (
   | {
@@ -38,7 +48,32 @@ export const findChoiceFlag = ({ commands }: Pick<AdviceItem, 'commands'>): stri
 const typedMax = 4;
 const listedMax = 8;
 
+const listDoubtItems = (doubts: readonly string[]): readonly AdviceItem[] =>
+  doubts.map((text) => ({ label: doubtSign, text: dropPeriod(text), commands: [] }));
+
+/** If the edit of a file can be corrected, `repair` is the second choice. */
 export function listRepairItems(advice: RepairAdvice): readonly AdviceItem[] {
+  const correction = advice.finding.change?.correction;
+  if (correction === undefined) {
+    return listRemedyItems(advice);
+  }
+  if ('reason' in advice) {
+    const [, ...options] = listRemedyItems(advice);
+    return [
+      ...listCorrectionItems(correction),
+      { label: '→', text: `Or ${advice.reason}`, commands: [] },
+      ...options,
+    ];
+  }
+  const text = `Or ${advice.title.replace(/^./u, (letter) => letter.toLowerCase())}, without your edit`;
+  return [
+    ...listCorrectionItems(correction),
+    { label: '→', text, commands: [etcdscopeCommand('repair')] },
+    ...listDoubtItems(advice.doubts),
+  ];
+}
+
+function listRemedyItems(advice: RepairAdvice): readonly AdviceItem[] {
   if ('reason' in advice) {
     const harmless = advice.options.filter((option) => findChoiceFlag(option) === undefined);
     const hasRecover = harmless.some(({ commands }) => commands.some(({ words }) => words[0] === 'recover'));
@@ -79,7 +114,7 @@ export function listRepairItems(advice: RepairAdvice): readonly AdviceItem[] {
   const shown = steps.length > listedMax ? numbered.slice(0, listedMax - 1) : numbered;
   const more = steps.length - shown.length;
   return [
-    ...doubts.map((text) => ({ label: '▲', text: dropPeriod(text), commands: [] })),
+    ...listDoubtItems(doubts),
     {
       label: '→',
       text: `${title}. This command shows its plan, and asks first`,

@@ -1,5 +1,7 @@
 import { byteSize } from '../../base/text/quantities.js';
 import { type CommandFlags, commandText } from '../../etcd/distributions/typed-command.js';
+import { doubtSign } from '../../triage/repair-advice.js';
+import { formatEdit, nameEdited } from './file-edit.js';
 import type { MaintenancePlan, PlanCheck, PlanPreview } from './plan.js';
 import type { SizeChange } from './steps.js';
 
@@ -28,7 +30,12 @@ export const describeUndo = (
   commands: undoCommands.map((command) => commandText(command, flags)),
 });
 
-export function listPlanSections(plan: MaintenancePlan, flags: CommandFlags): readonly PlanSection[] {
+/** @param editLinesMax the rows for the lines of each edited file */
+export function listPlanSections(
+  plan: MaintenancePlan,
+  flags: CommandFlags,
+  editLinesMax = Infinity,
+): readonly PlanSection[] {
   const { found, happens, sameAs, preview, backup } = plan;
   const section = (label: string, texts: readonly string[], commands: typeof sameAs = []) => ({
     kind: 'text' as const,
@@ -36,11 +43,13 @@ export function listPlanSections(plan: MaintenancePlan, flags: CommandFlags): re
     texts,
     commands: commands.map((command) => commandText(command, flags)),
   });
-  const checks = plan.checks.map(({ result, text }) => ({ result, text: `${checkSigns[result]} ${text}` }));
+  const checks = plan.checks.map((check) => ({
+    ...check,
+    text: `${check.doubt === undefined ? checkSigns[check.result] : `${doubtSign} --yes is not enough:`} ${check.text}`,
+  }));
   return [
     ...(found === undefined || found.length === 0 ? [] : [section('Now', found)]),
     section('What happens', happens),
-    ...(plan.diff?.length ? [{ kind: 'text', label: 'Lines', texts: [], commands: plan.diff } as const] : []),
     ...(sameAs.length === 0 ? [] : [{ ...section('Same as', [], sameAs), isEquivalent: true }]),
     { kind: 'checks', label: 'Checked now', checks },
     ...(preview === undefined ? [] : [{ kind: 'preview', label: 'Changes', preview } as const]),
@@ -48,6 +57,13 @@ export function listPlanSections(plan: MaintenancePlan, flags: CommandFlags): re
     ...(plan.salvage?.sections ?? []).map(({ label, texts }) => section(label, texts)),
     describeUndo(plan, flags),
     ...(backup === undefined ? [] : [section('Backup', [backup.text], [backup.command])]),
+    ...(plan.instead === undefined ? [] : [section('Instead', [plan.instead])]),
+    ...(plan.edits ?? [])
+      .filter(({ lines }) => lines.length > 0)
+      .map((edit) => ({
+        ...section(`Lines of ${nameEdited(edit)} (a copy of your version is kept)`, []),
+        commands: formatEdit(edit, editLinesMax),
+      })),
   ];
 }
 

@@ -8,6 +8,7 @@ import type { HostEffect } from '../../triage/host-effect.js';
 import type { AccessAction, AccessStep } from './access-step.js';
 import type { CheckBatch, Effects, KeysEffect, PromisedSnapshot } from './effects/effect.js';
 import type { PlanHost } from './effects/host/context.js';
+import type { FileEdit } from './file-edit.js';
 import type { StepReport } from './step-report.js';
 
 /**
@@ -46,8 +47,9 @@ export interface MaintenancePlan {
   readonly title: string;
   /** The facts about the cluster that make the action useful. */
   readonly found?: readonly string[];
-  /** The lines of files that it removes and writes. They are printed without wrapping. */
-  readonly diff?: readonly string[] | undefined;
+  readonly edits?: readonly FileEdit[] | undefined;
+  /** A better way than the plan, which only the operator can take. */
+  readonly instead?: string | undefined;
   /** The damage of the data that is rescued, and what comes back. Missing for sound data. */
   readonly salvage?: {
     readonly sections: readonly SalvageSection[];

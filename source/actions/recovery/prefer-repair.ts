@@ -5,6 +5,7 @@ import { isOfKubernetes } from '../../triage/chain/links.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { findMemberOnHost } from '../../triage/etcd/host.js';
 import { memberLabel } from '../../triage/etcd/responding-members.js';
+import { startSentence } from '../../triage/finding.js';
 import { findChoiceFlag, type RepairAdvice } from '../../triage/repair-advice.js';
 import type { RecoveryGuide } from './outline.js';
 
@@ -13,6 +14,38 @@ export const offersChoice = (advice: RepairAdvice | undefined, flag: string): bo
 
 /** The choice between two clusters concerns all hosts, so the guide keeps its ways for that. */
 export function preferRepair(
+  guide: RecoveryGuide,
+  advice: RepairAdvice | undefined,
+  evidence: ClusterEvidence,
+  flags: CommandFlags,
+): RecoveryGuide {
+  const preferred = preferRemedy(guide, advice, evidence, flags);
+  const correction = advice?.finding.change?.correction;
+  const [way, ...others] = preferred.ways;
+  if (advice === undefined || correction === undefined || others.length > 0) {
+    return preferred;
+  }
+  // The lines are comments, so that a pasted guide does not run them.
+  const lines = correction.pastes.flatMap(({ place, lines: pasted }) => [
+    `# ${place}, without the #:`,
+    ...pasted.map((line) => `#${line}`),
+  ]);
+  const steps = [{ text: `Here: ${correction.text}`, lines }];
+  const second = way?.steps ?? [
+    {
+      text: 'Here: this shows how to take the whole edit out',
+      lines: [commandText(etcdscopeCommand('repair'), flags)],
+    },
+  ];
+  const title = 'Keep the edit with step 1. Continue only if that does not help';
+  return {
+    ...preferred,
+    first: [...preferred.first, `${startSentence(advice.finding.title)}.`],
+    ways: [{ title, steps: [...steps, ...second] }],
+  };
+}
+
+function preferRemedy(
   guide: RecoveryGuide,
   advice: RepairAdvice | undefined,
   evidence: ClusterEvidence,

@@ -7,6 +7,7 @@ import type { KubernetesEvidence } from '../../triage/kubernetes/evidence.js';
 import type { Examined } from '../../triage/observations.js';
 import type { Condition, RemedyStep } from '../../triage/remedy-steps.js';
 import type { AdviceItem } from '../../triage/repair-advice.js';
+import type { FileEdit } from '../plans/file-edit.js';
 
 export type { Condition, RemedyStep };
 
@@ -15,8 +16,8 @@ export interface Remedy {
   /** Such as `Join m1 to the cluster again`. All text is safe for a terminal. */
   readonly title: string;
   readonly steps: readonly RemedyStep[];
-  /** Lines of a file, which the plan shows as they are. */
-  readonly diff?: readonly string[];
+  /** The manifests whose lines it changes. */
+  readonly edits?: readonly FileEdit[];
   /** What the operator must know before confirming, such as the writes that are lost. */
   readonly cautions?: readonly string[];
   /** What is left to do afterwards, such as the command for the next host. */

@@ -114,7 +114,8 @@ export function planRepair(
       ...(isDataReplaced ? ['The data of this host is already replaced.'] : []),
     ],
     ...(nested?.salvage && { salvage: nested.salvage }),
-    diff: remedy.diff,
+    edits: remedy.edits,
+    instead: describeCorrection(repair),
     happens: [
       ...(needsTurn(steps, diagnosis)
         ? [`First it takes the lock ${turnLock} in etcd, so that one master is repaired at a time.`]
@@ -147,6 +148,12 @@ export function planRepair(
     host: describeDiagnosedHost({ ...diagnosis, choices: journal.choices }),
     steps: planSteps,
   };
+}
+
+function describeCorrection({ journal: { remedy, finding }, isResumed }: Repair): string | undefined {
+  const correction = isResumed ? undefined : remedy.edits && finding?.change?.correction;
+  const where = correction?.pastes.length ? '. For the lines to paste, run etcdscope triage' : '';
+  return correction && `To keep your edit, ${correction.text}${where}`;
 }
 
 function describeUndo(

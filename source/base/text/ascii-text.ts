@@ -18,7 +18,7 @@ const signs: Readonly<Record<string, string>> = {
   ...mapCharacters('↑', '^'),
   ...mapCharacters('↓', 'v'),
   ...mapCharacters('●', 'o'),
-  ...mapCharacters('○', '?'),
+  ...mapCharacters('○◆', '?'),
   ...mapCharacters('▲', '!'),
   ...mapCharacters('✖×', 'x'),
   ...mapCharacters('✔', 'v'),

@@ -3,6 +3,7 @@ import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { shellWord } from '../../../node-core/shared/shell-word.js';
 import { auditPath, machineActor, machineFiles, openAuditLog } from '../../actions/plans/audit-file.js';
 import { checkPlan } from '../../actions/plans/effects/check-plan.js';
+import { formatPatch } from '../../actions/plans/file-edit.js';
 import { adaptPlan } from '../../actions/plans/for-caller.js';
 import { joinSizes } from '../../actions/plans/join-sizes.js';
 import {
@@ -12,7 +13,7 @@ import {
   type MaintenancePlan,
   type PlanResult,
 } from '../../actions/plans/plan.js';
-import { listPlanSections, type PlanSection, sizeText } from '../../actions/plans/plan-sections.js';
+import { sizeText } from '../../actions/plans/plan-sections.js';
 import { type RunEvent, type RunResult, runPlan } from '../../actions/plans/run.js';
 import { addIdentity } from '../../actions/plans/same-cluster.js';
 import { nameStep } from '../../actions/plans/step-kinds.js';
@@ -24,15 +25,16 @@ import type { EtcdClient } from '../../etcd/client/api.js';
 import { type CommandFlags, commandText } from '../../etcd/distributions/typed-command.js';
 import type { ReadHost } from '../../triage/collect/host-report.js';
 import { probeCluster } from '../../triage/collect/probe-cluster.js';
+import { doubtSign } from '../../triage/repair-advice.js';
 import { askLine } from '../shared/ask-line.js';
 import { type CommandIo, type FlagSpec, type Invocation, UsageError } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';
 import { formatFlag } from '../shared/output/format.js';
-import { indent } from '../shared/output/indent.js';
 import { createPrinter, type Printer } from '../shared/output/printer.js';
-import { linesText, write } from '../shared/output/write.js';
+import { write } from '../shared/output/write.js';
 import { ProgressLine } from '../shared/progress.js';
 import { parseTextFlag } from '../shared/text-flag.js';
+import { planText } from './plan-text.js';
 
 /** The flags of every command that changes a cluster. */
 export const gateFlags: readonly FlagSpec[] = [
@@ -122,7 +124,16 @@ export async function confirmAndRunPlan(
   }
   const plan = adaptPlan(await check(planned.plan), commandFlags);
   const { prose } = printer;
-  await write(prose, planText(plan, commandFlags, flags.has('show-secrets'), prose.columns));
+  const isAsked = !flags.has('yes') && !flags.has('confirm');
+  const view = {
+    flags: commandFlags,
+    showsSecrets: flags.has('show-secrets'),
+    isDryRun: flags.has('dry-run'),
+  };
+  await write(
+    prose,
+    planText(plan, { ...view, columns: prose.columns, rows: isAsked ? io.stdout.rows : undefined }),
+  );
   if (!canRun(plan)) {
     await write(prose, snippetText(plan.next));
     const obstacles = failedChecks(plan.checks).map(({ text }) => dropPeriod(text));
@@ -202,33 +213,6 @@ function createPorts(client: EtcdClient, io: CommandIo, readHost: ReadHost | und
   };
 }
 
-function planText(
-  plan: MaintenancePlan,
-  flags: CommandFlags,
-  showsSecrets: boolean,
-  columns: number | undefined,
-): string {
-  const wrapped = (text: string): string => indent(text, 4, columns);
-  const verbatim = (text: string): string => indent(text, 4, undefined);
-  const formatBody = (section: PlanSection): readonly string[] => {
-    switch (section.kind) {
-      case 'text':
-        return [...section.texts.map(wrapped), ...section.commands.map(verbatim)];
-      case 'checks':
-        return section.checks.map(({ text }) => wrapped(text));
-      case 'preview':
-        return section.preview.isSecret && !showsSecrets
-          ? [verbatim('masked; --show-secrets shows it')]
-          : section.preview.lines.map(verbatim);
-    }
-  };
-  const sections = listPlanSections(plan, flags);
-  return linesText([
-    plan.title,
-    ...sections.flatMap((section) => [`  ${section.label}`, ...formatBody(section)]),
-  ]);
-}
-
 /** @throws ExpectedError if `--confirm` has another name, or the plan has a doubt and only `--yes` is given */
 function isConfirmedByFlags(plan: MaintenancePlan, flags: Invocation['flags']): boolean {
   const [given, name] = [parseTextFlag(flags, 'confirm'), plan.confirmation];
@@ -238,7 +222,7 @@ function isConfirmedByFlags(plan: MaintenancePlan, flags: Invocation['flags']): 
   const doubts = listDoubts(plan).map(({ text }) => dropPeriod(text));
   if (given === undefined && flags.has('yes') && doubts.length > 0) {
     throw new ExpectedError(
-      `nothing was done, because --yes is not enough for this plan: ${doubts.join('; ')} (▲ above). If the plan is right, run the command without --yes, or add --confirm ${shellWord(name)}`,
+      `nothing was done, because --yes is not enough for this plan: ${doubts.join('; ')} (${doubtSign} above). If the plan is right, run the command without --yes, or add --confirm ${shellWord(name)}`,
     );
   }
   return given !== undefined || flags.has('yes');
@@ -312,7 +296,7 @@ function planJson(plan: MaintenancePlan, flags: CommandFlags): Json {
     salvage: plan.salvage?.json,
     noDamage: plan.noDamage,
     happens,
-    diff: plan.diff,
+    diff: plan.edits?.flatMap(formatPatch),
     sameAs: sameAs.map((command) => commandText(command, flags)),
     checks: checks.map(({ result, text, doubt }) => ({ result, text, doubt })),
     undo,

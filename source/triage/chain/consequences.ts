@@ -23,6 +23,10 @@ function follows(finding: Finding, headline: Finding): boolean {
   if (finding.rule === 'host-certificates') {
     return /certificate|clock/u.test(headline.code);
   }
+  // The API server cannot load a file that its pod lacks.
+  if (finding.code === 'api-server-bad-encryption-config' && headline.code === 'manifest-file-not-mounted') {
+    return headline.program === 'kube-apiserver';
+  }
   const isOfProgram = finding.code === 'api-server-stopped' || finding.rule === 'controllers';
   if (isIndependent(finding) || (isOfProgram && headline.stopsNoProgram)) {
     return false;

@@ -1,4 +1,4 @@
-import type { Advice, DiffLine } from '../finding.js';
+import type { Advice, Correction, DiffLine } from '../finding.js';
 
 export const staticPods = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
 export type StaticPod = (typeof staticPods)[number];
@@ -49,6 +49,7 @@ export interface ManifestChange extends ChangedFile {
   readonly isOutranked?: boolean;
   /** True if another minor version has served. Going back is then never suggested. */
   readonly isUpgraded?: boolean;
+  readonly correction?: Correction | undefined;
   /** The reasons why going back can do harm, as safe text. */
   readonly risks: readonly string[];
   /** For etcd: its data directory before the change, and now if that is another directory. */

@@ -17,6 +17,7 @@ import { findFailedRun, type Run } from '../host/logs/runs.js';
 import { findComponent, leaseTakeoverMs } from '../kubernetes/host-state.js';
 import type { Complaint } from './complaints.js';
 import { type Comparison, isShortlyBefore, type PodFile } from './context.js';
+import { findCorrection } from './correction.js';
 import { listDiffLines, omitComment, quoteFileLine } from './diff-lines.js';
 import { doubtCause, type Edit, findEdit } from './edit.js';
 import { type Change, isController, type ManifestChange, type StaticPod } from './evidence.js';
@@ -91,6 +92,11 @@ export async function compareManifest(
     ...rest,
     state,
     text: manifest.text,
+    correction: await findCorrection(comparison, file, {
+      ...written,
+      error,
+      hasOtherData: Boolean(otherData),
+    }),
     doubt: safeText([ofRecord, edit.doubt, otherCause].filter(Boolean).join('; ')) || undefined,
     isOutranked: otherCause !== undefined,
     isUpgraded: isOtherMinor && (state === 'became-ready' || last.isOutlived),

@@ -4,13 +4,14 @@ import { posix } from 'node:path';
 import { formatList } from '../../base/text/format-list.js';
 import { formatAge } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
-import { hostCommand, repairCommand } from '../../etcd/distributions/typed-command.js';
+import { hostCommand, repairCommand, type TypedCommand } from '../../etcd/distributions/typed-command.js';
 import { findServingOnHost } from '../etcd/host.js';
 import { findDownMember } from '../etcd/host-member.js';
 import { type Advice, addNote, type Finding, type FindingChange, listSteps } from '../finding.js';
 import { findWrongEtcdServers } from '../kubernetes/rules/etcd-servers.js';
 import { isHostApiServerDown } from '../kubernetes/rules/host-api-server.js';
 import type { Change, Changes, FileChange, ManifestChange, Part, UnloadedFile } from './evidence.js';
+import { judgeRevert } from './revert-verdict.js';
 import type { Observed } from './suspects.js';
 
 type Context = Changes & Observed & { readonly part: Part };
@@ -112,7 +113,7 @@ function correlate(finding: Finding, change: Change, context: Context, detail?: 
 }
 
 function explainByManifest(finding: Finding, change: ManifestChange, context: Context): Finding {
-  const { state, changedAtMs, lines, doubt } = change;
+  const { state, changedAtMs, doubt } = change;
   // The rule has seen a fault that no waiting ends.
   const { kubernetes, part } = context;
   const isNamed =
@@ -130,26 +131,66 @@ function explainByManifest(finding: Finding, change: ManifestChange, context: Co
   if (hasWorked) {
     return offerRevert(finding, change, context, 'the new version has become ready');
   }
-  if (doubt || change.isUpgraded || (change.part === 'etcd' && !isKnown && mayLackPeers(context))) {
+  if (judgeRevert(change) !== 'clear' || (change.part === 'etcd' && !isKnown && mayLackPeers(context))) {
     return offerRevert(finding, change, context, doubt);
   }
-  const what =
-    changedAtMs === undefined
-      ? 'rebuild the manifest from its mirror pod'
-      : `put ${new Set(lines.map(({ number }) => number)).size === 1 ? 'that line' : 'these lines'} back`;
   const detail =
     changedAtMs === undefined
       ? `${safeText(change.path)} is lost, and its mirror pod is recorded`
       : undefined;
-  return { ...blame(finding, change, context, detail), next: what, commands: [repairCommand] };
+  const blamed = blame(finding, change, context, detail);
+  // The lines to paste need the rows of the screen, and the title of this rule has all its facts.
+  const isBrief = finding.rule === 'static-pods' && Boolean(change.correction?.pastes.length);
+  return (
+    putCorrectionFirst(
+      isBrief ? { ...blamed, evidence: finding.title } : blamed,
+      change,
+      'or take the whole edit out',
+      [repairCommand],
+    ) ?? {
+      ...blamed,
+      next: describeRevert(change),
+      commands: [repairCommand],
+    }
+  );
+}
+
+function describeRevert({ changedAtMs, lines }: ManifestChange): string {
+  if (changedAtMs === undefined) {
+    return 'rebuild the manifest from its mirror pod';
+  }
+  const named = new Set(lines.map(({ number }) => number)).size === 1 ? 'that line' : 'these lines';
+  return lines.length > 0 && lines.every(({ sign }) => sign === '+')
+    ? `take ${named} out`
+    : `put ${named} back`;
+}
+
+/** The operator wanted the edit, so the revert is the second choice. Undefined if no correction is known. */
+function putCorrectionFirst(
+  finding: Finding,
+  { correction, data }: ManifestChange,
+  revert: string,
+  commands: readonly TypedCommand[],
+): Finding | undefined {
+  // A corrected line would start etcd on other data, which needs a choice.
+  return correction === undefined || finding.change === undefined || data?.present !== undefined
+    ? undefined
+    : { ...finding, change: { ...finding.change, correction }, next: [correction.text, revert], commands };
 }
 
 function offerRevert(finding: Finding, change: ManifestChange, context: Context, detail?: string): Finding {
+  const correlated = correlate(finding, change, context, detail);
+  if (['upgraded', 'outranked'].includes(judgeRevert(change))) {
+    return correlated;
+  }
   const note = 'if the change is the cause, put it back with: etcdscope repair --revert';
-  return {
-    ...correlate(finding, change, context, detail),
-    next: change.isUpgraded || change.isOutranked ? finding.next : addNote(finding.next, note),
-  };
+  const second = 'or, if the edit was a mistake, take it out with: etcdscope repair --revert';
+  return (
+    (change.part === context.part ? putCorrectionFirst(correlated, change, second, []) : undefined) ?? {
+      ...correlated,
+      next: addNote(finding.next, note),
+    }
+  );
 }
 
 /** A member that runs does not become ready without a quorum, whatever its manifest says. */

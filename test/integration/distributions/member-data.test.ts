@@ -141,7 +141,7 @@ test('a start shows its data, and needs more than --yes next to newer data', asy
     'rm -r /var/lib/copy; mv /var/lib/etcd /var/lib/etcd.real; cp -r /var/lib/etcd-old /var/lib/etcd',
   );
   assert.match((await host.plan('repair')).output, /\/var\/lib\/etcd.real \(revision 3.*--confirm/u);
-  assert.match((await host.type('etcdscope triage')).output, /▲ +\/var\/lib\/etcd.real .*etcdscope repair/su);
+  assert.match((await host.type('etcdscope triage')).output, /◆ +\/var\/lib\/etcd.real .*etcdscope repair/su);
 });
 
 test('an etcd whose open database is not the configured file is critical', async (t) => {

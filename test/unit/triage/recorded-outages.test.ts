@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { chmod } from 'node:fs/promises';
 import type { TestContext } from 'node:test';
+import { formatPatch } from '../../../source/actions/plans/file-edit.js';
 import { describeRecovery, recoveryLines } from '../../../source/actions/recovery/guide.js';
 import { findRepairAdvice } from '../../../source/actions/repair/advice.js';
 import { noChoices } from '../../../source/actions/repair/choices.js';
@@ -76,9 +77,14 @@ async function planOnFiles(t: TestContext, examined: Examined, { files }: Record
     updatedAtMs: 0,
   };
   const repair = { journal, isResumed: false, steps: remedy.steps, preview: undefined };
-  const { found, steps, diff } = planRepair(repair, diagnosis, [], {} as RepairPorts);
+  const { found, steps, edits } = planRepair(repair, diagnosis, [], {} as RepairPorts);
   const commands = steps.map((step) => ('command' in step ? step.command : ''));
-  return { advice, firstCode: /\[(\S+)\]$/u.exec(found?.[0] ?? '')?.[1], commands, diff };
+  return {
+    advice,
+    firstCode: /\[(\S+)\]$/u.exec(found?.[0] ?? '')?.[1],
+    commands,
+    diff: edits?.flatMap(formatPatch),
+  };
 }
 
 const lateProbe = { probe: 'reading the log of etcd', hides: 'host' } as const;

@@ -1,19 +1,26 @@
 /** Puts a changed manifest back as it last worked, and restarts programs that have not loaded their new files. */
 
+import { realpath } from 'node:fs/promises';
 import { basename, join } from 'node:path';
+import { textOfFile } from '../../../../node-core/shared/text-file.js';
 import { formatList } from '../../../base/text/format-list.js';
+import { formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { hostCommand, repairCommand, shellCommand } from '../../../etcd/distributions/typed-command.js';
+import { readText } from '../../../host/host-files.js';
+import { isThisMachine } from '../../../host/programs.js';
 import { listDiffLines, listSedArguments } from '../../../triage/changes/diff-lines.js';
 import type { ManifestChange } from '../../../triage/changes/evidence.js';
+import { judgeRevert } from '../../../triage/changes/revert-verdict.js';
 import { findHostEtcd } from '../../../triage/etcd/host.js';
 import { findVoters } from '../../../triage/etcd/responding-members.js';
 import { hasQuorum } from '../../../triage/etcd/rules/quorum.js';
-import type { DiffLine, FindingChange } from '../../../triage/finding.js';
+import type { FindingChange } from '../../../triage/finding.js';
 import type { HostEffect } from '../../../triage/host-effect.js';
 import { controlPlane, endEtcdCommand, endProgram, restartPods } from '../../../triage/remedy-steps.js';
 import { hasChoice } from '../choices.js';
 import type { Condition, FindRemedy, Refusal, Remedy, RemedyContext, RemedyStep } from '../remedy.js';
+import { keepLineEnds } from './line-ends.js';
 import { createDirectoryOf } from './manifests.js';
 
 export const findChangeRemedy: FindRemedy = (finding, diagnosis) => {
@@ -27,18 +34,17 @@ export const findChangeRemedy: FindRemedy = (finding, diagnosis) => {
   }
   // While etcd starts on other data, the remedies for a member without data would pass over its earlier data.
   const switching = listManifests(diagnosis, ['correlation']).find(
-    ({ state, data, isUpgraded }) => state === 'starting' && data?.present !== undefined && !isUpgraded,
+    (each) =>
+      each.state === 'starting' && each.data?.present !== undefined && judgeRevert(each) !== 'upgraded',
   );
   if (switching !== undefined && !hasChoice(choices)) {
     return offerChoices(switching);
   }
   const doubted = listManifests(diagnosis, ['correlation']).find(
-    ({ path, state, doubt, isOutranked, isUpgraded }) =>
-      safeText(path) === finding?.change?.path &&
-      state === 'failed' &&
-      doubt !== undefined &&
-      !isOutranked &&
-      !isUpgraded,
+    (each) =>
+      safeText(each.path) === finding?.change?.path &&
+      each.state === 'failed' &&
+      judgeRevert(each) === 'doubted',
   );
   if (doubted !== undefined && basis === 'correlation') {
     // Without options, the finding keeps its own steps, which may correct the one wrong line.
@@ -122,24 +128,29 @@ async function planChoice(diagnosis: RemedyContext): Promise<Remedy | Refusal> {
     };
   }
   const directory = safeText(finished.dataDirectory);
+  const write = await writeManifest(change, { ...finished, action: `Mount ${directory} in` }, diagnosis);
   return {
     title: `Start etcd on ${directory}`,
-    diff: formatDiff(change, listDiffLines(change.text, finished.text)),
-    steps: [
-      writeManifest(change, { ...finished, action: `Mount ${directory} in` }, diagnosis),
-      ...listRestarts([change], diagnosis),
-    ],
+    edits: [{ path: await resolveLink(change, diagnosis), lines: listDiffLines(finished.text, change.text) }],
+    steps: [write, ...listRestarts([change], diagnosis)],
     cautions: [
       `the cluster goes back to the data in ${directory}; the earlier data directory is left as it is`,
     ],
   };
 }
 
-/** In the plan, a plus is a line that the repair writes. */
-const formatDiff = (change: ManifestChange, lines: readonly DiffLine[]): readonly string[] =>
-  lines.map(({ number, sign, text }) => `${nameFile(change)}:${number} ${sign} ${text}`);
+/** `cp` writes to the target of a symbolic link, so that is the file to keep. */
+const resolveLink = async ({ path }: ManifestChange, { host }: RemedyContext): Promise<string> =>
+  (await isThisMachine(host)) ? realpath(path).catch(() => path) : path;
 
-const reverse = (line: DiffLine): DiffLine => ({ ...line, sign: line.sign === '-' ? '+' : '-' });
+function nameRevert({ isRebuilt, lines }: ManifestChange): string {
+  if (isRebuilt) {
+    return 'Rebuild';
+  }
+  return lines.every(({ sign }) => sign === '+')
+    ? `Remove ${formatCount(lines.length, 'line')} from`
+    : 'Put the changed lines back in';
+}
 
 async function planRevert(changes: readonly ManifestChange[], diagnosis: RemedyContext): Promise<Remedy> {
   const names = formatList(changes.map(nameFile));
@@ -149,7 +160,7 @@ async function planRevert(changes: readonly ManifestChange[], diagnosis: RemedyC
       change,
       {
         text: change.restored,
-        action: change.isRebuilt ? 'Rebuild' : 'Put the changed lines back in',
+        action: nameRevert(change),
         dataDirectory: change.data?.earlier,
       },
       diagnosis,
@@ -161,19 +172,12 @@ async function planRevert(changes: readonly ManifestChange[], diagnosis: RemedyC
       : changes.some(({ doubt }) => doubt !== undefined)
         ? `Put ${names} back as its mirror pod records it`
         : `Put ${names} back as ${changes.length === 1 ? 'it' : 'they'} last worked`,
-    diff: changes.flatMap((change) =>
-      formatDiff(
-        change,
-        change.lines
-          .map(reverse)
-          .toSorted(
-            (one, other) => one.number - other.number || other.sign.charCodeAt(0) - one.sign.charCodeAt(0),
-          ),
-      ),
+    edits: await Promise.all(
+      changes.map(async (change) => ({ path: await resolveLink(change, diagnosis), lines: change.lines })),
     ),
     steps: [
       ...(await createDirectoryOf(changes[0]?.path ?? '/', diagnosis.host)),
-      ...writes,
+      ...(await Promise.all(writes)),
       ...listRestarts(changes, diagnosis),
     ],
     cautions: changes.flatMap((change) => [
@@ -189,18 +193,25 @@ async function planRevert(changes: readonly ManifestChange[], diagnosis: RemedyC
 }
 
 /** @param dataDirectory for etcd, the directory that the text names */
-function writeManifest(
+async function writeManifest(
   change: ManifestChange,
   {
     text,
     action,
     dataDirectory,
   }: { readonly text: string; readonly action: string; readonly dataDirectory: string | undefined },
-  { directory, etcd, kubernetes }: RemedyContext,
-): RemedyStep {
+  diagnosis: RemedyContext,
+): Promise<RemedyStep> {
+  const { directory, etcd, kubernetes, host } = diagnosis;
   const { path, part, data } = change;
   const staged = join(directory, basename(path));
-  const edits = listSedArguments(change.text, text);
+  const stored = await readText(host, path);
+  // A file in UTF-16 becomes UTF-8. The end of an invalid file may have been cut off.
+  const model = textOfFile(Buffer.from(stored)) === change.text && !stored.includes('\0') ? stored : '';
+  const content = keepLineEnds(change.isRebuilt ? `${model}\n` : model, text);
+  const edits = listSedArguments(change.text, text)?.map((script) =>
+    /^[^\n]*\r\n/u.test(model) && script.includes('\\') ? `${script}\\r` : script,
+  );
   const sameAs = edits
     ? hostCommand('sh', '-c', 'sed "$@" >"$0"', staged, ...edits, path)
     : shellCommand(`# write the whole manifest to ${safeText(staged)}`);
@@ -220,8 +231,8 @@ function writeManifest(
     text: `${action} ${safeText(path)}`,
     // cp keeps the mode and a symbolic link, and leaves no temporary file among the manifests.
     command: hostCommand('cp', staged, path),
-    writes: { path: staged, text, sameAs },
-    changes: [path],
+    writes: { path: staged, text: content, sameAs },
+    changes: [await resolveLink(change, diagnosis)],
     effects,
   };
 }

@@ -1,17 +1,21 @@
 /** Prints how a repair has ended. */
 
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
+import { type FileEdit, nameEdited } from '../../../actions/plans/file-edit.js';
 import type { RunResult } from '../../../actions/plans/run.js';
 import { formatChoices, hasChoice } from '../../../actions/repair/choices.js';
 import { type ChosenRemedy, explainNoRepair } from '../../../actions/repair/choose-remedy.js';
 import { type Journal, removeJournal } from '../../../actions/repair/journal.js';
+import { locateCopy } from '../../../actions/repair/kept-files.js';
 import type { Refusal, RemedyContext } from '../../../actions/repair/remedy.js';
 import { isEtcdLeftStopped, replacesData } from '../../../actions/repair/resume.js';
+import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
 import { type CommandFlags, etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
 import { listConsequences } from '../../../triage/chain/consequences.js';
 import { hasQuorum } from '../../../triage/etcd/rules/quorum.js';
 import type { Finding } from '../../../triage/finding.js';
+import { listChangeLines } from '../../../triage/finding-details.js';
 import { findingJson, optionJson } from '../../../triage/report/finding-json.js';
 import type { Invocation } from '../../shared/command.js';
 import { findingText, formatTitle } from '../../shared/output/findings.js';
@@ -31,11 +35,29 @@ interface Outcome {
   readonly headline?: Finding | undefined;
   readonly next: Refusal['options'];
   readonly result?: RunResult | undefined;
+  /** Set if all steps are done. */
+  readonly journal?: Journal;
+}
+
+const listKeptEdits = ({ remedy, kept, directory }: Journal) =>
+  (remedy.edits ?? [])
+    .filter(({ path }) => kept.includes(path))
+    .map((edit) => ({ ...edit, copy: safeText(locateCopy(directory, edit.path)) }));
+
+/** The path is not wrapped, because it is copied. */
+function describeEdit(edit: FileEdit & { readonly copy: string }): readonly string[] {
+  const removed = listChangeLines({ lines: edit.lines.filter(({ sign }) => sign === '+') });
+  return [
+    ...(removed.length === 0 ? [] : [`Taken out of ${nameEdited(edit)}:`]),
+    ...removed.map(({ prefix, text }) => `  ${prefix}${text}`),
+    'Your edited file is kept in:',
+    `  ${edit.copy}`,
+  ];
 }
 
 /** @returns 0 @throws ExpectedError with the message, unless the outcome is a success */
 async function printOutcome(
-  { outcome, message, findings, headline, next, result }: Outcome,
+  { outcome, message, findings, headline, next, result, journal }: Outcome,
   flags: CommandFlags,
   invocation: Invocation,
 ): Promise<number> {
@@ -44,10 +66,11 @@ async function printOutcome(
   const advice = next.map((option) => optionJson(option, flags));
   const consequences = listConsequences(headline, findings);
   const others = findings.filter((each) => each !== headline && !consequences.includes(each));
+  const edits = journal === undefined ? [] : listKeptEdits(journal);
   await createPrinter(invocation).print({
     json: () => ({
       outcome,
-      message,
+      message: [message, ...edits.map(({ copy }) => `The edited file is kept in ${copy}`)].join('. '),
       auditLog: result?.auditPath,
       steps: result?.steps.map((step) => ({
         outcome: step.outcome,
@@ -61,6 +84,7 @@ async function printOutcome(
       linesText([
         ...(isSuccess ? [indent(message, 0, columns)] : []),
         ...(result === undefined ? [] : [`  audit log: ${result.auditPath}`]),
+        ...edits.flatMap(describeEdit),
         ...(headline === undefined ? [] : [findingText(headline, flags, columns)]),
         ...(others.length === 0 ? [] : [`Triage ${headline === undefined ? 'still' : 'also'} reports:`]),
         ...others.map((finding) => indent(formatTitle(finding), 2, columns)),
@@ -101,7 +125,10 @@ export function reportNoRemedy(
     refusal?.reason ??
     `${why}; ${headline === undefined ? 'run etcdscope triage' : 'follow the steps of the finding'}`;
   // The options of a refusal replace the advice of its finding.
-  const shown = refusal?.options.length && headline ? { ...headline, next: '', commands: [] } : headline;
+  const shown =
+    refusal?.options.length && headline
+      ? { ...headline, next: headline.change?.correction?.text ?? '', commands: [] }
+      : headline;
   return printOutcome(
     {
       outcome: 'refused',
@@ -171,14 +198,18 @@ export async function finishRepair(
     const check = { text: 'All steps are done. To check the result', commands: [etcdscopeCommand('repair')] };
     const message = `all steps of “${remedy.title}” are done, but the result is not checked`;
     const next = [check, ...(remedy.afterwards ?? []), ...(await adviseUndo())];
-    return printOutcome({ outcome: 'stopped', message, findings: [], next, result }, flags, invocation);
+    return printOutcome(
+      { outcome: 'stopped', message, findings: [], next, result, journal },
+      flags,
+      invocation,
+    );
   }
   const { findings, shortfall, critical, isPartial } = verified;
   if (session.mayChange) {
     await removeJournal(invocation.io.env);
   }
   const next = remedy.afterwards ?? [];
-  const common = { findings, result, headline: critical, next };
+  const common = { findings, result, headline: critical, next, journal };
   if (shortfall === undefined && critical !== undefined) {
     const again = {
       text: 'To repair the next problem, if repair has a remedy',

@@ -65,7 +65,7 @@ export function listDetails(
   return finding.ignored || isPassed(finding) || (finding.severity === 'unknown' && finding.next === '')
     ? []
     : listDetailLines(finding, columns && columns - margin.length, flags, advice).map(
-        ({ prefix, text }) => margin + prefix + text,
+        ({ prefix, text, isPasted }) => (isPasted ? text : margin + prefix + text),
       );
 }
 

@@ -27,6 +27,7 @@ const signWords: Readonly<Record<string, string>> = {
   '▸': 'closed',
   '▾': 'open',
   '▲': 'warning',
+  '◆': 'doubt',
   '✖': 'critical',
   '•': 'changed lately',
 };
@@ -39,7 +40,7 @@ function formatSpoken(text: string): string {
   return text
     .trim()
     .replace(/^• /u, '')
-    .replaceAll(/(?<=^| )[▸▾▲✖•](?= |$)/g, (sign) => signWords[sign] ?? sign)
+    .replaceAll(/(?<=^| )[▸▾▲◆✖•](?= |$)/g, (sign) => signWords[sign] ?? sign)
     .replaceAll(/(?<=^| )[●○▁-▏░┄─]+(?: |$)/g, '')
     .trim()
     .replaceAll(/ {2,}/g, ', ');

@@ -7,7 +7,7 @@ import { commandText } from '../../../etcd/distributions/typed-command.js';
 import { joinJudgements } from '../../../triage/chain/diagnosis.js';
 import { nameStore } from '../../../triage/etcd/sql-store/store.js';
 import { type Finding, findExplained, findSign, nextText, startSentence } from '../../../triage/finding.js';
-import { listRepairItems } from '../../../triage/repair-advice.js';
+import { listAdviceItems } from '../../../triage/finding-details.js';
 import { essentialRules, isEssential, isProblem, severityOrder } from '../../../triage/severity.js';
 import {
   hasUnhealthyObjects,
@@ -274,14 +274,15 @@ function explanationItems(
   const room = Math.max(12, width - explanationIndent);
   const wrapText = (text: string) => (text === '' ? [] : wrap(text, room).map((line) => span(line)));
   const steps =
-    advice?.finding === finding
-      ? listRepairItems(advice).map((item) => ({
+    advice?.finding === finding || finding.change?.correction
+      ? listAdviceItems(finding, advice).map((item) => ({
           ...item,
-          text: `${item.label} ${startSentence(item.text)}`,
+          text: `${item.label || ' '} ${startSentence(item.text)}`,
         }))
-      : [{ text: next, commands }];
-  const stepLines = steps.flatMap(({ text, commands: typed }) => [
+      : [{ text: next, commands, pasted: [] }];
+  const stepLines = steps.flatMap(({ text, commands: typed, pasted = [] }) => [
     ...wrapText(nextText({ next: text }, flags)),
+    ...pasted.map((line) => span(`|${line}`, 'accent')),
     ...typed
       .flatMap((each) => wrapCommand(commandText(each, flags), room))
       .map((line) => span(line, 'accent')),

@@ -189,7 +189,10 @@ function comparisonLines({ comparison, evidence }: TriageState, columns: number)
   }
   const text = comparisonText(comparison, evidence);
   const lines = wrap(text, columns).map(
-    (line, index): PaneLine => ({ key: `comparison ${index}`, row: [span(line, 'accent')] }),
+    (line, index): PaneLine => ({
+      key: `comparison ${index}`,
+      row: [span(`${indent}   |`, 'dim'), span(line, 'accent')],
+    }),
   );
   return text === '' ? [] : lines;
 }
@@ -306,9 +309,9 @@ function detailLines(finding: Finding, key: string, state: TriageState, width: n
   // Selecting a command with the mouse would include the blanks and borders next to it.
   const copyHint = `c copies ${commands.length === 1 ? 'this command' : 'these commands'}`;
   const rows: readonly Row[] = [
-    ...details.flatMap(({ prefix, text, isCommand }) =>
+    ...details.flatMap(({ prefix, text, isCommand, isPasted }) =>
       (isCommand ? wrapCommand(text, Math.max(10, width - indent.length - prefix.length)) : [text]).map(
-        (line) => [span(indent + prefix, 'dim'), span(line)],
+        (line) => (isPasted ? [span(line, 'accent')] : [span(indent + prefix, 'dim'), span(line)]),
       ),
     ),
     ...(commands.length === 0 ? [] : [[span(`       ${copyHint}`, 'dim')]]),

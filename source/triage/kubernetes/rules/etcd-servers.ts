@@ -7,6 +7,7 @@ import { findRespondingMembers } from '../../etcd/responding-members.js';
 import { reportUnknown, type Verdict } from '../../finding.js';
 import type { KubernetesEvidence } from '../evidence.js';
 import { formatNames, type KubernetesVerdict } from '../finding.js';
+import { isLoopback } from '../host/local-address.js';
 
 export interface WrongEtcdServers extends Pick<Verdict, 'evidence' | 'next'> {
   /** Another port may belong to a proxy, but a peer port never serves an API server. */
@@ -16,6 +17,8 @@ export interface WrongEtcdServers extends Pick<Verdict, 'evidence' | 'next'> {
 const listPorts = (urls: readonly string[]): readonly number[] => [
   ...new Set(urls.flatMap((url) => parseEndpointUrl(url)?.port ?? [])),
 ];
+
+const findHost = (url: string): string => parseEndpointUrl(url)?.host ?? '';
 
 /** The flag of a ready API server is no mistake. */
 export const findWrongEtcdServers = (evidence: KubernetesEvidence): WrongEtcdServers | undefined =>
@@ -45,11 +48,18 @@ export function compareEtcdServers({
   }
   const right = flag.urls.some(hasClientPort) ? advertised.map(plainUrl) : ports.map(String);
   const peerPorts = listPorts(etcd.members.flatMap(({ peerUrls }) => peerUrls));
+  const isElsewhere = (url: string): boolean =>
+    !isLoopback(findHost(url)) && !served.map(findHost).includes(findHost(url));
   return {
     evidence: safeText(
       `--etcd-servers names ${formatNames(flag.urls.map(plainUrl))}, but etcd serves clients on ${formatNames(right)}`,
     ),
-    next: `correct ${flag.line === undefined ? '--etcd-servers in' : `line ${flag.line} of`} ${safeText(flag.path)}`,
+    // After a move to another etcd, the etcd that responds has the old data.
+    next: flag.urls.every(isElsewhere)
+      ? safeText(
+          `bring the etcd at ${formatNames(flag.urls.map(plainUrl))} back. Change --etcd-servers in ${flag.path} only if the cluster has never used that etcd`,
+        )
+      : `correct ${flag.line === undefined ? '--etcd-servers in' : `line ${flag.line} of`} ${safeText(flag.path)}`,
     isPeerPort: listPorts(flag.urls).every((port) => peerPorts.includes(port)),
   };
 }

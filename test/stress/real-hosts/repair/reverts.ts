@@ -6,6 +6,7 @@ import { etcdctl } from '../../../support/real-hosts/judge.js';
 import { hostTimeoutScale, type RealHost } from '../../../support/real-hosts/lab.js';
 import { assertNothingDone, reboot, runRepair, waitUntilEnded } from '../../../support/real-hosts/repair.js';
 import { waitForMirrorPods } from '../../../support/real-hosts/saved-hosts.js';
+import { pasteAdvice } from '../../../support/repair/paste.js';
 import {
   addLimitRange,
   auditPolicy,
@@ -121,6 +122,28 @@ export const revertCases: readonly RepairCase[] = [
       await assertNothingDone(host);
       await host.runAsRoot(auditPolicy.write);
       await waitForRecord(host, '--audit-log-maxage');
+    },
+  ),
+
+  onMaster(
+    'audit-without-mount',
+    'the printed lines mount the audit policy, and the edit stays',
+    async ({ judge, host }) => {
+      const policy = '/etc/kubernetes/audit.yaml';
+      await host.run(
+        `sudo tee ${policy}`,
+        'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n- level: Metadata\n',
+      );
+      await addFlag(host, `--audit-policy-file=${policy}\\n    - --audit-log-path=-`);
+      await waitForLog(host, 'loading audit policy file');
+      await waitForBlame(host, /kube-apiserver\.yaml/u);
+      const { stdout } = await host.ssh('sudo etcdscope triage');
+      assert.match(stdout, /Mount audit\.yaml.*Below line.*etcdscope repair/su);
+      await host.run('sudo tee /root/edited', pasteAdvice(stdout, await read(host, 'kube-apiserver')));
+      await host.runAsRoot(`cp /root/edited ${manifests}/kube-apiserver.yaml`);
+      await waitForRecord(host, '--audit-policy-file');
+      await waitForLog(host, 'ResponseComplete');
+      await expectWorking(judge, host);
     },
   ),
 

@@ -132,7 +132,7 @@ test('the evidence has the numbers of up to three lines', async () => {
       edits: [addFlags(api, flags.slice(0, count))],
     });
     assert.match(finding.evidence, lines);
-    assert.match(steps, /these lines/u);
+    assert.match(steps, /^correct line 15 .*whole edit/u);
   }
   const replaced = await examine({
     ...badFlag(api),

@@ -191,6 +191,10 @@ test('a wrong --etcd-servers is compared with the client URLs of an etcd that re
   ]) {
     assert.match(joinSteps((await judge(url, refused, gaveUp))?.next), /^compare /u, url);
   }
+  assert.match(
+    joinSteps((await judge('https://10.9.9.9:2379', refused, gaveUp))?.next),
+    /^bring the etcd at 10\.9\.9\.9/u,
+  );
   assert.equal((await judge('https://127.0.0.1:23790', refused))?.code, 'api-server-unhealthy');
 });
 
