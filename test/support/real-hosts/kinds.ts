@@ -4,6 +4,7 @@ import { createCluster } from './kubeadm.js';
 import { createKubesprayCluster, installKubesprayLayer } from './kubespray.js';
 import type { Lab } from './lab.js';
 import { loadBalancerKind } from './load-balancer.js';
+import { upgradeKind } from './upgrade.js';
 
 export interface LabKind {
   /** Builds, once, the files that these hosts have on top of the common tree, and returns their directory. */
@@ -16,6 +17,7 @@ export const labKinds: Readonly<Record<string, LabKind>> = {
   kubeadm: { createCluster },
   'load-balancer': loadBalancerKind,
   kubespray: { installLayer: installKubesprayLayer, createCluster: createKubesprayCluster },
+  upgrade: upgradeKind,
 };
 
 export function findLabKind(name = 'kubeadm'): LabKind {

@@ -39,13 +39,21 @@ export async function importImages(host: RealHost): Promise<void> {
   await host.runAsRoot('for image in /images/*.tar; do ctr -n k8s.io images import "$image"; done');
 }
 
-async function initialize(host: RealHost, apiServerFlags: Flags, endpoint: string): Promise<void> {
+interface ClusterOptions {
+  /** Empty for the tag that kubeadm chooses. */
+  readonly etcdTag: string;
+  readonly apiServerFlags?: Flags;
+  readonly endpoint?: string;
+  /** Gets each `kubeadm join` while it runs. */
+  readonly awaitJoin?: (joining: Promise<void>) => Promise<void>;
+}
+
+async function initialize(
+  host: RealHost,
+  { etcdTag, apiServerFlags = {}, endpoint = `${host.address}:6443` }: ClusterOptions,
+): Promise<void> {
   const version = await host.run('kubeadm version -o short');
-  const etcdTag = await host.run("sudo ctr -n k8s.io images ls -q | sed -n 's,.*/etcd:,,p'");
-  await host.run(
-    'cat > kubeadm.yaml',
-    describeCluster(endpoint, version.trim(), etcdTag.trim(), apiServerFlags),
-  );
+  await host.run('cat > kubeadm.yaml', describeCluster(endpoint, version.trim(), etcdTag, apiServerFlags));
   await host.run(`sudo kubeadm init --config kubeadm.yaml --skip-token-print ${ignoredChecks}`);
 }
 
@@ -61,20 +69,27 @@ async function join(host: RealHost, first: RealHost): Promise<void> {
 export const giveKubeconfig = (host: RealHost): Promise<string> =>
   host.run('mkdir -p .kube && sudo install -o op -m 600 /etc/kubernetes/admin.conf .kube/config');
 
+/** Like `createCluster`, for hosts that have their images. */
+export async function formCluster({ hosts }: Lab, options: ClusterOptions): Promise<void> {
+  const [first] = hosts;
+  const { awaitJoin = (joining) => joining } = options;
+  for (const host of hosts) {
+    await (host === first ? initialize(host, options) : awaitJoin(join(host, first)));
+    await giveKubeconfig(host);
+  }
+}
+
 /**
  * Makes each host a master of one cluster, and gives the operator the administrator's kubeconfig.
  * @param awaitJoin gets each `kubeadm join` while it runs
  */
 export async function createCluster(
-  { hosts }: Lab,
+  lab: Lab,
   awaitJoin = (joining: Promise<void>) => joining,
   apiServerFlags: Flags = {},
-  endpoint = `${hosts[0].address}:6443`,
+  endpoint = `${lab.hosts[0].address}:6443`,
 ): Promise<void> {
-  const [first] = hosts;
-  await Promise.all(hosts.map(importImages));
-  for (const host of hosts) {
-    await (host === first ? initialize(host, apiServerFlags, endpoint) : awaitJoin(join(host, first)));
-    await giveKubeconfig(host);
-  }
+  await Promise.all(lab.hosts.map(importImages));
+  const etcdTag = await lab.hosts[0].run("sudo ctr -n k8s.io images ls -q | sed -n 's,.*/etcd:,,p'");
+  await formCluster(lab, { etcdTag: etcdTag.trim(), apiServerFlags, endpoint, awaitJoin });
 }

@@ -5,17 +5,18 @@ import type { TestContext } from 'node:test';
 import { skip } from '../etcd/etcd-binaries.js';
 import { eventuallySucceeds } from '../eventually.js';
 import type { SeededRandom } from '../seeded-random.js';
+import type { LabKind } from './kinds.js';
 import { findLabObstacle, hostTimeoutScale, Lab, type RealHost, releasedProgram } from './lab.js';
 
 /** Boots hosts that end with the test. Undefined if the test is skipped. */
-export async function startHosts(t: TestContext, count: number): Promise<Lab | undefined> {
+export async function startHosts(t: TestContext, count: number, kind?: LabKind): Promise<Lab | undefined> {
   const program = process.env['ETCDSCOPE_PROGRAM'] ?? releasedProgram;
   const obstacle = findLabObstacle(program);
   if (obstacle !== undefined) {
     skip(t, obstacle);
     return undefined;
   }
-  const lab = await Lab.start(count, program);
+  const lab = await Lab.start(count, program, kind?.installLayer?.());
   t.after(() => lab.stop());
   return lab;
 }
