@@ -77,6 +77,11 @@ const topics: Readonly<Record<KubernetesRule, Topic>> = {
     about:
       'An object is reported at 75 % of etcd’s default request limit of 1.5 MiB. A ConfigMap or Secret is reported at 90 % of 1 MiB.',
   },
+  upgrade: {
+    title: 'Upgrades and version skew',
+    about:
+      'In a cluster of kubeadm, this rule compares the versions of the control plane, the kubelets and the ClusterConfiguration, and looks for `kubeadm upgrade` on this host. An upgrade that is under way is as severe as the worst restart that it causes. [Triage during an upgrade](upgrading-kubernetes.md) has the details.',
+  },
   bypass: {
     title: 'Writes that bypass the API server',
     about:

@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process';
 import { access, constants, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { extendPath } from '../base/sudo/program-path.js';
-import type { HostFiles } from './host-files.js';
+import { type HostFiles, oncePerHost } from './host-files.js';
 import { noteGap, scaleTimeout } from './probe-budget.js';
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -54,3 +54,17 @@ export function readOutput(
     });
   });
 }
+
+const versionTimeoutMs = 20_000;
+
+/** Returns a text such as `v1.34.3`. Empty if kubeadm cannot be asked. */
+export const readKubeadmVersion = oncePerHost(
+  async (host, environment: Environment): Promise<string> => {
+    const command = ['kubeadm', 'version', '-o', 'short'];
+    const output = (await isThisMachine(host))
+      ? await readOutput(command, environment, versionTimeoutMs)
+      : '';
+    return output?.trim() ?? '';
+  },
+  (environment) => environment['PATH'],
+);

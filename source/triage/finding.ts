@@ -35,6 +35,8 @@ export interface Finding<Rule extends string = string> {
   readonly program?: string | undefined;
   /** Set if the rule has named the change itself, so that no other is looked for. It is not in the JSON. */
   readonly namesChange?: true;
+  /** Set if an upgrade that is under way causes it. It is not in the JSON. */
+  readonly followsUpgrade?: true;
   /** The file whose change explains it. */
   readonly change?: FindingChange | undefined;
   /** The id of a `StartCause`. */

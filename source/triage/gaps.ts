@@ -3,7 +3,7 @@
 import { formatList } from '../base/text/format-list.js';
 import { safeText } from '../base/text/safe-text.js';
 import type { Gap } from '../host/probe-budget.js';
-import { symptoms } from './chain/consequences.js';
+import { isUpgradeUnderWay, symptoms } from './chain/consequences.js';
 import { type LinkId, rankLink } from './chain/links.js';
 import { findRespondingMembers } from './etcd/responding-members.js';
 import type { Examined } from './observations.js';
@@ -27,7 +27,8 @@ export function listGaps({ observations, headline }: Examined, last?: LinkId): r
 export function listUnexplainedGaps(examined: Examined): readonly Gap[] {
   const { observations, headline } = examined;
   const isCritical = headline?.severity === 'critical';
-  if (observations.etcd.host?.isSource !== true || (isCritical && headline.cause !== undefined)) {
+  const isExplained = (isCritical && headline.cause !== undefined) || isUpgradeUnderWay(headline);
+  if (observations.etcd.host?.isSource !== true || isExplained) {
     return [];
   }
   const isApiServerExplained =

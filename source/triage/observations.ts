@@ -9,12 +9,15 @@ import { ignoreWarnings } from './finding.js';
 import { judgeUnread } from './kubernetes/check.js';
 import type { KubernetesEvidence } from './kubernetes/evidence.js';
 import { buildKubernetesChain, judgeKubernetes } from './kubernetes/judge.js';
+import { explainUpgrade } from './kubernetes/upgrade/explain.js';
 
 /** All that one diagnosis has read. It is plain data, so an outage can be recorded and judged again. */
 export interface Observations {
   readonly etcd: ClusterEvidence;
   /** The value is undefined if neither etcd nor this host has a Kubernetes. */
   readonly kubernetes: ProbeResult<KubernetesEvidence | undefined>;
+  /** Set in place of `kubernetes` if only etcd was asked for, it has a problem, and this host is being upgraded. */
+  readonly upgradingHost?: KubernetesEvidence | undefined;
   /** Missing unless a problem on this host may come from a change. */
   readonly changes?: ProbeResult<Changes | undefined>;
   /** The probes that did not finish. */
@@ -32,8 +35,13 @@ export interface Examined extends Diagnosis {
 export function diagnose(observations: Observations, ignored: readonly string[]): Examined {
   const { etcd, kubernetes, gaps } = observations;
   const findings = ignoreWarnings(judgeCluster(etcd), ignored);
-  const ofEtcd = { findings, chain: buildEtcdChain(etcd, findings) };
-  const ofKubernetes = judgeObserved(kubernetes, ignored);
+  const { ofEtcd, ofKubernetes } = explainUpgrade(
+    {
+      ofEtcd: { findings, chain: buildEtcdChain(etcd, findings) },
+      ofKubernetes: judgeObserved(kubernetes, ignored),
+    },
+    findValue(kubernetes) ?? observations.upgradingHost,
+  );
   return explainDiagnosis({
     ...joinJudgements(ofEtcd, ofKubernetes, gaps),
     observations,

@@ -7,10 +7,12 @@ import { findMemberRemedy } from './remedies/member.js';
 import { findNewClusterRemedy } from './remedies/new-cluster.js';
 import { findServiceRemedy } from './remedies/services.js';
 import { findSpaceRemedy } from './remedies/space.js';
+import { refuseDuringUpgrade } from './remedies/upgrade.js';
 import type { FindRemedy } from './remedy.js';
 
 /** The first function that returns a remedy or a refusal decides. */
 export const remedyFinders: readonly FindRemedy[] = [
+  refuseDuringUpgrade,
   findClockRemedy,
   findChangeRemedy,
   findAddressRemedy,

@@ -11,6 +11,7 @@ import { closeGaps, listUnexplainedGaps } from '../../triage/gaps.js';
 import { noteSlowMembers } from '../../triage/host/slow-members.js';
 import { createLivePorts } from '../../triage/kubernetes/live-ports.js';
 import { observeKubernetes } from '../../triage/kubernetes/observe.js';
+import { observeUpgradingHost } from '../../triage/kubernetes/upgrade/observe.js';
 import { diagnose, type Examined, type Observations } from '../../triage/observations.js';
 import { needsRepairAdvice } from '../../triage/repair-advice.js';
 import type { Invocation } from '../shared/command.js';
@@ -44,13 +45,26 @@ export async function examineCluster(examination: Examination): Promise<Examined
       const client = patient ?? examination.client;
       const observing = collectGaps(() => observe({ ...examination, client }, scale), scale);
       const { value, gaps } = await observing.finally(() => patient?.close());
-      return diagnose({ ...value, gaps }, ignored);
+      const plain = diagnose({ ...value, gaps }, ignored);
+      return plain.ofKubernetes === undefined && needsRepairAdvice(plain)
+        ? addUpgrade(plain, examination)
+        : plain;
     },
     listGaps: examination.listGaps ?? listUnexplainedGaps,
     report: (text) => new ProgressLine(invocation.io).announce(text),
     nowMs: invocation.io.now,
   });
   return needsRepairAdvice(examined) ? compareWithPast(examined, examination) : examined;
+}
+
+/** A diagnosis of etcd alone must not advise against an upgrade either. */
+async function addUpgrade(
+  examined: Examined,
+  { invocation: { io }, ignored }: Examination,
+): Promise<Examined> {
+  const { observations } = examined;
+  const upgradingHost = await observeUpgradingHost(observations.etcd, openHost(io.env), io.env, io.now());
+  return upgradingHost === undefined ? examined : diagnose({ ...observations, upgradingHost }, ignored);
 }
 
 async function compareWithPast(

@@ -41,14 +41,12 @@ export function selectDiagnosis(state: Judgements): PaneDiagnosis {
 /** Does not call `diagnose`, because each side has run its rules already, at its own pace. */
 function buildDiagnosis(state: Judgements): PaneDiagnosis {
   const { evidence, findings, kubernetes, isFile } = state;
-  const ofEtcd = {
-    findings,
-    chain: evidence === undefined || isFile ? [] : buildEtcdChain(evidence, findings),
-  };
+  const chain = evidence === undefined || isFile ? [] : buildEtcdChain(evidence, findings);
   const unread =
     kubernetes.kind === 'failed' && kubernetes.isFound ? judgeUnread(kubernetes.message) : undefined;
   const judged = kubernetes.kind === 'judged' ? kubernetes : undefined;
-  const ofKubernetes = judged ?? unread;
+  const plain = { ofEtcd: { findings, chain }, ofKubernetes: judged ?? unread };
+  const { ofEtcd, ofKubernetes } = judged?.explainUpgrade?.(plain, judged.evidence) ?? plain;
   const gaps = [...state.gaps, ...(judged?.gaps ?? [])];
   const explain = (finding: Finding): Finding => findExplained(finding, state.advice?.explained);
   const diagnosis = {

@@ -2,11 +2,17 @@ import { type Finding, isAbout } from '../finding.js';
 import { isProblem } from '../severity.js';
 import { rankLink } from './links.js';
 
+export const isUpgradeUnderWay = (finding: Finding | undefined): boolean =>
+  finding?.code === 'upgrade-under-way';
+
 /** Returns the problems that probably end with the headline's fault, so that their advice adds nothing. */
 export function listConsequences(
   headline: Finding | undefined,
   findings: readonly Finding[],
 ): readonly Finding[] {
+  if (isUpgradeUnderWay(headline)) {
+    return findings.filter(({ followsUpgrade }) => followsUpgrade);
+  }
   return headline?.link === undefined || !isProblem(headline.severity)
     ? []
     : findings.filter((each) => each !== headline && isProblem(each.severity) && follows(each, headline));

@@ -5,7 +5,7 @@ import type { Gap } from '../../host/probe-budget.js';
 import type { Finding } from '../finding.js';
 import { essentialRules, isEssential, isProblem, sortWorstFirst } from '../severity.js';
 import { type Chain, isCritical, type Link, unchecked } from './chain.js';
-import { listConsequences } from './consequences.js';
+import { isUpgradeUnderWay, listConsequences } from './consequences.js';
 
 /** The findings about etcd or about Kubernetes, worst first, and its links. */
 export interface Judgement {
@@ -32,8 +32,12 @@ export function joinJudgements(
 ): Diagnosis {
   const all = sortWorstFirst([...(etcd?.findings ?? []), ...(kubernetes?.findings ?? [])]);
   const worst = all.filter(({ severity }) => isProblem(severity) && severity === all[0]?.severity);
+  const faults = worst.filter((each) => !isUpgradeUnderWay(each) && !each.followsUpgrade);
+  const broken = faults.find(({ link, explainsSlowness }) => link !== undefined || explainsSlowness);
   const headline =
-    worst.find(({ link, explainsSlowness }) => link !== undefined || explainsSlowness) ??
+    // An upgrade must not hide an outage that it does not cause.
+    (broken?.severity === 'critical' ? broken : worst.find(isUpgradeUnderWay)) ??
+    broken ??
     worst[0] ??
     all.find((each) => each.severity === 'unknown' && isEssential(each, essential)) ??
     kubernetes?.findings.find(({ rule }) => rule === 'reading' && kubernetes.chain.length === 0);

@@ -2,6 +2,7 @@ import type { Gap } from '../../host/probe-budget.js';
 import type { Judgement } from '../chain/diagnosis.js';
 import { reportUnknown, toFinding } from '../finding.js';
 import type { KubernetesEvidence, ObjectName } from './evidence.js';
+import type { Judgements } from './upgrade/explain.js';
 
 /** What is known about the Kubernetes whose API server keeps its objects in this etcd. */
 export type KubernetesCheck =
@@ -26,6 +27,8 @@ export interface JudgedKubernetes extends Judgement {
   readonly root: string | undefined;
   readonly evidence: KubernetesEvidence;
   readonly gaps: readonly Gap[];
+  /** Comes with the result, so that the inspector's first frame does not load its code. */
+  readonly explainUpgrade?: (judgements: Judgements, evidence: KubernetesEvidence) => Judgements;
   /** The verdict does not wait for nodes and pods: each is undefined until it is counted. */
   readonly nodes: Census<UnhealthyNode> | undefined;
   readonly pods: Census<UnhealthyPod> | undefined;

@@ -47,6 +47,7 @@ import type { ProbeStorage } from './probe-storage.js';
 import { ObjectReader, rangeOf } from './read-objects.js';
 import { isEtcdOut } from './rules/etcd.js';
 import { findKubeletFault } from './rules/host-services.js';
+import { readControlPlanePod, readUpgradeCheck } from './upgrade/read-objects.js';
 import {
   addFailure,
   failedCreateFields,
@@ -190,10 +191,18 @@ export async function readObjectEvidence(reader: ObjectReader, podsMax: number, 
     ),
   ]);
   const { judgedAtMs } = findClusterTime(heartbeats);
-  const items = pods.items.flatMap(({ object, pod }) =>
-    podTable.isHealthy(object, judgedAtMs) ? [] : [pod],
+  const items = pods.items.flatMap(({ suspect }) =>
+    suspect === undefined || podTable.isHealthy(suspect.object, judgedAtMs) ? [] : [suspect.pod],
   );
-  return { ...heartbeats, ...extensions, pods: { ...pods, items }, namespaces, certificateRequests };
+  const controlPlanePods = pods.items.flatMap(({ part }) => part ?? []);
+  return {
+    ...heartbeats,
+    ...extensions,
+    pods: { ...pods, items },
+    controlPlanePods,
+    namespaces,
+    certificateRequests,
+  };
 }
 
 async function readHeartbeats(reader: ObjectReader, occasion: Occasion) {
@@ -235,6 +244,7 @@ export type Surroundings = Pick<
   | 'keyFaults'
   | 'firewalls'
   | 'podNetworkFault'
+  | 'hostUpgrade'
 >;
 
 /** Collects the evidence that is not in the objects. */
@@ -316,24 +326,28 @@ function readNodes(
   return count <= nodesMax ? read() : readEach(silent.length <= nodesMax ? silent : [], read);
 }
 
-/** Reads the pods of Kubernetes itself, and returns those that are unhealthy, or will be if they stay as they are. */
+/** Reads the pods of Kubernetes itself. A `suspect` is unhealthy, or will be if it stays as it is. */
 function readPods(reader: ObjectReader, podsMax: number) {
   const fields = [
     'metadata.creationTimestamp',
     'metadata.deletionTimestamp',
     'spec.containers.name',
+    'spec.containers.image',
     'spec.initContainers.name',
     'spec.initContainers.restartPolicy',
     'spec.nodeName',
     'status',
   ];
   return readEach(listSystemNamespaces(reader), (namespace) =>
-    reader.read(rangeOf('pods', fields, podsMax, namespace), (object, stored) =>
+    reader.read(rangeOf('pods', fields, podsMax, namespace), (object, stored) => {
       // A pod that failed permanently was replaced, and only its record is left.
-      textAt(object, 'status', 'phase') === 'Failed' || podTable.isHealthy(object, Number.POSITIVE_INFINITY)
-        ? []
-        : [{ object, pod: readPod(object, stored) }],
-    ),
+      const isSettled =
+        textAt(object, 'status', 'phase') === 'Failed' ||
+        podTable.isHealthy(object, Number.POSITIVE_INFINITY);
+      const suspect = isSettled ? undefined : { object, pod: readPod(object, stored) };
+      const part = readControlPlanePod(object, stored);
+      return (suspect ?? part) ? [{ suspect, part }] : [];
+    }),
   );
 }
 
@@ -344,13 +358,15 @@ export async function readShortWorkloads(reader: ObjectReader, namespace?: strin
 
 /** Collects the evidence that the inspector's first verdict does not wait for. */
 export async function readLaterEvidence(reader: ObjectReader, objects: ObjectEvidence, workMax?: number) {
-  const [workloads, essentials] = await Promise.all([
+  const hasSeveralMasters = new Set(objects.controlPlanePods.map(({ node }) => node)).size > 1;
+  const [workloads, essentials, upgradeCheckedAtMs] = await Promise.all([
     readSystemWorkloads(reader, objects),
     readEssentials(reader),
+    hasSeveralMasters ? readUpgradeCheck(reader) : undefined,
   ]);
   // The survey reuses the last read of a kind, so the read of all namespaces comes last.
   const work = await readPendingWork(reader, findClusterTime(objects).judgedAtMs, workMax);
-  return { workloads, essentials, work };
+  return { workloads, essentials, work, upgradeCheckedAtMs };
 }
 
 /** The time that a pod may take to start. */

@@ -4,6 +4,7 @@ import { type KubeMap, listAt, mapAt, textAt } from '../../kubernetes/codec/tree
 import { listUnsignedTokens } from './bootstrap-tokens.js';
 import type { AddonProof, EssentialsEvidence } from './evidence.js';
 import { type ObjectReader, rangeOf } from './read-objects.js';
+import { readClusterConfiguration } from './upgrade/read-objects.js';
 
 type Reference = readonly [kind: string, name: string, namespace?: string];
 
@@ -89,6 +90,7 @@ export async function readEssentials(reader: ObjectReader): Promise<EssentialsEv
     isKnown: (dnsProof ?? proxyProof) !== undefined || groups.some((group) => group !== undefined),
     isKubeadm: configuration !== '',
     isStacked: /^etcd:\n +local:/mu.test(configuration),
+    configuration: readClusterConfiguration(configuration),
     endpoints: listEndpoints(textAt(info.object, 'data', 'kubeconfig'), configuration),
     missingDns:
       dnsProof && missing.length > 0

@@ -9,6 +9,7 @@ import type { StartCause } from '../etcd/start/cause.js';
 import type { Firewall } from '../host/firewall.js';
 import type { MoveObstacle } from '../host/moves/judge-move.js';
 import type { EndpointEvidence } from './endpoint/evidence.js';
+import type { ClusterConfiguration, ControlPlanePod, HostUpgrade } from './upgrade/evidence.js';
 
 /**
  * Everything that one probe of Kubernetes found out, from etcd and from this host's files. The rules judge only
@@ -41,6 +42,8 @@ export interface KubernetesEvidence {
   readonly nodes: ReadObjects<NodeEvidence>;
   /** Pods of `kube-system` and of the namespaces of network plugins that are unhealthy. */
   readonly pods: ReadObjects<PodEvidence>;
+  /** The mirror pods of all masters, also the healthy ones, as far as they are among the pods that were read. */
+  readonly controlPlanePods?: readonly ControlPlanePod[] | undefined;
   /** Workloads of those namespaces that have lacked pods for a while. Missing in the inspector's first verdict. */
   readonly workloads?: ReadObjects<WorkloadEvidence> | undefined;
   readonly webhooks: ReadObjects<WebhookEvidence>;
@@ -71,6 +74,8 @@ export interface KubernetesEvidence {
   readonly podNetworkFault?: PodNetworkFault | undefined;
   readonly keyFaults?: readonly KeyFault[] | undefined;
   readonly firewalls?: readonly Firewall[] | undefined;
+  /** Missing unless etcdscope runs on a live master of kubeadm. */
+  readonly hostUpgrade?: HostUpgrade | undefined;
   /** Missing unless the kubeconfigs were tried and etcd serves. */
   readonly endpoint?: EndpointEvidence | undefined;
   /** The journal is read only if this host's kubelet does not work. */
@@ -78,6 +83,8 @@ export interface KubernetesEvidence {
   /** These two are missing in the inspector's first verdict. */
   readonly work?: ReadObjects<PendingWork> | undefined;
   readonly essentials?: EssentialsEvidence | undefined;
+  /** The time of the last health check of `kubeadm upgrade`. It is read only if there are several masters. */
+  readonly upgradeCheckedAtMs?: number | undefined;
   /** From a member's WAL. Missing unless the WAL was read, as with `--since`. */
   readonly writers?: WritersCheck | undefined;
 }
@@ -155,6 +162,7 @@ export interface EssentialsEvidence {
   readonly isKubeadm: boolean;
   /** True if kubeadm runs an etcd member on each master. */
   readonly isStacked: boolean;
+  readonly configuration?: ClusterConfiguration | undefined;
   /** The URLs that `cluster-info` and `kubeadm-config` give to the nodes. */
   readonly endpoints?: readonly string[];
   /** `isOfOtherTool` is true if kubeadm is configured not to install it. */
@@ -302,6 +310,7 @@ export interface NodeEvidence {
   readonly createdAtMs: number;
   readonly isMaster: boolean;
   readonly addresses?: readonly string[];
+  readonly kubeletVersion?: string;
   readonly conditions: readonly ConditionEvidence[];
 }
 

@@ -23,6 +23,7 @@ import { hostServicesRule } from './rules/host-services.js';
 import { isUnreadable, readingRule } from './rules/reading.js';
 import { coverageRule } from './rules/storage/coverage.js';
 import { largeObjectsRule } from './rules/storage/large-objects.js';
+import { upgradeRule } from './rules/upgrade.js';
 
 const links = [apiServerLink, endpointLink, controllersLink, essentialsLink];
 
@@ -32,7 +33,7 @@ const earlierLinks = [
   { id: 'consensus', rules: [etcdRule] },
 ] as const;
 
-const risks = [bypassRule, largeObjectsRule, coverageRule, readingRule];
+const risks = [upgradeRule, bypassRule, largeObjectsRule, coverageRule, readingRule];
 
 export const kubernetesRules = [...earlierLinks, ...links, { rules: risks }].flatMap(({ rules }) => [
   ...rules,
@@ -51,6 +52,7 @@ const hostRules: readonly KubernetesRule[] = [
   'host-certificates',
   'credentials',
   'api-server',
+  'upgrade',
   'reading',
 ];
 

@@ -64,6 +64,7 @@ export const nodeFields = [
   'metadata.labels',
   'status.conditions',
   'status.addresses',
+  'status.nodeInfo.kubeletVersion',
 ];
 
 export function readNode(object: KubeMap, { name }: StoredObject): NodeEvidence {
@@ -73,6 +74,7 @@ export function readNode(object: KubeMap, { name }: StoredObject): NodeEvidence 
     createdAtMs: timeAt(object, 'metadata', 'creationTimestamp'),
     isMaster: ['control-plane', 'master'].some((role) => labels.has(`node-role.kubernetes.io/${role}`)),
     addresses: listAt(object, 'status', 'addresses').map((each) => textAt(each, 'address')),
+    kubeletVersion: textAt(object, 'status', 'nodeInfo', 'kubeletVersion'),
     conditions: readConditions(object),
   };
 }

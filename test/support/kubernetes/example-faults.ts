@@ -32,6 +32,7 @@ import {
   webhook,
   workload,
 } from './objects.js';
+import { configurationOf, controlPlaneOf, newVersion, nodeOf, oldVersion, upgradedBy } from './upgrades.js';
 
 export const manifest = (program: string, flag = ''): string => `
 metadata: {name: ${program}, namespace: kube-system}
@@ -384,6 +385,19 @@ export const exampleFaults: Readonly<Record<KubernetesRule, readonly FakeKuberne
       files: { ...masterFiles, ...logAt(nowMs, Array(3).fill(failedList('proto: illegal wireType 7'))) },
       readiness: { kind: 'ready' },
     }),
+  ],
+  upgrade: [
+    observing({ hostUpgrade: upgradedBy('running') }),
+    kubernetesWith([
+      ...configurationOf(newVersion),
+      ...controlPlaneOf('master-1', newVersion),
+      ...controlPlaneOf('master-2', oldVersion),
+    ]),
+    kubernetesWith([
+      ...configurationOf(oldVersion),
+      ...controlPlaneOf('master-1', oldVersion),
+      ...nodeOf('worker-1', newVersion),
+    ]),
   ],
   'pod-network': [
     observing({

@@ -50,7 +50,10 @@ export interface FakeKubernetes {
   readonly readiness?: Readiness;
   /** What was observed on this host. The keys and kubeconfigs in `files` are not checked. */
   readonly observed?: Partial<
-    Pick<KubernetesEvidence, 'components' | 'kubeconfigs' | 'keyFaults' | 'endpoint' | 'podNetworkFault'>
+    Pick<
+      KubernetesEvidence,
+      'components' | 'kubeconfigs' | 'keyFaults' | 'endpoint' | 'podNetworkFault' | 'hostUpgrade'
+    >
   >;
   /** Other keys of etcd. */
   readonly keys?: FakeCluster['keys'];

@@ -20,6 +20,7 @@ import { buildKubernetesChain, judgeKubernetes } from '../../../triage/kubernete
 import { ObjectReader } from '../../../triage/kubernetes/read-objects.js';
 import { isHostApiServerDown } from '../../../triage/kubernetes/rules/host-api-server.js';
 import { readAllPods } from '../../../triage/kubernetes/suspect-pods.js';
+import { explainUpgrade } from '../../../triage/kubernetes/upgrade/explain.js';
 import { isProblem } from '../../../triage/severity.js';
 import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import { runProbe } from '../../effects/probe-timeouts.js';
@@ -188,6 +189,7 @@ export class FollowedKubernetes {
         pods,
         workloads,
         evidence,
+        explainUpgrade,
         gaps: this.#gaps,
         isReading,
       });

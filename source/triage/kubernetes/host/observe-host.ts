@@ -3,6 +3,7 @@ import { HostReader } from '../../../host/host-reader.js';
 import { isThisMachine } from '../../../host/programs.js';
 import { listFirewalls } from '../../host/firewall.js';
 import type { KubernetesEvidence } from '../evidence.js';
+import { readHostUpgrade } from '../upgrade/read-host.js';
 import { examineComponents } from './components.js';
 import { findKeyFaults } from './key-files.js';
 import type { Observation } from './observation.js';
@@ -10,16 +11,19 @@ import { findPodNetworkFault } from './pod-network.js';
 import type { ReadHost } from './read-host.js';
 import { tryKubeconfigs } from './try-kubeconfigs.js';
 
-/** Checks the components, kubeconfigs, keys and kernel settings of a kubeadm host. */
+/** Checks the components, kubeconfigs, keys, kernel settings and upgrade of a kubeadm host. */
 export async function observeHost(
   own: ReadHost,
   ports: Observation,
 ): Promise<
-  Pick<KubernetesEvidence, 'components' | 'kubeconfigs' | 'keyFaults' | 'firewalls' | 'podNetworkFault'>
+  Pick<
+    KubernetesEvidence,
+    'components' | 'kubeconfigs' | 'keyFaults' | 'firewalls' | 'podNetworkFault' | 'hostUpgrade'
+  >
 > {
   // Files on a mounted disk may belong to another machine.
   const isOwnRoot = await isThisMachine(own.files);
-  const [components, kubeconfigs, keyFaults, firewalls, podNetworkFault] = await Promise.all([
+  const [components, kubeconfigs, keyFaults, firewalls, podNetworkFault, hostUpgrade] = await Promise.all([
     isOwnRoot ? examineComponents(own, ports) : undefined,
     isOwnRoot ? tryKubeconfigs(own, ports) : undefined,
     findKeyFaults(new HostReader(own.files), own.programs),
@@ -27,6 +31,7 @@ export async function observeHost(
     isOwnRoot
       ? findPodNetworkFault(own.files, isIPv6(own.evidence.node?.apiEndpoint?.address ?? ''))
       : undefined,
+    isOwnRoot && own.evidence.isMaster ? readHostUpgrade(own, ports) : undefined,
   ]);
-  return { components, kubeconfigs, keyFaults, firewalls, podNetworkFault };
+  return { components, kubeconfigs, keyFaults, firewalls, podNetworkFault, hostUpgrade };
 }

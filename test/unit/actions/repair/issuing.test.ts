@@ -14,7 +14,7 @@ import {
   listIssueSteps,
 } from '../../../../source/actions/repair/remedies/kubeadm/issue-steps.js';
 import {
-  readKubeadmVersion,
+  readKubeadmMinor,
   readProfile,
 } from '../../../../source/actions/repair/remedies/kubeadm/profiles.js';
 import { planSignings } from '../../../../source/actions/repair/remedies/sign-again.js';
@@ -85,10 +85,10 @@ test('kubeadm is asked for its version only on this machine, and counts as new o
   await writeFile(`${folder}/kubeadm`, '#!/bin/sh\necho v1.28.3\n', { mode: 0o755 });
   const environment = { PATH: folder };
   assert.equal(
-    await readKubeadmVersion(diagnosisOf(healthy, { host: machineHostFiles('/'), environment })),
+    await readKubeadmMinor(diagnosisOf(healthy, { host: machineHostFiles('/'), environment })),
     28,
   );
-  assert.equal(await readKubeadmVersion(diagnosisOf(healthy, { environment })), Infinity);
+  assert.equal(await readKubeadmMinor(diagnosisOf(healthy, { environment })), Infinity);
 });
 
 test('files with different lifetimes get their own configuration, and two files are renewed one by one', async () => {

@@ -1,24 +1,46 @@
 import { ExpectedError } from '../../../../../node-core/shared/expected-error.js';
 import { extendPath } from '../../../../base/sudo/program-path.js';
 import { safeText } from '../../../../base/text/safe-text.js';
-import { isInstalled, isThisMachine } from '../../../../host/programs.js';
+import { isInstalled, isThisMachine, readKubeadmVersion } from '../../../../host/programs.js';
 import { loadConfiguration } from '../../../../triage/kubeadm-files.js';
+import {
+  formatMinor,
+  parseImageVersion,
+  parseVersion,
+} from '../../../../triage/kubernetes/upgrade/versions.js';
 import type { PlanCheck } from '../../plan.js';
-import { failCheck, passCheck } from '../../plan-checks.js';
+import { doubtCheck, failCheck, passCheck } from '../../plan-checks.js';
 import { runProgram } from '../../run-program.js';
 import type { HostContext, HostEffectOf } from './context.js';
 
 export async function checkProgram(
   { program }: HostEffectOf<'runs-program'>,
-  { files, environment }: HostContext,
+  context: HostContext,
 ): Promise<readonly PlanCheck[]> {
+  const { files, environment } = context;
   if (!(await isThisMachine(files)) || (await isInstalled(program, environment))) {
-    return [];
+    return program === 'kubeadm' ? checkKubeadmVersion(context) : [];
   }
   const path = extendPath(environment['PATH']);
   return [
     failCheck(safeText(`the plan needs ${program}, which is not in ${path}: install it, or add it to PATH`)),
   ];
+}
+
+/** For example, kubeadm 1.29 gives admin.conf a group that has no rights in a cluster of 1.28. */
+async function checkKubeadmVersion({
+  files,
+  environment,
+  kubernetes,
+}: HostContext): Promise<readonly PlanCheck[]> {
+  const apiServer = parseImageVersion('kube-apiserver', kubernetes?.host?.apiServerImage ?? '');
+  const kubeadm = apiServer && parseVersion(await readKubeadmVersion(files, environment));
+  if (apiServer === undefined || kubeadm === undefined || kubeadm.minor === apiServer.minor) {
+    return [];
+  }
+  const wanted = formatMinor(apiServer);
+  const text = `kubeadm has version ${formatMinor(kubeadm)}, and the API server ${wanted}, so the new files may have identities without rights. Install kubeadm ${wanted} first`;
+  return [doubtCheck('kubeadm-version', text)];
 }
 
 const loadTimeoutMs = 30_000;

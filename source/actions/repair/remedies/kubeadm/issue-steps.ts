@@ -16,7 +16,7 @@ import {
 } from '../../../../triage/kubeadm-files.js';
 import type { RemedyContext, RemedyStep } from '../../remedy.js';
 import type { Credential } from './credentials.js';
-import { formatProfile, limitProfile, readKubeadmVersion, readProfiles } from './profiles.js';
+import { formatProfile, limitProfile, readKubeadmMinor, readProfiles } from './profiles.js';
 
 export interface IssueRequest {
   readonly regenerated: readonly Credential[];
@@ -36,7 +36,7 @@ export async function listIssueSteps(
   }
   const [findProfile, version, certificatesDir] = await Promise.all([
     readProfiles(all, diagnosis),
-    readKubeadmVersion(diagnosis),
+    readKubeadmMinor(diagnosis),
     findCertificateDirectory(diagnosis.host),
   ]);
   const describe = (each: Credential) => {

@@ -3,7 +3,7 @@
 import type { X509Certificate } from 'node:crypto';
 import { stat } from 'node:fs/promises';
 import { dayMs, hourMs } from '../../../../base/text/quantities.js';
-import { isThisMachine, readOutput } from '../../../../host/programs.js';
+import { readKubeadmVersion } from '../../../../host/programs.js';
 import { expiryWarningMs } from '../../../../triage/etcd/rules/validity.js';
 import type { CertificateProfile } from '../../../../triage/host-effect.js';
 import type { RemedyContext } from '../../remedy.js';
@@ -84,14 +84,9 @@ async function readLifetime(
   return Math.max(defaults.lifetimeMs, roundToDays(Math.min(periodMs, Date.parse(validTo) - mtimeMs)));
 }
 
-const versionTimeoutMs = 20_000;
-
 /** Returns the minor version. A kubeadm that cannot be asked counts as new; the checks of the plan report it. */
-export async function readKubeadmVersion({ host, environment }: RemedyContext): Promise<number> {
-  const output = (await isThisMachine(host))
-    ? await readOutput(['kubeadm', 'version', '-o', 'short'], environment, versionTimeoutMs)
-    : undefined;
-  return Number(/^v1\.(\d+)/u.exec(output ?? '')?.[1] ?? Infinity);
+export async function readKubeadmMinor({ host, environment }: RemedyContext): Promise<number> {
+  return Number(/^v1\.(\d+)/u.exec(await readKubeadmVersion(host, environment))?.[1] ?? Infinity);
 }
 
 /** The first minor version of kubeadm that generates each key type. */

@@ -4,15 +4,17 @@ import { syncBuiltinESMExports } from 'node:module';
 import type { TestContext } from 'node:test';
 import { machineHostFiles } from '../../../../../../source/host/host-files.js';
 import { emptyFolder } from '../../../../../support/empty-folder.js';
+import { masterOf } from '../../../../../support/repair/diagnoses.js';
 import { test } from '../../../../../support/untimed-test.js';
 import { assertChecks } from '../assert-checks.js';
-import { checkOnHost } from './example-hosts.js';
+import { checkOnHost, type HostScene } from './example-hosts.js';
 
 /** This machine, with a kubeadm that saves its input and refuses a configuration with the word `wrong`. */
 async function installKubeadm(t: TestContext) {
   const folder = await emptyFolder(t);
   const script = `#!/bin/sh
 case "$1 $2" in
+  'version -o') echo v1.34.3; exit ;;
   'config images') cat >>'${folder}/input' ;;
   *) echo 'apiVersion: kubeadm.k8s.io/v1beta4'; exit ;;
 esac
@@ -37,6 +39,20 @@ test('a plan is refused if this machine lacks one of its programs', async (t) =>
     new RegExp(`needs no-such-program, which is not in ${folder}:.*/usr/local/bin.*: install it`, 'u'),
   ]);
   assertChecks(await checkOnHost(missing, { environment: machine.environment }));
+});
+
+test('a kubeadm of another minor version than the API server is a doubt', async (t) => {
+  const { machine } = await installKubeadm(t);
+  const check = (tag: string, scene: HostScene = machine) =>
+    checkOnHost(
+      { kind: 'runs-program', program: 'kubeadm' },
+      { ...scene, kubernetes: masterOf({}, { apiServerImage: `registry.k8s.io/kube-apiserver:${tag}` }) },
+    );
+  assertChecks(await check('v1.33.4'), ['doubt kubeadm-version', /1\.34.*Install kubeadm 1\.33/u]);
+  assertChecks(await check('v1.35.0'), ['doubt kubeadm-version', /Install kubeadm 1\.35/u]);
+  assertChecks(await check('v1.34.0'));
+  assertChecks(await check('latest'));
+  assertChecks(await check('v1.33.4', {}));
 });
 
 test('a plan is refused if kubeadm does not load its configuration', async (t) => {

@@ -1,0 +1,52 @@
+/** What this host and the cluster show of an upgrade of Kubernetes. Times are wall time in milliseconds. */
+
+export const controlPlane = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
+export const upgradedPrograms = ['etcd', ...controlPlane] as const;
+export type UpgradedProgram = (typeof upgradedPrograms)[number];
+
+export interface Version {
+  readonly minor: number;
+  readonly patch: number;
+}
+
+/** The last run of `kubeadm upgrade` on this host, unless it succeeded a while ago. */
+export interface KubeadmRun {
+  /** `ended` is only known while the pods may still restart. */
+  readonly state: 'running' | 'interrupted' | 'rolled-back' | 'ended';
+  readonly target: Version | undefined;
+  readonly pid?: number | undefined;
+  /** The time at which it last moved a manifest. */
+  readonly movedAtMs: number;
+  /** True if that was a moment ago, and nobody has changed a manifest since. */
+  readonly isRecent: boolean;
+}
+
+export interface HostUpgrade {
+  /** The versions of the images in the manifests. */
+  readonly manifests: Readonly<Partial<Record<UpgradedProgram, Version | undefined>>>;
+  readonly kubeadm: KubeadmRun | undefined;
+  /** Set if the kubelet has just started from a file that is newer than all manifests. */
+  readonly newKubelet: { readonly path: string; readonly startedAtMs: number } | undefined;
+}
+
+/** The mirror pod of a part of the control plane. */
+export interface ControlPlanePod {
+  readonly program: UpgradedProgram;
+  readonly node: string;
+  readonly version: Version;
+  readonly createdAtMs: number;
+  readonly isReady: boolean;
+}
+
+export const configurationFields = {
+  etcd: 'etcd.local.extraArgs',
+  'kube-apiserver': 'apiServer.extraArgs',
+  'kube-controller-manager': 'controllerManager.extraArgs',
+  'kube-scheduler': 'scheduler.extraArgs',
+} as const;
+
+export interface ClusterConfiguration {
+  readonly version: Version | undefined;
+  /** The names of the `extraArgs` of each part, without dashes. */
+  readonly flags: Readonly<Partial<Record<UpgradedProgram, readonly string[]>>>;
+}

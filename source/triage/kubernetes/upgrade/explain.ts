@@ -1,0 +1,79 @@
+/** Makes an upgrade that is under way the headline, and the restarts its consequences. */
+
+import { isUpgradeUnderWay } from '../../chain/consequences.js';
+import { type Judgement, replaceFindings } from '../../chain/diagnosis.js';
+import { rankLink } from '../../chain/links.js';
+import { type Finding, toFinding } from '../../finding.js';
+import { sortWorstFirst } from '../../severity.js';
+import type { KubernetesEvidence } from '../evidence.js';
+import { explainInterruption, reportUnderWay, upgradeRule } from '../rules/upgrade.js';
+import { findPodFailure, isOfFailure } from './failure.js';
+import { findUpgrade } from './state.js';
+import { isSymptom } from './symptoms.js';
+
+export interface Judgements {
+  readonly ofEtcd: Judgement;
+  readonly ofKubernetes: Judgement | undefined;
+}
+
+/** The pod before it holds the port until it has ended, so no other process is to blame. */
+const restarting: Readonly<Record<string, Partial<Finding>>> = {
+  'port-in-use': { code: 'start-pending', cause: 'start-pending', title: 'etcd is being restarted' },
+  'api-server-cannot-listen': { code: 'api-server-unhealthy', title: 'the API server is being restarted' },
+};
+
+/** The symptoms keep their severity, because the outage is real. They lose their steps, which would disturb the upgrade. */
+export function explainUpgrade(judgements: Judgements, evidence: KubernetesEvidence | undefined): Judgements {
+  if (evidence === undefined) {
+    return judgements;
+  }
+  const { ofEtcd, ofKubernetes } = judgements;
+  const upgrade = findUpgrade(evidence);
+  const { activity } = upgrade;
+  if (activity === undefined) {
+    return upgrade.isHalfDone ? nameInterruption(judgements, evidence) : judgements;
+  }
+  const all = [...ofEtcd.findings, ...(ofKubernetes?.findings ?? [])];
+  const symptoms = all.filter((each) => isSymptom(each, activity, evidence));
+  const [worst] = sortWorstFirst(symptoms.toSorted((a, b) => rankLink(a.link) - rankLink(b.link)));
+  if (worst === undefined) {
+    return judgements;
+  }
+  const silence = (finding: Finding): Finding => ({
+    ...finding,
+    ...restarting[finding.code],
+    followsUpgrade: true,
+    namesChange: true,
+    next: 'wait, because an upgrade is under way',
+    commands: [],
+  });
+  const verdict = reportUnderWay(activity, upgrade, evidence, silence(worst));
+  const headline = toFinding(upgradeRule, verdict, worst.link);
+  const silenced = new Map(symptoms.map((each) => [each, silence(each)]));
+  const explain = (judgement: Judgement): Judgement =>
+    replaceFindings(judgement, (each) => silenced.get(each) ?? each);
+  const addHeadline = ({ findings, chain }: Judgement): Judgement => ({
+    findings: sortWorstFirst([headline, ...findings.filter((each) => !isUpgradeUnderWay(each))]),
+    chain,
+  });
+  return ofKubernetes === undefined
+    ? { ofEtcd: addHeadline(explain(ofEtcd)), ofKubernetes }
+    : { ofEtcd: explain(ofEtcd), ofKubernetes: addHeadline(explain(ofKubernetes)) };
+}
+
+/** The warning about the half-done upgrade may have no room on the screen below the outage. */
+function nameInterruption(judgements: Judgements, evidence: KubernetesEvidence): Judgements {
+  const failure =
+    evidence.hostUpgrade?.kubeadm?.state === 'interrupted' ? findPodFailure(evidence) : undefined;
+  if (failure === undefined) {
+    return judgements;
+  }
+  const { ofEtcd, ofKubernetes } = judgements;
+  const note = explainInterruption(failure, evidence);
+  const name = (finding: Finding): Finding =>
+    isOfFailure(finding, failure) ? { ...finding, evidence: `${finding.evidence}; ${note}` } : finding;
+  return {
+    ofEtcd: replaceFindings(ofEtcd, name),
+    ofKubernetes: ofKubernetes && replaceFindings(ofKubernetes, name),
+  };
+}

@@ -1,0 +1,58 @@
+import type { Finding } from '../../finding.js';
+import type { KubernetesEvidence } from '../evidence.js';
+import type { UpgradedProgram } from './evidence.js';
+
+/** The codes with which a new version of etcd rejects its configuration or its data. */
+export const etcdFailures: ReadonlySet<string> = new Set([
+  ...['unknown-flag', 'conflicting-flags', 'invalid-flag', 'image-missing', 'cannot-execute'],
+  ...['version-mismatch', 'cluster-version', 'leftover-learners', 'unknown-failure'],
+]);
+
+/** A program ends with these while a program that it needs is being replaced. */
+const passingErrors =
+  /address already in use|connection refused|deadline exceeded|timeout|timed out|forbidden|leader ?election|PostStartHook|storage (?:factory|backend)|createTransport|^connection to /iu;
+
+/** A static pod of this host that ends with an error which no waiting removes. */
+export interface PodFailure {
+  readonly program: UpgradedProgram;
+  /** Safe text. */
+  readonly error: string;
+  /** The flag that the error names, without dashes. */
+  readonly flag: string | undefined;
+}
+
+export function findPodFailure({
+  etcd,
+  hostApiServer,
+  host,
+  components,
+}: KubernetesEvidence): PodFailure | undefined {
+  const cause = etcd?.start?.causes.find(({ id }) => etcdFailures.has(id));
+  const fatal = hostApiServer?.readiness.kind === 'ready' ? undefined : hostApiServer?.log?.fatal;
+  const readLastLine = (program: UpgradedProgram) => ({
+    program,
+    error: components?.some((each) => each.program === program && each.state === 'down')
+      ? host?.staticPods.find((each) => each.program === program)?.lastLogLine
+      : undefined,
+  });
+  const errors = [
+    { program: 'etcd', error: cause && `${cause.title}; ${cause.evidence}` },
+    { program: 'kube-apiserver', error: fatal?.line },
+    readLastLine('kube-controller-manager'),
+    readLastLine('kube-scheduler'),
+  ] as const;
+  const { program, error } = errors.find(({ error }) => error && !passingErrors.test(error)) ?? {};
+  if (program === undefined || error === undefined) {
+    return undefined;
+  }
+  const flag =
+    program === 'kube-apiserver' ? fatal?.flag : /(?<![\w-])--([a-z][a-z\d-]{0,80})/u.exec(error)?.[1];
+  return { program, error, flag: flag ?? (/feature.gate/u.test(error) ? 'feature-gates' : undefined) };
+}
+
+export function isOfFailure({ code, program }: Finding, failure: PodFailure): boolean {
+  if (failure.program === 'kube-apiserver') {
+    return code === 'api-server-bad-flag' || code === 'api-server-unhealthy';
+  }
+  return failure.program === 'etcd' ? etcdFailures.has(code) : program === failure.program;
+}

@@ -1,0 +1,24 @@
+import type { HostFiles } from '../../../host/host-files.js';
+import type { ClusterEvidence } from '../../etcd/evidence.js';
+import type { KubernetesEvidence } from '../evidence.js';
+import type { Environment } from '../host/caller.js';
+import { readKubernetesHost } from '../host/read-host.js';
+import { omitObjects } from '../observe.js';
+import { readHostUpgrade } from './read-host.js';
+import { findUpgrade } from './state.js';
+
+/** For a diagnosis that reads no objects. Undefined unless an upgrade of this host is under way. */
+export async function observeUpgradingHost(
+  etcd: ClusterEvidence,
+  files: HostFiles,
+  environment: Environment,
+  nowMs: number,
+): Promise<KubernetesEvidence | undefined> {
+  const own = await readKubernetesHost(files);
+  if (own?.evidence.kind !== 'kubeadm') {
+    return undefined;
+  }
+  const hostUpgrade = await readHostUpgrade(own, { environment, nowMs });
+  const evidence = omitObjects({ host: own.evidence, etcd, hostUpgrade }, 'only etcd was checked', nowMs);
+  return findUpgrade(evidence).activity && evidence;
+}

@@ -1,0 +1,149 @@
+/**
+ * Finds the traces of an upgrade on a master of kubeadm. kubeadm writes the new manifests into a staging directory, and
+ * moves each old manifest into a backup directory when it installs the new one. A rollback moves them back. It removes the
+ * staging directory when it ends, unless it is killed. On a host without an unfinished run, only files are examined.
+ */
+
+import { minuteMs } from '../../../base/text/quantities.js';
+import { readFileTimes } from '../../../host/file-times.js';
+import { type HostFiles, listNames, readText, statFile } from '../../../host/host-files.js';
+import { readKernelFile } from '../../../host/kernel-files.js';
+import { listOperatorProcesses } from '../../../host/operator-processes.js';
+import { readKubeadmVersion } from '../../../host/programs.js';
+import { readUnitActivity } from '../../../host/units.js';
+import type { Observation } from '../host/observation.js';
+import type { ReadHost } from '../host/read-host.js';
+import {
+  controlPlane,
+  type HostUpgrade,
+  type KubeadmRun,
+  upgradedPrograms,
+  type Version,
+} from './evidence.js';
+import { findNewest, parseImageVersion, parseVersion } from './versions.js';
+
+type Ports = Pick<Observation, 'nowMs' | 'environment'>;
+
+const temporary = '/etc/kubernetes/tmp';
+
+/** The kubelet has needed up to two minutes to replace a pod. */
+const restartMaxMs = 2 * minuteMs;
+/** One move changes the times of the file and of both directories. */
+const slackMs = 2_000;
+
+export async function readHostUpgrade(own: ReadHost, ports: Ports): Promise<HostUpgrade> {
+  const { files, programs, evidence } = own;
+  const manifests = Object.fromEntries(
+    upgradedPrograms.map((each) => [each, parseImageVersion(each, programs.get(each)?.launch.image ?? '')]),
+  );
+  const times = await Promise.all(evidence.staticPods.map(({ path }) => readFileTimes(files, path)));
+  // A manifest that is missing may have been removed just now.
+  const changedAtMs = Math.max(0, ...times.map((each) => each?.changedAtMs ?? ports.nowMs));
+  const [kubeadm, newKubelet] = await Promise.all([
+    findKubeadmRun(files, changedAtMs, manifests['kube-apiserver'], ports),
+    findNewKubelet(files, changedAtMs, ports),
+  ]);
+  return { manifests, kubeadm, newKubelet };
+}
+
+/** @param changedAtMs the last change of any manifest */
+async function findKubeadmRun(
+  files: HostFiles,
+  changedAtMs: number,
+  apiServer: Version | undefined,
+  { nowMs, environment }: Ports,
+): Promise<KubeadmRun | undefined> {
+  const [staging, backup] = await Promise.all([
+    findLastDirectory(files, /^kubeadm-upgraded-manifests/u),
+    findLastDirectory(files, /^kubeadm-backup-manifests-/u),
+  ]);
+  if (backup === undefined) {
+    return undefined;
+  }
+  const movedAtMs = backup.changedAtMs;
+  const isRecent = Math.abs(changedAtMs - movedAtMs) < slackMs && isJustBefore(movedAtMs, nowMs);
+  // The staging directory of a killed run stays after later runs.
+  const isStaged = staging !== undefined && staging.changedAtMs > movedAtMs - slackMs;
+  const pid = staging && (isStaged || isRecent) ? await findUpgradeProcess(files) : undefined;
+  // kubeadm may have ended while its process was looked for.
+  const isLeft = isStaged && (await statFile(files, staging.path).then(Boolean, () => false));
+  if (staging !== undefined && (isLeft || pid !== undefined)) {
+    const state = pid === undefined ? 'interrupted' : 'running';
+    return { state, target: await readTarget(files, staging.path), pid, movedAtMs, isRecent };
+  }
+  // A run that finds nothing to change leaves no backup either, but it touches no manifest.
+  const mayBeUndone =
+    changedAtMs > movedAtMs - slackMs &&
+    !(await files.exists(`${backup.path}/kube-apiserver.yaml`)) &&
+    ((await findProgram(files, 'kubeadm'))?.changedAtMs ?? movedAtMs) < movedAtMs;
+  const target = mayBeUndone ? parseVersion(await readKubeadmVersion(files, environment)) : undefined;
+  if (target !== undefined && target.minor > (apiServer ?? target).minor) {
+    return { state: 'rolled-back', target, movedAtMs, isRecent };
+  }
+  return isRecent ? { state: 'ended', target: apiServer, movedAtMs, isRecent } : undefined;
+}
+
+/** A time in the future comes from a wrong clock. */
+const isJustBefore = (atMs: number, nowMs: number): boolean => Math.abs(nowMs - atMs) < restartMaxMs;
+
+async function findLastDirectory(files: HostFiles, pattern: RegExp) {
+  const found = await Promise.all(
+    (await listNames(files, temporary, pattern)).map(async (name) => {
+      const path = `${temporary}/${name}`;
+      const stats = await statFile(files, path).catch(() => undefined);
+      return stats === undefined ? [] : [{ path, changedAtMs: stats.mtimeMs }];
+    }),
+  );
+  return found
+    .flat()
+    .toSorted((one, other) => one.changedAtMs - other.changedAtMs)
+    .at(-1);
+}
+
+/** `kubeadm upgrade plan` and `diff` change nothing. */
+async function findUpgradeProcess(files: HostFiles): Promise<number | undefined> {
+  const proc = await files.actualPath('/proc');
+  for (const { pid, command } of await listOperatorProcesses(files)) {
+    const args = command === 'kubeadm upgrade' ? await readKernelFile(`${proc}/${pid}/cmdline`) : '';
+    if (/\0(?:apply|node)\0/u.test(args)) {
+      return pid;
+    }
+  }
+  return undefined;
+}
+
+/** Undefined once all manifests are installed. */
+async function readTarget(files: HostFiles, staging: string): Promise<Version | undefined> {
+  const versions = controlPlane.map(async (program) => {
+    const text = await readText(files, `${staging}/${program}.yaml`);
+    return parseImageVersion(program, /^ +image: (\S+)$/mu.exec(text)?.[1] ?? '');
+  });
+  return findNewest(await Promise.all(versions));
+}
+
+/** Looks where packages, Kubespray and Flatcar put the programs of Kubernetes. */
+async function findProgram(files: HostFiles, name: string) {
+  const found = ['/usr/bin', '/usr/local/bin', '/opt/bin'].map(async (directory) => {
+    const path = `${directory}/${name}`;
+    const times = await readFileTimes(files, path);
+    return times && { path, ...times };
+  });
+  return (await Promise.all(found)).find((each) => each !== undefined);
+}
+
+/** The kubelet is restarted right after its upgrade. A much later start has another reason. */
+const restartDelayMaxMs = 15 * minuteMs;
+
+/** A new version computes other hashes of the manifests, and then replaces all static pods. */
+async function findNewKubelet(
+  files: HostFiles,
+  changedAtMs: number,
+  { nowMs }: Ports,
+): Promise<HostUpgrade['newKubelet']> {
+  const { startedAtMs = 0 } = (await readUnitActivity(files, 'kubelet')) ?? {};
+  const program = isJustBefore(startedAtMs, nowMs) ? await findProgram(files, 'kubelet') : undefined;
+  const delayMs = startedAtMs - (program?.changedAtMs ?? 0);
+  return program && program.changedAtMs > changedAtMs && delayMs >= 0 && delayMs < restartDelayMaxMs
+    ? { path: program.path, startedAtMs }
+    : undefined;
+}

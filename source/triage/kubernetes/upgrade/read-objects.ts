@@ -1,0 +1,74 @@
+import { parseYaml, YamlError } from '../../../host/yaml/read-yaml.js';
+import { findYamlValue, itemsOf, textOf, type YamlValue } from '../../../host/yaml/yaml-value.js';
+import { type KubeMap, listAt, textAt } from '../../../kubernetes/codec/tree.js';
+import type { StoredObject } from '../../../kubernetes/objects/object-source.js';
+import { readConditions, timeAt } from '../object-evidence.js';
+import { type ObjectReader, rangeOf } from '../read-objects.js';
+import {
+  type ClusterConfiguration,
+  type ControlPlanePod,
+  configurationFields,
+  upgradedPrograms,
+} from './evidence.js';
+import { parseImageVersion, parseVersion } from './versions.js';
+
+/** Undefined for any other pod, and for an image without a version. */
+export function readControlPlanePod(
+  object: KubeMap,
+  { namespace, name }: StoredObject,
+): ControlPlanePod | undefined {
+  const node = textAt(object, 'spec', 'nodeName');
+  const program = upgradedPrograms.find((each) => namespace === 'kube-system' && name === `${each}-${node}`);
+  const container = listAt(object, 'spec', 'containers').find((each) => textAt(each, 'name') === program);
+  const version = program && parseImageVersion(program, textAt(container, 'image'));
+  return (
+    program &&
+    version && {
+      program,
+      node,
+      version,
+      createdAtMs: timeAt(object, 'metadata', 'creationTimestamp'),
+      isReady: readConditions(object).some(({ type, status }) => type === 'Ready' && status === 'True'),
+    }
+  );
+}
+
+/**
+ * Returns the time at which `kubeadm upgrade apply` or `plan` last ran its Job in the cluster. The events of that Job are all
+ * that other masters see until the first new pod is ready.
+ */
+export async function readUpgradeCheck(reader: ObjectReader): Promise<number | undefined> {
+  const events = rangeOf('events', ['metadata.creationTimestamp'], 200);
+  const kind = { ...events.kind, isNamespaced: false, directory: 'events/kube-system/upgrade-health-check' };
+  const { items } = await reader.read({ ...events, kind }, (object) =>
+    timeAt(object, 'metadata', 'creationTimestamp'),
+  );
+  return Math.max(0, ...items) || undefined;
+}
+
+/** It keeps no value of a flag, because values may be secret. */
+export function readClusterConfiguration(text: string): ClusterConfiguration {
+  const document = text.includes('extraArgs') ? parseOrNull(text) : null;
+  const listFlags = (field: string): readonly string[] => {
+    const args = findYamlValue(document, ...field.split('.'));
+    // They are a map up to v1beta3, and a list since v1beta4.
+    return args instanceof Map
+      ? [...args.keys()]
+      : itemsOf(args).flatMap((each) => textOf(findYamlValue(each, 'name')) ?? []);
+  };
+  return {
+    version: parseVersion(/^kubernetesVersion: ["']?([^\s"']+)/mu.exec(text)?.[1] ?? ''),
+    flags: Object.fromEntries(upgradedPrograms.map((each) => [each, listFlags(configurationFields[each])])),
+  };
+}
+
+function parseOrNull(text: string): YamlValue {
+  try {
+    return parseYaml(text);
+  } catch (error) {
+    if (error instanceof YamlError) {
+      return null;
+    }
+    throw error;
+  }
+}

@@ -1,0 +1,73 @@
+/** Says which findings an upgrade causes. Any finding that is not listed here is a fault of its own. */
+
+import { findMemberOnHost } from '../../etcd/host.js';
+import { memberLabel } from '../../etcd/responding-members.js';
+import type { Finding } from '../../finding.js';
+import { isProblem } from '../../severity.js';
+import type { KubernetesEvidence } from '../evidence.js';
+import { thisHost } from '../finding.js';
+import { findOwnNodeName } from '../host-state.js';
+import { etcdFailures } from './failure.js';
+import type { Activity } from './state.js';
+
+/** The codes of a part that is being replaced, and of the parts that need it. */
+const restartCodes: ReadonlySet<string> = new Set([
+  ...['start-pending', 'port-in-use', 'data-locked', 'database-locked', 'peers-unreachable', 'no-quorum'],
+  ...['no-member-responds', 'member-down', 'member-unreachable', 'members-unknown', 'member-restarted'],
+  ...['configured-endpoints-down', 'dead-endpoint', 'peers-disconnected', 'peer-dial-fails', 'member-behind'],
+  ...['quorum-lost', 'linearizable-reads-fail', 'no-leader', 'leader-disagreement', 'frequent-elections'],
+  ...['proposals-failing', 'upgrade-unfinished', 'kube-etcd-down', 'kube-etcd-no-quorum'],
+  ...[
+    'api-server-unhealthy',
+    'api-server-cannot-listen',
+    'api-server-etcd-unreachable',
+    'api-server-stopped',
+  ],
+  ...[
+    'api-server-cut-off',
+    'api-server-instance-down',
+    'api-server-address-unreachable',
+    'leases-not-renewed',
+  ],
+  ...['controller-manager-down', 'scheduler-down', 'deployments-not-observed', 'pods-not-scheduled'],
+  ...['pods-not-started', 'host-kubelet-failing', 'node-not-reporting', 'all-nodes-not-reporting'],
+  'node-not-ready',
+]);
+
+const isOfStaticPods = ({ rule, subject }: Finding): boolean =>
+  rule === 'system-pods' &&
+  subject
+    .split(/, | and /u)
+    .every((name) =>
+      /^(?:kube-system\/)?(?:etcd|kube-(?:apiserver|controller-manager|scheduler))-|^\d+ more$/u.test(name),
+    );
+
+export function isSymptom(finding: Finding, activity: Activity, evidence: KubernetesEvidence): boolean {
+  const { code, severity, rule } = finding;
+  // kubeadm undoes a manifest whose pod fails.
+  const isUndone = activity.kind === 'kubeadm' && (etcdFailures.has(code) || code === 'api-server-bad-flag');
+  if (!isProblem(severity) || !(restartCodes.has(code) || isOfStaticPods(finding) || isUndone)) {
+    return false;
+  }
+  const { etcd, nodes } = evidence;
+  const member = etcd && findMemberOnHost(etcd);
+  const own = [thisHost, findOwnNodeName(evidence), member && memberLabel(member)];
+  const masters = [
+    ...(etcd?.members.map(memberLabel) ?? []),
+    ...nodes.items.filter(({ isMaster }) => isMaster).map(({ name }) => name),
+  ];
+  const names = finding.members ?? finding.subject.split(/, | and /u);
+  const isOwn = names.some((name) => own.includes(name));
+  if (
+    nodes.items.some(({ name, isMaster }) => !isMaster && names.includes(name)) &&
+    !code.startsWith('all-')
+  ) {
+    return false;
+  }
+  if (activity.kind !== 'cluster') {
+    return isOwn || code === 'upgrade-unfinished' || !names.some((name) => masters.includes(name));
+  }
+  // The upgrade of another master takes neither the quorum nor a program of this host. It may take the endpoint.
+  const isOfQuorum = ['quorum', 'etcd'].includes(rule) || code === 'no-leader';
+  return code === 'api-server-address-unreachable' || !(isOwn || isOfQuorum);
+}
