@@ -8,19 +8,23 @@ import { refuseSqlStore } from '../../etcd/client/capabilities.js';
 import { ConnectionError } from '../../etcd/connect/connection-error.js';
 import { ofCluster } from '../../etcd/connect/resolve-connection.js';
 import { compareMembers } from '../../etcd/identity/compare-members.js';
+import { openHost } from '../../host/host-files.js';
 import { buildProbeFailure, captureResult, responseTimeoutMs } from '../../triage/collect/status.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { findHostEtcd, sharesUrl } from '../../triage/etcd/host.js';
+import { findDownMember } from '../../triage/etcd/host-member.js';
 import { findRespondingMembers } from '../../triage/etcd/responding-members.js';
 import { findDataGroups } from '../../triage/etcd/rules/data.js';
 import { probePort } from '../../triage/host/peer-port.js';
+import { readKubernetesHost } from '../../triage/kubernetes/host/read-host.js';
+import type { RepairAdvice } from '../../triage/repair-advice.js';
 import type { Command, Invocation } from '../shared/command.js';
 import { type ConnectionRequest, withClient } from '../shared/connection.js';
 import { formatFlag } from '../shared/output/format.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { linesText } from '../shared/output/write.js';
 import { checkData, dataFlag } from './check-data.js';
-import { examineCluster } from './examine.js';
+import { type Examination, examineCluster } from './examine.js';
 import { askRepair } from './print-diagnosis.js';
 
 export const recoverCommand: Command = {
@@ -115,7 +119,9 @@ function buildGuide(invocation: ConnectionRequest) {
     const dataCheck = flags.has('data') ? await checkData(client, evidence, flags.has('yes'), io) : undefined;
     const compared = { ...(await addPeerPorts(evidence, responseTimeoutMs(client))), dataCheck };
     const keyCounts = await countDifferingKeys(client, compared, io.signal);
-    const guide = describeRecovery(compared, commandFlags, await askRepair(examined, io), keyCounts);
+    const advice =
+      (await askAboutEdit(evidence, { client, target, invocation })) ?? (await askRepair(examined, io));
+    const guide = describeRecovery(compared, commandFlags, advice, keyCounts);
     const etcd = findHostEtcd(evidence);
     const uploaded =
       etcd === undefined || guide.quorum === 'held'
@@ -126,6 +132,35 @@ function buildGuide(invocation: ConnectionRequest) {
           );
     return { evidence, guide: { ...guide, first: [...guide.first, ...uploaded] } };
   });
+}
+
+/** Only an examination of Kubernetes finds a changed manifest. It takes time, so a static pod must have failed. */
+async function askAboutEdit(
+  evidence: ClusterEvidence,
+  examination: Pick<Examination, 'client' | 'target' | 'invocation'>,
+): Promise<RepairAdvice | undefined> {
+  const { io } = examination.invocation;
+  const own = evidence.host?.isSource ? await readKubernetesHost(openHost(io.env)) : undefined;
+  const isMisconfigured = findDownMember(evidence)?.causes.some(
+    ({ concerns }) => concerns === 'configuration',
+  );
+  const hasFailed = own?.evidence.staticPods.some(
+    ({ program, state, lastLogLine }) =>
+      state.kind !== 'missing' &&
+      (state.kind !== 'there' ||
+        (program === 'etcd' ? isMisconfigured : evidence.quorumRead.known && lastLogLine !== undefined)),
+  );
+  if (!hasFailed) {
+    return undefined;
+  }
+  const examined = await examineCluster({
+    ...examination,
+    ignored: [],
+    depth: 'brief',
+    objectsTimeoutMs: examination.client.commandTimeoutMs,
+    listGaps: () => [],
+  });
+  return examined.headline?.change?.correction && askRepair(examined, io);
 }
 
 /** Counts only if the members differ. A member that refuses the read has no count. */
