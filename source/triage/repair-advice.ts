@@ -3,7 +3,7 @@
 import { dropPeriod } from '../base/text/sentence.js';
 import { etcdscopeCommand, type TypedCommand } from '../etcd/distributions/typed-command.js';
 import { toCommand } from './etcd/control-commands.js';
-import type { Correction, Finding } from './finding.js';
+import { type Correction, type Finding, joinSteps } from './finding.js';
 import type { Examined } from './observations.js';
 import type { RemedyStep } from './remedy-steps.js';
 import { isProblem } from './severity.js';
@@ -61,7 +61,7 @@ export function listRepairItems(advice: RepairAdvice): readonly AdviceItem[] {
     const [, ...options] = listRemedyItems(advice);
     return [
       ...listCorrectionItems(correction),
-      { label: '→', text: `Or ${advice.reason}`, commands: [] },
+      { label: '→', text: joinSteps('or take the whole edit out', advice.reason), commands: [] },
       ...options,
     ];
   }
