@@ -129,8 +129,12 @@ function findClusterActivity(evidence: KubernetesEvidence): Activity | undefined
         (program === 'etcd') === (pod.program === 'etcd') &&
         compareVersions(version, pod.version) < 0,
     );
+  // The pods of a master stop being ready while its kubelet cannot report.
+  const stored = evidence.essentials?.configuration?.version;
+  const isConfigured = ({ version }: ControlPlanePod): boolean =>
+    stored !== undefined && compareVersions(version, stored) === 0;
   const pod = pods
-    .filter((each) => each.isReady && isAhead(each))
+    .filter((each) => (each.isReady || isConfigured(each)) && isAhead(each))
     .toSorted((one, other) => one.createdAtMs - other.createdAtMs)
     .at(-1);
   const { judgedAtMs } = findClusterTime(evidence);

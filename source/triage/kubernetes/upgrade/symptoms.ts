@@ -17,21 +17,11 @@ const restartCodes: ReadonlySet<string> = new Set([
   ...['configured-endpoints-down', 'dead-endpoint', 'peers-disconnected', 'peer-dial-fails', 'member-behind'],
   ...['quorum-lost', 'linearizable-reads-fail', 'no-leader', 'leader-disagreement', 'frequent-elections'],
   ...['proposals-failing', 'upgrade-unfinished', 'kube-etcd-down', 'kube-etcd-no-quorum'],
-  ...[
-    'api-server-unhealthy',
-    'api-server-cannot-listen',
-    'api-server-etcd-unreachable',
-    'api-server-stopped',
-  ],
-  ...[
-    'api-server-cut-off',
-    'api-server-instance-down',
-    'api-server-address-unreachable',
-    'leases-not-renewed',
-  ],
+  ...['api-server-unhealthy', 'api-server-cannot-listen', 'api-server-etcd-unreachable'],
+  ...['api-server-stopped', 'api-server-cut-off', 'api-server-instance-down', 'leases-not-renewed'],
   ...['controller-manager-down', 'scheduler-down', 'deployments-not-observed', 'pods-not-scheduled'],
   ...['pods-not-started', 'host-kubelet-failing', 'node-not-reporting', 'all-nodes-not-reporting'],
-  'node-not-ready',
+  ...['node-not-ready', 'api-server-denies-probes', 'api-server-cannot-reach-kubelet'],
 ]);
 
 const isOfStaticPods = ({ rule, subject }: Finding): boolean =>
@@ -42,10 +32,18 @@ const isOfStaticPods = ({ rule, subject }: Finding): boolean =>
       /^(?:kube-system\/)?(?:etcd|kube-(?:apiserver|controller-manager|scheduler))-|^\d+ more$/u.test(name),
     );
 
+/** An API server forbids every request until it has loaded the rules of RBAC. The endpoint may lead to any master. */
+const isOfEndpoint = ({ code, rule, evidence }: Finding): boolean =>
+  code === 'api-server-address-unreachable' ||
+  (['credentials', 'api-server'].includes(rule) && evidence.includes('HTTP 403'));
+
 export function isSymptom(finding: Finding, activity: Activity, evidence: KubernetesEvidence): boolean {
   const { code, severity, rule } = finding;
   // kubeadm undoes a manifest whose pod fails.
   const isUndone = activity.kind === 'kubeadm' && (etcdFailures.has(code) || code === 'api-server-bad-flag');
+  if (isProblem(severity) && isOfEndpoint(finding)) {
+    return true;
+  }
   if (!isProblem(severity) || !(restartCodes.has(code) || isOfStaticPods(finding) || isUndone)) {
     return false;
   }
@@ -57,7 +55,7 @@ export function isSymptom(finding: Finding, activity: Activity, evidence: Kubern
     ...nodes.items.filter(({ isMaster }) => isMaster).map(({ name }) => name),
   ];
   const names = finding.members ?? finding.subject.split(/, | and /u);
-  const isOwn = names.some((name) => own.includes(name));
+  const isOwn = (name: string): boolean => own.includes(name);
   if (
     nodes.items.some(({ name, isMaster }) => !isMaster && names.includes(name)) &&
     !code.startsWith('all-')
@@ -65,9 +63,11 @@ export function isSymptom(finding: Finding, activity: Activity, evidence: Kubern
     return false;
   }
   if (activity.kind !== 'cluster') {
-    return isOwn || code === 'upgrade-unfinished' || !names.some((name) => masters.includes(name));
+    return (
+      names.some(isOwn) || code === 'upgrade-unfinished' || !names.some((name) => masters.includes(name))
+    );
   }
-  // The upgrade of another master takes neither the quorum nor a program of this host. It may take the endpoint.
+  // The upgrade of another master takes neither the quorum nor a program of this host.
   const isOfQuorum = ['quorum', 'etcd'].includes(rule) || code === 'no-leader';
-  return code === 'api-server-address-unreachable' || !(isOwn || isOfQuorum);
+  return !names.every(isOwn) && !isOfQuorum;
 }

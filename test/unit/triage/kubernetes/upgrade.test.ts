@@ -204,6 +204,31 @@ test('the health check of kubeadm tells other masters why the first master is do
   assert.equal(await findHeadline(healthy, check, minuteMs), undefined);
 });
 
+test('an API server that has just started on another master may forbid requests', async () => {
+  const objects = [
+    ...configurationOf(newVersion),
+    ...controlPlaneOf('master-1', oldVersion),
+    mirrorPod('kube-apiserver', 'master-2', newVersion, minuteMs, 'False'),
+  ];
+  const admin = {
+    user: 'admin',
+    path: '/etc/kubernetes/admin.conf',
+    server: 'https://10.0.0.2:6443',
+    identity: 'kubernetes-admin',
+    outcome: 'forbidden',
+    detail: 'HTTP 403',
+  } as const;
+  const { headline, consequences } = await diagnoseWith(healthy, undefined, {
+    objects,
+    observed: { kubeconfigs: [admin] },
+  });
+  assert.equal(headline?.code, 'upgrade-under-way');
+  assert.deepEqual(
+    consequences.map(({ commands }) => commands),
+    [[]],
+  );
+});
+
 test('a pod that fails while kubeadm waits is named, and so is the origin of its flag', async () => {
   for (const extraArgs of ['{feature-gates: A=true}', '[{name: feature-gates, value: A=true}]']) {
     const { headline } = await diagnoseWith(healthyAlone, upgradedBy('running'), rejectedGate(extraArgs));
