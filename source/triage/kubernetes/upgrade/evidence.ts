@@ -4,6 +4,9 @@ export const controlPlane = ['kube-apiserver', 'kube-controller-manager', 'kube-
 export const upgradedPrograms = ['etcd', ...controlPlane] as const;
 export type UpgradedProgram = (typeof upgradedPrograms)[number];
 
+/** The kubelet has needed up to two minutes to replace a pod. */
+export const restartMaxMs = 2 * 60_000;
+
 export interface Version {
   readonly minor: number;
   readonly patch: number;
@@ -25,6 +28,8 @@ export interface HostUpgrade {
   /** The versions of the images in the manifests. */
   readonly manifests: Readonly<Partial<Record<UpgradedProgram, Version | undefined>>>;
   readonly kubeadm: KubeadmRun | undefined;
+  /** The time at which any run of `kubeadm upgrade` last moved a manifest. */
+  readonly upgradedAtMs?: number | undefined;
   /** Set if the kubelet has just started from a file that is newer than all manifests. */
   readonly newKubelet: { readonly path: string; readonly startedAtMs: number } | undefined;
 }

@@ -29,12 +29,12 @@ export function explainUpgrade(judgements: Judgements, evidence: KubernetesEvide
   }
   const { ofEtcd, ofKubernetes } = judgements;
   const upgrade = findUpgrade(evidence);
-  const { activity } = upgrade;
+  const { activity, activities } = upgrade;
   if (activity === undefined) {
     return upgrade.isHalfDone ? nameInterruption(judgements, evidence) : judgements;
   }
   const all = [...ofEtcd.findings, ...(ofKubernetes?.findings ?? [])];
-  const symptoms = all.filter((each) => isSymptom(each, activity, evidence));
+  const symptoms = all.filter((each) => activities.some((cause) => isSymptom(each, cause, evidence)));
   const [worst] = sortWorstFirst(symptoms.toSorted((a, b) => rankLink(a.link) - rankLink(b.link)));
   if (worst === undefined) {
     return judgements;

@@ -17,6 +17,7 @@ import {
   controlPlane,
   type HostUpgrade,
   type KubeadmRun,
+  restartMaxMs,
   upgradedPrograms,
   type Version,
 } from './evidence.js';
@@ -25,9 +26,8 @@ import { findNewest, parseImageVersion, parseVersion } from './versions.js';
 type Ports = Pick<Observation, 'nowMs' | 'environment'>;
 
 const temporary = '/etc/kubernetes/tmp';
+const backupName = /^kubeadm-backup-manifests-/u;
 
-/** The kubelet has needed up to two minutes to replace a pod. */
-const restartMaxMs = 2 * minuteMs;
 /** One move changes the times of the file and of both directories. */
 const slackMs = 2_000;
 
@@ -39,11 +39,12 @@ export async function readHostUpgrade(own: ReadHost, ports: Ports): Promise<Host
   const times = await Promise.all(evidence.staticPods.map(({ path }) => readFileTimes(files, path)));
   // A manifest that is missing may have been removed just now.
   const changedAtMs = Math.max(0, ...times.map((each) => each?.changedAtMs ?? ports.nowMs));
-  const [kubeadm, newKubelet] = await Promise.all([
+  const [kubeadm, newKubelet, backup] = await Promise.all([
     findKubeadmRun(files, changedAtMs, manifests['kube-apiserver'], ports),
     findNewKubelet(files, changedAtMs, ports),
+    findLastDirectory(files, backupName),
   ]);
-  return { manifests, kubeadm, newKubelet };
+  return { manifests, kubeadm, upgradedAtMs: backup?.changedAtMs, newKubelet };
 }
 
 /** @param changedAtMs the last change of any manifest */
@@ -55,7 +56,7 @@ async function findKubeadmRun(
 ): Promise<KubeadmRun | undefined> {
   const [staging, backup] = await Promise.all([
     findLastDirectory(files, /^kubeadm-upgraded-manifests/u),
-    findLastDirectory(files, /^kubeadm-backup-manifests-/u),
+    findLastDirectory(files, backupName),
   ]);
   if (backup === undefined) {
     return undefined;

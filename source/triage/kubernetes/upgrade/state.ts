@@ -8,6 +8,7 @@ import {
   type ControlPlanePod,
   controlPlane,
   type KubeadmRun,
+  restartMaxMs,
   type UpgradedProgram,
   type Version,
 } from './evidence.js';
@@ -30,6 +31,8 @@ export type Activity =
 
 export interface Upgrade {
   readonly activity: Activity | undefined;
+  /** With `activity`, also another master that is upgraded while the pods of this host may still restart. */
+  readonly activities: readonly Activity[];
   /** The newest version of the control plane, or the version that kubeadm was told to install. */
   readonly target: Version | undefined;
   /** The parts of the control plane with an older minor version than the target. */
@@ -57,8 +60,10 @@ export function findUpgrade(evidence: KubernetesEvidence): Upgrade {
     ...part,
     lag: (apiServer ?? part.version).minor - part.version.minor,
   }));
+  const activities = isKubeadm ? listActivities(evidence) : [];
   return {
-    activity: isKubeadm ? findActivity(evidence) : undefined,
+    activity: activities[0],
+    activities,
     target,
     lagging,
     isHalfDone:
@@ -93,12 +98,13 @@ const listKubelets = ({ nodes }: KubernetesEvidence) =>
       : [];
   });
 
-function findActivity(evidence: KubernetesEvidence): Activity | undefined {
-  const activity = findHostActivity(evidence) ?? findClusterActivity(evidence);
+function listActivities(evidence: KubernetesEvidence): readonly Activity[] {
+  const own = findHostActivity(evidence);
+  const isKubeadmRunning = own?.kind === 'kubeadm' && own.run.state === 'running';
   // Only kubeadm rolls back, so waiting does not help any other pod that fails.
-  return activity?.kind === 'kubeadm' || (activity && findPodFailure(evidence) === undefined)
-    ? activity
-    : undefined;
+  return [own, isKubeadmRunning ? undefined : findClusterActivity(evidence)]
+    .filter((each) => each !== undefined)
+    .filter(({ kind }) => kind === 'kubeadm' || findPodFailure(evidence) === undefined);
 }
 
 function findHostActivity(evidence: KubernetesEvidence): Activity | undefined {
@@ -114,6 +120,8 @@ function findHostActivity(evidence: KubernetesEvidence): Activity | undefined {
 
 /** kubeadm waits five minutes for a pod, and the operator needs some minutes between two masters. */
 const pauseMaxMs = 10 * minuteMs;
+/** From the first master to the last kubelet of a master. */
+const upgradeMaxMs = 120 * minuteMs;
 
 /** Finds a new pod with a version that another master does not have yet. */
 function findClusterActivity(evidence: KubernetesEvidence): Activity | undefined {
@@ -133,11 +141,16 @@ function findClusterActivity(evidence: KubernetesEvidence): Activity | undefined
   const stored = evidence.essentials?.configuration?.version;
   const isConfigured = ({ version }: ControlPlanePod): boolean =>
     stored !== undefined && compareVersions(version, stored) === 0;
+  // Once the last kubelet has started, no versions differ, but it still replaces its pods.
+  const { judgedAtMs } = findClusterTime(evidence);
+  const isLast = ({ node, createdAtMs }: ControlPlanePod): boolean =>
+    evidence.probedAtMs - (hostUpgrade?.upgradedAtMs ?? 0) < upgradeMaxMs &&
+    node !== findOwnNodeName(evidence) &&
+    judgedAtMs - createdAtMs < restartMaxMs;
   const pod = pods
-    .filter((each) => (each.isReady || isConfigured(each)) && isAhead(each))
+    .filter((each) => (each.isReady || isConfigured(each)) && (isAhead(each) || isLast(each)))
     .toSorted((one, other) => one.createdAtMs - other.createdAtMs)
     .at(-1);
-  const { judgedAtMs } = findClusterTime(evidence);
   const signs = [
     { kind: 'cluster', pod, ageMs: judgedAtMs - (pod?.createdAtMs ?? 0) },
     { kind: 'cluster', pod: undefined, ageMs: judgedAtMs - (upgradeCheckedAtMs ?? 0) },

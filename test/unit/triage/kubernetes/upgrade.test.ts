@@ -229,6 +229,27 @@ test('an API server that has just started on another master may forbid requests'
   );
 });
 
+test('the last kubelet restarts its pods when no versions differ any more', async () => {
+  const otherDown = clusterOf([memberOf(1), memberOf(2), silentMember(3)], { host: hostOf() });
+  const objects = [
+    ...configurationOf(newVersion),
+    ...controlPlaneOf('master-1', newVersion),
+    mirrorPod('kube-apiserver', 'master-3', newVersion, 10_000, 'False'),
+  ];
+  const countConsequences = async (upgrade: HostUpgrade, ageMs: number) => {
+    const { findings } = await diagnoseWith(
+      otherDown,
+      { ...upgrade, upgradedAtMs: nowMs - ageMs },
+      { objects },
+    );
+    return findings.filter(({ followsUpgrade }) => followsUpgrade).length;
+  };
+  for (const upgrade of [newKubelet, { ...newKubelet, newKubelet: undefined }]) {
+    assert.equal(await countConsequences(upgrade, 20 * minuteMs), 1);
+    assert.equal(await countConsequences(upgrade, 600 * minuteMs), 0);
+  }
+});
+
 test('a pod that fails while kubeadm waits is named, and so is the origin of its flag', async () => {
   for (const extraArgs of ['{feature-gates: A=true}', '[{name: feature-gates, value: A=true}]']) {
     const { headline } = await diagnoseWith(healthyAlone, upgradedBy('running'), rejectedGate(extraArgs));
