@@ -46,7 +46,7 @@ function chooseQueries(random: SeededRandom, newest: number): readonly Query[] {
       words: ['watch', '--prefix', '', `--rev=${from}`, `--max-events=${newest - from}`],
       facts: /\/app\/\w\/\d/gu,
     },
-    { words: ['history', key(), '-w', 'json'], facts: /"revision": ?\d+(?=,)|"deleted"/gu },
+    { words: ['history', key(), '-w', 'json'], facts: /"revision": ?\d+(?=,)|"deleted": ?true/gu },
   ];
 }
 
@@ -59,8 +59,9 @@ async function ask(run: Run, { words, facts }: Query, directory: string) {
   return { answer: { code, facts: output.match(facts) ?? [] }, said: stdout + stderr };
 }
 
+/** The JSON of `history` says it in a field: `end.kind` is `unknown` if the WAL lacks the key's earlier state. */
 const namesLack =
-  /compacted|No write-ahead log|were not searched|proves nothing|does not prove|before the WAL begins|the WAL lacks|may be missing|may have deleted|as first written after/u;
+  /"end": \{"kind":"unknown"|compacted|No write-ahead log|were not searched|proves nothing|does not prove|before the WAL begins|the WAL lacks|may be missing|may have deleted|as first written after/u;
 
 const [firstSeed, seeds] = [
   Number(process.env['TEST_SEED'] ?? 1),
