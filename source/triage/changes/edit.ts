@@ -108,6 +108,11 @@ function selectDifferences(document: YamlValue, earlier: YamlValue, mirror: Yaml
   };
 }
 
+/** The errors of Go's crypto/tls and of client-go about the contents of a file. They do not name the file. */
+const keyError = /PEM (?:data|block|inputs)|(?:parse|tls:) private key|x509: malformed|valid RSA or ECDSA/u;
+/** These flags name such a file, or make the program load it. */
+const tlsFlag = /tls|cert|key|file|config|urls|server|controllers/u;
+
 /** Returns the reason why the edit may only have restarted a program that was bound to fail. It is not safe text. */
 export async function doubtCause(
   { host }: Comparison,
@@ -141,5 +146,7 @@ export async function doubtCause(
       return `the error names ${path}, and no changed line`;
     }
   }
-  return undefined;
+  return keyError.test(error) && !tlsFlag.test(flags)
+    ? 'the error is about a key or a certificate, and no changed line concerns TLS'
+    : undefined;
 }

@@ -205,6 +205,20 @@ test('an etcd that cannot be reached outranks a flag that has nothing to do with
   await assertPutBack({ ...edited('  hostNetwork: true\n', ''), pods });
 });
 
+test('an error about a key, which names no file, outranks a flag that has nothing to do with TLS', async () => {
+  const failed = run('kube-apiserver rejects a flag');
+  for (const error of [
+    'tls: failed to find any PEM data in key input',
+    'tls: private key does not match public key',
+    'data does not contain any valid RSA or ECDSA certificates',
+  ]) {
+    const pods = { [api]: [{ ...failed, lines: [`Error: ${error}`] }] };
+    const withFlag = (flag: string): Master => ({ ...typo, edits: [addFlags(api, [flag])], pods });
+    await assertOpen(withFlag('--profiling=false'), /no changed line concerns TLS/u);
+    await assertPutBack(withFlag('--oidc-ca-file=/etc/kubernetes/pki/sa.pub'));
+  }
+});
+
 test('an error of the pod network outranks an edit of the configuration of the kubelet', async () => {
   const error =
     'E1231 14:00:36.122858 2146 log.go:32] "RunPodSandbox from runtime service failed" err="failed to setup network for sandbox: no IP addresses available"';
