@@ -9,7 +9,7 @@ import {
   parseVersion,
 } from '../../../../triage/kubernetes/upgrade/versions.js';
 import type { PlanCheck } from '../../plan.js';
-import { doubtCheck, failCheck, passCheck } from '../../plan-checks.js';
+import { cautionCheck, doubtCheck, failCheck, passCheck } from '../../plan-checks.js';
 import { runProgram } from '../../run-program.js';
 import type { HostContext, HostEffectOf } from './context.js';
 
@@ -27,7 +27,13 @@ export async function checkProgram(
   ];
 }
 
-/** For example, kubeadm 1.29 gives admin.conf a group that has no rights in a cluster of 1.28. */
+/**
+ * kubeadm 1.29 gave admin.conf another group, and 1.36 did so for the API server's kubelet client. Only an upgrade
+ * grants these identities their rights. Later versions may do the same.
+ */
+const hasNewIdentities = (kubeadm: number, apiServer: number): boolean =>
+  kubeadm > apiServer && (kubeadm >= 36 || (kubeadm >= 29 && apiServer < 29));
+
 async function checkKubeadmVersion({
   files,
   environment,
@@ -39,8 +45,13 @@ async function checkKubeadmVersion({
     return [];
   }
   const wanted = formatMinor(apiServer);
-  const text = `kubeadm has version ${formatMinor(kubeadm)}, and the API server ${wanted}, so the new files may have identities without rights. Install kubeadm ${wanted} first`;
-  return [doubtCheck('kubeadm-version', text)];
+  const versions = `kubeadm has version ${formatMinor(kubeadm)}, and the API server ${wanted}`;
+  const risk = `${versions}, so the new files may have identities without rights. Install kubeadm ${wanted} first`;
+  return [
+    hasNewIdentities(kubeadm.minor, apiServer.minor)
+      ? doubtCheck('kubeadm-version', risk)
+      : cautionCheck(`${versions}. To use the matching version, install kubeadm ${wanted} first`),
+  ];
 }
 
 const loadTimeoutMs = 30_000;

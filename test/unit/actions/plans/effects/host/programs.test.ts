@@ -10,11 +10,11 @@ import { assertChecks } from '../assert-checks.js';
 import { checkOnHost, type HostScene } from './example-hosts.js';
 
 /** This machine, with a kubeadm that saves its input and refuses a configuration with the word `wrong`. */
-async function installKubeadm(t: TestContext) {
+async function installKubeadm(t: TestContext, version = 'v1.34.3') {
   const folder = await emptyFolder(t);
   const script = `#!/bin/sh
 case "$1 $2" in
-  'version -o') echo v1.34.3; exit ;;
+  'version -o') echo ${version}; exit ;;
   'config images') cat >>'${folder}/input' ;;
   *) echo 'apiVersion: kubeadm.k8s.io/v1beta4'; exit ;;
 esac
@@ -41,15 +41,18 @@ test('a plan is refused if this machine lacks one of its programs', async (t) =>
   assertChecks(await checkOnHost(missing, { environment: machine.environment }));
 });
 
-test('a kubeadm of another minor version than the API server is a doubt', async (t) => {
+test('a kubeadm of another minor version is a warning, and a doubt if its identities lack rights', async (t) => {
   const { machine } = await installKubeadm(t);
   const check = (tag: string, scene: HostScene = machine) =>
     checkOnHost(
       { kind: 'runs-program', program: 'kubeadm' },
       { ...scene, kubernetes: masterOf({}, { apiServerImage: `registry.k8s.io/kube-apiserver:${tag}` }) },
     );
-  assertChecks(await check('v1.33.4'), ['doubt kubeadm-version', /1\.34.*Install kubeadm 1\.33/u]);
-  assertChecks(await check('v1.35.0'), ['doubt kubeadm-version', /Install kubeadm 1\.35/u]);
+  const newer = (await installKubeadm(t, 'v1.36.1')).machine;
+  assertChecks(await check('v1.28.9'), ['doubt kubeadm-version', /1\.34.*Install kubeadm 1\.28/u]);
+  assertChecks(await check('v1.35.0', newer), ['doubt kubeadm-version', /Install kubeadm 1\.35/u]);
+  assertChecks(await check('v1.29.0'), ['caution', /1\.34.*install kubeadm 1\.29/u]);
+  assertChecks(await check('v1.37.0', newer), ['caution', /install kubeadm 1\.37/u]);
   assertChecks(await check('v1.34.0'));
   assertChecks(await check('latest'));
   assertChecks(await check('v1.33.4', {}));
