@@ -24,6 +24,7 @@ import { examineApiServer } from './host/api-server/examine.js';
 import { findFingerprints } from './host/certificates.js';
 import { readKubeletError } from './host/components.js';
 import { type ReadHost, readKubernetesHost } from './host/read-host.js';
+import { findComponent } from './host-state.js';
 import type { LivePorts } from './live-ports.js';
 import {
   apiServiceFields,
@@ -157,7 +158,9 @@ export async function followUp(
       : undefined;
   // The journal takes a while, so it is read only if the kubelet does not work.
   const kubeletError =
-    host && findKubeletFault({ ...evidence, endpoint }) && (await readKubeletError(host, nowMs()));
+    host &&
+    findKubeletFault({ ...evidence, endpoint }) &&
+    (await readKubeletError(host, findComponent(evidence, 'kubelet')?.state === 'down', nowMs()));
   return { endpoint, kubeletError };
 }
 

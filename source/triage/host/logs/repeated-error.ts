@@ -2,6 +2,7 @@ import { minuteMs } from '../../../base/text/quantities.js';
 import type { RepeatedError } from '../../etcd/log-evidence.js';
 import type { Entry } from './entry.js';
 import { quoteLine } from './quote.js';
+import type { Run } from './runs.js';
 
 const recentMs = 3 * minuteMs;
 
@@ -27,4 +28,14 @@ export function findRepeatedError(entries: readonly Entry[], nowMs: number): Rep
   const groups = [...Map.groupBy(errors.toReversed(), maskDetails).values()];
   const [largest = []] = groups.toSorted((one, other) => other.length - one.length);
   return largest[0] && { line: quoteLine(largest[0]), count: largest.length };
+}
+
+/** A program that is down may be on its way to the failure of its previous run, and logs other errors until then. */
+export function findTellingError(
+  runs: readonly Run[],
+  isDown: boolean,
+  nowMs: number,
+): RepeatedError | undefined {
+  const fatal = isDown ? runs.slice(-2).flatMap((run) => run.fatal ?? []) : [];
+  return findRepeatedError(fatal, nowMs) ?? findRepeatedError(runs.at(-1)?.entries ?? [], nowMs);
 }

@@ -8,7 +8,7 @@ import { scaleTimeout } from '../../../host/probe-budget.js';
 import { readUnitActivity } from '../../../host/units.js';
 import { readComponentLog } from '../../host/logs/component-log.js';
 import { quoteLine } from '../../host/logs/quote.js';
-import { findRepeatedError } from '../../host/logs/repeated-error.js';
+import { findRepeatedError, findTellingError } from '../../host/logs/repeated-error.js';
 import { findRuns, keepsRestarting } from '../../host/logs/runs.js';
 import type { HostComponent } from '../evidence.js';
 import { leaseTakeoverMs } from '../host-state.js';
@@ -110,7 +110,7 @@ async function askHealth(
     : { state: 'silent', observation: `${endpoint}/healthz does not respond (${reply.code})` };
 }
 
-export async function readKubeletError(files: HostFiles, nowMs: number) {
+export async function readKubeletError(files: HostFiles, isDown: boolean, nowMs: number) {
   const runs = findRuns(await readUnitJournal(files, 'kubelet', 700));
-  return findRepeatedError(runs.at(-1)?.entries ?? [], nowMs);
+  return findTellingError(runs, isDown, nowMs);
 }
