@@ -129,7 +129,7 @@ export const chineseTexts = {
   ],
   'kubelet-cgroups': [
     'kubelet 无法设置 cgroup。',
-    '让 kubelet 和容器运行时使用相同的 cgroup driver，并启用消息中指出的控制器。',
+    '如果消息指出的是预留的 cgroup，请创建它，或改正 kubelet 的设置。如果指出的是 driver 或控制器，请让 kubelet 和容器运行时使用相同的 cgroup driver，并启用这些控制器。',
   ],
   'invalid-manifest': ['kubelet 拒绝了 etcd 的 manifest。', '修正 manifest。kubelet 会自动重新读取。'],
   'image-missing': ['无法拉取镜像。', '修正 manifest 中的镜像，确保镜像仓库可达，或在本机导入镜像。'],

@@ -76,7 +76,7 @@ export const kubeletMessages = {
     ],
     title: 'the kubelet is down: it cannot set up its cgroups',
     concerns: 'host',
-    next: 'give the kubelet and the container runtime the same cgroup driver, and enable the controllers that the message names',
+    next: 'if the message names a reserved cgroup, create it or correct the kubelet’s setting. If it names drivers or controllers, give the kubelet and the container runtime the same cgroup driver, and enable those controllers',
   },
 } as const satisfies Catalogue;
 
