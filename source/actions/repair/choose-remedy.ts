@@ -1,10 +1,11 @@
 import { isManagedByDistribution } from '../../etcd/distributions/installation.js';
 import { linkIds } from '../../triage/chain/links.js';
+import { offersRevert } from '../../triage/changes/wording.js';
 import { findValue } from '../../triage/etcd/probe-result.js';
 import type { Finding } from '../../triage/finding.js';
 import { type Examined, findKubernetes } from '../../triage/observations.js';
 import { isProblem, sortWorstFirst } from '../../triage/severity.js';
-import { hasChoice } from './choices.js';
+import { formatChoices, hasChoice } from './choices.js';
 import { remedyFinders } from './find-remedy.js';
 import type { Refusal, Remedy, RemedyContext, RepairContext } from './remedy.js';
 import { replacesData } from './resume.js';
@@ -70,6 +71,14 @@ const ignoresChoice = (answer: Remedy | Refusal): boolean =>
 /** True if the files belong to a mounted host, where the commands of this process would not run. */
 export const hasOtherRoot = (environment: RemedyContext['environment']): boolean =>
   (environment['ETCDSCOPE_ROOT'] || '/') !== '/';
+
+/** Says why `repair` does nothing about a finding. It must agree with the finding's own steps. */
+export function explainNoRemedy(finding: Finding | undefined, choices: RemedyContext['choices']): string {
+  if (finding !== undefined && offersRevert(finding) && !hasChoice(choices)) {
+    return 'only repair --revert puts the change back, because it is not proven to be the cause';
+  }
+  return `repair has no remedy for ${finding?.code ?? 'this state'}${hasChoice(choices) ? ` with ${formatChoices(choices)[0]}` : ''}`;
+}
 
 /** Says why no remedy applies to this host. */
 export function explainNoRepair({ etcd: { host, sqlStore }, kubernetes }: RemedyContext): string | undefined {

@@ -4,15 +4,19 @@ import { posix } from 'node:path';
 import { formatList } from '../../base/text/format-list.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { type HostFiles, statFile } from '../../host/host-files.js';
+import { podSchema } from '../../host/last-run/mirror-pod.js';
 import type { Manifest } from '../../host/manifests/manifest.js';
 import { findMountWithoutVolume, listContainers, listVolumes } from '../../host/manifests/pod.js';
 import { isWithin } from '../../host/resolve-links.js';
+import { nameItem } from '../../host/yaml/differences.js';
 import { parseYaml, YamlError } from '../../host/yaml/read-yaml.js';
-import { findYamlValue, itemsOf, textOf } from '../../host/yaml/yaml-value.js';
+import { formatYaml } from '../../host/yaml/restore-text.js';
+import { findYamlValue, itemsOf, textOf, type YamlValue } from '../../host/yaml/yaml-value.js';
 import { plainUrl } from '../etcd/host.js';
 import type { Correction, DiffLine } from '../finding.js';
 import { describeProgram, type ManifestProgram } from '../kubernetes/host/manifest.js';
 import type { Comparison, PodFile } from './context.js';
+import { listDiffLines } from './diff-lines.js';
 import { locateLine } from './errors.js';
 import { isReady } from './suspects.js';
 
@@ -50,6 +54,9 @@ export async function findCorrection(
   }
   if (line !== undefined && edit.lines.some(({ number }) => number !== line.number)) {
     return adviseLine(comparison.host, file, present, line, edit);
+  }
+  if (present !== undefined && named.length === 0 && !edit.hasOtherData) {
+    return adviseLostLines(file, present, edit.restored);
   }
   const urls = servers && present?.settings.get('etcd-servers')?.split(',');
   return (
@@ -197,25 +204,13 @@ async function adviseMounts(
       ...(stats[index]?.isFile() ? ['  readOnly: true'] : []),
     ],
   };
-  const all = manifest.text.split('\n');
-  // The lower place comes first, so that the first paste does not move the second place.
-  const pastes = (['volumes', 'volumeMounts'] as const)
-    .map((key) => {
-      const at = all.findIndex((line) => new RegExp(`^[ -]*${key}: *(?:#.*)?$`, 'u').test(line));
-      const first = all.slice(at + 1).find((line) => !/^\s*(?:#|$)/u.test(line));
-      const indent = /^ */u.exec(first ?? '')?.[0];
-      const lines = missing.flatMap((each, index) =>
-        each.lacks.includes(key) ? entries[key](each, index) : [],
-      );
-      return {
-        at,
-        place: `Below line ${at + 1} (${key}:), paste`,
-        lines: lines.map((line) => indent + line),
-      };
-    })
-    .filter(({ lines }) => lines.length > 0)
-    .toSorted((one, other) => other.at - one.at);
-  const pasted = pastes.reduce((text, { at, lines }) => text.toSpliced(at + 1, 0, ...lines), all);
+  const { pastes, pasted } = placeLines(
+    manifest,
+    (['volumes', 'volumeMounts'] as const).map((key) => ({
+      below: `${key}:`,
+      lines: missing.flatMap((each, index) => (each.lacks.includes(key) ? entries[key](each, index) : [])),
+    })),
+  );
   const after = reread(file, pasted);
   // Any other character could mean something to YAML or to a terminal.
   const isValid = missing.every(
@@ -227,6 +222,73 @@ async function adviseMounts(
     text: safeText(
       `mount ${names} in ${manifest.path}${isValid ? '' : ', with a hostPath volume and a volumeMount'}`,
     ),
-    pastes: isValid ? pastes.map(({ place, lines }) => ({ place, lines })) : [],
+    pastes: isValid ? pastes : [],
+  };
+}
+
+/** Indents list items for their places in the file. `pasted` is the file with all of them. */
+function placeLines(
+  { text }: Manifest,
+  blocks: readonly { readonly below: string; readonly lines: readonly string[] }[],
+) {
+  const all = text.split('\n');
+  // The lower place comes first, so that the first paste does not move the second place.
+  const placed = blocks
+    .filter(({ lines }) => lines.length > 0)
+    .map(({ below, lines }) => {
+      const at = all.findIndex((line) => new RegExp(`^[ -]*${below} *(?:#.*)?$`, 'u').test(line));
+      const first = all.slice(at + 1).find((line) => !/^\s*(?:#|$)/u.test(line));
+      const indent = /^ */u.exec(first ?? '')?.[0];
+      return { at, below, lines: lines.map((line) => indent + line) };
+    })
+    .toSorted((one, other) => other.at - one.at);
+  return {
+    pastes: placed.map(({ at, below, lines }) => ({
+      place: `Below line ${at + 1} (${below}), paste`,
+      lines,
+    })),
+    pasted: placed.reduce((whole, { at, lines }) => whole.toSpliced(at + 1, 0, ...lines), all),
+  };
+}
+
+/** `kubeadm upgrade` writes a manifest anew, without the flags, mounts and volumes that were added by hand. */
+function adviseLostLines(file: PodFile, present: ManifestProgram, restored: string): Correction | undefined {
+  const { manifest, program } = file;
+  const earlier = reread(file, restored.split('\n'));
+  // kubeadm itself replaces flags of etcd from one version to the next.
+  if (program === 'etcd' || earlier === undefined || earlier.launch.image === present.launch.image) {
+    return undefined;
+  }
+  const listItems = ({ container: { spec } }: ManifestProgram, document: YamlValue) => [
+    ['command', 'args'].flatMap((key) => itemsOf(findYamlValue(spec, key))),
+    itemsOf(findYamlValue(spec, 'volumeMounts')),
+    itemsOf(findYamlValue(document, 'spec', 'volumes')),
+  ];
+  const kept = listItems(present, manifest.document).map((items) => items.map(nameItem));
+  const lost = listItems(earlier, parseYaml(restored)).map((items, index) =>
+    items.filter((item) => nameItem(item) !== undefined && !kept[index]?.includes(nameItem(item))),
+  );
+  const names = lost.slice(0, 2).flatMap((items) => items.flatMap((item) => nameItem(item) ?? []));
+  if (names.length === 0) {
+    return undefined;
+  }
+  const { pastes, pasted } = placeLines(
+    manifest,
+    [program, 'volumeMounts:', 'volumes:'].map((below, index) => ({
+      below,
+      lines: (lost[index] ?? []).flatMap((item) => formatYaml([item], podSchema).trimEnd().split('\n')),
+    })),
+  );
+  const after = reread(file, pasted);
+  // The diff hides secrets, and escapes what could mean something to a terminal.
+  const isValid =
+    [...earlier.settings.keys()].every((flag) => after?.settings.has(flag)) &&
+    listDiffLines(manifest.text, pasted.join('\n')).every(({ text }) => pasted.includes(text));
+  const named = formatList(names.map((name) => (name.startsWith('--') ? name : `the mount of ${name}`)));
+  return {
+    text: safeText(
+      `keep the new image, and put ${named} back into ${manifest.path}. kubeadm rewrites the manifest at each upgrade, so such lines also belong in extraArgs and extraVolumes of the ClusterConfiguration`,
+    ),
+    pastes: isValid ? pastes : [],
   };
 }

@@ -13,7 +13,7 @@ import { findHostEtcd } from '../etcd/host.js';
 import { findRespondingMembers } from '../etcd/responding-members.js';
 import type { DiffLine } from '../finding.js';
 import { readComponentRuns } from '../host/logs/component-log.js';
-import { findFailedRun, type Run } from '../host/logs/runs.js';
+import { findFailedRun, hasListened, type Run } from '../host/logs/runs.js';
 import { findComponent, leaseTakeoverMs } from '../kubernetes/host-state.js';
 import type { Complaint } from './complaints.js';
 import { type Comparison, isShortlyBefore, type PodFile } from './context.js';
@@ -99,8 +99,16 @@ export async function compareManifest(
     }),
     doubt: safeText([ofRecord, edit.doubt, otherCause].filter(Boolean).join('; ')) || undefined,
     isOutranked: otherCause !== undefined,
-    isUpgraded: isOtherMinor && (state === 'became-ready' || last.isOutlived),
+    isUpgraded:
+      isOtherMinor && (state === 'became-ready' || last.isOutlived || hasResponded(comparison, file, runs)),
   };
+}
+
+/** An API server accepts writes also while it is not ready. @param runs the runs since the change */
+function hasResponded({ kubernetes }: Comparison, { program }: PodFile, runs: readonly Run[]): boolean {
+  const readiness = kubernetes?.hostApiServer?.readiness;
+  const isResponding = readiness?.kind === 'not-ready' && !readiness.checks.includes('shutdown');
+  return program === 'kube-apiserver' && runs.some((run) => isResponding || hasListened(run));
 }
 
 /** Says that the file cannot be compared, if it may have been changed. @param reason safe text */

@@ -7,9 +7,9 @@ import { safeText } from '../../base/text/safe-text.js';
 import { hostCommand, repairCommand, type TypedCommand } from '../../etcd/distributions/typed-command.js';
 import { findServingOnHost } from '../etcd/host.js';
 import { findDownMember } from '../etcd/host-member.js';
-import { type Advice, addNote, type Finding, type FindingChange, listSteps } from '../finding.js';
+import { type Advice, addNote, type Finding, type FindingChange, joinSteps, listSteps } from '../finding.js';
 import { findWrongEtcdServers } from '../kubernetes/rules/etcd-servers.js';
-import { isHostApiServerDown } from '../kubernetes/rules/host-api-server.js';
+import { isKubectlDown } from '../kubernetes/rules/host-api-server.js';
 import type { Change, Changes, FileChange, ManifestChange, Part, UnloadedFile } from './evidence.js';
 import { judgeRevert } from './revert-verdict.js';
 import type { Observed } from './suspects.js';
@@ -63,16 +63,21 @@ const summarize = (
   lines,
 });
 
+function describeFailure({ severity }: Finding, { part, kubernetes }: Context): string {
+  if (part !== 'kube-apiserver' || kubernetes === undefined) {
+    return `${partNames[part]} fails`;
+  }
+  if (severity === 'critical' && isKubectlDown(kubernetes)) {
+    return 'kubectl is down';
+  }
+  return `${partNames[part]} ${kubernetes.hostApiServer?.readiness.kind === 'not-ready' ? 'is not ready' : 'fails'}`;
+}
+
 /** The rule's own title becomes a part of the evidence. */
 function blame(finding: Finding, change: Change, context: Context, detail?: string): Finding {
-  const { part, kubernetes, failedAtMs } = context;
+  const { failedAtMs } = context;
   const { changedAtMs } = change;
-  const isKubectlDown =
-    part === 'kube-apiserver' &&
-    finding.severity === 'critical' &&
-    kubernetes &&
-    isHostApiServerDown(kubernetes);
-  const failure = isKubectlDown ? 'kubectl is down' : `${partNames[part]} fails`;
+  const failure = describeFailure(finding, context);
   if (changedAtMs === undefined) {
     return {
       ...finding,
@@ -121,15 +126,11 @@ function explainByManifest(finding: Finding, change: ManifestChange, context: Co
     (part === 'kube-apiserver' && kubernetes && findWrongEtcdServers(kubernetes));
   const isKnown = isNamed && change.part === part;
   if (state === 'starting' && !isKnown) {
-    return {
-      ...correlate(finding, change, context, 'the new version has not become ready yet'),
-      next: 'wait for the kubelet, which needs a few minutes to replace and start a pod, and then run triage again',
-      commands: [],
-    };
+    return explainByStart(finding, change, context);
   }
   const hasWorked = state === 'became-ready' && !(isKnown && change.data?.present !== undefined);
   if (hasWorked) {
-    return offerRevert(finding, change, context, 'the new version has become ready');
+    return offerRevert(finding, change, context, describeWorking(change, context));
   }
   if (judgeRevert(change) !== 'clear' || (change.part === 'etcd' && !isKnown && mayLackPeers(context))) {
     return offerRevert(finding, change, context, doubt);
@@ -155,6 +156,24 @@ function explainByManifest(finding: Finding, change: ManifestChange, context: Co
   );
 }
 
+function explainByStart(finding: Finding, change: ManifestChange, context: Context): Finding {
+  const correlated = correlate(finding, change, context, 'the new version has not become ready yet');
+  // This rule has tried the present files on the stored objects, so the new pod cannot read them either.
+  return finding.rule === 'encryption'
+    ? keepSteps(correlated, change, context)
+    : {
+        ...correlated,
+        next: 'wait for the kubelet, which needs a few minutes to replace and start a pod, and then run triage again',
+        commands: [],
+      };
+}
+
+/** The pod of an API server that denies the kubelet's probes is not ready, whatever `/readyz` tells triage. */
+function describeWorking({ part }: ManifestChange, { kubernetes }: Context): string {
+  const readiness = part === 'kube-apiserver' ? kubernetes?.hostApiServer?.readiness : undefined;
+  return `the new version ${readiness?.kind === 'ready' && readiness.needsCredentials ? 'serves requests' : 'has become ready'}`;
+}
+
 function describeRevert({ changedAtMs, lines }: ManifestChange): string {
   if (changedAtMs === undefined) {
     return 'rebuild the manifest from its mirror pod';
@@ -169,22 +188,35 @@ function describeRevert({ changedAtMs, lines }: ManifestChange): string {
 function putCorrectionFirst(
   finding: Finding,
   { correction, data }: ManifestChange,
-  revert: string,
+  second: string,
   commands: readonly TypedCommand[],
 ): Finding | undefined {
   // A corrected line would start etcd on other data, which needs a choice.
   return correction === undefined || finding.change === undefined || data?.present !== undefined
     ? undefined
-    : { ...finding, change: { ...finding.change, correction }, next: [correction.text, revert], commands };
+    : { ...finding, change: { ...finding.change, correction }, next: [correction.text, second], commands };
 }
+
+/** Offers no revert. The finding's own steps follow a correction. */
+function keepSteps(finding: Finding, change: ManifestChange, { part }: Context): Finding {
+  const second = `if that does not help, ${joinSteps(finding.next)}`;
+  return (
+    (change.part === part && putCorrectionFirst(finding, change, second, finding.commands ?? [])) || finding
+  );
+}
+
+const revertCommand = 'etcdscope repair --revert';
+
+export const offersRevert = ({ next }: Finding): boolean => joinSteps(next).includes(revertCommand);
 
 function offerRevert(finding: Finding, change: ManifestChange, context: Context, detail?: string): Finding {
   const correlated = correlate(finding, change, context, detail);
-  if (['upgraded', 'outranked'].includes(judgeRevert(change))) {
-    return correlated;
+  const verdict = judgeRevert(change);
+  if (verdict === 'upgraded' || verdict === 'outranked') {
+    return verdict === 'upgraded' ? keepSteps(correlated, change, context) : correlated;
   }
-  const note = 'if the change is the cause, put it back with: etcdscope repair --revert';
-  const second = 'or, if the edit was a mistake, take it out with: etcdscope repair --revert';
+  const note = `if the change is the cause, put it back with: ${revertCommand}`;
+  const second = `or, if the edit was a mistake, take it out with: ${revertCommand}`;
   return (
     (change.part === context.part ? putCorrectionFirst(correlated, change, second, []) : undefined) ?? {
       ...correlated,
@@ -223,7 +255,11 @@ function explainByFile(finding: Finding, change: FileChange, context: Context): 
 function adviseCorrection({ cause }: Finding, change: FileChange): Advice | undefined {
   const isUnit = /\.service(?:\.d\/|$)/u.test(change.path);
   const unit = change.part === 'kubelet' ? change.part : /containerd|crio|docker/u.exec(change.path)?.[0];
-  return unit !== undefined && [undefined, 'kubelet-down', 'runtime-down'].includes(cause)
+  // Many settings can make the setup of the cgroups fail, so the line that the error names says more.
+  const isVague =
+    [undefined, 'kubelet-down', 'runtime-down'].includes(cause) ||
+    (cause === 'kubelet-cgroups' && change.lines.length > 0);
+  return unit !== undefined && isVague
     ? {
         next: [`correct ${locate(change)}`, `restart ${unit === 'kubelet' ? 'the kubelet' : unit}`],
         commands: [

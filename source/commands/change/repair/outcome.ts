@@ -4,7 +4,11 @@ import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import { type FileEdit, nameEdited } from '../../../actions/plans/file-edit.js';
 import type { RunResult } from '../../../actions/plans/run.js';
 import { formatChoices, hasChoice } from '../../../actions/repair/choices.js';
-import { type ChosenRemedy, explainNoRepair } from '../../../actions/repair/choose-remedy.js';
+import {
+  type ChosenRemedy,
+  explainNoRemedy,
+  explainNoRepair,
+} from '../../../actions/repair/choose-remedy.js';
 import { type Journal, removeJournal } from '../../../actions/repair/journal.js';
 import { locateCopy } from '../../../actions/repair/kept-files.js';
 import type { Refusal, RemedyContext } from '../../../actions/repair/remedy.js';
@@ -118,9 +122,7 @@ export function reportNoRemedy(
     const message = 'nothing to repair: no link of the chain is broken';
     return printOutcome({ outcome: 'needless', message, findings, next: [] }, flags, invocation);
   }
-  const why =
-    explainNoRepair(diagnosis) ??
-    `repair has no remedy for ${headline?.code ?? 'this state'}${hasChoice(choices) ? ` with ${formatChoices(choices)[0]}` : ''}`;
+  const why = explainNoRepair(diagnosis) ?? explainNoRemedy(headline, choices);
   const reason =
     refusal?.reason ??
     `${why}; ${headline === undefined ? 'run etcdscope triage' : 'follow the steps of the finding'}`;

@@ -142,6 +142,9 @@ export function findFailedRun(runs: readonly Run[]): Run | undefined {
   return isYoung && !last.hasServed && !last.isStopped && !last.entries.some(isWaiting) ? before : undefined;
 }
 
+/** True if a program of Kubernetes has begun to respond on its port. */
+export const hasListened = ({ entries }: Run): boolean => entries.some(beginsWith('Serving securely on '));
+
 /** The longest back-off of the kubelet is five minutes. */
 const restartLoopMs = 6 * 60_000;
 
@@ -155,7 +158,7 @@ export function keepsRestarting(runs: readonly Run[]): boolean {
     .slice(0, -1)
     .filter((run) => run.pod === pod && !run.isCut && !run.isStopped)
     .filter(({ startMs = 0 }) => lastMs - startMs < restartLoopMs)
-    .filter(({ hasServed, entries }) => hasServed || entries.some(beginsWith('Serving securely on ')));
+    .filter((run) => run.hasServed || hasListened(run));
   // The kubelet keeps only the logs of the last two runs.
   return earlier.length > 0 && (restarts ?? earlier.length) >= 2;
 }

@@ -151,6 +151,21 @@ function findCause(server: HostApiServer, evidence: KubernetesEvidence): LogCaus
   return isExplained ? 'etcd-unreachable' : logged;
 }
 
+/** True if the API server of this host serves no requests, and the administrator's request has not succeeded elsewhere. */
+export function isKubectlDown(evidence: KubernetesEvidence): boolean {
+  const { hostApiServer: server, kubeconfigs = [] } = evidence;
+  if (server === undefined || !isHostApiServerDown(evidence)) {
+    return false;
+  }
+  const fault = findFault(server);
+  // An API server that is not ready for another reason still serves most requests.
+  const isDead =
+    server.readiness.kind !== 'not-ready' ||
+    (fault !== undefined && fault === server.log?.fatal) ||
+    findCause(server, evidence) === 'etcd-unreachable';
+  return isDead && !kubeconfigs.some(({ user, outcome }) => user === 'admin' && outcome === 'works');
+}
+
 export function judgeHostApiServer(evidence: KubernetesEvidence): readonly KubernetesVerdict<Code>[] {
   const { hostApiServer: server } = evidence;
   if (server === undefined || !isHostApiServerDown(evidence)) {
@@ -164,22 +179,16 @@ export function judgeHostApiServer(evidence: KubernetesEvidence): readonly Kuber
   const state = hasEnded ? 'fails' : states[server.readiness.kind];
   const isAlone = !hasOtherApiServer(evidence);
   const problem = describeCause(remedy, hasEnded ? fault.flag : undefined);
-  // An API server that is not ready for another reason still serves most requests.
-  const isDead = server.readiness.kind !== 'not-ready' || hasEnded || cause === 'etcd-unreachable';
-  const isKubectlServed = evidence.kubeconfigs?.some(
-    ({ user, outcome }) => user === 'admin' && outcome === 'works',
-  );
+  const isDown = isKubectlDown(evidence);
   return [
     {
       code: remedy?.code ?? 'api-server-unhealthy',
       severity: isAlone ? 'critical' : 'warning',
       subject: thisHost,
       ...buildTitles(problem === undefined ? state : `${state}: it ${problem}`),
-      ...(isAlone &&
-        isDead &&
-        !isKubectlServed && { title: `kubectl is down: the API server ${problem ?? state}` }),
+      ...(isAlone && isDown && { title: `kubectl is down: the API server ${problem ?? state}` }),
       why: isAlone
-        ? 'kubectl fails, and pods may not be scheduled, replaced or updated; running containers continue'
+        ? `kubectl ${isDown ? 'fails' : 'may fail'}, and pods may not be scheduled, replaced or updated; running containers continue`
         : 'requests that are routed to this API server fail, and one more failure may stop the control plane',
       evidence:
         wrong?.evidence ??
