@@ -56,12 +56,12 @@ const repeatMaxMs = 40_000;
 /** Diagnoses up to three times, with longer timeouts each time. The result may still have gaps. */
 export async function closeGaps({ diagnose, listGaps, report, nowMs }: Attempts): Promise<Examined> {
   const startMs = nowMs();
-  const repeat = (examined: Examined, scale: number): Promise<Examined> => {
-    report(`${formatProbes(listGaps(examined))} did not finish: checking again with more time …`);
+  const repeat = (scale: number): Promise<Examined> => {
+    report('some checks were slow: checking again with more time …');
     return diagnose(scale);
   };
   const first = await diagnose(1);
-  const second = listGaps(first).length === 0 ? first : await repeat(first, repeatScale);
+  const second = listGaps(first).length === 0 ? first : await repeat(repeatScale);
   const isOpen = listGaps(second).some(({ isTentative }) => isTentative !== true);
-  return isOpen && nowMs() - startMs < repeatMaxMs ? repeat(second, 6) : second;
+  return isOpen && nowMs() - startMs < repeatMaxMs ? repeat(6) : second;
 }

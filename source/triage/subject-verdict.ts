@@ -1,6 +1,10 @@
 import { formatCount } from '../base/text/quantities.js';
+import type { Diagnosis } from './chain/diagnosis.js';
+import { isControlPlaneProven, isEtcdProven } from './chain/verdict.js';
+import type { ClusterEvidence } from './etcd/evidence.js';
+import { findHostEtcd } from './etcd/host.js';
 import type { Finding } from './finding.js';
-import type { KubernetesCheck } from './kubernetes/check.js';
+import type { JudgedKubernetes, KubernetesCheck } from './kubernetes/check.js';
 import { essentialRules, findWorstSeverity, isEssential, type Severity } from './severity.js';
 
 /** The verdict about etcd, Kubernetes or backups in a few words. All text is safe for a terminal. */
@@ -17,6 +21,19 @@ export interface SubjectVerdict {
 
 export const summarizeEtcd = (findings: readonly Finding[]): SubjectVerdict =>
   summarizeFindings(findings, essentialRules.etcd);
+
+/** Returns what the inspector says in place of "healthy", or undefined if each link of etcd is proven. */
+export function summarizeUnproven(
+  diagnosis: Diagnosis,
+  evidence: ClusterEvidence | undefined,
+): SubjectVerdict | undefined {
+  if (evidence === undefined || isEtcdProven(diagnosis)) {
+    return undefined;
+  }
+  // The checks of this host run in the background, and only a later probe brings their results.
+  const isWaiting = findHostEtcd(evidence) !== undefined && evidence.hostChecks === undefined;
+  return isWaiting ? createUnknown('checking') : partlyChecked;
+}
 
 /** The verdict is about the control plane. If it is healthy but a node or workload is not, the label must say so. */
 export const hasUnhealthyObjects = (check: KubernetesCheck): boolean =>
@@ -86,7 +103,7 @@ export function summarizeBackups(findings: readonly Finding[]): SubjectVerdict {
 /** Undefined if there is no Kubernetes, or none was found so far. */
 export function summarizeKubernetes(
   check: KubernetesCheck,
-  consequences: readonly Finding[] = [],
+  diagnosis: Diagnosis,
 ): SubjectVerdict | undefined {
   switch (check.kind) {
     case 'searching':
@@ -97,26 +114,17 @@ export function summarizeKubernetes(
     case 'failed':
       return check.isFound ? createUnknown('unknown', `unknown: ${check.message}`) : undefined;
     case 'judged':
-      return summarizeJudged(check.findings, consequences);
+      return summarizeJudged(check, diagnosis);
   }
 }
 
-/**
- * An object that was not read, or not decrypted, may be the unhealthy object. Stored values count unless a brief
- * check has left them out on purpose, which does not advise `kube storage`.
- */
-export const isUnreadObjects = ({ rule, severity, commands = [] }: Finding): boolean =>
-  severity === 'unknown' &&
-  (rule === 'coverage'
-    ? commands.some(({ words }) => words.includes('storage'))
-    : rule === 'encryption' || rule === 'reading');
+export const partlyChecked = createUnknown('partly checked');
 
-export function summarizeJudged(
-  findings: readonly Finding[],
-  consequences: readonly Finding[] = [],
-): SubjectVerdict {
+function summarizeJudged(check: JudgedKubernetes, { chain, consequences }: Diagnosis): SubjectVerdict {
+  const { findings, isReading } = check;
   const verdict = summarizeFindings(findings, essentialRules.kubernetes, consequences);
-  return verdict.severity === 'ok' && findings.some(isUnreadObjects)
-    ? createUnknown('partly checked')
-    : verdict;
+  if (verdict.severity !== 'ok' || isControlPlaneProven({ findings, chain })) {
+    return verdict;
+  }
+  return isReading ? createUnknown('checking') : partlyChecked;
 }

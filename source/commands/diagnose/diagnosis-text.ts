@@ -8,12 +8,12 @@ import { severitySign } from '../../base/text/severity-sign.js';
 import type { CommandFlags } from '../../etcd/distributions/typed-command.js';
 import type { Diagnosis } from '../../triage/chain/diagnosis.js';
 import { describeUnchecked, formatChain } from '../../triage/chain/format-chain.js';
+import { describeVerdict, type Subjects } from '../../triage/chain/verdict.js';
 import { countFindings } from '../../triage/etcd/judge.js';
 import { type Finding, isRemark, joinUnknown } from '../../triage/finding.js';
 import { isPassed } from '../../triage/passed-checks.js';
 import type { RepairAdvice } from '../../triage/repair-advice.js';
 import { isProblem } from '../../triage/severity.js';
-import { isUnreadObjects } from '../../triage/subject-verdict.js';
 import {
   findingText,
   formatCounts,
@@ -28,8 +28,7 @@ import { indent } from '../shared/output/indent.js';
 export interface DiagnosisView {
   readonly diagnosis: Diagnosis;
   readonly advice: RepairAdvice | undefined;
-  /** What was checked, such as etcd and Kubernetes. */
-  readonly subjects: readonly string[];
+  readonly subjects: Subjects;
   readonly commandFlags: CommandFlags;
   readonly ignored: readonly string[];
   readonly durationMs: number;
@@ -68,7 +67,8 @@ export function listAll(view: DiagnosisView, { columns }: Screen): readonly stri
 export function listMain(view: DiagnosisView, { columns, rows }: Screen): readonly string[] {
   const { diagnosis, commandFlags, advice } = view;
   const { findings, headline, consequences } = diagnosis;
-  const rowsMax = headline === undefined ? healthyRows : (rows ?? Infinity) - promptRows;
+  const isHealthy = headline === undefined && describeVerdict(diagnosis, view.subjects).severity === 'ok';
+  const rowsMax = isHealthy ? healthyRows : (rows ?? Infinity) - promptRows;
   const others = findings.filter((each) => each !== headline && !consequences.includes(each));
   const problems = others.filter(({ severity }) => isProblem(severity));
   const unknown = joinUnknown(
@@ -123,12 +123,8 @@ function listTop(
   const width = columns && columns - margin.length;
   const chain = formatChain(diagnosis.chain, width).map((row) => margin + rowText(row));
   if (headline === undefined) {
-    const verdict = `${formatList(subjects)} ${subjects.length === 1 ? 'is' : 'are'} healthy`;
-    const partly = `${severitySign('unknown').text} no fault was found, but Kubernetes was only partly checked`;
-    return [
-      diagnosis.findings.some(isUnreadObjects) ? partly : `${severitySign('ok').text} ${verdict}`,
-      ...chain,
-    ];
+    const { severity, text } = describeVerdict(diagnosis, subjects);
+    return [`${severitySign(severity).text} ${text}`, ...chain];
   }
   const shown = { ...headline, ...omitted };
   const own = advice?.finding === headline ? { ...advice, finding: shown } : undefined;

@@ -37,6 +37,7 @@ export interface Examination {
 /** Observes and judges, repeats that while probes time out, and then finds out what has changed. */
 export async function examineCluster(examination: Examination): Promise<Examined> {
   const { target, invocation, ignored } = examination;
+  const progress = new ProgressLine(invocation.io);
   const examined = await closeGaps({
     async diagnose(scale) {
       const { commandTimeoutMs, dialTimeoutMs } = target.options;
@@ -51,9 +52,9 @@ export async function examineCluster(examination: Examination): Promise<Examined
         : plain;
     },
     listGaps: examination.listGaps ?? listUnexplainedGaps,
-    report: (text) => new ProgressLine(invocation.io).announce(text),
+    report: (text) => progress.show(text),
     nowMs: invocation.io.now,
-  });
+  }).finally(() => progress.end());
   return needsRepairAdvice(examined) ? compareWithPast(examined, examination) : examined;
 }
 

@@ -11,7 +11,7 @@ import { worstKubernetesSeverity } from '../../triage/kubernetes/judge.js';
 import { diagnose, type Examined, findKubernetes } from '../../triage/observations.js';
 import type { ReportSubject } from '../../triage/report/report.js';
 import type { ReportFiles } from '../../triage/report/save-report.js';
-import { exitCodes, worseSeverity } from '../../triage/severity.js';
+import { exitCodes, isProblem, worseSeverity } from '../../triage/severity.js';
 import { noObjectsMessage } from '../kube/open-objects.js';
 import { type Command, type CommandIo, type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
@@ -119,7 +119,7 @@ async function chooseFiles(name: string, isAgreed: boolean, io: CommandIo): Prom
 
 /**
  * Multiples of `--command-timeout` for the objects of Kubernetes: 8 and 3 s by default. A pipe may lead to Nagios, which
- * ends a check after 10 s.
+ * ends a check after 10 s. Only a verdict that is unknown or broken takes longer.
  */
 const objectsTimeouts = { terminal: 1.6, pipe: 0.6 } as const;
 
@@ -130,14 +130,16 @@ function examine(given: Omit<Examination, 'depth'>): Promise<Examined> {
     return examineCluster({ ...given, depth: 'full' });
   }
   const isTerminal = io.stdout.isTTY === true;
+  const isText = (flags.get(formatFlag.name) ?? 'simple') === 'simple';
   return examineCluster({
     ...given,
-    depth: (flags.get(formatFlag.name) ?? 'simple') === 'simple' ? 'brief' : 'none',
+    depth: isText ? 'brief' : 'none',
     objectsTimeoutMs: Math.ceil(
       given.client.commandTimeoutMs * objectsTimeouts[isTerminal ? 'terminal' : 'pipe'],
     ),
     listGaps: (examined) =>
       isTerminal ||
+      (isText && !isProblem(examined.headline?.severity ?? 'unknown')) ||
       examined.findings.some(({ link }) => link !== undefined) ||
       worstSeverity(examined.ofEtcd.findings) === 'unknown'
         ? listUnexplainedGaps(examined)
@@ -191,7 +193,7 @@ async function printVerdict(
   const view = {
     diagnosis: examined,
     advice: await askRepair(examined, invocation.io),
-    subjects: ofKubernetes === undefined ? [store] : [store, 'Kubernetes'],
+    subjects: { store, hasKubernetes: ofKubernetes !== undefined },
     commandFlags,
     ignored,
     kubernetes: hasBoth ? findKubernetes(observations) : undefined,

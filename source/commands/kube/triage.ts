@@ -123,7 +123,7 @@ async function showPresent(run: Run): Promise<number> {
 const createView = ({ target, ignored }: Run, diagnosis: Diagnosis, evidence: KubernetesEvidence) => ({
   diagnosis,
   advice: undefined,
-  subjects: ['Kubernetes'],
+  subjects: { store: undefined, hasKubernetes: true },
   commandFlags: target.commandFlags,
   ignored,
   kubernetes: evidence,

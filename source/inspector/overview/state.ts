@@ -1,5 +1,6 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { type CommandFlags, noCommandFlags } from '../../etcd/distributions/typed-command.js';
+import type { Gap } from '../../host/probe-budget.js';
 import type { WatchLogView } from '../../keyspace/watch/watch-log.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { mayBeHealthy } from '../../triage/etcd/responding-members.js';
@@ -50,6 +51,8 @@ export interface OverviewState {
   readonly evidence: ClusterEvidence | undefined;
   /** Worst first. */
   readonly findings: readonly Finding[];
+  /** The probes of etcd and this host that did not finish. */
+  readonly gaps: readonly Gap[];
   readonly kubernetes: KubernetesCheck;
   readonly advice: RepairAdvice | undefined;
   /** Findings with the change that has caused them. */
@@ -89,6 +92,7 @@ export type OverviewEffect = { readonly type: 'measure-usage'; readonly root: By
 export const initialOverview: OverviewState = {
   evidence: undefined,
   findings: [],
+  gaps: [],
   kubernetes: { kind: 'searching' },
   advice: undefined,
   commandFlags: noCommandFlags,

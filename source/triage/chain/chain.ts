@@ -7,12 +7,18 @@ export interface Proof {
   readonly state: 'proven' | 'unchecked' | 'not-applicable';
   /** The observations that prove the link, or why it was not checked. */
   readonly detail: string;
+  /**
+   * Set if no run on this host could check the link: there is `nothing` to check here, or it takes an `other-host`.
+   * The state stays `unchecked`, as it was released in JSON.
+   */
+  readonly scope?: 'nothing' | 'other-host';
 }
 
 export interface Link {
   readonly id: LinkId;
   readonly label: string;
   readonly state: Proof['state'] | 'broken';
+  readonly scope?: NonNullable<Proof['scope']>;
   /** For a broken link, the title of its finding. */
   readonly detail: string;
   /** The finding that breaks the link, or that says why it was not checked. */
@@ -35,6 +41,7 @@ export interface LinkJudge<Evidence, Id extends string = string> {
 
 export const proven = (detail: string): Proof => ({ state: 'proven', detail });
 export const unchecked = (detail: string): Proof => ({ state: 'unchecked', detail });
+export const nothingToCheck = (detail: string): Proof => ({ ...unchecked(detail), scope: 'nothing' });
 
 export const isCritical = ({ finding }: Link): boolean => finding?.severity === 'critical';
 

@@ -140,7 +140,8 @@ test('this host’s member dies while the inspector runs: it continues with anot
   const terminal = openTerminal([], { env, columns: 120, rows: 40 });
   t.after(() => terminal.kill());
   await terminal.see('/first');
-  await terminal.see('healthy');
+  // The files of this host are made up, so it has no services and no log.
+  await terminal.see('partly checked');
   await etcd.kill(0);
   await terminal.see('m1 does not respond');
   await eventuallySucceeds('the others take writes', () => etcd.etcdctl('put', '/second', 'x'));

@@ -130,7 +130,7 @@ const unitCases: Readonly<Record<string, Case>> = {
 
 const kubectlWrite = 'kubectl annotate --overwrite namespace default checked=$RANDOM';
 const masterCases: Readonly<Record<string, Case>> = {
-  healthy: { fault: 'sleep 20', says: [/etcd and Kubernetes are healthy/u], proof: kubectlWrite },
+  healthy: { fault: 'sleep 20', says: [/etcd and the control plane are healthy/u], proof: kubectlWrite },
   'lost-network-settings': {
     fault: 'rmmod br_netfilter; sysctl -qw net.ipv4.ip_forward=0',
     code: 'host-network-setting-off',

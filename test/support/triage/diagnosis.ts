@@ -18,7 +18,7 @@ export function printLines(
   const view = {
     diagnosis,
     advice,
-    subjects: ['etcd'],
+    subjects: { store: 'etcd', hasKubernetes: diagnosis.chain.some(({ id }) => id === 'api-server') },
     commandFlags: noCommandFlags,
     ignored: [],
     durationMs: 5,

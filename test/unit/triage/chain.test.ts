@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { exampleClusters } from '../../../scripts/docs/example-clusters.js';
+import type { Gap } from '../../../source/host/probe-budget.js';
 import type { Chain } from '../../../source/triage/chain/chain.js';
 import { listConsequences } from '../../../source/triage/chain/consequences.js';
 import { linkIds } from '../../../source/triage/chain/links.js';
@@ -12,6 +13,7 @@ import {
 } from '../../../source/triage/etcd/judge.js';
 import type { Finding } from '../../../source/triage/finding.js';
 import { judgeKubernetes } from '../../../source/triage/kubernetes/judge.js';
+import { diagnose } from '../../../source/triage/observations.js';
 import { isProblem } from '../../../source/triage/severity.js';
 import {
   apiServerLog,
@@ -85,6 +87,23 @@ test('away from the hosts, the links of a host are not checked, and raise no ala
     printLines(diagnoseEvidence(evidence)).filter((line) => line.startsWith('– not checked: host')).length,
     1,
   );
+});
+
+test('no example is healthy if a probe of a link did not finish, or this host was not read', () => {
+  const kubernetes = { known: true, value: undefined } as const;
+  const hostFiles = { known: false, why: { reason: 'timeout', message: 'late' } } as const;
+  for (const etcd of clusters.filter(({ sqlStore }) => sqlStore === undefined)) {
+    const late = diagnoseEvidence(etcd)
+      .chain.filter(({ state }) => state === 'proven')
+      .map(({ id }) =>
+        diagnose({ etcd, kubernetes, gaps: [{ probe: 'a probe', hides: id as Gap['hides'] }] }, []),
+      );
+    const { host: _host, ...remote } = etcd;
+    for (const each of [...late, diagnoseEvidence({ ...remote, hostFiles })]) {
+      assert.doesNotMatch(printLines(each)[0] ?? '', /^●/u);
+    }
+  }
+  assert.equal(printLines(diagnoseEvidence(clusterOf(membersOf(3))))[0], '● etcd is healthy');
 });
 
 test('a single member has no peers', () => {

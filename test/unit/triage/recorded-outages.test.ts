@@ -15,8 +15,10 @@ import { rowText } from '../../../source/base/text/rows.js';
 import { focusOnKubernetes } from '../../../source/commands/kube/triage.js';
 import { commandText, noCommandFlags } from '../../../source/etcd/distributions/typed-command.js';
 import { machineHostFiles } from '../../../source/host/host-files.js';
+import type { Gap } from '../../../source/host/probe-budget.js';
 import { collectGaps, scaleTimeout } from '../../../source/host/probe-budget.js';
 import { selectTabs } from '../../../source/inspector/app/layout/tabs.js';
+import { selectStatus, statusRows } from '../../../source/inspector/app/screen/status-rows.js';
 import type { PaneContent } from '../../../source/inspector/components/pane-model.js';
 import { adjustTimeouts, runProbe } from '../../../source/inspector/effects/probe-timeouts.js';
 import type { Services } from '../../../source/inspector/effects/services.js';
@@ -33,6 +35,7 @@ import { findSelected } from '../../../source/inspector/triage/reduce.js';
 import { triagePane } from '../../../source/inspector/triage/view/pane.js';
 import { formatChain } from '../../../source/triage/chain/format-chain.js';
 import type { LinkId } from '../../../source/triage/chain/links.js';
+import { isOfKubernetes } from '../../../source/triage/chain/links.js';
 import { createExplainer } from '../../../source/triage/changes/diagnose.js';
 import { explainDiagnosis } from '../../../source/triage/changes/explain.js';
 import { worstSeverity } from '../../../source/triage/etcd/judge.js';
@@ -293,6 +296,62 @@ test('with any one or two observations of Kubernetes not read, no link that need
       );
     }
   }
+});
+
+/** The first line of `triage` and `kube triage`, and the inspector's top line and titles. */
+function listFirstLines(examined: Examined) {
+  const { state } = inspect(examined);
+  const connection = { kind: 'ready', endpoint: '' } as const;
+  const status = selectStatus({ ...state, ui: { ...state.ui, connection } });
+  const titles = [overviewContent(state.overview, size), triagePane.view(state.triage, size, { nowMs: 0 })];
+  return {
+    top: rowText(statusRows(status, size.columns).left),
+    lines: [
+      ...[examined, focusOnKubernetes(examined)].map((each) => printLines(each)[0] ?? ''),
+      ...titles.map(({ title = [] }) => rowText(title)),
+    ],
+  };
+}
+
+test('a master with each link proven is healthy, in the commands and in the inspector', () => {
+  const { observations } = recordings.get('healthy') ?? assert.fail();
+  const { top, lines } = listFirstLines(diagnose(observations, machineRules));
+  assert.match(top, /● etcd.* healthy.*● .* healthy/u);
+  assert.deepEqual(lines.slice(0, 3), Array(3).fill('● etcd and the control plane are healthy'));
+});
+
+for (const [name, { observations }] of recordings) {
+  test(`${name}: with any link unchecked, no first line says healthy`, () => {
+    for (const { id } of diagnose(observations, machineRules).chain.filter(
+      ({ state }) => state === 'proven',
+    )) {
+      const examined = diagnose(
+        { ...observations, gaps: [{ probe: 'a probe', hides: id as Gap['hides'] }] },
+        machineRules,
+      );
+      const { top, lines } = listFirstLines(examined);
+      assert.doesNotMatch(lines.join('\n'), /\bhealthy/u, id);
+      assert.doesNotMatch(
+        top,
+        isOfKubernetes(id) ? /(?:Kubernetes|plane):? healthy/u : /etcd:? healthy/u,
+        id,
+      );
+      if (examined.headline === undefined) {
+        assert.match(printLines(examined).join(' '), /partly checked.*a probe did not finish/u);
+      }
+    }
+  });
+}
+
+test('away from the masters, only etcd is called healthy', () => {
+  const { observations } = recordings.get('healthy') ?? assert.fail();
+  const value = {
+    ...(findKubernetes(observations) ?? assert.fail()),
+    host: undefined,
+    hostApiServer: undefined,
+  };
+  const examined = diagnose({ ...observations, kubernetes: { known: true, value } }, machineRules);
+  assert.equal(printLines(examined)[0], '● etcd is healthy');
 });
 
 test('triage prints no command to type while repair would refuse the evidence as incomplete', async (t) => {

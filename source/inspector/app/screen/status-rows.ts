@@ -13,7 +13,11 @@ import {
 import type { Row } from '../../../base/text/row.js';
 import { rowText, rowWidth, span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { hasUnhealthyObjects, summarizeKubernetes } from '../../../triage/subject-verdict.js';
+import {
+  hasUnhealthyObjects,
+  summarizeKubernetes,
+  summarizeUnproven,
+} from '../../../triage/subject-verdict.js';
 import type { BarEnds } from '../../components/bar.js';
 import { summarizeMembers } from '../../members/reduce.js';
 import type { AppState } from '../../state/app.js';
@@ -73,6 +77,10 @@ function describeEtcd(state: HealthState, summary: ClusterSummary): ShownVerdict
     return { severity: 'unknown', text: `connecting${target}`, others: 0 };
   }
   const severity = clusterHealth(state);
+  const unproven = summarizeUnproven(selectDiagnosis(state.triage), state.triage.evidence);
+  if (severity === 'ok' && unproven !== undefined) {
+    return unproven;
+  }
   const folded = selectDiagnosis(state.triage).consequences.filter(
     (each) => each.severity === severity && state.triage.findings.includes(each),
   );
@@ -81,7 +89,7 @@ function describeEtcd(state: HealthState, summary: ClusterSummary): ShownVerdict
 }
 
 function describeKubernetes({ triage }: HealthState): ShownVerdict | undefined {
-  const verdict = summarizeKubernetes(triage.kubernetes, selectDiagnosis(triage).consequences);
+  const verdict = summarizeKubernetes(triage.kubernetes, selectDiagnosis(triage));
   if (verdict === undefined) {
     return undefined;
   }
@@ -97,7 +105,8 @@ function describeKubernetes({ triage }: HealthState): ShownVerdict | undefined {
 /** Returns the health of etcd, or the health of Kubernetes if it is worse. */
 export function overallHealth(state: HealthState): Health {
   const kubernetes = describeKubernetes(state)?.severity;
-  return worseHealth(clusterHealth(state), kubernetes === 'ok' ? 'unknown' : (kubernetes ?? 'unknown'));
+  const etcd = describeEtcd(state, summarizeMembers(state.members)).severity;
+  return worseHealth(etcd, kubernetes === 'ok' ? 'unknown' : (kubernetes ?? 'unknown'));
 }
 
 const healthRow = (

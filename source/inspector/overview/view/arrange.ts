@@ -6,7 +6,14 @@ import { type Item, ranks, type Section, type Statement } from './item.js';
 import { loadSection } from './load.js';
 import { membersSection } from './members.js';
 import { objectSections } from './objects.js';
-import { describeAll, findWorst, listJudged, listProblems, verdictSection } from './verdicts.js';
+import {
+  describeAll,
+  diagnoseOverview,
+  findWorst,
+  listJudged,
+  listProblems,
+  verdictSection,
+} from './verdicts.js';
 
 /** An item with the label of its section, which only the section's first item has. */
 export interface PlacedItem extends Item {
@@ -30,7 +37,8 @@ const gapSection = (name: string, rank: number): Section => ({
 
 function arrangeAfresh(state: OverviewState, { columns, rows }: PaneSize): Arrangement {
   const width = columns - labelWidth;
-  const judged = listJudged(state);
+  const diagnosis = diagnoseOverview(state);
+  const judged = listJudged(state, diagnosis);
   const worst = findWorst(judged);
   const objects = objectSections(state, width);
   const all = [
@@ -48,7 +56,7 @@ function arrangeAfresh(state: OverviewState, { columns, rows }: PaneSize): Arran
   const items = fitItems(all, rows, selectedKey);
   const problems = judged.map((each) => listProblems(each).length).reduce((sum, count) => sum + count, 0);
   return {
-    verdict: describeAll(judged),
+    verdict: describeAll(judged, diagnosis),
     items,
     selected: items.find(({ key }) => key === selectedKey),
     hiddenFindings: problems - items.filter(({ isProblem }) => isProblem === true).length,

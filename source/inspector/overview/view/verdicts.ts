@@ -4,7 +4,11 @@ import { clockTime, formatCount, formatNumber, formatProgress } from '../../../b
 import { span } from '../../../base/text/rows.js';
 import { wrapCommand } from '../../../base/text/wrap-command.js';
 import { commandText } from '../../../etcd/distributions/typed-command.js';
-import { joinJudgements } from '../../../triage/chain/diagnosis.js';
+import { type Diagnosis, joinJudgements } from '../../../triage/chain/diagnosis.js';
+import { describeUnchecked } from '../../../triage/chain/format-chain.js';
+import { isOfKubernetes } from '../../../triage/chain/links.js';
+import { describeVerdict, isUnreadObjects } from '../../../triage/chain/verdict.js';
+import { buildEtcdChain } from '../../../triage/etcd/judge.js';
 import { nameStore } from '../../../triage/etcd/sql-store/store.js';
 import { type Finding, findExplained, findSign, nextText, startSentence } from '../../../triage/finding.js';
 import { listAdviceItems } from '../../../triage/finding-details.js';
@@ -12,10 +16,11 @@ import { essentialRules, isEssential, isProblem, severityOrder } from '../../../
 import {
   hasUnhealthyObjects,
   isAboutBackups,
-  isUnreadObjects,
+  partlyChecked,
   summarizeBackups,
   summarizeEtcd,
   summarizeKubernetes,
+  summarizeUnproven,
 } from '../../../triage/subject-verdict.js';
 import type { ShownFile } from '../../state/session.js';
 import { isCutOff, type OverviewState } from '../state.js';
@@ -44,20 +49,23 @@ export interface Judged extends Statement {
   readonly consequences?: readonly AnyFinding[];
   /** Set if the findings may be out of date. */
   readonly staleSinceMs?: number;
-  /** True if nodes, pods or workloads are unhealthy, which the verdict is not about. */
-  readonly isOnlyControlPlane?: boolean;
+  /** True if its findings show no fault. The chain then decides whether it is healthy. */
+  readonly isFaultless?: boolean;
 }
 
-export function listJudged(state: OverviewState): readonly Judged[] {
-  const { file, findings, kubernetes, explained } = state;
-  const { consequences } = joinJudgements(
-    { findings, chain: [] },
-    kubernetes.kind === 'judged' ? kubernetes : undefined,
-  );
+export function diagnoseOverview({ file, evidence, findings, gaps, kubernetes }: OverviewState): Diagnosis {
+  const chain = evidence === undefined || file !== undefined ? [] : buildEtcdChain(evidence, findings);
+  const judged = kubernetes.kind === 'judged' ? kubernetes : undefined;
+  return joinJudgements({ findings, chain }, judged, [...gaps, ...(judged?.gaps ?? [])]);
+}
+
+export function listJudged(state: OverviewState, diagnosis: Diagnosis): readonly Judged[] {
+  const { file, explained } = state;
+  const { consequences } = diagnosis;
   const subjects =
     file === undefined
-      ? [judgeEtcd(state), ...judgeKubernetes(state), ...judgeBackups(state)]
-      : [judgeFile(file), ...judgeKubernetes(state)];
+      ? [judgeEtcd(state, diagnosis), ...judgeKubernetes(state, diagnosis), ...judgeBackups(state)]
+      : [judgeFile(file), ...judgeKubernetes(state, diagnosis)];
   const folded = new Set<AnyFinding>(consequences);
   return subjects.map((judged) => ({
     ...judged,
@@ -82,9 +90,20 @@ function countPassed(findings: readonly AnyFinding[]): string {
   return `${formatCount(passed, 'check')} passed${unknown === 0 ? '' : `, ${unknown} unknown`}`;
 }
 
-function judgeEtcd({ findings: all, downSinceMs, evidence }: OverviewState): Judged {
+/** Adds the reason to "partly checked", unless a finding gives it. */
+function explainPartly({ text }: Statement, { chain }: Diagnosis, name: Judged['name']): string {
+  const own = chain.filter(
+    ({ id, scope }) => isOfKubernetes(id) === (name === 'Kubernetes') && scope !== 'nothing',
+  );
+  return [text, describeUnchecked(own) ?? []].flat().join(' ');
+}
+
+function judgeEtcd({ findings: all, downSinceMs, evidence }: OverviewState, diagnosis: Diagnosis): Judged {
   const findings = all.filter((finding) => !isAboutBackups(finding));
-  const { severity, text } = summarizeEtcd(findings);
+  const found = summarizeEtcd(findings);
+  const verdict = (found.severity === 'ok' && summarizeUnproven(diagnosis, evidence)) || found;
+  const { severity } = verdict;
+  const text = verdict === partlyChecked ? explainPartly(verdict, diagnosis, 'etcd') : verdict.text;
   // The probe that finds out more takes until its timeout.
   if (downSinceMs !== undefined && severity !== 'critical') {
     return {
@@ -101,12 +120,13 @@ function judgeEtcd({ findings: all, downSinceMs, evidence }: OverviewState): Jud
     severity,
     text: severity === 'ok' ? `${text}, ${countPassed(findings)}` : text,
     findings,
+    isFaultless: severity === 'ok' || verdict === partlyChecked,
   };
 }
 
-function judgeKubernetes(state: OverviewState): readonly Judged[] {
+function judgeKubernetes(state: OverviewState, diagnosis: Diagnosis): readonly Judged[] {
   const check = state.kubernetes;
-  const verdict = summarizeKubernetes(check);
+  const verdict = summarizeKubernetes(check, { ...diagnosis, consequences: [] });
   if (verdict === undefined) {
     return [];
   }
@@ -121,9 +141,13 @@ function judgeKubernetes(state: OverviewState): readonly Judged[] {
   if (isCutOff(state) && check.root !== undefined) {
     return [{ name, ...markStale(verdict, probedAtMs), findings, staleSinceMs: probedAtMs }];
   }
-  const isOnlyControlPlane = hasUnhealthyObjects(check);
-  const passed = `${isOnlyControlPlane ? 'control plane ' : ''}${text}, ${countPassed(findings)}${check.isReading ? ' so far' : ''}`;
-  return [{ name, severity, text: severity === 'ok' ? passed : text, findings, isOnlyControlPlane }];
+  if (verdict === partlyChecked) {
+    return [{ name, severity, text: explainPartly(verdict, diagnosis, name), findings, isFaultless: true }];
+  }
+  const passed = `${hasUnhealthyObjects(check) ? 'control plane ' : ''}${text}, ${countPassed(findings)}${check.isReading ? ' so far' : ''}`;
+  return [
+    { name, severity, text: severity === 'ok' ? passed : text, findings, isFaultless: severity === 'ok' },
+  ];
 }
 
 function judgeBackups({ findings: all, evidence }: OverviewState): readonly Judged[] {
@@ -165,22 +189,25 @@ export function findWorst(all: readonly Judged[]): Judged | undefined {
 }
 
 /** One verdict for all subjects. It names only the subjects to which it applies. */
-export function describeAll(all: readonly Judged[]): Statement {
+export function describeAll(all: readonly Judged[], diagnosis: Diagnosis): Statement {
   const severity = findWorst(all)?.severity ?? 'unknown';
   const alike = all.filter(
     (each) => each.severity === severity && (each.name !== 'Backups' || isProblem(severity)),
   );
   const names = formatList(alike.map(({ name, label }) => label ?? subjectNames[name]));
-  if (severity === 'ok' && alike.some(({ isOnlyControlPlane }) => isOnlyControlPlane)) {
-    return { severity, text: 'control plane healthy' };
+  if (severity === 'ok' && alike.every(({ name }) => name === 'File')) {
+    return { severity, text: 'a file' };
   }
-  if (severity === 'ok') {
-    const healthy = alike.filter(({ name }) => name !== 'File').map(({ name, label }) => label ?? name);
-    const verb = healthy.length === 1 ? 'is' : 'are';
-    return { severity, text: healthy.length === 0 ? 'a file' : `${formatList(healthy)} ${verb} healthy` };
+  if (severity === 'ok' || (alike.length > 0 && alike.every(({ isFaultless }) => isFaultless))) {
+    const store = all.find(({ name }) => name === 'etcd')?.label;
+    return describeVerdict(diagnosis, {
+      store,
+      hasKubernetes: all.some(({ name }) => name === 'Kubernetes'),
+    });
   }
   const isChecking =
-    severity === 'unknown' && alike.every(({ name, text }) => text === 'checking' || name === 'File');
+    severity === 'unknown' &&
+    alike.every(({ name, text, isFaultless }) => text === 'checking' || name === 'File' || isFaultless);
   return { severity, text: isChecking ? `checking ${names}` : `${severity}: ${names}` };
 }
 

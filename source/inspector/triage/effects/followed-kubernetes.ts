@@ -225,12 +225,12 @@ export class FollowedKubernetes {
   }
 
   #report(check: JudgedKubernetes): void {
-    const { findings, nodes, pods, workloads, gaps, isReading } = check;
+    const { findings, chain, nodes, pods, workloads, gaps, isReading } = check;
     const titles = findings.map(({ rule, severity, title, evidence }) =>
       severity === 'ok' ? rule : severity + title + evidence,
     );
     const [summary, atMs] = [
-      JSON.stringify([titles, nodes, pods, workloads, gaps, isReading]),
+      JSON.stringify([titles, chain.map(({ state }) => state), nodes, pods, workloads, gaps, isReading]),
       this.#services.nowMs(),
     ];
     if (summary !== this.#reported?.summary || atMs - this.#reported.atMs >= reportAgeMaxMs) {

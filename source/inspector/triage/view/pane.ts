@@ -7,6 +7,7 @@ import { severitySign } from '../../../base/text/severity-sign.js';
 import { wrapCommand } from '../../../base/text/wrap-command.js';
 import type { Chain } from '../../../triage/chain/chain.js';
 import { describeUnchecked, formatChain } from '../../../triage/chain/format-chain.js';
+import { isControlPlaneProven } from '../../../triage/chain/verdict.js';
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
 import { countFindings } from '../../../triage/etcd/judge.js';
 import { findRespondingMembers } from '../../../triage/etcd/responding-members.js';
@@ -15,6 +16,7 @@ import { type Finding, findShownCode, findSign } from '../../../triage/finding.j
 import { listDetailLines } from '../../../triage/finding-details.js';
 import type { KubernetesCheck } from '../../../triage/kubernetes/check.js';
 import { isPassed, listPassedChecks } from '../../../triage/passed-checks.js';
+import { partlyChecked, summarizeUnproven } from '../../../triage/subject-verdict.js';
 import type { PaneContent, PaneLine, PaneModel, PaneSize, ViewContext } from '../../components/pane-model.js';
 import type { Binding } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
@@ -219,8 +221,13 @@ function verdictRow(state: TriageState): Row {
     ...(kubernetes.kind === 'searching' ? [[span('still checking')]] : []),
     ...(isReading ? [[span('still reading Kubernetes')]] : []),
   ];
+  const diagnosis = selectDiagnosis(state);
+  const unproven =
+    summarizeUnproven(diagnosis, state.evidence) ??
+    (isControlPlaneProven(diagnosis) ? undefined : partlyChecked);
+  const faultless = unproven === undefined ? span('healthy', 'ok') : span(unproven.word);
   const verdict = [
-    ...(parts.length === 0 ? [[span('healthy', 'ok')]] : parts),
+    ...(parts.length === 0 ? [[faultless]] : parts),
     ...(ignored > 0 ? [[span(`${ignored} ignored`, 'dim')]] : []),
   ];
   return verdict.flatMap((part, index) => (index === 0 ? part : [span(', ', 'dim'), ...part]));

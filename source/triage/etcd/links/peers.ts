@@ -1,4 +1,4 @@
-import { type Proof, proven, unchecked } from '../../chain/chain.js';
+import { nothingToCheck, type Proof, proven, unchecked } from '../../chain/chain.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { findMemberOnHost } from '../host.js';
 import { isListComplete } from '../host-member.js';
@@ -29,7 +29,11 @@ function provePeers(evidence: ClusterEvidence): Proof {
   if (members.every((member) => member === own || reached?.includes(member.name))) {
     return proven('this host reaches the peer URL of each member');
   }
-  return listConnections(evidence).length > 0
-    ? proven('the metrics show that the members are connected to each other')
-    : unchecked('neither this host nor the metrics show the connections between the members');
+  if (listConnections(evidence).length > 0) {
+    return proven('the metrics show that the members are connected to each other');
+  }
+  // Only the host of a member can try the peer URLs.
+  return (own === undefined ? nothingToCheck : unchecked)(
+    'neither this host nor the metrics show the connections between the members',
+  );
 }

@@ -59,7 +59,9 @@ function proveApiServer(evidence: KubernetesEvidence): Proof {
   }
   const readiness = hostApiServer?.readiness;
   if (readiness === undefined) {
-    return unchecked('none runs on this host');
+    // The demo has no host.
+    const scope = etcd?.hostFiles === undefined ? 'nothing' : 'other-host';
+    return { ...unchecked('none runs on this host'), ...(etcd?.hostFiles?.known !== false && { scope }) };
   }
   if (readiness.kind !== 'ready') {
     return unchecked(readiness.kind === 'unchecked' ? safeText(readiness.reason) : 'it is not ready');

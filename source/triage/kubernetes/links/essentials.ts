@@ -1,4 +1,4 @@
-import { type Proof, proven, unchecked } from '../../chain/chain.js';
+import { nothingToCheck, type Proof, proven } from '../../chain/chain.js';
 import type { KubernetesEvidence } from '../evidence.js';
 import { apiServicesRule } from '../rules/api-services.js';
 import { essentialsRule } from '../rules/essentials.js';
@@ -20,6 +20,6 @@ function proveEssentials(evidence: KubernetesEvidence): Proof {
     explainStale(evidence) ??
     (essentials?.isKnown === true
       ? proven('the nodes report, the system pods run, and no installed object is missing')
-      : unchecked('what was installed is not known'))
+      : nothingToCheck('what was installed is not known'))
   );
 }

@@ -56,7 +56,8 @@ async function play(): Promise<readonly string[]> {
     metadata: { name: 'probe' },
   });
   await expectScreens(master, 'healthy', [
-    /Overview ─ ● etcd and Kubernetes are healthy/u,
+    // This master has no scheduler and no controller manager that work.
+    /Overview ─ ○ no fault was found, but .* only partly checked/u,
     /Members +● 1 of 1 responding/u,
     /Database +● .* of 67\.1 MB quota/u,
     /p tail pods/u,
@@ -73,7 +74,7 @@ async function play(): Promise<readonly string[]> {
   await master.apiServer.crash();
   await expectScreens(master, 'api-server-killed', [
     /Overview ─ ✖ critical: Kubernetes/u,
-    /etcd +● healthy/u,
+    /etcd +(?:● healthy|○ partly checked)/u,
     /❯Kubernetes ✖ .*API server.*⏎ what to do/u,
   ]);
 

@@ -201,7 +201,7 @@ describe('the overview', () => {
 
   test('calls nothing healthy once the connection is cut', () =>
     withOverview(clusterWith(kubernetesWith([])), async (screen, client) => {
-      assert.match(screen.frame, /● etcd and Kubernetes are healthy/u);
+      assert.match(screen.frame, /● etcd and the control plane are healthy/u);
       client.down(screen.clock.nowMs());
       const verdicts = [
         [0, /Kubernetes ○ stale, at 10:42:0\d/u],

@@ -4,9 +4,9 @@ import { storageText } from '../../../../source/commands/kube/storage/text.js';
 import { commandText, noCommandFlags } from '../../../../source/etcd/distributions/typed-command.js';
 import { type BackupSurvey, listKeyUses } from '../../../../source/keyspace/storage/key-use.js';
 import { listOldVersions } from '../../../../source/keyspace/storage/old-versions.js';
+import { isControlPlaneProven } from '../../../../source/triage/chain/verdict.js';
 import { joinSteps } from '../../../../source/triage/finding.js';
-import { judgeKubernetes } from '../../../../source/triage/kubernetes/judge.js';
-import { summarizeJudged } from '../../../../source/triage/subject-verdict.js';
+import { judgeKubernetes, worstKubernetesSeverity } from '../../../../source/triage/kubernetes/judge.js';
 import { encryptValue, testKey } from '../../../support/kubernetes/encryption.js';
 import { masterFiles } from '../../../support/kubernetes/example-faults.js';
 import {
@@ -57,18 +57,18 @@ test('values beyond the budget leave Kubernetes partly checked, and so does a su
   const keys = many('configmaps', 900, object('v1', 'ConfigMap'));
   const budget = { values: 300, bytes: 1e9, ms: 1 };
   const partial = await judgeFake(kubernetesWith([], { keys, budget }), nowMs);
-  assert.equal(summarizeJudged(partial).word, 'partly checked');
+  assert.equal(isControlPlaneProven({ findings: partial, chain: [] }), false);
   const whole = await lookAtFake(kubernetesWith([], { keys }), nowMs);
   const { survey = assert.fail() } = whole.storage;
   const judge = (storage: typeof whole.storage) =>
-    summarizeJudged(judgeKubernetes({ ...whole, storage })).word;
+    isControlPlaneProven({ findings: judgeKubernetes({ ...whole, storage }), chain: [] });
   const problem = 'No response came within 5 s.';
-  assert.equal(judge({ survey }), 'healthy');
-  assert.equal(judge({ survey: undefined, problem, hasFailed: true }), 'partly checked');
+  assert.equal(judge({ survey }), true);
+  assert.equal(judge({ survey: undefined, problem, hasFailed: true }), false);
   const kinds = survey.kinds.map((kind) =>
     kind.resource === 'configmaps' ? { ...kind, read: 0, problem } : kind,
   );
-  assert.equal(judge({ survey: { ...survey, kinds } }), 'partly checked');
+  assert.equal(judge({ survey: { ...survey, kinds } }), false);
 });
 
 test('a small cluster is read whole, even if its time is over', async () => {
@@ -133,7 +133,7 @@ test('no finding judges an object that stayed encrypted', async () => {
       [],
     );
     assert.doesNotMatch(JSON.stringify(findings), /holds no lease/u);
-    assert.notEqual(summarizeJudged(findings).severity, 'ok');
+    assert.ok(worstKubernetesSeverity(findings) !== 'ok' || !isControlPlaneProven({ findings, chain: [] }));
     const reasons = findings.filter(({ evidence }) => evidence.includes('aescbc'));
     assert.deepEqual(
       reasons.map(({ severity }) => severity),

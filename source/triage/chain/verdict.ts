@@ -1,0 +1,56 @@
+/** Decides what may be said when no problem was found. The commands and the inspector have no other source of "healthy". */
+
+import { formatList } from '../../base/text/format-list.js';
+import type { Finding } from '../finding.js';
+import type { Link } from './chain.js';
+import type { Judgement } from './diagnosis.js';
+import { isOfKubernetes } from './links.js';
+
+/**
+ * An object that was not read, or not decrypted, may be the unhealthy object, although no link needs it. Stored values
+ * count unless a brief check has left them out on purpose, which does not advise `kube storage`.
+ */
+export const isUnreadObjects = ({ rule, severity, commands = [] }: Finding): boolean =>
+  severity === 'unknown' &&
+  (rule === 'coverage'
+    ? commands.some(({ words }) => words.includes('storage'))
+    : rule === 'encryption' || rule === 'reading');
+
+const isOpen = ({ state, scope }: Link): boolean => state === 'unchecked' && scope === undefined;
+
+export const isEtcdProven = ({ chain }: Judgement): boolean =>
+  !chain.some((link) => !isOfKubernetes(link.id) && isOpen(link));
+
+const hasKubernetesGap = ({ chain, findings }: Judgement): boolean =>
+  chain.some((link) => isOfKubernetes(link.id) && isOpen(link)) || findings.some(isUnreadObjects);
+
+export const isControlPlaneProven = (judgement: Judgement): boolean =>
+  !hasKubernetesGap(judgement) && !judgement.chain.some(({ scope }) => scope === 'other-host');
+
+export interface Subjects {
+  /** `etcd` or `kine`. Undefined if only Kubernetes was asked about. */
+  readonly store: string | undefined;
+  readonly hasKubernetes: boolean;
+}
+
+const controlPlane = 'the control plane';
+
+/** The first line of a diagnosis without a problem. Away from the masters, it speaks of etcd alone. */
+export function describeVerdict(
+  judgement: Judgement,
+  { store, hasKubernetes }: Subjects,
+): { readonly severity: 'ok' | 'unknown'; readonly text: string } {
+  const healthy = [
+    ...(store === undefined ? [] : [store]),
+    ...(hasKubernetes && isControlPlaneProven(judgement) ? [controlPlane] : []),
+  ];
+  const partly = [
+    ...(isEtcdProven(judgement) ? [] : [store ?? 'etcd']),
+    ...(hasKubernetesGap(judgement) || healthy.length === 0 ? [controlPlane] : []),
+  ];
+  if (partly.length === 0) {
+    return { severity: 'ok', text: `${formatList(healthy)} ${healthy.length === 1 ? 'is' : 'are'} healthy` };
+  }
+  const subject = partly.length === 1 ? partly[0] : 'the cluster';
+  return { severity: 'unknown', text: `no fault was found, but ${subject} was only partly checked` };
+}
