@@ -1,13 +1,9 @@
-import { execFile } from 'node:child_process';
-import { lookup } from 'node:dns';
-import { setMaxListeners } from 'node:events';
 import { Agent as HttpAgent } from 'node:http';
 import { Agent as HttpsAgent } from 'node:https';
-import { BlockList, isIP, type LookupFunction } from 'node:net';
+import { BlockList, isIP } from 'node:net';
 import { createSecureContext } from 'node:tls';
-import { readEnvironment } from '../../base/current-run.js';
 import { readSystemAuthorities } from '../../base/files/system-authorities.js';
-import { createError } from './http.js';
+import { lookupInChild } from '../../base/lookup-in-child.js';
 import { S3Error } from './s3-error.js';
 import type { BucketOptions, StoreSettings } from './store-settings.js';
 
@@ -74,40 +70,3 @@ function isExcepted(entry: string, host: string, port: string): boolean {
   const suffix = `.${name.replace(/^\*?\./u, '')}`;
   return name === '*' || name.replace(/^\[|\]$/gu, '') === host || (name !== '' && host.endsWith(suffix));
 }
-
-/** A lookup that fails later than this has waited for a name server that does not respond. */
-const promptMs = 1_000;
-
-const exiting = new AbortController();
-setMaxListeners(0, exiting.signal);
-process.once('exit', () => exiting.abort());
-
-/**
- * Looks a name up as the system does, but in a child process. Node's own lookup cannot be cancelled, and the process
- * cannot end before it: 10 s for each silent name server. It is the fallback if getent is missing or fails at once.
- */
-const lookupInChild: LookupFunction = (name, options, callback) => {
-  if (name.startsWith('-')) {
-    return lookup(name, options, callback);
-  }
-  const startMs = performance.now();
-  execFile(
-    'getent',
-    ['ahosts', name],
-    { env: readEnvironment(), signal: exiting.signal },
-    (_error, output) => {
-      const addresses = [...new Set(output.split(/\s/u).filter(isIP))].map((address) => ({
-        address,
-        family: isIP(address),
-      }));
-      const [first] = addresses;
-      if (first !== undefined) {
-        callback(null, options.all ? addresses : first.address, first.family);
-      } else if (performance.now() - startMs < promptMs && !exiting.signal.aborted) {
-        lookup(name, options, callback);
-      } else {
-        callback(createError('EAI_AGAIN', 'no name server responds'), []);
-      }
-    },
-  );
-};

@@ -20,7 +20,7 @@ export interface HttpRequest {
 }
 
 /** Creates an error in the form of Node's network errors. */
-export const createError = (code: string, message: string): Error =>
+const createError = (code: string, message: string): Error =>
   Object.assign(new ExpectedError(message), { code });
 
 /** Sends one request. The caller reads or destroys the response. @throws the errors of the network */

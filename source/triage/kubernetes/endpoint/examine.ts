@@ -1,9 +1,9 @@
 /** Asks the cluster's endpoint. If it fails, asks each API server at its own address, and looks for the cause on this host. */
 
-import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { checkServerIdentity } from 'node:tls';
 import { errorCode } from '../../../../node-core/shared/disk-error.js';
+import { lookupInChild } from '../../../base/lookup-in-child.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { HostReader } from '../../../host/host-reader.js';
 import { scaleTimeout } from '../../../host/probe-budget.js';
@@ -105,12 +105,18 @@ function isOwn(
 
 /** Returns the addresses, or Node's error code. */
 async function resolveName(name: string, timeoutMs: number): Promise<readonly string[] | string> {
+  if (isIP(name) !== 0) {
+    return [name];
+  }
   const late = new Promise<string>((resolve) =>
     setTimeout(resolve, scaleTimeout(timeoutMs), 'EAI_AGAIN').unref(),
   );
-  const found = lookup(name, { all: true }).then(
-    (all) => all.map(({ address }) => address),
-    (error) => errorCode(error) ?? 'ENOTFOUND',
+  const found = new Promise<readonly string[] | string>((resolve) =>
+    lookupInChild(name, { all: true }, (error, all) =>
+      resolve(
+        error || !Array.isArray(all) ? (errorCode(error) ?? 'ENOTFOUND') : all.map(({ address }) => address),
+      ),
+    ),
   );
   return Promise.race([found, late]);
 }

@@ -1,6 +1,7 @@
 /** Sends one GET request to a component of Kubernetes. */
 
 import type { RequestOptions } from 'node:https';
+import { lookupInChild } from '../../../base/lookup-in-child.js';
 import { type Gap, noteGap } from '../../../host/probe-budget.js';
 import { isPortBlocked } from '../../host/blocked-port.js';
 import { hostOf, sendGet } from '../../host/http-get.js';
@@ -20,7 +21,7 @@ export async function sendRequest(
   { hides = 'api-server', ...options }: SendOptions,
   bodyLengthMax?: number,
 ): Promise<Reply> {
-  const result = await sendGet(url, options, bodyLengthMax);
+  const result = await sendGet(url, { lookup: lookupInChild, ...options }, bodyLengthMax);
   if ('status' in result) {
     return { status: result.status, body: result.body };
   }
