@@ -3,8 +3,12 @@ import { join } from 'node:path';
 import { readFlags } from '../../node-core/shared/bounded-read.js';
 import { ExpectedError } from '../../node-core/shared/expected-error.js';
 import { oncePerRun } from '../base/current-run.js';
+import { noteFailedRead, shareRead } from './failed-reads.js';
 
-/** The files of the inspected host. Rejects with the errors of `node:fs`, which have a `code`. */
+/**
+ * The files of the inspected host. Rejects with the errors of `node:fs`, which have a `code`. An error that says nothing
+ * about the file also leaves a gap, whatever the caller does with it: see `failed-reads.ts`.
+ */
 export interface HostFiles {
   /**
    * Reads a whole file of at most `fileBytesMax` bytes. Rejects with `EFBIG` for a larger file, `EISDIR` for
@@ -64,21 +68,21 @@ export function machineHostFiles(root: string): HostFiles {
     }
     return locate(path);
   };
+  const read = cacheByPath(async (path: string) => readRegular(await locate(path), readBounded));
+  const list = cacheByPath(async (path: string) =>
+    (await readdir(await actualPath(path))).sort().slice(0, namesMax),
+  );
+  const find = cacheByPath(async (path: string) => access(await locate(path)));
   return {
     actualPath,
-    read: cacheByPath(async (path: string) => readRegular(await locate(path), readBounded)),
-    readEnd: async (path, bytes) => readLastBytes(await actualPath(path), bytes),
-    list: cacheByPath(async (path: string) =>
-      (await readdir(await actualPath(path))).sort().slice(0, namesMax),
-    ),
-    exists: cacheByPath(async (path: string) => {
-      try {
-        await access(await locate(path));
-        return true;
-      } catch {
-        return false;
-      }
-    }),
+    read: (path) => noteFailedRead(path, read(path)),
+    readEnd: async (path, bytes) => noteFailedRead(path, readLastBytes(await actualPath(path), bytes)),
+    list: (path) => noteFailedRead(path, list(path)),
+    exists: (path) =>
+      noteFailedRead(path, find(path)).then(
+        () => true,
+        () => false,
+      ),
   };
 }
 
@@ -104,12 +108,12 @@ export function oncePerHost<Args extends readonly unknown[], T>(
   read: (host: HostFiles, ...args: Args) => Promise<T>,
   keyOf: (...args: Args) => unknown = (...args) => args[0],
 ): typeof read {
-  const byHost = new WeakMap<HostFiles, Map<unknown, Promise<T>>>();
+  const byHost = new WeakMap<HostFiles, Map<unknown, () => Promise<T>>>();
   return (host, ...args) => {
-    const results = byHost.get(host) ?? new Map<unknown, Promise<T>>();
-    const result = results.get(keyOf(...args)) ?? read(host, ...args);
+    const results = byHost.get(host) ?? new Map<unknown, () => Promise<T>>();
+    const result = results.get(keyOf(...args)) ?? shareRead(() => read(host, ...args));
     byHost.set(host, results.set(keyOf(...args), result));
-    return result;
+    return result();
   };
 }
 
@@ -119,7 +123,8 @@ export async function listNames(host: HostFiles, directory: string, pattern = /^
 }
 
 /** Never remembered. Rejects with the errors of `node:fs`. */
-export const statFile = async (host: HostFiles, path: string) => stat(await host.actualPath(path));
+export const statFile = async (host: HostFiles, path: string) =>
+  noteFailedRead(path, stat(await host.actualPath(path)));
 
 export const hasAny = async (host: HostFiles, paths: readonly string[]): Promise<boolean> =>
   (await Promise.all(paths.map((path) => host.exists(path)))).includes(true);

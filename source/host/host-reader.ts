@@ -1,6 +1,7 @@
 import { lstat } from 'node:fs/promises';
 import { posix } from 'node:path';
 import { errorCode } from '../../node-core/shared/disk-error.js';
+import { noteFailedRead } from './failed-reads.js';
 import type { HostFiles } from './host-files.js';
 import { directoryOf } from './shell-words.js';
 import { loadYamlFile } from './yaml/yaml-file.js';
@@ -64,8 +65,9 @@ export class HostReader {
   /** The paths of all files below a directory, as Go's `filepath.Walk` visits them: sorted, and not through links. */
   async walk(directory: string): Promise<readonly string[]> {
     const paths = (await this.list(directory)).map(async (name) => {
-      const stats = await lstat(`${await this.files.actualPath(directory)}/${name}`).catch(() => undefined);
       const path = posix.join(directory, name);
+      const reading = lstat(`${await this.files.actualPath(directory)}/${name}`);
+      const stats = await noteFailedRead(path, reading).catch(() => undefined);
       return stats?.isDirectory() ? this.walk(path) : [path];
     });
     return (await Promise.all(paths)).flat();

@@ -5,15 +5,19 @@
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { errorCode } from '../../node-core/shared/disk-error.js';
+import { formatList } from '../base/text/format-list.js';
+import { safeText } from '../base/text/safe-text.js';
 
 /** A probe without a result. Its silence must not be taken for "nothing found". */
 export interface Gap {
-  /** Such as `reading the log of etcd`. Hostile text. */
+  /** Such as `reading the log of etcd`, or `/etc/hosts (EIO)` for a failed read. Hostile text. */
   readonly probe: string;
   /** The first link of the chain in which it could hide a break. */
   readonly hides: 'host' | 'member' | 'peers' | 'membership' | 'api-server' | 'endpoint' | 'controllers';
   /** True if a second attempt without a result ends the matter, as for a program that really hangs. */
   readonly isTentative?: boolean;
+  /** True for a file that could not be read, as opposed to a probe that was late. */
+  readonly isFailedRead?: boolean;
 }
 
 const scopes = new AsyncLocalStorage<{ readonly scale: number; readonly gaps: Gap[] }>();
@@ -36,15 +40,28 @@ export async function collectGaps<T>(
 
 export const noteGap = (gap: Gap): void => void scopes.getStore()?.gaps.push(gap);
 
+/** Says what is unknown, as a clause of safe text. Names four probes at most. */
+export function describeGaps(gaps: readonly Gap[]): string {
+  const named = [...new Map(gaps.map((gap) => [gap.probe, gap])).values()].slice(0, 4);
+  const { unread, late } = Object.groupBy(named, (gap) => (gap.isFailedRead ? 'unread' : 'late'));
+  const list = (some: readonly Gap[]): string => safeText(formatList(some.map(({ probe }) => probe)));
+  return [unread && `could not read ${list(unread)}`, late && `${list(late)} did not finish`]
+    .filter((clause) => clause !== undefined)
+    .join(', and ');
+}
+
 export const hasGaps = (): boolean => (scopes.getStore()?.gaps.length ?? 0) > 0;
 
 /** A missing, closed or damaged file is a result. These errors say nothing about the file. */
 const inconclusiveCodes = ['EAGAIN', 'EIO', 'EMFILE', 'ENFILE', 'ENOMEM', 'ESTALE', 'ETIMEDOUT'];
 
+export const findInconclusiveCode = (error: unknown): string | undefined =>
+  inconclusiveCodes.find((code) => code === errorCode(error));
+
 /** @returns undefined, as the fallback of the failed read */
 export function noteFailure(gap: Gap, error: unknown): undefined {
-  const code = errorCode(error) ?? '';
-  if (inconclusiveCodes.includes(code)) {
+  const code = findInconclusiveCode(error);
+  if (code !== undefined) {
     noteGap({ ...gap, probe: `${gap.probe} (${code})` });
   }
 }

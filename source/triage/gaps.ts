@@ -1,11 +1,10 @@
 /** A master in trouble is slow. A diagnosis whose probes ran out of time is repeated with longer timeouts. */
 
-import { formatList } from '../base/text/format-list.js';
-import { safeText } from '../base/text/safe-text.js';
 import type { Gap } from '../host/probe-budget.js';
 import { isUpgradeUnderWay, symptoms } from './chain/consequences.js';
 import { type LinkId, rankLink } from './chain/links.js';
 import { findRespondingMembers } from './etcd/responding-members.js';
+import { isFailingDisk } from './etcd/start/cause.js';
 import type { Examined } from './observations.js';
 
 /**
@@ -14,7 +13,9 @@ import type { Examined } from './observations.js';
  */
 export function listGaps({ observations, headline }: Examined, last?: LinkId): readonly Gap[] {
   const { etcd, gaps } = observations;
-  const all = [...gaps];
+  // A failing disk explains the failed reads, and another attempt would only delay that finding.
+  const isDiskFailing = last === undefined && isFailingDisk(headline?.cause);
+  const all = gaps.filter(({ isFailedRead }) => !(isFailedRead && isDiskFailing));
   const { membership } = etcd;
   if (!membership.known && membership.why.reason === 'timeout' && findRespondingMembers(etcd).length > 0) {
     all.push({ probe: 'reading the member list', hides: 'member' });
@@ -36,9 +37,6 @@ export function listUnexplainedGaps(examined: Examined): readonly Gap[] {
   return listGaps(examined, isApiServerExplained ? 'consensus' : undefined);
 }
 
-export const formatProbes = (gaps: readonly Gap[]): string =>
-  safeText(formatList([...new Set(gaps.map(({ probe }) => probe))].slice(0, 4)));
-
 interface Attempts {
   /** @param scale multiplies the timeouts of the probes */
   diagnose(scale: number): Promise<Examined>;
@@ -57,7 +55,7 @@ const repeatMaxMs = 40_000;
 export async function closeGaps({ diagnose, listGaps, report, nowMs }: Attempts): Promise<Examined> {
   const startMs = nowMs();
   const repeat = (scale: number): Promise<Examined> => {
-    report('some checks were slow: checking again with more time …');
+    report('some checks were slow or failed: checking again with more time …');
     return diagnose(scale);
   };
   const first = await diagnose(1);

@@ -1,8 +1,10 @@
 /** Keeps a repair from acting on evidence that has gaps. */
 
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { etcdscopeCommand, hostCommand } from '../../etcd/distributions/typed-command.js';
-import type { Gap } from '../../host/probe-budget.js';
-import { formatProbes, listGaps } from '../../triage/gaps.js';
+import { collectFailedReads } from '../../host/failed-reads.js';
+import { describeGaps, type Gap } from '../../host/probe-budget.js';
+import { listGaps } from '../../triage/gaps.js';
 import type { Examined } from '../../triage/observations.js';
 import { hasChoice } from './choices.js';
 import { type Choices, type Refusal, type RepairContext, refuse } from './remedy.js';
@@ -17,12 +19,29 @@ export function explainGaps({
   choices,
 }: Pick<RepairContext, 'examined' | 'choices'>): string | undefined {
   const gaps = listRepairGaps(examined, choices).filter(({ isTentative }) => isTentative !== true);
-  return gaps.length === 0 ? undefined : `the evidence is incomplete: ${formatProbes(gaps)} did not finish`;
+  return gaps.length === 0 ? undefined : `the evidence is incomplete: ${describeGaps(gaps)}`;
 }
 
 export function refuseGaps(diagnosis: Pick<RepairContext, 'examined' | 'choices'>): Refusal | undefined {
   const reason = explainGaps(diagnosis);
-  const text = 'Find out what is overloaded or hangs, and correct it. Then run the same repair again';
-  const commands = [hostCommand('uptime'), etcdscopeCommand('triage')];
+  const isUnread = listRepairGaps(diagnosis.examined, diagnosis.choices).some((gap) => gap.isFailedRead);
+  const [question, command] = isUnread
+    ? ['why the read fails', hostCommand('dmesg', '--level=err,warn')]
+    : ['what is overloaded or hangs', hostCommand('uptime')];
+  const text = `Find out ${question}, and correct it. Then run the same repair again`;
+  const commands = [command, etcdscopeCommand('triage')];
   return reason === undefined ? undefined : refuse(reason, text, commands);
+}
+
+/**
+ * Planning reads the host again. A file that it takes for absent would be replaced without a copy.
+ * @param hasSteps false for a result that changes nothing, such as a refusal
+ * @throws ExpectedError if a read has failed
+ */
+export async function requireReads<T>(plan: () => Promise<T>, hasSteps = (_: T) => true): Promise<T> {
+  const { value, failed } = await collectFailedReads(plan);
+  if (failed.length > 0 && hasSteps(value)) {
+    throw new ExpectedError(`nothing was done, because repair ${describeGaps(failed)}`);
+  }
+  return value;
 }

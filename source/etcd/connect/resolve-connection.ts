@@ -1,6 +1,7 @@
 /** Chooses between flags, variables, a saved context and discovery on this host. */
 
 import { shellWord } from '../../../node-core/shared/shell-word.js';
+import { collectFailedReads } from '../../host/failed-reads.js';
 import type { HostFiles } from '../../host/host-files.js';
 import { etcdCommands, type HostEtcd } from '../distributions/installation.js';
 import type { HostSqlStore } from '../distributions/sql-store.js';
@@ -165,8 +166,12 @@ async function searchHost(inputs: ResolveInputs): Promise<Resolved> {
       authorityIsGiven: isGiven('cacert', 'insecure-skip-tls-verify'),
     });
   const host = inputs.openHost();
-  const [discovery, registry] = await Promise.all([discoverOn(host), findRegistryPlaces(host)]);
-  let latest: Discovery | undefined = discovery;
+  const [{ value: discovery, failed }, registry] = await Promise.all([
+    collectFailedReads(() => discoverOn(host)),
+    findRegistryPlaces(host),
+  ]);
+  // A diagnosis repeats a discovery with failed reads, so that they become its gaps.
+  let latest: Discovery | undefined = failed.length === 0 ? discovery : undefined;
   const readHost = async (opened = inputs.openHost()): Promise<DiscoveredHost> => {
     // The first call returns what was just read.
     const { files, etcd } = latest ?? (await discoverOn(opened));

@@ -1,7 +1,6 @@
 /** Joins the findings about etcd and Kubernetes. Every command and the inspector show the result. */
 
-import { safeText } from '../../base/text/safe-text.js';
-import type { Gap } from '../../host/probe-budget.js';
+import { describeGaps, type Gap } from '../../host/probe-budget.js';
 import type { Finding } from '../finding.js';
 import { essentialRules, isEssential, isProblem, sortWorstFirst } from '../severity.js';
 import { type Chain, isCritical, type Link, unchecked } from './chain.js';
@@ -54,8 +53,14 @@ function completeLink(link: Link, findings: readonly Finding[], gaps: readonly G
   if (fault !== undefined && !isCritical(link)) {
     return { ...link, state: 'broken', detail: fault.title, finding: fault };
   }
+  const unread = gaps.filter(({ isFailedRead }) => isFailedRead);
+  // Both links are judged from files, and `kube triage` shows only the second.
+  const needsFiles = link.id === 'host' || link.id === 'api-server';
+  if (unread.length > 0 && needsFiles && (link.state === 'proven' || link.state === 'unchecked')) {
+    return { id: link.id, label: link.label, ...unchecked(describeGaps(unread)) };
+  }
   const gap = link.state === 'proven' ? gaps.find(({ hides }) => hides === link.id) : undefined;
-  return gap === undefined ? link : { ...link, ...unchecked(`${safeText(gap.probe)} did not finish`) };
+  return gap === undefined ? link : { ...link, ...unchecked(describeGaps([gap])) };
 }
 
 /** Replaces findings by more detailed findings with the same code, severity and link. */

@@ -1,4 +1,8 @@
+import { collectFailedReads } from '../../host/failed-reads.js';
+import { describeGaps } from '../../host/probe-budget.js';
+import { joinJudgements } from '../chain/diagnosis.js';
 import { observe } from '../collect/observe.js';
+import { buildProbeFailure } from '../collect/status.js';
 import type { Finding } from '../finding.js';
 import { type Examined, findKubernetes } from '../observations.js';
 import { explainDiagnosis, listExplainable } from './explain.js';
@@ -12,9 +16,23 @@ export async function addChanges(examined: Examined, ports: ChangePorts): Promis
   if (suspects.length === 0) {
     return examined;
   }
-  const comparing = observeChanges(observed, suspects, ports);
-  const changes = await observe('the comparison with the last working state', comparing, searchMaxMs + 5_000);
-  return explainDiagnosis({ ...examined, observations: { ...observations, changes } });
+  const { value: changes, failed } = await collectFailedReads(() =>
+    observe(
+      'the comparison with the last working state',
+      observeChanges(observed, suspects, ports),
+      searchMaxMs + 5_000,
+    ),
+  );
+  if (failed.length === 0) {
+    return explainDiagnosis({ ...examined, observations: { ...observations, changes } });
+  }
+  // A file that was not read would pass for deleted or emptied.
+  const gaps = [...observations.gaps, ...failed];
+  return {
+    ...examined,
+    ...joinJudgements(examined.ofEtcd, examined.ofKubernetes, gaps),
+    observations: { ...observations, gaps, changes: buildProbeFailure('failed', describeGaps(failed)) },
+  };
 }
 
 /** Returns a function that applies the changes to a later diagnosis, and lists the findings that they explain. */

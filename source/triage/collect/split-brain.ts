@@ -1,4 +1,4 @@
-import { collectGaps } from '../../host/probe-budget.js';
+import { collectGaps, describeGaps } from '../../host/probe-budget.js';
 import type { ClusterEvidence } from '../etcd/evidence.js';
 import { findHostEtcd } from '../etcd/host.js';
 import { findRespondingMembers } from '../etcd/responding-members.js';
@@ -39,7 +39,11 @@ export async function addSplitEvidence(
   );
   return {
     ...evidence,
-    split: split && { ...split, ...(gaps[0] && { unfinished: gaps[0].probe }), readAtMs: probedAtMs },
+    split: split && {
+      ...split,
+      ...(gaps.length > 0 && { unfinished: describeGaps(gaps.slice(0, 1)) }),
+      readAtMs: probedAtMs,
+    },
   };
 }
 

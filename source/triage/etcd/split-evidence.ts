@@ -3,7 +3,7 @@ export interface SplitEvidence {
   /** Undefined when no other cluster was found. */
   readonly own?: ClusterSide;
   readonly rivals: readonly Rival[];
-  /** A probe that did not finish, so there may be more rivals. */
+  /** Says which probe has no result, so there may be more rivals. Safe text. */
   readonly unfinished?: string;
 }
 

@@ -6,6 +6,7 @@ import type { EtcdClient } from '../../etcd/client/api.js';
 import { readRescues } from '../../etcd/identity/rescue-record.js';
 import { findRescuedRevision } from '../../etcd/identity/rescued-cluster.js';
 import { isS3Url } from '../../etcd/s3/location.js';
+import { ignoreFailedReads } from '../../host/failed-reads.js';
 import { openHost } from '../../host/host-files.js';
 import { hasGaps } from '../../host/probe-budget.js';
 import { observe, probeAtMost } from '../collect/observe.js';
@@ -200,13 +201,16 @@ export class LocalEvidence {
     const { readBackups } = await import('./backups.js');
     const owner = await this.findBackupOwner(evidence, known);
     this.#reading = directories;
-    const reading = readBackups(
-      openHost(this.#options.environment),
-      directories,
-      findHostEtcd(evidence),
-      { ...owner, client: owner.isReplaced ? undefined : this.#options.client },
-      evidence.probedAtMs,
-      !hasQuorum(evidence),
+    // A backup share that has gone stale must not keep a repair from running.
+    const reading = ignoreFailedReads(() =>
+      readBackups(
+        openHost(this.#options.environment),
+        directories,
+        findHostEtcd(evidence),
+        { ...owner, client: owner.isReplaced ? undefined : this.#options.client },
+        evidence.probedAtMs,
+        !hasQuorum(evidence),
+      ),
     ).finally(() => {
       this.#reading = undefined;
     });

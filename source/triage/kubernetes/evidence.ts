@@ -449,6 +449,8 @@ export interface HostEvidence {
   /** False for a node that only runs pods. */
   readonly isMaster: boolean;
   readonly staticPods: readonly StaticPodEvidence[];
+  /** True if a failed read may hide a static pod. */
+  readonly hasUnreadManifests?: boolean;
   readonly certificates: readonly HostCertificate[];
   /** Files that may not be read by this user. */
   readonly forbidden: readonly string[];

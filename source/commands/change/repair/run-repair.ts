@@ -4,7 +4,7 @@ import { canRun, type MaintenancePlan, type PlanCheck } from '../../../actions/p
 import { cautionCheck, failCheck, passCheck } from '../../../actions/plans/plan-checks.js';
 import { formatChoices, hasChoice } from '../../../actions/repair/choices.js';
 import { type ChosenRemedy, chooseRemedy, listBreaks } from '../../../actions/repair/choose-remedy.js';
-import { refuseGaps } from '../../../actions/repair/gaps.js';
+import { refuseGaps, requireReads } from '../../../actions/repair/gaps.js';
 import { type Journal, readJournal, removeJournal } from '../../../actions/repair/journal.js';
 import { keepFiles, listFilesToKeep } from '../../../actions/repair/kept-files.js';
 import { lockRepairs } from '../../../actions/repair/lock.js';
@@ -61,7 +61,10 @@ async function repair(
   const { invocation, mayChange } = session;
   const { io } = invocation;
   const { commandFlags } = target;
-  const chosen = await chooseRemedy(diagnosis);
+  const chosen = await requireReads(
+    () => chooseRemedy(diagnosis),
+    ({ answer }) => answer !== undefined && 'steps' in answer,
+  );
   const earlier = await readJournal(io.env);
   const remaining = earlier === undefined ? [] : await listRemainingSteps(earlier, session);
   const stale =
@@ -81,7 +84,7 @@ async function repair(
   const again =
     earlier && commandText(etcdscopeCommand('repair', ...formatChoices(earlier.choices)), commandFlags);
   const replaces = `this replaces the unfinished repair “${earlier?.remedy.title}” (${again})${stale === undefined ? '' : `: ${stale}`}`;
-  const fresh = await createJournal(chosen, diagnosis, io.now());
+  const fresh = await requireReads(() => createJournal(chosen, diagnosis, io.now()));
   // After a failure, the host may have another fault than before. The same choice must not be carried out twice.
   const order =
     resumed?.hasFailed === true && !hasChoice(diagnosis.choices) ? [fresh, resumed] : [resumed, fresh];

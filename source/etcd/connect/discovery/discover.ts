@@ -1,6 +1,7 @@
 /** The entry of discovery: tries each place where etcd may be installed. */
 
 import { resolve } from 'node:path';
+import { dropIfUnread } from '../../../host/failed-reads.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import type { MemberSetup } from '../../../host/launch.js';
 import type { HostEtcd } from '../../distributions/installation.js';
@@ -110,7 +111,8 @@ export async function discover(inputs: DiscoveryInputs): Promise<Discovery> {
       }
       const { certificates, problems } = await readDiskCertificates(candidate, inputs.host);
       files.certificates.push(...certificates);
-      files.problems.push(...problems, ...(await findPairProblems(candidate, inputs.host, inputs.nowMs)));
+      const ofPairs = await dropIfUnread(() => findPairProblems(candidate, inputs.host, inputs.nowMs));
+      files.problems.push(...problems, ...(ofPairs ?? []));
       etcd ??= candidate.etcd;
       const reached = await chooseConnection(candidate, inputs);
       if ('problems' in reached) {

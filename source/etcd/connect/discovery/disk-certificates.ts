@@ -1,5 +1,6 @@
 import { validityOf } from '../../../host/credentials/certificates.js';
 import type { Validity } from '../../../host/credentials/validity.js';
+import { dropIfUnread } from '../../../host/failed-reads.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { ConnectionError } from '../connection-error.js';
 import { parseCertificates, readNamedFile } from '../pem-files.js';
@@ -48,8 +49,16 @@ export async function readDiskCertificates(candidate: Candidate, host: HostFiles
   const problems: DiskProblem[] = [];
   for (const path of paths) {
     const file = { value: path, source: candidate.source };
-    const reading = readNamedFile(file, 'certificate', host.read);
-    const read = await catchFailure(reading.then((bytes) => parseCertificates(bytes, file, 'certificate')));
+    const read = await dropIfUnread(() =>
+      catchFailure(
+        readNamedFile(file, 'certificate', host.read).then((bytes) =>
+          parseCertificates(bytes, file, 'certificate'),
+        ),
+      ),
+    );
+    if (read === undefined) {
+      continue;
+    }
     const client = candidate.clients?.find(({ certificate }) => certificate === path);
     if (read instanceof ConnectionError) {
       // The paths of client certificates are guesses, so a missing file is not a problem.

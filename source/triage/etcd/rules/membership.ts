@@ -1,5 +1,4 @@
 import { formatCount } from '../../../base/text/quantities.js';
-import { safeText } from '../../../base/text/safe-text.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { findServingOnHost } from '../host.js';
@@ -18,7 +17,7 @@ function judgeMembership(evidence: ClusterEvidence): readonly Verdict<'other-clu
   }
   const mismatch = findValue(hostLog)?.clusterMismatch;
   if (mismatch === undefined && split.unfinished !== undefined) {
-    return [reportUnknown('whether a second cluster runs', `${safeText(split.unfinished)} did not finish`)];
+    return [reportUnknown('whether a second cluster runs', split.unfinished)];
   }
   if (mismatch === undefined) {
     return [reportOk(`${formatCount(members.length, 'member')}, no second cluster found`)];

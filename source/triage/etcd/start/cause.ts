@@ -164,3 +164,7 @@ export const isPending = ({ id }: StartCause): boolean => id === 'start-pending'
 /** True for a cause that hides a member which runs. The member needs no restart. */
 export const isHindrance = ({ id }: StartCause): boolean =>
   ['port-blocked', 'process-frozen', 'cgroup-frozen'].includes(id);
+
+/** True for the causes that make reads of the disk fail. */
+export const isFailingDisk = (id: string | undefined): boolean =>
+  id === 'disk-error' || id === 'disk-hung' || id === 'read-only-directory';

@@ -3,6 +3,7 @@ import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { probeAtMost } from '../../collect/observe.js';
 import type { Examination, LastRun } from '../../etcd/start/cause.js';
+import { dropUnreadCauses } from '../start/drop-unread.js';
 import { describeLastRun, findEtcdCauses } from './etcd-causes.js';
 import { readEtcdLog } from './read/etcd-log.js';
 import { findRuns } from './runs.js';
@@ -23,7 +24,7 @@ export async function examineLogs(
   const timeoutMs = own.length > 0 ? timeoutsMs.withCause : timeoutsMs.withoutCause;
   const below = await probeAtMost(
     { probe: 'the examination of the services that start etcd', hides: 'host' },
-    examineSupervisor({ host, etcd, runs, nowMs, timeoutMs }),
+    dropUnreadCauses(() => examineSupervisor({ host, etcd, runs, nowMs, timeoutMs })),
     { causes: [], unchecked: ['what starts etcd: reading its files and logs takes too long'] },
     timeoutMs + 250,
   );

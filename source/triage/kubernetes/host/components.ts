@@ -1,6 +1,7 @@
 /** Asks the kubelet, the scheduler and the controller manager of a kubeadm host whether they are healthy. */
 
 import { isIP } from 'node:net';
+import { dropIfUnread } from '../../../host/failed-reads.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { readKubeletSettings } from '../../../host/kubelet/settings.js';
 import { readUnitJournal } from '../../../host/logs/journal.js';
@@ -26,7 +27,7 @@ export async function examineComponents(
   ports: Observation,
 ): Promise<readonly HostComponent[]> {
   const found = await Promise.all([
-    examineKubelet(own.files, ports),
+    dropIfUnread(() => examineKubelet(own.files, ports)),
     examineController(own, 'kube-controller-manager', ports),
     examineController(own, 'kube-scheduler', ports),
   ]);

@@ -1,4 +1,5 @@
 import { isIPv6 } from 'node:net';
+import { dropIfUnread } from '../../../host/failed-reads.js';
 import { HostReader } from '../../../host/host-reader.js';
 import { isThisMachine } from '../../../host/programs.js';
 import { listFirewalls } from '../../host/firewall.js';
@@ -31,7 +32,7 @@ export async function observeHost(
     isOwnRoot
       ? findPodNetworkFault(own.files, isIPv6(own.evidence.node?.apiEndpoint?.address ?? ''))
       : undefined,
-    isOwnRoot && own.evidence.isMaster ? readHostUpgrade(own, ports) : undefined,
+    isOwnRoot && own.evidence.isMaster ? dropIfUnread(() => readHostUpgrade(own, ports)) : undefined,
   ]);
   return { components, kubeconfigs, keyFaults, firewalls, podNetworkFault, hostUpgrade };
 }

@@ -54,7 +54,7 @@ export async function readKubernetesHost(files: HostFiles): Promise<ReadHost | u
   }
   const host = new HostReader(files);
   const isMaster = await hasAny(files, masterTraces[kind]);
-  const { pods, programs } = await readStaticPods(host, kind);
+  const { pods, programs, isPartial } = await readStaticPods(host, kind);
   const apiServer = programs.get('kube-apiserver');
   const { certificates, authorities, nodeName } = await readHostCertificates(host, kind, apiServer);
   const node = kind === 'kubeadm' ? await readKubeadmNode(host, programs, nodeName) : undefined;
@@ -63,6 +63,7 @@ export async function readKubernetesHost(files: HostFiles): Promise<ReadHost | u
       kind,
       isMaster,
       staticPods: pods,
+      ...(isPartial && { hasUnreadManifests: true }),
       certificates,
       forbidden: [...host.forbidden].toSorted(),
       apiServerImage: apiServer?.launch.image || undefined,

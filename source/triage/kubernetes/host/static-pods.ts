@@ -1,5 +1,6 @@
 import { findCertificateDirectory } from '../../../host/credentials/directory.js';
 import { kubeconfigPath, pairPath } from '../../../host/credentials/kubeadm.js';
+import { collectFailedReads } from '../../../host/failed-reads.js';
 import type { HostReader } from '../../../host/host-reader.js';
 import { readKubeletSettings } from '../../../host/kubelet/settings.js';
 import { findManifestDirectory, readManifests } from '../../../host/manifests/directory.js';
@@ -15,10 +16,11 @@ const programs = ['etcd', apiServer, 'kube-controller-manager', 'kube-scheduler'
 export interface StaticPods {
   readonly pods: readonly StaticPodEvidence[];
   readonly programs: ReadonlyMap<string, ManifestProgram | undefined>;
+  /** True if a failed read may hide a manifest. */
+  readonly isPartial?: boolean;
 }
 
-/** Judges the manifests of the control plane that the kubelet of this host runs. */
-export async function readStaticPods(host: HostReader, kind: HostKind): Promise<StaticPods> {
+async function readDirectory(host: HostReader, kind: HostKind) {
   const directory =
     kind === 'rke2' ? '/var/lib/rancher/rke2/agent/pod-manifests' : await findManifestDirectory(host.files);
   const all = await readManifests(host.files, directory);
@@ -26,15 +28,25 @@ export async function readStaticPods(host: HostReader, kind: HostKind): Promise<
   const { files: ofKubelet } = await readKubeletSettings(host.files);
   await Promise.all([host.list(directory), ...ofKubelet.map((path) => host.readText(path))]);
   const reads = await Promise.all(all.map(({ path }) => host.readText(path)));
+  return { directory, files: all.filter((_, index) => reads[index]?.kind !== 'missing') };
+}
+
+/** Judges the manifests of the control plane that the kubelet of this host runs. */
+export async function readStaticPods(host: HostReader, kind: HostKind): Promise<StaticPods> {
+  const { value, failed } = await collectFailedReads(() => readDirectory(host, kind));
+  const { directory, files } = value;
   if (host.forbidden.has(directory)) {
     return { pods: [], programs: new Map() };
   }
-  const files = all.filter((_, index) => reads[index]?.kind !== 'missing');
   const described = new Map<string, ManifestProgram | undefined>();
   const pods = await Promise.all(
     programs.map(async (program): Promise<readonly StaticPodEvidence[]> => {
       const selected = selectManifest(files, program);
       described.set(program, selected && describeProgram(selected.manifest, program));
+      // Any file that was not read may be the manifest that the kubelet runs.
+      if (failed.length > 0 && (selected === undefined || findFault(selected.manifest) !== undefined)) {
+        return [];
+      }
       if (selected === undefined) {
         return (await isExpected(host, kind, program))
           ? [await describeMissing(host, directory, program, kind)]
@@ -45,10 +57,12 @@ export async function readStaticPods(host: HostReader, kind: HostKind): Promise<
       const lastLogLine =
         fault || program === 'etcd' ? undefined : await findLastFatalLine(host.files, program);
       const state = fault ?? (await checkFiles(host, described.get(program), manifest.text));
-      return [{ program, path: manifest.path, ignored, lastLogLine, state }];
+      return [
+        { program, path: manifest.path, ignored: failed.length > 0 ? [] : ignored, lastLogLine, state },
+      ];
     }),
   );
-  return { pods: pods.flat(), programs: described };
+  return { pods: pods.flat(), programs: described, isPartial: failed.length > 0 };
 }
 
 async function checkFiles(

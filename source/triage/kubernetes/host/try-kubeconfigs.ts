@@ -5,6 +5,7 @@ import { findCommonName, isExpired, validityOf } from '../../../host/credentials
 import { hasKey } from '../../../host/credentials/keys.js';
 import { kubeconfigPath } from '../../../host/credentials/kubeadm.js';
 import { type Kubeconfig, readKubeconfig } from '../../../host/credentials/kubeconfig.js';
+import { dropIfUnread } from '../../../host/failed-reads.js';
 import { HostReader } from '../../../host/host-reader.js';
 import { findKubeletKubeconfig } from '../../../host/kubelet/settings.js';
 import { scaleTimeout } from '../../../host/probe-budget.js';
@@ -28,15 +29,15 @@ export async function tryKubeconfigs(
   ports: Observation,
 ): Promise<readonly KubeconfigEvidence[]> {
   const host = new HostReader(own.files);
-  const ofHost = await Promise.all(
-    (await listPaths(own)).map(async ([user, path]) => ({
-      user,
-      path,
-      config: await readKubeconfig(host, path),
-    })),
+  const read = await Promise.all(
+    (await listPaths(own)).map(([user, path]) =>
+      dropIfUnread(async () => ({ user, path, config: await readKubeconfig(host, path) })),
+    ),
   );
+  const ofHost = read.filter((candidate) => candidate !== undefined);
   const servers = ofHost.flatMap(({ config }) => config.server ?? []);
-  const candidates = [...ofHost, ...(await readCaller(host, own, servers, ports))].filter(
+  const ofCaller = await dropIfUnread(() => readCaller(host, own, servers, ports));
+  const candidates = [...ofHost, ...(ofCaller ?? [])].filter(
     ({ path, config }) => !host.forbidden.has(path) && !host.forbidden.has(config.certPath),
   );
   return Promise.all(
@@ -45,7 +46,7 @@ export async function tryKubeconfigs(
 }
 
 async function listPaths({ files, evidence, programs }: ReadHost) {
-  const ofKubelet = await findKubeletKubeconfig(files);
+  const ofKubelet = await dropIfUnread(() => findKubeletKubeconfig(files));
   const paths: (readonly [KubeconfigUser, string])[] =
     ofKubelet === undefined ? [] : [['kubelet', ofKubelet]];
   for (const user of ['kube-controller-manager', 'kube-scheduler'] as const) {

@@ -43,7 +43,8 @@ function judgeStaticPods(evidence: KubernetesEvidence): readonly KubernetesVerdi
     const found = [judgeCopies(pod, severity, evidence.etcd), judgePod(pod, severity, evidence)];
     return found.flatMap((each) => (each === undefined ? [] : { ...each, ...place, program: pod.program }));
   });
-  return verdicts.length === 0 && pods.length > 0 && judged.length === pods.length
+  const areAllJudged = judged.length === pods.length && evidence.host?.hasUnreadManifests !== true;
+  return verdicts.length === 0 && pods.length > 0 && areAllJudged
     ? [reportOk('the manifests of this host are complete', thisHost)]
     : verdicts;
 }

@@ -12,6 +12,7 @@ import { fatalMessages, waitingMessages } from '../../../etcd/start/messages/etc
 import { kubeletMessages } from '../../../etcd/start/messages/host.js';
 import { matchesMessage } from '../../../etcd/start/messages/message.js';
 import { enableUnit } from '../../../remedy-steps.js';
+import { dropUnreadCauses } from '../../start/drop-unread.js';
 import { citeLine } from '../quote.js';
 import { findOwnUnit } from '../read/etcd-log.js';
 import { findFailedRun, findRuns, type Run } from '../runs.js';
@@ -66,7 +67,10 @@ export async function examineKubelet(situation: Situation): Promise<Examination>
  * examination of its start.
  * @param installation missing for a host of kubeadm, with or without etcd
  */
-export async function examineServices(
+export const examineServices: typeof findServiceCauses = (...args) =>
+  dropUnreadCauses(() => findServiceCauses(...args));
+
+async function findServiceCauses(
   circumstances: Circumstances,
   installation?: Installation,
 ): Promise<Services & { readonly kubelet?: Service }> {

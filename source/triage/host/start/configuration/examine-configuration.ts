@@ -1,11 +1,12 @@
 import { errorMessage } from '../../../../../node-core/shared/error-message.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import type { HostEtcd } from '../../../../etcd/distributions/installation.js';
+import { collectFailedReads, dropIfUnread, shareRead } from '../../../../host/failed-reads.js';
 import type { HostFiles } from '../../../../host/host-files.js';
 import { noteFailure, scaleTimeout } from '../../../../host/probe-budget.js';
 import { probeAtMost } from '../../../collect/observe.js';
 import type { SetupUrls } from '../../../etcd/check-evidence.js';
-import type { Examination, StartCause } from '../../../etcd/start/cause.js';
+import { type Examination, isFailingDisk, type StartCause } from '../../../etcd/start/cause.js';
 import { listSteps } from '../../../finding.js';
 import { checkCertificates } from './certificates/check-certificates.js';
 import { checkMounts, checkVolumes } from './files/mounts.js';
@@ -70,9 +71,9 @@ export async function examineConfiguration(
   { nowMs }: { readonly nowMs: number },
 ): Promise<Examination> {
   const parts = await Promise.all([
-    runCheck('manifests', () => checkManifests(host, etcd), timeoutMs),
+    runCheck('manifests', () => dropIfUnread(() => checkManifests(host, etcd)), timeoutMs),
     etcd === undefined
-      ? runCheck('the configuration', () => checkUnreadableSetup(host), 2 * timeoutMs)
+      ? runCheck('the configuration', () => dropIfUnread(() => checkUnreadableSetup(host)), 2 * timeoutMs)
       : runChecks(startChecks, () => readMember(host, etcd, nowMs)),
   ]);
   return toExamination(parts.flat());
@@ -112,8 +113,15 @@ export async function examineSetup(
 
 function runChecks(checks: Checks, read: () => Promise<Member>): Promise<Results> {
   const runAll = async (): Promise<Results> => {
-    const member = await read();
-    const each = checks.map(([subject, check]) => runCheck(subject, async () => check(member), timeoutMs));
+    const getMember = shareRead(read);
+    await getMember();
+    const judge = async (check: Check): Promise<Results> => {
+      const { value, failed } = await collectFailedReads(async () => [await check(await getMember())].flat());
+      return value.filter(
+        (each) => failed.length === 0 || typeof each !== 'object' || isFailingDisk(each.id),
+      );
+    };
+    const each = checks.map(([subject, check]) => runCheck(subject, () => judge(check), timeoutMs));
     return (await Promise.all(each)).flat();
   };
   return runCheck('the configuration', runAll, 2 * timeoutMs);

@@ -1,0 +1,204 @@
+/** Fails the system calls for one path of a recorded master at a time. The real `HostFiles` reads a tree on disk. */
+
+import assert from 'node:assert/strict';
+import { promises, readFileSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
+import { after } from 'node:test';
+import { noChoices } from '../../../source/actions/repair/choices.js';
+import { refuseGaps, requireReads } from '../../../source/actions/repair/gaps.js';
+import { focusOnKubernetes } from '../../../source/commands/kube/triage.js';
+import { discover } from '../../../source/etcd/connect/discovery/discover.js';
+import { dropIfUnread, ignoreFailedReads } from '../../../source/host/failed-reads.js';
+import { machineHostFiles, oncePerHost, readText } from '../../../source/host/host-files.js';
+import { collectGaps } from '../../../source/host/probe-budget.js';
+import { listGaps } from '../../../source/triage/gaps.js';
+import { examineServices } from '../../../source/triage/host/logs/supervisor/kubelet.js';
+import { examineSetup } from '../../../source/triage/host/start/configuration/examine-configuration.js';
+import { examineStart } from '../../../source/triage/host/start/examine-start.js';
+import { probeSurroundings } from '../../../source/triage/kubernetes/collect.js';
+import { readKubernetesHost } from '../../../source/triage/kubernetes/host/read-host.js';
+import { tryKubeconfigs } from '../../../source/triage/kubernetes/host/try-kubeconfigs.js';
+import { createLivePorts } from '../../../source/triage/kubernetes/live-ports.js';
+import { diagnose, findKubernetes } from '../../../source/triage/observations.js';
+import { isProblem } from '../../../source/triage/severity.js';
+import { createAuthority } from '../../support/etcd/certificates.js';
+import { createHostTree } from '../../support/hosts/host-tree.js';
+import { manifestOf, programs } from '../../support/hosts/mirror-pods.js';
+import { machineRules } from '../../support/real-hosts/outages.js';
+import { readRecording } from '../../support/real-hosts/recording.js';
+import { scaleRounds } from '../../support/rounds.js';
+import { seededRandom, testSeed } from '../../support/seeded-random.js';
+import { test } from '../../support/untimed-test.js';
+
+const { observations: recorded } = readRecording('healthy');
+const ofKubernetes = findKubernetes(recorded) ?? assert.fail();
+const nowMs = recorded.etcd.probedAtMs;
+const [pki, manifests] = ['/etc/kubernetes/pki', '/etc/kubernetes/manifests'];
+const kubeletClient = `${pki}/apiserver-kubelet-client`;
+
+const [tree, ca] = await Promise.all([createHostTree(), createAuthority()]);
+const yearMs = 365 * 86_400_000;
+const issue = (validToMs: number) =>
+  ca.issue({
+    commonName: 'system:node:m1',
+    hosts: ['m1', 'localhost', '127.0.0.1', '10.77.0.11'],
+    validFrom: new Date(nowMs - yearMs),
+    validTo: new Date(validToMs),
+  });
+const [valid, expired] = await Promise.all([issue(nowMs + yearMs), issue(nowMs - 86_400_000)]);
+
+const sections = readFileSync(new URL('../../fixtures/master/files.txt', import.meta.url), 'utf8');
+// With the unit of the runtime, its socket would have to respond.
+for (const section of sections.split(/^== /mu).filter((each) => /^\/(?!.*containerd\.service)/u.test(each))) {
+  await tree.write({ [section.split('\n', 1).join()]: section.slice(section.indexOf('\n') + 1) });
+}
+for (const program of programs) {
+  await tree.write({ [`${manifests}/${program}.yaml`]: manifestOf(program) });
+  for (const [, path = ''] of manifestOf(program).matchAll(/(\/etc\/\S+)\.(?:crt|key)/gu)) {
+    await tree.writePair(path, path.endsWith('ca') ? { ...valid, ...ca } : valid);
+  }
+}
+await tree.writePair(`${pki}/etcd/healthcheck-client`, valid);
+await tree.write({
+  [`${pki}/sa.pub`]: valid.certificate,
+  '/var/lib/kubelet/pki/kubelet-client-current.pem': valid.certificate + valid.key,
+  '/run/systemd/units/invocation:kubelet.service': '',
+  '/proc/1/ns/.keep': '',
+  '/var/lib/etcd/lost+found/.keep': '',
+});
+
+// The host has another network namespace, so no check tries the ports of this machine.
+await promises.symlink('net:[0]', `${tree.root}/proc/1/ns/net`);
+after(() => Promise.all([tree.remove(), ca.remove()]));
+
+/** Returns the result of `run`, and the paths of the host that it has asked the system for. */
+async function failPath<T>(failing: string | undefined, run: () => Promise<T>) {
+  const { open, readdir, access, stat } = promises;
+  const real = { open, readdir, access, stat };
+  const paths = new Set<string>();
+  for (const [name, call] of Object.entries(real)) {
+    const intercept = async (path: unknown, ...rest: unknown[]) => {
+      if (String(path).startsWith(`${tree.root}/`)) {
+        paths.add(String(path).slice(tree.root.length));
+      }
+      if (path === tree.root + failing) {
+        throw Object.assign(new Error(`EIO: i/o error, ${name} '${path}'`), { code: 'EIO' });
+      }
+      return Reflect.apply(call, promises, [path, ...rest]);
+    };
+    Object.assign(promises, { [name]: intercept });
+  }
+  syncBuiltinESMExports();
+  try {
+    return { ...(await collectGaps(run)), paths: [...paths].toSorted() };
+  } finally {
+    Object.assign(promises, real);
+    syncBuiltinESMExports();
+  }
+}
+
+/** Replaces what the recording has from files. No request is sent: the kubeconfigs of the fixture have no CA. */
+async function observeTree() {
+  const host = machineHostFiles(tree.root);
+  const signal = new AbortController().signal;
+  const { files, etcd: member } = await discover({
+    host,
+    nowMs,
+    clientIsGiven: false,
+    authorityIsGiven: false,
+  });
+  const urls = { provenUrls: member?.clientUrls ?? [], outdatedPeerUrls: [] };
+  const etcd = {
+    ...recorded.etcd,
+    host: recorded.etcd.host && { ...recorded.etcd.host, etcd: member },
+    certificateFiles: { ...files, readAtMs: nowMs },
+    hostChecks: member && {
+      ...recorded.etcd.hostChecks,
+      services: { known: true, value: await examineServices({ host, nowMs }, member.installation) } as const,
+      setup: await examineSetup(host, member, urls, nowMs),
+    },
+  };
+  const readiness = ofKubernetes.hostApiServer?.readiness ?? assert.fail();
+  const live = { ...createLivePorts(etcd, {}), probeReadiness: async () => readiness };
+  const ports = { host, isHostOfCluster: true, live, nowMs: () => nowMs, signal };
+  const own = await readKubernetesHost(host);
+  const kubeconfigs = own && (await tryKubeconfigs(own, { ...live, nowMs, signal }));
+  const value = {
+    ...ofKubernetes,
+    ...(await probeSurroundings(undefined, ports)),
+    components: ofKubernetes.components,
+    kubeconfigs: kubeconfigs?.filter(({ user }) => user !== 'admin'),
+  };
+  // These would be the causes if etcd did not respond.
+  const { causes } = await examineStart(host, member, nowMs, { isThorough: false, signal });
+  return { etcd, kubernetes: { known: true, value } as const, causes };
+}
+
+async function diagnoseTree(failing?: string) {
+  const { value, gaps, paths } = await failPath(failing, observeTree);
+  const { causes, ...observed } = value;
+  const examined = diagnose({ ...observed, gaps }, machineRules);
+  const problems = examined.findings.filter(({ severity }) => isProblem(severity)).map(({ code }) => code);
+  return { examined, paths, problems, causes: causes.map(({ id }) => id) };
+}
+
+function assertGap(
+  { examined }: Awaited<ReturnType<typeof diagnoseTree>>,
+  path: string,
+  context = path,
+): void {
+  const reason = `could not read ${path} (EIO)`;
+  for (const { chain } of [examined, focusOnKubernetes(examined)]) {
+    const link = chain.find(({ id }) => id === 'api-server');
+    assert.deepEqual([link?.state, link?.detail], ['unchecked', reason], context);
+  }
+  assert.ok(refuseGaps({ examined, choices: noChoices })?.reason.endsWith(reason), context);
+}
+
+test('each failed read of a healthy master leaves a gap, and no new problem', async () => {
+  const healthy = await diagnoseTree();
+  assert.deepEqual([healthy.problems, healthy.examined.observations.gaps], [[], []]);
+  const seed = testSeed();
+  const random = seededRandom(seed);
+  const left = [...healthy.paths];
+  const sample = Array.from({ length: scaleRounds(left.length) }, () =>
+    left.splice(random.below(left.length), 1),
+  );
+  for (const path of new Set([manifests, `${manifests}/etcd.yaml`, ...sample.flat()])) {
+    const failed = await diagnoseTree(path);
+    const added = [...failed.problems, ...failed.causes.filter((id) => !healthy.causes.includes(id))];
+    const context = `${path}, TEST_SEED=${seed}`;
+    assert.deepEqual(added, [], context);
+    // The readers of the process table and of the member's data do not use `HostFiles`.
+    if (path !== '/proc' && !path.startsWith('/var/lib/etcd')) {
+      assertGap(failed, path, context);
+    }
+  }
+});
+
+test('an expired certificate that cannot be read does not pass for valid', async (t) => {
+  await tree.writePair(kubeletClient, expired);
+  t.after(() => tree.writePair(kubeletClient, valid));
+  assert.match((await diagnoseTree()).problems.join(), /expired/u);
+  assertGap(await diagnoseTree(`${kubeletClient}.crt`), `${kubeletClient}.crt`);
+});
+
+test('a remembered read fails for each check that uses it, and an optional read leaves no gap', async () => {
+  const host = machineHostFiles(tree.root);
+  const read = oncePerHost(readText);
+  const optional = await failPath('/etc/hosts', () => ignoreFailedReads(() => read(host, '/etc/hosts')));
+  assert.deepEqual(optional.gaps, []);
+  const later = await collectGaps(() => dropIfUnread(() => read(host, '/etc/hosts')));
+  assert.deepEqual([later.value, later.gaps.length], [undefined, 1]);
+  await assert.rejects(
+    requireReads(() => read(host, '/etc/hosts')),
+    /could not read \/etc\/hosts \(EIO\)/u,
+  );
+});
+
+test('the failed reads of a disk that is known to fail are not repeated', async () => {
+  const { examined } = await diagnoseTree(manifests);
+  const finding = { ...(examined.findings[0] ?? assert.fail()), severity: 'critical', link: 'host' } as const;
+  assert.notDeepEqual(listGaps({ ...examined, headline: { ...finding, cause: 'kubelet-down' } }), []);
+  assert.deepEqual(listGaps({ ...examined, headline: { ...finding, cause: 'disk-error' } }), []);
+});
