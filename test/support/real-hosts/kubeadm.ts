@@ -66,11 +66,17 @@ async function join(host: RealHost, first: RealHost): Promise<void> {
   await first.run(`kubectl taint node ${host.name} node-role.kubernetes.io/control-plane-`);
 }
 
+/** Joins a host that has its images as a worker. */
+export async function joinWorker(host: RealHost, master: RealHost): Promise<void> {
+  const command = await master.run('sudo kubeadm token create --print-join-command');
+  await host.run(`sudo ${command.trim()} ${ignoredChecks}`);
+}
+
 export const giveKubeconfig = (host: RealHost): Promise<string> =>
   host.run('mkdir -p .kube && sudo install -o op -m 600 /etc/kubernetes/admin.conf .kube/config');
 
 /** Like `createCluster`, for hosts that have their images. */
-export async function formCluster({ hosts }: Lab, options: ClusterOptions): Promise<void> {
+export async function formCluster({ hosts }: Pick<Lab, 'hosts'>, options: ClusterOptions): Promise<void> {
   const [first] = hosts;
   const { awaitJoin = (joining) => joining } = options;
   for (const host of hosts) {
@@ -84,7 +90,7 @@ export async function formCluster({ hosts }: Lab, options: ClusterOptions): Prom
  * @param awaitJoin gets each `kubeadm join` while it runs
  */
 export async function createCluster(
-  lab: Lab,
+  lab: Pick<Lab, 'hosts'>,
   awaitJoin = (joining: Promise<void>) => joining,
   apiServerFlags: Flags = {},
   endpoint = `${lab.hosts[0].address}:6443`,
