@@ -2,6 +2,7 @@ import { auditPath } from '../../actions/plans/audit-file.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { userHome } from '../../base/files/user-home.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import { isOnWorker } from '../../etcd/connect/connection-error.js';
 import { createPacedReads } from '../../keyspace/paced-reads.js';
 import { buildProbeFailure } from '../../triage/collect/status.js';
 import { triageExitCode, worstSeverity } from '../../triage/etcd/judge.js';
@@ -100,7 +101,18 @@ async function runTriage(invocation: Invocation): Promise<number> {
     const files = typeof name === 'string' ? await chooseFiles(name, flags.has('yes'), io) : undefined;
     return await withClient({ ...invocation, isDiagnosis: true }, (client, target) =>
       showTriage(client, target, invocation, files, ignored),
-    );
+    ).catch(async (error: unknown) => {
+      if (!isOnWorker(error) || files !== undefined || flags.has('data')) {
+        throw error;
+      }
+      const { triageWorker } = await import('./triage-worker.js');
+      return triageWorker(
+        invocation,
+        createPrinter(invocation),
+        ignored,
+        flags.has('kubernetes') ? 'both' : 'etcd',
+      );
+    });
   } catch (error) {
     if (error instanceof UsageError || findLostOutput(io) !== undefined) {
       throw error;

@@ -1,6 +1,7 @@
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import { isOnWorker } from '../../etcd/connect/connection-error.js';
 import { openHost } from '../../host/host-files.js';
 import type { GapTally } from '../../keyspace/history/log/gap-tally.js';
 import { readNewestMoment } from '../../keyspace/history/newest-moment.js';
@@ -69,7 +70,13 @@ export async function runKubeTriage(invocation: Invocation, operands: readonly s
           (code) => code || uncheckedExitCode,
         );
       },
-    );
+    ).catch(async (error: unknown) => {
+      if (!isOnWorker(error) || atMs !== undefined || flags.has('since')) {
+        throw error;
+      }
+      const { triageWorker } = await import('../diagnose/triage-worker.js');
+      return triageWorker(invocation, printer, ignored, 'kubernetes');
+    });
   } catch (error) {
     if (error instanceof UsageError || findLostOutput(io) !== undefined) {
       throw error;

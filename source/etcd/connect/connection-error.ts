@@ -1,7 +1,8 @@
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 
 /** The reason that a file of a connection cannot be used. Discovery decides by it what to try next. */
-export type ConnectionFault = 'missing' | 'forbidden' | 'expired' | 'not-yet-valid' | 'mismatch' | 'other';
+export type ConnectionFault =
+  'missing' | 'forbidden' | 'expired' | 'not-yet-valid' | 'mismatch' | 'worker' | 'other';
 
 /** A flag, variable or file of the connection cannot be used; `message` says which, why, and what to do instead. */
 export class ConnectionError extends ExpectedError {
@@ -15,3 +16,7 @@ export class ConnectionError extends ExpectedError {
     this.fault = fault;
   }
 }
+
+/** True if no cluster was named, and this host is a worker of Kubernetes. */
+export const isOnWorker = (error: unknown): boolean =>
+  error instanceof ConnectionError && error.fault === 'worker';

@@ -3,6 +3,7 @@
 import { shellWord } from '../../../node-core/shared/shell-word.js';
 import { collectFailedReads } from '../../host/failed-reads.js';
 import type { HostFiles } from '../../host/host-files.js';
+import { findWorker, locateControlPlane } from '../../host/kubelet/worker.js';
 import { etcdCommands, type HostEtcd } from '../distributions/installation.js';
 import type { HostSqlStore } from '../distributions/sql-store.js';
 import { ConnectionError } from './connection-error.js';
@@ -203,6 +204,18 @@ async function searchHost(inputs: ResolveInputs): Promise<Resolved> {
     if (forbidden !== undefined && inputs.sudoCommand !== undefined) {
       throw new ConnectionError(
         `this user may not read etcd's files on this host (${forbidden.source}), so run with sudo: ${inputs.sudoCommand}`,
+      );
+    }
+    const hasTrace =
+      state !== 'silence' ||
+      discovery.etcd !== undefined ||
+      discovery.attempts.some(({ isThere }) => isThere);
+    const worker = hasTrace ? undefined : await findWorker(host);
+    if (worker !== undefined) {
+      throw new ConnectionError(
+        'this host is a worker',
+        'worker',
+        `run this on a master, or add --endpoints.\nIts control plane ${locateControlPlane(worker)}. Check this host: etcdscope triage`,
       );
     }
     const advice = describeSearch(discovery, describeLoopbackProblem(state), await describeRoot(host));

@@ -25,6 +25,8 @@ const flagNames = {
   kubeconfig: 'kubeconfig',
   bootstrapKubeconfig: 'bootstrap-kubeconfig',
   certDirectory: 'cert-dir',
+  rootDirectory: 'root-dir',
+  evictionHard: 'eviction-hard',
   'authentication.x509.clientCAFile': 'client-ca-file',
 } as const;
 
@@ -92,7 +94,12 @@ function findSetting(
     return { kind: 'set', value: flag, file: undefined };
   }
   for (const file of files) {
-    const value = file.kind === 'yaml' ? textOf(findYamlValue(file.value, ...name.split('.'))) : undefined;
+    const found = file.kind === 'yaml' ? findYamlValue(file.value, ...name.split('.')) : undefined;
+    // Thresholds get the syntax of their flag.
+    const value =
+      name === 'evictionHard' && found instanceof Map
+        ? [...found].map(([signal, amount]) => `${signal}<${textOf(amount)}`).join(',')
+        : textOf(found);
     if (value !== undefined) {
       return { kind: 'set', value, file: file.path };
     }

@@ -17,7 +17,7 @@ export interface LivePorts extends Pick<Observation, 'timeoutMs' | 'environment'
 /** The API server's own check of etcd gives up after 2 s. */
 const probeTimeoutMs = 3_000;
 
-export function createLivePorts(etcd: ClusterEvidence, environment: Environment): LivePorts {
+export function createLivePorts(etcd: ClusterEvidence | undefined, environment: Environment): LivePorts {
   return {
     etcd,
     probeReadiness,

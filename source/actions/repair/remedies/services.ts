@@ -75,6 +75,12 @@ export const findServiceRemedy: FindRemedy = async (finding, diagnosis) => {
   };
 };
 
+/** Starts the kubelet and the container runtime, as far as they are only stopped. */
+export function planServiceStart(causes: readonly StartCause[]): Remedy | undefined {
+  const steps = correct(causes.filter(isOfService));
+  return steps.length === 0 ? undefined : { title: describeSteps(steps), steps };
+}
+
 const describeSteps = (steps: readonly RemedyStep[]): string =>
   formatList(
     [...new Set(steps.map(({ text }) => text))].map((text, index) =>

@@ -60,7 +60,7 @@ function describeEdit(edit: FileEdit & { readonly copy: string }): readonly stri
 }
 
 /** @returns 0 @throws ExpectedError with the message, unless the outcome is a success */
-async function printOutcome(
+export async function printOutcome(
   { outcome, message, findings, headline, next, result, journal }: Outcome,
   flags: CommandFlags,
   invocation: Invocation,

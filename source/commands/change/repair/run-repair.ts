@@ -18,6 +18,7 @@ import {
 } from '../../../actions/repair/resume.js';
 import { needsTurn } from '../../../actions/repair/turn.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
+import { isOnWorker } from '../../../etcd/connect/connection-error.js';
 import { commandText, etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
 import type { ProgramCommands } from '../../program/program-commands.js';
 import type { Invocation } from '../../shared/command.js';
@@ -35,11 +36,21 @@ export async function runRepair(
   commands: ProgramCommands,
   choices: Choices,
 ): Promise<number> {
-  const session = new RepairSession(invocation, commands, choices, await readIgnoredNames(invocation));
+  const ignored = await readIgnoredNames(invocation);
+  const session = new RepairSession(invocation, commands, choices, ignored);
   const lock = session.mayChange ? await lockRepairs() : undefined;
   try {
     await requireOwnCluster(invocation);
-    const diagnosis = await session.diagnose();
+    const diagnosis = await session
+      .diagnose()
+      .catch((error: unknown) =>
+        isOnWorker(error) && !hasChoice(choices) && choices.change === undefined
+          ? undefined
+          : Promise.reject(error),
+      );
+    if (diagnosis === undefined) {
+      return await (await import('./worker.js')).repairWorker(invocation, ignored, checkProcess(invocation));
+    }
     return await withClient(session.request, (client, target) => {
       const refusal = refuseGaps(diagnosis);
       return refusal === undefined

@@ -5,6 +5,7 @@ import { findProcesses, readKernelFile } from '../../../host/kernel-files.js';
 import type { PodNetworkFault } from '../evidence.js';
 
 export const cniDirectory = '/etc/cni/net.d';
+export const cniFileName = /\.(?:conf|conflist|json)$/u;
 
 /** Pods of these plugins share a Linux bridge. Services then work between them only if the bridge calls iptables. */
 const bridged = ['bridge', 'flannel', 'weave-net'];
@@ -17,7 +18,7 @@ export async function findPodNetworkFault(
   isIpv6: boolean,
 ): Promise<PodNetworkFault | undefined> {
   // The runtime uses the first file.
-  const [name] = await listNames(host, cniDirectory, /\.(?:conf|conflist|json)$/u);
+  const [name] = await listNames(host, cniDirectory, cniFileName);
   const file = `${cniDirectory}/${name}`;
   const config = name === undefined ? '' : await readText(host, file);
   // Multus has the configuration of another plugin inside its own.

@@ -44,7 +44,7 @@ function judgeHostServices(evidence: KubernetesEvidence): readonly Verdict<Code>
       severity: 'critical',
       subject: thisHost,
       title: `on this host, ${cause.title}`,
-      why: 'no pod starts on this host, and no container is restarted, including the control plane; running containers continue',
+      why: `no pod starts on this host, and no container is restarted${host?.isMaster === false ? '' : ', including the control plane'}; running containers continue`,
       evidence: cause.evidence,
       next: 'next' in cause ? cause.next : '',
       commands:

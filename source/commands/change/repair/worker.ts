@@ -1,0 +1,142 @@
+/** On a worker, `repair` only starts a stopped kubelet or container runtime. That needs no journal. */
+
+import { devNull, hostname } from 'node:os';
+import { setTimeout as pause } from 'node:timers/promises';
+import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
+import { checkHostSteps } from '../../../actions/plans/effects/check-plan.js';
+import { listNewDoubts, type MaintenancePlan, type PlanCheck } from '../../../actions/plans/plan.js';
+import { runProgram } from '../../../actions/plans/run-program.js';
+import { planServiceStart } from '../../../actions/repair/remedies/services.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { dropPeriod } from '../../../base/text/sentence.js';
+import { localConnection } from '../../../etcd/connect/options.js';
+import { formatForRoot } from '../../../etcd/distributions/typed-command.js';
+import { openHost } from '../../../host/host-files.js';
+import { listStepEffects } from '../../../triage/remedy-steps.js';
+import { isProblem } from '../../../triage/severity.js';
+import { examineWorker } from '../../diagnose/triage-worker.js';
+import type { CommandIo, Invocation } from '../../shared/command.js';
+import { openClient } from '../../shared/connection.js';
+import { confirmAndRunPlan } from '../run-maintenance.js';
+import { printOutcome } from './outcome.js';
+
+type Examined = Awaited<ReturnType<typeof examineWorker>>;
+
+const listProblems = ({ diagnosis }: Examined) =>
+  diagnosis.findings.filter(({ severity }) => isProblem(severity));
+
+const isHostProven = ({ diagnosis }: Examined): boolean =>
+  diagnosis.chain.some(({ id, state }) => id === 'host' && state === 'proven');
+
+export async function repairWorker(
+  invocation: Invocation,
+  ignored: readonly string[],
+  check: PlanCheck,
+): Promise<number> {
+  const { io } = invocation;
+  const examine = () => examineWorker(io, ignored);
+  const examined = await examine();
+  const { commandFlags, diagnosis } = examined;
+  const plan = await planStart(examined, check, io);
+  if (plan === undefined) {
+    const { headline } = diagnosis;
+    const outcome = headline === undefined && isHostProven(examined) ? 'needless' : 'refused';
+    const message =
+      outcome === 'needless'
+        ? 'nothing to repair on this worker; etcd and the control plane were not checked'
+        : `nothing was done: on a worker, repair only starts a stopped service; ${headline === undefined ? 'run etcdscope triage' : 'follow the steps of the finding'}`;
+    const findings = listProblems(examined);
+    return printOutcome({ outcome, message, findings, headline, next: [] }, commandFlags, invocation);
+  }
+  // A run needs a client. This client leads nowhere, and the steps send no request.
+  const client = await openClient({ ...localConnection(devNull), socketPath: devNull });
+  return confirmAndRunPlan(client, { kind: 'plan', plan }, { commandFlags }, invocation, {
+    async begin() {
+      const now = await planStart(await examine(), check, io);
+      if (now?.title !== plan.title || listNewDoubts(now, plan).length > 0) {
+        throw new ExpectedError(
+          'nothing was done, because the state has changed since the plan was made; run the command again',
+        );
+      }
+    },
+    async end(result) {
+      const after = await awaitServices(examine, io);
+      const { headline } = after.diagnosis;
+      const [outcome, message] = !runsServices(after)
+        ? (['failed', 'all steps are done, but the repair is not proven'] as const)
+        : headline?.severity === 'critical'
+          ? ([
+              'incomplete',
+              `“${plan.title}” is done, but another problem is left: ${headline.title}`,
+            ] as const)
+          : (['done', `repaired: ${plan.title}`] as const);
+      const findings = listProblems(after);
+      return printOutcome(
+        { outcome, message, findings, headline, next: [], result },
+        commandFlags,
+        invocation,
+      );
+    },
+  }).finally(() => client.close());
+}
+
+const runsServices = ({ diagnosis }: Examined): boolean =>
+  diagnosis.findings.some(({ code }) => code === 'host-services-ok');
+
+/** systemd starts a kubelet that has exited again after 10 s. */
+const startMaxMs = 40_000;
+const pollMs = 2_000;
+
+/** A kubelet with another fault responds for a moment before it exits, so it has to pass twice. */
+async function awaitServices(
+  examine: () => Promise<Examined>,
+  { now, signal }: CommandIo,
+): Promise<Examined> {
+  const endMs = now() + startMaxMs;
+  for (let hasPassed = false; ; ) {
+    await pause(pollMs, undefined, { signal });
+    const examined = await examine();
+    if ((hasPassed && runsServices(examined)) || now() > endMs) {
+      return examined;
+    }
+    hasPassed = runsServices(examined);
+  }
+}
+
+async function planStart(
+  { evidence: { kubernetes }, diagnosis }: Examined,
+  check: PlanCheck,
+  { env, now, signal }: CommandIo,
+): Promise<MaintenancePlan | undefined> {
+  const remedy = planServiceStart(kubernetes.downServices ?? []);
+  if (remedy === undefined) {
+    return undefined;
+  }
+  const { title, steps } = remedy;
+  const plan: MaintenancePlan = {
+    action: 'repair',
+    title,
+    found: diagnosis.findings
+      .filter(({ rule }) => rule === 'host-services')
+      .flatMap((each) => [`${dropPeriod(each.title)}. [${each.code}]`, each.evidence]),
+    happens: [
+      ...steps.map(({ text }, index) => `${index + 1}. ${text}.`),
+      'Then triage runs again, and checks the result.',
+    ],
+    sameAs: steps.map(({ command }) => command),
+    checks: [check],
+    undo: 'No file is edited, moved or removed.',
+    confirmation: safeText(hostname()),
+    clusterId: 0n,
+    evidence: undefined,
+    host: { files: openHost(env), environment: env, etcd: undefined, kubernetes },
+    steps: steps.map((step) => ({
+      kind: 'host-command',
+      effects: listStepEffects(step),
+      text: step.text,
+      command: formatForRoot(step.command),
+      perform: () => runProgram(step, env).then(() => ({ outcome: 'done', message: 'done' })),
+    })),
+  };
+  return checkHostSteps(plan, { signal, nowMs: now });
+}

@@ -1,0 +1,51 @@
+import type { HostFiles } from '../../../host/host-files.js';
+import { collectGaps, type Gap } from '../../../host/probe-budget.js';
+import { observe } from '../../collect/observe.js';
+import type { ProbeResult } from '../../etcd/evidence.js';
+import { repeatScale } from '../../gaps.js';
+import { followUp, probeSurroundings } from '../collect.js';
+import type { KubernetesEvidence } from '../evidence.js';
+import type { Environment } from '../host/caller.js';
+import { createLivePorts } from '../live-ports.js';
+import { omitObjects } from '../observe.js';
+import {
+  type DiskShortage,
+  listDiskShortages,
+  type NetworkConfiguration,
+  readNetworkConfiguration,
+} from './resources.js';
+
+export interface WorkerEvidence {
+  /** It has no objects. */
+  readonly kubernetes: KubernetesEvidence;
+  readonly network: ProbeResult<NetworkConfiguration | undefined>;
+  readonly shortages: ProbeResult<readonly DiskShortage[] | undefined>;
+  readonly gaps: readonly Gap[];
+}
+
+interface WorkerPorts {
+  readonly openHost: () => HostFiles;
+  readonly environment: Environment;
+  readonly nowMs: () => number;
+  readonly signal: AbortSignal;
+}
+
+/** Examines a worker, and does so again with more time if a probe did not finish. */
+export async function observeWorker(ports: WorkerPorts): Promise<WorkerEvidence> {
+  const first = await collectGaps(() => probeWorker(ports));
+  const { value, gaps } =
+    first.gaps.length === 0 ? first : await collectGaps(() => probeWorker(ports), repeatScale);
+  return { ...value, gaps };
+}
+
+async function probeWorker({ openHost, environment, nowMs, signal }: WorkerPorts) {
+  const host = openHost();
+  const ports = { host, isHostOfCluster: true, nowMs, signal };
+  const [surroundings, network, shortages] = await Promise.all([
+    probeSurroundings(undefined, { ...ports, live: createLivePorts(undefined, environment) }),
+    observe({ probe: 'reading the CNI directory', hides: 'host' }, readNetworkConfiguration(host)),
+    observe({ probe: 'measuring the kubelet’s disks', hides: 'host' }, listDiskShortages(host)),
+  ]);
+  const evidence = omitObjects(surroundings, 'this host is a worker', nowMs());
+  return { kubernetes: { ...evidence, ...(await followUp(evidence, ports)) }, network, shortages };
+}
