@@ -204,8 +204,14 @@ test('each example fits 80×24 with the command and the prompt, and its headline
   for (const diagnosis of diagnoses) {
     const lines = printLines(diagnosis);
     const { headline } = diagnosis;
-    assert.ok(countRows(lines) <= (headline === undefined ? 6 : 22), lines.join('\n'));
-    assert.ok(lines[0]?.includes(headline?.title.slice(0, 20) ?? 'healthy'), lines[0]);
+    const [first = ''] = lines;
+    assert.ok(countRows(lines) <= (first.endsWith('healthy') ? 6 : 22), lines.join('\n'));
+    assert.ok(
+      headline === undefined
+        ? /(?:healthy|partly checked)$/u.test(first)
+        : first.includes(headline.title.slice(0, 20)),
+      first,
+    );
   }
 });
 
