@@ -105,7 +105,12 @@ const topics: Readonly<Record<KubernetesRule, Topic>> = {
   nodes: {
     title: 'Nodes',
     about:
-      'A kubelet renews its lease every 10 s, and its node is reported after 60 s without a renewal. Triage uses the order of the writes in etcd, so a wrong clock does not matter. In clusters of up to 200 nodes, it also checks the conditions of the nodes.',
+      'A kubelet renews its lease every 10 s, and its node is reported after 60 s without a renewal. Triage uses the order of the writes in etcd, so a wrong clock does not matter. In clusters of up to 200 nodes, it also checks the conditions of the nodes. A node that is not ready is a remark for three minutes, and then a warning.',
+  },
+  workloads: {
+    title: 'Workloads',
+    about:
+      'The trouble of one workload is only counted. This rule groups the pods of Deployments, StatefulSets and DaemonSets by the cause that the pod tail shows. It reports a cause that has kept a quarter of all pods, in at least three workloads, from starting for two minutes. It also reports pods that have waited for a minute because each node is cordoned or tainted, and a workload that has at least 50 failed pods and keeps creating more. Plain `triage` reads the first 300 pods, and `--kubernetes` reads 10,000.',
   },
   'system-pods': {
     title: 'System pods',
@@ -114,7 +119,8 @@ const topics: Readonly<Record<KubernetesRule, Topic>> = {
   },
   'api-services': {
     title: 'Aggregated APIs',
-    about: 'An APIService delegates an API group to another server, such as metrics-server.',
+    about:
+      'An APIService delegates an API group to another server, such as metrics-server. An APIService that is not available is a remark for three minutes, and then a warning.',
   },
   namespaces: {
     title: 'Namespaces that cannot be deleted',
@@ -123,7 +129,8 @@ const topics: Readonly<Record<KubernetesRule, Topic>> = {
   },
   'certificate-requests': {
     title: 'Certificate requests',
-    about: 'This rule reports certificate signing requests that have waited for more than five minutes.',
+    about:
+      'This rule reports certificate signing requests that have waited for more than five minutes. Until then, they are a remark.',
   },
   coverage: {
     title: 'Values that were not checked',

@@ -1,5 +1,6 @@
 import { addSudoInText } from '../base/sudo/embedded-commands.js';
 import { formatList } from '../base/text/format-list.js';
+import { formatAge } from '../base/text/quantities.js';
 import { capitalize } from '../base/text/sentence.js';
 import { severitySign } from '../base/text/severity-sign.js';
 import { type CommandFlags, commandText, type TypedCommand } from '../etcd/distributions/typed-command.js';
@@ -37,6 +38,8 @@ export interface Finding<Rule extends string = string> {
   readonly namesChange?: true;
   /** Set if an upgrade that is under way causes it. It is not in the JSON. */
   readonly followsUpgrade?: true;
+  /** Set for a remark about a fault that is still inside its grace period. It is not in the JSON. */
+  readonly isInGrace?: true;
   /** The file whose change explains it. */
   readonly change?: FindingChange | undefined;
   /** The id of a `StartCause`. */
@@ -257,6 +260,13 @@ export const wholeCluster = 'cluster';
 export function reportOk(title: string, subject: string = wholeCluster): PlainVerdict {
   return { severity: 'ok', subject, title, why: '', evidence: '', next: '' };
 }
+
+/** @param title with the age of the fault */
+export const reportInGrace = (title: string, graceMs: number): PlainVerdict => ({
+  ...reportOk(title),
+  why: `this may end by itself. It is a warning after ${formatAge(graceMs)}`,
+  isInGrace: true,
+});
 
 /** True for an ok finding that has something to say, in `why`. */
 export function isRemark({ severity, why }: Verdict): boolean {

@@ -5,12 +5,14 @@ import { formatList } from '../../base/text/format-list.js';
 import { duration, formatCount } from '../../base/text/quantities.js';
 import { rowText } from '../../base/text/rows.js';
 import { severitySign } from '../../base/text/severity-sign.js';
-import type { CommandFlags } from '../../etcd/distributions/typed-command.js';
+import { type CommandFlags, commandText, etcdscopeCommand } from '../../etcd/distributions/typed-command.js';
 import type { Diagnosis } from '../../triage/chain/diagnosis.js';
 import { describeUnchecked, formatChain } from '../../triage/chain/format-chain.js';
 import { describeVerdict, type Subjects } from '../../triage/chain/verdict.js';
 import { countFindings } from '../../triage/etcd/judge.js';
 import { type Finding, isRemark, joinUnknown } from '../../triage/finding.js';
+import type { KubernetesEvidence } from '../../triage/kubernetes/evidence.js';
+import { summarizeWork } from '../../triage/kubernetes/work-summary.js';
 import { isPassed } from '../../triage/passed-checks.js';
 import type { RepairAdvice } from '../../triage/repair-advice.js';
 import { isProblem } from '../../triage/severity.js';
@@ -32,6 +34,8 @@ export interface DiagnosisView {
   readonly commandFlags: CommandFlags;
   readonly ignored: readonly string[];
   readonly durationMs: number;
+  /** The source of the line about nodes and pods. */
+  readonly work?: KubernetesEvidence | undefined;
   /** The objects that were read. */
   readonly cost?: string | undefined;
   /** The last line, if the exit code does not cover the headline. */
@@ -55,6 +59,7 @@ export function listAll(view: DiagnosisView, { columns }: Screen): readonly stri
   const { findings, headline } = diagnosis;
   return [
     ...listTop(view, headline, columns),
+    ...listWork(view, columns),
     ...findings
       .filter((finding) => finding !== headline)
       .toSorted((a, b) => Number(isPassed(a)) - Number(isPassed(b)))
@@ -76,9 +81,13 @@ export function listMain(view: DiagnosisView, { columns, rows }: Screen): readon
   );
   const notes = others.filter((each) => each.ignored || isRemark(each));
   const optional = [...problems, ...unknown, ...notes];
-  let shown: ReadonlyMap<Finding, string> = new Map();
+  // A fault inside its grace period and the line about work take no room from the rest.
+  const recent = notes.filter(({ isInGrace }) => isInGrace && headline === undefined);
+  let shown: ReadonlyMap<Finding, string> = new Map(recent.map((each) => [each, titleText(each, columns)]));
+  const addedRows = countRows([...listWork(view, columns), ...shown.values()], columns);
   const layOut = (top: readonly string[]): readonly string[] => [
     ...top,
+    ...listWork(view, columns),
     ...optional.flatMap((finding) => shown.get(finding) ?? []),
     ...listBottom(
       view,
@@ -89,7 +98,7 @@ export function listMain(view: DiagnosisView, { columns, rows }: Screen): readon
       columns,
     ),
   ];
-  const fits = (top: readonly string[]): boolean => countRows(layOut(top), columns) <= rowsMax;
+  const fits = (top: readonly string[]): boolean => countRows(layOut(top), columns) <= rowsMax + addedRows;
   const full = listTop(view, headline, columns);
   const top = fits(full) || headline === undefined ? full : listTop(view, headline, columns, { why: '' });
   const tryToShow = (finding: Finding, text: string): void => {
@@ -131,6 +140,21 @@ function listTop(
   const title =
     headline.severity === 'unknown' ? { ...headline, title: `unknown: ${headline.title}` } : headline;
   return [titleText(title, columns), ...chain, ...listDetails(shown, commandFlags, columns, own)];
+}
+
+/** A result without a headline also says whether nodes and pods are ready. */
+function listWork({ diagnosis, work, commandFlags }: DiagnosisView, columns = Infinity): readonly string[] {
+  const summary = work && diagnosis.headline === undefined ? summarizeWork(work) : undefined;
+  if (summary === undefined) {
+    return [];
+  }
+  // A file and the past have no pods to follow.
+  if (work?.etcd === undefined || !work.podTally?.notReady) {
+    return [margin + summary];
+  }
+  const command = commandText(etcdscopeCommand('tail', 'pods'), commandFlags);
+  const line = `${margin}${summary}: ${command}`;
+  return cellWidth(line) <= columns ? [line] : [`${margin}${summary}:`, margin + margin + command];
 }
 
 function listBottom(

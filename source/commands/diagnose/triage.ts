@@ -208,6 +208,7 @@ async function printVerdict(
     subjects: { store, hasKubernetes: ofKubernetes !== undefined },
     commandFlags,
     ignored,
+    work: findKubernetes(observations),
     kubernetes: hasBoth ? findKubernetes(observations) : undefined,
     exitNote:
       hasBoth || both === etcdVerdict

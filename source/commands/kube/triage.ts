@@ -133,6 +133,7 @@ const createView = ({ target, ignored }: Run, diagnosis: Diagnosis, evidence: Ku
   subjects: { store: undefined, hasKubernetes: true },
   commandFlags: target.commandFlags,
   ignored,
+  work: evidence,
   kubernetes: evidence,
 });
 

@@ -2,17 +2,15 @@
 
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
-import { isBeingDeleted } from '../../kubernetes/codec/deletion.js';
-import { type KubeMap, listAt, textAt } from '../../kubernetes/codec/tree.js';
 import { podTable } from '../../kubernetes/objects/tables/pods.js';
 import type { Census, ShortWorkload, UnhealthyNode, UnhealthyPod } from './check.js';
 import { findClusterTime } from './cluster-time.js';
 import { readShortWorkloads } from './collect.js';
 import { type KubernetesEvidence, type NodeEvidence, nodesMax, type ReadObjects } from './evidence.js';
-import { nodeFields, readNode, timeAt } from './object-evidence.js';
+import { nodeFields, readNode } from './object-evidence.js';
 import { type ObjectReader, rangeOf } from './read-objects.js';
 import { findSilentNodes } from './rules/nodes.js';
-import { phaseOf, readAllPods, type Suspect } from './suspect-pods.js';
+import { findSuperseded, readAllPods } from './suspect-pods.js';
 
 /** About 100 MB at most. */
 const countedNodesMax = 2_000;
@@ -34,38 +32,6 @@ function createCensus<Item>(
     worst: unhealthy.slice(0, worstMax),
     problem: reasons.find((reason) => reason !== undefined),
   };
-}
-
-const findOwner = (pod: KubeMap, kind: string): string =>
-  textAt(
-    listAt(pod, 'metadata', 'ownerReferences').find((owner) => textAt(owner, 'kind') === kind),
-    'name',
-  );
-
-/** The Jobs of a CronJob have its name, and the minute of their schedule. Empty for a pod without a Job. */
-function identifyJob({ object, pod }: Suspect): string {
-  const job = findOwner(object, 'Job');
-  return job && `${pod.namespace}/${job.replace(/-\d{8}$/u, '')}`;
-}
-
-/** A ReplicaSet replaces a failed pod, or else its workload lacks pods. A Job's failure is over when a later pod succeeds. */
-function findSuperseded(suspects: readonly Suspect[]): ReadonlySet<Suspect> {
-  const createdMs = ({ object }: Suspect): number => timeAt(object, 'metadata', 'creationTimestamp');
-  const succeededMs = new Map<string, number>();
-  for (const each of suspects.filter(({ object }) => phaseOf(object) === 'Succeeded')) {
-    const job = identifyJob(each);
-    succeededMs.set(job, Math.max(createdMs(each), succeededMs.get(job) ?? 0));
-  }
-  succeededMs.delete('');
-  return new Set(
-    suspects
-      .filter(({ object }) => phaseOf(object) === 'Failed' && !isBeingDeleted(object))
-      .filter(
-        (each) =>
-          findOwner(each.object, 'ReplicaSet') !== '' ||
-          (succeededMs.get(identifyJob(each)) ?? 0) > createdMs(each),
-      ),
-  );
 }
 
 /** The pods are those that the table of pods shows as unhealthy, without the failures that are over. */

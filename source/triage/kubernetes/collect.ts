@@ -44,10 +44,12 @@ import {
   webhookFields,
 } from './object-evidence.js';
 import { readPendingWork } from './pending-work.js';
+import { tallyPods } from './pod-tally.js';
 import type { ProbeStorage } from './probe-storage.js';
 import { ObjectReader, rangeOf } from './read-objects.js';
 import { isEtcdOut } from './rules/etcd.js';
 import { findKubeletFault } from './rules/host-services.js';
+import { readAllPods } from './suspect-pods.js';
 import { readControlPlanePod, readUpgradeCheck } from './upgrade/read-objects.js';
 import {
   addFailure,
@@ -368,8 +370,10 @@ export async function readLaterEvidence(reader: ObjectReader, objects: ObjectEvi
     hasSeveralMasters ? readUpgradeCheck(reader) : undefined,
   ]);
   // The survey reuses the last read of a kind, so the read of all namespaces comes last.
-  const work = await readPendingWork(reader, findClusterTime(objects).judgedAtMs, workMax);
-  return { workloads, essentials, work, upgradeCheckedAtMs };
+  const { judgedAtMs } = findClusterTime(objects);
+  const work = await readPendingWork(reader, judgedAtMs, workMax);
+  const podTally = tallyPods(await readAllPods(reader, workMax), judgedAtMs);
+  return { workloads, essentials, work, podTally, upgradeCheckedAtMs };
 }
 
 /** The time that a pod may take to start. */

@@ -80,7 +80,8 @@ export interface KubernetesEvidence {
   readonly endpoint?: EndpointEvidence | undefined;
   /** The journal is read only if this host's kubelet does not work. */
   readonly kubeletError?: RepeatedError | undefined;
-  /** These two are missing in the inspector's first verdict. */
+  /** These three are missing in the inspector's first verdict. */
+  readonly podTally?: PodTally | undefined;
   readonly work?: ReadObjects<PendingWork> | undefined;
   readonly essentials?: EssentialsEvidence | undefined;
   /** The time of the last health check of `kubeadm upgrade`. It is read only if there are several masters. */
@@ -151,6 +152,23 @@ export interface PendingWork extends ObjectName {
   readonly sinceMs: number;
   /** The reason why the sandbox was not created. */
   readonly message?: string;
+}
+
+/** The pods of all namespaces, as far as they were read. */
+export interface PodTally extends ReadObjects<BlockedPod> {
+  /** The pods that were read and should run: they have not succeeded, and are neither replaced nor being deleted. */
+  readonly wanted: number;
+  readonly notReady: number;
+}
+
+/** A pod of a Deployment, StatefulSet or DaemonSet for which Kubernetes says why it does not start, or why it ended it. */
+export interface BlockedPod extends ObjectName {
+  readonly workload: { readonly kind: string; readonly name: string };
+  readonly stage: 'pending' | 'starting' | 'failed';
+  readonly createdAtMs: number;
+  /** As in the pod tail: `FailedScheduling`, `ImagePullBackOff`, `OutOfcpu`. */
+  readonly cause: string;
+  readonly message: string;
 }
 
 /** What shows that an add-on should exist: its ClusterRoleBinding, or only kubeadm's configuration. */
@@ -311,6 +329,7 @@ export interface NodeEvidence {
   readonly isMaster: boolean;
   readonly addresses?: readonly string[];
   readonly kubeletVersion?: string;
+  readonly isCordoned?: true;
   readonly conditions: readonly ConditionEvidence[];
 }
 

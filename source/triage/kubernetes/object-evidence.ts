@@ -62,6 +62,7 @@ export const readConditions = (object: KubeMap): readonly ConditionEvidence[] =>
 export const nodeFields = [
   'metadata.creationTimestamp',
   'metadata.labels',
+  'spec.unschedulable',
   'status.conditions',
   'status.addresses',
   'status.nodeInfo.kubeletVersion',
@@ -75,6 +76,7 @@ export function readNode(object: KubeMap, { name }: StoredObject): NodeEvidence 
     isMaster: ['control-plane', 'master'].some((role) => labels.has(`node-role.kubernetes.io/${role}`)),
     addresses: listAt(object, 'status', 'addresses').map((each) => textAt(each, 'address')),
     kubeletVersion: textAt(object, 'status', 'nodeInfo', 'kubeletVersion'),
+    ...(valueAt(object, 'spec', 'unschedulable') === true && { isCordoned: true }),
     conditions: readConditions(object),
   };
 }

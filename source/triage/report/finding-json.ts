@@ -20,6 +20,7 @@ export function findingJson(
     stopsNoProgram: _stopsNoProgram,
     program: _program,
     namesChange: _namesChange,
+    isInGrace: _isInGrace,
     followsUpgrade: _followsUpgrade,
     change,
     link,

@@ -7,9 +7,12 @@ import type { FakeKubernetes } from './fake-kubernetes.js';
 import {
   bootstrapToken,
   clusterRoleBinding,
+  cordonedNode,
+  cordonMessage,
   deletedVolume,
   kubeadmConfig,
   newPod,
+  unschedulablePod,
 } from './installed-objects.js';
 import {
   apiServerLease,
@@ -449,6 +452,7 @@ export const exampleFaults: Readonly<Record<KubernetesRule, readonly FakeKuberne
     kubernetesWith([newPod({ nodeName: 'worker-1' })]),
     kubernetesWith([deletedVolume(15 * minuteMs)]),
   ],
+  workloads: [kubernetesWith([cordonedNode('worker-1'), unschedulablePod('web', cordonMessage)])],
   essentials: [
     kubernetesWith([], {
       observed: { components: [] },

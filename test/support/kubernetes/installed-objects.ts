@@ -1,5 +1,5 @@
 import type { FakeObject } from './fake-kubernetes.js';
-import { minuteMs, timeBefore } from './objects.js';
+import { minuteMs, node, timeBefore } from './objects.js';
 
 export const clusterRoleBinding = (
   name: string,
@@ -66,6 +66,28 @@ export const newPod = (spec: object = {}, status: object = {}, ageMs = minuteMs)
   spec: { containers: [{ name: 'web' }], schedulerName: 'default-scheduler', ...spec },
   status: { phase: 'Pending', ...status },
 });
+
+/** A pod of the Deployment `name`. */
+export function deploymentPod(name: string, pod: FakeObject, number = 0): FakeObject {
+  const hash = '6774798b95';
+  const metadata = {
+    ...pod.metadata,
+    name: `${name}-${hash}-${number}`,
+    labels: { 'pod-template-hash': hash },
+    ownerReferences: [{ kind: 'ReplicaSet', name: `${name}-${hash}`, controller: true }],
+  };
+  return { ...pod, metadata };
+}
+
+export function unschedulablePod(name: string, message: string, ageMs = 5 * minuteMs): FakeObject {
+  const conditions = [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message }];
+  return deploymentPod(name, newPod({}, { conditions }, ageMs));
+}
+
+export const cordonedNode = (name: string): FakeObject => ({ ...node(name), spec: { unschedulable: true } });
+
+export const cordonMessage =
+  '0/2 nodes are available: 1 node(s) had untolerated taint {node-role.kubernetes.io/control-plane: }, 1 node(s) were unschedulable. preemption: 0/2 nodes are available: 2 Preemption is not helpful for scheduling.';
 
 export const deletedVolume = (ageMs: number): FakeObject => ({
   apiVersion: 'v1',

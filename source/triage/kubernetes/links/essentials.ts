@@ -5,11 +5,12 @@ import { essentialsRule } from '../rules/essentials.js';
 import { nodesRule } from '../rules/nodes.js';
 import { podNetworkRule } from '../rules/pod-network.js';
 import { systemPodsRule } from '../rules/system-pods.js';
+import { workloadsRule } from '../rules/workloads.js';
 import { explainStale, explainUnread } from './unread.js';
 
 export const essentialsLink = {
   id: 'essentials',
-  rules: [podNetworkRule, nodesRule, essentialsRule, systemPodsRule, apiServicesRule],
+  rules: [podNetworkRule, nodesRule, essentialsRule, workloadsRule, systemPodsRule, apiServicesRule],
   prove: proveEssentials,
 } as const;
 

@@ -1,8 +1,8 @@
 import { type Group, listGroups } from '../../../base/collections.js';
-import { formatCount } from '../../../base/text/quantities.js';
+import { formatAge, formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { hostCommand } from '../../../etcd/distributions/typed-command.js';
-import { defineRule, reportOk, type Verdict } from '../../finding.js';
+import { defineRule, reportInGrace, reportOk, type Verdict } from '../../finding.js';
 import { serviceText } from '../backends.js';
 import { findClusterTime } from '../cluster-time.js';
 import type { ApiServiceEvidence, KubernetesEvidence } from '../evidence.js';
@@ -36,16 +36,22 @@ function judgeApiServices(evidence: KubernetesEvidence): readonly Verdict<Code>[
     unavailable.filter((item) => !isNew(item)),
     ({ service }) => identifyBackend(service, evidence),
   );
-  if (groups.length > 0 || items.length === 0) {
-    return groups.map((group) => report(group, evidence));
-  }
-  return [
-    reportOk(
-      unavailable.length === 0
-        ? `${formatCount(items.length, 'aggregated API')} available`
-        : `${formatCount(unavailable.length, 'new aggregated API')} ${unavailable.length === 1 ? 'does' : 'do'} not respond yet`,
-    ),
+  const verdicts = [
+    ...groups.map((group) => report(group, evidence)),
+    ...listGroups(unavailable.filter(isNew), () => 'new').map((group) => reportRecent(group, judgedAtMs)),
   ];
+  return verdicts.length > 0 || items.length === 0
+    ? verdicts
+    : [reportOk(`${formatCount(items.length, 'aggregated API')} available`)];
+}
+
+function reportRecent(group: Group<ApiServiceEvidence>, nowMs: number): Verdict<Code> {
+  const age = formatAge(Math.max(0, ...group.map(({ available }) => nowMs - (available?.sinceMs ?? nowMs))));
+  const title =
+    group.length === 1
+      ? `aggregated API ${safeText(group[0].name)} has not responded for ${age}`
+      : `${group.length} aggregated APIs have not responded for up to ${age}`;
+  return reportInGrace(title, startMs);
 }
 
 /** The condition `Available` is checked without the caBundle, and stays true when the bundle expires. */

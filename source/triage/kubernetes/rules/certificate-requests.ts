@@ -2,7 +2,7 @@ import { type Group, listGroups } from '../../../base/collections.js';
 import { formatAge, formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { etcdscopeCommand, hostCommand } from '../../../etcd/distributions/typed-command.js';
-import { defineRule, type Verdict } from '../../finding.js';
+import { defineRule, reportInGrace, type Verdict } from '../../finding.js';
 import { findClusterTime } from '../cluster-time.js';
 import type { CertificateRequestEvidence, KubernetesEvidence } from '../evidence.js';
 import { formatNames } from '../finding.js';
@@ -36,7 +36,13 @@ function judgeCertificateRequests(evidence: KubernetesEvidence): readonly Verdic
     ({ createdAtMs, approvedAtMs }) => judgedAtMs - (approvedAtMs ?? createdAtMs) > gracePeriodMs,
   );
   const groups = listGroups(waiting, ({ signer, approvedAtMs }) => `${signer} ${approvedAtMs === undefined}`);
-  return groups.map((group) => report(group, judgedAtMs, evidence));
+  const recent = evidence.certificateRequests.items.filter((each) => !waiting.includes(each));
+  const age = formatAge(Math.max(0, ...recent.map(({ createdAtMs }) => judgedAtMs - createdAtMs || 0)));
+  const title = `${formatCount(recent.length, 'certificate request')} ${recent.length === 1 ? 'has waited for' : 'have waited for up to'} ${age}`;
+  return [
+    ...groups.map((group) => report(group, judgedAtMs, evidence)),
+    ...(recent.length === 0 ? [] : [reportInGrace(title, gracePeriodMs)]),
+  ];
 }
 
 function report(

@@ -1,12 +1,12 @@
 import { toBytes } from '../../../base/bytes/byte-string.js';
 import { formatAge, formatCount, formatNumber, minuteMs } from '../../../base/text/quantities.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
-import { etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
+import { etcdscopeCommand, hostCommand } from '../../../etcd/distributions/typed-command.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import { quoteLine } from '../../host/logs/quote.js';
 import { findClusterTime } from '../cluster-time.js';
 import type { KubernetesEvidence, PendingWork } from '../evidence.js';
-import { formatNames } from '../finding.js';
+import { findInnermostClause, formatNames } from '../finding.js';
 import { showKubelet, showProgram } from '../host-commands.js';
 import { describeRepeatedError, findComponent, findOwnNodeName, findRecentStart } from '../host-state.js';
 import { isAwaitingLease, isControllerDown } from './controllers.js';
@@ -61,10 +61,37 @@ export const listUnstartedPods = (evidence: KubernetesEvidence): readonly Pendin
 
 export function describeWaiting(work: readonly PendingWork[], evidence: KubernetesEvidence): string {
   const { namespace, name, sinceMs = 0, message } = work[0] ?? {};
-  const more = work.length > 1 ? `, and ${formatNumber(work.length - 1)} more wait` : '';
+  const more =
+    work.length > 1
+      ? `, and ${formatNumber(work.length - 1)} more ${work.length === 2 ? 'waits' : 'wait'}`
+      : '';
   const cause = message === undefined ? '' : `: ${quoteLine({ message })}`;
   const waited = formatAge(findClusterTime(evidence).judgedAtMs - sinceMs);
   return `${safeText(`${namespace}/${name}`)} has waited for ${waited}${more}${cause}`;
+}
+
+/** Explains pods without a sandbox if the IPAM plugin host-local has no address left. The kubelet works then. */
+export function explainNoAddress(
+  pods: readonly PendingWork[],
+  evidence: KubernetesEvidence,
+): Pick<Verdict, 'title' | 'why' | 'evidence' | 'next' | 'commands' | 'namesChange'> | undefined {
+  const waiting = pods.filter(({ message }) => message?.includes('no IP addresses available in range set'));
+  if (waiting.length === 0 || waiting.length < pods.length) {
+    return undefined;
+  }
+  const nodes = formatNames([...new Set(waiting.map(({ node }) => safeText(node)))]);
+  const brief = waiting.map((pod) => ({ ...pod, message: findInnermostClause(pod.message ?? '') }));
+  return {
+    title: `pods do not start on ${nodes}: no pod address is free`,
+    why: 'host-local keeps a file for each address in use, and a file can outlive its pod',
+    evidence: describeWaiting(brief, evidence),
+    next: `on ${nodes}, compare the files in /var/lib/cni/networks with the sandboxes. Each file has the ID of its sandbox. Remove only the files whose sandbox is gone`,
+    commands: [
+      hostCommand('grep', '-r', '-m1', '.', '/var/lib/cni/networks'),
+      hostCommand('crictl', 'pods', '-q'),
+    ],
+    namesChange: true,
+  };
 }
 
 function judgeWork(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
@@ -196,6 +223,7 @@ function judgeKubelets(evidence: KubernetesEvidence): Verdict<Code> | undefined 
         evidence: describeWaiting(pods, evidence),
         next: `on ${nodes}, read the log of the kubelet`,
         commands: showKubelet(evidence.host),
+        ...explainNoAddress(pods, evidence),
       };
 }
 

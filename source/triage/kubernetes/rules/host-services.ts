@@ -17,7 +17,7 @@ import {
   leaseTakeoverMs,
 } from '../host-state.js';
 import { renewKubelet } from '../kubeadm-commands.js';
-import { describeWaiting, listUnstartedPods } from './controller-work.js';
+import { describeWaiting, explainNoAddress, listUnstartedPods } from './controller-work.js';
 import { listCutOff } from './endpoint.js';
 import { isEtcdOut } from './etcd.js';
 import { isHostApiServerDown } from './host-api-server.js';
@@ -186,5 +186,9 @@ function findIdleness(evidence: KubernetesEvidence): KubeletFault | undefined {
   const pods = ready?.status === 'True' ? listUnstartedPods(evidence).filter((pod) => pod.node === name) : [];
   return pods.length === 0
     ? undefined
-    : { ...report('does not start pods', describeWaiting(pods, evidence)), severity: 'warning' };
+    : {
+        ...report('does not start pods', describeWaiting(pods, evidence)),
+        ...explainNoAddress(pods, evidence),
+        severity: 'warning',
+      };
 }

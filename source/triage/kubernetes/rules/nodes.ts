@@ -2,7 +2,7 @@ import { listGroups } from '../../../base/collections.js';
 import { formatAge, formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { etcdscopeCommand, type TypedCommand } from '../../../etcd/distributions/typed-command.js';
-import { defineRule, reportOk, type Verdict } from '../../finding.js';
+import { defineRule, reportInGrace, reportOk, type Verdict } from '../../finding.js';
 import { findClusterTime, findOldLeases } from '../cluster-time.js';
 import { type KubernetesEvidence, type LeaseEvidence, type NodeEvidence, nodesMax } from '../evidence.js';
 import { formatNames } from '../finding.js';
@@ -24,6 +24,7 @@ export function judgeNodes(evidence: KubernetesEvidence): readonly Verdict<Code>
   const verdicts = [
     ...(silent.length === 0 ? [] : [reportSilent(silent, evidence)]),
     ...judgeReadiness(silent, evidence),
+    ...reportRecent(silent, evidence),
   ];
   const count = nodeLeases.items.length - findOldLeases(nodeLeases.items, evidence).length;
   return verdicts.length > 0 || count === 0
@@ -125,6 +126,28 @@ function judgeReadiness(
         : { next: `on ${names[0]}, read the log of the kubelet`, commands: showKubelet(evidence.host) }),
     };
   });
+}
+
+/** Reports the nodes that are not ready, and that `judgeReadiness` still gives time. */
+function reportRecent(
+  silent: readonly LeaseEvidence[],
+  evidence: KubernetesEvidence,
+): readonly Verdict<Code>[] {
+  const { judgedAtMs } = findClusterTime(evidence);
+  const recent = evidence.nodes.items.flatMap(({ name, createdAtMs, conditions }) => {
+    const ready = conditions.find(({ type, status }) => type === 'Ready' && status !== 'True');
+    const ageMs = Math.max(0, judgedAtMs - Math.max(createdAtMs, ready?.sinceMs ?? 0));
+    return ready !== undefined && ageMs <= startMs && !silent.some((lease) => lease.name === name)
+      ? [{ name: safeText(name), ageMs, reason: safeText(ready.message || ready.reason) }]
+      : [];
+  });
+  const [first] = recent.toSorted((a, b) => b.ageMs - a.ageMs);
+  if (first === undefined) {
+    return [];
+  }
+  const names = formatNames(recent.map(({ name }) => name));
+  const title = `${recent.length === 1 ? `node ${names} has` : `nodes ${names} have`} not been ready for ${recent.length === 1 ? '' : 'up to '}${formatAge(first.ageMs)}`;
+  return [{ ...reportInGrace(title, startMs), subject: names, evidence: `${first.name}: ${first.reason}` }];
 }
 
 const showPodsOn = (node: string): TypedCommand =>

@@ -121,7 +121,7 @@ test('an aggregated API that was just created is not said to respond', async () 
   const findings = await judgeFake(kubernetesWith(objects), nowMs);
   assert.deepEqual(
     findings.filter(({ rule }) => rule === 'api-services').map(({ severity, title }) => [severity, title]),
-    [['ok', '1 new aggregated API does not respond yet']],
+    [['ok', 'aggregated API v1beta1.metrics.k8s.io has not responded for 60s']],
   );
 });
 

@@ -1,0 +1,155 @@
+/** Reports a cause that stops many workloads, or all. The trouble of one workload is its owner's, and is only counted. */
+
+import { type Group, listGroups } from '../../../base/collections.js';
+import { formatAge, formatCount, minuteMs } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { etcdscopeCommand, hostCommand } from '../../../etcd/distributions/typed-command.js';
+import { graceMs } from '../../../kubernetes/tail/pod-trouble.js';
+import { defineRule, type Verdict } from '../../finding.js';
+import { quoteLine } from '../../host/logs/quote.js';
+import { isProblem } from '../../severity.js';
+import { findClusterTime } from '../cluster-time.js';
+import type { BlockedPod, KubernetesEvidence } from '../evidence.js';
+import { findInnermostClause, formatNames } from '../finding.js';
+import { isEtcdOut } from './etcd.js';
+import { judgeNodes } from './nodes.js';
+
+const code = 'workloads-blocked';
+type Blockage = Verdict<typeof code>;
+
+export const workloadsRule = defineRule('workloads', 'nodes', [code], judgeWorkloads);
+
+/** Any large cluster has a few workloads with the same mistake, so the share of all pods counts too. */
+const many = { workloads: 3, share: 0.25 } as const;
+/** The pods of a drain that works have another node within seconds. */
+const cordonGraceMs = minuteMs;
+/** The failed pods of one workload, and how many of them are younger than `graceMs`. */
+const flood = { pods: 50, recent: 10 } as const;
+
+/** No file of this host is a suspect. */
+const blockage = { code, severity: 'warning', namesChange: true } as const;
+
+function judgeWorkloads(evidence: KubernetesEvidence): readonly Blockage[] {
+  const { judgedAtMs, halt } = findClusterTime(evidence);
+  const pods = evidence.podTally?.items ?? [];
+  if (pods.length === 0 || halt !== undefined || isEtcdOut(evidence)) {
+    return [];
+  }
+  const failed = pods.filter(({ stage }) => stage === 'failed');
+  // A node that is down explains the pods that wait.
+  const hasNodeFault = judgeNodes(evidence).some(
+    ({ severity, isInGrace }) => isProblem(severity) || isInGrace,
+  );
+  const waiting = hasNodeFault ? [] : pods.filter(({ stage }) => stage !== 'failed');
+  return [
+    ...listGroups(waiting, describeCause).map(
+      (group) => judgeCordon(group, evidence, judgedAtMs) ?? judgeShared(group, evidence, judgedAtMs),
+    ),
+    ...listGroups(failed, (pod) => `${nameWorkload(pod)} ${pod.cause}`).map((group) =>
+      judgeFlood(group, judgedAtMs),
+    ),
+  ].filter((verdict) => verdict !== undefined);
+}
+
+const nameWorkload = ({ namespace, workload }: BlockedPod): string =>
+  `${namespace}/${safeText(workload.name)}`;
+
+const listWorkloads = (pods: readonly BlockedPod[]): readonly string[] => [
+  ...new Set(pods.map(nameWorkload)),
+];
+
+/** The scheduler gives its reasons in the first sentence, and then says why preemption does not help. */
+const describeCause = ({ stage, message }: BlockedPod): string =>
+  quoteLine({
+    message: stage === 'pending' ? message.replace(/\.(?: .*)?$/u, '') : findInnermostClause(message),
+  });
+
+function describeWait(pods: Group<BlockedPod>, nowMs: number): string {
+  const age = formatAge(nowMs - Math.min(...pods.map(({ createdAtMs }) => createdAtMs)));
+  const waited = pods.length === 1 ? 'has waited for' : 'have waited for up to';
+  return `${describeCause(pods[0])}; ${formatCount(pods.length, 'pod')} of ${formatNames(listWorkloads(pods))} ${waited} ${age}`;
+}
+
+/** `0/2 nodes are available: 1 node(s) had untolerated taint {…}, 1 node(s) were unschedulable` */
+function isOnlyCordoned(pod: BlockedPod): boolean {
+  const reasons =
+    pod.stage === 'pending'
+      ? describeCause(pod)
+          .split(/[:,] \d+ /u)
+          .slice(1)
+      : [];
+  return (
+    reasons.includes('node(s) were unschedulable') &&
+    reasons.every((reason) => /^node\(s\) (?:were unschedulable|had (?:untolerated )?taint)/u.test(reason))
+  );
+}
+
+function judgeCordon(
+  pods: Group<BlockedPod>,
+  { nodes }: KubernetesEvidence,
+  nowMs: number,
+): Blockage | undefined {
+  const cordoned = nodes.items.filter(({ isCordoned }) => isCordoned).map(({ name }) => name);
+  const [first] = cordoned;
+  const isOverdue = pods.some(({ createdAtMs }) => nowMs - createdAtMs > cordonGraceMs);
+  if (first === undefined || !isOverdue || !isOnlyCordoned(pods[0])) {
+    return undefined;
+  }
+  const names = formatNames(cordoned.map((name) => safeText(name)));
+  return {
+    ...blockage,
+    subject: names,
+    title: `pods have no node to run on: ${names} ${cordoned.length === 1 ? 'is' : 'are'} cordoned`,
+    why: 'new and evicted pods stay Pending until a node accepts them',
+    evidence: describeWait(pods, nowMs),
+    next: 'if the maintenance of a node is over, uncordon it',
+    commands: [hostCommand('kubectl', 'uncordon', first)],
+  };
+}
+
+function judgeShared(
+  group: Group<BlockedPod>,
+  { podTally }: KubernetesEvidence,
+  nowMs: number,
+): Blockage | undefined {
+  const overdue = group.filter(({ createdAtMs }) => nowMs - createdAtMs > graceMs);
+  const workloads = listWorkloads(overdue);
+  const { wanted = 0, total = 0, read = 0 } = podTally ?? {};
+  if (workloads.length < many.workloads || overdue.length < many.share * (wanted + total - read)) {
+    return undefined;
+  }
+  return {
+    ...blockage,
+    subject: formatNames(workloads),
+    title: `pods of ${formatCount(listWorkloads(group).length, 'workload')} do not start: ${safeText(group[0].cause)}`,
+    why: 'these workloads share one cause, so it probably lies outside them',
+    evidence: describeWait(group, nowMs),
+    next: 'fix the cause that Kubernetes gives. The pods then start by themselves',
+    commands: [etcdscopeCommand('kube', 'get', 'pods', '-A', '--unhealthy')],
+  };
+}
+
+function judgeFlood(pods: Group<BlockedPod>, nowMs: number): Blockage | undefined {
+  const recent = pods.filter(({ createdAtMs }) => nowMs - createdAtMs <= graceMs);
+  const [first] = recent;
+  if (first === undefined || pods.length < flood.pods || recent.length < flood.recent) {
+    return undefined;
+  }
+  const { namespace, workload, cause } = first;
+  const name = `${workload.kind.toLowerCase()}/${workload.name}`;
+  return {
+    ...blockage,
+    subject: nameWorkload(first),
+    title: `${nameWorkload(first)} keeps creating pods that fail: ${safeText(cause)}`,
+    why: 'each failed pod is replaced at once and stays in etcd, which loads the whole control plane',
+    evidence: `${quoteLine(first)}; at least ${formatCount(pods.length, 'pod')} have failed`,
+    next: [
+      `correct the ${workload.kind}, so that its pods fit their node. A pod with spec.nodeName bypasses the scheduler`,
+      'list the failed pods, and delete them when you no longer need them',
+    ],
+    commands: [
+      hostCommand('kubectl', 'edit', '-n', namespace, name),
+      hostCommand('kubectl', 'get', 'pods', '-n', namespace, '--field-selector=status.phase=Failed'),
+    ],
+  };
+}

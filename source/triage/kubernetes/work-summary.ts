@@ -1,0 +1,39 @@
+/** Says in a few words whether the cluster gets its work done. The verdict is only about the control plane. */
+
+import { formatNumber } from '../../base/text/quantities.js';
+import { findClusterTime } from './cluster-time.js';
+import { isComplete, type KubernetesEvidence, nodesMax, type PodTally } from './evidence.js';
+
+/** `nodes 3 of 3 ready · pods 9 of 17 not ready`. Undefined without nodes and pods, or if their status is stale. */
+export function summarizeWork(evidence: KubernetesEvidence): string | undefined {
+  const { podTally, nodes, nodeLeases } = evidence;
+  const isEmpty = nodes.total + nodeLeases.total + (podTally?.total ?? 0) === 0;
+  return podTally === undefined || isEmpty || findClusterTime(evidence).halt !== undefined
+    ? undefined
+    : `nodes ${describeNodes(evidence)} · pods ${describePods(podTally)}`;
+}
+
+function describeShare(notReady: number, all: number): string {
+  const share = `${formatNumber(notReady || all)} of ${formatNumber(all)}`;
+  return all === 0 ? 'none' : `${share} ${notReady === 0 ? 'ready' : 'not ready'}`;
+}
+
+function describeNodes({ nodes, nodeLeases }: KubernetesEvidence): string {
+  if (nodeLeases.total > nodesMax || !isComplete(nodes)) {
+    return 'not counted';
+  }
+  const notReady = nodes.items.filter(
+    ({ conditions }) => !conditions.some(({ type, status }) => type === 'Ready' && status === 'True'),
+  );
+  const cordoned = nodes.items.filter(({ isCordoned }) => isCordoned).length;
+  return `${describeShare(notReady.length, nodes.total)}${cordoned === 0 ? '' : `, ${formatNumber(cordoned)} cordoned`}`;
+}
+
+function describePods({ notReady, wanted, read, total, undecoded = 0, problem }: PodTally): string {
+  const known = read - undecoded;
+  if (known === total && problem === undefined) {
+    return describeShare(notReady, wanted);
+  }
+  const part = `only ${formatNumber(known)} of ${formatNumber(total)} read`;
+  return known === 0 ? 'not counted' : `${describeShare(notReady, wanted)} (${part})`;
+}

@@ -1,0 +1,159 @@
+/** The messages are those of Kubernetes 1.34 with containerd. */
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { listMain } from '../../../../source/commands/diagnose/diagnosis-text.js';
+import { noCommandFlags } from '../../../../source/etcd/distributions/typed-command.js';
+import { nextText } from '../../../../source/triage/finding.js';
+import { summarizeWork } from '../../../../source/triage/kubernetes/work-summary.js';
+import { isProblem } from '../../../../source/triage/severity.js';
+import { type FakeObject, judgeFake, lookAtFake } from '../../../support/kubernetes/fake-kubernetes.js';
+import {
+  cordonedNode,
+  cordonMessage,
+  deploymentPod,
+  newPod,
+  unschedulablePod,
+} from '../../../support/kubernetes/installed-objects.js';
+import {
+  certificateRequest,
+  crashing,
+  kubernetesWith,
+  minuteMs,
+  neverStarted,
+  node,
+  nowMs,
+  pod,
+  timeBefore,
+} from '../../../support/kubernetes/objects.js';
+import { clusterOf, membersOf } from '../../../support/triage/cluster-evidence.js';
+import { diagnoseEvidence } from '../../../support/triage/diagnosis.js';
+
+const findProblems = async (objects: readonly FakeObject[]) =>
+  (await judgeFake(kubernetesWith(objects), nowMs)).filter(({ severity }) => isProblem(severity));
+
+const placedPod = (name: string, status: object, ageMs = 5 * minuteMs, number = 0) =>
+  deploymentPod(name, newPod({ nodeName: 'worker-1' }, status, ageMs), number);
+
+const failPull = (name: string, cause: string, ageMs?: number) =>
+  placedPod(
+    name,
+    neverStarted('ErrImagePull', `failed to do request: Head "https://registry/v2/${name}": ${cause}`),
+    ageMs,
+  );
+
+const refused = 'dial tcp 10.0.0.7:443: connect: connection refused';
+const names = ['cart', 'shop', 'web'];
+const full = '0/2 nodes are available: 2 Insufficient cpu. preemption: 0/2 nodes are available.';
+
+const reject = (count: number, ageMs: number) =>
+  Array.from({ length: count }, (_, number) =>
+    placedPod(
+      'report',
+      {
+        phase: 'Failed',
+        reason: 'OutOfcpu',
+        message: 'Pod was rejected: Node didn’t have enough resource: cpu',
+      },
+      ageMs,
+      number,
+    ),
+  );
+
+test('one cause that stops many workloads is one finding, with the innermost reason', async () => {
+  const [finding, ...others] = await findProblems(names.map((name) => failPull(name, refused)));
+  assert.deepEqual([finding?.code, others], ['workloads-blocked', []]);
+  assert.ok(finding?.evidence.startsWith(`${refused}; 3 pods of shop/cart, shop/shop and shop/web`));
+  const [pending] = await findProblems(names.map((name) => unschedulablePod(name, full)));
+  assert.match(pending?.evidence ?? '', /^0\/2 nodes are available: 2 Insufficient cpu;/u);
+});
+
+test('a cordon that leaves no node is a finding, also with one workload', async () => {
+  const [finding] = await findProblems([cordonedNode('worker-1'), unschedulablePod('web', cordonMessage)]);
+  assert.match(nextText(finding ?? assert.fail(), noCommandFlags), /kubectl uncordon worker-1$/u);
+});
+
+test('a workload that keeps creating rejected pods is a finding', async () => {
+  const [finding] = await findProblems(reject(60, minuteMs));
+  assert.match(finding?.title ?? '', /^shop\/report .*OutOfcpu$/u);
+});
+
+test('the trouble of single workloads, a rollout and a drain raise no alarm', async () => {
+  const running = Array.from({ length: 20 }, (_, number) => pod(`agent-${number}`));
+  const tooLarge = '0/2 nodes are available: 1 Insufficient cpu, 1 node(s) were unschedulable.';
+  const cases = {
+    'one workload': [unschedulablePod('web', full)],
+    'different causes': names.map((name) => failPull(name, `the registry does not have the image ${name}`)),
+    'equal exit codes': names.map((name) => placedPod(name, { phase: 'Running', ...crashing('web') })),
+    'a small share': [...running, ...names.map((name) => failPull(name, refused))],
+    'a rollout': names.map((name) => failPull(name, refused, minuteMs)),
+    'a drain': [cordonedNode('worker-1'), unschedulablePod('web', cordonMessage, 10_000)],
+    'a cordon that has ended': [unschedulablePod('web', cordonMessage)],
+    'a cordon next to a node that accepts pods': [
+      cordonedNode('worker-1'),
+      unschedulablePod('web', tooLarge),
+    ],
+    'a flood that has ended': reject(60, 10 * minuteMs),
+    'a few rejections': reject(20, minuteMs),
+  };
+  for (const [name, objects] of Object.entries(cases)) {
+    assert.deepEqual(await findProblems(objects), [], name);
+  }
+});
+
+test('a node without free pod addresses is explained without the ID of the sandbox', async () => {
+  const waiting = placedPod('web', neverStarted('ContainerCreating', ''));
+  const cause = 'no IP addresses available in range set: 10.244.1.1-10.244.1.254';
+  const event = {
+    apiVersion: 'v1',
+    kind: 'Event',
+    metadata: { name: 'web.1', namespace: 'shop' },
+    involvedObject: { name: waiting.metadata.name },
+    reason: 'FailedCreatePodSandBox',
+    message: `Failed to create pod sandbox: rpc error: code = Unknown desc = failed to setup network for sandbox "${'5e'.repeat(32)}": plugin type="bridge" failed (add): failed to allocate for range 0: ${cause}`,
+  };
+  const [finding = assert.fail()] = await findProblems([waiting, event]);
+  assert.equal(finding.evidence, `shop/${waiting.metadata.name} has waited for 5m: ${cause}`);
+  assert.match(nextText(finding, noCommandFlags), /\/var\/lib\/cni\/networks/u);
+});
+
+test('the line about work leaves out pods that are over, and says if it covers only a part', async () => {
+  const objects = [
+    placedPod('done', { phase: 'Succeeded' }),
+    ...reject(3, minuteMs),
+    failPull('web', refused),
+  ];
+  const evidence = await lookAtFake(kubernetesWith(objects), nowMs);
+  assert.equal(summarizeWork(evidence), 'nodes 2 of 2 ready · pods 1 of 3 not ready');
+  const podTally = { ...(evidence.podTally ?? assert.fail()), total: 900 };
+  assert.match(summarizeWork({ ...evidence, podTally }) ?? '', /\(only 7 of 900 read\)$/u);
+  assert.equal(summarizeWork({ ...evidence, podTally: undefined }), undefined);
+});
+
+test('a result without a problem shows the work, and each fault in a grace period with its age', async () => {
+  const request = certificateRequest('csr-1', 'kubernetes.io/kubelet-serving');
+  const objects = [
+    node('worker-1', { status: 'False', lastTransitionTime: timeBefore(40_000) }),
+    { ...request, metadata: { name: 'csr-1', creationTimestamp: timeBefore(50_000) } },
+    failPull('web', refused),
+  ];
+  const etcd = clusterOf(membersOf(3));
+  const work = await lookAtFake(kubernetesWith(objects, { etcd }), nowMs);
+  const diagnosis = diagnoseEvidence(etcd, work);
+  const view = {
+    diagnosis,
+    work,
+    advice: undefined,
+    commandFlags: noCommandFlags,
+    ignored: [],
+    durationMs: 5,
+  };
+  const text = listMain(
+    { ...view, subjects: { store: 'etcd', hasKubernetes: true } },
+    { columns: 80, rows: 24 },
+  ).join('\n');
+  assert.match(text, /^ {2}nodes 1 of 2 not ready · pods 1 of 3 not ready: etcdscope tail pods$/mu);
+  assert.match(text, /node worker-1 has not been ready for 40s/u);
+  assert.match(text, /1 certificate request has waited for 50s/u);
+  assert.ok(!diagnosis.findings.some(({ title }) => title === '2 nodes report'));
+});
