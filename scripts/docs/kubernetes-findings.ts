@@ -20,7 +20,7 @@ const topics: Readonly<Record<KubernetesRule, Topic>> = {
   'api-server': {
     title: 'API server',
     about:
-      'Each API server keeps a key in etcd, which etcd deletes 15 s after the server stops, and a Lease, which stays for an hour. If no API server runs, all leases grow old for that one reason, so the other rules judge the cluster as it was when the last API server stopped. On a master, `/readyz` and the API server’s log show the cause. If the API server cannot decrypt objects, the next step depends on what is missing: a key, the KMS plugin, the mount for the plugin’s socket, or only a restart.',
+      'Each API server keeps a key in etcd, which etcd deletes 15 s after the server stops, and a Lease, which stays for an hour. If no API server runs, all leases grow old for that one reason, so the other rules judge the cluster as it was when the last API server stopped. On a master, `/readyz` and the API server’s log show the cause. If containerd has recorded `OOMKilled` for its last run, triage reports that with the memory limit, in place of the log. If the API server cannot decrypt objects, the next step depends on what is missing: a key, the KMS plugin, the mount for the plugin’s socket, or only a restart.',
   },
   'host-services': {
     title: 'The kubelet and the container runtime of this host',

@@ -111,9 +111,17 @@ export interface HostComponent {
   readonly observation: string;
   readonly startedAtMs: number | undefined;
   readonly keepsRestarting?: boolean;
+  readonly memoryKill?: MemoryKill | undefined;
   /** For the kubelet: a fault in a file that was changed after its start. Hostile text. */
   readonly nextStartFault?: string | undefined;
   readonly repeatedError?: RepeatedError | undefined;
+}
+
+/** The runtime has recorded `OOMKilled` as the end of a static pod's last run. */
+export interface MemoryKill {
+  readonly atMs: number;
+  /** Undefined for a container without a limit. */
+  readonly limitBytes: number | undefined;
 }
 
 export type KubeconfigUser = HostComponent['program'] | 'admin' | 'caller';
@@ -209,6 +217,7 @@ export interface HostApiServer {
   /** Its `--advertise-address`, which names its key in etcd. */
   readonly address: string | undefined;
   readonly readiness: Readiness;
+  readonly memoryKill?: MemoryKill | undefined;
   /** Its `--etcd-servers`, and the line of that flag. */
   readonly etcdServers?:
     | { readonly urls: readonly string[]; readonly path: string; readonly line: number | undefined }

@@ -14,6 +14,7 @@ import { findRuns, keepsRestarting } from '../../host/logs/runs.js';
 import type { HostComponent } from '../evidence.js';
 import { leaseTakeoverMs } from '../host-state.js';
 import { formatEndpoint, isLocal } from './local-address.js';
+import { findMemoryKill } from './memory-kill.js';
 import { findNextStartFault } from './next-start.js';
 import type { Observation } from './observation.js';
 import type { ReadHost } from './read-host.js';
@@ -77,7 +78,19 @@ async function examineController(
   const run = runs.at(-1);
   const startedAtMs = run?.isCut === false ? run.startMs : undefined;
   const repeatedError = findRepeatedError(run?.entries ?? [], ports.nowMs);
-  return health && { program, ...health, startedAtMs, keepsRestarting: keepsRestarting(runs), repeatedError };
+  const pod = evidence.staticPods.find((each) => each.program === program && each.state.kind === 'there');
+  const memoryKill =
+    pod && health?.state === 'down' ? await findMemoryKill(files, pod, ports.nowMs) : undefined;
+  return (
+    health && {
+      program,
+      ...health,
+      startedAtMs,
+      keepsRestarting: keepsRestarting(runs),
+      repeatedError,
+      memoryKill,
+    }
+  );
 }
 
 /** Undefined if the endpoint is turned off. */

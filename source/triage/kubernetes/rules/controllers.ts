@@ -15,6 +15,7 @@ import {
 } from '../host-state.js';
 import { isEtcdOut } from './etcd.js';
 import { isHostApiServerDown } from './host-api-server.js';
+import { explainMemoryKill, killedForMemory } from './memory-kill.js';
 
 const codes = ['controller-manager-down', 'scheduler-down', 'cloud-controller-manager-down'] as const;
 type Code = (typeof codes)[number];
@@ -118,7 +119,7 @@ function judgeLocal(
   if (component === undefined || component.state === 'healthy' || isApiDown) {
     return undefined;
   }
-  const { state, observation, repeatedError } = component;
+  const { state, observation, repeatedError, memoryKill } = component;
   const fatal = state === 'down' ? describeLastLogLine(evidence.host, program) : [];
   const flag = /(?<![\w-])--[a-z][a-z\d-]{0,80}/u.exec(fatal.join())?.[0];
   const isMissed = isControllerDown(program, evidence);
@@ -139,6 +140,10 @@ function judgeLocal(
         : `if the ${what} was just started, check again in a minute; otherwise fix the error in its log`,
     commands: showProgram(evidence.host, program),
     ...(state === 'blocked' && adviseFirewall(evidence.firewalls, 'the kubelet’s probes of this port')),
+    ...(memoryKill && {
+      title: `the ${what} of this host ${killedForMemory}`,
+      ...explainMemoryKill(memoryKill, program, evidence),
+    }),
   };
 }
 
@@ -187,5 +192,6 @@ function reportSilent(lease: LeaseEvidence, evidence: KubernetesEvidence): Verdi
         ? `the ${what} runs on this host, but does not renew its lease: fix the error in its log`
         : `on ${holder === '' ? 'each master' : holder}, find out why the ${what} does not run`,
     commands: showProgram(evidence.host, lease.name),
+    ...(own?.memoryKill && explainMemoryKill(own.memoryKill, lease.name, evidence)),
   };
 }

@@ -18,6 +18,7 @@ import { describeRepeatedError, describeRestarts } from '../host-state.js';
 import { findOutage } from './endpoint.js';
 import { isEtcdOut } from './etcd.js';
 import { findOtherEtcd, findWrongEtcdServers } from './etcd-servers.js';
+import { explainMemoryKill, killedForMemory } from './memory-kill.js';
 import { judgeValues } from './storage/damage.js';
 import { judgeEncryption } from './storage/encryption.js';
 import { listLiveKinds } from './storage/kinds.js';
@@ -171,12 +172,12 @@ export function judgeHostApiServer(evidence: KubernetesEvidence): readonly Kuber
   if (server === undefined || !isHostApiServerDown(evidence)) {
     return [];
   }
-  const fault = findFault(server);
-  const cause = findCause(server, evidence);
+  const kill = findKill(server, evidence);
+  const [fault, cause] = kill ? [] : [findFault(server), findCause(server, evidence)];
   const wrong = cause === 'etcd-unreachable' ? findWrongEtcdServers(evidence) : undefined;
   const remedy = cause && selectRemedy(cause, fault, evidence);
   const hasEnded = fault !== undefined && fault === server.log?.fatal;
-  const state = hasEnded ? 'fails' : states[server.readiness.kind];
+  const state = describeState(server, kill !== undefined, hasEnded);
   const isAlone = !hasOtherApiServer(evidence);
   const problem = describeCause(remedy, hasEnded ? fault.flag : undefined);
   const isDown = isKubectlDown(evidence);
@@ -198,9 +199,18 @@ export function judgeHostApiServer(evidence: KubernetesEvidence): readonly Kuber
           ...describeLog(server, fault),
         ].join('; '),
       ...(wrong === undefined ? suggest(evidence, remedy, fault) : { next: wrong.next }),
+      ...(kill && explainMemoryKill(kill, program, evidence)),
       ...(hasEnded && remedy?.isRoot && { placeOf: 'static-pods' }),
     },
   ];
+}
+
+/** The runtime's reason comes before any log line. Without etcd, more memory would not help. */
+const findKill = ({ memoryKill }: HostApiServer, evidence: KubernetesEvidence) =>
+  isEtcdOut(evidence) ? undefined : memoryKill;
+
+function describeState({ readiness }: HostApiServer, isKilled: boolean, hasEnded: boolean): string {
+  return isKilled ? killedForMemory : hasEnded ? 'fails' : states[readiness.kind];
 }
 
 function describeCause(remedy: Remedy | undefined, flag: string | undefined): string | undefined {

@@ -7,6 +7,7 @@ import { hasAddress } from '../../../host/host-addresses.js';
 import type { HostApiServer } from '../../evidence.js';
 import type { LivePorts } from '../../live-ports.js';
 import { findLine } from '../manifest-files.js';
+import { findMemoryKill } from '../memory-kill.js';
 import type { Observation } from '../observation.js';
 import type { ReadHost } from '../read-host.js';
 import { readApiAccess } from './access.js';
@@ -51,8 +52,12 @@ export async function examineApiServer(
   const move =
     lostAddress !== undefined &&
     (await (await import('../../../host/moves/judge-move.js')).findMove(files, undefined, lostAddress));
+  const isDown = ['refused', 'silent', 'not-ready'].includes(readiness.kind);
+  const memoryKill =
+    pod?.state.kind === 'there' && isDown ? await findMemoryKill(files, pod, ports.nowMs) : undefined;
   return {
     readiness,
+    memoryKill,
     log,
     etcdServers,
     otherEtcds,
