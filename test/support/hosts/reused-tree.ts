@@ -21,7 +21,11 @@ const listWithParents = (path: string): readonly string[] =>
 /** Makes the tree have exactly these files. The host reads them from memory, which takes a third of the time. */
 export function fillTree(files: Files): HostFiles {
   const paths = new Set([...files.keys()].flatMap(listWithParents));
-  for (const path of [...written.paths].filter((each) => !paths.has(each))) {
+  // A path may be a file in one examination, and a directory in the next.
+  const isOutdated = (path: string): boolean =>
+    !paths.has(path) || written.files.has(path) !== files.has(path);
+  // Children come first, because a path below a file cannot be removed.
+  for (const path of [...written.paths].filter(isOutdated).toReversed()) {
     rmSync(treeRoot + path, { recursive: true, force: true });
   }
   for (const [path, content] of [...files].filter(([each, now]) => written.files.get(each) !== now)) {
