@@ -142,7 +142,8 @@ async function measureInspector(flags: readonly string[], home: string) {
   }
 }
 
-const hasVerdictOfEtcd = (topLine: string): boolean => /healthy|warning|critical/u.test(topLine);
+const hasVerdictOfEtcd = (topLine: string): boolean =>
+  /healthy|partly checked|warning|critical/u.test(topLine);
 
 /**
  * True once all pods are counted and the database is measured. The Load row is left out, because its rates

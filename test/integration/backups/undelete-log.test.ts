@@ -111,7 +111,8 @@ test('each object has its source, in the list and in the dialog, and a foreign b
 
   const screen = openTerminal(['--endpoints', host.endpoint], { columns: 120, rows: 40, env: host.env });
   t.after(() => screen.kill('SIGKILL'));
-  await screen.see('healthy');
+  // This host has a member, but no services and no log.
+  await screen.see('partly checked');
   screen.type(':');
   await screen.see(': ▏');
   screen.type(`key ${keyOf('kept')}`);
