@@ -73,7 +73,8 @@ export const hostFaults: readonly Fault[] = [
       ]);
       await act.kill(own);
       await act.change(own, `has ${path} owned by root`, () => own.host.run(`chown -R root: ${path}`));
-      await act.failToStart(own, /permission denied/u);
+      // etcd 3.4 gives no reason if it cannot list the data directory.
+      await act.failToStart(own, /permission denied|error listing data dir/u);
       act.expect({ machine: own, causes: ['wrong-owner'] });
     },
   },
