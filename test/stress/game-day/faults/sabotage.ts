@@ -165,6 +165,9 @@ export class Sabotage {
   }
 
   freeze(...machines: readonly Machine[]): Promise<void> {
+    for (const machine of machines) {
+      this.#game.diagnoses.allow(machine, 'process-frozen');
+    }
     return this.#apply('is frozen', machines, async ({ supervisor }) =>
       supervisor.process?.signal('SIGSTOP'),
     );
