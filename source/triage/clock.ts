@@ -5,9 +5,11 @@ import { hostCommand } from '../etcd/distributions/typed-command.js';
 import { type ClockProblem, judgeClock } from '../host/clock/judge-clock.js';
 import type { ClusterEvidence } from './etcd/evidence.js';
 import { findValue } from './etcd/probe-result.js';
+import { hasCauseTrait } from './etcd/start/cause.js';
 import { type Finding, listSteps, prefixSteps } from './finding.js';
 import { findApiServerTime } from './kubernetes/cluster-time.js';
 import type { KubernetesEvidence } from './kubernetes/evidence.js';
+import { hasTrait } from './traits.js';
 
 export type DatedProblem = ClockProblem & { readonly nowMs: number };
 
@@ -48,20 +50,14 @@ export const reportClock = ({ state, evidence, nowMs }: DatedProblem) =>
     commands: [hostCommand('timedatectl', 'set-ntp', 'true'), hostCommand('timedatectl')],
   }) as const;
 
-/** The codes and causes whose advice is to replace a certificate because of its dates. */
-const datedCodes = /certificate-(?:file-)?(?:expired|expiring|not-yet-valid)$|^kubelet-certificate$/u;
-/** These findings may have the same cause, and may advise `repair` for it. */
-const tlsCodes =
-  /^(?:certificate-rejected|member-certificate-unusable|member-tls-failed|(?:component-)?kubeconfig-broken|api-server-(?:etcd-tls|rejects-clients))/u;
-
 /** Puts the clock before the advice about certificates, or in its place. */
 export function adviseClockFirst<Found extends Finding>(
   finding: Found,
   problem: DatedProblem | undefined,
 ): Found {
-  const { code, cause = '', next } = finding;
-  const isDated = datedCodes.test(code) || datedCodes.test(cause);
-  if (problem === undefined || !(isDated || (isClockWrong(problem) && tlsCodes.test(code)))) {
+  const { cause, next } = finding;
+  const isDated = hasTrait(finding, 'about-dates') || hasCauseTrait(cause, 'about-dates');
+  if (problem === undefined || !(isDated || (isClockWrong(problem) && hasTrait(finding, 'about-tls')))) {
     return finding;
   }
   return isClockWrong(problem)

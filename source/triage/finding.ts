@@ -6,6 +6,16 @@ import { severitySign } from '../base/text/severity-sign.js';
 import { type CommandFlags, commandText, type TypedCommand } from '../etcd/distributions/typed-command.js';
 import type { LinkId } from './chain/links.js';
 import { isProblem, type Severity, sortWorstFirst } from './severity.js';
+import type { Trait, TraitTable } from './traits.js';
+
+/** Each list of rules adds its codes here, because this file must not import the rules. */
+// biome-ignore lint/suspicious/noEmptyInterface: the lists of rules augment it
+export interface CodeLists {}
+
+export type FindingCode = CodeLists[keyof CodeLists];
+
+export type CodeOf<Rules extends readonly { readonly id: string; readonly codes: readonly string[] }[]> =
+  Rules[number]['codes'][number] | `${Rules[number]['id']}-${'ok' | 'unknown'}`;
 
 /**
  * One result of a triage rule: what is wrong, why it matters and what to do next. All text is safe for a
@@ -14,7 +24,9 @@ import { isProblem, type Severity, sortWorstFirst } from './severity.js';
 export interface Finding<Rule extends string = string> {
   readonly rule: Rule;
   /** Names the kind of finding. It never changes, is unique among all rules, and is the anchor in the manual. */
-  readonly code: string;
+  readonly code: FindingCode;
+  /** The traits of its code, and those that its verdict adds. They are not in the JSON. */
+  readonly traits?: readonly Trait[];
   /** The `subject` of the rule. It is not in the JSON. */
   readonly group?: RuleSubject | undefined;
   readonly severity: Severity;
@@ -28,14 +40,10 @@ export interface Finding<Rule extends string = string> {
   readonly ignored?: true;
   /** Set for a measured cause of slowness. `explainSymptoms` links it to its symptoms. It is not in the JSON. */
   readonly explainsSlowness?: true;
-  /** Set if the fault makes some requests fail, but stops no program. It is not in the JSON. */
-  readonly stopsNoProgram?: true;
   /** The symptoms that have turned this remark into a warning. It is not in the JSON. */
   readonly raisedBy?: readonly Finding[];
   /** The static pod of this host that it is about. It is not in the JSON. */
   readonly program?: string | undefined;
-  /** Set if the rule has named the change itself, so that no other is looked for. It is not in the JSON. */
-  readonly namesChange?: true;
   /** Set if an upgrade that is under way causes it. It is not in the JSON. */
   readonly followsUpgrade?: true;
   /** Set for a remark about a fault that is still inside its grace period. It is not in the JSON. */
@@ -43,7 +51,7 @@ export interface Finding<Rule extends string = string> {
   /** The file whose change explains it. */
   readonly change?: FindingChange | undefined;
   /** The id of a `StartCause`. */
-  readonly cause?: string;
+  readonly cause?: CodeLists['causes'];
   readonly title: string;
   /** Replaces the title in the inspector's top line. It is not in the JSON. */
   readonly shortTitle?: string;
@@ -206,16 +214,17 @@ export type RuleSubject =
   | ('store' | 'members' | 'Raft' | 'storage' | 'latency' | 'processes' | 'TLS')
   | ('API' | 'control' | 'nodes' | 'objects');
 
-export interface Rule<Evidence, Id extends string = string> {
+export interface Rule<Evidence, Id extends string = string, Code extends string = FindingCode> {
   readonly id: Id;
   /** Undefined for a rule whose passed checks are not listed, such as a rule of `check upgrade`. */
   readonly subject: RuleSubject | undefined;
-  readonly codes: readonly string[];
+  readonly codes: readonly Code[];
+  readonly traits: TraitTable<string>;
   /**
    * Judges all of the evidence. Returns `unknown` when it cannot judge, and nothing only when the rule does not apply
    * or another rule reports the same problem.
    */
-  readonly judge: (evidence: Evidence) => readonly Verdict[];
+  readonly judge: (evidence: Evidence) => readonly Verdict<Code>[];
 }
 
 /** The compiler refuses a `judge` that can return a code which is not in `codes`. */
@@ -224,24 +233,26 @@ export const defineRule = <Evidence, Id extends string, Code extends string = ne
   subject: RuleSubject | undefined,
   codes: readonly Code[],
   judge: (evidence: Evidence) => readonly Verdict<NoInfer<Code>>[],
-): Rule<Evidence, Id> => ({ id, subject, codes, judge });
+  traits: TraitTable<NoInfer<Code>> = {},
+): Rule<Evidence, Id, Code> => ({ id, subject, codes, judge, traits });
 
 /** @param ruleLink the link that the rule belongs to */
 export function toFinding<Id extends string>(
-  { id, subject: group }: { readonly id: Id; readonly subject?: RuleSubject | undefined },
-  { code, link: ownLink, ...verdict }: Verdict,
+  { id, subject: group, traits = {} }: { readonly id: Id } & Partial<Pick<Rule<never>, 'subject' | 'traits'>>,
+  { code, link: ownLink, ...verdict }: Verdict<FindingCode>,
   ruleLink?: LinkId,
 ): Finding<Id> {
   const link = ownLink ?? ruleLink ?? 'none';
   const { severity, subject = wholeCluster } = verdict;
   return {
     rule: id,
-    code: code ?? `${id}-${verdict.severity}`,
+    code: code ?? (`${id}-${verdict.severity}` as FindingCode),
     group,
     // The JSON has the subject before the title.
     ...(verdict.subject === undefined && { severity, subject }),
     ...verdict,
     subject,
+    traits: [code && traits['all'], code && traits[code], verdict.traits].flatMap((each) => each ?? []),
     ...(link !== 'none' && isProblem(verdict.severity) && { link }),
   };
 }

@@ -1,11 +1,12 @@
 /** A master in trouble is slow. A diagnosis whose probes ran out of time is repeated with longer timeouts. */
 
 import type { Gap } from '../host/probe-budget.js';
-import { isUpgradeUnderWay, symptoms } from './chain/consequences.js';
+import { isUpgradeUnderWay } from './chain/consequences.js';
 import { type LinkId, rankLink } from './chain/links.js';
 import { findRespondingMembers } from './etcd/responding-members.js';
 import { isFailingDisk } from './etcd/start/cause.js';
 import type { Examined } from './observations.js';
+import { hasTrait } from './traits.js';
 
 /**
  * Lists the gaps that could change the headline. A gap behind a critical problem does not count.
@@ -32,8 +33,7 @@ export function listUnexplainedGaps(examined: Examined): readonly Gap[] {
   if (observations.etcd.host?.isSource !== true || isExplained) {
     return [];
   }
-  const isApiServerExplained =
-    isCritical && headline.link === 'api-server' && !symptoms.includes(headline.code);
+  const isApiServerExplained = isCritical && headline.link === 'api-server' && !hasTrait(headline, 'symptom');
   return listGaps(examined, isApiServerExplained ? 'consensus' : undefined);
 }
 

@@ -5,6 +5,7 @@ import { findValue } from '../../triage/etcd/probe-result.js';
 import type { Examined } from '../../triage/observations.js';
 import { listStepEffects } from '../../triage/remedy-steps.js';
 import type { RepairAdvice } from '../../triage/repair-advice.js';
+import { hasTrait } from '../../triage/traits.js';
 import { deriveHostChecks } from '../plans/effects/derive-checks.js';
 import { failedChecks, listDoubts } from '../plans/plan.js';
 import { noChoices } from './choices.js';
@@ -45,7 +46,7 @@ async function advise(diagnosis: RepairContext, nowMs: number): Promise<RepairAd
   const isOfHeadline =
     finding === headline ||
     // One remedy replaces all certificates that are due, whichever of them breaks the first link.
-    (headline?.code?.endsWith('-expired') && effects.some(({ kind }) => kind === 'writes-certificates')) ||
+    (hasTrait(headline, 'about-expiry') && effects.some(({ kind }) => kind === 'writes-certificates')) ||
     (finding.link === headline?.link && finding.severity === 'critical' && !finding.change) ||
     (finding.cause !== undefined && finding.cause === headline?.cause);
   const about = isOfHeadline && headline !== undefined ? headline : finding;

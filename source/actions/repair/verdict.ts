@@ -6,10 +6,12 @@ import { findMemberOnHost } from '../../triage/etcd/host.js';
 import { findDownMember } from '../../triage/etcd/host-member.js';
 import { memberLabel } from '../../triage/etcd/responding-members.js';
 import { hasQuorum } from '../../triage/etcd/rules/quorum.js';
+import { hasCauseTrait } from '../../triage/etcd/start/cause.js';
 import { type Finding, isAbout } from '../../triage/finding.js';
 import { findOwnNodeName } from '../../triage/kubernetes/host-state.js';
 import { isEndpointOfOthers } from '../../triage/kubernetes/rules/endpoint.js';
 import { findSilentNodes } from '../../triage/kubernetes/rules/nodes.js';
+import { hasTrait } from '../../triage/traits.js';
 import { listBreaks } from './choose-remedy.js';
 import type { Journal } from './journal.js';
 import type { RemedyContext, RepairContext } from './remedy.js';
@@ -32,7 +34,7 @@ function findSilentKubelet(
   { finding, plannedAtMs }: Journal,
   { kubernetes, findings }: RemedyContext,
 ): string | undefined {
-  const isOfKubelet = /kubelet/u.test(finding?.cause ?? finding?.code ?? '');
+  const isOfKubelet = hasTrait(finding, 'about-kubelet') || hasCauseTrait(finding?.cause, 'about-kubelet');
   // The kubelet may report to another master, which is repaired on its own host.
   const isCutOff = findings.some(({ code }) => code === 'api-server-address-unreachable');
   const name = kubernetes && findOwnNodeName(kubernetes);

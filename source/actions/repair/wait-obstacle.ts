@@ -2,7 +2,7 @@
 
 import type { ExaminedStart } from '../../triage/collect/host-report.js';
 import { findValue } from '../../triage/etcd/probe-result.js';
-import type { StartCause } from '../../triage/etcd/start/cause.js';
+import type { CauseId, StartCause } from '../../triage/etcd/start/cause.js';
 import { kubeletMessages } from '../../triage/etcd/start/messages/host.js';
 import type { ApiServerLog } from '../../triage/kubernetes/evidence.js';
 import type { RemedyContext } from './remedy.js';
@@ -32,13 +32,13 @@ export const listServiceCauses = ({
 ];
 
 /** These keep etcd from being started at all. A back-off, a failed probe or a missing quorum may pass. */
-const supervisorCauses: readonly string[] = [
-  ...Object.keys(kubeletMessages),
-  ...['kubelet-down', 'invalid-manifest', 'image-missing', 'pod-not-created'],
+const supervisorCauses: readonly CauseId[] = [
+  ...(Object.keys(kubeletMessages) as CauseId[]),
+  ...(['kubelet-down', 'invalid-manifest', 'image-missing', 'pod-not-created'] as const),
 ];
 
 /** An etcd that joins fails with these until the other members are ready for it. */
-const joiningCauses: readonly string[] = ['peers-unreachable', 'member-list', 'start-pending'];
+const joiningCauses: readonly CauseId[] = ['peers-unreachable', 'member-list', 'start-pending'];
 
 /** An API server also exits while etcd, or its predecessor, is not ready. */
 const apiServerCauses: readonly string[] = ['flag', 'encryption-configuration', 'file'];

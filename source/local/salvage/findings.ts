@@ -6,6 +6,12 @@ import { describeSalvage, showKey, summarizeSalvage, uncertainStates } from './t
 
 type UncertainState = (typeof uncertainStates)[number];
 
+declare module '../../triage/finding.js' {
+  interface CodeLists {
+    readonly salvage: 'salvaged-data' | `salvaged-keys-${UncertainState}`;
+  }
+}
+
 const meanings: Readonly<Record<UncertainState, string>> = {
   lost: 'they existed, and their values are gone, so they are not shown',
   stale: 'they had these values once, and may have been changed or deleted since',

@@ -1,5 +1,7 @@
+import { hasCauseTrait } from '../etcd/start/cause.js';
 import { type Finding, isAbout } from '../finding.js';
 import { isProblem } from '../severity.js';
+import { hasTrait, isSourceOf } from '../traits.js';
 import { rankLink } from './links.js';
 
 export const isUpgradeUnderWay = (finding: Finding | undefined): boolean =>
@@ -23,18 +25,18 @@ function follows(finding: Finding, headline: Finding): boolean {
   if (finding.cause !== undefined) {
     return finding.cause === headline.cause;
   }
-  if (finding.rule === 'same-cluster') {
+  if (hasTrait(finding, 'follows-other-data')) {
     return explainsOtherData(headline);
   }
-  if (finding.rule === 'host-certificates') {
-    return /certificate|clock/u.test(headline.code);
+  if (isSourceOf(headline, finding)) {
+    return true;
   }
   // The API server cannot load a file that its pod lacks.
   if (finding.code === 'api-server-bad-encryption-config' && headline.code === 'manifest-file-not-mounted') {
     return headline.program === 'kube-apiserver';
   }
-  const isOfProgram = finding.code === 'api-server-stopped' || finding.rule === 'controllers';
-  if (isIndependent(finding) || (isOfProgram && headline.stopsNoProgram)) {
+  const isUnaffected = hasTrait(finding, 'about-program') && hasTrait(headline, 'stops-no-program');
+  if (isUnaffected || finding.link === 'membership' || hasTrait(finding, 'independent')) {
     return false;
   }
   const isLater = finding.link !== undefined && rankLink(finding.link) > rankLink(headline.link);
@@ -45,28 +47,15 @@ function follows(finding: Finding, headline: Finding): boolean {
     const isOfPath = finding.code === 'peers-disconnected' && names.some((name) => isAbout(headline, name));
     return isOfPath || (finding.link === 'consensus' && isLater && isOfSameMembers);
   }
+  const isDelay = hasTrait(finding, 'follows-slowness') || hasTrait(finding, 'follows-shortage');
   return (
     isLater ||
-    (symptoms.includes(finding.code) && finding.link === headline.link) ||
-    (headline.explainsSlowness === true && isOfSameMembers && finding.code.startsWith('slow-')) ||
-    (['clock', 'host-clock'].includes(headline.rule) && /-expiring$|^kube-clock-/u.test(finding.code))
+    (hasTrait(finding, 'symptom') && finding.link === headline.link) ||
+    (headline.explainsSlowness === true && isOfSameMembers && isDelay)
   );
 }
 
 /** True for a present fault that explains why etcd has other data than an earlier run remembers. */
-export const explainsOtherData = ({ rule, severity, cause = '' }: Finding): boolean =>
-  severity === 'critical' &&
-  (rule === 'split-brain' || ['missing-volume', 'unmounted-directory', 'duplicate-manifest'].includes(cause));
-
-/** No fault of an earlier link changes a manifest, and a danger to the data must not be overlooked. */
-const isIndependent = ({ link, rule }: Finding): boolean =>
-  link === 'membership' || ['alarms', 'data', 'static-pods'].includes(rule);
-
-/** These say only that their link does not work. */
-export const symptoms = [
-  'peers-disconnected',
-  ...['kube-etcd-down', 'kube-etcd-no-quorum', 'kube-etcd-alarm'],
-  ...['api-server-stopped', 'api-server-cut-off', 'api-server-unhealthy', 'api-server-rejects-clients'],
-  ...['api-server-cannot-read-file', 'leases-not-renewed'],
-  ...['deployments-not-observed', 'pods-not-scheduled', 'pods-not-started'],
-];
+export const explainsOtherData = (finding: Finding): boolean =>
+  finding.severity === 'critical' &&
+  (hasTrait(finding, 'about-other-data') || hasCauseTrait(finding.cause, 'about-other-data'));

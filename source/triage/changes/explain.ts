@@ -6,6 +6,7 @@ import { type Diagnosis, type Judgement, replaceFindings } from '../chain/diagno
 import type { ClusterEvidence, ProbeResult } from '../etcd/evidence.js';
 import { findFailure, findValue } from '../etcd/probe-result.js';
 import type { Finding } from '../finding.js';
+import { hasTrait } from '../traits.js';
 import { type Change, type Changes, isStaticPod } from './evidence.js';
 import { listSuspects, type Observed } from './suspects.js';
 import { addChange, joinEvidence } from './wording.js';
@@ -16,7 +17,7 @@ export function listExplainable(
   observed: Observed,
 ) {
   // Their remedies come first, whatever was changed.
-  if (['split-brain', 'clock', 'host-clock'].includes(headline?.rule ?? '')) {
+  if (headline?.rule === 'split-brain' || hasTrait(headline, 'about-clock')) {
     return [];
   }
   const consequences = listConsequences(headline, findings);

@@ -4,6 +4,7 @@ import type { ClusterEvidence } from '../etcd/evidence.js';
 import { findHostEtcd, findServingOnHost } from '../etcd/host.js';
 import { findDownMember, isDamaged } from '../etcd/host-member.js';
 import { memberLabel } from '../etcd/responding-members.js';
+import { hasCauseTrait } from '../etcd/start/cause.js';
 import { type Finding, isAbout } from '../finding.js';
 import type { KubernetesEvidence, LeaseEvidence } from '../kubernetes/evidence.js';
 import { thisHost } from '../kubernetes/finding.js';
@@ -11,24 +12,13 @@ import { findComponent, findOwnNodeName } from '../kubernetes/host-state.js';
 import { isControllerSilent } from '../kubernetes/rules/controllers.js';
 import { isHostApiServerDown } from '../kubernetes/rules/host-api-server.js';
 import { isProblem } from '../severity.js';
+import { hasTrait } from '../traits.js';
 import { isStaticPod, type Part } from './evidence.js';
 
 export interface Observed {
   readonly etcd: ClusterEvidence;
   readonly kubernetes: KubernetesEvidence | undefined;
 }
-
-/** The rule ids, codes and causes of faults that no edit of a configuration makes, or that have a better remedy. */
-const unrelated: ReadonlySet<string | undefined> = new Set([
-  ...['clock', 'host-clock', 'repair', 'alarms', 'data', 'split-brain', 'webhooks', 'values', 'floods'],
-  ...['host-certificates', 'kubelet-certificate', 'kubelet-swap'],
-  ...['kubeconfig-broken', 'admin-not-authorized', 'api-server-uses-other-etcd'],
-  ...['disk-space', 'disk-speed'],
-  ...['disk-full', 'disk-error', 'disk-hung', 'unmounted-directory'],
-  ...['process-frozen', 'cgroup-frozen', 'port-blocked'],
-  // The remedy for a wrong owner completes the change that the operator has begun.
-  ...['wrong-owner', 'duplicate-manifest', 'manifest-duplicate', 'manifest-shadowed'],
-]);
 
 const below = ['kubelet', 'runtime'] as const;
 
@@ -39,16 +29,16 @@ export function listSuspects(finding: Finding, observed: Observed): readonly Par
   const isKubeadm = ['kubeadm', 'static-pods'].includes(kubernetes?.host?.kind ?? '');
   if (
     !isKubeadm ||
-    finding.namesChange ||
     !isProblem(severity) ||
-    [rule, code, cause].some((each) => unrelated.has(each) || each?.endsWith('-expired'))
+    hasTrait(finding, 'blames-no-file') ||
+    hasCauseTrait(cause, 'blames-no-file')
   ) {
     return [];
   }
-  if (cause?.startsWith('runtime-')) {
+  if (hasCauseTrait(cause, 'about-runtime')) {
     return ['runtime', 'kubelet'];
   }
-  if (cause?.startsWith('kubelet-')) {
+  if (hasCauseTrait(cause, 'about-kubelet')) {
     return below;
   }
   if (rule === 'host-services' || code === 'pods-not-started') {

@@ -257,7 +257,9 @@ function adviseCorrection({ cause }: Finding, change: FileChange): Advice | unde
   const unit = change.part === 'kubelet' ? change.part : /containerd|crio|docker/u.exec(change.path)?.[0];
   // Many settings can make the setup of the cgroups fail, so the line that the error names says more.
   const isVague =
-    [undefined, 'kubelet-down', 'runtime-down'].includes(cause) ||
+    cause === undefined ||
+    cause === 'kubelet-down' ||
+    cause === 'runtime-down' ||
     (cause === 'kubelet-cgroups' && change.lines.length > 0);
   return unit !== undefined && isVague
     ? {

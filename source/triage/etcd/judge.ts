@@ -2,7 +2,7 @@ import { type Chain, findFaults, judgeLink } from '../chain/chain.js';
 import { explainsOtherData } from '../chain/consequences.js';
 import { rankLink } from '../chain/links.js';
 import { adviseClockFirst, findClockProblem } from '../clock.js';
-import { type Finding, runRule } from '../finding.js';
+import { type CodeOf, type Finding, runRule } from '../finding.js';
 import type { Severity } from '../severity.js';
 import {
   essentialRules,
@@ -84,6 +84,12 @@ export const etcdRules = [
   ...risks,
   ...sqlStoreRules,
 ];
+
+declare module '../finding.js' {
+  interface CodeLists {
+    readonly etcd: CodeOf<typeof etcdRules>;
+  }
+}
 
 export type RuleId = (typeof etcdRules)[number]['id'];
 

@@ -1,7 +1,7 @@
 import { type Chain, findFaults, judgeLink } from '../chain/chain.js';
 import { rankLink } from '../chain/links.js';
 import { adviseClockFirst, findClockProblem } from '../clock.js';
-import { type Finding, runRule } from '../finding.js';
+import { type CodeOf, type Finding, runRule } from '../finding.js';
 import {
   essentialRules,
   exitCodes,
@@ -38,6 +38,12 @@ const risks = [upgradeRule, bypassRule, largeObjectsRule, coverageRule, readingR
 export const kubernetesRules = [...earlierLinks, ...links, { rules: risks }].flatMap(({ rules }) => [
   ...rules,
 ]);
+
+declare module '../finding.js' {
+  interface CodeLists {
+    readonly kubernetes: CodeOf<typeof kubernetesRules>;
+  }
+}
 
 export type KubernetesRule = (typeof kubernetesRules)[number]['id'];
 export type KubernetesFinding = Finding<KubernetesRule>;

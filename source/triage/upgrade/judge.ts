@@ -1,4 +1,4 @@
-import { type Finding, runRule } from '../finding.js';
+import { type CodeOf, type Finding, runRule } from '../finding.js';
 import { findWorstSeverity, type Severity, sortWorstFirst } from '../severity.js';
 import type { UpgradeEvidence } from './evidence.js';
 import { authenticationRule, backupRule, healthRule, otherHostsRule } from './rules/cluster.js';
@@ -19,6 +19,12 @@ export const upgradeRules = [
   otherHostsRule,
   backupRule,
 ];
+
+declare module '../finding.js' {
+  interface CodeLists {
+    readonly upgrade: CodeOf<typeof upgradeRules>;
+  }
+}
 
 type UpgradeRule = (typeof upgradeRules)[number]['id'];
 

@@ -33,6 +33,7 @@ import { inTemporaryDirectory } from '../node-core/databases.js';
 import { machineRules } from '../real-hosts/outages.js';
 import { readRecording } from '../real-hosts/recording.js';
 import { criFile } from '../triage/logs/host-logs.js';
+import { addTraits } from '../triage/traits.js';
 import { manifestOf, mirrorOf, programs, writeMember } from './mirror-pods.js';
 import { type Files, fillTree, treeRoot } from './reused-tree.js';
 
@@ -223,7 +224,7 @@ const failure: Finding = {
 
 export const controllerDown = (program: string): Partial<Finding> => ({
   rule: 'controllers',
-  code: `${program.replace('kube-', '')}-down`,
+  code: program === 'kube-scheduler' ? 'scheduler-down' : 'controller-manager-down',
   link: 'controllers',
   program,
 });
@@ -258,7 +259,7 @@ export function diagnoseMaster(master: Master): Examined {
     nodeLeases: { ...recorded.nodeLeases, items: recorded.nodeLeases.items.flatMap(renew) },
   };
   const kubernetes = { known: true, value: { ...renewed, ...master.kubernetes?.(renewed) } } as const;
-  const findings = master.findings?.map((each) => ({ ...failure, ...each }));
+  const findings = master.findings?.map((each) => addTraits({ ...failure, ...each }));
   return {
     ...examined,
     ...(findings && { findings, headline: findings[0] }),

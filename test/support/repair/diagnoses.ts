@@ -7,7 +7,7 @@ import type { HostEtcd } from '../../../source/etcd/distributions/installation.j
 import type { HostFiles } from '../../../source/host/host-files.js';
 import type { ClusterEvidence, HostEvidence } from '../../../source/triage/etcd/evidence.js';
 import type { CauseId, StartCause } from '../../../source/triage/etcd/start/cause.js';
-import type { Finding } from '../../../source/triage/finding.js';
+import type { Finding, FindingCode } from '../../../source/triage/finding.js';
 import type {
   KubernetesEvidence,
   HostEvidence as MasterEvidence,
@@ -25,6 +25,7 @@ import {
   withStatus,
 } from '../triage/cluster-evidence.js';
 import { aloneAndDown, withStartCause } from '../triage/start-causes.js';
+import { addTraits } from '../triage/traits.js';
 
 export const manifests = '/etc/kubernetes/manifests';
 export const staticPod = { installation: { kind: 'kubeadm', manifest: `${manifests}/etcd.yaml` } } as const;
@@ -79,17 +80,18 @@ export const causeOf = (id: CauseId, change: Partial<StartCause> = {}): StartCau
   ({ id, concerns: 'host', title: id, evidence: '', next: '', ...change }) as StartCause;
 
 /** The title is the code. */
-export const problemOf = (code: string, change: Partial<Finding> = {}): Finding => ({
-  rule: 'any',
-  code,
-  severity: 'critical',
-  subject: 'm1',
-  title: code,
-  why: '',
-  evidence: '',
-  next: '',
-  ...change,
-});
+export const problemOf = (code: string, change: Partial<Finding> = {}): Finding =>
+  addTraits({
+    rule: 'any',
+    code: code as FindingCode,
+    severity: 'critical',
+    subject: 'm1',
+    title: code,
+    why: '',
+    evidence: '',
+    next: '',
+    ...change,
+  });
 
 /** A kubeadm master without objects. */
 export function masterOf(

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { etcdscopeCommand, hostCommand } from '../../../source/etcd/distributions/typed-command.js';
 import { joinJudgements } from '../../../source/triage/chain/diagnosis.js';
-import type { Finding } from '../../../source/triage/finding.js';
+import type { Finding, FindingCode } from '../../../source/triage/finding.js';
 import { countRows, printLines } from '../../support/triage/diagnosis.js';
 
 const findingOf = (code: string, severity: Finding['severity'], change: Partial<Finding> = {}): Finding => ({
   ...{
     rule: code,
-    code,
+    code: code as FindingCode,
     severity,
     subject: 'cluster',
     title: `title of ${code}`,

@@ -37,7 +37,7 @@ test('each code is an anchor in the manual', async () => {
   const [ofRules, ofCauses] = [listAnchors('findings.md'), listAnchors('start-failures.md')];
   const missing = etcdRules.flatMap((rule) =>
     listCodes(rule).filter((code) => {
-      const isCause = rule.id === 'start-failure' && rule.codes.includes(code);
+      const isCause = rule.id === 'start-failure' && rule.codes.some((each) => each === code);
       return !(isCause ? ofCauses : ofRules).includes(code);
     }),
   );

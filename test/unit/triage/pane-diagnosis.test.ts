@@ -14,10 +14,17 @@ import {
 } from '../../../source/inspector/triage/reduce.js';
 import { triagePane } from '../../../source/inspector/triage/view/pane.js';
 import type { ClusterEvidence } from '../../../source/triage/etcd/evidence.js';
-import { type Finding, reportOk, reportUnknown, toFinding } from '../../../source/triage/finding.js';
+import {
+  type Finding,
+  type FindingCode,
+  reportOk,
+  reportUnknown,
+  toFinding,
+} from '../../../source/triage/finding.js';
 import type { KubernetesCheck } from '../../../source/triage/kubernetes/check.js';
 import { omitObjects } from '../../../source/triage/kubernetes/observe.js';
 import { clusterOf, hostOf, membersOf } from '../../support/triage/cluster-evidence.js';
+import { addTraits } from '../../support/triage/traits.js';
 
 const remote = clusterOf(membersOf(3));
 const onHost: ClusterEvidence = {
@@ -29,10 +36,12 @@ const passed = toFinding({ id: 'quorum' }, reportOk('quorum 3/3'));
 const remark = toFinding({ id: 'disk-speed' }, { ...reportOk('the disk is slow'), why: 'writes wait' });
 const unknown = toFinding({ id: 'certificates' }, reportUnknown('certificates', 'no handshake'));
 const problem = (code: string, severity: 'critical' | 'warning', link?: Finding['link']): Finding =>
-  toFinding(
-    { id: code },
-    { ...reportOk(code), code, severity, commands: [etcdscopeCommand('status')] },
-    link,
+  addTraits(
+    toFinding(
+      { id: code },
+      { ...reportOk(code), code: code as FindingCode, severity, commands: [etcdscopeCommand('status')] },
+      link,
+    ),
   );
 
 const judgeEtcd = (findings: readonly Finding[], evidence = remote): TriageEvent => ({

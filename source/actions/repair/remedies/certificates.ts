@@ -8,9 +8,8 @@ import { listStopCommands } from '../../../triage/etcd/control-commands.js';
 import { findHostEtcd } from '../../../triage/etcd/host.js';
 import { findDownMember, isListComplete } from '../../../triage/etcd/host-member.js';
 import { hasQuorum } from '../../../triage/etcd/rules/quorum.js';
-import { isOfCertificate } from '../../../triage/etcd/start/cause.js';
-import type { Finding } from '../../../triage/finding.js';
 import { restartPods, waitWithKubelet, wakeEtcd } from '../../../triage/remedy-steps.js';
+import { hasTrait } from '../../../triage/traits.js';
 import { hasChoice } from '../choices.js';
 import { type FindRemedy, type Refusal, type RemedyContext, type RemedyStep, refuse } from '../remedy.js';
 import type { Credential } from './kubeadm/credentials.js';
@@ -18,21 +17,9 @@ import { type DependentPod, endPod, findDependentPods } from './kubeadm/dependen
 import { replaceCredentials } from './kubeadm/replace-credentials.js';
 import { planSignings } from './sign-again.js';
 
-/** These findings are about a program, and a credential is one of their possible causes. */
-const symptoms = [
-  ...['member-certificate-unusable', 'member-tls-failed', 'manifest-file-missing'],
-  ...['kubelet-certificate', 'kubelet-kubeconfig', 'host-kubelet-down', 'host-kubelet-failing'],
-  ...['api-server-cannot-read-file', 'api-server-etcd-tls', 'api-server-rejects-clients'],
-];
-
-/** True if a new certificate or kubeconfig of this host may end the finding. The files decide whether it does. */
-const mayConcernCredentials = ({ group, code }: Finding): boolean =>
-  group === 'TLS'
-    ? !/-not-yet-valid$|^admin-not-authorized$|clock-/u.test(code)
-    : isOfCertificate({ id: code }) || symptoms.includes(code);
-
+/** The files decide whether a new certificate or kubeconfig ends the finding. */
 export const findCertificateRemedy: FindRemedy = async (finding, diagnosis) => {
-  if (finding === undefined || !mayConcernCredentials(finding) || hasChoice(diagnosis.choices)) {
+  if (finding === undefined || !hasTrait(finding, 'about-credentials') || hasChoice(diagnosis.choices)) {
     return undefined;
   }
   const replacement = await replaceCredentials(diagnosis);

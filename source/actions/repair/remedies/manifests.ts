@@ -14,6 +14,7 @@ import type { StaticPodEvidence } from '../../../triage/kubernetes/evidence.js';
 import { hasUsualName } from '../../../triage/kubernetes/host/manifest-files.js';
 import { listCopyMoves } from '../../../triage/kubernetes/rules/manifest-copies.js';
 import { restartPods, wakeEtcd } from '../../../triage/remedy-steps.js';
+import { hasTrait } from '../../../triage/traits.js';
 import type { FindRemedy, Refusal, Remedy, RemedyContext, RemedyStep } from '../remedy.js';
 
 export const findManifestRemedy: FindRemedy = async (finding, diagnosis) => {
@@ -21,9 +22,7 @@ export const findManifestRemedy: FindRemedy = async (finding, diagnosis) => {
     const steps = await restoreManifests(diagnosis);
     return steps.length === 0 ? undefined : { title: 'Put the manifests of the control plane back', steps };
   }
-  const isCopy = ['manifest-duplicate', 'manifest-shadowed', 'duplicate-manifest'].includes(
-    finding?.code ?? '',
-  );
+  const isCopy = hasTrait(finding, 'about-manifest-copy');
   return isCopy ? planCopies(diagnosis, finding?.severity === 'critical') : undefined;
 };
 

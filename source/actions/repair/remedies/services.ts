@@ -35,7 +35,7 @@ const isCorrectable = (cause: StartCause): boolean => listSteps(cause).length > 
 
 /** A new start ends these. */
 const isPassing = ({ id, concerns }: StartCause): boolean =>
-  concerns === 'self-repair' || ['start-limit', 'start-pending'].includes(id);
+  concerns === 'self-repair' || id === 'start-limit' || id === 'start-pending';
 
 export const findServiceRemedy: FindRemedy = async (finding, diagnosis) => {
   const { etcd: evidence } = diagnosis;

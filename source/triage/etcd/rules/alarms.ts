@@ -17,7 +17,9 @@ import { fullRatio, measureKnownUse } from './storage.js';
 
 const codes = ['nospace-alarm', 'stale-nospace-alarm', 'corrupt-alarm', 'other-alarm'] as const;
 type Code = (typeof codes)[number];
-export const alarmsRule = defineRule('alarms', 'storage', codes, judgeAlarms);
+export const alarmsRule = defineRule('alarms', 'storage', codes, judgeAlarms, {
+  all: ['independent', 'blames-no-file'],
+});
 
 /** Returns one finding for each kind of alarm, however many members have it. */
 function judgeAlarms(evidence: ClusterEvidence): readonly Verdict<Code>[] {

@@ -4,6 +4,7 @@ import { safeText } from '../../../base/text/safe-text.js';
 import type { CertificateFiles, DiskCertificate } from '../../../etcd/connect/discovery/disk-certificates.js';
 import { findValidityState } from '../../../host/credentials/validity.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
+import { datedTraits } from '../../traits.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { commandsOf } from '../host.js';
 import {
@@ -25,7 +26,12 @@ const codes = [
   'certificate-file-unusable',
 ] as const;
 type Code = (typeof codes)[number];
-export const certificateFilesRule = defineRule('certificate-files', 'TLS', codes, judgeCertificateFiles);
+export const certificateFilesRule = defineRule('certificate-files', 'TLS', codes, judgeCertificateFiles, {
+  'certificate-file-expiring': datedTraits.expiring,
+  'certificate-file-expired': datedTraits.expired,
+  'certificate-file-not-yet-valid': datedTraits.early,
+  'certificate-file-unusable': ['about-certificate', 'about-credentials'],
+});
 
 /**
  * Judges the certificate files that this host's etcd and its clients use. Returns nothing when the cluster

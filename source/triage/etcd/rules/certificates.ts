@@ -2,6 +2,7 @@ import { formatList } from '../../../base/text/format-list.js';
 import { formatCount } from '../../../base/text/quantities.js';
 import type { Validity } from '../../../host/credentials/validity.js';
 import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
+import { datedTraits } from '../../traits.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
 import { commandsOf, findMemberOnHost } from '../host.js';
 import { findFailure, findValue } from '../probe-result.js';
@@ -22,7 +23,11 @@ const codes = [
   'served-certificate-not-yet-valid',
 ] as const;
 type Code = (typeof codes)[number];
-export const certificatesRule = defineRule('certificates', 'TLS', codes, judgeCertificates);
+export const certificatesRule = defineRule('certificates', 'TLS', codes, judgeCertificates, {
+  'served-certificate-expiring': datedTraits.expiring,
+  'served-certificate-expired': datedTraits.expired,
+  'served-certificate-not-yet-valid': datedTraits.early,
+});
 
 /** Judges the certificates that members serve on their client ports, by this machine's clock. */
 function judgeCertificates(evidence: ClusterEvidence): readonly Verdict<Code>[] {

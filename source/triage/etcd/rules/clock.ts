@@ -12,4 +12,5 @@ export const clockRule = defineRule(
       ? [{ ...reportClock(problem), code: `clock-${problem.state}` as const }]
       : [];
   },
+  { all: ['about-clock', 'blames-no-file'] },
 );

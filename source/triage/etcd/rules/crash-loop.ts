@@ -15,7 +15,9 @@ const stopLoopMs = 10 * minuteMs;
 
 const codes = ['member-keeps-crashing', 'member-keeps-stopping', 'member-restarted'] as const;
 type Code = (typeof codes)[number];
-export const crashLoopRule = defineRule('crash-loop', 'processes', codes, judgeCrashLoop);
+export const crashLoopRule = defineRule('crash-loop', 'processes', codes, judgeCrashLoop, {
+  'member-restarted': ['follows-restart'],
+});
 
 /** Judges the earlier runs of etcd. Failed starts before a successful start are only a remark. */
 function judgeCrashLoop(evidence: ClusterEvidence): readonly Verdict<Code>[] {

@@ -15,7 +15,9 @@ export interface DataGroup {
   readonly ids: readonly bigint[];
 }
 
-export const dataRule = defineRule('data', 'storage', ['data-differs'], judgeData);
+export const dataRule = defineRule('data', 'storage', ['data-differs'], judgeData, {
+  all: ['independent', 'blames-no-file'],
+});
 
 /**
  * Judges whether all members hold the same data. Returns nothing when their revisions show no conflict and no

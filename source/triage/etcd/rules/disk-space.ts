@@ -46,7 +46,9 @@ const codes = [
   'few-inodes',
 ] as const;
 type Code = (typeof codes)[number];
-export const diskSpaceRule = defineRule('disk-space', 'storage', codes, judgeDiskSpace);
+export const diskSpaceRule = defineRule('disk-space', 'storage', codes, judgeDiskSpace, {
+  all: ['blames-no-file'],
+});
 
 export function judgeDiskSpace(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   const [member, disks] = [findMemberOnHost(evidence), evidence.host?.disks];

@@ -20,7 +20,9 @@ const severities: Readonly<Record<DiskGrade, Severity>> = {
   'some-writes': 'ok',
 };
 
-export const diskSpeedRule = defineRule('disk-speed', 'latency', ['slow-disk'], judgeDiskSpeed);
+export const diskSpeedRule = defineRule('disk-speed', 'latency', ['slow-disk'], judgeDiskSpeed, {
+  all: ['follows-shortage', 'blames-no-file'],
+});
 
 function judgeDiskSpeed(evidence: ClusterEvidence): readonly Verdict<'slow-disk'>[] {
   const [measured, delays] = [findMeasuredMembers(evidence), findDiskDelays(evidence)];

@@ -45,7 +45,9 @@ export function raftLag(evidence: ClusterEvidence, status: MemberStatus): number
   return Math.max(0, leader.raftIndex - status.raftIndex - meanwhile);
 }
 
-export const raftLagRule = defineRule('raft-lag', 'Raft', ['member-behind'], judgeRaftLag);
+export const raftLagRule = defineRule('raft-lag', 'Raft', ['member-behind'], judgeRaftLag, {
+  all: ['follows-restart', 'follows-stall'],
+});
 
 export function judgeRaftLag(evidence: ClusterEvidence): readonly Verdict<'member-behind'>[] {
   const leader = findRespondingLeader(evidence);

@@ -16,7 +16,7 @@ import { isQuorumLost, measureMargin } from './quorum.js';
 
 const codes = ['no-leader', 'leader-disagreement'] as const;
 type Code = (typeof codes)[number];
-export const leaderRule = defineRule('leader', 'Raft', codes, judgeLeader);
+export const leaderRule = defineRule('leader', 'Raft', codes, judgeLeader, { all: ['follows-restart'] });
 
 function judgeLeader(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   const all = findRespondingMembers(evidence);
@@ -140,6 +140,7 @@ export const leaderStabilityRule = defineRule(
   'Raft',
   ['frequent-elections'],
   judgeLeaderStability,
+  { all: ['follows-restart'] },
 );
 
 /**

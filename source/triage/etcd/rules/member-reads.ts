@@ -6,7 +6,9 @@ import { commandsOf, describeRepeatedError, findMemberOnHost } from '../host.js'
 import { findFailure } from '../probe-result.js';
 import { findCutOffVoters, findVoters, isInconclusive, memberLabel } from '../responding-members.js';
 
-export const memberReadsRule = defineRule('member-reads', 'Raft', ['member-cannot-read'], judgeMemberReads);
+export const memberReadsRule = defineRule('member-reads', 'Raft', ['member-cannot-read'], judgeMemberReads, {
+  all: ['follows-stall'],
+});
 
 /** A member can name the leader and still fail every read, for example if its peers cannot connect to it. */
 function judgeMemberReads(evidence: ClusterEvidence): readonly Verdict<'member-cannot-read'>[] {

@@ -27,6 +27,7 @@ export const memberSetupRule = defineRule(
   'members',
   Object.keys(consequences) as Code[],
   judgeMemberSetup,
+  { 'member-certificate-unusable': ['about-certificate', 'about-tls', 'about-credentials'] },
 );
 
 function judgeMemberSetup(evidence: ClusterEvidence): readonly Verdict<Code>[] {

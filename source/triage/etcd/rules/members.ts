@@ -28,7 +28,19 @@ const responseCodes = [
   'data-ahead-of-cluster',
 ] as const;
 type ResponseVerdict = Verdict<(typeof responseCodes)[number]>;
-export const memberAnswersRule = defineRule('member-answers', 'members', responseCodes, judgeMemberResponses);
+export const memberAnswersRule = defineRule(
+  'member-answers',
+  'members',
+  responseCodes,
+  judgeMemberResponses,
+  {
+    'member-down': ['follows-restart', 'follows-stall'],
+    'member-unreachable': ['follows-restart', 'follows-stall'],
+    'no-member-responds': ['follows-restart', 'follows-stall'],
+    'members-unknown': ['follows-restart'],
+    'member-tls-failed': ['about-tls', 'about-credentials'],
+  },
+);
 
 function judgeMemberResponses(evidence: ClusterEvidence): readonly ResponseVerdict[] {
   const { members, probedAtMs } = evidence;
@@ -150,7 +162,10 @@ const endpointCodes = [
   'loopback-client-url',
 ] as const;
 type EndpointVerdict = Verdict<(typeof endpointCodes)[number]>;
-export const endpointsRule = defineRule('endpoints', 'members', endpointCodes, judgeEndpoints);
+export const endpointsRule = defineRule('endpoints', 'members', endpointCodes, judgeEndpoints, {
+  'configured-endpoints-down': ['follows-restart'],
+  'dead-endpoint': ['follows-restart'],
+});
 
 export function judgeEndpoints(evidence: ClusterEvidence): readonly EndpointVerdict[] {
   const clusters = judgeClusters(evidence);

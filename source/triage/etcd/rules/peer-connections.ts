@@ -11,6 +11,7 @@ export const peerConnectionsRule = defineRule(
   'members',
   ['peers-disconnected'],
   judgePeerConnections,
+  { all: ['symptom', 'follows-restart'] },
 );
 
 /** Another rule reports members without a leader, and says to check the same ports. */

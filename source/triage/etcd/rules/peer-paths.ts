@@ -21,7 +21,10 @@ const codeByStep = {
 } as const;
 type Code = (typeof codeByStep)[PathFault['step']];
 
-export const peerPathsRule = defineRule('peer-paths', 'members', Object.values(codeByStep), judgePeerPaths);
+export const peerPathsRule = defineRule('peer-paths', 'members', Object.values(codeByStep), judgePeerPaths, {
+  'peer-certificate-refused': ['about-certificate'],
+  'peer-dial-fails': ['follows-restart'],
+});
 
 /** Reports the step at which the path from this host to a peer fails. */
 export function judgePeerPaths(evidence: ClusterEvidence): readonly Verdict<Code>[] {

@@ -17,7 +17,9 @@ const slowMin = 3;
 
 type Path = Pick<SlowLink, 'names' | 'timeMs'>;
 
-export const peerSpeedRule = defineRule('peer-speed', 'latency', ['slow-peer-network'], judgePeerSpeed);
+export const peerSpeedRule = defineRule('peer-speed', 'latency', ['slow-peer-network'], judgePeerSpeed, {
+  all: ['follows-shortage'],
+});
 
 /** Judges the round trips between members: as they measure them, and as their linearizable reads show them. */
 function judgePeerSpeed(evidence: ClusterEvidence): readonly Verdict<'slow-peer-network'>[] {

@@ -9,7 +9,9 @@ const failedPerSecondMax = 5;
 /** An election fails many writes at once, and is over within seconds. */
 const recentMinMs = 60_000;
 
-export const proposalsRule = defineRule('proposals', 'Raft', ['proposals-failing'], judgeProposals);
+export const proposalsRule = defineRule('proposals', 'Raft', ['proposals-failing'], judgeProposals, {
+  all: ['follows-restart'],
+});
 
 /**
  * Judges writes that failed after a member had accepted them. Without a quorum all of them fail, and another rule

@@ -45,7 +45,9 @@ export function measureMargin(evidence: ClusterEvidence): Margin {
 
 const codes = ['quorum-lost', 'linearizable-reads-fail'] as const;
 type Code = (typeof codes)[number];
-export const quorumRule = defineRule('quorum', 'members', codes, judgeQuorum);
+export const quorumRule = defineRule('quorum', 'members', codes, judgeQuorum, {
+  all: ['follows-restart', 'follows-stall'],
+});
 
 /**
  * Judges by a linearizable read first. It succeeds only with a quorum, even if some members cannot be reached

@@ -5,7 +5,9 @@ import type { ClusterEvidence } from '../evidence.js';
 import { findHostEtcd } from '../host.js';
 import { findDownMember } from '../host-member.js';
 
-export const repairRule = defineRule('repair', 'processes', ['repair-unfinished'], judgeRepair);
+export const repairRule = defineRule('repair', 'processes', ['repair-unfinished'], judgeRepair, {
+  all: ['blames-no-file'],
+});
 
 function judgeRepair(evidence: ClusterEvidence): readonly Verdict<'repair-unfinished'>[] {
   const journal = evidence.host?.repair;

@@ -60,7 +60,9 @@ export function assumeRescue(
 
 const codes = ['cluster-reinitialized', 'revision-went-back', 'rescue-dropped-writes'] as const;
 type Code = (typeof codes)[number];
-export const sameClusterRule = defineRule('same-cluster', 'members', codes, judgeSameCluster);
+export const sameClusterRule = defineRule('same-cluster', 'members', codes, judgeSameCluster, {
+  all: ['follows-other-data'],
+});
 
 /**
  * Reports a cluster that took the place of another cluster. An empty etcd is healthy by all other rules.

@@ -59,7 +59,9 @@ export function hasStall(rounds: readonly LatencyRound[]): boolean {
   return [...ids].some((id) => measureMember(rounds, id).stalls > 0);
 }
 
-export const responseTimesRule = defineRule('response-times', 'latency', ['slow-member'], judgeSlowMembers);
+export const responseTimesRule = defineRule('response-times', 'latency', ['slow-member'], judgeSlowMembers, {
+  all: ['follows-slowness'],
+});
 
 /** Compares the latency of each member with the latency of the other members and with the heartbeat interval. */
 function judgeSlowMembers(evidence: ClusterEvidence): readonly Verdict<'slow-member'>[] {

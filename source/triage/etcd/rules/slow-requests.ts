@@ -61,6 +61,7 @@ export const slowRequestsRule = defineRule(
   'latency',
   ['slow-requests-logged'],
   judgeSlowRequests,
+  { all: ['follows-slowness'] },
 );
 
 /** Judges the slow requests in the log of this host's member. One burst, as in an election, is only a remark. */

@@ -14,7 +14,9 @@ import type { ClusterSide, Rival } from '../split-evidence.js';
 
 const codes = ['second-cluster', 'second-cluster-without-data', 'members-in-other-cluster'] as const;
 type Code = (typeof codes)[number];
-export const splitBrainRule = defineRule('split-brain', 'members', codes, judgeSplitBrain);
+export const splitBrainRule = defineRule('split-brain', 'members', codes, judgeSplitBrain, {
+  all: ['about-other-data', 'blames-no-file'],
+});
 
 /** Each side of a split brain is healthy by all other rules. */
 export function judgeSplitBrain(evidence: ClusterEvidence): readonly Verdict<Code>[] {

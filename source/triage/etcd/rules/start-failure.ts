@@ -36,7 +36,9 @@ import { memberLabel } from '../responding-members.js';
 import {
   type CauseId,
   causeIds,
+  causeTraits,
   findCauseLink,
+  hasCauseTrait,
   isHindrance,
   isLeftToRepair,
   isOfCertificate,
@@ -59,7 +61,13 @@ import { hasQuorum } from './quorum.js';
 import { describeReplacement, replacementCommand, suggestRecover } from './repair-commands.js';
 import { hasBadDates } from './silent-members.js';
 
-export const startFailureRule = defineRule('start-failure', 'members', causeIds, judgeStartFailure);
+export const startFailureRule = defineRule(
+  'start-failure',
+  'members',
+  causeIds,
+  judgeStartFailure,
+  causeTraits,
+);
 
 function judgeStartFailure(evidence: ClusterEvidence): readonly Verdict<CauseId>[] {
   const { start } = evidence;
@@ -267,7 +275,9 @@ function suggestRemedy(
   if (down.causes.some(needsOtherData) || down.data === 'ahead') {
     return hasQuorum(evidence) ? suggestReplacement(evidence, down) : suggestRescue(evidence, down);
   }
-  const isOfKubelet = down.causes.some(({ id }) => /^(?:kubelet|runtime)-/u.test(id));
+  const isOfKubelet = down.causes.some(
+    ({ id }) => hasCauseTrait(id, 'about-kubelet') || hasCauseTrait(id, 'about-runtime'),
+  );
   if (isOfKubelet && (down.isRunning || isManagedByDistribution(down.etcd.installation))) {
     return { next: `restart the kubelet, which starts ${nameOf(down)}` };
   }

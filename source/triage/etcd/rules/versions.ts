@@ -40,7 +40,9 @@ const codes = [
   'release-with-data-bug',
 ] as const;
 type Code = (typeof codes)[number];
-export const versionsRule = defineRule('versions', 'processes', codes, judgeVersions);
+export const versionsRule = defineRule('versions', 'processes', codes, judgeVersions, {
+  'upgrade-unfinished': ['follows-restart'],
+});
 
 function judgeVersions(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   const all = findRespondingMembers(evidence);

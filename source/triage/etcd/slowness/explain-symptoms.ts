@@ -1,22 +1,18 @@
 import { type Finding, isAbout, isRemark, wholeCluster } from '../../finding.js';
 import { isProblem } from '../../severity.js';
+import { hasTrait } from '../../traits.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { findVoters, memberLabel } from '../responding-members.js';
 
-/** Any measured cause explains these findings. */
-const delays = ['slow-member', 'slow-requests-logged'];
-/** A member that waits for memory or a CPU measures these delays too. */
-const inflated = ['slow-disk', 'slow-peer-network'];
-const shortages = ['cpu-shortage', 'memory-shortage'];
-/** Only a critical cause explains these findings. */
-const failures = [
-  ...['member-down', 'member-unreachable', 'member-cannot-read', 'member-behind'],
-  ...['no-member-responds', 'quorum-lost', 'linearizable-reads-fail', 'start-failure-unknown'],
-];
+/** A member that does not serve for no known reason may be stalled too. */
+const isFailure = (finding: Finding): boolean =>
+  hasTrait(finding, 'follows-stall') || finding.code === 'start-failure-unknown';
 
 /** A few slow writes and short waits for a CPU are common, and must not hide a finding that names the cause. */
 const isMinor = (finding: Finding): boolean =>
-  ['slow-disk', 'cpu-shortage'].includes(finding.code) && isRemark(finding) && !finding.explainsSlowness;
+  (finding.code === 'slow-disk' || finding.code === 'cpu-shortage') &&
+  isRemark(finding) &&
+  !finding.explainsSlowness;
 
 /**
  * Links the symptoms of slowness to their measured causes. A symptom gives up its own advice, which is a guess. Its cause
@@ -39,7 +35,7 @@ export function explainSymptoms<F extends Finding>(
   const rewrite = (finding: F): F => {
     const [root, harms] = [findRoot(finding), listHarms(finding)];
     if (root !== finding) {
-      const caution = failures.includes(finding.code) ? '. A restart does not help' : '';
+      const caution = isFailure(finding) ? '. A restart does not help' : '';
       return { ...finding, next: `fix the likely cause first: ${root.title}${caution}`, commands: [] };
     }
     return harms.length === 0 ? finding : { ...finding, severity: 'warning', raisedBy: harms };
@@ -56,7 +52,7 @@ export function explainSymptoms<F extends Finding>(
 const isSuperseded = ({ code, severity }: Finding, cause: Finding | undefined): boolean =>
   cause !== undefined &&
   !isProblem(severity) &&
-  ['slow-peer-network', 'start-failure-unknown'].includes(code);
+  (code === 'slow-peer-network' || code === 'start-failure-unknown');
 
 /** Returns the first cause of a symptom, if each of its members has a cause. */
 function findCause<F extends Finding>(
@@ -67,9 +63,9 @@ function findCause<F extends Finding>(
   const { code, subject, members = [subject] } = symptom;
   const causes = all.filter(
     (cause) =>
-      delays.includes(code) ||
-      (inflated.includes(code) && canInflate(cause, symptom)) ||
-      (failures.includes(code) && cause.severity === 'critical'),
+      hasTrait(symptom, 'follows-slowness') ||
+      (hasTrait(symptom, 'follows-shortage') && canInflate(cause, symptom)) ||
+      (isFailure(symptom) && cause.severity === 'critical'),
   );
   const silent = () => findVoters(evidence).filter(({ status }) => !status.known);
   const names = subject === wholeCluster ? silent().map(memberLabel) : members;
@@ -82,4 +78,4 @@ function findCause<F extends Finding>(
 }
 
 const canInflate = (cause: Finding, symptom: Finding): boolean =>
-  shortages.includes(cause.code) && (symptom.severity !== 'critical' || cause.severity === 'critical');
+  hasTrait(cause, 'about-shortage') && (symptom.severity !== 'critical' || cause.severity === 'critical');

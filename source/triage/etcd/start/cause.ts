@@ -1,8 +1,9 @@
 import { isRepairCommand, type TypedCommand } from '../../../etcd/distributions/typed-command.js';
 import type { ManifestProof } from '../../../host/last-run/last-run.js';
 import type { LinkId } from '../../chain/links.js';
-import type { Steps } from '../../finding.js';
+import type { FindingCode, Steps } from '../../finding.js';
 import type { RemedyStep } from '../../remedy-steps.js';
+import { datedTraits, type Trait, type TraitTable } from '../../traits.js';
 import type { PeerPaths } from '../path-evidence.js';
 import { fatalMessages, waitingMessages } from './messages/etcd.js';
 import { kernelMessages, kubeletMessages, podMessages, systemdMessages } from './messages/host.js';
@@ -37,7 +38,70 @@ const unloggedCauseIds = [
 
 export type CauseId = keyof typeof logged | (typeof unloggedCauseIds)[number];
 
+declare module '../../finding.js' {
+  interface CodeLists {
+    readonly causes: CauseId;
+  }
+}
+
 export const causeIds = [...Object.keys(logged), ...unloggedCauseIds] as readonly CauseId[];
+
+export const causeTraits: TraitTable<CauseId> = {
+  'certificate-expired': datedTraits.expired,
+  'certificate-file': ['about-certificate', 'about-credentials'],
+  'certificate-authority': ['about-certificate', 'about-credentials'],
+  'certificate-names': ['about-certificate', 'about-credentials'],
+  'certificate-usage': ['about-certificate', 'about-credentials'],
+  'key-mismatch': ['about-certificate', 'about-credentials'],
+  'certificate-rejected': ['about-certificate', 'about-credentials', 'about-tls'],
+  'kubelet-certificate': [
+    'about-kubelet',
+    'about-certificate',
+    'about-dates',
+    'about-credentials',
+    'blames-no-file',
+  ],
+  'kubelet-kubeconfig': ['about-kubelet', 'about-credentials'],
+  'kubelet-swap': ['about-kubelet', 'blames-no-file'],
+  'kubelet-down': ['about-kubelet'],
+  'kubelet-flag': ['about-kubelet'],
+  'kubelet-config': ['about-kubelet'],
+  'kubelet-checkpoint': ['about-kubelet'],
+  'kubelet-cgroups': ['about-kubelet'],
+  'kubelet-cgroup-v1': ['about-kubelet'],
+  'runtime-down': ['about-runtime'],
+  'runtime-without-cri': ['about-runtime'],
+  'missing-volume': ['about-other-data'],
+  'unmounted-directory': ['about-other-data', 'blames-no-file'],
+  'duplicate-manifest': ['about-other-data', 'about-manifest-copy', 'blames-no-file'],
+  'disk-full': ['blames-no-file'],
+  'disk-error': ['blames-no-file'],
+  'disk-hung': ['blames-no-file'],
+  'process-frozen': ['blames-no-file'],
+  'cgroup-frozen': ['blames-no-file'],
+  'port-blocked': ['blames-no-file'],
+  // Its remedy completes the change that the operator has begun.
+  'wrong-owner': ['blames-no-file'],
+  'start-pending': ['follows-restart'],
+  'port-in-use': ['follows-restart'],
+  'data-locked': ['follows-restart'],
+  'database-locked': ['follows-restart'],
+  'peers-unreachable': ['follows-restart'],
+  'no-quorum': ['follows-restart'],
+  'unknown-flag': ['follows-new-version'],
+  'conflicting-flags': ['follows-new-version'],
+  'invalid-flag': ['follows-new-version'],
+  'image-missing': ['follows-new-version'],
+  'cannot-execute': ['follows-new-version'],
+  'version-mismatch': ['follows-new-version'],
+  'cluster-version': ['follows-new-version'],
+  'leftover-learners': ['follows-new-version'],
+  'unknown-failure': ['follows-new-version'],
+};
+
+/** A finding with another code may have a cause too. */
+export const hasCauseTrait = (id: FindingCode | undefined, trait: Trait): boolean =>
+  causeTraits[id as CauseId]?.includes(trait) === true;
 
 /** A reason why this host's member does not start, or does not serve. All text is safe for a terminal. */
 export type StartCause = {
@@ -116,8 +180,8 @@ export interface StartEvidence extends Examination {
 }
 
 /** The causes that would keep any program from starting on this host. All others concern the member or its cluster. */
-const ofHost: readonly string[] = [
-  ...Object.keys({ ...kubeletMessages, ...kernelMessages }),
+const ofHost: readonly CauseId[] = [
+  ...(Object.keys({ ...kubeletMessages, ...kernelMessages }) as CauseId[]),
   ...(['disk-full', 'read-only-directory', 'disk-error', 'out-of-memory', 'unmounted-directory'] as const),
   ...(['kubelet-down', 'image-missing', 'pod-not-created', 'stopped-repeatedly'] as const),
   ...(['unit-dependency', 'start-limit', 'cgroup-frozen', 'disk-hung'] as const),
@@ -137,8 +201,9 @@ export function findCauseLink({ id }: StartCause): LinkId {
 export const needsOtherData = ({ concerns }: StartCause): boolean =>
   concerns === 'data' || concerns === 'membership';
 
-export const isOfCertificate = ({ id }: { readonly id: string }): boolean =>
-  id.startsWith('certificate-') || id === 'key-mismatch';
+/** True for a TLS file of etcd. */
+export const isOfCertificate = ({ id }: Pick<StartCause, 'id'>): boolean =>
+  hasCauseTrait(id, 'about-certificate') && !hasCauseTrait(id, 'about-kubelet');
 
 /** The cause that a message shows. Undefined if the catalogue does not have it. */
 export function findCause(catalogue: Catalogue, message: string, evidence: string): StartCause | undefined {
@@ -163,8 +228,8 @@ export const isPending = ({ id }: StartCause): boolean => id === 'start-pending'
 
 /** True for a cause that hides a member which runs. The member needs no restart. */
 export const isHindrance = ({ id }: StartCause): boolean =>
-  ['port-blocked', 'process-frozen', 'cgroup-frozen'].includes(id);
+  id === 'port-blocked' || id === 'process-frozen' || id === 'cgroup-frozen';
 
 /** True for the causes that make reads of the disk fail. */
-export const isFailingDisk = (id: string | undefined): boolean =>
+export const isFailingDisk = (id: FindingCode | undefined): boolean =>
   id === 'disk-error' || id === 'disk-hung' || id === 'read-only-directory';

@@ -15,10 +15,10 @@ import { webhooksRule } from '../rules/webhooks.js';
 import { explainUnread } from './unread.js';
 
 /** A warning about stored values becomes the likely cause when an API server is not ready for no other known reason. */
-const promoteWhenStarved = <Id extends string>(
-  rule: Rule<KubernetesEvidence, Id>,
+const promoteWhenStarved = <Id extends string, Code extends string>(
+  rule: Rule<KubernetesEvidence, Id, Code>,
   otherwise: 'api-server' | 'none',
-): Rule<KubernetesEvidence, Id> => ({
+): Rule<KubernetesEvidence, Id, Code> => ({
   ...rule,
   judge: (evidence) =>
     rule

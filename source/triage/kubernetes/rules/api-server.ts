@@ -33,7 +33,21 @@ const codes = [
 ] as const;
 type Code = (typeof codes)[number];
 
-export const apiServerRule = defineRule('api-server', 'API', codes, judgeApiServer);
+export const apiServerRule = defineRule('api-server', 'API', codes, judgeApiServer, {
+  'api-server-stopped': ['symptom', 'about-program', 'follows-restart'],
+  'api-server-cut-off': ['symptom', 'follows-restart'],
+  'api-server-instance-down': ['follows-restart'],
+  'leases-not-renewed': ['symptom', 'follows-restart'],
+  'api-server-uses-other-etcd': ['blames-no-file'],
+  'api-server-unhealthy': ['symptom', 'follows-restart'],
+  'api-server-cannot-listen': ['follows-restart'],
+  'api-server-cannot-read-file': ['symptom', 'about-credentials'],
+  'api-server-etcd-tls': ['about-tls', 'about-credentials'],
+  'api-server-etcd-unreachable': ['follows-restart'],
+  'api-server-rejects-clients': ['symptom', 'about-tls', 'about-credentials'],
+  'api-server-denies-probes': ['follows-restart'],
+  'api-server-cannot-reach-kubelet': ['follows-restart'],
+});
 
 const program = 'kube-apiserver';
 

@@ -10,4 +10,5 @@ export const hostClockRule = defineRule(
     const problem = findClockProblem(evidence.etcd, evidence);
     return isClockWrong(problem) ? [{ ...reportClock(problem), code: 'kube-clock-wrong' as const }] : [];
   },
+  { all: ['about-clock', 'follows-clock', 'blames-no-file'] },
 );

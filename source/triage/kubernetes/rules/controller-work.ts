@@ -22,7 +22,11 @@ const codes = [
 ] as const;
 type Code = (typeof codes)[number];
 
-export const controllerWorkRule = defineRule('controller-work', 'control', codes, judgeWork);
+export const controllerWorkRule = defineRule('controller-work', 'control', codes, judgeWork, {
+  'deployments-not-observed': ['symptom', 'follows-restart'],
+  'pods-not-scheduled': ['symptom', 'follows-restart'],
+  'pods-not-started': ['symptom', 'follows-restart'],
+});
 
 /** A step takes less than a second. A busy controller still handles five objects a second. */
 const stepMaxMs = { first: 15_000, each: 200 } as const;
@@ -74,7 +78,7 @@ export function describeWaiting(work: readonly PendingWork[], evidence: Kubernet
 export function explainNoAddress(
   pods: readonly PendingWork[],
   evidence: KubernetesEvidence,
-): Pick<Verdict, 'title' | 'why' | 'evidence' | 'next' | 'commands' | 'namesChange'> | undefined {
+): Pick<Verdict, 'title' | 'why' | 'evidence' | 'next' | 'commands' | 'traits'> | undefined {
   const waiting = pods.filter(({ message }) => message?.includes('no IP addresses available in range set'));
   if (waiting.length === 0 || waiting.length < pods.length) {
     return undefined;
@@ -90,7 +94,7 @@ export function explainNoAddress(
       hostCommand('grep', '-r', '-m1', '.', '/var/lib/cni/networks'),
       hostCommand('crictl', 'pods', '-q'),
     ],
-    namesChange: true,
+    traits: ['blames-no-file'],
   };
 }
 

@@ -20,7 +20,11 @@ import { explainMemoryKill, killedForMemory } from './memory-kill.js';
 const codes = ['controller-manager-down', 'scheduler-down', 'cloud-controller-manager-down'] as const;
 type Code = (typeof codes)[number];
 
-export const controllersRule = defineRule('controllers', 'control', codes, judgeControllers);
+export const controllersRule = defineRule('controllers', 'control', codes, judgeControllers, {
+  all: ['about-program'],
+  'controller-manager-down': ['follows-restart'],
+  'scheduler-down': ['follows-restart'],
+});
 
 interface Controller {
   readonly code: Code;

@@ -19,7 +19,13 @@ const codes = [
 ] as const;
 type Code = (typeof codes)[number];
 
-export const credentialsRule = defineRule('credentials', 'TLS', codes, judgeCredentials);
+export const credentialsRule = defineRule('credentials', 'TLS', codes, judgeCredentials, {
+  'key-file-unusable': ['about-credentials'],
+  'key-files-mismatch': ['about-credentials'],
+  'kubeconfig-broken': ['about-credentials', 'about-tls', 'blames-no-file'],
+  'component-kubeconfig-broken': ['about-credentials', 'about-tls'],
+  'admin-not-authorized': ['blames-no-file'],
+});
 
 function judgeCredentials(evidence: KubernetesEvidence): readonly KubernetesVerdict<Code>[] {
   // The rule about this host's services reports the kubelet's kubeconfig.

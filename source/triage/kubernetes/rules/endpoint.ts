@@ -60,7 +60,7 @@ export function judgeEndpoint(
       code: 'api-server-address-unreachable',
       link: 'endpoint',
       severity: isUsed ? 'critical' : 'warning',
-      stopsNoProgram: true,
+      traits: ['stops-no-program'],
       title,
       why: isUsed
         ? 'kubectl and the nodes that use this endpoint are cut off; running containers continue'

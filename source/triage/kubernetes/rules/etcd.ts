@@ -10,7 +10,11 @@ import type { KubernetesEvidence } from '../evidence.js';
 const codes = ['kube-etcd-down', 'kube-etcd-no-quorum', 'kube-etcd-alarm'] as const;
 type Code = (typeof codes)[number];
 
-export const etcdRule = defineRule('etcd', 'API', codes, judgeEtcd);
+export const etcdRule = defineRule('etcd', 'API', codes, judgeEtcd, {
+  all: ['symptom'],
+  'kube-etcd-down': ['follows-restart'],
+  'kube-etcd-no-quorum': ['follows-restart'],
+});
 
 type Outage = Pick<Verdict, 'title' | 'why'> & { readonly code: Code };
 

@@ -2,7 +2,9 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { restartKubeletCommand } from '../../../etcd/distributions/service-control.js';
 import { hostCommand } from '../../../etcd/distributions/typed-command.js';
 import { findDownMember } from '../../etcd/host-member.js';
+import { hasCauseTrait } from '../../etcd/start/cause.js';
 import { type Advice, defineRule, reportOk, type Verdict } from '../../finding.js';
+import { hasTrait } from '../../traits.js';
 import { findOldLeases } from '../cluster-time.js';
 import type { KubernetesEvidence } from '../evidence.js';
 import { thisHost } from '../finding.js';
@@ -26,7 +28,10 @@ import { judgeAccess, listKubeconfigFaults } from './kubeconfigs.js';
 const codes = ['host-kubelet-down', 'host-runtime-down', 'host-kubelet-failing'] as const;
 type Code = (typeof codes)[number];
 
-export const hostServicesRule = defineRule('host-services', 'nodes', codes, judgeHostServices);
+export const hostServicesRule = defineRule('host-services', 'nodes', codes, judgeHostServices, {
+  'host-kubelet-down': ['about-kubelet', 'about-credentials'],
+  'host-kubelet-failing': ['about-kubelet', 'about-credentials', 'follows-restart'],
+});
 
 /** The lease of a node stays fresh for 40 s after its kubelet has stopped, and indefinitely if only the runtime has stopped. */
 function judgeHostServices(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
@@ -39,7 +44,7 @@ function judgeHostServices(evidence: KubernetesEvidence): readonly Verdict<Code>
   return downServices
     .filter(({ id }) => !ofEtcd.includes(id))
     .map((cause) => ({
-      code: cause.id.startsWith('runtime-') ? 'host-runtime-down' : 'host-kubelet-down',
+      code: hasCauseTrait(cause.id, 'about-runtime') ? 'host-runtime-down' : 'host-kubelet-down',
       cause: cause.id,
       severity: 'critical',
       subject: thisHost,
@@ -70,7 +75,7 @@ function judgeKubelet(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
       evidence: [
         fault.evidence,
         ...describeRestarts(findComponent(evidence, 'kubelet')),
-        ...(fault.namesChange && fault.severity === 'warning'
+        ...(hasTrait(fault, 'blames-no-file') && fault.severity === 'warning'
           ? []
           : describeRepeatedError(evidence.kubeletError)),
       ]
@@ -80,7 +85,7 @@ function judgeKubelet(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
   ];
 }
 
-type KubeletFault = Pick<Verdict, 'severity' | 'title' | 'evidence' | 'namesChange'> & Partial<Advice>;
+type KubeletFault = Pick<Verdict, 'severity' | 'title' | 'evidence' | 'traits'> & Partial<Advice>;
 
 /** Says how a kubelet that runs on this host fails at its work. */
 export function findKubeletFault(evidence: KubernetesEvidence): KubeletFault | undefined {
@@ -99,7 +104,11 @@ export function findKubeletFault(evidence: KubernetesEvidence): KubeletFault | u
   const idleness = hasApi ? findIdleness(evidence) : undefined;
   const renaming = findRenaming(evidence);
   if (renaming !== undefined) {
-    return { ...renaming, namesChange: true, severity: idleness === undefined ? 'warning' : 'critical' };
+    return {
+      ...renaming,
+      traits: ['blames-no-file'],
+      severity: idleness === undefined ? 'warning' : 'critical',
+    };
   }
   if (config !== undefined) {
     const severity = idleness !== undefined || state !== 'healthy' ? 'critical' : 'warning';
@@ -122,7 +131,7 @@ export function findKubeletFault(evidence: KubernetesEvidence): KubeletFault | u
 
 const reportNextStart = (fault: string): KubeletFault => ({
   severity: 'warning',
-  namesChange: true,
+  traits: ['blames-no-file'],
   title: 'the kubelet of this host runs, but would fail at its next start',
   evidence: safeText(fault),
   next: 'correct that before the kubelet or this host restarts',

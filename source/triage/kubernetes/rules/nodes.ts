@@ -12,7 +12,11 @@ import { findOwnNodeName, hasJustStarted, leaseTakeoverMs } from '../host-state.
 const codes = ['node-not-reporting', 'all-nodes-not-reporting', 'node-not-ready', 'node-pressure'] as const;
 type Code = (typeof codes)[number];
 
-export const nodesRule = defineRule('nodes', 'nodes', codes, judgeNodes);
+export const nodesRule = defineRule('nodes', 'nodes', codes, judgeNodes, {
+  'node-not-reporting': ['follows-restart'],
+  'all-nodes-not-reporting': ['follows-restart'],
+  'node-not-ready': ['follows-restart'],
+});
 
 /** A node that joins is not ready until its network plugin runs. */
 const startMs = 180_000;

@@ -26,7 +26,12 @@ const codes = [
 ] as const;
 type Code = (typeof codes)[number];
 
-export const staticPodsRule = defineRule('static-pods', 'API', codes, judgeStaticPods);
+export const staticPodsRule = defineRule('static-pods', 'API', codes, judgeStaticPods, {
+  all: ['independent'],
+  'manifest-file-missing': ['about-credentials'],
+  'manifest-shadowed': ['about-manifest-copy', 'blames-no-file'],
+  'manifest-duplicate': ['about-manifest-copy', 'blames-no-file'],
+});
 
 /** Judges the manifests of the control plane on this host. */
 function judgeStaticPods(evidence: KubernetesEvidence): readonly KubernetesVerdict<Code>[] {

@@ -21,7 +21,9 @@ import { formatMinor, formatVersion } from '../upgrade/versions.js';
 const codes = ['upgrade-under-way', 'kube-version-skew'] as const;
 type Code = (typeof codes)[number];
 
-export const upgradeRule = defineRule('upgrade', 'control', codes, judgeUpgrade);
+export const upgradeRule = defineRule('upgrade', 'control', codes, judgeUpgrade, {
+  'upgrade-under-way': ['blames-no-file'],
+});
 
 function judgeUpgrade(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
   const upgrade = findUpgrade(evidence);
@@ -71,7 +73,7 @@ export function reportUnderWay(
   const severity = worst?.severity ?? (hasWorkLeft ? 'warning' : 'ok');
   const { title, seen, next } = describeActivity(activity, upgrade, evidence);
   const failure = isRunning && worst !== undefined ? findPodFailure(evidence) : undefined;
-  const common = { code: 'upgrade-under-way', severity, namesChange: true } as const;
+  const common = { code: 'upgrade-under-way', severity } as const;
   if (failure !== undefined) {
     return {
       ...common,

@@ -32,7 +32,7 @@ type Webhook = Pick<WebhookEvidence, 'service' | 'caBundle'>;
 /** Webhooks that cannot be called for the same reason. */
 type Failing<Item, Reason> = readonly [Group<Item>, Reason];
 
-export const webhooksRule = defineRule('webhooks', 'API', codes, judgeWebhooks);
+export const webhooksRule = defineRule('webhooks', 'API', codes, judgeWebhooks, { all: ['blames-no-file'] });
 
 /** Reports webhooks that cannot be called: their service lacks an endpoint or their port, or their caBundle verifies nothing. */
 export function judgeWebhooks(evidence: KubernetesEvidence): readonly KubernetesVerdict<Code>[] {
@@ -200,7 +200,7 @@ const isBlocked = (
 const placeWebhooks = (group: readonly WebhookEvidence[], evidence: KubernetesEvidence) =>
   isBlocked(renewLease, group, evidence)
     ? ({ placeOf: 'values' } as const)
-    : ({ stopsNoProgram: true } as const);
+    : ({ traits: ['stops-no-program'] } as const);
 
 function nameWebhooks(group: readonly WebhookEvidence[]): string {
   const names = [...new Set(group.map(({ name }) => safeText(name)))];

@@ -17,7 +17,9 @@ import { judgeNodes } from './nodes.js';
 const code = 'workloads-blocked';
 type Blockage = Verdict<typeof code>;
 
-export const workloadsRule = defineRule('workloads', 'nodes', [code], judgeWorkloads);
+export const workloadsRule = defineRule('workloads', 'nodes', [code], judgeWorkloads, {
+  all: ['blames-no-file'],
+});
 
 /** Any large cluster has a few workloads with the same mistake, so the share of all pods counts too. */
 const many = { workloads: 3, share: 0.25 } as const;
@@ -26,8 +28,7 @@ const cordonGraceMs = minuteMs;
 /** The failed pods of one workload, and how many of them are younger than `graceMs`. */
 const flood = { pods: 50, recent: 10 } as const;
 
-/** No file of this host is a suspect. */
-const blockage = { code, severity: 'warning', namesChange: true } as const;
+const blockage = { code, severity: 'warning' } as const;
 
 function judgeWorkloads(evidence: KubernetesEvidence): readonly Blockage[] {
   const { judgedAtMs, halt } = findClusterTime(evidence);

@@ -3,7 +3,7 @@
 import { isUpgradeUnderWay } from '../../chain/consequences.js';
 import { type Judgement, replaceFindings } from '../../chain/diagnosis.js';
 import { rankLink } from '../../chain/links.js';
-import { type Finding, toFinding } from '../../finding.js';
+import { type Finding, type FindingCode, toFinding } from '../../finding.js';
 import { sortWorstFirst } from '../../severity.js';
 import type { KubernetesEvidence } from '../evidence.js';
 import { explainInterruption, reportUnderWay, upgradeRule } from '../rules/upgrade.js';
@@ -17,7 +17,7 @@ export interface Judgements {
 }
 
 /** The pod before it holds the port until it has ended, so no other process is to blame. */
-const restarting: Readonly<Record<string, Partial<Finding>>> = {
+const restarting: { readonly [Code in FindingCode]?: Partial<Finding> } = {
   'port-in-use': { code: 'start-pending', cause: 'start-pending', title: 'etcd is being restarted' },
   'api-server-cannot-listen': { code: 'api-server-unhealthy', title: 'the API server is being restarted' },
 };
@@ -43,7 +43,7 @@ export function explainUpgrade(judgements: Judgements, evidence: KubernetesEvide
     ...finding,
     ...restarting[finding.code],
     followsUpgrade: true,
-    namesChange: true,
+    traits: [...(finding.traits ?? []), 'blames-no-file'],
     next: 'wait, because an upgrade is under way',
     commands: [],
   });

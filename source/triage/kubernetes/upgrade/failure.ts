@@ -1,12 +1,7 @@
+import { hasCauseTrait } from '../../etcd/start/cause.js';
 import type { Finding } from '../../finding.js';
 import type { KubernetesEvidence } from '../evidence.js';
 import type { UpgradedProgram } from './evidence.js';
-
-/** The codes with which a new version of etcd rejects its configuration or its data. */
-export const etcdFailures: ReadonlySet<string> = new Set([
-  ...['unknown-flag', 'conflicting-flags', 'invalid-flag', 'image-missing', 'cannot-execute'],
-  ...['version-mismatch', 'cluster-version', 'leftover-learners', 'unknown-failure'],
-]);
 
 /** A program ends with these while a program that it needs is being replaced. */
 const passingErrors =
@@ -27,7 +22,7 @@ export function findPodFailure({
   host,
   components,
 }: KubernetesEvidence): PodFailure | undefined {
-  const cause = etcd?.start?.causes.find(({ id }) => etcdFailures.has(id));
+  const cause = etcd?.start?.causes.find(({ id }) => hasCauseTrait(id, 'follows-new-version'));
   const fatal = hostApiServer?.readiness.kind === 'ready' ? undefined : hostApiServer?.log?.fatal;
   const readLastLine = (program: UpgradedProgram) => ({
     program,
@@ -54,5 +49,7 @@ export function isOfFailure({ code, program }: Finding, failure: PodFailure): bo
   if (failure.program === 'kube-apiserver') {
     return code === 'api-server-bad-flag' || code === 'api-server-unhealthy';
   }
-  return failure.program === 'etcd' ? etcdFailures.has(code) : program === failure.program;
+  return failure.program === 'etcd'
+    ? hasCauseTrait(code, 'follows-new-version')
+    : program === failure.program;
 }

@@ -1,28 +1,14 @@
-/** Says which findings an upgrade causes. Any finding that is not listed here is a fault of its own. */
+/** Says which findings an upgrade causes. Any other finding is a fault of its own. */
 
 import { findMemberOnHost } from '../../etcd/host.js';
 import { memberLabel } from '../../etcd/responding-members.js';
 import type { Finding } from '../../finding.js';
 import { isProblem } from '../../severity.js';
+import { hasTrait } from '../../traits.js';
 import type { KubernetesEvidence } from '../evidence.js';
 import { thisHost } from '../finding.js';
 import { findOwnNodeName } from '../host-state.js';
-import { etcdFailures } from './failure.js';
 import type { Activity } from './state.js';
-
-/** The codes of a part that is being replaced, and of the parts that need it. */
-const restartCodes: ReadonlySet<string> = new Set([
-  ...['start-pending', 'port-in-use', 'data-locked', 'database-locked', 'peers-unreachable', 'no-quorum'],
-  ...['no-member-responds', 'member-down', 'member-unreachable', 'members-unknown', 'member-restarted'],
-  ...['configured-endpoints-down', 'dead-endpoint', 'peers-disconnected', 'peer-dial-fails', 'member-behind'],
-  ...['quorum-lost', 'linearizable-reads-fail', 'no-leader', 'leader-disagreement', 'frequent-elections'],
-  ...['proposals-failing', 'upgrade-unfinished', 'kube-etcd-down', 'kube-etcd-no-quorum'],
-  ...['api-server-unhealthy', 'api-server-cannot-listen', 'api-server-etcd-unreachable'],
-  ...['api-server-stopped', 'api-server-cut-off', 'api-server-instance-down', 'leases-not-renewed'],
-  ...['controller-manager-down', 'scheduler-down', 'deployments-not-observed', 'pods-not-scheduled'],
-  ...['pods-not-started', 'host-kubelet-failing', 'node-not-reporting', 'all-nodes-not-reporting'],
-  ...['node-not-ready', 'api-server-denies-probes', 'api-server-cannot-reach-kubelet'],
-]);
 
 const isOfStaticPods = ({ rule, subject }: Finding): boolean =>
   rule === 'system-pods' &&
@@ -40,11 +26,16 @@ const isOfEndpoint = ({ code, rule, evidence }: Finding): boolean =>
 export function isSymptom(finding: Finding, activity: Activity, evidence: KubernetesEvidence): boolean {
   const { code, severity, rule } = finding;
   // kubeadm undoes a manifest whose pod fails.
-  const isUndone = activity.kind === 'kubeadm' && (etcdFailures.has(code) || code === 'api-server-bad-flag');
+  const isUndone =
+    activity.kind === 'kubeadm' &&
+    (hasTrait(finding, 'follows-new-version') || code === 'api-server-bad-flag');
   if (isProblem(severity) && isOfEndpoint(finding)) {
     return true;
   }
-  if (!isProblem(severity) || !(restartCodes.has(code) || isOfStaticPods(finding) || isUndone)) {
+  if (
+    !isProblem(severity) ||
+    !(hasTrait(finding, 'follows-restart') || isOfStaticPods(finding) || isUndone)
+  ) {
     return false;
   }
   const { etcd, nodes } = evidence;
@@ -58,7 +49,7 @@ export function isSymptom(finding: Finding, activity: Activity, evidence: Kubern
   const isOwn = (name: string): boolean => own.includes(name);
   if (
     nodes.items.some(({ name, isMaster }) => !isMaster && names.includes(name)) &&
-    !code.startsWith('all-')
+    code !== 'all-nodes-not-reporting'
   ) {
     return false;
   }

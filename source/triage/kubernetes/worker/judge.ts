@@ -5,10 +5,19 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { etcdscopeCommand, hostCommand } from '../../../etcd/distributions/typed-command.js';
 import { judgeLink, type Proof, proven, unchecked } from '../../chain/chain.js';
 import { type Diagnosis, joinJudgements } from '../../chain/diagnosis.js';
-import { ignoreWarnings, reportOk, reportUnknown, runRule, toFinding, type Verdict } from '../../finding.js';
+import {
+  type FindingCode,
+  ignoreWarnings,
+  reportOk,
+  reportUnknown,
+  runRule,
+  toFinding,
+  type Verdict,
+} from '../../finding.js';
 import type { KubernetesEvidence } from '../evidence.js';
 import { thisHost } from '../finding.js';
 import { findComponent } from '../host-state.js';
+import { apiServerRule } from '../rules/api-server.js';
 import { hostCertificatesRule } from '../rules/host-certificates.js';
 import { hostServicesRule } from '../rules/host-services.js';
 import { judgeAccess } from '../rules/kubeconfigs.js';
@@ -27,7 +36,7 @@ export function diagnoseWorker(worker: WorkerEvidence, ignored: readonly string[
       ),
       ...[...judgeDisks(worker), ...judgeNetwork(worker)].map((each) => toFinding(nodesRule, each, 'host')),
       ...runRule(podNetworkRule, evidence, 'host'),
-      ...access.map((each) => toFinding({ id: 'api-server', subject: 'API' }, each, 'endpoint')),
+      ...access.map((each) => toFinding(apiServerRule, each, 'endpoint')),
       toFinding(readingRule, reportUnknown('etcd and the control plane', 'this host is a worker')),
     ],
     ignored,
@@ -78,10 +87,10 @@ const accepted = 'the API server accepts the kubelet’s certificate';
 const proveEndpoint = (evidence: KubernetesEvidence): Proof =>
   isAccepted(evidence) ? proven(accepted) : unchecked('no read with the kubelet’s kubeconfig has succeeded');
 
-const reportAccess = (evidence: KubernetesEvidence): readonly Verdict[] =>
+const reportAccess = (evidence: KubernetesEvidence): readonly Verdict<FindingCode>[] =>
   isAccepted(evidence) ? [reportOk(accepted, thisHost)] : [];
 
-function judgeNetwork({ network }: WorkerEvidence): readonly Verdict[] {
+function judgeNetwork({ network }: WorkerEvidence): readonly Verdict<FindingCode>[] {
   if (!network.known || network.value === undefined) {
     const reason = network.known ? 'the container runtime is not known' : safeText(network.why.message);
     return [reportUnknown('the network configuration', reason, '', thisHost)];
@@ -103,7 +112,7 @@ function judgeNetwork({ network }: WorkerEvidence): readonly Verdict[] {
   ];
 }
 
-function judgeDisks({ shortages }: WorkerEvidence): readonly Verdict[] {
+function judgeDisks({ shortages }: WorkerEvidence): readonly Verdict<FindingCode>[] {
   if (!shortages.known || shortages.value === undefined) {
     const reason = shortages.known ? 'the kubelet’s settings were not read' : safeText(shortages.why.message);
     return [reportUnknown('the kubelet’s disks', reason, '', thisHost)];

@@ -39,7 +39,7 @@ const kubernetes: JudgedKubernetes = {
   root: '/registry/',
   findings: names.map((name) => ({
     rule: 'nodes',
-    code: 'nodes-not-ready',
+    code: 'node-not-ready',
     severity: 'warning',
     subject: name,
     title: `node ${name} has not reported`,

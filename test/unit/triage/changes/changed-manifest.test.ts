@@ -339,7 +339,7 @@ test('a new version gets no time if the rule has found a fault in it that no wai
     'etcd',
   );
   const ofEtcd = { ...newFlag('etcd'), outage: 'pause-image-missing' };
-  await assertCause({ ...ofEtcd, findings: [{ link: 'member', cause: 'unknown-flag' }] }, 'etcd');
+  await assertCause({ ...ofEtcd, findings: [{ link: 'member', cause: 'unknown-flag' as const }] }, 'etcd');
   await assertStarting({ ...ofEtcd, findings: [{ link: 'member', cause: 'start-pending' }] }, 'etcd');
   await assertStarting({ ...ofEtcd, findings: [{ cause: 'unknown-flag' }] }, 'etcd');
 });
@@ -442,7 +442,7 @@ test('a member that runs may only lack its peers, so its manifest is a correlati
     'etcd',
   );
   const pods = { etcd: [{ lines: realLines('3.6', 'flag'), age: 590 }] };
-  const findings = [{ ...lacksQuorum, cause: 'unknown-flag' }];
+  const findings = [{ ...lacksQuorum, cause: 'unknown-flag' as const }];
   await assertCause({ ...master, etcd: withPeers(true), pods, findings }, 'etcd');
   await assertCause({ ...badFlag(api), etcd: withPeers(true) }, api);
 });

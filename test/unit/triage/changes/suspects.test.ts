@@ -115,12 +115,11 @@ test('a finding about etcd is blamed on this host only if it concerns the member
 });
 
 test('no edit explains a fault of the disk, the data, the network or a certificate', () => {
-  const rules = 'repair alarms data webhooks values floods host-certificates disk-space disk-speed';
-  const codes =
-    'kubeconfig-broken admin-not-authorized manifest-duplicate manifest-shadowed kube-certificate-expired';
+  const codes = `kubeconfig-broken admin-not-authorized manifest-duplicate manifest-shadowed kube-certificate-expired
+    repair-unfinished nospace-alarm data-differs webhook-unavailable damaged-value object-flood disk-almost-full slow-disk`;
   const causes = `kubelet-certificate kubelet-swap disk-full disk-error disk-hung unmounted-directory process-frozen
     cgroup-frozen port-blocked wrong-owner duplicate-manifest`;
-  for (const [field, names] of Object.entries({ rule: rules, code: codes, cause: causes })) {
+  for (const [field, names] of Object.entries({ code: codes, cause: causes })) {
     for (const name of names.split(/\s+/u)) {
       assert.deepEqual(blamedFor({ [field]: name }), [], name);
     }
@@ -128,12 +127,23 @@ test('no edit explains a fault of the disk, the data, the network or a certifica
 });
 
 test('nothing is blamed while the clock or a split brain is the headline', () => {
-  const findingsAfter = (rule: string) => [{ rule, link: undefined }, {}];
-  for (const rule of ['clock', 'host-clock', 'split-brain']) {
-    assert.deepEqual(listBlamed({ outage: 'healthy', findings: findingsAfter(rule) }), [], rule);
-    assert.deepEqual(listBlamed({ outage: 'healthy', findings: [{ link: undefined }, { rule }] }), [], rule);
+  const findingsAfter = (first: Partial<Finding>) => [{ ...first, link: undefined }, {}];
+  for (const first of [
+    { rule: 'clock', code: 'clock-ahead' },
+    { rule: 'host-clock', code: 'kube-clock-wrong' },
+    { rule: 'split-brain', code: 'second-cluster' },
+  ] as const) {
+    assert.deepEqual(listBlamed({ outage: 'healthy', findings: findingsAfter(first) }), [], first.code);
+    assert.deepEqual(
+      listBlamed({ outage: 'healthy', findings: [{ link: undefined }, first] }),
+      [],
+      first.code,
+    );
   }
-  assert.equal(listBlamed({ outage: 'healthy', findings: findingsAfter('disk-space') })[0], api);
+  assert.equal(
+    listBlamed({ outage: 'healthy', findings: findingsAfter({ code: 'disk-almost-full' }) })[0],
+    api,
+  );
 });
 
 test('only hosts with plain static pods are compared, because other distributions write their manifests', () => {
@@ -164,7 +174,8 @@ const rejected = (...programs: readonly string[]) => ({
 const [ofApi, ofScheduler] = [`cause ${manifestPath(api)} 15+`, `cause ${manifestPath(scheduler)} 13+`];
 const listNamed = async (master: Master) => (await examine(master)).examined.findings.map(describeChange);
 /** A finding of this rule is no consequence of the headline. */
-const ofManifest = (program: string) => ({ rule: 'static-pods', code: 'manifest-unreadable', program });
+const ofManifest = (program: string) =>
+  ({ rule: 'static-pods', code: 'manifest-unreadable', program }) as const;
 
 test('two faults get a manifest each, and one change explains one finding', async () => {
   const master = { outage: 'api-unknown-flag', ...rejected(api, scheduler) };
@@ -198,7 +209,7 @@ test('a manifest that failed comes before one that starts, and that before one t
 test('the first failure is the last renewal of a stale lease that needs the part', async () => {
   const [apiKey, schedulerFile] = ['/etc/kubernetes/pki/sa.pub', '/etc/kubernetes/scheduler.conf'];
   const ages = { 'kube-controller-manager': 90, 'kube-apiserver': 80, node: 70, 'kube-scheduler': 60 };
-  const ofKubelet = { cause: 'kubelet-down' };
+  const ofKubelet = { cause: 'kubelet-down' } as const;
   for (const [finding, path, leaseAges, when] of [
     [{}, apiKey, ages, '10s before'],
     [{ link: 'member' }, '/etc/kubernetes/pki/etcd/peer.crt', ages, '10s before'],

@@ -4,6 +4,8 @@ import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js
 import { judgeCluster, triageExitCode } from '../../../../source/triage/etcd/judge.js';
 import type { HostLoad } from '../../../../source/triage/etcd/load-evidence.js';
 import type { SlowGroup } from '../../../../source/triage/etcd/log-evidence.js';
+import { hostResourcesRule } from '../../../../source/triage/etcd/rules/load/host-resources.js';
+import { peerSpeedRule } from '../../../../source/triage/etcd/rules/peer-speed.js';
 import { explainSymptoms } from '../../../../source/triage/etcd/slowness/explain-symptoms.js';
 import { planWatch, showsSlowness } from '../../../../source/triage/etcd/slowness/plan-watch.js';
 import {
@@ -275,13 +277,15 @@ test('a memory limit explains a silent member, although its page faults count as
 
 test('a measured cause replaces the guess about the network, and the question why its member does not serve', () => {
   const plain = reportOk('', 'm1');
-  const cause = toFinding(
-    { id: 'host-resources' },
-    { ...plain, code: 'cpu-shortage', severity: 'critical', explainsSlowness: true },
-  );
+  const cause = toFinding(hostResourcesRule, {
+    ...plain,
+    code: 'cpu-shortage',
+    severity: 'critical',
+    explainsSlowness: true,
+  });
   const open = [
     toFinding({ id: 'start-failure' }, reportUnknown('', '', '', 'm1')),
-    toFinding({ id: 'peer-speed' }, { ...plain, code: 'slow-peer-network', members: ['m1', 'm2'] }),
+    toFinding(peerSpeedRule, { ...plain, code: 'slow-peer-network', members: ['m1', 'm2'] }),
   ];
   assert.deepEqual(explainSymptoms<Finding>(withHostLoad({}), [...open, cause]), [cause]);
   assert.deepEqual(explainSymptoms(withHostLoad({}), open), open);

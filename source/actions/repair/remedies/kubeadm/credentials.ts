@@ -113,7 +113,8 @@ async function judgeCredential(definition: KubeadmCredential, diagnosis: RemedyC
 const listRejectedByEtcd = ({ etcd: { start, hostChecks } }: RemedyContext): readonly string[] =>
   [...(start?.causes ?? []), ...(hostChecks?.setup?.causes ?? [])]
     .filter(
-      (cause) => isOfCertificate(cause) && !['certificate-expired', 'certificate-file'].includes(cause.id),
+      (cause) =>
+        isOfCertificate(cause) && cause.id !== 'certificate-expired' && cause.id !== 'certificate-file',
     )
     .flatMap(({ path }) => path ?? []);
 

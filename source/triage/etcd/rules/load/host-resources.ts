@@ -9,7 +9,9 @@ import { lastingWatchMs } from '../../slowness/plan-watch.js';
 import { exceedsMemoryLimit, findShortage, type Shortage } from '../../slowness/shortage.js';
 
 const codes = ['cpu-shortage', 'memory-shortage'] as const;
-export const hostResourcesRule = defineRule('host-resources', 'processes', codes, judgeHostResources);
+export const hostResourcesRule = defineRule('host-resources', 'processes', codes, judgeHostResources, {
+  all: ['about-shortage'],
+});
 
 /** Short waits for a CPU are only worth a remark if another program uses this many cores. */
 const competitorCoresMin = 0.5;

@@ -7,7 +7,9 @@ import { defineRule, reportOk, type Verdict } from '../../../finding.js';
 import type { KubernetesEvidence } from '../../evidence.js';
 import { formatKeys, listLiveKinds, wholeListFails } from './kinds.js';
 
-export const valuesRule = defineRule('values', 'objects', ['damaged-value'], judgeValues);
+export const valuesRule = defineRule('values', 'objects', ['damaged-value'], judgeValues, {
+  all: ['stops-no-program', 'blames-no-file'],
+});
 
 /** Reports values that no API server can decode. */
 export function judgeValues({ damaged, storage }: KubernetesEvidence): readonly Verdict<'damaged-value'>[] {
@@ -27,7 +29,6 @@ export function judgeValues({ damaged, storage }: KubernetesEvidence): readonly 
     {
       code: 'damaged-value',
       severity: 'critical',
-      stopsNoProgram: true,
       title: `${formatCount(count, 'value')} cannot be decoded`,
       why: wholeListFails,
       evidence: `${formatKeys(keys, count)}: ${safeText(first.problem)}`,

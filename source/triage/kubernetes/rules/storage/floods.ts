@@ -11,7 +11,7 @@ import { formatResource } from './kinds.js';
 const codes = ['event-flood', 'object-flood'] as const;
 type Code = (typeof codes)[number];
 
-export const floodsRule = defineRule('floods', 'objects', codes, judgeFloods);
+export const floodsRule = defineRule('floods', 'objects', codes, judgeFloods, { all: ['blames-no-file'] });
 
 /** A kind floods the database when it has this share of all objects or bytes, and more than a small cluster has. */
 const floodShare = 2 / 3;

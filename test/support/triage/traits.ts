@@ -1,0 +1,12 @@
+import { etcdRules } from '../../../source/triage/etcd/judge.js';
+import { type Finding, type FindingCode, reportOk, toFinding } from '../../../source/triage/finding.js';
+import { kubernetesRules } from '../../../source/triage/kubernetes/judge.js';
+
+/** Gives a hand-made finding the traits that its code has in its rule. */
+export function addTraits<Made extends Pick<Finding, 'code' | 'traits'>>(finding: Made): Made {
+  const { code } = finding;
+  const rule = [...etcdRules, ...kubernetesRules].find(({ codes }) =>
+    codes.some((each: FindingCode) => each === code),
+  );
+  return rule ? { ...finding, traits: toFinding(rule, { ...reportOk(''), code }).traits ?? [] } : finding;
+}
