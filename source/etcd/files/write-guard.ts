@@ -25,7 +25,7 @@ export class WriteError extends ExpectedError {
   }
 }
 
-/** Both methods measure the disk anew, because etcd and other programs also write to it. They throw WriteError. */
+/** Both methods measure the disk again, because etcd and other programs also write to it. They throw WriteError. */
 export interface WriteGuard {
   /** Refuses a file whose size is known before any of it is written. */
   requireRoom(bytes: number): void;

@@ -251,7 +251,7 @@ function placeLines(
   };
 }
 
-/** `kubeadm upgrade` writes a manifest anew, without the flags, mounts and volumes that were added by hand. */
+/** `kubeadm upgrade` writes a new manifest, without the flags, mounts and volumes that were added by hand. */
 function adviseLostLines(file: PodFile, present: ManifestProgram, restored: string): Correction | undefined {
   const { manifest, program } = file;
   const earlier = reread(file, restored.split('\n'));

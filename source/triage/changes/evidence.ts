@@ -39,7 +39,7 @@ export interface ManifestChange extends ChangedFile {
   /** The present manifest, and the manifest that worked. Both may hold secrets. */
   readonly text: string;
   readonly restored: string;
-  /** True if `restored` was written anew from the mirror pod, without the comments of the file. */
+  /** True if `restored` was rebuilt from the mirror pod, without the comments of the file. */
   readonly isRebuilt: boolean;
   /** `starting` may yet become ready. */
   readonly state: 'starting' | 'failed' | 'became-ready';

@@ -186,7 +186,7 @@ async function planRevert(changes: readonly ManifestChange[], diagnosis: RemedyC
         ? ['if somebody has stopped the control plane on purpose, ask first']
         : []),
       ...(change.isRebuilt
-        ? [`${nameFile(change)} is written anew from its mirror pod, so its comments are lost`]
+        ? [`${nameFile(change)} is rebuilt from its mirror pod, so its comments are lost`]
         : []),
     ]),
   };
