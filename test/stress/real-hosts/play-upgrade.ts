@@ -22,6 +22,7 @@ interface Diagnosis {
 }
 
 const intervalMs = 10_000;
+const runningMax = 5;
 
 /** The commands that only read. Any other command counts as a change. */
 const reading =
@@ -130,21 +131,28 @@ export class UpgradePlay {
       ];
       faults.push(...found.map((fault) => `${host.name}, during ${phase} on ${upgraded.name}: ${fault}`));
     };
+    // A triage that keeps looking for a cause delays no other sample. A starved machine gets fewer, or they would pile up.
+    const running = new Set<Promise<unknown>>();
     for (let round = 0; await isBusy(); round += 1) {
-      const other = others[round % others.length];
-      await Promise.all([judge(upgraded), other && judge(other), pause(intervalMs)]);
+      const hosts = [upgraded, others[round % others.length] ?? []].flat();
+      for (const host of hosts.slice(0, runningMax - running.size)) {
+        const sample: Promise<unknown> = judge(host)
+          .catch((error) => faults.push(`${host.name}: ${error}`))
+          .finally(() => running.delete(sample));
+        running.add(sample);
+      }
+      await pause(intervalMs);
     }
+    await Promise.all(running);
     return faults;
   }
 
-  /** Saves the JSON, and the text of a second run on a terminal of 80×24. */
+  /** Also saves the JSON. */
   async #triage(host: RealHost, phase: string): Promise<Diagnosis> {
-    const name = join(this.#directory, `${new Date().toISOString().slice(11, 19)}-${host.name}-${phase}`);
-    const onTerminal = `script -qec 'stty cols 80 rows 24; sudo ${triage.replace(/ --kubernetes| -o json/gu, '')} 2>/dev/null' /dev/null`;
-    const [json, text] = await Promise.all([host.ssh(`sudo ${triage}`), host.ssh(onTerminal)]);
-    writeFileSync(`${name}.json`, json.stdout);
-    writeFileSync(`${name}.txt`, text.stdout);
-    assert.notEqual(json.stdout, '', json.stderr);
-    return JSON.parse(json.stdout);
+    const name = `${new Date().toISOString().slice(11, 19)}-${host.name}-${phase}.json`;
+    const { stdout, stderr } = await host.ssh(`sudo ${triage}`);
+    writeFileSync(join(this.#directory, name), stdout);
+    assert.notEqual(stdout, '', stderr);
+    return JSON.parse(stdout);
   }
 }
