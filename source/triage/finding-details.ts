@@ -4,6 +4,7 @@ import { addSudoInText } from '../base/sudo/embedded-commands.js';
 import { cellWidth, wrap } from '../base/text/cells.js';
 import { clockTime } from '../base/text/quantities.js';
 import { type CommandFlags, commandText } from '../etcd/distributions/typed-command.js';
+import { createPathShortener, listNewFacts, splitFacts } from './facts.js';
 import { type Finding, type FindingChange, startSentence } from './finding.js';
 import { type AdviceItem, listCorrectionItems, listRepairItems, type RepairAdvice } from './repair-advice.js';
 
@@ -21,32 +22,55 @@ const labelWidth = 10;
 const numberWidth = 3;
 /** Fewer columns would tear sentences apart more than the terminal does. */
 const widthMin = 30;
+const joinedFactsMax = 68;
 const commandIndent = ' '.repeat(numberWidth + 2);
 
-/**
- * @param width undefined to leave the lines unwrapped
- * @param advice replaces the steps of the finding that it is about
- */
+interface DetailOptions {
+  /** Replaces the steps of the finding that it is about. */
+  readonly advice?: RepairAdvice | undefined;
+  /** Says nothing twice, cuts nested errors, and leaves the steps of `repair` to its plan. */
+  readonly isBrief?: boolean;
+}
+
+/** @param width undefined to leave the lines unwrapped */
 export function listDetailLines(
   finding: Finding,
   width: number | undefined,
   flags: CommandFlags,
-  advice?: RepairAdvice,
+  { advice, isBrief = false }: DetailOptions = {},
 ): readonly DetailLine[] {
-  const layOut = (label: string, prefixWidth: number, text: string, split = wrap): readonly DetailLine[] =>
-    (width === undefined ? [text] : split(text, Math.max(widthMin, width - prefixWidth))).map(
-      (line, index) => ({
-        prefix: (index === 0 ? label : '').padEnd(prefixWidth),
-        text: line,
-      }),
-    );
-  const { why, evidence } = finding;
+  const findRoom = (prefixWidth: number): number => Math.max(widthMin, (width ?? Infinity) - prefixWidth);
+  const layOut = (label: string, prefixWidth: number, lines: readonly string[]): readonly DetailLine[] =>
+    lines.map((text, index) => ({ prefix: (index === 0 ? label : '').padEnd(prefixWidth), text }));
+  const { title, why, change } = finding;
+  const facts = isBrief ? listNewFacts(finding) : splitFacts(finding.evidence);
+  const items = listAdviceItems(finding, advice, isBrief);
+  const file = change?.lines.length ? [change.path] : [];
+  const above = [title, ...file];
+  const shorten = isBrief
+    ? createPathShortener([...above, ...facts, why, ...items.map(({ text }) => text)])
+    : (text: string) => text;
+  shorten(above.join(' '));
+  const wrapAfter = (prefixWidth: number, text: string) =>
+    text === '' ? [] : wrap(text, findRoom(prefixWidth));
   return [
-    ...(finding.change === undefined ? [] : listChangeLines(finding.change, width)),
-    ...(evidence === '' ? [] : layOut('evidence', labelWidth, evidence, splitItems)),
-    ...(why === '' ? [] : layOut('why', labelWidth, why)),
-    ...listAdviceItems(finding, advice).flatMap(({ label, text, commands, pasted = [] }) => [
-      ...(text === '' ? [] : layOut(label, numberWidth, addSudoInText(startSentence(text), flags.sudo))),
+    ...(title.includes(`${change?.path} `) ? [] : file.map((text) => ({ prefix: '', text }))),
+    ...(change === undefined ? [] : listChangeLines(change, width)),
+    ...layOut(
+      'evidence',
+      labelWidth,
+      listFactLines(
+        facts.map((fact) => shorten(fact)),
+        findRoom(labelWidth),
+      ),
+    ),
+    ...layOut('why', labelWidth, wrapAfter(labelWidth, shorten(why))),
+    ...items.flatMap(({ label, text, commands, pasted = [] }) => [
+      ...layOut(
+        label,
+        numberWidth,
+        wrapAfter(numberWidth, addSudoInText(shorten(startSentence(text), true), flags.sudo)),
+      ),
       ...pasted.map((line) => ({ prefix: '', text: line, isPasted: true as const })),
       ...commands.map((each) => ({
         prefix: commandIndent,
@@ -76,16 +100,27 @@ export function listChangeLines(
   return more === 0 ? rows : [...rows, { prefix: ' '.repeat(6), text: `and ${more} more lines` }];
 }
 
-/** Gives each item of a list a line of its own, if that takes no more lines than wrapping. */
-function splitItems(text: string, width: number): readonly string[] {
-  const [items, wrapped] = [text.split('; '), wrap(text, width)];
-  return items.length <= wrapped.length && items.every((item) => cellWidth(item) <= width) ? items : wrapped;
+/** Each fact begins a line, unless all fit on a short one. Its other lines are indented. */
+function listFactLines(facts: readonly string[], width: number): readonly string[] {
+  const joined = facts.join('; ');
+  if (facts.length <= 1 || cellWidth(joined) <= Math.min(width, joinedFactsMax)) {
+    return joined === '' ? [] : wrap(joined, width);
+  }
+  return facts.flatMap((fact) =>
+    cellWidth(fact) <= width
+      ? fact
+      : wrap(fact, width - 2).map((line, index) => (index === 0 ? line : `  ${line}`)),
+  );
 }
 
-/** The commands of a finding follow its last step. */
-export function listAdviceItems(finding: Finding, advice?: RepairAdvice): readonly AdviceItem[] {
+/** Puts each command below its step. The commands keep their order. */
+export function listAdviceItems(
+  finding: Finding,
+  advice?: RepairAdvice,
+  isBrief = false,
+): readonly AdviceItem[] {
   if (advice?.finding === finding) {
-    return listRepairItems(advice);
+    return listRepairItems(advice, isBrief);
   }
   const { next, commands = [] } = finding;
   const steps = [next].flat();
@@ -96,9 +131,16 @@ export function listAdviceItems(finding: Finding, advice?: RepairAdvice): readon
       ...steps.slice(1).map((text) => ({ label: '→', text, commands })),
     ];
   }
+  let place = 0;
+  const places = commands.map(({ step }) => {
+    // A step may have got a condition or a note since.
+    const own = steps.findIndex((text, index) => index >= place && step !== undefined && text.includes(step));
+    place = own < 0 ? steps.length - 1 : own;
+    return place;
+  });
   return steps.map((text, index) => ({
     label: steps.length === 1 ? '→' : `${index + 1}.`,
     text,
-    commands: index === steps.length - 1 ? commands : [],
+    commands: commands.filter((_, at) => places[at] === index),
   }));
 }

@@ -48,6 +48,8 @@ export interface Finding<Rule extends string = string> {
   readonly followsUpgrade?: true;
   /** Set for a remark about a fault that is still inside its grace period. It is not in the JSON. */
   readonly isInGrace?: true;
+  /** Set for a remark about work that waits for the operator. Its commands are shown. It is not in the JSON. */
+  readonly awaitsOperator?: true;
   /** The file whose change explains it. */
   readonly change?: FindingChange | undefined;
   /** The id of a `StartCause`. */
@@ -62,8 +64,11 @@ export interface Finding<Rule extends string = string> {
   /** The next safe steps in words. An empty string when there is nothing to do. */
   readonly next: Steps;
   /** The commands for those steps, in the order to type them. */
-  readonly commands?: readonly TypedCommand[];
+  readonly commands?: readonly StepCommand[];
 }
+
+/** `step` is the text of the step that the command carries out. Without it, the command follows the last step. */
+type StepCommand = TypedCommand & { readonly step?: string };
 
 export interface FindingChange {
   readonly path: string;
@@ -113,6 +118,22 @@ export type Advice = Pick<Finding, 'next' | 'commands'>;
 
 export const listSteps = (...parts: readonly (Steps | undefined)[]): readonly string[] =>
   parts.flatMap((part) => part ?? []).filter((step) => step !== '');
+
+/** Joins advice that is followed in this order. The commands of a part stay with its last step. */
+export function joinAdvice(...parts: readonly (Steps | Partial<Advice> | undefined)[]): Required<Advice> {
+  const all = parts.map((part) => (typeof part === 'string' || isList(part) ? { next: part } : { ...part }));
+  return {
+    next: listSteps(...all.map(({ next }) => next)),
+    commands: all.flatMap(({ next, commands = [] }: Partial<Advice>) => {
+      const step = listSteps(next).at(-1);
+      return commands.map((command) => (step === undefined ? command : { step, ...command }));
+    }),
+  };
+}
+
+const isList = (value: unknown): value is readonly string[] => Array.isArray(value);
+
+export const buildStep = (next: Steps, ...commands: readonly TypedCommand[]): Advice => ({ next, commands });
 
 /** The name of a program keeps its case. */
 export const startSentence = (text: string): string =>

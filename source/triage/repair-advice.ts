@@ -51,14 +51,17 @@ const listedMax = 8;
 const listDoubtItems = (doubts: readonly string[]): readonly AdviceItem[] =>
   doubts.map((text) => ({ label: doubtSign, text: dropPeriod(text), commands: [] }));
 
-/** If the edit of a file can be corrected, `repair` is the second choice. */
-export function listRepairItems(advice: RepairAdvice): readonly AdviceItem[] {
+/**
+ * If the edit of a file can be corrected, `repair` is the second choice.
+ * @param isBrief leaves out the steps that the plan of `repair` shows
+ */
+export function listRepairItems(advice: RepairAdvice, isBrief = false): readonly AdviceItem[] {
   const correction = advice.finding.change?.correction;
   if (correction === undefined) {
-    return listRemedyItems(advice);
+    return listRemedyItems(advice, isBrief);
   }
   if ('reason' in advice) {
-    const [, ...options] = listRemedyItems(advice);
+    const [, ...options] = listRemedyItems(advice, isBrief);
     return [
       ...listCorrectionItems(correction),
       { label: '→', text: joinSteps('or take the whole edit out', advice.reason), commands: [] },
@@ -73,7 +76,7 @@ export function listRepairItems(advice: RepairAdvice): readonly AdviceItem[] {
   ];
 }
 
-function listRemedyItems(advice: RepairAdvice): readonly AdviceItem[] {
+function listRemedyItems(advice: RepairAdvice, isBrief: boolean): readonly AdviceItem[] {
   if ('reason' in advice) {
     const harmless = advice.options.filter((option) => findChoiceFlag(option) === undefined);
     const hasRecover = harmless.some(({ commands }) => commands.some(({ words }) => words[0] === 'recover'));
@@ -101,25 +104,34 @@ function listRemedyItems(advice: RepairAdvice): readonly AdviceItem[] {
     text: dropPeriod(step.text),
     commands: canBeTyped ? [toCommand(step)] : [],
   }));
-  if (canBeTyped) {
-    // The way around a broken endpoint is still needed if the steps fail.
-    const { link, commands = [] } = advice.finding;
-    const detour = link === 'endpoint' ? commands.filter(({ words }) => words.includes('--server')) : [];
-    return [
-      ...numbered,
-      { label: '→', text: 'Or run these steps with one command: etcdscope repair', commands: [] },
-      ...(detour.length > 0 ? [{ label: '→', text: 'Until then, this gets in', commands: detour }] : []),
-    ];
-  }
-  const shown = steps.length > listedMax ? numbered.slice(0, listedMax - 1) : numbered;
-  const more = steps.length - shown.length;
-  return [
+  // The way around a broken endpoint is still needed if the steps fail.
+  const { link, commands = [] } = advice.finding;
+  const around =
+    canBeTyped && link === 'endpoint' ? commands.filter(({ words }) => words.includes('--server')) : [];
+  const detour =
+    around.length > 0 ? [{ label: '→', text: 'Until then, this gets in', commands: around }] : [];
+  const offer = [
     ...listDoubtItems(doubts),
     {
       label: '→',
       text: `${title}. This command shows its plan, and asks first`,
       commands: [etcdscopeCommand('repair')],
     },
+  ];
+  if (isBrief) {
+    return [...offer, ...detour];
+  }
+  if (canBeTyped) {
+    return [
+      ...numbered,
+      { label: '→', text: 'Or run these steps with one command: etcdscope repair', commands: [] },
+      ...detour,
+    ];
+  }
+  const shown = steps.length > listedMax ? numbered.slice(0, listedMax - 1) : numbered;
+  const more = steps.length - shown.length;
+  return [
+    ...offer,
     ...shown,
     ...(more === 0 ? [] : [{ label: '', text: `and ${more} more steps`, commands: [] }]),
   ];

@@ -2,9 +2,8 @@
 
 import type { MaintenancePlan } from '../../actions/plans/plan.js';
 import { listPlanSections, type PlanSection } from '../../actions/plans/plan-sections.js';
-import { cellWidth } from '../../base/text/cells.js';
 import type { CommandFlags } from '../../etcd/distributions/typed-command.js';
-import { indent } from '../shared/output/indent.js';
+import { countRows, indent } from '../shared/output/indent.js';
 import { linesText } from '../shared/output/write.js';
 
 export interface PlanView {
@@ -41,7 +40,8 @@ export function planText(plan: MaintenancePlan, view: PlanView): string {
       view,
     );
   };
-  const fits = (): boolean => countRows(text, view.columns) <= (view.rows ?? Infinity) - promptRows;
+  const fits = (): boolean =>
+    countRows([text.trimEnd()], view.columns) <= (view.rows ?? Infinity) - promptRows;
   if (plan.edits === undefined || fits()) {
     return text;
   }
@@ -53,12 +53,6 @@ export function planText(plan: MaintenancePlan, view: PlanView): string {
   }
   return text;
 }
-
-const countRows = (text: string, columns = Infinity): number =>
-  text
-    .trimEnd()
-    .split('\n')
-    .reduce((sum, line) => sum + Math.max(1, Math.ceil(cellWidth(line) / columns)), 0);
 
 function formatPlan(
   { title }: MaintenancePlan,

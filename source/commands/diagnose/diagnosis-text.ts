@@ -10,6 +10,7 @@ import type { Diagnosis } from '../../triage/chain/diagnosis.js';
 import { describeUnchecked, formatChain } from '../../triage/chain/format-chain.js';
 import { describeVerdict, type Subjects } from '../../triage/chain/verdict.js';
 import { countFindings } from '../../triage/etcd/judge.js';
+import { joinAlike } from '../../triage/facts.js';
 import { type Finding, isRemark, joinUnknown } from '../../triage/finding.js';
 import type { KubernetesEvidence } from '../../triage/kubernetes/evidence.js';
 import { summarizeWork } from '../../triage/kubernetes/work-summary.js';
@@ -23,9 +24,10 @@ import {
   listDetails,
   listNotIgnored,
   margin,
+  noteText,
   titleText,
 } from '../shared/output/findings.js';
-import { indent } from '../shared/output/indent.js';
+import { countRows, indent } from '../shared/output/indent.js';
 
 export interface DiagnosisView {
   readonly diagnosis: Diagnosis;
@@ -58,12 +60,12 @@ export function listAll(view: DiagnosisView, { columns }: Screen): readonly stri
   const { diagnosis, commandFlags, advice, durationMs } = view;
   const { findings, headline } = diagnosis;
   return [
-    ...listTop(view, headline, columns),
+    ...listTop(view, headline, columns, false),
     ...listWork(view, columns),
     ...findings
       .filter((finding) => finding !== headline)
       .toSorted((a, b) => Number(isPassed(a)) - Number(isPassed(b)))
-      .map((finding) => findingText(finding, commandFlags, columns, advice)),
+      .map((finding) => findingText(finding, commandFlags, columns, { advice })),
     ...listBottom(view, formatCounts(findings, durationMs), columns),
   ];
 }
@@ -75,15 +77,20 @@ export function listMain(view: DiagnosisView, { columns, rows }: Screen): readon
   const isHealthy = headline === undefined && describeVerdict(diagnosis, view.subjects).severity === 'ok';
   const rowsMax = isHealthy ? healthyRows : (rows ?? Infinity) - promptRows;
   const others = findings.filter((each) => each !== headline && !consequences.includes(each));
-  const problems = others.filter(({ severity }) => isProblem(severity));
+  const joined = joinAlike([
+    ...(headline ? [headline] : []),
+    ...others.filter(({ severity }) => isProblem(severity)),
+  ]);
+  const problems = joined.slice(headline ? 1 : 0);
   const unknown = joinUnknown(
     others.filter(({ severity, rule }) => severity === 'unknown' && !(headline && rule === 'coverage')),
   );
   const notes = others.filter((each) => each.ignored || isRemark(each));
   const optional = [...problems, ...unknown, ...notes];
-  // A fault inside its grace period and the line about work take no room from the rest.
-  const recent = notes.filter(({ isInGrace }) => isInGrace && headline === undefined);
-  let shown: ReadonlyMap<Finding, string> = new Map(recent.map((each) => [each, titleText(each, columns)]));
+  // A fault inside its grace period, a step that waits and the line about work take no room from the rest.
+  const urgent = notes.filter((each) => (each.isInGrace || each.awaitsOperator) && headline === undefined);
+  const describeNote = (note: Finding): string => noteText(note, commandFlags, columns);
+  let shown: ReadonlyMap<Finding, string> = new Map(urgent.map((each) => [each, describeNote(each)]));
   const addedRows = countRows([...listWork(view, columns), ...shown.values()], columns);
   const layOut = (top: readonly string[]): readonly string[] => [
     ...top,
@@ -99,8 +106,11 @@ export function listMain(view: DiagnosisView, { columns, rows }: Screen): readon
     ),
   ];
   const fits = (top: readonly string[]): boolean => countRows(layOut(top), columns) <= rowsMax + addedRows;
-  const full = listTop(view, headline, columns);
-  const top = fits(full) || headline === undefined ? full : listTop(view, headline, columns, { why: '' });
+  const full = listTop(view, headline, columns, true, headline && joined[0]);
+  const top =
+    fits(full) || headline === undefined
+      ? full
+      : listTop(view, headline, columns, true, { ...joined[0], why: '' });
   const tryToShow = (finding: Finding, text: string): void => {
     const before = shown;
     shown = new Map(shown).set(finding, text);
@@ -110,24 +120,20 @@ export function listMain(view: DiagnosisView, { columns, rows }: Screen): readon
     tryToShow(finding, titleText(finding, columns));
   }
   for (const finding of [...problems.filter((each) => shown.has(each)), ...unknown]) {
-    tryToShow(finding, findingText(finding, commandFlags, columns, advice));
+    tryToShow(finding, findingText(finding, commandFlags, columns, { advice, isBrief: true }));
   }
   for (const finding of notes.filter(({ ignored }) => ignored || headline === undefined)) {
-    tryToShow(finding, titleText(finding, columns));
+    tryToShow(finding, describeNote(finding));
   }
   return layOut(top);
 }
-
-const countRows = (texts: readonly string[], columns = Infinity): number =>
-  texts
-    .flatMap((text) => text.split('\n'))
-    .reduce((sum, line) => sum + Math.max(1, Math.ceil(cellWidth(line) / columns)), 0);
 
 function listTop(
   { diagnosis, subjects, commandFlags, advice }: DiagnosisView,
   headline: Finding | undefined,
   columns: number | undefined,
-  omitted?: Pick<Finding, 'why'>,
+  isBrief: boolean,
+  replaced?: Partial<Finding>,
 ): readonly string[] {
   const width = columns && columns - margin.length;
   const chain = formatChain(diagnosis.chain, width).map((row) => margin + rowText(row));
@@ -135,11 +141,15 @@ function listTop(
     const { severity, text } = describeVerdict(diagnosis, subjects);
     return [`${severitySign(severity).text} ${text}`, ...chain];
   }
-  const shown = { ...headline, ...omitted };
+  const shown = { ...headline, ...replaced };
   const own = advice?.finding === headline ? { ...advice, finding: shown } : undefined;
   const title =
     headline.severity === 'unknown' ? { ...headline, title: `unknown: ${headline.title}` } : headline;
-  return [titleText(title, columns), ...chain, ...listDetails(shown, commandFlags, columns, own)];
+  return [
+    titleText(title, columns),
+    ...chain,
+    ...listDetails(shown, commandFlags, columns, { advice: own, isBrief }),
+  ];
 }
 
 /** A result without a headline also says whether nodes and pods are ready. */

@@ -72,4 +72,4 @@ export function selectAdvice(state: Advised): RepairAdvice | undefined {
 
 /** The commands that `c` copies. */
 export const listShownCommands = (state: Advised, finding: Finding): readonly TypedCommand[] =>
-  listAdviceItems(finding, selectAdvice(state)).flatMap(({ commands }) => commands);
+  listAdviceItems(finding, selectAdvice(state), true).flatMap(({ commands }) => commands);

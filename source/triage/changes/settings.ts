@@ -15,7 +15,7 @@ import { restoreText } from '../../host/yaml/restore-text.js';
 import { loadYamlFile } from '../../host/yaml/yaml-file.js';
 import { findYamlValue, itemsOf, textOf, type YamlMap, type YamlValue } from '../../host/yaml/yaml-value.js';
 import { findLineEdits } from '../../keyspace/history/line-edits.js';
-import type { Advice } from '../finding.js';
+import { type Advice, buildStep, joinAdvice } from '../finding.js';
 import { findRuns } from '../host/logs/runs.js';
 import { readPackageVersion } from '../host/start/configuration/flags/version.js';
 import { type Comparison, isShortlyBefore, kubeletConfigKey, nodeKey } from './context.js';
@@ -171,10 +171,13 @@ function undoFaults(
 function adviseEdit(path: string, text: string, restored: string, unit: string): Advice {
   const edits = listSedArguments(text, restored);
   const restart = unit === 'kubelet' ? restartKubeletCommand : hostCommand('systemctl', 'restart', unit);
-  return {
-    next: [`undo these changes in ${safeText(path)}`, `restart ${unit === 'kubelet' ? 'the kubelet' : unit}`],
-    commands: [...(edits === undefined ? [] : [hostCommand('sed', '-i.bak', ...edits, path)]), restart],
-  };
+  return joinAdvice(
+    buildStep(
+      `undo these changes in ${safeText(path)}`,
+      ...(edits === undefined ? [] : [hostCommand('sed', '-i.bak', ...edits, path)]),
+    ),
+    buildStep(`restart ${unit === 'kubelet' ? 'the kubelet' : unit}`, restart),
+  );
 }
 
 /** The Node has the version that reported last. */
@@ -249,12 +252,12 @@ export async function findMissingSandbox(
     advice:
       lines.length > 0
         ? adviseEdit(path, text, restored, 'containerd')
-        : {
-            next: [
+        : joinAdvice(
+            buildStep(
               `import ${image} with "ctr -n k8s.io images import", or name a pause image of this host as the sandbox image in ${safeText(path)}`,
-              'restart containerd',
-            ],
-            commands: [hostCommand('ctr', '-n', 'k8s.io', 'images', 'list', '-q')],
-          },
+              hostCommand('ctr', '-n', 'k8s.io', 'images', 'list', '-q'),
+            ),
+            'restart containerd',
+          ),
   };
 }

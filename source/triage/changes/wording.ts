@@ -1,13 +1,21 @@
 /** Writes a change into the title, the evidence and the advice of a finding. */
 
 import { posix } from 'node:path';
-import { formatList } from '../../base/text/format-list.js';
 import { formatAge } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { hostCommand, repairCommand, type TypedCommand } from '../../etcd/distributions/typed-command.js';
 import { findServingOnHost } from '../etcd/host.js';
 import { findDownMember } from '../etcd/host-member.js';
-import { type Advice, addNote, type Finding, type FindingChange, joinSteps, listSteps } from '../finding.js';
+import { locateLines } from '../facts.js';
+import {
+  type Advice,
+  addNote,
+  type Finding,
+  type FindingChange,
+  joinAdvice,
+  joinSteps,
+  listSteps,
+} from '../finding.js';
 import { findWrongEtcdServers } from '../kubernetes/rules/etcd-servers.js';
 import { isKubectlDown } from '../kubernetes/rules/host-api-server.js';
 import type { Change, Changes, FileChange, ManifestChange, Part, UnloadedFile } from './evidence.js';
@@ -31,15 +39,7 @@ const nameFile = ({ path }: Change): string => safeText(posix.basename(path));
 const describeAge = (atMs: number, { etcd }: Context): string =>
   `${formatAge(Math.max(1_000, etcd.probedAtMs - atMs))} ago`;
 
-/** `/etc/kubernetes/manifests/etcd.yaml, line 20` */
-function locate({ path, lines }: Change): string {
-  const numbers = [...new Set(lines.map(({ number }) => String(number)))];
-  const named = numbers.length > 3 ? [...numbers.slice(0, 3), 'more'] : numbers;
-  return (
-    safeText(path) +
-    (named.length === 0 ? '' : `, ${named.length === 1 ? 'line' : 'lines'} ${formatList(named)}`)
-  );
-}
+const locate = ({ path, lines }: Change): string => locateLines({ path: safeText(path), lines });
 
 export function addChange(finding: Finding, change: Change, context: Context): Finding {
   switch (change.kind) {
@@ -63,7 +63,11 @@ const summarize = (
   lines,
 });
 
-function describeFailure({ severity }: Finding, { part, kubernetes }: Context): string {
+function describeFailure({ severity, title }: Finding, { part, kubernetes }: Context): string {
+  // After a warning, the kubelet may still work.
+  if (part === 'kubelet' && severity !== 'critical' && !title.includes(': ')) {
+    return title;
+  }
   if (part !== 'kube-apiserver' || kubernetes === undefined) {
     return `${partNames[part]} fails`;
   }
@@ -85,6 +89,11 @@ function blame(finding: Finding, change: Change, context: Context, detail?: stri
       evidence: joinEvidence(detail, change.lines.length > 0 ? locate(change) : '', finding.evidence),
     };
   }
+  const own = finding.shortTitle ?? finding.title;
+  // A title without a cause says less than the evidence, which then has to name the program itself.
+  const facts = own.includes(': ')
+    ? [own, finding.evidence]
+    : [finding.evidence.replace(/^its log\b/u, `the log of ${partNames[context.part]}`), own];
   // Somebody may have edited the file again, or for another reason, after the failure.
   const isLater = changedAtMs - (failedAtMs ?? changedAtMs) > 60_000;
   return {
@@ -95,7 +104,7 @@ function blame(finding: Finding, change: Change, context: Context, detail?: stri
     },
     title: `${failure}${isLater ? ', and' : ' since'} ${nameFile(change)} was changed${isLater ? '' : ','} ${describeAge(changedAtMs, context)}`,
     shortTitle: `${failure}: ${nameFile(change)} changed`,
-    evidence: joinEvidence(locate(change), detail, finding.shortTitle ?? finding.title, finding.evidence),
+    evidence: joinEvidence(locate(change), detail, ...facts.filter((fact) => fact !== failure)),
   };
 }
 
@@ -245,9 +254,7 @@ function explainByFile(finding: Finding, change: FileChange, context: Context): 
   }
   return {
     ...correlate(finding, change, context, detail),
-    ...(advice && {
-      next: listSteps(finding.next, `if that does not help, ${listSteps(advice.next).join(', and ')}`),
-    }),
+    ...(advice && joinAdvice(finding, `if that does not help, ${listSteps(advice.next).join(', and ')}`)),
   };
 }
 

@@ -15,12 +15,3 @@ export function formatNames(names: readonly string[]): string {
   const more = names.length - namesMax;
   return formatList(more > 0 ? [...names.slice(0, namesMax), `${more} more`] : names);
 }
-
-const clauseWordsMin = 6;
-
-/** Go wraps an error as `outer: inner`. A short end, such as `connection refused`, keeps the clauses before it. */
-export function findInnermostClause(message: string): string {
-  const clauses = message.replaceAll(/ ?"?\b[\da-f]{64}\b"?/gu, '').split(': ');
-  const ends = clauses.map((_, index) => clauses.slice(index).join(': '));
-  return ends.findLast((end) => end.split(' ').length >= clauseWordsMin) ?? clauses.join(': ');
-}

@@ -14,7 +14,7 @@ import {
   kubeletPairPath,
 } from '../../host/credentials/kubeadm.js';
 import { directoryOf } from '../../host/shell-words.js';
-import { type Advice, addNote } from '../finding.js';
+import { type Advice, addNote, buildStep, joinAdvice } from '../finding.js';
 import { signAuthorityAgain } from '../kubeadm-files.js';
 import type { KubeadmNode } from './evidence.js';
 
@@ -31,14 +31,14 @@ const explainAddress = (node: KubeadmNode | undefined): string =>
 
 /** @param component `apiserver`, `controller-manager` or `scheduler` */
 export function rewriteManifest(component: string, node: KubeadmNode | undefined): Advice {
-  const next = [
+  const read = buildStep(
     'read the ConfigMap kubeadm-config, and save the content of its ClusterConfiguration field, unindented, as cluster.yaml',
-    'regenerate the manifest with kubeadm',
-  ];
-  const read = etcdscopeCommand('kube', 'get', 'cm', 'kubeadm-config', '-n', 'kube-system', '-o', 'yaml');
+    etcdscopeCommand('kube', 'get', 'cm', 'kubeadm-config', '-n', 'kube-system', '-o', 'yaml'),
+  );
+  const regenerate = 'regenerate the manifest with kubeadm';
   const phase = ['kubeadm', 'init', 'phase', 'control-plane', component];
   if (component !== 'apiserver') {
-    return { next, commands: [read, hostCommand(...phase, '--config=cluster.yaml')] };
+    return joinAdvice(read, buildStep(regenerate, hostCommand(...phase, '--config=cluster.yaml')));
   }
   // kubeadm takes no address as a flag next to --config, and the ConfigMap has none.
   const { address, port } = findEndpoint(node);
@@ -48,10 +48,13 @@ export function rewriteManifest(component: string, node: KubeadmNode | undefined
     '---',
   ];
   const write = String.raw`{ grep ^apiVersion cluster.yaml && printf '%s\n' ${lines.map(toWord).join(' ')} && cat cluster.yaml; } > node.yaml`;
-  return {
-    next: addNote(next, explainAddress(node)),
-    commands: [read, shellCommand(write, '&&', ...phase, '--config=node.yaml')],
-  };
+  return joinAdvice(
+    read,
+    buildStep(
+      addNote(regenerate, explainAddress(node)),
+      shellCommand(write, '&&', ...phase, '--config=node.yaml'),
+    ),
+  );
 }
 
 /** @param component `controller-manager` or `scheduler` */
@@ -82,15 +85,16 @@ export function renewAuthorities(paths: readonly string[]): Required<Advice> {
     'copy ca.crt to each worker too, and run the sed and systemctl commands there',
     'copy admin.conf to ~/.kube/config, update the CA in the ConfigMap cluster-info of kube-public, and restart the pods that use the API',
   ];
-  return {
-    next: clusterCa === undefined ? next : [...next, ...forClients],
-    commands: [
+  return joinAdvice(
+    buildStep(
+      next,
       ...paths.flatMap(signAuthorityAgain),
       ...(clusterCa === undefined ? [] : [shellCommand(embed)]),
       shellCommand(command),
       restartKubeletCommand,
-    ],
-  };
+    ),
+    clusterCa === undefined ? [] : forClients,
+  );
 }
 
 const kubeconfig = kubeconfigPath('kubelet');

@@ -20,6 +20,7 @@ export function findingJson(
     traits: _traits,
     program: _program,
     isInGrace: _isInGrace,
+    awaitsOperator: _awaitsOperator,
     followsUpgrade: _followsUpgrade,
     change,
     link,

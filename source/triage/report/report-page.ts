@@ -4,12 +4,13 @@ import { byteSize, formatCount, formatNumber, hexId } from '../../base/text/quan
 import { safeText } from '../../base/text/safe-text.js';
 import { severitySign } from '../../base/text/severity-sign.js';
 import { programVersion } from '../../base/version.js';
-import { type CommandFlags, commandText } from '../../etcd/distributions/typed-command.js';
+import { type CommandFlags, commandText, type TypedCommand } from '../../etcd/distributions/typed-command.js';
 import { describeMetrics } from '../etcd/describe-metrics.js';
 import type { ClusterEvidence } from '../etcd/evidence.js';
 import { memberLabel } from '../etcd/responding-members.js';
 import type { StartEvidence } from '../etcd/start/cause.js';
 import { type Finding, findSign, isRemark, nextText } from '../finding.js';
+import { listAdviceItems } from '../finding-details.js';
 import { listStatusColumns, statusRow } from './member-status.js';
 import type { HostFacts, Report, Sizes } from './report.js';
 
@@ -56,20 +57,29 @@ function describeOrigin({ atMs, evidence, connection }: Report): string {
 }
 
 function describeFinding(finding: Finding, flags: CommandFlags): string {
-  const { severity, code, title, why, evidence, next, commands = [] } = finding;
+  const { severity, code, title, why, evidence } = finding;
   const details = [
     ['Code', code],
     ['Why it matters', why],
     ['Evidence', evidence],
-    ['Next', nextText({ next }, flags)],
   ].filter(([, sentence]) => sentence !== '');
-  return [
-    `### ${findSign(finding).text} ${severity}: ${formatSentence(title)}`,
-    details.map(([name, sentence = '']) => `- ${name}: ${formatSentence(sentence)}`).join('\n'),
-    ...(commands.length === 0
-      ? []
-      : [markdownBlock(commands.map((command) => maskUrls(commandText(command, flags))))]),
-  ].join('\n\n');
+  const list = details.map(([name, sentence = '']) => `- ${name}: ${formatSentence(sentence)}`).join('\n');
+  const steps = groupSteps(finding).map(({ next, commands }, index) => {
+    const text = nextText({ next }, flags);
+    const block = markdownBlock(commands.map((command) => maskUrls(commandText(command, flags))));
+    return `${text === '' ? '' : `\n- ${index === 0 ? 'Next' : 'Then'}: ${formatSentence(text)}`}${commands.length === 0 ? '' : `\n\n${block}\n`}`;
+  });
+  return `### ${findSign(finding).text} ${severity}: ${formatSentence(title)}\n\n${list}${steps.join('')}`.trimEnd();
+}
+
+/** A group of steps ends with the step that has commands. */
+function groupSteps(finding: Finding): readonly { next: string[]; commands: readonly TypedCommand[] }[] {
+  const groups: { next: string[]; commands: readonly TypedCommand[] }[] = [];
+  for (const { text, commands } of listAdviceItems({ ...finding, change: undefined })) {
+    const open = groups.at(-1)?.commands.length === 0 ? groups.pop() : undefined;
+    groups.push({ next: [...(open?.next ?? []), text], commands });
+  }
+  return groups;
 }
 
 /** The figures of the members' own metrics. Empty when no member shows them. */

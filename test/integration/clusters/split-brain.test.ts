@@ -54,7 +54,7 @@ test('old members that return after a rescue are a split brain on both sides, un
     await runProgram(['triage', `--endpoints=${second}`], elsewhere),
   ]) {
     assert.equal(code, 2, stdout);
-    assert.match(stdout, /common revision is 4;/u);
+    assert.match(stdout, /common revision is 4[;\n]/u);
     assert.match(stdout, /m1 [^;]* wrote 2 keys \(\/both, \/changed\)[;\n]/u);
     assert.match(stdout, /m2 and m3 [^;]* wrote 1 key \(\/both\) and deleted 1 key \(\/deleted\)/u);
     assert.deepEqual(

@@ -17,8 +17,8 @@ const options = campaignOptions({
 });
 
 /** Runs triage on a terminal of 80×24. */
-function readReport(guest: Guest): string {
-  const line = 'stty cols 80 rows 24; sudo NO_COLOR=1 etcdscope triage 2>/dev/null';
+function readReport(guest: Guest, flags = ''): string {
+  const line = `stty cols 80 rows 24; sudo NO_COLOR=1 etcdscope triage ${flags} 2>/dev/null`;
   return guest
     .ssh(`script -qec '${line}' /dev/null`)
     .stdout.replaceAll(/\r|\^@/gu, '')
@@ -33,17 +33,17 @@ function play(guest: Guest, { fault, code, says, neverSays, check, remedy, proof
   const text = report.replaceAll(/\s+/gu, ' ');
   assert.equal(/\[([a-z-]+)\]/u.exec(text.split(/ host [✔✖▲–]/u)[0] ?? '')?.[1], code);
   assert.ok(report.split('\n').length <= (code === undefined ? 6 : 22), 'the report does not fit');
+  // Only --all has the steps that repair would take.
+  const [full = ''] = readReport(guest, '--all').split(/\n(?=[✖▲○●•] )/u);
   for (const pattern of says) {
-    assert.match(text, pattern);
+    assert.match(`${text} ${full.replaceAll(/\s+/gu, ' ')}`, pattern);
   }
   assert.doesNotMatch(text, neverSays ?? /^$/u);
   check?.(guest);
   if (remedy === 'repair') {
     console.log(guest.runAsRoot('etcdscope repair --yes 2>&1').replaceAll(/^/gmu, '    '));
   } else if (remedy !== undefined) {
-    guest.runAsRoot(
-      remedy === 'type' ? (report.match(/^ +sudo .*/gmu)?.join('\n') ?? 'false') : remedy.script,
-    );
+    guest.runAsRoot(remedy === 'type' ? (full.match(/^ +sudo .*/gmu)?.join('\n') ?? 'false') : remedy.script);
   }
   guest.runAsRoot(
     `for attempt in {1..10}; do if ${proof ?? 'etcdctl put key value'}; then exit; fi; sleep 2; done; false`,

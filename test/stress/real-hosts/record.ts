@@ -67,7 +67,9 @@ async function compareCommands(
     (line: string) => !/^(?:#|(?:sudo )?(?:mkdir -p -m 700|sh -c 'sed ))/u.test(line),
   );
   const withoutTimes = (lines?: string[]) => lines?.map((line) => line.replace(/\d{4}-?\d\d-?\d\d\S*/gu, ''));
-  const headline = text.split(/\n {2}why /u)[0]?.replaceAll(/\s+/gu, ' ') ?? '';
+  // The text abbreviates the evidence.
+  const first = both.findings.find(({ code }: { code: string }) => code === codes.triage);
+  const headline = expected === '' ? text : `${first?.title} ${first?.evidence}`;
   return [
     new Set(Object.values(codes)).size > 1 && `the first findings differ: ${JSON.stringify(codes)}`,
     !new RegExp(expected || '^● .* healthy', 'u').test(headline) && `the headline does not match ${expected}`,

@@ -205,7 +205,8 @@ test('each example fits 80×24 with the command and the prompt, and its headline
     const lines = printLines(diagnosis);
     const { headline } = diagnosis;
     const [first = ''] = lines;
-    assert.ok(countRows(lines) <= (first.endsWith('healthy') ? 6 : 22), lines.join('\n'));
+    const waiting = diagnosis.findings.filter(({ awaitsOperator }) => awaitsOperator).length;
+    assert.ok(countRows(lines) <= (first.endsWith('healthy') ? 6 + waiting : 22), lines.join('\n'));
     assert.ok(
       headline === undefined
         ? /(?:healthy|partly checked)$/u.test(first)

@@ -140,7 +140,7 @@ test('the advice for an earlier headline is dropped, although its finding remain
   assert.equal(late.advice, undefined);
 });
 
-test('the steps of a remedy are copied without the command that would run them again', () => {
+test('the command of repair is copied without the steps that it runs', () => {
   const steps = ['start', 'enable'].map((verb) => ({
     text: verb,
     command: { program: 'host', words: ['systemctl', verb, 'kubelet'] } as const,
@@ -149,6 +149,6 @@ test('the steps of a remedy are copied without the command that would run them a
   const state = after([{ type: 'advice-found', found: remedy, nowMs: 0 }], asked);
   assert.deepEqual(
     listShownCommands(state, stopped).map(({ words }) => words.join(' ')),
-    ['systemctl start kubelet', 'systemctl enable kubelet'],
+    ['repair'],
   );
 });

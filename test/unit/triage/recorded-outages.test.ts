@@ -211,10 +211,13 @@ for (const [name, recording] of recordings) {
         pane,
       );
       assert.ok(gaps.length === 0 || !pane.includes('host ✔'), pane);
-      const steps = (advice === undefined ? [] : listRepairItems(advice)).flatMap(({ text, commands }) => [
-        text.slice(1),
-        ...commands.map((each) => commandText(each, noCommandFlags)),
-      ]);
+      // A path that the finding has named is abbreviated in its steps.
+      const steps = (advice === undefined ? [] : listRepairItems(advice, true)).flatMap(
+        ({ text, commands }) => [
+          ...text.slice(1).split(/\/\S+/u),
+          ...commands.map((each) => commandText(each, noCommandFlags)),
+        ],
+      );
       for (const text of [headline?.title ?? [], steps].flat()) {
         assert.ok(pane.includes(text) && overview.includes(text), `${text}\n${pane}\n${overview}`);
       }

@@ -6,7 +6,10 @@ import { hostCommand, noCommandFlags } from '../../../source/etcd/distributions/
 import { judgeCluster } from '../../../source/triage/etcd/judge.js';
 import {
   addNote,
+  buildStep,
   type Finding,
+  joinAdvice,
+  listSteps,
   nextText,
   prefixSteps,
   reportOk,
@@ -33,6 +36,26 @@ const print = (finding: Finding): readonly string[] =>
 test('a list is numbered, and a string is one step however many sentences it has', () => {
   assert.deepEqual(print(findingOf(['stop it', 'start it'])), ['1. Stop it', '2. Start it', '     date']);
   assert.deepEqual(print(findingOf('stop it. Start it')), ['→  Stop it. Start it', '     date']);
+});
+
+test('each command stands below its own step, also after a condition or a note was added', () => {
+  const { next, commands } = joinAdvice(
+    'look',
+    buildStep('stop it', hostCommand('stop')),
+    buildStep('start it', hostCommand('start')),
+    'wait',
+  );
+  const steps = addNote(prefixSteps('if so, ', listSteps(next).slice(1)), 'or leave');
+  assert.deepEqual(print({ ...findingOf(steps), commands }), [
+    ...['1. If so, stop it', '     stop', '2. Start it', '     start'],
+    '3. Wait. Or leave',
+  ]);
+  assert.deepEqual(print({ ...findingOf(['one', 'two']), commands }), [
+    '1. One',
+    '2. Two',
+    '     stop',
+    '     start',
+  ]);
 });
 
 test('JSON and tables have the steps as sentences, in which a program keeps its case', () => {

@@ -89,7 +89,7 @@ export async function printOutcome(
         ...(isSuccess ? [indent(message, 0, columns)] : []),
         ...(result === undefined ? [] : [`  audit log: ${result.auditPath}`]),
         ...edits.flatMap(describeEdit),
-        ...(headline === undefined ? [] : [findingText(headline, flags, columns)]),
+        ...(headline === undefined ? [] : [findingText(headline, flags, columns, { isBrief: true })]),
         ...(others.length === 0 ? [] : [`Triage ${headline === undefined ? 'still' : 'also'} reports:`]),
         ...others.map((finding) => indent(formatTitle(finding), 2, columns)),
         ...advice.flatMap(({ text, commands }) => [

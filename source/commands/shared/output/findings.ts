@@ -5,7 +5,6 @@ import { countFindings } from '../../../triage/etcd/judge.js';
 import { type Finding, findShownCode, findSign, isNamed, nextText } from '../../../triage/finding.js';
 import { listDetailLines } from '../../../triage/finding-details.js';
 import { isPassed } from '../../../triage/passed-checks.js';
-import type { RepairAdvice } from '../../../triage/repair-advice.js';
 import { findingJson } from '../../../triage/report/finding-json.js';
 import type { Severity } from '../../../triage/severity.js';
 import { indent } from './indent.js';
@@ -60,17 +59,25 @@ export function listDetails(
   finding: Finding,
   flags: CommandFlags,
   columns: number | undefined,
-  advice?: RepairAdvice,
+  options?: Parameters<typeof listDetailLines>[3],
 ): readonly string[] {
   return finding.ignored || isPassed(finding) || (finding.severity === 'unknown' && finding.next === '')
     ? []
-    : listDetailLines(finding, columns && columns - margin.length, flags, advice).map(
+    : listDetailLines(finding, columns && columns - margin.length, flags, options).map(
         ({ prefix, text, isPasted }) => (isPasted ? text : margin + prefix + text),
       );
 }
 
 export const findingText = (...args: Parameters<typeof listDetails>): string =>
   [titleText(args[0], args[2]), ...listDetails(...args)].join('\n');
+
+/** Returns the title of a remark. If the title asks the operator to act, its commands follow. */
+export function noteText(note: Finding, flags: CommandFlags, columns: number | undefined): string {
+  const commands = note.awaitsOperator
+    ? listDetailLines(note, undefined, flags).filter(({ isCommand }) => isCommand)
+    : [];
+  return [titleText(note, columns), ...commands.map(({ prefix, text }) => margin + prefix + text)].join('\n');
+}
 
 /** `23 checks in 1.2 s: 1 warning, 2 unknown` */
 export function formatCounts(findings: readonly Finding[], durationMs: number): string {

@@ -10,7 +10,14 @@ import { isOfKubernetes } from '../../../triage/chain/links.js';
 import { describeVerdict, isUnreadObjects } from '../../../triage/chain/verdict.js';
 import { buildEtcdChain } from '../../../triage/etcd/judge.js';
 import { nameStore } from '../../../triage/etcd/sql-store/store.js';
-import { type Finding, findExplained, findSign, nextText, startSentence } from '../../../triage/finding.js';
+import {
+  type Finding,
+  findExplained,
+  findSign,
+  listSteps,
+  nextText,
+  startSentence,
+} from '../../../triage/finding.js';
 import { listAdviceItems } from '../../../triage/finding-details.js';
 import { essentialRules, isEssential, isProblem, severityOrder } from '../../../triage/severity.js';
 import {
@@ -300,9 +307,10 @@ function explanationItems(
   const { why, evidence, next, commands = [] } = finding;
   const room = Math.max(12, width - explanationIndent);
   const wrapText = (text: string) => (text === '' ? [] : wrap(text, room).map((line) => span(line)));
+  const isPaired = listSteps(next).length > 1 && commands.some(({ step }) => step !== undefined);
   const steps =
-    advice?.finding === finding || finding.change?.correction
-      ? listAdviceItems(finding, advice).map((item) => ({
+    advice?.finding === finding || finding.change?.correction || isPaired
+      ? listAdviceItems(finding, advice, true).map((item) => ({
           ...item,
           text: `${item.label || ' '} ${startSentence(item.text)}`,
         }))

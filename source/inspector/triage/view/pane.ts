@@ -312,7 +312,10 @@ function findingLines(
 
 function detailLines(finding: Finding, key: string, state: TriageState, width: number): readonly PaneLine[] {
   const commands = listShownCommands(state, finding);
-  const details = listDetailLines(finding, width - indent.length, state.commandFlags, selectAdvice(state));
+  const details = listDetailLines(finding, width - indent.length, state.commandFlags, {
+    advice: selectAdvice(state),
+    isBrief: true,
+  });
   // Selecting a command with the mouse would include the blanks and borders next to it.
   const copyHint = `c copies ${commands.length === 1 ? 'this command' : 'these commands'}`;
   const rows: readonly Row[] = [

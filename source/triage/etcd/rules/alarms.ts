@@ -3,8 +3,10 @@ import { byteSize, percent } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
 import {
+  buildStep,
   buildSubject,
   defineRule,
+  joinAdvice,
   reportOk,
   reportUnknown,
   type Verdict,
@@ -129,12 +131,16 @@ function judgeNoSpace(evidence: ClusterEvidence, alarms: readonly AlarmEvidence[
   if (!isFull) {
     return { ...common, title, next: 'there is enough space: disarm the alarm', commands: [disarm] };
   }
-  const next = [
-    ...listMissingFirst(evidence),
-    'see what uses the space',
-    'run reclaim: it saves a snapshot, compacts, defragments, and disarms the alarm',
-  ];
-  return { ...common, title, next, commands: freeSpaceCommands(evidence) };
+  const commands = freeSpaceCommands(evidence);
+  const advice = joinAdvice(
+    listMissingFirst(evidence),
+    buildStep('see what uses the space', ...commands.slice(0, -1)),
+    buildStep(
+      'run reclaim: it saves a snapshot, compacts, defragments, and disarms the alarm',
+      ...commands.slice(-1),
+    ),
+  );
+  return { ...common, title, ...advice };
 }
 
 /** A member that uses less than this share of its quota has free space again. */
@@ -176,14 +182,16 @@ function judgeCorrupt(evidence: ClusterEvidence, alarms: readonly AlarmEvidence[
     why: isNamed
       ? 'the same read returns different data on different members. The alarm may name the wrong member, because etcd can assume that its leader is right'
       : 'the same read returns different data on different members. No majority holds the same data, so etcd names no member',
-    next: [
-      'do not compact or defragment. Save a snapshot and compare the data. The comparison shows how to save each version of the data and how to choose which version to keep: the majority is not automatically right',
-      'disarm the alarm once all members hold the same data',
-    ],
-    commands: [
-      saveSnapshotCommand(evidence),
-      etcdscopeCommand('triage', '--data'),
-      etcdscopeCommand('disarm', 'CORRUPT'),
-    ],
+    ...joinAdvice(
+      buildStep(
+        'do not compact or defragment. Save a snapshot and compare the data. The comparison shows how to save each version of the data and how to choose which version to keep: the majority is not automatically right',
+        saveSnapshotCommand(evidence),
+        etcdscopeCommand('triage', '--data'),
+      ),
+      buildStep(
+        'disarm the alarm once all members hold the same data',
+        etcdscopeCommand('disarm', 'CORRUPT'),
+      ),
+    ),
   };
 }

@@ -3,7 +3,7 @@ import { formatList } from '../../../base/text/format-list.js';
 import { byteSize, formatAge, formatCount, formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { etcdscopeCommand, type TypedCommand } from '../../../etcd/distributions/typed-command.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
+import { buildStep, defineRule, joinAdvice, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { ClusterEvidence, DataCheck, HashedMember } from '../evidence.js';
 import { findFailure } from '../probe-result.js';
 import { findRespondingMembers, labelOf, memberLabel } from '../responding-members.js';
@@ -122,14 +122,16 @@ function reportDifference(
     evidence: `${texts.join('; ')}; ${how}`,
     // Neither a revision nor a hash shows which data is right: members that started empty can overtake a
     // restored member.
-    next: [
-      'stop the clients, such as API servers, and save each side before you restart or replace a member',
-      'choose which data to keep: the recover command shows what each side has, and the steps for each choice',
-    ],
-    commands: [
-      ...groups.map((group) => saveGroupCommand(evidence, group)),
-      etcdscopeCommand('recover', ...(evidence.revisionConflict.length > 0 ? [] : ['--data'])),
-    ],
+    ...joinAdvice(
+      buildStep(
+        'stop the clients, such as API servers, and save each side before you restart or replace a member',
+        ...groups.map((group) => saveGroupCommand(evidence, group)),
+      ),
+      buildStep(
+        'choose which data to keep: the recover command shows what each side has, and the steps for each choice',
+        etcdscopeCommand('recover', ...(evidence.revisionConflict.length > 0 ? [] : ['--data'])),
+      ),
+    ),
   };
 }
 

@@ -113,6 +113,7 @@ function reportReady(member: MemberEvidence): Verdict<Code> {
   return {
     ...reportOk(`learner ${name} has caught up: promote it`, name),
     code: 'learner-ready',
+    awaitsOperator: true,
     why: 'until it is promoted, it has no vote and does not help to survive a failure, and etcd accepts no other learner',
     next: 'make it a voting member',
     commands: [promotionCommand(member.id ?? 0n)],

@@ -1,5 +1,5 @@
 import { etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
-import { buildSubject, defineRule, type Verdict } from '../../finding.js';
+import { buildStep, buildSubject, defineRule, joinAdvice, type Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
 import {
   describeSide,
@@ -48,14 +48,16 @@ function reportChoice(split: SplitBrain): Verdict<Code> {
         : `split brain: the members run as ${rivals.length + 1} clusters`,
     why: 'each side accepts writes that the other side never gets. The majority is not automatically right',
     evidence: describeSides(split).join('; '),
-    next: [
-      'stop the clients, such as API servers, and save each side',
-      'choose which side continues: the recover command shows the steps for either choice',
-    ],
-    commands: [
-      ...[own, ...rivals].flatMap((side) => saveSideCommand(side) ?? []),
-      etcdscopeCommand('recover'),
-    ],
+    ...joinAdvice(
+      buildStep(
+        'stop the clients, such as API servers, and save each side',
+        ...[own, ...rivals].flatMap((side) => saveSideCommand(side) ?? []),
+      ),
+      buildStep(
+        'choose which side continues: the recover command shows the steps for either choice',
+        etcdscopeCommand('recover'),
+      ),
+    ),
   };
 }
 

@@ -7,8 +7,9 @@ import { rankLink } from '../../chain/links.js';
 import {
   type Advice,
   addNote,
+  buildStep,
   defineRule,
-  listSteps,
+  joinAdvice,
   reportOk,
   reportUnknown,
   type Verdict,
@@ -101,7 +102,8 @@ function judgeStartFailure(evidence: ClusterEvidence): readonly Verdict<CauseId>
     const doubts = index === 0 && !causes.some(isUnmounted) ? listStartDoubts(evidence, down) : [];
     const correction = 'next' in cause ? cause : undefined;
     const remedy = isLast ? suggestRemedy(evidence, down) : undefined;
-    const steps = addNote(listSteps(doubts, stop?.next, correction?.next, remedy?.next), remedy?.note ?? '');
+    const { next, commands } = joinAdvice(doubts, stop, correction, remedy);
+    const steps = addNote(next, remedy?.note ?? '');
     return {
       ...describeCause(cause.id, name),
       link: findCauseLink(cause),
@@ -109,7 +111,7 @@ function judgeStartFailure(evidence: ClusterEvidence): readonly Verdict<CauseId>
       why: index === 0 ? describeConsequence(evidence, down, start) : '',
       evidence: cause.evidence,
       next: steps.length === 0 ? 'see the next finding' : steps,
-      commands: [stop, correction, remedy].flatMap((part) => part?.commands ?? []),
+      commands,
     };
   });
 }
@@ -151,8 +153,11 @@ function judgeServingWithoutDisk(evidence: ClusterEvidence): Verdict<CauseId> | 
     title: `${memberLabel(member)} runs without its data: ${cause.title}`,
     why: 'etcd has started on the directory below the mount point, and clients get its data in place of the real data',
     evidence: cause.evidence,
-    next: listSteps('stop etcd', cause.next, 'run triage again, which shows how to start the member'),
-    commands: [...listStopCommands(etcd), ...(cause.commands ?? []), etcdscopeCommand('triage')],
+    ...joinAdvice(
+      buildStep('stop etcd', ...listStopCommands(etcd)),
+      cause,
+      buildStep('run triage again, which shows how to start the member', etcdscopeCommand('triage')),
+    ),
   };
 }
 
@@ -193,8 +198,7 @@ function judgeConfiguration(
         title: `${failure}: ${title}`,
         why: 'the member serves no writes and no linearizable reads',
         evidence,
-        next: commands.some(isRepairCommand) ? next : listSteps(next, then),
-        commands,
+        ...(commands.some(isRepairCommand) ? { next, commands } : joinAdvice({ next, commands }, then)),
       }));
   if (evidence.host?.etcd === undefined) {
     return report('etcd does not start', causes, 'run etcdscope triage again');
@@ -230,8 +234,10 @@ function judgeShortLog(evidence: ClusterEvidence): readonly Verdict<CauseId>[] {
           title: `${name} drops writes: its WAL ends before its database`,
           why: `etcd treats its next ${formatCount(stored - logged, 'entry', 'entries')} as already applied, so these writes time out and are not stored on this member`,
           evidence: `its database has entry ${formatNumber(stored)}, and its WAL ends at entry ${formatNumber(logged)}`,
-          next: ['stop etcd on this host', 'run triage again, which shows how to repair the data'],
-          commands: [...listStopCommands(host.etcd), etcdscopeCommand('triage')],
+          ...joinAdvice(
+            buildStep('stop etcd on this host', ...listStopCommands(host.etcd)),
+            buildStep('run triage again, which shows how to repair the data', etcdscopeCommand('triage')),
+          ),
         },
       ];
 }

@@ -13,6 +13,7 @@ import { resolveLinks } from '../../../host/resolve-links.js';
 import { findUnitSetting } from '../../../host/systemd/find-setting.js';
 import { type Correction, findCause, type StartCause } from '../../etcd/start/cause.js';
 import { kernelMessages } from '../../etcd/start/messages/host.js';
+import { buildStep, joinAdvice } from '../../finding.js';
 import { parseEntry } from './entry.js';
 import { citeLine } from './quote.js';
 import { findOwnUnit } from './read/etcd-log.js';
@@ -97,13 +98,15 @@ export async function findAbortedFileSystem(
       return {
         title: 'the kernel has stopped its file system after an error',
         evidence: citeLine(abort.source, parseEntry(abort.line)),
-        next: [
-          'find the fault of the disk in the kernel’s log, and correct it. Copy the data directory to a healthy disk while it can be read',
+        ...joinAdvice(
+          buildStep(
+            'find the fault of the disk in the kernel’s log, and correct it. Copy the data directory to a healthy disk while it can be read',
+            hostCommand('dmesg', '--level=crit,err,warn'),
+          ),
           safeText(
             `${point === '/' ? 'reboot with a check of the root file system' : `stop etcd, unmount ${point}, check ${device} with fsck or xfs_repair, and mount it again`}. A remount does not help`,
           ),
-        ],
-        commands: [hostCommand('dmesg', '--level=crit,err,warn')],
+        ),
       };
     }
   }

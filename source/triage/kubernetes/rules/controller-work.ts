@@ -2,11 +2,12 @@ import { toBytes } from '../../../base/bytes/byte-string.js';
 import { formatAge, formatCount, formatNumber, minuteMs } from '../../../base/text/quantities.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
 import { etcdscopeCommand, hostCommand } from '../../../etcd/distributions/typed-command.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
+import { findInnermostClause } from '../../facts.js';
+import { buildStep, defineRule, joinAdvice, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import { quoteLine } from '../../host/logs/quote.js';
 import { findClusterTime } from '../cluster-time.js';
 import type { KubernetesEvidence, PendingWork } from '../evidence.js';
-import { findInnermostClause, formatNames } from '../finding.js';
+import { formatNames } from '../finding.js';
 import { showKubelet, showProgram } from '../host-commands.js';
 import { describeRepeatedError, findComponent, findOwnNodeName, findRecentStart } from '../host-state.js';
 import { isAwaitingLease, isControllerDown } from './controllers.js';
@@ -67,7 +68,7 @@ export function describeWaiting(work: readonly PendingWork[], evidence: Kubernet
   const { namespace, name, sinceMs = 0, message } = work[0] ?? {};
   const more =
     work.length > 1
-      ? `, and ${formatNumber(work.length - 1)} more ${work.length === 2 ? 'waits' : 'wait'}`
+      ? `, and ${formatNumber(work.length - 1)} more ${work.length === 2 ? 'is' : 'are'} waiting`
       : '';
   const cause = message === undefined ? '' : `: ${quoteLine({ message })}`;
   const waited = formatAge(findClusterTime(evidence).judgedAtMs - sinceMs);
@@ -191,12 +192,11 @@ function judgeController(evidence: KubernetesEvidence, step: keyof typeof stalls
     evidence: [describeWaiting(overdue, evidence), ...describeRepeatedError(component?.repeatedError)].join(
       '; ',
     ),
-    next: [
-      ...(isNew ? ['it has just started, so check again in a minute'] : []),
-      `on ${leader}, read the log of ${program}`,
+    ...joinAdvice(
+      isNew ? ['it has just started, so check again in a minute'] : [],
+      buildStep(`on ${leader}, read the log of ${program}`, ...showProgram(evidence.host, program)),
       'check its flags and its permissions',
-    ],
-    commands: showProgram(evidence.host, program),
+    ),
   };
 }
 

@@ -134,9 +134,10 @@ function judgeLocal(
     title: `the ${what} of this host ${flag === undefined ? componentStates[state] : `fails: it rejects ${flag}`}`,
     why: isMissed ? why : `a ${what} still holds the lease, but one more failure may stop its work`,
     evidence: [
+      ...fatal,
       observation,
       ...describeRestarts(component),
-      ...(fatal.length > 0 ? fatal : describeRepeatedError(repeatedError)),
+      ...(fatal.length > 0 ? [] : describeRepeatedError(repeatedError)),
     ].join('; '),
     next:
       component.keepsRestarting === true || fatal.length > 0

@@ -4,7 +4,7 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { hostCommand } from '../../../etcd/distributions/typed-command.js';
 import { kubeconfigPath } from '../../../host/credentials/kubeadm.js';
 import { showService } from '../../etcd/control-commands.js';
-import { type Advice, listSteps } from '../../finding.js';
+import { type Advice, buildStep, joinAdvice } from '../../finding.js';
 import { adviseFirewall } from '../../host/firewall.js';
 import { enableUnit, type RemedyStep } from '../../remedy-steps.js';
 import type { Balancer, EndpointEvidence, EndpointOutage } from '../endpoint/evidence.js';
@@ -69,8 +69,13 @@ export function judgeEndpoint(
         `a request fails with ${safeText(detail)}, but the API ${ready.length === 1 ? `server at ${names} is` : `servers at ${names} are`} ready`,
         ...describeBalancers(outage),
       ].join('; '),
-      next: listSteps(next, 'until then, give kubectl the address of a ready API server'),
-      commands: [...commands, buildKubectl(outage, evidence)],
+      ...joinAdvice(
+        { next, commands },
+        buildStep(
+          'until then, give kubectl the address of a ready API server',
+          buildKubectl(outage, evidence),
+        ),
+      ),
     },
   ];
 }

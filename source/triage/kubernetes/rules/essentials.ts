@@ -2,7 +2,7 @@ import { formatCount, minuteMs } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { etcdscopeCommand, hostCommand } from '../../../etcd/distributions/typed-command.js';
 import { listJoining } from '../../etcd/joining.js';
-import { defineRule, reportOk, type Verdict } from '../../finding.js';
+import { buildStep, defineRule, joinAdvice, reportOk, type Verdict } from '../../finding.js';
 import { findClusterTime } from '../cluster-time.js';
 import { type AddonProof, type EssentialsEvidence, type KubernetesEvidence, nodesMax } from '../evidence.js';
 import { formatNames, type KubernetesVerdict, thisHost } from '../finding.js';
@@ -69,11 +69,13 @@ function judgeOwnNode(evidence: KubernetesEvidence): KubernetesVerdict<Code> | u
     title: `the Node ${safeText(name)} of this host does not exist`,
     why: 'no pod is scheduled on this host, and a running kubelet does not register again',
     evidence: 'the kubelet’s certificate has this name, but etcd has no such Node',
-    next: [
-      'unless this host was removed on purpose, restart the kubelet',
+    ...joinAdvice(
+      buildStep(
+        'unless this host was removed on purpose, restart the kubelet',
+        hostCommand('systemctl', 'restart', 'kubelet'),
+      ),
       'restore the labels and taints of the Node',
-    ],
-    commands: [hostCommand('systemctl', 'restart', 'kubelet')],
+    ),
     placeOf: 'controllers',
   };
 }
@@ -113,21 +115,19 @@ function judgeMembers(evidence: KubernetesEvidence): Verdict<Code> | undefined {
       };
 }
 
-const withConfiguration = [
-  'save the field ClusterConfiguration of the ConfigMap kubeadm-config as cluster.yaml',
-  'install the add-on again',
-];
-
 function judgeAddons({ missingDns, missingProxy, isKubeadm }: EssentialsEvidence): readonly Verdict<Code>[] {
   const reinstall = (addon: string, isOfOtherTool = false) =>
     isKubeadm && !isOfOtherTool
-      ? {
-          next: withConfiguration,
-          commands: [
+      ? joinAdvice(
+          buildStep(
+            'save the field ClusterConfiguration of the ConfigMap kubeadm-config as cluster.yaml',
             etcdscopeCommand('kube', 'get', 'cm', 'kubeadm-config', '-n', 'kube-system', '-o', 'yaml'),
+          ),
+          buildStep(
+            'install the add-on again',
             hostCommand('kubeadm', 'init', 'phase', 'addon', addon, '--config=cluster.yaml'),
-          ],
-        }
+          ),
+        )
       : { next: 'install the add-on again with the tool that installed this cluster' };
   const describeProof = (proof: AddonProof, binding: string): string =>
     `${proof === 'binding' ? `the ClusterRoleBinding ${binding} shows that it was installed` : 'kubeadm-config does not turn it off'}, and no replacement was found`;

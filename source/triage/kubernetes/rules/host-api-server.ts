@@ -191,13 +191,7 @@ export function judgeHostApiServer(evidence: KubernetesEvidence): readonly Kuber
       why: isAlone
         ? `kubectl ${isDown ? 'fails' : 'may fail'}, and pods may not be scheduled, replaced or updated; running containers continue`
         : 'requests that are routed to this API server fail, and one more failure may stop the control plane',
-      evidence:
-        wrong?.evidence ??
-        [
-          ...describeReadiness(server.readiness),
-          ...describeRestarts(server.log),
-          ...describeLog(server, fault),
-        ].join('; '),
+      evidence: wrong?.evidence ?? describeServer(server, fault),
       ...(wrong === undefined ? suggest(evidence, remedy, fault) : { next: wrong.next }),
       ...(kill && explainMemoryKill(kill, program, evidence)),
       ...(hasEnded && remedy?.isRoot && { placeOf: 'static-pods' }),
@@ -392,6 +386,13 @@ function describeReadiness(readiness: Readiness): readonly string[] {
     default:
       return [];
   }
+}
+
+/** The line with which it has ended is the decisive fact. */
+function describeServer(server: HostApiServer, fault: LoggedFault | undefined): string {
+  const state = [...describeReadiness(server.readiness), ...describeRestarts(server.log)];
+  const log = describeLog(server, fault);
+  return (fault === undefined ? [...state, ...log] : [...log, ...state]).join('; ');
 }
 
 function describeLog({ log, readiness }: HostApiServer, fault: LoggedFault | undefined): readonly string[] {

@@ -3,7 +3,7 @@ import { restartKubeletCommand } from '../../../etcd/distributions/service-contr
 import { hostCommand } from '../../../etcd/distributions/typed-command.js';
 import { findDownMember } from '../../etcd/host-member.js';
 import { hasCauseTrait } from '../../etcd/start/cause.js';
-import { type Advice, defineRule, reportOk, type Verdict } from '../../finding.js';
+import { type Advice, buildStep, defineRule, joinAdvice, reportOk, type Verdict } from '../../finding.js';
 import { hasTrait } from '../../traits.js';
 import { findOldLeases } from '../cluster-time.js';
 import type { KubernetesEvidence } from '../evidence.js';
@@ -148,8 +148,13 @@ function findRenaming({ host, nodeLeases }: KubernetesEvidence): Omit<KubeletFau
         evidence: safeText(
           `its Node and its certificate have the name ${name}, and it takes the hostname at each start`,
         ),
-        next: [`set the hostname back, also in cloud-init if that sets it`, 'restart the kubelet'],
-        commands: [hostCommand('hostnamectl', 'set-hostname', name), restartKubeletCommand],
+        ...joinAdvice(
+          buildStep(
+            'set the hostname back, also in cloud-init if that sets it',
+            hostCommand('hostnamectl', 'set-hostname', name),
+          ),
+          buildStep('restart the kubelet', restartKubeletCommand),
+        ),
       }
     : undefined;
 }
@@ -196,7 +201,8 @@ function findIdleness(evidence: KubernetesEvidence): KubeletFault | undefined {
   return pods.length === 0
     ? undefined
     : {
-        ...report('does not start pods', describeWaiting(pods, evidence)),
+        title: 'pods do not start on this host',
+        evidence: describeWaiting(pods, evidence),
         ...explainNoAddress(pods, evidence),
         severity: 'warning',
       };

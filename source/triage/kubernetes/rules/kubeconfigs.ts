@@ -3,7 +3,7 @@
 import { safeText } from '../../../base/text/safe-text.js';
 import { endProgramCommand, restartKubeletCommand } from '../../../etcd/distributions/service-control.js';
 import { hostCommand } from '../../../etcd/distributions/typed-command.js';
-import { type Advice, listSteps } from '../../finding.js';
+import { type Advice, buildStep, joinAdvice } from '../../finding.js';
 import { adviseFirewall } from '../../host/firewall.js';
 import type { KubeconfigEvidence, KubernetesEvidence } from '../evidence.js';
 import { formatNames, type KubernetesVerdict, thisHost } from '../finding.js';
@@ -78,13 +78,13 @@ function reportPort(config: KubeconfigEvidence, right: URL): KubeconfigFault {
     ...config,
     title: safeText(`${path} names port ${port || 443}, but the API server listens on ${right.port || 443}`),
     evidence: safeText(`a read from ${server} fails with ${detail}, and ${right.origin} works`),
-    advice: {
-      next: listSteps(
+    advice: joinAdvice(
+      buildStep(
         'correct the port of the server in that file',
-        restart.length > 0 ? `restart ${user}` : '',
+        hostCommand('sed', '-i', '--follow-symlinks', script, path),
       ),
-      commands: [hostCommand('sed', '-i', '--follow-symlinks', script, path), ...restart],
-    },
+      buildStep(restart.length > 0 ? `restart ${user}` : '', ...restart),
+    ),
   };
 }
 

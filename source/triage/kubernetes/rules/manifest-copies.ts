@@ -5,7 +5,7 @@ import { parking } from '../../../host/manifests/directory.js';
 import { baseName } from '../../../host/shell-words.js';
 import type { ClusterEvidence } from '../../etcd/evidence.js';
 import { findRestartCost } from '../../etcd/restart-cost.js';
-import type { Verdict } from '../../finding.js';
+import { buildStep, joinAdvice, type Verdict } from '../../finding.js';
 import type { Severity } from '../../severity.js';
 import type { IgnoredManifest, StaticPodEvidence } from '../evidence.js';
 import { formatNames, thisHost } from '../finding.js';
@@ -41,11 +41,16 @@ export function judgeCopies(
       : `the kubelet runs ${running} in place of ${hidden}`,
     why: 'the kubelet reads every file whose name does not begin with a dot, and runs the last valid manifest of each pod. Edits and upgrades of the other files have no lasting effect',
     evidence: `${formatNames(paths.map(safeText))} describe the same pod; ${describeDifference(other)}`,
-    next: [
-      `${other.problem === undefined ? 'make sure that' : 'correct'} ${usual === undefined ? 'the manifest that you keep' : hidden}${other.problem === undefined ? ' has the right content' : ''}`,
-      `move the ${paths.length > 2 ? 'other files' : 'other file'} out of the manifest directory`,
-    ],
-    commands: [...(other.isEqual ? [] : [hostCommand('diff', other.path, path)]), ...listCopyMoves(pod)],
+    ...joinAdvice(
+      buildStep(
+        `${other.problem === undefined ? 'make sure that' : 'correct'} ${usual === undefined ? 'the manifest that you keep' : hidden}${other.problem === undefined ? ' has the right content' : ''}`,
+        ...(other.isEqual ? [] : [hostCommand('diff', other.path, path)]),
+      ),
+      buildStep(
+        `move the ${paths.length > 2 ? 'other files' : 'other file'} out of the manifest directory`,
+        ...listCopyMoves(pod),
+      ),
+    ),
     ...(cost?.kind === 'outage' && {
       next: `leave the files as they are for now, because moving one restarts etcd, and ${cost.reason}`,
       commands: [],

@@ -1,7 +1,7 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { hostCommand } from '../../../etcd/distributions/typed-command.js';
-import { defineRule, type Verdict } from '../../finding.js';
+import { buildStep, defineRule, joinAdvice, type Verdict } from '../../finding.js';
 import type { KubernetesEvidence } from '../evidence.js';
 import { thisHost } from '../finding.js';
 
@@ -26,14 +26,14 @@ function judgePodNetwork({ podNetworkFault }: KubernetesEvidence): readonly Verd
         ? 'its pods cannot reach other hosts, and its node ports do not reach pods'
         : 'its pods get no response from a Service, such as DNS, whose pod runs on this host',
       evidence: `kube-proxy runs here, and ${safeText(file)} uses the plugin ${plugin}`,
-      next: [
-        'turn that on now. Nothing needs a restart',
+      ...joinAdvice(
+        buildStep(
+          'turn that on now. Nothing needs a restart',
+          ...(lacksModule ? [hostCommand('modprobe', 'br_netfilter')] : []),
+          hostCommand('sysctl', '-w', ...settings.map((key) => `${key}=1`)),
+        ),
         `keep it after a reboot: ${lacksModule ? 'add br_netfilter to a file in /etc/modules-load.d, and ' : ''}make sure that the last file of /etc/sysctl.d or /etc/sysctl.conf that has the setting sets it to 1`,
-      ],
-      commands: [
-        ...(lacksModule ? [hostCommand('modprobe', 'br_netfilter')] : []),
-        hostCommand('sysctl', '-w', ...settings.map((key) => `${key}=1`)),
-      ],
+      ),
     },
   ];
 }

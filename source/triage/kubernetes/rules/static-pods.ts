@@ -9,6 +9,7 @@ import type { Severity } from '../../severity.js';
 import { findClusterTime } from '../cluster-time.js';
 import type { KubeadmNode, KubernetesEvidence, MissingFile, StaticPodEvidence } from '../evidence.js';
 import { formatNames, type KubernetesVerdict, thisHost } from '../finding.js';
+import { findComponent } from '../host-state.js';
 import { rewriteKubeconfig, rewriteManifest } from '../kubeadm-commands.js';
 import { isControllerDown } from './controllers.js';
 import { isEtcdOut } from './etcd.js';
@@ -66,7 +67,7 @@ function judgePod(
     subject: thisHost,
     why:
       'files' in state
-        ? `${program} fails at its next start, if it has not stopped already`
+        ? `${program} ${isKnownDown(program, evidence) ? 'does not run on this host, and stays down until this is corrected' : 'fails at its next start, if it has not stopped already'}`
         : `the kubelet cannot run ${program} on this host without a valid manifest`,
   };
   switch (state.kind) {
@@ -116,6 +117,15 @@ const describeLine = (line: number | undefined): string => (line === undefined ?
 
 const describeNaming = (path: string, files: readonly MissingFile[]): string =>
   `named in ${path} by ${formatNames(files.map(({ namedBy, line }) => safeText(namedBy) + (line === undefined ? '' : ` (line ${line})`)))}`;
+
+function isKnownDown(program: string, evidence: KubernetesEvidence): boolean {
+  if (program === 'etcd') {
+    return (evidence.etcd && findDownMember(evidence.etcd))?.isRunning === false;
+  }
+  return program === 'kube-apiserver'
+    ? evidence.hostApiServer?.readiness.kind === 'refused'
+    : findComponent(evidence, program)?.state === 'down';
+}
 
 function isProgramMissed(program: string, evidence: KubernetesEvidence): boolean {
   if (program === 'etcd') {

@@ -6,7 +6,15 @@ import {
   hostCommand,
   type TypedCommand,
 } from '../../../etcd/distributions/typed-command.js';
-import { type Advice, defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
+import {
+  type Advice,
+  buildStep,
+  defineRule,
+  joinAdvice,
+  reportOk,
+  reportUnknown,
+  type Verdict,
+} from '../../finding.js';
 import { serviceText } from '../backends.js';
 import { findClusterTime } from '../cluster-time.js';
 import type {
@@ -133,10 +141,10 @@ export function correctReference(
     ? `add port ${service.port} to the service and make sure that its pods listen on that port, or correct ${field}.port`
     : `if the service in ${formatNames(otherNamespaces.map(safeText))} belongs to the same program, set ${field}.namespace to its namespace`;
   const namespaces = lacksPort(backend) ? [service.namespace] : otherNamespaces.slice(0, patchesMax);
-  return {
-    next: [step, 'make the same change in the chart or manifest that installs the program'],
-    commands: [...namespaces.map(showPods), hostCommand('kubectl', 'edit', ...new Set(objects))],
-  };
+  return joinAdvice(
+    buildStep(step, ...namespaces.map(showPods), hostCommand('kubectl', 'edit', ...new Set(objects))),
+    'make the same change in the chart or manifest that installs the program',
+  );
 }
 
 export function describeBackend(backend: BackendEvidence): string {

@@ -5,12 +5,13 @@ import { formatAge, formatCount, minuteMs } from '../../../base/text/quantities.
 import { safeText } from '../../../base/text/safe-text.js';
 import { etcdscopeCommand, hostCommand } from '../../../etcd/distributions/typed-command.js';
 import { graceMs } from '../../../kubernetes/tail/pod-trouble.js';
-import { defineRule, type Verdict } from '../../finding.js';
+import { findInnermostClause } from '../../facts.js';
+import { buildStep, defineRule, joinAdvice, type Verdict } from '../../finding.js';
 import { quoteLine } from '../../host/logs/quote.js';
 import { isProblem } from '../../severity.js';
 import { findClusterTime } from '../cluster-time.js';
 import type { BlockedPod, KubernetesEvidence } from '../evidence.js';
-import { findInnermostClause, formatNames } from '../finding.js';
+import { formatNames } from '../finding.js';
 import { isEtcdOut } from './etcd.js';
 import { judgeNodes } from './nodes.js';
 
@@ -144,13 +145,15 @@ function judgeFlood(pods: Group<BlockedPod>, nowMs: number): Blockage | undefine
     title: `${nameWorkload(first)} keeps creating pods that fail: ${safeText(cause)}`,
     why: 'each failed pod is replaced at once and stays in etcd, which loads the whole control plane',
     evidence: `${quoteLine(first)}; at least ${formatCount(pods.length, 'pod')} have failed`,
-    next: [
-      `correct the ${workload.kind}, so that its pods fit their node. A pod with spec.nodeName bypasses the scheduler`,
-      'list the failed pods, and delete them when you no longer need them',
-    ],
-    commands: [
-      hostCommand('kubectl', 'edit', '-n', namespace, name),
-      hostCommand('kubectl', 'get', 'pods', '-n', namespace, '--field-selector=status.phase=Failed'),
-    ],
+    ...joinAdvice(
+      buildStep(
+        `correct the ${workload.kind}, so that its pods fit their node. A pod with spec.nodeName bypasses the scheduler`,
+        hostCommand('kubectl', 'edit', '-n', namespace, name),
+      ),
+      buildStep(
+        'list the failed pods, and delete them when you no longer need them',
+        hostCommand('kubectl', 'get', 'pods', '-n', namespace, '--field-selector=status.phase=Failed'),
+      ),
+    ),
   };
 }

@@ -59,7 +59,7 @@ export const sudoCases: readonly RepairCase[] = [
     async ({ host }) => {
       await host.run('sudo systemctl stop kubelet');
       const { commands } = await waitForFinding(host, 'host-kubelet-down');
-      const { stdout } = await host.ssh('sudo -i', 'etcdscope triage --kubernetes\n');
+      const { stdout } = await host.ssh('sudo -i', 'etcdscope triage --kubernetes --all\n');
       assert.match(stdout, /^ +systemctl start kubelet$/mu);
       await type(host, commands);
       await host.run('systemctl is-active kubelet');

@@ -61,7 +61,7 @@ test('a file with the word that a fatal error names is the cause', async () => {
   assert.match(finding.change?.lines[0]?.text ?? '', /--network-plugin=cni/u);
   assert.equal(
     finding.evidence,
-    `${flags}, line 1; ${before.shortTitle ?? before.title}; ${before.evidence}`,
+    `${flags}, line 1; ${before.evidence}; ${before.shortTitle ?? before.title}`,
   );
   assert.equal(steps, `correct ${flags}, line 1. Restart the kubelet: systemctl restart kubelet`);
 });

@@ -40,7 +40,11 @@ async function advise(master: Master) {
   const examined = await examine(master);
   const { finding, remedy } = examined;
   const advice = remedy && { ...remedy, finding, doubts: [] };
-  return { ...examined, advice, printed: listDetails(finding, noCommandFlags, 80, advice).join('\n') };
+  return {
+    ...examined,
+    advice,
+    printed: listDetails(finding, noCommandFlags, 80, { advice, isBrief: true }).join('\n'),
+  };
 }
 
 function findHostPath(text: string, inside: string): string | undefined {

@@ -2,7 +2,7 @@ import { shellWord } from '../../../../../node-core/shared/shell-word.js';
 import { formatList } from '../../../../base/text/format-list.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { hostCommand, shellCommand } from '../../../../etcd/distributions/typed-command.js';
-import type { Verdict } from '../../../finding.js';
+import { buildStep, joinAdvice, type Verdict } from '../../../finding.js';
 import type { StoreContents, StoreEvidence } from '../../store-evidence.js';
 
 const marker = 'etcd-cluster-created';
@@ -42,11 +42,13 @@ export function judgeControlFiles(
       code: 'kops-marker-missing',
       severity: isImminent ? 'critical' : 'warning',
       why: `etcd-manager treats the cluster as new, and makes no backups. It replaces the cluster with an empty cluster ${when}`,
-      next: [
-        `do not run kops update cluster, and do not restart any control plane host. First write ${marker} again, with credentials for the bucket`,
+      ...joinAdvice(
+        buildStep(
+          `do not run kops update cluster, and do not restart any control plane host. First write ${marker} again, with credentials for the bucket`,
+          ...toMark.map(writeMarker),
+        ),
         'run triage again',
-      ],
-      commands: toMark.map(writeMarker),
+      ),
     };
   }
   if (toMark.length > 0) {
@@ -55,11 +57,13 @@ export function judgeControlFiles(
       severity: 'warning',
       code: 'kops-marker-empty',
       why: `etcd-manager stops at an empty ${marker}: it makes no backups and replaces no member`,
-      next: [
-        `write ${marker} again, with credentials for the bucket. Do not delete it: etcd-manager would replace the cluster with an empty cluster`,
+      ...joinAdvice(
+        buildStep(
+          `write ${marker} again, with credentials for the bucket. Do not delete it: etcd-manager would replace the cluster with an empty cluster`,
+          ...toMark.map(writeMarker),
+        ),
         'run triage again',
-      ],
-      commands: toMark.map(writeMarker),
+      ),
     };
   }
   const unread = [

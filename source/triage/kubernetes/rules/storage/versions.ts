@@ -8,7 +8,15 @@ import {
 } from '../../../../etcd/distributions/typed-command.js';
 import { sumCounts } from '../../../../keyspace/storage/kind-storage.js';
 import type { TypeFault } from '../../../../kubernetes/objects/versions/readable-types.js';
-import { type Advice, addNote, defineRule, reportOk, type Verdict } from '../../../finding.js';
+import {
+  type Advice,
+  addNote,
+  buildStep,
+  defineRule,
+  joinAdvice,
+  reportOk,
+  type Verdict,
+} from '../../../finding.js';
 import type { KubernetesEvidence } from '../../evidence.js';
 import { formatAtLeast, formatKeys, formatResource, listLiveKinds, wholeListFails } from './kinds.js';
 
@@ -75,34 +83,31 @@ export function adviseOnType(
     const name = type.apiVersion.slice(type.apiVersion.indexOf('/') + 1);
     const value = { name, served: false, storage: false, schema };
     const patch = JSON.stringify([{ op: 'add', path: '/spec/versions/-', value }]);
-    return {
-      next: [
+    return joinAdvice(
+      buildStep(
         'save a snapshot and keep it, because rewriting these objects drops the fields that the new version lacks',
-        'add the version back to the CRD. The version need not be served, but a conversion webhook must support it. Remove the version only after all objects have been rewritten',
-      ],
-      commands: [
         saveBefore(resource, stamp),
+      ),
+      buildStep(
+        'add the version back to the CRD. The version need not be served, but a conversion webhook must support it. Remove the version only after all objects have been rewritten',
         hostCommand('kubectl', 'patch', 'crd', resource, '--type=json', `-p=${patch}`),
-      ],
-    };
+      ),
+    );
   }
   const bytes = toBytes(key);
   const isTyped = keyText(bytes) === key;
   const operand = isTyped ? [key] : [Buffer.from(bytes).toString('hex'), '--hex'];
   const [name = '', namespace] = path.split('/').toReversed();
   const place = namespace === undefined ? [] : ['-n', namespace];
-  return {
-    next: [
+  return joinAdvice(
+    buildStep(
       'save a snapshot and the object’s YAML from etcdscope kube get',
-      'delete the key',
-      cause === 'other-kind'
-        ? 'create the object again'
-        : 'kubectl apply the saved object with a current apiVersion. If an upgrade caused this, you can instead start the previous API server version and rewrite all objects with it',
-    ],
-    commands: [
       saveBefore(resource, stamp),
       etcdscopeCommand('kube', 'get', resource, name, ...place, '-o', 'yaml'),
-      etcdscopeCommand('del', ...operand, '--bypass-kubernetes'),
-    ],
-  };
+    ),
+    buildStep('delete the key', etcdscopeCommand('del', ...operand, '--bypass-kubernetes')),
+    cause === 'other-kind'
+      ? 'create the object again'
+      : 'kubectl apply the saved object with a current apiVersion. If an upgrade caused this, you can instead start the previous API server version and rewrite all objects with it',
+  );
 }

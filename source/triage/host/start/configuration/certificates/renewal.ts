@@ -5,6 +5,7 @@ import { canSignAgain } from '../../../../../host/credentials/keys.js';
 import { findKeyPath, pairPath } from '../../../../../host/credentials/kubeadm.js';
 import { includesFile } from '../../../../../host/resolve-links.js';
 import type { Correction } from '../../../../etcd/start/cause.js';
+import { buildStep, joinAdvice } from '../../../../finding.js';
 import { replaceWithRepair, signAuthorityAgain } from '../../../../kubeadm-files.js';
 import type { Member } from '../member.js';
 import { canonicalHost } from '../urls.js';
@@ -38,10 +39,11 @@ export async function describeAuthorityRenewal(
 ): Promise<Renewal> {
   const check = "check this host's clock";
   return certificates.every((each) => isExpired(each, nowMs)) && (await canSignAgain(host, path))
-    ? {
-        next: [check, 'sign the CA certificate again with its key', 'copy it to all members and clients'],
-        commands: signAuthorityAgain(path),
-      }
+    ? joinAdvice(
+        check,
+        buildStep('sign the CA certificate again with its key', ...signAuthorityAgain(path)),
+        'copy it to all members and clients',
+      )
     : {
         next: `${check}; if it is right, issue the CA certificate again with the same key, for all members and clients`,
       };

@@ -9,6 +9,7 @@ import { readManifests } from '../../../../../host/manifests/directory.js';
 import { selectRunning } from '../../../../../host/manifests/manifest.js';
 import { findProgram } from '../../../../../host/manifests/pod.js';
 import type { Correction } from '../../../../etcd/start/cause.js';
+import { buildStep, joinAdvice } from '../../../../finding.js';
 import { identifyFile, listPlacesNextTo, readDataDirectories } from '../../../older-data.js';
 import { findVolume } from '../files/host-paths.js';
 import type { Member } from '../member.js';
@@ -70,12 +71,14 @@ async function findShadow({ host, etcd }: Member, openId: string): Promise<Corre
   return hostCause('duplicate-manifest', {
     title: `it runs on ${live}, but ${posix.basename(own.path)} names ${dataDirectory}`,
     evidence: `the kubelet runs ${running.path} in place of ${own.path}`,
-    next: [
-      'save a snapshot now, and do not rename either directory',
-      'compare them, and decide which data is to continue',
+    ...joinAdvice(
+      buildStep('save a snapshot now, and do not rename either directory', ...commands),
+      buildStep(
+        'compare them, and decide which data is to continue',
+        hostCommand('etcdscope', 'open', dataDirectory ?? ''),
+      ),
       `leave only the manifest that names it in the kubelet's directory, as ${posix.basename(own.path)}`,
-    ],
-    commands: [...commands, hostCommand('etcdscope', 'open', dataDirectory ?? '')],
+    ),
   });
 }
 
@@ -107,11 +110,13 @@ const reportDeleted = (pid: number, deleted: string): Correction =>
   hostCause('missing-file', {
     title: 'its data files were deleted while it runs',
     evidence: `process ${pid} has ${deleted} open`,
-    next: [
-      'do not restart etcd, because the data ends with the process. Save a snapshot now',
+    ...joinAdvice(
+      buildStep(
+        'do not restart etcd, because the data ends with the process. Save a snapshot now',
+        ...commands,
+      ),
       'stop etcd, and run triage again',
-    ],
-    commands,
+    ),
   });
 
 function reportReplaced(
@@ -128,10 +133,12 @@ function reportReplaced(
   return hostCause('missing-file', {
     title: 'its data directory was replaced while it runs',
     evidence: `the database that process ${pid} has open is not ${dataDirectory}${databaseName}: its writes go to ${where}`,
-    next: [
-      `do not restart etcd, because it would start on ${dataDirectory} without these writes. Save a snapshot now`,
+    ...joinAdvice(
+      buildStep(
+        `do not restart etcd, because it would start on ${dataDirectory} without these writes. Save a snapshot now`,
+        ...commands,
+      ),
       `find out who replaced the directory, and which data is to continue. To keep every write: stop etcd, ${back}, and start etcd`,
-    ],
-    commands,
+    ),
   });
 }

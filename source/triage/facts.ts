@@ -1,0 +1,150 @@
+/** Splits the evidence of a finding into facts, and abridges a finding for the default view. */
+
+import { posix } from 'node:path';
+import { formatList } from '../base/text/format-list.js';
+import { dropPeriod } from '../base/text/sentence.js';
+import { type Finding, type FindingChange, joinSteps, listSteps } from './finding.js';
+
+/** `/etc/kubernetes/manifests/etcd.yaml, line 20` */
+export function locateLines({ path, lines }: Pick<FindingChange, 'path' | 'lines'>): string {
+  const numbers = [...new Set(lines.map(({ number }) => String(number)))];
+  const named = numbers.length > 3 ? [...numbers.slice(0, 3), 'more'] : numbers;
+  return path + (named.length === 0 ? '' : `, ${named.length === 1 ? 'line' : 'lines'} ${formatList(named)}`);
+}
+
+/** A semicolon ends a fact, unless it is inside quotes or parentheses. */
+export const splitFacts = (evidence: string): readonly string[] =>
+  (evidence.match(/(?:"[^"]*"|\([^()]*\)|(?!; ).)+(?:; |$)/gsu) ?? []).map((fact) =>
+    fact.replace(/; $/u, ''),
+  );
+
+/** Lists the facts that neither the title, the changed lines nor an earlier fact has stated. */
+export function listNewFacts({ title, evidence, change }: Finding): readonly string[] {
+  const said = [title, ...(change?.lines.length ? [locateLines(change)] : [])];
+  const known = said.length;
+  for (const fact of splitFacts(evidence)) {
+    const brief = abridgeQuote(fact, `${said.join(' ')} ${change?.lines.length ? change.path : ''}`);
+    if (!said.some((text) => `: ${dropPeriod(text)}: `.includes(`: ${dropPeriod(brief)}: `))) {
+      said.push(brief);
+    }
+  }
+  return said.slice(known);
+}
+
+/** The result of `citeLine`, and the other ways in which evidence quotes a program. */
+const citation = /(?<=^|: )"(.*)" \(([^()]*?)(?:, \d{4}-\d\d-\d\d ([\d:]{8}))?\)$/u;
+const logQuote =
+  /^((?:its log|the log of [\w -]+?|the kubelet)(?: at [\d:]{8}|, [\d,]+ times?| repeats)?: )(.*)/u;
+
+function abridgeQuote(fact: string, said: string): string {
+  const [, intro, quote] = logQuote.exec(fact) ?? [];
+  return intro !== undefined && quote !== undefined
+    ? intro + cutError(quote, said)
+    : fact.replace(citation, (_, message: string, source: string, time: string | undefined) => {
+        const place = source.startsWith('/var/log/pods/') ? 'the log of its pod' : source;
+        return `"${cutError(message, said)}" (${place}${time === undefined ? '' : `, ${time}`})`;
+      });
+}
+
+const clauseWordsMin = 6;
+/** The id of a container, and the hash or uid of a pod. */
+const ids = / ?"?\b[\da-f]{64}\b"?|\([\da-f-]{32,36}\)/gu;
+
+/**
+ * Go wraps an error as `outer: inner`. A short end, such as `connection refused`, keeps the clauses before it.
+ * @param required a pattern that the result must keep
+ */
+export function findInnermostClause(message: string, required = /^/u): string {
+  const clauses = message.replaceAll(ids, '').split(': ');
+  const ends = clauses.map((_, index) => clauses.slice(index).join(': '));
+  return (
+    ends.findLast((end) => end.split(' ').length >= clauseWordsMin && required.test(end)) ??
+    clauses.join(': ')
+  );
+}
+
+/** An absolute path that is no part of a URL or a pattern. */
+const paths = /(?<=^|[\s("'=])(?:\/[\w.@+-]*[\w@+-]){2,}(?![\w@+/*-]|\.[\w*])/gu;
+const places = new RegExp(String.raw`${paths.source}|(?<![\w-])--[a-z][\w-]+|\bline \d+`, 'gu');
+/** A shorter error is read at a glance. */
+const uncutLengthMax = 60;
+
+/** An error may end with details, as in `crc mismatch: in file …` and `has expired: current time …`. */
+const failureWords =
+  /\b(?:no|not|cannot|unable|failed|error|invalid|unknown|expired|denied|refused|forbidden|mismatch|exceeded)\b/iu;
+
+/** An outer clause stays if only it names the file, the flag or the line. */
+function cutError(message: string, said: string): string {
+  const whole = message.replaceAll(ids, '');
+  const inner = findInnermostClause(whole, failureWords);
+  const outer = whole.slice(0, -inner.length).split(': ');
+  const first = outer.findIndex((clause) =>
+    clause.match(places)?.some((place) => !`${said} ${inner}`.includes(place)),
+  );
+  const kept = first < 0 ? inner : outer.slice(first).join(': ') + inner;
+  return kept === whole || whole.length <= uncutLengthMax ? whole : `… ${kept.replace(/^…: /u, '')}`;
+}
+
+/** In a step, a path after another word may be a value to set or a part of a command. */
+const placeWords = /\b(?:in|into|from|of|that|line|correct) $/iu;
+
+/**
+ * Returns a function for the texts of one finding, in the order of reading. It abbreviates a path that has been given,
+ * unless that would be ambiguous.
+ */
+export function createPathShortener(texts: readonly string[]): (text: string, isStep?: boolean) => string {
+  const byName = Map.groupBy(new Set(texts.join('\n').match(paths)), (path) => posix.basename(path));
+  const given: string[] = [];
+  const abbreviate = (path: string, before: string, after: string, isStep: boolean): string => {
+    const name = posix.basename(path);
+    const isUnique = byName.get(name)?.length === 1;
+    const isFile = /.\.[a-z]+$/u.test(name) || /^:\d/u.test(after);
+    const elided = isFile && !before.endsWith('=') ? name : `…/${name}`;
+    if (!isStep || !placeWords.test(before)) {
+      return isUnique && !isStep ? elided : path;
+    }
+    // A statement is about this very file, and its name alone could mean the file in the usual place.
+    if (isUnique && isFile && !before.endsWith('that ')) {
+      return name;
+    }
+    const pronoun = isFile ? 'this file' : 'this path';
+    return given.at(-1) === path && !after.startsWith(':') ? pronoun : path;
+  };
+  return (text, isStep = false) =>
+    text.replaceAll(paths, (path, offset: number) => {
+      const [before, after] = [text.slice(0, offset), text.slice(offset + path.length)];
+      const shown = given.includes(path) ? abbreviate(path, before, after, isStep) : path;
+      given.push(path);
+      return shown;
+    });
+}
+
+/** The program or the file with which the title begins. */
+const findOwner = ({ title, program }: Finding): string | undefined =>
+  program !== undefined && title.startsWith(`${program} `) ? program : /^\/\S+(?= )/u.exec(title)?.[0];
+
+/** Joins the findings that say the same of several programs or files, and have the same steps. The first stands for all. */
+export function joinAlike(findings: readonly Finding[]): readonly Finding[] {
+  const groups = Map.groupBy(findings, (finding) => {
+    const { code, title, next, change, commands = [] } = finding;
+    const owner = findOwner(finding);
+    const canJoin =
+      owner !== undefined && change === undefined && (commands.length === 0 || listSteps(next).length === 1);
+    return canJoin ? [code, title.slice(owner.length), joinSteps(next)].join('\n') : finding;
+  });
+  return [...groups.values()].flatMap((group) => {
+    const [first, ...others] = group;
+    if (first === undefined || others.length === 0) {
+      // Callers recognize a finding by its identity.
+      return group;
+    }
+    const same = `the same for ${formatList(others.flatMap((each) => findOwner(each) ?? []))}`;
+    const commands = group.flatMap((each) => each.commands ?? []);
+    return {
+      ...first,
+      evidence: [same, ...group.map(({ evidence }) => evidence)].filter(Boolean).join('; '),
+      why: [...new Set(group.map(({ why }) => why))].filter(Boolean).join('; '),
+      commands: [...new Map(commands.map((each) => [each.words.join(' '), each])).values()],
+    };
+  });
+}
