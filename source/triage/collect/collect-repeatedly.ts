@@ -3,17 +3,11 @@ import type { ClusterEvidence } from '../etcd/evidence.js';
 import { findDownMember } from '../etcd/host-member.js';
 import { findRespondingMembers } from '../etcd/responding-members.js';
 import { hasStall } from '../etcd/rules/slow-members.js';
-import { growthSteps } from '../etcd/slowness/growth.js';
-import { planWatch } from '../etcd/slowness/plan-watch.js';
-import { checkHost } from './host-checks.js';
-import { readHostLog } from './host-log.js';
-import { startLoadMeasurement } from './measure-load.js';
-import { readFromEachMember } from './member-reads.js';
 import { MetricsReader } from './metrics-reader.js';
 import { probeCluster } from './probe-cluster.js';
 import { probeLatency } from './probe-latency.js';
-import { readRecentWrites, type WritePorts, watchRecentWrites } from './recent-writes.js';
-import { addSplitEvidence } from './split-brain.js';
+import { addResults, type Probe, type ProbeSession, probes } from './probe-list.js';
+import type { WritePorts } from './recent-writes.js';
 import { responseTimeoutMs } from './status.js';
 
 interface RepeatPorts extends WritePorts {
@@ -29,42 +23,42 @@ const pauseMs = 200;
 const latencyWindowMs = 1_000;
 const stallWatchMs = 4_000;
 
+const probeOnce = (ports: RepeatPorts, previous?: ClusterEvidence): Promise<ClusterEvidence> =>
+  probeCluster(ports, previous, { start: 'thorough', onProgress: ports.report });
+
 /**
- * Collects the evidence for a headless triage: three probes of the cluster, and the latency of each member.
- * Stops after a probe that ran into a timeout, and when this host shows why no member responds.
- *
- * Metrics and the load of this host are read before and after, because totals since the start of a member hide what
- * happens now. If they show a sign of slowness, the load is measured for some seconds more.
+ * Collects the evidence for a command. The list of probes runs once, next to the samples of the cluster. Metrics are
+ * read before and after, because totals since the start of a member hide what happens now.
  */
 export async function collectEvidenceRepeatedly(ports: RepeatPorts): Promise<ClusterEvidence> {
-  const collectOnce = (previous: ClusterEvidence | undefined, readHost = ports.readHost) =>
-    probeCluster({ ...ports, readHost }, previous, { start: 'thorough', onProgress: ports.report });
-  // Each call of `readHost` searches this host's files again, so the first probe and its checks share one result.
+  // Each call of `readHost` searches this host's files again, so the first probe and the list share one result.
   const firstReport = ports.readHost?.(ports.host);
   firstReport?.catch(() => undefined);
-  const readFirst = firstReport && (() => firstReport);
-  let evidence = await collectOnce(undefined, readFirst);
-  ports.onFirstProbe?.(evidence);
-  if (evidence.sqlStore !== undefined) {
-    return evidence;
+  const shared = { ...ports, readHost: firstReport && (() => firstReport) };
+  const first = await probeOnce(shared);
+  ports.onFirstProbe?.(first);
+  if (first.sqlStore !== undefined) {
+    return first;
   }
-  if (findRespondingMembers(evidence).length === 0 && (findDownMember(evidence)?.causes.length ?? 0) > 0) {
-    return { ...evidence, hostChecks: await checkHost(evidence, undefined, readFirst) };
-  }
-  const readingLog = readHostLog(evidence, undefined, readFirst);
-  const checking = Promise.all([
-    checkHost(evidence, undefined, readFirst),
-    readFromEachMember(ports, evidence),
-  ]);
-  const searching = addSplitEvidence(evidence, undefined, readFirst, ports.signal);
-  // The search runs next to the other probes, and its failure is reported after them.
-  searching.catch(() => undefined);
-  const loadPorts = { ...ports, readHost: readFirst };
-  const startingLoad = startLoadMeasurement(loadPorts, evidence, false);
   const metrics = new MetricsReader(ports);
-  // Not during a probe: a member that collects its metrics responds more slowly.
-  const replaying = readRecentWrites(ports, await metrics.addMetrics(evidence));
-  replaying.catch(() => undefined);
+  const measuring = metrics.addMetrics(first);
+  const start = async ({ input, read }: Probe, later: ProbeSession['later'] = async () => first) =>
+    read(input === 'metrics' ? await measuring : first, { ...shared, once: { metrics }, later });
+  const isDown = findRespondingMembers(first).length === 0 && (findDownMember(first)?.causes.length ?? 0) > 0;
+  const chosen = probes.filter(({ input }) => !isDown || input === 'host');
+  const checking = chosen.flatMap((probe) => (probe.windowMs === undefined ? start(probe) : []));
+  // Not during the metrics: a member that collects them responds more slowly.
+  const sampling = isDown ? first : measuring.then(() => sampleCluster(ports, first));
+  const checked = Promise.all([sampling, Promise.all(checking)]).then((both) => addResults(...both));
+  const measured = isDown ? checked : checked.then((all) => metrics.addMetrics(all, { isNow: true }));
+  const later = (input: Probe['input']) => (input === 'metrics' ? measured : checked);
+  const comparing = chosen.flatMap((probe) => (probe.windowMs === undefined ? [] : start(probe, later)));
+  return addResults(...(await Promise.all([measured, Promise.all(comparing)])));
+}
+
+/** Probes the cluster twice more, and measures the latency of each member. Stops after a probe that ran into a timeout. */
+async function sampleCluster(ports: RepeatPorts, first: ClusterEvidence): Promise<ClusterEvidence> {
+  let evidence = first;
   const isQuick = () =>
     evidence.members.every(({ status }) => status.known || status.why.reason !== 'timeout') &&
     ((evidence.clusterId !== undefined && evidence.members.some(({ route }) => route === 'advertised')) ||
@@ -73,44 +67,13 @@ export async function collectEvidenceRepeatedly(ports: RepeatPorts): Promise<Clu
   const measuring = mayContinue() ? probeLatency(ports, evidence, latencyWindowMs) : [];
   while (mayContinue() && evidence.history.probes < probeCount) {
     await ports.pause(pauseMs);
-    evidence = await collectOnce(evidence);
+    evidence = await probeOnce(ports, evidence);
   }
   let latencyRounds = await measuring;
   if (mayContinue() && hasStall(latencyRounds)) {
     ports.report?.(`a member responded slowly: measuring latency for ${stallWatchMs / 1000} s`);
     latencyRounds = [...latencyRounds, ...(await probeLatency(ports, evidence, stallWatchMs))];
-    evidence = await collectOnce(evidence);
+    evidence = await probeOnce(ports, evidence);
   }
-  evidence = await addSplitEvidence(evidence, await searching, ports.readHost, ports.signal);
-  const [hostChecks, memberReads] = await checking;
-  evidence = { ...evidence, latencyRounds, hostChecks, memberReads, hostLog: await readingLog };
-  const [measured, load] = await Promise.all([
-    metrics.addMetrics(evidence, { isNow: true }),
-    startingLoad.then((finish) => finish()),
-  ]);
-  const [watched, writes] = await Promise.all([
-    watchLoad(loadPorts, metrics, { ...measured, load }),
-    replaying.then((read) => watchRecentWrites(ports, measured, read)),
-  ]);
-  return { ...watched, ...writes };
-}
-
-/** Measures the load thoroughly if the evidence gives a reason. */
-async function watchLoad(
-  ports: RepeatPorts,
-  metrics: MetricsReader,
-  evidence: ClusterEvidence,
-): Promise<ClusterEvidence> {
-  const watch = planWatch(evidence);
-  if (watch === undefined || ports.signal.aborted) {
-    return evidence;
-  }
-  ports.report?.(`${watch.reason}: measuring for ${watch.durationMs / 1000} s`);
-  const finish = await startLoadMeasurement(ports, evidence, true);
-  let watched = evidence;
-  for (let step = 0; step < growthSteps && !ports.signal.aborted; step += 1) {
-    await ports.pause(watch.durationMs / growthSteps);
-    watched = await metrics.addMetrics(evidence, { isNow: true });
-  }
-  return { ...watched, load: await finish() };
+  return { ...evidence, latencyRounds };
 }

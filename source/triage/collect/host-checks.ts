@@ -2,6 +2,7 @@ import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import { noteGap } from '../../host/probe-budget.js';
 import type { ClusterEvidence, HostChecks, MemberEvidence } from '../etcd/evidence.js';
 import { findHostEtcd, findServingOnHost, isAdvertisedLate, listOutdatedPeerUrls } from '../etcd/host.js';
+import { findValue } from '../etcd/probe-result.js';
 import { type ReadHost, settleHost } from './host-report.js';
 
 /** Checks this host's services, the setup of its member, and the paths to the peers, in parallel. Never rejects. */
@@ -36,6 +37,14 @@ export async function checkHost(
     noteGap({ probe: `the request to ${own.clientUrls.join()}`, hides: 'member', isTentative: true });
   }
   return { services, setup, paths };
+}
+
+/** @param checked has the latest results of `checkHost` and `readFromEachMember` */
+export function showsTrouble({ hasReadTimeout, start }: ClusterEvidence, checked?: ClusterEvidence): boolean {
+  const { services, setup, paths } = checked?.hostChecks ?? {};
+  const failedReads = checked?.memberReads?.filter(({ result }) => !result.known);
+  const faults = [findValue(services)?.causes, setup?.causes, paths?.broken, failedReads];
+  return hasReadTimeout === true || start !== undefined || faults.some((each) => each?.length);
 }
 
 /** A connection from this host's files uses the first client URL, and the probe reports it if it is dead. */

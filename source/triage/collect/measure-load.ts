@@ -8,10 +8,13 @@ import { findValue } from '../etcd/probe-result.js';
 import { memberLabel } from '../etcd/responding-members.js';
 import { findBusyMembers } from '../etcd/slowness/busy-members.js';
 import { listUnresponsive } from '../etcd/slowness/failing-members.js';
-import type { LatencyPorts } from './probe-latency.js';
+import { growthSteps } from '../etcd/slowness/growth.js';
+import { planWatch } from '../etcd/slowness/plan-watch.js';
+import type { MetricsReader } from './metrics-reader.js';
+import type { WritePorts } from './recent-writes.js';
 import { requestMetrics } from './status.js';
 
-type LoadPorts = Omit<LatencyPorts, 'pause'>;
+type LoadPorts = Omit<WritePorts, 'pause'>;
 
 /**
  * Starts to measure the load, and returns the function that ends the measurement. Neither rejects. A member whose status
@@ -52,6 +55,22 @@ export async function startLoadMeasurement(
       ...(await finishHost?.()),
     };
   };
+}
+
+/** Measures the load again, and thoroughly, if the evidence of a short measurement gives a reason. */
+export async function watchLoad(ports: WritePorts, metrics: MetricsReader, evidence: ClusterEvidence) {
+  const watch = planWatch(evidence);
+  if (watch === undefined || ports.signal.aborted) {
+    return { load: evidence.load };
+  }
+  ports.report?.(`${watch.reason}: measuring for ${watch.durationMs / 1000} s`);
+  const finish = await startLoadMeasurement(ports, evidence, true);
+  let { members } = evidence;
+  for (let step = 0; step < growthSteps && !ports.signal.aborted; step += 1) {
+    await ports.pause(watch.durationMs / growthSteps);
+    ({ members } = await metrics.addMetrics(evidence, { isNow: true }));
+  }
+  return { members, load: await finish() };
 }
 
 /** Returns the metrics of the first URL that serves them. */

@@ -8,13 +8,15 @@ import { directoriesAbove } from '../../keyspace/tree/child.js';
 import { defaultSeparator } from '../../keyspace/tree/separator.js';
 import { isMasterLeaseKey, registryKey } from '../../kubernetes/codec/registry-key.js';
 import type { ClusterEvidence, MemberStatus, ProbeResult } from '../etcd/evidence.js';
-import { fastFillMs, mayFillFast } from '../etcd/forecast.js';
+import { fastFillMs, mayFillFast, measureRecentGrowth } from '../etcd/forecast.js';
+import { findValue } from '../etcd/probe-result.js';
 import { findRespondingMembers, listStatuses, type RespondingMember } from '../etcd/responding-members.js';
 import { measureQuotaUse } from '../etcd/rules/storage.js';
 import {
   type BusyKey,
   type DatabaseSize,
   hasLargeValues,
+  isWrittenNow,
   ownCountKey,
   type RecentWrites,
 } from '../etcd/write-evidence.js';
@@ -139,7 +141,23 @@ function findHeaviest(puts: readonly KeyPuts[], allBytes: number): RecentWrites[
   return longest && { name: nameWrittenKey(longest[0]), bytes: longest[1] };
 }
 
-export type WriteEvidence = Pick<ClusterEvidence, 'recentWrites' | 'databaseSizes'>;
+/** The load must be this much higher than at the last replay. */
+const rise = { factor: 1.25, revisionsPerSecond: 2, bytesPerSecond: 200_000, measuredMinMs: 5 * secondMs };
+
+/** True if the load has risen since the last replay, or that replay has found writes that may have stopped since. */
+export function hasNewWrites({ history }: ClusterEvidence, last: ClusterEvidence | undefined): boolean {
+  const [now, before] = [measureRecentGrowth(history), last && measureRecentGrowth(last.history)];
+  const hasRisen = (of: 'revisionsPerSecond' | 'bytesPerSecond'): boolean =>
+    now.ms >= rise.measuredMinMs && now[of] >= (before?.[of] ?? 0) * rise.factor + rise[of];
+  const isChanging = (busy: BusyKey): boolean =>
+    isWrittenNow(busy) || (busy.flip !== undefined && busy.watched?.writes !== 0);
+  return (
+    hasRisen('revisionsPerSecond') ||
+    hasRisen('bytesPerSecond') ||
+    (last?.databaseSizes?.length ?? 0) > 0 ||
+    findValue(last?.recentWrites)?.busyKeys.some(isChanging) === true
+  );
+}
 
 /**
  * Measures how fast the busy keys and the database grow. It waits only if a warning depends on the result.
@@ -149,7 +167,7 @@ export async function watchRecentWrites(
   ports: WritePorts,
   evidence: ClusterEvidence,
   read: Result,
-): Promise<WriteEvidence> {
+): Promise<Pick<ClusterEvidence, 'recentWrites' | 'databaseSizes'>> {
   // The writes that fill a database fast can also make the replay time out.
   const recent = read?.known === true ? read.value : undefined;
   const filling = findRespondingMembers(evidence).find((responding) => {

@@ -24,7 +24,7 @@ import { checkPlanned } from '../../effects/check-planned.js';
 import type { Services } from '../../effects/services.js';
 import { resolveSnapshotPath } from '../../effects/user-path.js';
 import { getListingPorts } from '../../keys/effects/run.js';
-import { localEvidence } from '../../members/effects/run.js';
+import { getProbing } from '../../members/effects/run.js';
 import type { EffectSlots, RunEffect } from '../../state/step.js';
 import type { ActionId } from '../list.js';
 import type { ActionsEffect, ActionsEvent } from '../state.js';
@@ -185,7 +185,7 @@ async function executePlan(plan: MaintenancePlan, services: Services, dispatch: 
   const load =
     figures === undefined || step?.kind !== 'load-test' ? undefined : await meter?.judge(step, figures);
   if (result.outcome === 'done' && step?.kind === 'save-snapshot' && plan.action === 'snapshot') {
-    localEvidence(services).addBackupDirectory(dirname(step.path));
+    getProbing(services).local.addBackupDirectory(dirname(step.path));
   }
   dispatch({ type: 'run-ended', result, load });
 }

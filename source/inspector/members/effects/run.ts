@@ -1,8 +1,8 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Gap } from '../../../host/probe-budget.js';
-import { readHostLog } from '../../../triage/collect/host-log.js';
 import { MetricsReader } from '../../../triage/collect/metrics-reader.js';
 import { probeCluster } from '../../../triage/collect/probe-cluster.js';
+import { addResults, type Probe, probes } from '../../../triage/collect/probe-list.js';
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
 import { isMeasurable } from '../../../triage/etcd/measured-members.js';
 import { LocalEvidence } from '../../../triage/host/local-evidence.js';
@@ -10,9 +10,11 @@ import { StoreChecks } from '../../../triage/host/stores/store-checks.js';
 import { perSession } from '../../effects/per-session.js';
 import { runProbe } from '../../effects/probe-timeouts.js';
 import type { Services } from '../../effects/services.js';
+import { createSleep } from '../../effects/sleep.js';
 import type { RunEffect } from '../../state/step.js';
 import type { MembersEffect, MembersEvent, ProbeEffect } from '../reduce.js';
-import { takeBackgroundChecks } from './background-checks.js';
+
+type Dispatch = (event: MembersEvent) => void;
 
 export const runMembersEffect: RunEffect<MembersEffect, MembersEvent, Services> = (
   effect,
@@ -24,20 +26,48 @@ export const runMembersEffect: RunEffect<MembersEffect, MembersEvent, Services> 
     void import('./own-cluster.js').then(({ runOwnEffect }) => runOwnEffect(effect, services, dispatch));
     return;
   }
-  void probe(effect, services, dispatch);
+  void refresh(effect, services, (event) => services.signal.aborted || dispatch(event));
 };
 
-/** Later probes reuse what was read from this host, so a gap stays open until all of that is read again. */
-const openGaps = perSession(() => ({ gaps: [] as readonly Gap[], retryAtMs: 0 }));
-/** The first retry is the next probe. A disk that hangs must not slow down every probe after it. */
-const retryMs = 60_000;
+export const getProbing = perSession((services) => {
+  const { client, signal, readHost, environment } = services;
+  const pause = (ms: number) => createSleep(services)(ms, signal).catch(() => undefined);
+  const ports = { client, signal, readHost, pause, nowMs: () => services.nowMs() };
+  const local = new LocalEvidence({ environment, endpoints: client.endpoints, client });
+  return {
+    local,
+    stores: new StoreChecks({ ...services, ...ports, local }),
+    metrics: new MetricsReader(ports, { isBackground: true }),
+    /** Later refreshes reuse what was read from this host, so a gap stays open until all of that is read again. */
+    open: { gaps: [] as readonly Gap[], retryAtMs: 0 },
+    latest: new Map<Probe, Run>(),
+    running: new Set<Probe>(),
+    read({ read, windowMs = 0 }: Probe, evidence: ClusterEvidence, previous: ClusterEvidence | undefined) {
+      return read(evidence, {
+        ...ports,
+        previous,
+        later: () => wait(services, windowMs).then(() => evidence),
+      });
+    },
+  };
+});
 
-async function probe(
-  effect: ProbeEffect,
-  services: Services,
-  dispatch: (event: MembersEvent) => void,
-): Promise<void> {
-  const open = openGaps(services);
+interface Run {
+  readonly input: ClusterEvidence;
+  readonly value: Partial<ClusterEvidence>;
+  readonly gaps: readonly Gap[];
+}
+
+/** Never ends after the session has ended. */
+const wait = (services: Services, ms: number) => new Promise<void>((resolve) => services.after(ms, resolve));
+
+/** The first retry is the next refresh. A disk that hangs must not slow down every refresh after it. */
+const retryMs = 60_000;
+/** Metrics that take longer are shown after the next refresh, so that they delay nothing. */
+const metricsTimeoutMs = 100;
+
+async function refresh(effect: ProbeEffect, services: Services, dispatch: Dispatch): Promise<void> {
+  const { open, metrics, stores } = getProbing(services);
   const isRetry = open.gaps.length > 0 && services.nowMs() >= open.retryAtMs;
   const isFresh = effect.rereadsCertificates || isRetry;
   const { value: all, gaps } = await runProbe(services, () => observe(effect, isFresh, services, dispatch));
@@ -50,106 +80,69 @@ async function probe(
   }
   if (effect.previous === undefined) {
     dispatch({ type: 'probed', evidence: all, gaps, nowMs: services.nowMs() });
-    await readFirstMetrics(all, services, dispatch);
+    // Opening the connections takes CPU time, which the frame with the verdict gets first.
+    await nextTurn();
+    dispatch({ type: 'metrics-read', of: all.members, members: (await metrics.addMetrics(all)).members });
     return;
   }
+  const runs = renewInBackground(all, services, isFresh);
   // A store may have responded meanwhile.
-  const stores = all.stores && storeChecks(services).evidence;
-  const { gaps: ofChecks = [], ...checks } = takeBackgroundChecks(all, services, isFresh);
-  const evidence = { ...all, ...checks, stores };
-  dispatch({ type: 'probed', evidence, gaps: [...open.gaps, ...ofChecks], nowMs: services.nowMs() });
+  const results = [...runs.map(({ value }) => value), { stores: all.stores && stores.evidence }];
+  const allGaps = [open, ...runs].flatMap((each) => each.gaps);
+  dispatch({ type: 'probed', evidence: addResults(all, results), gaps: allGaps, nowMs: services.nowMs() });
 }
 
-/** The first verdict waits for no walk over all pages, no former members, no metrics and no log. */
+/** The first verdict waits for no walk over all pages, no metrics and no probe of the list. */
 async function observe(
   { previous, rereadsCertificates: isNow, isLive }: ProbeEffect,
   isFresh: boolean,
   services: Services,
-  dispatch: (event: MembersEvent) => void,
+  dispatch: Dispatch,
 ): Promise<ClusterEvidence> {
-  const withHost = await probeCluster(services, previous, {
+  const { read, local, stores, metrics } = getProbing(services);
+  const probed = await probeCluster(services, previous, {
     start: previous?.start === undefined ? 'quick' : 'thorough',
-    split: previous === undefined ? 'suspected' : 'always',
+    ...(previous === undefined && { split: 'suspected' }),
     isFresh,
   });
+  const awaited = probes.filter(({ pace }) => previous !== undefined && pace === undefined);
+  const results = awaited.map((probe) => read(probe, probed, isFresh ? undefined : previous));
+  let evidence = addResults(probed, await Promise.all(results));
   // A file that is shown in place of a cluster has no host to read.
-  const recalled =
-    services.readHost === undefined ? withHost : await recall(withHost, services, isNow, dispatch);
+  if (services.readHost !== undefined) {
+    evidence = await local.add(evidence);
+    // No refresh waits for a store: its response is an event of its own.
+    const onResult = () => dispatch({ type: 'stores-read', stores: stores.evidence });
+    await stores.start(evidence, { isNow, onResult });
+    evidence = { ...evidence, stores: stores.evidence };
+  }
   if (previous === undefined) {
-    return recalled;
+    return evidence;
   }
   // The first figures of the load need a second reading, which should not take twelve seconds.
   const lacksLoad = previous.members.some((member) => isMeasurable(member) && !member.loadSamples?.length);
-  const all = await addMetrics(recalled, services, { isNow, isLive: isLive || lacksLoad });
-  return {
-    ...all,
-    hostLog: await readHostLog(all, isFresh ? undefined : previous.hostLog, services.readHost),
-  };
+  const deadline = wait(services, metricsTimeoutMs);
+  return metrics.addMetrics(evidence, { isNow, isLive: isLive || lacksLoad, deadline });
 }
 
-/** No probe waits for a store: its response is an event of its own. */
-async function recall(
-  probed: ClusterEvidence,
-  services: Services,
-  isNow: boolean,
-  dispatch: (event: MembersEvent) => void,
-): Promise<ClusterEvidence> {
-  const evidence = await localEvidence(services).add(probed);
-  const checks = storeChecks(services);
-  const onResult = () =>
-    services.signal.aborted || dispatch({ type: 'stores-read', stores: checks.evidence });
-  await checks.start(evidence, { isNow, onResult });
-  return { ...evidence, stores: checks.evidence };
-}
-
-async function readFirstMetrics(
-  evidence: ClusterEvidence,
-  services: Services,
-  dispatch: (event: MembersEvent) => void,
-): Promise<void> {
-  // Opening the connections takes CPU time, which the frame with the verdict gets first.
-  await nextTurn();
-  const { members } = await metricsReader(services).addMetrics(evidence);
-  if (!services.signal.aborted) {
-    dispatch({ type: 'metrics-read', of: evidence.members, members });
+/** Starts the probes that are due, and returns the runs that are still valid. */
+function renewInBackground(input: ClusterEvidence, services: Services, isAsked: boolean): readonly Run[] {
+  const { read, latest, running } = getProbing(services);
+  for (const probe of probes) {
+    const run = latest.get(probe);
+    const last = run && { ...run.input, ...run.value };
+    const ageMs = input.probedAtMs - (last?.probedAtMs ?? -Infinity);
+    const pace = probe.pace?.(input, last, { ageMs, hasGaps: Boolean(run?.gaps.length), isAsked });
+    if (!pace?.isValid) {
+      latest.delete(probe);
+    }
+    if (pace?.isDue && !running.has(probe)) {
+      running.add(probe);
+      void runProbe(services, () => read(probe, input, last)).then((result) => {
+        latest.set(probe, { input, ...result });
+        running.delete(probe);
+      });
+    }
   }
-}
-
-export const localEvidence = perSession(
-  (services) =>
-    new LocalEvidence({
-      environment: services.environment,
-      endpoints: services.client.endpoints,
-      client: services.client,
-    }),
-);
-
-const storeChecks = perSession(
-  (services) =>
-    new StoreChecks({ ...services, nowMs: () => services.nowMs(), local: localEvidence(services) }),
-);
-
-const metricsReader = perSession(
-  (services) =>
-    new MetricsReader(
-      { client: services.client, signal: services.signal, nowMs: () => services.nowMs() },
-      { isBackground: true },
-    ),
-);
-
-/** Metrics that take longer are shown after the next probe, so that they delay nothing. */
-const metricsTimeoutMs = 100;
-
-async function addMetrics(
-  evidence: ClusterEvidence,
-  services: Services,
-  options: { readonly isNow: boolean; readonly isLive: boolean },
-): Promise<ClusterEvidence> {
-  let stopWaiting = () => {};
-  const deadline = new Promise<void>((resolve) => {
-    stopWaiting = services.after(metricsTimeoutMs, resolve);
-  });
-  const complete = await metricsReader(services).addMetrics(evidence, { ...options, deadline });
-  stopWaiting();
-  return complete;
+  return [...latest.values()];
 }

@@ -1,0 +1,108 @@
+/** The probes that add to the result of `probeCluster`. A command runs them once, and the inspector repeats them. */
+
+import { minuteMs, secondMs } from '../../base/text/quantities.js';
+import type { ClusterEvidence } from '../etcd/evidence.js';
+import { diskWatchMs, showsSlowness } from '../etcd/slowness/plan-watch.js';
+import { checkHost, showsTrouble } from './host-checks.js';
+import { readHostLog } from './host-log.js';
+import { startLoadMeasurement, watchLoad } from './measure-load.js';
+import { readFromEachMember } from './member-reads.js';
+import type { MetricsReader } from './metrics-reader.js';
+import { hasNewWrites, readRecentWrites, type WritePorts, watchRecentWrites } from './recent-writes.js';
+import { addSplitEvidence } from './split-brain.js';
+
+export interface ProbeSession extends WritePorts {
+  /** Set for a command. It has only this run, and reads the metrics itself if it has to watch longer. */
+  readonly once?: { readonly metrics: MetricsReader };
+  /** Has the earlier result of the probe, if that may be used. */
+  readonly previous?: ClusterEvidence | undefined;
+  /** Waits for the end of the probe's window. Only a probe with `windowMs` may call it. */
+  later(input: Probe['input']): Promise<ClusterEvidence>;
+}
+
+export interface Probe {
+  /** `host` also runs while etcd is known to be down. `members` needs their status, and `metrics` their metrics too. */
+  readonly input: 'host' | 'members' | 'metrics';
+  /** Set if it compares two moments. This is the inspector's window. A command's window ends with its other probes. */
+  readonly windowMs?: number;
+  read(evidence: ClusterEvidence, session: ProbeSession): Promise<Partial<ClusterEvidence>>;
+  /**
+   * Set if the inspector runs it in the background. Otherwise each refresh waits for it, and it must reuse `previous`.
+   * @param last the input and the result of its last run. Its age is infinite if there is none
+   */
+  pace?(
+    evidence: ClusterEvidence,
+    last: ClusterEvidence | undefined,
+    facts: { readonly ageMs: number; readonly hasGaps: boolean; readonly isAsked: boolean },
+  ): { readonly isValid: boolean; readonly isDue: boolean };
+}
+
+const describeMembers = ({ members, quorumRead, start }: ClusterEvidence): string =>
+  [quorumRead.known, start === undefined, ...members.map(({ id, status }) => `${id} ${status.known}`)].join();
+
+export const probes: readonly Probe[] = [
+  {
+    input: 'members',
+    read: async (evidence, { previous, readHost }) => ({
+      hostLog: await readHostLog(evidence, previous?.hostLog, readHost),
+    }),
+  },
+  {
+    input: 'host',
+    async read(evidence, session) {
+      const [hostChecks, memberReads] = await Promise.all([
+        checkHost(evidence, session.previous?.hostChecks, session.readHost),
+        readFromEachMember(session, evidence),
+      ]);
+      return { hostChecks, memberReads };
+    },
+    pace(evidence, last, { ageMs, hasGaps, isAsked }) {
+      const isValid = last !== undefined && describeMembers(last) === describeMembers(evidence);
+      // A finding goes away soon after the operator has corrected its cause.
+      const ageMaxMs = hasGaps || showsTrouble(evidence, last) ? 10 * secondMs : minuteMs;
+      return { isValid, isDue: isAsked || !isValid || ageMs >= ageMaxMs };
+    },
+  },
+  {
+    input: 'members',
+    windowMs: 0,
+    async read(evidence, { previous, readHost, signal, later, once }) {
+      const found = await addSplitEvidence(evidence, previous, readHost, signal);
+      // The members may change during a command.
+      const last = once ? await addSplitEvidence(await later('members'), found, readHost, signal) : found;
+      return { split: last.split, hostFiles: last.hostFiles };
+    },
+  },
+  {
+    input: 'members',
+    windowMs: diskWatchMs,
+    async read(evidence, { once, later, ...ports }) {
+      const finish = await startLoadMeasurement(ports, evidence, once === undefined);
+      const load = await later('members').then(finish);
+      return once ? watchLoad(ports, once.metrics, { ...(await later('metrics')), load }) : { load };
+    },
+    pace(evidence, last, { ageMs }) {
+      const isRecent = ageMs < 30 * secondMs;
+      const isDue = !isRecent && showsSlowness({ ...evidence, load: last?.load });
+      return { isValid: isRecent || isDue, isDue };
+    },
+  },
+  {
+    input: 'metrics',
+    windowMs: 5 * secondMs,
+    async read(evidence, session) {
+      const replayed = await readRecentWrites(session, evidence);
+      return watchRecentWrites(session, await session.later('metrics'), replayed);
+    },
+    // A cluster at rest gets no request, and a steady load gets one replay in ten minutes.
+    pace(evidence, last, { ageMs }) {
+      const isValid = ageMs < 10 * minuteMs;
+      return { isValid, isDue: ageMs >= 30 * secondMs && hasNewWrites(evidence, isValid ? last : undefined) };
+    },
+  },
+];
+
+export const addResults = (
+  evidence: ClusterEvidence,
+  results: readonly Partial<ClusterEvidence>[],
+): ClusterEvidence => Object.assign({ ...evidence }, ...results);
