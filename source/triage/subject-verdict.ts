@@ -1,6 +1,6 @@
 import { formatCount } from '../base/text/quantities.js';
 import type { Diagnosis } from './chain/diagnosis.js';
-import { isControlPlaneProven, isEtcdProven } from './chain/verdict.js';
+import { findNewFault, isControlPlaneProven, isEtcdProven } from './chain/verdict.js';
 import type { ClusterEvidence } from './etcd/evidence.js';
 import { findHostEtcd } from './etcd/host.js';
 import type { Finding } from './finding.js';
@@ -119,10 +119,14 @@ export function summarizeKubernetes(
 }
 
 export const partlyChecked = createUnknown('partly checked');
+export const newFault = createUnknown('new fault');
 
 function summarizeJudged(check: JudgedKubernetes, { chain, consequences }: Diagnosis): SubjectVerdict {
   const { findings, isReading } = check;
   const verdict = summarizeFindings(findings, essentialRules.kubernetes, consequences);
+  if (verdict.severity === 'ok' && findNewFault(findings) !== undefined) {
+    return newFault;
+  }
   if (verdict.severity !== 'ok' || isControlPlaneProven({ findings, chain })) {
     return verdict;
   }

@@ -27,6 +27,10 @@ const hasKubernetesGap = ({ chain, findings }: Judgement): boolean =>
 export const isControlPlaneProven = (judgement: Judgement): boolean =>
   !hasKubernetesGap(judgement) && !judgement.chain.some(({ scope }) => scope === 'other-host');
 
+/** A fault inside its grace period is no problem yet, but nothing above it may say "healthy". */
+export const findNewFault = (findings: readonly Finding[]): Finding | undefined =>
+  findings.find(({ isInGrace }) => isInGrace);
+
 export interface Subjects {
   /** `etcd` or `kine`. Undefined if only Kubernetes was asked about. */
   readonly store: string | undefined;
@@ -48,9 +52,12 @@ export function describeVerdict(
     ...(isEtcdProven(judgement) ? [] : [store ?? 'etcd']),
     ...(hasKubernetesGap(judgement) || healthy.length === 0 ? [controlPlane] : []),
   ];
-  if (partly.length === 0) {
-    return { severity: 'ok', text: `${formatList(healthy)} ${healthy.length === 1 ? 'is' : 'are'} healthy` };
+  const unproven = `${partly.length === 1 ? partly[0] : 'the cluster'} was only partly checked`;
+  if (findNewFault(judgement.findings) !== undefined) {
+    const rest = partly.length === 0 ? ': it may end by itself' : `, and ${unproven}`;
+    return { severity: 'unknown', text: `a fault is too new to judge${rest}` };
   }
-  const subject = partly.length === 1 ? partly[0] : 'the cluster';
-  return { severity: 'unknown', text: `no fault was found, but ${subject} was only partly checked` };
+  return partly.length === 0
+    ? { severity: 'ok', text: `${formatList(healthy)} ${healthy.length === 1 ? 'is' : 'are'} healthy` }
+    : { severity: 'unknown', text: `no fault was found, but ${unproven}` };
 }

@@ -346,6 +346,34 @@ for (const [name, { observations }] of recordings) {
   });
 }
 
+test('with a fault inside its grace period, no first line says healthy or that no fault was found', () => {
+  const { observations } = recordings.get('healthy') ?? assert.fail();
+  const healthy = findKubernetes(observations) ?? assert.fail();
+  const sinceMs = healthy.probedAtMs - 40_000;
+  const condition = (type: string) => ({ type, status: 'False', reason: '', message: '', sinceMs });
+  const only = <T>(item: T) => ({ items: [item], read: 1, total: 1, problem: undefined });
+  const service = { namespace: 'kube-system', name: 'metrics-server', port: 443 };
+  const request = { signer: 'kubernetes.io/kubelet-serving', requester: 'w1', approvedAtMs: undefined };
+  const node = { name: 'w1', createdAtMs: 0, isMaster: false, conditions: [condition('Ready')] };
+  const faults = [
+    { nodes: { ...healthy.nodes, items: [...healthy.nodes.items, node] } },
+    { apiServices: only({ name: 'v1.m', service, caBundle: undefined, available: condition('Available') }) },
+    { certificateRequests: only({ ...request, name: 'csr-1', createdAtMs: sinceMs }) },
+  ];
+  for (const fault of faults) {
+    for (const gaps of [[], [{ probe: 'a probe', hides: 'host' }] as const]) {
+      const kubernetes = { known: true, value: { ...healthy, ...fault } } as const;
+      const examined = diagnose({ ...observations, kubernetes, gaps }, machineRules);
+      const { top, lines } = listFirstLines(examined);
+      const context = Object.keys(fault).join();
+      assert.equal(examined.headline, undefined, context);
+      assert.doesNotMatch(lines.join('\n'), /\bhealthy|no fault/u, context);
+      assert.doesNotMatch(top, /(?:Kubernetes|plane):? healthy/u, context);
+      assert.equal(lines[2], lines[0], 'the Overview has the first line of triage');
+    }
+  }
+});
+
 test('away from the masters, only etcd is called healthy', () => {
   const { observations } = recordings.get('healthy') ?? assert.fail();
   const value = {

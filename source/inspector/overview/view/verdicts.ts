@@ -7,7 +7,7 @@ import { commandText } from '../../../etcd/distributions/typed-command.js';
 import { type Diagnosis, joinJudgements } from '../../../triage/chain/diagnosis.js';
 import { describeUnchecked } from '../../../triage/chain/format-chain.js';
 import { isOfKubernetes } from '../../../triage/chain/links.js';
-import { describeVerdict, isUnreadObjects } from '../../../triage/chain/verdict.js';
+import { describeVerdict, findNewFault, isUnreadObjects } from '../../../triage/chain/verdict.js';
 import { buildEtcdChain } from '../../../triage/etcd/judge.js';
 import { nameStore } from '../../../triage/etcd/sql-store/store.js';
 import {
@@ -23,6 +23,7 @@ import { essentialRules, isEssential, isProblem, severityOrder } from '../../../
 import {
   hasUnhealthyObjects,
   isAboutBackups,
+  newFault,
   partlyChecked,
   summarizeBackups,
   summarizeEtcd,
@@ -56,7 +57,7 @@ export interface Judged extends Statement {
   readonly consequences?: readonly AnyFinding[];
   /** Set if the findings may be out of date. */
   readonly staleSinceMs?: number;
-  /** True if its findings show no fault. The chain then decides whether it is healthy. */
+  /** True if its findings show no problem. The chain then decides whether it is healthy. */
   readonly isFaultless?: boolean;
 }
 
@@ -148,8 +149,9 @@ function judgeKubernetes(state: OverviewState, diagnosis: Diagnosis): readonly J
   if (isCutOff(state) && check.root !== undefined) {
     return [{ name, ...markStale(verdict, probedAtMs), findings, staleSinceMs: probedAtMs }];
   }
-  if (verdict === partlyChecked) {
-    return [{ name, severity, text: explainPartly(verdict, diagnosis, name), findings, isFaultless: true }];
+  if (verdict === partlyChecked || verdict === newFault) {
+    const reason = findNewFault(findings)?.title ?? explainPartly(verdict, diagnosis, name);
+    return [{ name, severity, text: reason, findings, isFaultless: true }];
   }
   const passed = `${hasUnhealthyObjects(check) ? 'control plane ' : ''}${text}, ${countPassed(findings)}${check.isReading ? ' so far' : ''}`;
   return [

@@ -226,8 +226,8 @@ export class FollowedKubernetes {
 
   #report(check: JudgedKubernetes): void {
     const { findings, chain, nodes, pods, workloads, gaps, isReading } = check;
-    const titles = findings.map(({ rule, severity, title, evidence }) =>
-      severity === 'ok' ? rule : severity + title + evidence,
+    const titles = findings.map(({ rule, severity, title, evidence, isInGrace }) =>
+      severity === 'ok' && !isInGrace ? rule : severity + title + evidence,
     );
     const [summary, atMs] = [
       JSON.stringify([titles, chain.map(({ state }) => state), nodes, pods, workloads, gaps, isReading]),

@@ -7,7 +7,7 @@ import { severitySign } from '../../../base/text/severity-sign.js';
 import { wrapCommand } from '../../../base/text/wrap-command.js';
 import type { Chain } from '../../../triage/chain/chain.js';
 import { describeUnchecked, formatChain } from '../../../triage/chain/format-chain.js';
-import { isControlPlaneProven } from '../../../triage/chain/verdict.js';
+import { findNewFault, isControlPlaneProven } from '../../../triage/chain/verdict.js';
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
 import { countFindings } from '../../../triage/etcd/judge.js';
 import { findRespondingMembers } from '../../../triage/etcd/responding-members.js';
@@ -16,7 +16,7 @@ import { type Finding, findShownCode, findSign } from '../../../triage/finding.j
 import { listDetailLines } from '../../../triage/finding-details.js';
 import type { KubernetesCheck } from '../../../triage/kubernetes/check.js';
 import { isPassed, listPassedChecks } from '../../../triage/passed-checks.js';
-import { partlyChecked, summarizeUnproven } from '../../../triage/subject-verdict.js';
+import { newFault, partlyChecked, summarizeUnproven } from '../../../triage/subject-verdict.js';
 import type { PaneContent, PaneLine, PaneModel, PaneSize, ViewContext } from '../../components/pane-model.js';
 import type { Binding } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
@@ -223,6 +223,7 @@ function verdictRow(state: TriageState): Row {
   ];
   const diagnosis = selectDiagnosis(state);
   const unproven =
+    (findNewFault(diagnosis.findings) && newFault) ??
     summarizeUnproven(diagnosis, state.evidence) ??
     (isControlPlaneProven(diagnosis) ? undefined : partlyChecked);
   const faultless = unproven === undefined ? span('healthy', 'ok') : span(unproven.word);
