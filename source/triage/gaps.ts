@@ -37,11 +37,11 @@ export function listUnexplainedGaps(examined: Examined): readonly Gap[] {
   return listGaps(examined, isApiServerExplained ? 'consensus' : undefined);
 }
 
-interface Attempts {
+interface Attempts<Result> {
   /** @param scale multiplies the timeouts of the probes */
-  diagnose(scale: number): Promise<Examined>;
+  diagnose(scale: number): Promise<Result>;
   /** Selects the gaps that are worth another attempt. */
-  listGaps(examined: Examined): readonly Gap[];
+  listGaps(result: Result): readonly Gap[];
   report(text: string): void;
   nowMs(): number;
 }
@@ -52,9 +52,14 @@ export const repeatScale = 3;
 const repeatMaxMs = 40_000;
 
 /** Diagnoses up to three times, with longer timeouts each time. The result may still have gaps. */
-export async function closeGaps({ diagnose, listGaps, report, nowMs }: Attempts): Promise<Examined> {
+export async function closeGaps<Result>({
+  diagnose,
+  listGaps,
+  report,
+  nowMs,
+}: Attempts<Result>): Promise<Result> {
   const startMs = nowMs();
-  const repeat = (scale: number): Promise<Examined> => {
+  const repeat = (scale: number): Promise<Result> => {
     report('some checks were slow or failed: checking again with more time …');
     return diagnose(scale);
   };

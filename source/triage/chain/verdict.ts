@@ -35,6 +35,8 @@ export interface Subjects {
   /** `etcd` or `kine`. Undefined if only Kubernetes was asked about. */
   readonly store: string | undefined;
   readonly hasKubernetes: boolean;
+  /** True if only the host of a worker was checked. */
+  readonly isWorker?: boolean;
 }
 
 const controlPlane = 'the control plane';
@@ -42,8 +44,13 @@ const controlPlane = 'the control plane';
 /** The first line of a diagnosis without a problem. Away from the masters, it speaks of etcd alone. */
 export function describeVerdict(
   judgement: Judgement,
-  { store, hasKubernetes }: Subjects,
+  { store, hasKubernetes, isWorker }: Subjects,
 ): { readonly severity: 'ok' | 'unknown'; readonly text: string } {
+  if (isWorker) {
+    return judgement.chain.some(isOpen)
+      ? { severity: 'unknown', text: 'no fault was found, but this worker was only partly checked' }
+      : { severity: 'ok', text: 'this worker passes its own checks' };
+  }
   const healthy = [
     ...(store === undefined ? [] : [store]),
     ...(hasKubernetes && isControlPlaneProven(judgement) ? [controlPlane] : []),

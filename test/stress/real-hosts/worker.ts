@@ -30,7 +30,7 @@ test('triage and repair on a real kubeadm worker', async (t) => {
       },
       hostTimeoutScale,
     );
-  const seeSound = () => see(/passes its own checks; its control plane is at 10\.77\.0\.11:6443/u);
+  const seeSound = () => see(/this worker passes its own checks/u);
 
   await t.test('a sound worker', async () => {
     await seeSound();

@@ -5,7 +5,6 @@ import { isOnWorker } from '../../../source/etcd/connect/connection-error.js';
 import { noContexts } from '../../../source/etcd/connect/contexts/saved-context.js';
 import { type LoopbackState, resolveConnection } from '../../../source/etcd/connect/resolve-connection.js';
 import { machineHostFiles } from '../../../source/host/host-files.js';
-import { collectGaps } from '../../../source/host/probe-budget.js';
 import { diagnoseWorker } from '../../../source/triage/kubernetes/worker/judge.js';
 import { observeWorker } from '../../../source/triage/kubernetes/worker/observe.js';
 import { createAuthority } from '../../support/etcd/certificates.js';
@@ -63,12 +62,12 @@ async function connect(t: TestContext, files: Files, loopback: LoopbackState = '
 async function examine(t: TestContext, files: Files) {
   const root = await createWorker(t, files);
   const ports = {
-    openHost: () => machineHostFiles(root),
+    host: machineHostFiles(root),
     environment: {},
     nowMs: Date.now,
     signal: t.signal,
   };
-  const { value } = await collectGaps(() => observeWorker(ports), Infinity);
+  const value = await observeWorker(ports, Infinity);
   return { ...diagnoseWorker(value, []), remedy: planServiceStart(value.kubernetes.downServices ?? []) };
 }
 

@@ -2,7 +2,6 @@ import type { HostFiles } from '../../../host/host-files.js';
 import { collectGaps, type Gap } from '../../../host/probe-budget.js';
 import { observe } from '../../collect/observe.js';
 import type { ProbeResult } from '../../etcd/evidence.js';
-import { repeatScale } from '../../gaps.js';
 import { followUp, probeSurroundings } from '../collect.js';
 import type { KubernetesEvidence } from '../evidence.js';
 import type { Environment } from '../host/caller.js';
@@ -24,22 +23,19 @@ export interface WorkerEvidence {
 }
 
 interface WorkerPorts {
-  readonly openHost: () => HostFiles;
+  readonly host: HostFiles;
   readonly environment: Environment;
   readonly nowMs: () => number;
   readonly signal: AbortSignal;
 }
 
-/** Examines a worker, and does so again with more time if a probe did not finish. */
-export async function observeWorker(ports: WorkerPorts): Promise<WorkerEvidence> {
-  const first = await collectGaps(() => probeWorker(ports));
-  const { value, gaps } =
-    first.gaps.length === 0 ? first : await collectGaps(() => probeWorker(ports), repeatScale);
+/** @param scale multiplies the timeouts of the probes */
+export async function observeWorker(ports: WorkerPorts, scale: number): Promise<WorkerEvidence> {
+  const { value, gaps } = await collectGaps(() => probeWorker(ports), scale);
   return { ...value, gaps };
 }
 
-async function probeWorker({ openHost, environment, nowMs, signal }: WorkerPorts) {
-  const host = openHost();
+async function probeWorker({ host, environment, nowMs, signal }: WorkerPorts) {
   const ports = { host, isHostOfCluster: true, nowMs, signal };
   const [surroundings, network, shortages] = await Promise.all([
     probeSurroundings(undefined, { ...ports, live: createLivePorts(undefined, environment) }),

@@ -33,11 +33,11 @@ async function run(diagnose: (scale: number) => ReturnType<typeof examine>, take
   const scales: number[] = [];
   const lines: string[] = [];
   const examined = await closeGaps({
-    listGaps: (each) => listRepairGaps(each, noChoices),
     diagnose: async (scale) => {
       scales.push(scale);
       return diagnose(scale).examined;
     },
+    listGaps: (each) => listRepairGaps(each, noChoices),
     report: (line) => lines.push(line),
     nowMs: () => scales.length * takesMs,
   });
