@@ -114,7 +114,8 @@ function readLocks(): string {
   try {
     return readFileSync('/proc/locks', 'latin1');
   } catch (error) {
-    if (errorCode(error) === undefined) {
+    // A list that could not be read may have a lock.
+    if ([undefined, 'EIO', 'EMFILE', 'ENFILE', 'ENOMEM'].includes(errorCode(error))) {
       throw error;
     }
     // Other systems have no such list.

@@ -1,6 +1,7 @@
 /**
  * Reads of this host that fail with an error that says nothing about the file, such as EIO. Most readers take any error
- * for an absent file. So `HostFiles` notes each such read as a gap, and a check drops what it has concluded from it.
+ * for an absent file. So `HostFiles` and the readers of `/proc` and of member data note each such read as a gap, and a
+ * check drops what it has concluded from it.
  */
 
 import { AsyncLocalStorage } from 'node:async_hooks';
@@ -21,6 +22,10 @@ export const noteFailedRead = <T>(path: string, reading: Promise<T>): Promise<T>
     }
     throw error;
   });
+
+/** For a reader that takes an error for an absent file. The result is undefined after any error. */
+export const tryRead = <T>(path: string, read: (path: string) => Promise<T>): Promise<T | undefined> =>
+  noteFailedRead(path, read(path)).catch(() => undefined);
 
 /** Runs a check, and lists its failed reads. They are also gaps of the enclosing diagnosis. */
 export async function collectFailedReads<T>(

@@ -1,6 +1,5 @@
-import { stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import type { HostFiles } from './host-files.js';
+import { type HostFiles, statFile } from './host-files.js';
 
 /** Wall times in milliseconds. */
 export interface FileTimes {
@@ -13,7 +12,7 @@ export interface FileTimes {
 /** Undefined unless it is a regular file that this user may see. */
 export async function readFileTimes(host: HostFiles, path: string): Promise<FileTimes | undefined> {
   const [file, directory] = await Promise.all(
-    [path, dirname(path)].map(async (each) => stat(await host.actualPath(each)).catch(() => undefined)),
+    [path, dirname(path)].map((each) => statFile(host, each).catch(() => undefined)),
   );
   if (file?.isFile() !== true) {
     return undefined;

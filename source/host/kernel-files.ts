@@ -1,11 +1,13 @@
 import { readdir, readFile } from 'node:fs/promises';
+import { tryRead } from './failed-reads.js';
 
 /** Reads a file of `/proc` or `/sys`. Empty if the kernel lacks it, the process has ended, or this user may not read it. */
-export const readKernelFile = (path: string): Promise<string> => readFile(path, 'utf8').catch(() => '');
+export const readKernelFile = async (path: string): Promise<string> =>
+  (await tryRead(path, () => readFile(path, 'utf8'))) ?? '';
 
 /** Lists the processes in a directory such as `/proc`. Empty if it cannot be read. */
 export const listPids = async (proc: string): Promise<readonly number[]> =>
-  (await readdir(proc).catch(() => [])).map(Number).filter(Number.isInteger);
+  ((await tryRead(proc, () => readdir(proc))) ?? []).map(Number).filter(Number.isInteger);
 
 /** Finds the number in a line such as `nr_throttled 12` or `VmSwap:  80 kB`. 0 without such a line. */
 export const findCounter = (text: string, name: string): number =>

@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { posix } from 'node:path';
 import { textOfFile } from '../../node-core/shared/text-file.js';
 import { readEnvironment } from '../base/current-run.js';
+import { tryRead } from './failed-reads.js';
 import { type HostFiles, listNames } from './host-files.js';
 import type { HostView } from './host-view.js';
 import { isWithin } from './resolve-links.js';
@@ -38,7 +39,7 @@ export async function listMounts(view: HostView): Promise<readonly Mount[]> {
   const ofHost =
     view.root === '/'
       ? undefined
-      : await readFile(`${view.root}/proc/1/mountinfo`, 'utf8').catch(() => undefined);
+      : await tryRead(`${view.root}/proc/1/mountinfo`, (path) => readFile(path, 'utf8'));
   const root = ofHost === undefined ? posix.resolve(view.root) : '/';
   const entries = (ofHost ?? (await readFile('/proc/self/mountinfo', 'utf8'))).split('\n').flatMap((line) => {
     const [own = '', shared = ''] = line.split(' - ');

@@ -1,4 +1,5 @@
 import { readlink } from 'node:fs/promises';
+import { tryRead } from './failed-reads.js';
 import type { HostFiles } from './host-files.js';
 import { findProcesses, readKernelFile } from './kernel-files.js';
 
@@ -19,7 +20,7 @@ const changingCommands: Readonly<Record<string, readonly string[]>> = {
 /** Leaves out this process and its children, and the processes of containers, which have other files. */
 export async function listOperatorProcesses(host: HostFiles): Promise<readonly OperatorProcess[]> {
   const root = await host.actualPath('/proc');
-  const readMounts = (pid: number | string) => readlink(`${root}/${pid}/ns/mnt`).catch(() => undefined);
+  const readMounts = (pid: number | string) => tryRead(`${root}/${pid}/ns/mnt`, (path) => readlink(path));
   const found: OperatorProcess[] = [];
   for (const { pid, name, parentPid } of await findProcesses(root, Object.keys(changingCommands))) {
     if (pid === process.pid || parentPid === process.pid) {

@@ -1,4 +1,5 @@
 import { readlink } from 'node:fs/promises';
+import { tryRead } from './failed-reads.js';
 import type { HostFiles } from './host-files.js';
 import { findProcesses, readKernelFile } from './kernel-files.js';
 
@@ -12,7 +13,7 @@ export async function findProcessStart(
   nowMs: number,
 ): Promise<number | undefined> {
   const proc = await host.actualPath('/proc');
-  const readNetwork = (pid: number) => readlink(`${proc}/${pid}/ns/net`).catch(() => undefined);
+  const readNetwork = (pid: number) => tryRead(`${proc}/${pid}/ns/net`, (path) => readlink(path));
   for (const { pid, startSeconds } of await findProcesses(proc, [program.slice(0, nameMax)])) {
     if ((await readNetwork(pid)) === (await readNetwork(1))) {
       const uptime = Number.parseFloat(await readKernelFile(`${proc}/uptime`));

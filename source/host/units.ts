@@ -2,6 +2,7 @@
 
 import { lstat } from 'node:fs/promises';
 import { errorCode } from '../../node-core/shared/disk-error.js';
+import { noteFailedRead } from './failed-reads.js';
 import { type HostFiles, hasAny, listNames, oncePerHost } from './host-files.js';
 import { unitDirectories } from './systemd/read-unit.js';
 
@@ -20,7 +21,9 @@ export const readUnitActivity = oncePerHost(async (host, unit: string): Promise<
   if (!(await hasAny(host, paths)) || !(await host.exists(stateDirectory))) {
     return undefined;
   }
-  return lstat(`${await host.actualPath(stateDirectory)}/invocation:${unit}.service`).then(
+  const name = `invocation:${unit}.service`;
+  const reading = lstat(`${await host.actualPath(stateDirectory)}/${name}`);
+  return noteFailedRead(`${stateDirectory}/${name}`, reading).then(
     ({ mtimeMs }) => ({ isActive: true, startedAtMs: mtimeMs }),
     (error) => (errorCode(error) === 'ENOENT' ? { isActive: false } : undefined),
   );

@@ -9,6 +9,7 @@ import { findSegments } from '../../../node-core/formats/wal/segment-name.js';
 import { InternalRaftRequest } from '../../../proto/generated/etcdserverpb.js';
 import { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { bufferOf } from '../../base/bytes/buffer-of.js';
+import { tryRead } from '../failed-reads.js';
 import { withFile } from '../read-file.js';
 
 /** As this process sees them. */
@@ -32,7 +33,7 @@ const segmentsMax = 8;
 
 /** Lists the WAL, the newest segment first, and then the database. The WAL still has a key that was deleted and compacted. */
 export async function listDataFiles({ snap, wal }: DataPaths): Promise<readonly ScanFile[]> {
-  const segments = findSegments(await readdir(wal).catch(() => [])).slice(-segmentsMax);
+  const segments = findSegments((await tryRead(wal, () => readdir(wal))) ?? []).slice(-segmentsMax);
   return [
     ...segments.toReversed().map(
       ({ file }) =>

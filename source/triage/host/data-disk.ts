@@ -2,6 +2,7 @@ import { stat } from 'node:fs/promises';
 import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { readFreeSpace } from '../../base/files/free-space.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
+import { tryRead } from '../../host/failed-reads.js';
 import type { HostFiles } from '../../host/host-files.js';
 import { observe } from '../collect/observe.js';
 import type { DiskEvidence, ProbeResult } from '../etcd/evidence.js';
@@ -36,7 +37,7 @@ async function listDisks(host: HostFiles, etcd: MemberFiles): Promise<readonly D
   }
   // Some hosts mount or link a disk at member/wal.
   const wal = await (walDirectory === undefined
-    ? readDisk(host, etcd, `${dataDirectory}/member/wal`).catch(() => undefined)
+    ? tryRead(`${dataDirectory}/member/wal`, (path) => readDisk(host, etcd, path))
     : readDisk(host, etcd, walDirectory));
   return wal === undefined || wal.device === data.device
     ? [{ ...data, holds: 'both' }]

@@ -46,6 +46,7 @@ export async function surveyData(host: HostFiles, etcd: HostEtcd): Promise<Probe
 
 async function compareData(host: HostFiles, etcd: HostEtcd, dataDirectory: string): Promise<DataSurvey> {
   const read = (path: string) => readDataDirectory(host, path).catch(() => undefined);
+  // A failed read of the member's own data leaves no gap, because a restore must be able to replace such data.
   const own = await read(dataDirectory);
   // A member that has just rejoined has no database yet. It gets its revision from the leader.
   const last = own ?? {
@@ -53,7 +54,7 @@ async function compareData(host: HostFiles, etcd: HostEtcd, dataDirectory: strin
     revision: Infinity,
     writtenAtMs: await readWriteTime(host, `${dataDirectory}/member`),
   };
-  const found = (await readDataDirectories(host, listPlacesNextTo(dataDirectory))).filter(
+  const found = (await readDataDirectories(host, listPlacesNextTo(dataDirectory), dataDirectory)).filter(
     ({ path, fileId }) => fileId !== own?.fileId && !isKeptData(path),
   );
   const ofOthers =

@@ -1,11 +1,13 @@
 /** Looks for other data directories on this host, such as the data of a cluster before it was re-initialized. */
 
 import type { BigIntStats } from 'node:fs';
-import { stat } from 'node:fs/promises';
+import { open } from 'node:fs/promises';
 import { posix } from 'node:path';
+import { readFlags } from '../../../node-core/shared/bounded-read.js';
 import { readSnapshotFacts, type SnapshotFacts } from '../../etcd/snapshots/snapshot-facts.js';
 import { openSnapshotFile } from '../../etcd/snapshots/snapshot-file.js';
 import { expandPlace } from '../../host/expand-place.js';
+import { tryRead } from '../../host/failed-reads.js';
 import type { HostFiles } from '../../host/host-files.js';
 import { findLastWrite } from '../../host/last-write.js';
 import type { OlderData } from '../etcd/evidence.js';
@@ -71,9 +73,11 @@ export const listPlacesNextTo = (dataDirectory: string): readonly string[] => [
   posix.join(posix.dirname(dataDirectory), '*'),
 ];
 
+/** @param except a directory that is not read */
 export async function readDataDirectories(
   host: HostFiles,
   places: readonly string[],
+  except?: string,
 ): Promise<readonly DataDirectory[]> {
   const directories: string[] = [];
   // One after the other: each file system that hangs takes one of Node's few threads.
@@ -82,7 +86,7 @@ export async function readDataDirectories(
   }
   const found: DataDirectory[] = [];
   for (const path of [...new Set(directories)].slice(0, directoriesMax)) {
-    const data = await readDataDirectory(host, path).catch(() => undefined);
+    const data = path === except ? undefined : await tryRead(path, () => readDataDirectory(host, path));
     found.push(...(data === undefined ? [] : [data]));
   }
   return found;
@@ -93,7 +97,9 @@ export async function readDataDirectory(host: HostFiles, path: string): Promise<
   // A widespread recipe renames `member` to `member.bak`.
   const member = /\/member[._-][^/]*$/u.test(path) ? path : `${path}/member`;
   const database = await host.actualPath(`${member}/snap/db`);
-  const stats = await stat(database, { bigint: true });
+  // Unlike `openSnapshotFile`, this keeps the code of an error.
+  const handle = await open(database, readFlags);
+  const stats = await handle.stat({ bigint: true }).finally(() => handle.close());
   const writtenAtMs = (await findLastWrite(host, member)) ?? Number(stats.mtimeMs);
   const times = { writtenAtMs, createdAtMs: Number(stats.birthtimeMs) };
   const file = await openSnapshotFile(database);

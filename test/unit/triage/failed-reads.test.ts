@@ -10,12 +10,17 @@ import { focusOnKubernetes } from '../../../source/commands/kube/triage.js';
 import { discover } from '../../../source/etcd/connect/discovery/discover.js';
 import { dropIfUnread, ignoreFailedReads } from '../../../source/host/failed-reads.js';
 import { machineHostFiles, oncePerHost, readText } from '../../../source/host/host-files.js';
+import { findProcesses } from '../../../source/host/kernel-files.js';
 import { collectGaps } from '../../../source/host/probe-budget.js';
 import { listGaps } from '../../../source/triage/gaps.js';
 import { examineServices } from '../../../source/triage/host/logs/supervisor/kubelet.js';
+import { readDataDirectories } from '../../../source/triage/host/older-data.js';
 import { examineSetup } from '../../../source/triage/host/start/configuration/examine-configuration.js';
+import { listListeningSockets } from '../../../source/triage/host/start/configuration/network/processes.js';
 import { examineStart } from '../../../source/triage/host/start/examine-start.js';
+import { readRaftSnapshot } from '../../../source/triage/host/stored/membership.js';
 import { probeSurroundings } from '../../../source/triage/kubernetes/collect.js';
+import { findPodNetworkFault } from '../../../source/triage/kubernetes/host/pod-network.js';
 import { readKubernetesHost } from '../../../source/triage/kubernetes/host/read-host.js';
 import { tryKubeconfigs } from '../../../source/triage/kubernetes/host/try-kubeconfigs.js';
 import { createLivePorts } from '../../../source/triage/kubernetes/live-ports.js';
@@ -73,8 +78,8 @@ after(() => Promise.all([tree.remove(), ca.remove()]));
 
 /** Returns the result of `run`, and the paths of the host that it has asked the system for. */
 async function failPath<T>(failing: string | undefined, run: () => Promise<T>) {
-  const { open, readdir, access, stat } = promises;
-  const real = { open, readdir, access, stat };
+  const { open, readdir, readFile, access, stat, lstat } = promises;
+  const real = { open, readdir, readFile, access, stat, lstat };
   const paths = new Set<string>();
   for (const [name, call] of Object.entries(real)) {
     const intercept = async (path: unknown, ...rest: unknown[]) => {
@@ -150,9 +155,12 @@ function assertGap(
   const reason = `could not read ${path} (EIO)`;
   for (const { chain } of [examined, focusOnKubernetes(examined)]) {
     const link = chain.find(({ id }) => id === 'api-server');
-    assert.deepEqual([link?.state, link?.detail], ['unchecked', reason], context);
+    assert.deepEqual([link?.state, link?.detail.replace(tree.root, '')], ['unchecked', reason], context);
   }
-  assert.ok(refuseGaps({ examined, choices: noChoices })?.reason.endsWith(reason), context);
+  assert.ok(
+    refuseGaps({ examined, choices: noChoices })?.reason.replace(tree.root, '').endsWith(reason),
+    context,
+  );
 }
 
 test('each failed read of a healthy master leaves a gap, and no new problem', async () => {
@@ -169,8 +177,8 @@ test('each failed read of a healthy master leaves a gap, and no new problem', as
     const added = [...failed.problems, ...failed.causes.filter((id) => !healthy.causes.includes(id))];
     const context = `${path}, TEST_SEED=${seed}`;
     assert.deepEqual(added, [], context);
-    // The readers of the process table and of the member's data do not use `HostFiles`.
-    if (path !== '/proc' && !path.startsWith('/var/lib/etcd')) {
+    // The examination of the member's data reports a failed read as unchecked, or as a failing disk.
+    if (!path.startsWith('/var/lib/etcd')) {
       assertGap(failed, path, context);
     }
   }
@@ -201,4 +209,42 @@ test('the failed reads of a disk that is known to fail are not repeated', async 
   const finding = { ...(examined.findings[0] ?? assert.fail()), severity: 'critical', link: 'host' } as const;
   assert.notDeepEqual(listGaps({ ...examined, headline: { ...finding, cause: 'kubelet-down' } }), []);
   assert.deepEqual(listGaps({ ...examined, headline: { ...finding, cause: 'disk-error' } }), []);
+});
+
+test('a kernel setting that cannot be read is no missing module', async (t) => {
+  const setting = '/proc/sys/net/bridge/bridge-nf-call-iptables';
+  const files = {
+    '/etc/cni/net.d/10-flannel.conflist': '{"type": "flannel"}',
+    '/proc/sys/net/ipv4/ip_forward': '1',
+    '/proc/7/stat': '7 (kube-proxy) S 1',
+  };
+  await tree.write(files);
+  t.after(() => Promise.all(Object.keys(files).map((path) => promises.rm(tree.root + path))));
+  const find = () => findPodNetworkFault(machineHostFiles(tree.root), false);
+  assert.equal((await find())?.lacksModule, true);
+  const { value, gaps } = await failPath(setting, find);
+  assert.deepEqual([value, gaps.length], [undefined, 1]);
+});
+
+test('a table of sockets that cannot be read does not show a listener as missing', async () => {
+  await tree.write({ '/proc/net/tcp': '' });
+  const list = () => listListeningSockets(`${tree.root}/proc`).catch(() => 'unknown');
+  assert.deepEqual(await list(), [], 'a kernel without IPv6');
+  const { value, gaps } = await failPath('/proc/net/tcp6', list);
+  assert.deepEqual([value, gaps.length], ['unknown', 1]);
+});
+
+test('a process, a Raft snapshot or other data that cannot be read does not pass for absent', async () => {
+  const host = machineHostFiles(tree.root);
+  const snapshot = '0000000000000002-0000000000000009.snap';
+  await tree.write({ '/srv/old/member/snap/db': '' });
+  const reads: Record<string, () => Promise<unknown>> = {
+    '/proc/1/stat': () => findProcesses(`${tree.root}/proc`, ['kubelet']),
+    [`/srv/${snapshot}`]: () => readRaftSnapshot(`${tree.root}/srv`, [snapshot]),
+    '/srv/old/member/snap/db': () => readDataDirectories(host, ['/srv/old']),
+  };
+  for (const [path, read] of Object.entries(reads)) {
+    assert.equal((await failPath(undefined, read)).gaps.length, 0, path);
+    assert.equal((await failPath(path, read)).gaps.length, 1, path);
+  }
 });

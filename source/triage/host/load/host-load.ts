@@ -2,6 +2,7 @@ import { stat } from 'node:fs/promises';
 import { errorCode } from '../../../../node-core/shared/disk-error.js';
 import { findLockHolder } from '../../../../node-core/shared/file-lock.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
+import { dropIfUnread, ignoreFailedReads } from '../../../host/failed-reads.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { observe } from '../../collect/observe.js';
 import { buildProbeFailure } from '../../collect/status.js';
@@ -52,14 +53,21 @@ async function startResources(
   const pid = found.value;
   const sample = () =>
     Promise.all([
-      sampleResources(pid, performance.now()),
-      isThorough ? observe('sampling', sampleProcesses(), scanTimeoutMs).then(findValue) : undefined,
+      // A counter that was not read would count as 0.
+      dropIfUnread(() => sampleResources(pid, performance.now())),
+      isThorough
+        ? observe(
+            'sampling',
+            ignoreFailedReads(() => dropIfUnread(sampleProcesses)),
+            scanTimeoutMs,
+          ).then(findValue)
+        : undefined,
     ]);
   const [earlier, processesBefore] = await sample();
   return async () => {
     const [later, processes] = await sample();
     if (earlier === undefined || later === undefined) {
-      return buildProbeFailure('failed', `process ${pid} has ended, or this user does not see it`);
+      return buildProbeFailure('failed', `process ${pid} has ended, or cannot be read`);
     }
     const measured = measureResources(earlier, later);
     const [memory, io] = await Promise.all(

@@ -12,6 +12,7 @@ import { decodeCounter, metaKeys } from '../../../../node-core/formats/schema/me
 import { decodeRevisionKey } from '../../../../node-core/formats/schema/revision-key.js';
 import { parseV2Store, readV2Member } from '../../../../node-core/formats/v2-store.js';
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
+import { tryRead } from '../../../host/failed-reads.js';
 import { withFile } from '../../../host/read-file.js';
 
 /** The members after the WAL entry with this index. */
@@ -74,8 +75,8 @@ export function readDatabase(path: string): Promise<StoredDatabase> {
 /** Reads the newest `.snap` file that is intact. Without one, the result is the state before the first entry. */
 export async function readRaftSnapshot(directory: string, names: readonly string[]): Promise<RaftSnapshot> {
   for (const { file } of findRaftSnapshots(names).slice(0, 5)) {
-    const bytes = await withFile(join(directory, file), ({ size, read }) => read(0, size)).catch(
-      () => undefined,
+    const bytes = await tryRead(join(directory, file), (path) =>
+      withFile(path, ({ size, read }) => read(0, size)),
     );
     const snapshot = bytes && decodeRaftSnapshot(bytes);
     if (snapshot?.confState !== undefined) {

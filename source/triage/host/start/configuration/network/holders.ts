@@ -2,6 +2,7 @@
 
 import { stat } from 'node:fs/promises';
 import { findLockHolder } from '../../../../../../node-core/shared/file-lock.js';
+import { tryRead } from '../../../../../host/failed-reads.js';
 import type { Member } from '../member.js';
 import { hostCause, type Result, type Results } from '../result.js';
 import { describeSetting } from '../sources.js';
@@ -52,7 +53,7 @@ const databaseOf = (dataDirectory: string | undefined): string => `${dataDirecto
 export async function findDatabaseHolder({ host, etcd }: Member): Promise<number | undefined> {
   const path = etcd.dataDirectory && (await host.actualPath(databaseOf(etcd.dataDirectory)));
   // The asynchronous call comes first, so that a dead mount cannot block the thread.
-  return path && (await stat(path).catch(() => undefined)) ? findLockHolder(path) || undefined : undefined;
+  return path && (await tryRead(path, () => stat(path))) ? findLockHolder(path) || undefined : undefined;
 }
 
 async function checkLockHolder(member: Member, pid: number): Promise<Result | undefined> {

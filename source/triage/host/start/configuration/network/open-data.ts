@@ -3,6 +3,7 @@
 import { stat } from 'node:fs/promises';
 import { posix } from 'node:path';
 import { etcdscopeCommand, hostCommand } from '../../../../../etcd/distributions/typed-command.js';
+import { tryRead } from '../../../../../host/failed-reads.js';
 import { findFlagPath } from '../../../../../host/host-path.js';
 import { readKernelFile } from '../../../../../host/kernel-files.js';
 import { readManifests } from '../../../../../host/manifests/directory.js';
@@ -22,7 +23,7 @@ const databaseName = '/member/snap/db';
 const commands = [etcdscopeCommand('snapshot', 'save', 'before-restart.db')];
 
 const readFileId = (path: string): Promise<string | undefined> =>
-  stat(path, { bigint: true }).then(identifyFile, () => undefined);
+  tryRead(path, () => stat(path, { bigint: true }).then(identifyFile));
 
 export async function checkOpenFiles(member: Member): Promise<Result | undefined> {
   // The lock shows that the configured database is open, without a search through all processes.

@@ -2,7 +2,9 @@
 
 import { readdir, readFile, readlink } from 'node:fs/promises';
 import { endianness } from 'node:os';
+import { noteFailedRead, tryRead } from '../../../../../host/failed-reads.js';
 import { listPids, readKernelFile } from '../../../../../host/kernel-files.js';
+import { findInconclusiveCode } from '../../../../../host/probe-budget.js';
 import { canonicalHost } from '../urls.js';
 
 export interface ListeningSocket {
@@ -30,7 +32,10 @@ const listenState = '0A';
 
 /** Lists the TCP sockets of this network namespace, with addresses in hex. Rejects on a system without `/proc`. */
 async function listSockets(proc = '/proc') {
-  const tables = [await readFile(`${proc}/net/tcp`, 'latin1'), await readKernelFile(`${proc}/net/tcp6`)];
+  const read = (path: string) => noteFailedRead(path, readFile(path, 'latin1'));
+  // A kernel without IPv6 has no such table. Half of the sockets would show a listener as missing.
+  const ignoreAbsent = (error: unknown) => (findInconclusiveCode(error) ? Promise.reject(error) : '');
+  const tables = [await read(`${proc}/net/tcp`), await read(`${proc}/net/tcp6`).catch(ignoreAbsent)];
   return tables
     .flatMap((table) => table.split('\n'))
     .map((line) => {
@@ -108,7 +113,7 @@ const descriptorsMax = 512;
 export async function listDescriptors(
   pid: number,
 ): Promise<readonly { readonly path: string; readonly target: string }[]> {
-  const names = await readdir(`/proc/${pid}/fd`).catch(() => []);
+  const names = (await tryRead(`/proc/${pid}/fd`, (path) => readdir(path))) ?? [];
   const lowest = names.toSorted((one, other) => Number(one) - Number(other)).slice(0, descriptorsMax);
   const paths = lowest.map((name) => `/proc/${pid}/fd/${name}`);
   return Promise.all(paths.map(async (path) => ({ path, target: await readlink(path).catch(() => '') })));
