@@ -8,6 +8,7 @@ import {
   type ApiCounters,
   type ApiLoad,
   type ApiRequest,
+  dumpPath,
   hasRunningRequests,
   measureApiLoad,
   parseRequestDump,
@@ -18,7 +19,6 @@ import type { CommandIo } from '../shared/command.js';
 import { linesText } from '../shared/output/write.js';
 import { formatLoadTable, roundRate, sleep } from './top-options.js';
 
-const dumpPath = '/debug/api_priority_and_fairness/dump_requests?includeRequestDetails=1';
 /** The samples of an interval, at most five a second. */
 const samplesMax = 20;
 

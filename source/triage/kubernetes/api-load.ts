@@ -1,5 +1,6 @@
 /** Relates an API server's requests to etcd to the users whose requests it was serving. */
 
+import { sumOf } from '../../base/collections.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { createSeriesParser, type Series } from '../../etcd/metrics/parse-series.js';
 
@@ -72,8 +73,21 @@ export function readApiCounters(page: string, atMs: number): ApiCounters | undef
   );
 }
 
-/** Parses `dump_requests`. Watches and requests without a resource are left out. Undefined for any other page. */
-export function parseRequestDump(page: string): readonly ApiRequest[] | undefined {
+const parseRejections = createSeriesParser(['apiserver_flowcontrol_rejected_requests_total']);
+
+/** The requests of a FlowSchema that were rejected since the API server's start. 0 if the page does not say. */
+export const countRejections = (page: string, flowSchema: string): number =>
+  sumOf(parseRejections(page) ?? [], ({ labels, value }) =>
+    labels.get('flow_schema') === flowSchema ? value : 0,
+  );
+
+export const dumpPath = '/debug/api_priority_and_fairness/dump_requests?includeRequestDetails=1';
+
+/**
+ * Parses `dump_requests`. Watches and requests without a resource are left out. Undefined for any other page.
+ * @param level selects the requests of one priority level
+ */
+export function parseRequestDump(page: string, level?: string): readonly ApiRequest[] | undefined {
   const [titles = [], ...rows] = page.split('\n').map((line) => line.split(',').map((cell) => cell.trim()));
   if (!titles.includes('UserName')) {
     return undefined;
@@ -83,7 +97,8 @@ export function parseRequestDump(page: string): readonly ApiRequest[] | undefine
     const group = /^\/apis\/([^/]+)\//u.exec(read('APIPath'))?.[1];
     // A comma in a name shifts the cells.
     const isIntact = cells.length === titles.length && read('APIPath').startsWith('/api');
-    return isIntact && read('Resource') !== '' && read('Verb') !== 'watch'
+    const isSelected = level === undefined || read('PriorityLevelName') === level;
+    return isIntact && isSelected && read('Resource') !== '' && read('Verb') !== 'watch'
       ? {
           user: safeText(read('UserName')),
           verb: safeText(read('Verb')),

@@ -21,6 +21,8 @@ import {
   type WorkloadEvidence,
 } from './evidence.js';
 import { examineApiServer } from './host/api-server/examine.js';
+import { askKubelets } from './host/api-server/kubelets.js';
+import { examineThrottling } from './host/api-server/throttling.js';
 import { findFingerprints } from './host/certificates.js';
 import { readKubeletError } from './host/components.js';
 import { type ReadHost, readKubernetesHost } from './host/read-host.js';
@@ -142,28 +144,33 @@ export async function collectKubernetesEvidence(ports: ProbePorts): Promise<Kube
       ? { survey: undefined, problem: 'add --kubernetes' }
       : await ports.probeStorage(surroundings.host?.apiServerImage, reader.takeSpans());
   const evidence = { ...objects, ...surroundings, ...sumUpReads(reader, storage) };
-  return { ...evidence, ...(await followUp(evidence, { ...ports, signal: ports.followUpSignal ?? signal })) };
+  const later = { ...ports, signal: ports.followUpSignal ?? signal };
+  return { ...evidence, ...(await followUp(evidence, later, reader)) };
 }
 
 /** Makes the observations of this host that depend on the objects. */
 export async function followUp(
   evidence: KubernetesEvidence,
   { host, live, nowMs, signal }: SurroundingsPorts,
+  reader?: ObjectReader,
 ) {
   const server = evidence.kubeconfigs && !isEtcdOut(evidence) ? selectEndpoint(evidence) : undefined;
-  const endpoint =
+  const [endpoint, kubelets, throttling] =
     host && live && server !== undefined
-      ? await (await import('./endpoint/examine.js')).examineEndpoint(server, evidence, host, {
-          ...live,
-          signal,
-        })
-      : undefined;
+      ? await Promise.all([
+          import('./endpoint/examine.js').then(({ examineEndpoint }) =>
+            examineEndpoint(server, evidence, host, { ...live, signal }),
+          ),
+          askKubelets(evidence, host, { ...live, signal }),
+          reader && examineThrottling(evidence, reader, host, signal),
+        ])
+      : [];
   // The journal takes a while, so it is read only if the kubelet does not work.
   const kubeletError =
     host &&
     findKubeletFault({ ...evidence, endpoint }) &&
     (await readKubeletError(host, findComponent(evidence, 'kubelet')?.state === 'down', nowMs()));
-  return { endpoint, kubeletError };
+  return { endpoint, kubelets, throttling, kubeletError };
 }
 
 /** The survey takes the values that the reader has read, so the larger figure is the cost. */

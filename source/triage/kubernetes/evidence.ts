@@ -8,6 +8,7 @@ import type { RepeatedError } from '../etcd/log-evidence.js';
 import type { StartCause } from '../etcd/start/cause.js';
 import type { Firewall } from '../host/firewall.js';
 import type { MoveObstacle } from '../host/moves/judge-move.js';
+import type { ApiRequest } from './api-load.js';
 import type { EndpointEvidence } from './endpoint/evidence.js';
 import type { ClusterConfiguration, ControlPlanePod, HostUpgrade } from './upgrade/evidence.js';
 
@@ -78,6 +79,10 @@ export interface KubernetesEvidence {
   readonly hostUpgrade?: HostUpgrade | undefined;
   /** Missing unless the kubeconfigs were tried and etcd serves. */
   readonly endpoint?: EndpointEvidence | undefined;
+  /** Missing unless `admin.conf` works and there are other nodes. */
+  readonly kubelets?: KubeletRequests | undefined;
+  /** Missing unless a kubeconfig is throttled by a FlowSchema that etcd has. */
+  readonly throttling?: Throttling | undefined;
   /** The journal is read only if this host's kubelet does not work. */
   readonly kubeletError?: RepeatedError | undefined;
   /** These three are missing in the inspector's first verdict. */
@@ -140,8 +145,33 @@ export interface KubeconfigEvidence {
   readonly detail: string;
   /** True if a process of this host listens at the server's address, and no connection reaches it. */
   readonly isBlocked?: boolean | undefined;
+  /** True if the object that was read does not exist. For the kubelet, that object is its Node. */
+  readonly isNotFound?: boolean;
   /** For the administrator: why the API server cannot pass a request on to the kubelet of this host. Safe text. */
   readonly kubeletFailure?: string | undefined;
+  /** For the administrator and the caller: why a list request has failed, unless it was forbidden or throttled. Safe text. */
+  readonly listFailure?: string | undefined;
+  /** Set if each try of that request got 429: the UID of the FlowSchema, or empty without API Priority and Fairness. */
+  readonly throttledBy?: string | undefined;
+}
+
+/** The requests to the kubelets of other nodes. */
+export interface KubeletRequests {
+  /** `failure` is like `kubeletFailure`. */
+  readonly asked: readonly { readonly node: string; readonly failure: string | undefined }[];
+  /** True if the limit has left nodes out. */
+  readonly isPartial: boolean;
+  /** True for a second attempt, which had more time. */
+  readonly isRepeated: boolean;
+}
+
+export interface Throttling {
+  readonly flowSchema: string;
+  /** Its PriorityLevelConfiguration. */
+  readonly level: string;
+  /** These two are from the API server of this host. They are empty and 0 if it did not tell. */
+  readonly requests: readonly ApiRequest[];
+  readonly rejected: number;
 }
 
 /** A file that a manifest names is unusable, or does not fit the file at `otherPath`. */

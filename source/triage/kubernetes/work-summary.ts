@@ -6,11 +6,12 @@ import { isComplete, type KubernetesEvidence, nodesMax, type PodTally } from './
 
 /** `nodes 3 of 3 ready · pods 9 of 17 not ready`. Undefined without nodes and pods, or if their status is stale. */
 export function summarizeWork(evidence: KubernetesEvidence): string | undefined {
-  const { podTally, nodes, nodeLeases } = evidence;
+  const { podTally, nodes, nodeLeases, kubelets } = evidence;
+  const part = kubelets?.isPartial ? ` (only ${kubelets.asked.length} kubelets asked)` : '';
   const isEmpty = nodes.total + nodeLeases.total + (podTally?.total ?? 0) === 0;
   return podTally === undefined || isEmpty || findClusterTime(evidence).halt !== undefined
     ? undefined
-    : `nodes ${describeNodes(evidence)} · pods ${describePods(podTally)}`;
+    : `nodes ${describeNodes(evidence)}${part} · pods ${describePods(podTally)}`;
 }
 
 function describeShare(notReady: number, all: number): string {

@@ -64,6 +64,22 @@ test('triage and repair on a real kubeadm worker', async (t) => {
     await worker.runAsRoot('mv /root/10-lab.conflist /etc/cni/net.d/');
   });
 
+  await t.test('the master names a worker whose kubelet port is closed', async () => {
+    const rule = 'INPUT -i eth0 -p tcp --dport 10250 -j REJECT --reject-with icmp-host-prohibited';
+    await worker.runAsRoot(`iptables -I ${rule}`);
+    await eventuallySucceeds(
+      'triage on the master reports the kubelet of m2',
+      async () => {
+        const { stdout } = await master.ssh('sudo etcdscope kube triage -w json');
+        const { findings } = JSON.parse(stdout) as { findings: { code: string; subject: string }[] };
+        const found = findings.find(({ code }) => code === 'api-server-cannot-reach-kubelet');
+        assert.equal(found?.subject, 'm2', stdout);
+      },
+      hostTimeoutScale,
+    );
+    await worker.runAsRoot(`iptables -D ${rule}`);
+  });
+
   await t.test('an expired certificate, which the printed commands replace', async () => {
     const expired = await master.runAsRoot(`cd /etc/kubernetes/pki
       openssl req -new -newkey rsa:2048 -nodes -keyout /run/k.key -subj /O=system:nodes/CN=system:node:m2 |

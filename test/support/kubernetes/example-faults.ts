@@ -248,6 +248,26 @@ const withKubeconfigs = (
     })),
   });
 
+const throttledKubernetes = observing({
+  kubeconfigs: [
+    {
+      user: 'admin',
+      path: '/etc/kubernetes/admin.conf',
+      server: 'https://10.0.0.1:6443',
+      identity: identities.admin,
+      outcome: 'not-tried',
+      detail: 'HTTP 429',
+      throttledBy: '0b1f6c0e',
+    },
+  ],
+  throttling: {
+    flowSchema: 'platform',
+    level: 'platform',
+    rejected: 378,
+    requests: [{ user: 'system:serviceaccount:tools:inventory', verb: 'list', resource: 'configmaps' }],
+  },
+});
+
 const emptyKey: KeyFault = {
   program: 'kube-apiserver',
   path: '/etc/kubernetes/pki/sa.key',
@@ -367,6 +387,7 @@ export const exampleFaults: Readonly<Record<KubernetesRule, readonly FakeKuberne
         },
       ],
     }),
+    throttledKubernetes,
     stoppedKubernetes,
     cutOffKubernetes,
     kubernetesWith([apiServerLease('master-2', 20 * minuteMs)]),
@@ -600,6 +621,20 @@ export const exampleFaults: Readonly<Record<KubernetesRule, readonly FakeKuberne
       }),
     ]),
     kubernetesWith([node('worker-1', { type: 'DiskPressure', reason: 'KubeletHasDiskPressure' })]),
+    observing({
+      components: [{ program: 'kubelet', state: 'healthy', observation: '', startedAtMs: undefined }],
+      kubeconfigs: [
+        {
+          user: 'kubelet',
+          path: '/etc/kubernetes/kubelet.conf',
+          server: 'https://10.0.0.1:6443',
+          identity: 'system:node:master-2',
+          outcome: 'works',
+          detail: 'HTTP 404',
+          isNotFound: true,
+        },
+      ],
+    }),
   ],
   'system-pods': [
     kubernetesWith([pod('coredns-7d4b9c8f5b-x2x7k', crashing('coredns'))]),

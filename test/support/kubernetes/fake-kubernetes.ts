@@ -52,7 +52,14 @@ export interface FakeKubernetes {
   readonly observed?: Partial<
     Pick<
       KubernetesEvidence,
-      'components' | 'kubeconfigs' | 'keyFaults' | 'endpoint' | 'podNetworkFault' | 'hostUpgrade'
+      | 'components'
+      | 'kubeconfigs'
+      | 'keyFaults'
+      | 'endpoint'
+      | 'podNetworkFault'
+      | 'hostUpgrade'
+      | 'kubelets'
+      | 'throttling'
     >
   >;
   /** Other keys of etcd. */

@@ -159,7 +159,10 @@ export class FollowedKubernetes {
   async #probeHost() {
     const ports = createHostPorts(this.#services, this.#etcd, this.#owner.signal);
     const around = await probeSurroundings(this.#reader, ports);
-    return { ...around, ...(this.#evidence && (await followUp({ ...this.#evidence, ...around }, ports))) };
+    return {
+      ...around,
+      ...(this.#evidence && (await followUp({ ...this.#evidence, ...around }, ports, this.#reader))),
+    };
   }
 
   /** Asks etcd only for what it has not read before. Of runs that overlap, the last one reports. */

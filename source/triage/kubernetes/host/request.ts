@@ -1,5 +1,6 @@
 /** Sends one GET request to a component of Kubernetes. */
 
+import type { IncomingHttpHeaders } from 'node:http';
 import type { RequestOptions } from 'node:https';
 import { lookupInChild } from '../../../base/lookup-in-child.js';
 import { type Gap, noteGap } from '../../../host/probe-budget.js';
@@ -9,7 +10,7 @@ import { isLocal } from './local-address.js';
 
 /** `code` is Node's error code. `isBlocked`: a process of this host listens on the port, but no connection reaches it. */
 export type Reply =
-  | { readonly status: number; readonly body: string }
+  | { readonly status: number; readonly headers: IncomingHttpHeaders; readonly body: string }
   | { readonly code: string; readonly isBlocked?: boolean };
 
 /** `hides` is null for a request that is not worth a second attempt. */
@@ -23,7 +24,7 @@ export async function sendRequest(
 ): Promise<Reply> {
   const result = await sendGet(url, { lookup: lookupInChild, ...options }, bodyLengthMax);
   if ('status' in result) {
-    return { status: result.status, body: result.body };
+    return result;
   }
   const code = options.signal?.aborted ? 'ETIMEDOUT' : (result.code ?? 'error');
   const isStopped =

@@ -1,4 +1,4 @@
-/** Checks the kubeconfigs of a kubeadm host, and reads one object with each. */
+/** Checks the kubeconfigs of a kubeadm host, and reads one object with each. The operator's also list objects. */
 
 import { calendarDay } from '../../../base/text/quantities.js';
 import { findCommonName, isExpired, validityOf } from '../../../host/credentials/certificates.js';
@@ -8,15 +8,16 @@ import { type Kubeconfig, readKubeconfig } from '../../../host/credentials/kubec
 import { dropIfUnread } from '../../../host/failed-reads.js';
 import { HostReader } from '../../../host/host-reader.js';
 import { findKubeletKubeconfig } from '../../../host/kubelet/settings.js';
-import { scaleTimeout } from '../../../host/probe-budget.js';
 import { hostOf } from '../../host/http-get.js';
-import { quoteLine } from '../../host/logs/quote.js';
 import type { KubeadmNode, KubeconfigEvidence, KubeconfigUser } from '../evidence.js';
+import { findKubeletFailure } from './api-server/kubelets.js';
+import { tryList } from './api-server/throttling.js';
 import { findCallerKubeconfig } from './caller.js';
 import { findFingerprints } from './certificates.js';
+import { openKubeconfig } from './kubeconfig-reader.js';
 import type { Observation } from './observation.js';
 import type { ReadHost } from './read-host.js';
-import { isCertificateError, type Reply, sendRequest } from './request.js';
+import { isCertificateError, type Reply } from './request.js';
 
 interface Candidate {
   readonly user: KubeconfigUser;
@@ -86,7 +87,7 @@ async function tryKubeconfig(
   node: KubeadmNode | undefined,
   ports: Observation,
 ): Promise<KubeconfigEvidence> {
-  const { server = '', authority: ca, cert, key, serverName, certificate } = config;
+  const { server = '', certificate } = config;
   const identity = findCommonName(certificate) ?? '';
   const about = { user, path, server, identity };
   const problem = findProblem(config, path) ?? findWrongIdentity(user, identity);
@@ -101,50 +102,19 @@ async function tryKubeconfig(
     };
   }
   // A wrong port is tried, but no other host than the files of this master name.
-  const isAskable =
-    server.startsWith('https://') &&
-    servers.some((each) => URL.parse(each)?.hostname === (URL.parse(server)?.hostname ?? ''));
-  if (!ca || !cert || !key || config.hasProxy || !isAskable) {
+  const url = URL.parse(server);
+  const isAskable = url !== null && servers.some((each) => URL.parse(each)?.hostname === url.hostname);
+  const isOwn = url !== null && [node?.apiEndpoint?.address, '127.0.0.1'].includes(hostOf(url));
+  const read = isAskable ? openKubeconfig(config, isOwn ? 'api-server' : 'endpoint', ports) : undefined;
+  if (read === undefined) {
     return { ...about, outcome: 'not-tried', detail: '' };
   }
-  const isOwn = [node?.apiEndpoint?.address, '127.0.0.1'].includes(hostOf(new URL(server)));
-  const read = (object: string) =>
-    sendRequest(new URL(server.replace(/\/$/u, '') + object), {
-      ca,
-      cert,
-      key,
-      allowPartialTrustChain: true,
-      hides: isOwn ? 'api-server' : 'endpoint',
-      ...(serverName && { servername: serverName }),
-      signal: AbortSignal.any([ports.signal, AbortSignal.timeout(scaleTimeout(ports.timeoutMs))]),
-    });
-  const [reply, kubeletFailure] = await Promise.all([
+  const [reply, list, kubeletFailure] = await Promise.all([
     read(selectObject(user, identity)),
+    user === 'admin' || user === 'caller' ? tryList(read) : undefined,
     user === 'admin' && node?.name ? findKubeletFailure(read, node.name) : undefined,
   ]);
-  return { ...about, ...explainReply(reply), kubeletFailure };
-}
-
-/** An API server closes its connections to all kubelets when it loads a renewed client certificate, so it gets a retry. */
-async function findKubeletFailure(
-  read: (path: string) => Promise<Reply>,
-  node: string,
-): Promise<string | undefined> {
-  const request = () => read(`/api/v1/nodes/${encodeURIComponent(node)}/proxy/healthz`);
-  const reply = await request();
-  return explainKubeletReply('status' in reply && reply.status === 503 ? await request() : reply);
-}
-
-/** Another rule reports a missing Node, and a kubelet that calls itself unhealthy was reached. */
-function explainKubeletReply(reply: Reply): string | undefined {
-  if ('code' in reply) {
-    return reply.code;
-  }
-  const { status, body } = reply;
-  const message = `HTTP ${status}: ${/"message":\s*"((?:[^"\\]|\\.)*)"/u.exec(body)?.[1] ?? body}`;
-  return status === 200 || status === 404 || body.includes('healthz check failed')
-    ? undefined
-    : quoteLine({ message });
+  return { ...about, ...explainReply(reply), ...list, kubeletFailure };
 }
 
 function findProblem(config: Kubeconfig, path: string) {
@@ -183,7 +153,9 @@ function selectObject(user: KubeconfigUser, identity: string): string {
     : '/api';
 }
 
-function explainReply(reply: Reply): Pick<KubeconfigEvidence, 'outcome' | 'detail' | 'isBlocked'> {
+function explainReply(
+  reply: Reply,
+): Pick<KubeconfigEvidence, 'outcome' | 'detail' | 'isBlocked' | 'isNotFound'> {
   if ('code' in reply) {
     const outcome = isCertificateError(reply.code) ? 'untrusted' : 'unreachable';
     return { outcome, detail: reply.code, isBlocked: reply.isBlocked };
@@ -197,5 +169,7 @@ function explainReply(reply: Reply): Pick<KubeconfigEvidence, 'outcome' | 'detai
   return {
     outcome: status === 403 ? 'forbidden' : isAnswered ? 'works' : 'not-tried',
     detail: `HTTP ${status}`,
+    // A server that is no API server sends 404 too.
+    ...(status === 404 && /"kind":\s*"Status"/u.test(body) && { isNotFound: true }),
   };
 }

@@ -66,6 +66,12 @@ function proveApiServer(evidence: KubernetesEvidence): Proof {
   if (readiness.kind !== 'ready') {
     return unchecked(readiness.kind === 'unchecked' ? safeText(readiness.reason) : 'it is not ready');
   }
+  const unlisted = evidence.kubeconfigs?.find(
+    ({ outcome, listFailure }) => outcome === 'works' && listFailure,
+  );
+  if (unlisted !== undefined) {
+    return unchecked(`a list request with ${safeText(unlisted.path)} failed with ${unlisted.listFailure}`);
+  }
   return host?.kind === 'kubeadm' && (evidence.kubeconfigs === undefined || evidence.keyFaults === undefined)
     ? unchecked('the kubeconfigs and keys of this host were not tried')
     : proven('it is ready, and renews its lease');

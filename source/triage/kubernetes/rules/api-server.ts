@@ -19,6 +19,7 @@ import {
 import { accessCodes, judgeAccess } from './kubeconfigs.js';
 import { judgeKubeletAccess, kubeletAccessCodes } from './kubelet-access.js';
 import { readinessTopic } from './reading.js';
+import { judgeThrottling } from './throttling.js';
 
 const codes = [
   'api-server-stopped',
@@ -27,6 +28,7 @@ const codes = [
   'leases-not-renewed',
   'api-server-uses-other-etcd',
   'readyz-not-checked',
+  'api-server-throttles',
   ...hostApiServerCodes,
   ...accessCodes,
   ...kubeletAccessCodes,
@@ -39,6 +41,7 @@ export const apiServerRule = defineRule('api-server', 'API', codes, judgeApiServ
   'api-server-instance-down': ['follows-restart'],
   'leases-not-renewed': ['symptom', 'follows-restart'],
   'api-server-uses-other-etcd': ['blames-no-file'],
+  'api-server-throttles': ['stops-no-program', 'blames-no-file'],
   'api-server-unhealthy': ['symptom', 'follows-restart'],
   'api-server-cannot-listen': ['follows-restart'],
   'api-server-cannot-read-file': ['symptom', 'about-credentials'],
@@ -59,6 +62,7 @@ function judgeApiServer(evidence: KubernetesEvidence): readonly KubernetesVerdic
     ? [
         ...all,
         ...reportUnasked(evidence),
+        ...judgeThrottling(evidence),
         ...judgeKubeletAccess(evidence),
         ...judgeOtherEtcds(evidence),
         ...judgeFailingLists(evidence),

@@ -7,6 +7,7 @@ import { findClusterTime } from '../cluster-time.js';
 import type { CertificateRequestEvidence, KubernetesEvidence } from '../evidence.js';
 import { formatNames } from '../finding.js';
 import { showProgram } from '../host-commands.js';
+import { listBlockingRequests } from './kubelet-access.js';
 import { describeNeed } from './webhooks.js';
 
 const codes = ['csr-not-approved', 'csr-not-signed'] as const;
@@ -32,17 +33,47 @@ const effects: Readonly<Record<string, string>> = {
 /** Reports certificate requests that wait for an approval, or for the signer. */
 function judgeCertificateRequests(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
   const { judgedAtMs } = findClusterTime(evidence);
-  const waiting = evidence.certificateRequests.items.filter(
+  const blocking = listBlockingRequests(evidence);
+  const others = evidence.certificateRequests.items.filter(
+    (each) =>
+      !blocking.some(({ signer, requester }) => signer === each.signer && requester === each.requester),
+  );
+  const waiting = others.filter(
     ({ createdAtMs, approvedAtMs }) => judgedAtMs - (approvedAtMs ?? createdAtMs) > gracePeriodMs,
   );
   const groups = listGroups(waiting, ({ signer, approvedAtMs }) => `${signer} ${approvedAtMs === undefined}`);
-  const recent = evidence.certificateRequests.items.filter((each) => !waiting.includes(each));
+  const recent = others.filter((each) => !waiting.includes(each));
   const age = formatAge(Math.max(0, ...recent.map(({ createdAtMs }) => judgedAtMs - createdAtMs || 0)));
   const title = `${formatCount(recent.length, 'certificate request')} ${recent.length === 1 ? 'has waited for' : 'have waited for up to'} ${age}`;
   return [
+    ...listGroups(blocking, () => 'blocking').map((group) => reportBlocking(group, judgedAtMs)),
     ...groups.map((group) => report(group, judgedAtMs, evidence)),
     ...(recent.length === 0 ? [] : [reportInGrace(title, gracePeriodMs)]),
   ];
+}
+
+/** Commands name only as many requests as the title names nodes. */
+const approvedMax = 3;
+
+/** A kubelet that fails now needs no grace period. */
+function reportBlocking(group: Group<CertificateRequestEvidence>, nowMs: number): Verdict<Code> {
+  const isOne = group.length === 1;
+  const nodes = formatNames(group.map(({ requester }) => safeText(requester.replace('system:node:', ''))));
+  const names = group.slice(0, approvedMax).map(({ name }) => name);
+  const age = formatAge(Math.max(0, ...group.map(({ createdAtMs }) => nowMs - createdAtMs)));
+  return {
+    code: 'csr-not-approved',
+    severity: 'warning',
+    subject: formatNames(group.map(({ name }) => safeText(name))),
+    title: `the serving ${isOne ? 'certificate' : 'certificates'} of ${nodes} ${isOne ? 'waits' : 'wait'} for approval`,
+    why: `kubectl logs, exec and port-forward fail for pods on ${isOne ? 'that node' : 'these nodes'}`,
+    evidence: `a request to the kubelet through the API server gets a TLS alert; the certificate was requested ${isOne ? '' : 'up to '}${age} ago`,
+    next: 'check that the request names only the node’s own addresses, and approve it',
+    commands: [
+      hostCommand('kubectl', 'describe', 'csr', ...names),
+      hostCommand('kubectl', 'certificate', 'approve', ...names),
+    ],
+  };
 }
 
 function report(

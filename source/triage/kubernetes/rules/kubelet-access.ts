@@ -1,10 +1,14 @@
-/** Judges the requests between the API server and the kubelet of this host, while both work by themselves. */
+/** Judges the requests between the API server and the kubelets, while both work by themselves. */
 
-import { hostCommand } from '../../../etcd/distributions/typed-command.js';
-import type { Verdict } from '../../finding.js';
-import type { KubernetesEvidence } from '../evidence.js';
-import { thisHost } from '../finding.js';
-import { findComponent, hasJustStarted, leaseTakeoverMs } from '../host-state.js';
+import { type Group, listGroups } from '../../../base/collections.js';
+import { formatCount } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { etcdscopeCommand, hostCommand } from '../../../etcd/distributions/typed-command.js';
+import { type Advice, reportOk, type Verdict } from '../../finding.js';
+import type { CertificateRequestEvidence, KubernetesEvidence } from '../evidence.js';
+import { formatNames, thisHost } from '../finding.js';
+import { findComponent, findOwnNodeName, hasJustStarted, leaseTakeoverMs } from '../host-state.js';
+import { findServingRequest, listSettledNodes } from '../settled-nodes.js';
 
 export const kubeletAccessCodes = ['api-server-denies-probes', 'api-server-cannot-reach-kubelet'] as const;
 type KubeletAccessVerdict = Verdict<(typeof kubeletAccessCodes)[number]>;
@@ -15,7 +19,7 @@ const findInManifest = (pattern: string, host: KubernetesEvidence['host']) =>
     .map(({ path }) => hostCommand('grep', '-n', '-i', '-E', pattern, path));
 
 export const judgeKubeletAccess = (evidence: KubernetesEvidence): readonly KubeletAccessVerdict[] =>
-  [judgeProbes(evidence), judgeProxy(evidence)].filter((verdict) => verdict !== undefined);
+  [judgeProbes(evidence), ...judgeProxy(evidence)].filter((verdict) => verdict !== undefined);
 
 function judgeProbes({ host, hostApiServer }: KubernetesEvidence): KubeletAccessVerdict | undefined {
   const { readiness, hasAnonymousProbe } = hostApiServer ?? {};
@@ -34,24 +38,111 @@ function judgeProbes({ host, hostApiServer }: KubernetesEvidence): KubeletAccess
     : undefined;
 }
 
-function judgeProxy(evidence: KubernetesEvidence): KubeletAccessVerdict | undefined {
+interface Failure {
+  readonly node: string;
+  readonly isOwn: boolean;
+  /** Safe text. */
+  readonly failure: string;
+}
+
+/**
+ * An error without a status is of the way to the API server. A timeout of another node counts if it has happened twice,
+ * while that node renews its lease.
+ */
+function listFailures(evidence: KubernetesEvidence): readonly Failure[] {
   const { outcome, kubeletFailure } = evidence.kubeconfigs?.find(({ user }) => user === 'admin') ?? {};
-  const isServing =
-    findComponent(evidence, 'kubelet')?.state === 'healthy' &&
-    !hasJustStarted(evidence, 'kubelet', leaseTakeoverMs);
-  return outcome === 'works' && kubeletFailure !== undefined && isServing
-    ? {
-        code: 'api-server-cannot-reach-kubelet',
-        severity: 'warning',
-        subject: thisHost,
-        title: 'the API server cannot reach the kubelet of this host',
-        why: 'kubectl logs, exec and port-forward fail for pods on this host',
-        evidence: `a request for the kubelet’s /healthz through the API server fails with ${kubeletFailure}`,
-        next: [
-          'check that port 10250 of this host is open',
-          'check the API server’s client certificate for kubelets, and its proxy variables',
-        ],
-        commands: findInManifest('kubelet-|_proxy', evidence.host),
-      }
+  const { asked = [], isRepeated } = evidence.kubelets ?? {};
+  const isServing = findComponent(evidence, 'kubelet')?.state === 'healthy';
+  const settled = new Set(asked.length === 0 ? [] : listSettledNodes(evidence));
+  const own = { node: findOwnNodeName(evidence) ?? '', isOwn: true };
+  return outcome === 'works'
+    ? [
+        ...(kubeletFailure !== undefined && isServing ? [{ ...own, failure: kubeletFailure }] : []),
+        ...asked.flatMap(({ node, failure = '' }) =>
+          settled.has(node) && (failure.startsWith('HTTP') || (failure === 'ETIMEDOUT' && isRepeated))
+            ? [{ node, isOwn: false, failure }]
+            : [],
+        ),
+      ]
+    : [];
+}
+
+/** Go's TLS server sends the alert `internal error` if it has no certificate. */
+function classify({ failure }: Failure): 'port' | 'no-certificate' | 'untrusted' | 'client' {
+  if (failure.includes('tls: internal error')) {
+    return 'no-certificate';
+  }
+  if (failure.includes('x509:')) {
+    return 'untrusted';
+  }
+  return /^ETIMEDOUT$|(?<!proxyconnect tcp: )dial tcp [^ ]+: /u.test(failure) ? 'port' : 'client';
+}
+
+const findBlocking = (failure: Failure, evidence: KubernetesEvidence) =>
+  classify(failure) === 'no-certificate' && listSettledNodes(evidence).includes(failure.node)
+    ? findServingRequest(failure.node, evidence)
     : undefined;
+
+/** The requests without whose approval a kubelet fails now. The rule about certificate requests reports them. */
+export const listBlockingRequests = (evidence: KubernetesEvidence): readonly CertificateRequestEvidence[] =>
+  listFailures(evidence).flatMap((failure) => findBlocking(failure, evidence) ?? []);
+
+function judgeProxy(evidence: KubernetesEvidence): readonly KubeletAccessVerdict[] {
+  const isStarting = hasJustStarted(evidence, 'kubelet', leaseTakeoverMs);
+  const failures = listFailures(evidence).filter(
+    (each) =>
+      !(each.isOwn && isStarting) &&
+      !(classify(each) === 'no-certificate' && findServingRequest(each.node, evidence)),
+  );
+  const reached = evidence.kubelets?.asked.filter(({ failure }) => failure === undefined).length ?? 0;
+  return failures.length === 0 && reached > 0
+    ? [reportOk(`the API server reaches ${formatCount(reached, 'other kubelet')}`)]
+    : listGroups(failures, classify).map((group) => report(group, evidence));
+}
+
+function report(group: Group<Failure>, evidence: KubernetesEvidence): KubeletAccessVerdict {
+  const [first] = group;
+  const isOne = group.length === 1;
+  const names = isOne && first.isOwn ? thisHost : formatNames(group.map(({ node }) => safeText(node)));
+  const result =
+    first.failure === 'ETIMEDOUT'
+      ? 'times out'
+      : `fails with ${first.failure.replace(/^HTTP 503: error trying to reach service: /u, '')}`;
+  return {
+    code: 'api-server-cannot-reach-kubelet',
+    severity: 'warning',
+    // A change of this host's API server may explain a failure that includes its own kubelet.
+    subject: first.isOwn ? thisHost : names,
+    title: `the API server cannot reach the ${isOne ? 'kubelet' : 'kubelets'} of ${names}`,
+    why: `kubectl logs, exec and port-forward fail for pods on ${isOne ? 'that node' : 'these nodes'}`,
+    evidence: `a request for /healthz through the API server ${result}`,
+    ...advise(first, evidence),
+  };
+}
+
+function advise(failure: Failure, { host }: KubernetesEvidence): Advice {
+  const place = failure.isOwn ? thisHost : safeText(failure.node);
+  const port = /dial tcp [^ ]+:(\d+): /u.exec(failure.failure)?.[1] ?? '10250';
+  switch (classify(failure)) {
+    case 'port':
+      return {
+        next: `on ${place}, check that the kubelet listens on port ${port}, and that no firewall closes that port to the masters`,
+        commands: [hostCommand('ss', '-ltn', `sport = :${port}`), hostCommand('iptables', '-S', 'INPUT')],
+      };
+    case 'no-certificate':
+      return {
+        next: `the kubelet has no serving certificate. Check whether its request was denied or not signed. A restart of the kubelet on ${place} makes a new request`,
+        commands: [etcdscopeCommand('kube', 'get', 'csr')],
+      };
+    case 'untrusted':
+      return {
+        next: 'the kubelet’s serving certificate must be valid for its address, and signed by the CA in --kubelet-certificate-authority',
+        commands: findInManifest('kubelet-', host),
+      };
+    case 'client':
+      return {
+        next: 'check the API server’s client certificate for kubelets, and its proxy variables',
+        commands: findInManifest('kubelet-|_proxy', host),
+      };
+  }
 }

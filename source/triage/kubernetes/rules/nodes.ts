@@ -1,15 +1,22 @@
 import { listGroups } from '../../../base/collections.js';
 import { formatAge, formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { restartKubeletCommand } from '../../../etcd/distributions/service-control.js';
 import { etcdscopeCommand, type TypedCommand } from '../../../etcd/distributions/typed-command.js';
-import { defineRule, reportInGrace, reportOk, type Verdict } from '../../finding.js';
+import { buildStep, defineRule, joinAdvice, reportInGrace, reportOk, type Verdict } from '../../finding.js';
 import { findClusterTime, findOldLeases } from '../cluster-time.js';
 import { type KubernetesEvidence, type LeaseEvidence, type NodeEvidence, nodesMax } from '../evidence.js';
-import { formatNames } from '../finding.js';
+import { formatNames, thisHost } from '../finding.js';
 import { showKubelet } from '../host-commands.js';
-import { findOwnNodeName, hasJustStarted, leaseTakeoverMs } from '../host-state.js';
+import { findComponent, findOwnNodeName, hasJustStarted, leaseTakeoverMs } from '../host-state.js';
 
-const codes = ['node-not-reporting', 'all-nodes-not-reporting', 'node-not-ready', 'node-pressure'] as const;
+const codes = [
+  'node-not-reporting',
+  'all-nodes-not-reporting',
+  'node-not-ready',
+  'node-pressure',
+  'node-not-registered',
+] as const;
 type Code = (typeof codes)[number];
 
 export const nodesRule = defineRule('nodes', 'nodes', codes, judgeNodes, {
@@ -29,6 +36,7 @@ export function judgeNodes(evidence: KubernetesEvidence): readonly Verdict<Code>
     ...(silent.length === 0 ? [] : [reportSilent(silent, evidence)]),
     ...judgeReadiness(silent, evidence),
     ...reportRecent(silent, evidence),
+    ...judgeRegistration(evidence),
   ];
   const count = nodeLeases.items.length - findOldLeases(nodeLeases.items, evidence).length;
   return verdicts.length > 0 || count === 0
@@ -45,6 +53,34 @@ export function findSilentNodes(evidence: KubernetesEvidence): readonly LeaseEvi
   const names = new Set(evidence.nodes.items.map(({ name }) => name));
   const isUnread = silent.length > nodesMax || evidence.nodes.problem !== undefined;
   return isUnread ? silent : silent.filter(({ name }) => names.has(name));
+}
+
+/**
+ * The kubelet's kubeconfig was tried with a read of its own Node. No other host can tell: the lease is deleted with the
+ * Node, and the kubelet creates neither of them again until its next start.
+ */
+export function judgeRegistration(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
+  const { identity = '', isNotFound } = evidence.kubeconfigs?.find(({ user }) => user === 'kubelet') ?? {};
+  const name = /^system:node:(.+)/u.exec(identity)?.[1];
+  const isSettled =
+    findComponent(evidence, 'kubelet')?.state === 'healthy' &&
+    !hasJustStarted(evidence, 'kubelet', leaseTakeoverMs);
+  return name === undefined || isNotFound !== true || !isSettled
+    ? []
+    : [
+        {
+          code: 'node-not-registered',
+          severity: 'warning',
+          subject: thisHost,
+          title: 'the kubelet runs, but this host has no Node',
+          why: 'this host gets no pods. If a Node is deleted, its kubelet registers again only at its next start',
+          evidence: `the API server does not find the Node ${safeText(name)}`,
+          ...joinAdvice(
+            buildStep('unless this host was removed on purpose, restart the kubelet', restartKubeletCommand),
+            'restore the labels and taints of the Node. If no Node appears, the kubelet’s log says why',
+          ),
+        },
+      ];
 }
 
 function reportSilent(silent: readonly LeaseEvidence[], evidence: KubernetesEvidence): Verdict<Code> {

@@ -21,7 +21,7 @@ import { apiServerRule } from '../rules/api-server.js';
 import { hostCertificatesRule } from '../rules/host-certificates.js';
 import { hostServicesRule } from '../rules/host-services.js';
 import { judgeAccess } from '../rules/kubeconfigs.js';
-import { nodesRule } from '../rules/nodes.js';
+import { judgeRegistration, nodesRule } from '../rules/nodes.js';
 import { podNetworkRule } from '../rules/pod-network.js';
 import { readingRule } from '../rules/reading.js';
 import type { WorkerEvidence } from './observe.js';
@@ -34,7 +34,9 @@ export function diagnoseWorker(worker: WorkerEvidence, ignored: readonly string[
       ...[hostServicesRule, hostCertificatesRule].flatMap((rule) =>
         runRule<KubernetesEvidence, string>(rule, evidence, 'host'),
       ),
-      ...[...judgeDisks(worker), ...judgeNetwork(worker)].map((each) => toFinding(nodesRule, each, 'host')),
+      ...[...judgeDisks(worker), ...judgeNetwork(worker), ...judgeRegistration(evidence)].map((each) =>
+        toFinding(nodesRule, each, 'host'),
+      ),
       ...runRule(podNetworkRule, evidence, 'host'),
       ...access.map((each) => toFinding(apiServerRule, each, 'endpoint')),
       toFinding(readingRule, reportUnknown('etcd and the control plane', 'this host is a worker')),

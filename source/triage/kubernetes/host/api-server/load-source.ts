@@ -53,7 +53,8 @@ function createPageReader(access: ApiAccess, cancel: AbortSignal): ReadPage {
     if ('code' in reply) {
       return { problem: `the request to ${name} failed with ${reply.code}` };
     }
-    if (isDenied(reply) && first + 1 < access.clients.length) {
+    // The last certificate may be exempt from throttling.
+    if ((isDenied(reply) || reply.status === 429) && first + 1 < access.clients.length) {
       first += 1;
       return readPage(path);
     }
