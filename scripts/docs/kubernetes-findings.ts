@@ -90,7 +90,7 @@ const topics: Readonly<Record<KubernetesRule, Topic>> = {
   controllers: {
     title: 'Scheduler and controller manager',
     about:
-      'Only one instance of each program is active at a time, and that instance renews a lease. Standby instances are normal. On a master of kubeadm, triage also asks the local health endpoints of both programs. A local failure is a warning while another master holds the lease.',
+      'Only one instance of each program is active at a time, and that instance renews a lease. Standby instances are normal. On a master of kubeadm, triage also asks the local health endpoints of both programs. A local failure is a warning while another master holds the lease. The finding says if the program has exited because it could not renew its lease.',
   },
   webhooks: {
     title: 'Webhooks',
@@ -105,7 +105,7 @@ const topics: Readonly<Record<KubernetesRule, Topic>> = {
   nodes: {
     title: 'Nodes',
     about:
-      'A kubelet renews its lease every 10 s, and its node is reported after 60 s without a renewal. Triage uses the order of the writes in etcd, so a wrong clock does not matter. In clusters of up to 200 nodes, it also checks the conditions of the nodes. A node that is not ready is a remark for three minutes, and then a warning.',
+      'A kubelet renews its lease every 10 s, and its node is reported after 60 s without a renewal. Triage uses the order of the writes in etcd, so a wrong clock does not matter. In clusters of up to 200 nodes, it also checks the conditions of the nodes. A node that is not ready is a remark for three minutes, and then a warning. If this host’s node reports DiskPressure, the finding names the file system that is below a hard eviction threshold.',
   },
   workloads: {
     title: 'Workloads',

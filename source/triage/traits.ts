@@ -8,8 +8,18 @@ const sources = [
   'other-data',
 ] as const;
 
+/** The chain does not order these. A verdict follows one only if its own evidence shows that. */
+const provenSources = [
+  // A pod of the network add-on fails.
+  'pod-network',
+  // Writes of this host's member took longer than a request may take.
+  'disk-stall',
+] as const;
+
+type Source = (typeof sources | typeof provenSources)[number];
+
 export type Trait =
-  | `${'about' | 'follows'}-${(typeof sources)[number]}`
+  | `${'about' | 'follows'}-${Source}`
   | `about-${'kubelet' | 'runtime' | 'manifest-copy' | 'shortage'}`
   /** Its advice is to replace a certificate because of its dates. */
   | 'about-dates'
@@ -34,6 +44,10 @@ export type Trait =
   | 'symptom'
   /** It is no consequence of an earlier link, or is a danger to the data that must not be overlooked. */
   | 'independent'
+  /** It rests only on figures since a member's start, so its fault may be over. */
+  | 'statistic'
+  /** The new pod of a changed manifest has it too, so that waiting does not end it. */
+  | 'outlasts-start'
   /** Some requests fail, but no program stops. */
   | 'stops-no-program'
   /** No changed file is looked for: no edit makes it, it has a better remedy, or it names the change itself. */
@@ -49,8 +63,13 @@ interface WithTraits {
 export const hasTrait = (finding: WithTraits | undefined, trait: Trait): boolean =>
   finding?.traits?.includes(trait) === true;
 
-export const isSourceOf = (cause: WithTraits, finding: WithTraits): boolean =>
-  sources.some((source) => hasTrait(cause, `about-${source}`) && hasTrait(finding, `follows-${source}`));
+const isLinkedBy =
+  (some: readonly Source[]) =>
+  (cause: WithTraits, finding: WithTraits): boolean =>
+    some.some((source) => hasTrait(cause, `about-${source}`) && hasTrait(finding, `follows-${source}`));
+
+export const isSourceOf = isLinkedBy(sources);
+export const isProvenCause = isLinkedBy(provenSources);
 
 /** The traits of a certificate, by the state of its dates. */
 export const datedTraits = {

@@ -1,7 +1,7 @@
 import { hasCauseTrait } from '../etcd/start/cause.js';
 import { type Finding, isAbout } from '../finding.js';
 import { isProblem } from '../severity.js';
-import { hasTrait, isSourceOf } from '../traits.js';
+import { hasTrait, isProvenCause, isSourceOf } from '../traits.js';
 import { rankLink } from './links.js';
 
 export const isUpgradeUnderWay = (finding: Finding | undefined): boolean =>
@@ -15,9 +15,11 @@ export function listConsequences(
   if (isUpgradeUnderWay(headline)) {
     return findings.filter(({ followsUpgrade }) => followsUpgrade);
   }
-  return headline?.link === undefined || !isProblem(headline.severity)
+  return headline === undefined || !isProblem(headline.severity)
     ? []
-    : findings.filter((each) => each !== headline && isProblem(each.severity) && follows(each, headline));
+    : findings
+        .filter((each) => each !== headline && isProblem(each.severity))
+        .filter((each) => isProvenCause(headline, each) || (headline.link && follows(each, headline)));
 }
 
 function follows(finding: Finding, headline: Finding): boolean {

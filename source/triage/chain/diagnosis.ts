@@ -2,9 +2,11 @@
 
 import { describeGaps, type Gap } from '../../host/probe-budget.js';
 import type { Finding } from '../finding.js';
-import { essentialRules, isEssential, isProblem, sortWorstFirst } from '../severity.js';
+import { essentialRules, isEssential, isProblem } from '../severity.js';
+import { isProvenCause } from '../traits.js';
 import { type Chain, isCritical, type Link, unchecked } from './chain.js';
 import { isUpgradeUnderWay, listConsequences } from './consequences.js';
+import { rankFindings } from './ranking.js';
 
 /** The findings about etcd or about Kubernetes, worst first, and its links. */
 export interface Judgement {
@@ -29,10 +31,13 @@ export function joinJudgements(
   kubernetes: Judgement | undefined,
   gaps: readonly Gap[] = [],
 ): Diagnosis {
-  const all = sortWorstFirst([...(etcd?.findings ?? []), ...(kubernetes?.findings ?? [])]);
+  const all = rankFindings([...(etcd?.findings ?? []), ...(kubernetes?.findings ?? [])]);
   const worst = all.filter(({ severity }) => isProblem(severity) && severity === all[0]?.severity);
   const faults = worst.filter((each) => !isUpgradeUnderWay(each) && !each.followsUpgrade);
-  const broken = faults.find(({ link, explainsSlowness }) => link !== undefined || explainsSlowness);
+  const broken = faults.find(
+    (each) =>
+      each.link !== undefined || each.explainsSlowness || faults.some((other) => isProvenCause(each, other)),
+  );
   const headline =
     // An upgrade must not hide an outage that it does not cause.
     (broken?.severity === 'critical' ? broken : worst.find(isUpgradeUnderWay)) ??

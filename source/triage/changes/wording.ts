@@ -18,6 +18,7 @@ import {
 } from '../finding.js';
 import { findWrongEtcdServers } from '../kubernetes/rules/etcd-servers.js';
 import { isKubectlDown } from '../kubernetes/rules/host-api-server.js';
+import { hasTrait } from '../traits.js';
 import type { Change, Changes, FileChange, ManifestChange, Part, UnloadedFile } from './evidence.js';
 import { judgeRevert } from './revert-verdict.js';
 import type { Observed } from './suspects.js';
@@ -167,8 +168,7 @@ function explainByManifest(finding: Finding, change: ManifestChange, context: Co
 
 function explainByStart(finding: Finding, change: ManifestChange, context: Context): Finding {
   const correlated = correlate(finding, change, context, 'the new version has not become ready yet');
-  // This rule has tried the present files on the stored objects, so the new pod cannot read them either.
-  return finding.rule === 'encryption'
+  return hasTrait(finding, 'outlasts-start')
     ? keepSteps(correlated, change, context)
     : {
         ...correlated,

@@ -10,6 +10,8 @@ export interface LogEvidence {
   readonly slowRequests: SlowRequests | undefined;
   /** The durations of the last minute's WAL syncs that took over a second. */
   readonly stalledSyncsMs?: readonly number[];
+  /** The same for `stallWindowMs`. */
+  readonly earlierSyncsMs?: readonly number[];
   readonly repeatedError?: RepeatedError | undefined;
   /** The hexadecimal ids of the members that were added within the last minute. */
   readonly addedIds?: readonly string[];
@@ -27,6 +29,8 @@ export interface RepeatedError {
 
 export const failureWindowMs = 24 * 3_600_000;
 export const slowWindowMs = 10 * 60_000;
+/** The kubelet restarts a program that a stall has ended within this time. */
+export const stallWindowMs = 5 * 60_000;
 /**
  * etcd logs requests from 100 ms on, and healthy clusters have such requests. This is slow enough for clients
  * to notice.

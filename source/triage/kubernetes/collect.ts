@@ -5,6 +5,8 @@ import { textAt } from '../../kubernetes/codec/tree.js';
 import type { ObjectKind } from '../../kubernetes/objects/kind.js';
 import type { ObjectSource } from '../../kubernetes/objects/object-source.js';
 import { podTable } from '../../kubernetes/objects/tables/pods.js';
+import { observe } from '../collect/observe.js';
+import { findValue } from '../etcd/probe-result.js';
 import { examineServices } from '../host/logs/supervisor/kubelet.js';
 import { readBackends } from './backends.js';
 import { findClusterTime, findOldLeases } from './cluster-time.js';
@@ -26,7 +28,7 @@ import { examineThrottling } from './host/api-server/throttling.js';
 import { findFingerprints } from './host/certificates.js';
 import { readKubeletError } from './host/components.js';
 import { type ReadHost, readKubernetesHost } from './host/read-host.js';
-import { findComponent } from './host-state.js';
+import { findComponent, findOwnNodeName } from './host-state.js';
 import type { LivePorts } from './live-ports.js';
 import {
   apiServiceFields,
@@ -170,7 +172,23 @@ export async function followUp(
     host &&
     findKubeletFault({ ...evidence, endpoint }) &&
     (await readKubeletError(host, findComponent(evidence, 'kubelet')?.state === 'down', nowMs()));
-  return { endpoint, kubelets, throttling, kubeletError };
+  return {
+    endpoint,
+    kubelets,
+    throttling,
+    kubeletError,
+    diskShortage: host && (await measureDiskPressure(evidence, host)),
+  };
+}
+
+/** The node's condition names no file system. It is reported also if the disks cannot be measured. */
+async function measureDiskPressure(evidence: KubernetesEvidence, host: HostFiles) {
+  const own = evidence.nodes.items.find(({ name }) => name === findOwnNodeName(evidence));
+  if (!own?.conditions.some(({ type, status }) => type === 'DiskPressure' && status === 'True')) {
+    return undefined;
+  }
+  const { listDiskShortages } = await import('./worker/resources.js');
+  return findValue(await observe('measuring the kubelet’s disks', listDiskShortages(host)))?.[0];
 }
 
 /** The survey takes the values that the reader has read, so the larger figure is the cost. */

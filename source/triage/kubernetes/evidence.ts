@@ -85,6 +85,8 @@ export interface KubernetesEvidence {
   readonly throttling?: Throttling | undefined;
   /** The journal is read only if this host's kubelet does not work. */
   readonly kubeletError?: RepeatedError | undefined;
+  /** Only measured if this host's node reports DiskPressure. */
+  readonly diskShortage?: DiskShortage | undefined;
   /** These three are missing in the inspector's first verdict. */
   readonly podTally?: PodTally | undefined;
   readonly work?: ReadObjects<PendingWork> | undefined;
@@ -106,6 +108,15 @@ export interface PodNetworkFault {
   readonly lacksForwarding: boolean;
 }
 
+export interface DiskShortage {
+  readonly directory: string;
+  /** Such as `nodefs.available<10%`. */
+  readonly threshold: string;
+  readonly resource: 'disk space' | 'inodes';
+  readonly free: number;
+  readonly total: number;
+}
+
 export type ObjectName = Pick<StoredObject, 'namespace' | 'name'>;
 
 /** The response of a component's local health endpoint. */
@@ -117,6 +128,8 @@ export interface HostComponent {
   readonly startedAtMs: number | undefined;
   readonly keepsRestarting?: boolean;
   readonly memoryKill?: MemoryKill | undefined;
+  /** Wall time. Set if its last finished run has recently ended with the loss of its lease. */
+  readonly lostLeaseAtMs?: number | undefined;
   /** For the kubelet: a fault in a file that was changed after its start. Hostile text. */
   readonly nextStartFault?: string | undefined;
   readonly repeatedError?: RepeatedError | undefined;

@@ -7,7 +7,13 @@ import { findMemberOnHost } from '../host.js';
 import { chooseFigures, findMeasuredMembers, type MeasuredMember } from '../measured-members.js';
 import { memberLabel } from '../responding-members.js';
 import { describeCompetitors, describeUnmeasuredHosts, suggestLifting } from '../slowness/culprits.js';
-import { type DiskDelay, type DiskGrade, diskGuidanceMs, findDiskDelays } from '../slowness/disk-delay.js';
+import {
+  type DiskDelay,
+  type DiskGrade,
+  diskGuidanceMs,
+  findDiskDelays,
+  listLongStallsMs,
+} from '../slowness/disk-delay.js';
 import { ioPressureMin } from '../slowness/plan-watch.js';
 import { findHostLoad } from '../slowness/shortage.js';
 import { diskCheck } from './lag.js';
@@ -69,6 +75,11 @@ function reportSlowDisks(
     evidence: parts.join('; '),
     next: `check what else uses ${their} disk (I/O wait is column wa of vmstat on the host), and give ${them} an SSD that nothing else uses`,
     commands: [diskCheck],
+    ...(grade === 'warning' && delays.every(({ isSinceStart }) => isSinceStart) && { traits: ['statistic'] }),
+    ...(members.some((member) => listLongStallsMs(evidence, member).length > 0) && {
+      why: 'requests fail during such a write, and programs that cannot renew their lease restart',
+      traits: ['about-disk-stall'],
+    }),
     ...(ioLimit !== undefined &&
       names.length === 1 && {
         title: `${names[0]} is throttled by its I/O limit`,

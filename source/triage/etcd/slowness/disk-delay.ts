@@ -1,9 +1,10 @@
 /** Grades the disk of each member, from its metrics and from the log of this host's member. */
 
-import { formatCount, minuteMs, shortDuration } from '../../../base/text/quantities.js';
+import { formatAge, formatCount, minuteMs, shortDuration } from '../../../base/text/quantities.js';
 import type { MemberMetrics, Timing } from '../../../etcd/metrics/member-metrics.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
 import { findMemberOnHost } from '../host.js';
+import { stallWindowMs } from '../log-evidence.js';
 import {
   areSlow,
   type CurrentFigures,
@@ -47,6 +48,8 @@ export interface DiskDelay {
   readonly grade: DiskGrade;
   /** Safe text. */
   readonly figures: string;
+  /** True if no figure shows that the disk is slow now. */
+  readonly isSinceStart?: boolean;
 }
 
 /** Returns the members whose disks miss etcd's guidance, the worst first. */
@@ -55,7 +58,11 @@ export function findDiskDelays(evidence: ClusterEvidence): readonly DiskDelay[] 
     grades.indexOf(one.grade) - grades.indexOf(other.grade);
   return evidence.members
     .flatMap((member) =>
-      [...gradeMetrics(evidence, member), ...gradeLog(evidence, member)].toSorted(byGrade).slice(0, 1),
+      [...gradeMetrics(evidence, member), ...gradeLog(evidence, member)]
+        .toSorted(
+          (a, b) => byGrade(a, b) || Number(a.isSinceStart ?? false) - Number(b.isSinceStart ?? false),
+        )
+        .slice(0, 1),
     )
     .toSorted(byGrade);
 }
@@ -65,10 +72,23 @@ function gradeLog(evidence: ClusterEvidence, member: MemberEvidence): readonly D
   const syncsMs = listLoggedSyncsMs(evidence, member);
   const isStalled = isFailing(evidence, member);
   if (syncsMs.length < (isStalled ? stallsMin : slowMin)) {
-    return [];
+    const longMs = listLongStallsMs(evidence, member);
+    const figures = `its log has ${formatCount(longMs.length, 'stalled fdatasync')} in the last ${formatAge(stallWindowMs)}, up to ${shortDuration(Math.max(0, ...longMs))}`;
+    return longMs.length === 0 ? [] : [{ member, grade: 'warning', figures }];
   }
   const figures = `its log has ${formatCount(syncsMs.length, 'slow fdatasync')} in the last minute, up to ${shortDuration(Math.max(...syncsMs))}`;
   return [{ member, grade: isStalled ? 'stalled' : 'warning', figures }];
+}
+
+/** etcd's request timeout: 5 s and two election timeouts. */
+const requestTimeoutMs = 7_000;
+
+/** Lists the recent syncs that outlasted the request timeout. A process that was frozen once logs one, which does not count. */
+export function listLongStallsMs(evidence: ClusterEvidence, member: MemberEvidence): readonly number[] {
+  const syncsMs =
+    (member === findMemberOnHost(evidence) && findValue(evidence.hostLog)?.earlierSyncsMs) || [];
+  const longMs = syncsMs.filter((ms) => ms > requestTimeoutMs);
+  return longMs.length < stallsMin ? [] : longMs;
 }
 
 const listLoggedSyncsMs = (evidence: ClusterEvidence, member: MemberEvidence): readonly number[] =>
@@ -87,10 +107,20 @@ function gradeMetrics(evidence: ClusterEvidence, member: MemberEvidence): readon
   const grade = isStalled
     ? 'stalled'
     : grades.find((each) => writes.some((of) => of.grade === each) || (isHarmful && each === 'warning'));
+  const isSinceStart = writes.every(
+    (write) => write.grade === undefined || write.figures?.period === 'since-start',
+  );
   // Slow writes do not explain why a member is silent, unless they have stalled.
   return grade === undefined || !(member.status.known || isStalled)
     ? []
-    : [{ member, grade, figures: `p99 of ${memberLabel(member)}: ${formatTimings(metrics, writes)}` }];
+    : [
+        {
+          member,
+          grade,
+          isSinceStart,
+          figures: `p99 of ${memberLabel(member)}: ${formatTimings(metrics, writes)}`,
+        },
+      ];
 }
 
 /** Ten times etcd's guidance is below the limits of the alert rules, so only slow requests make it a warning. */

@@ -4,7 +4,13 @@ import type { HostFiles } from '../../../host/host-files.js';
 import { readUnitActivity } from '../../../host/units.js';
 import { buildProbeFailure } from '../../collect/status.js';
 import type { ProbeResult } from '../../etcd/evidence.js';
-import { type FailedRun, failureWindowMs, type LogEvidence, slowWindowMs } from '../../etcd/log-evidence.js';
+import {
+  type FailedRun,
+  failureWindowMs,
+  type LogEvidence,
+  slowWindowMs,
+  stallWindowMs,
+} from '../../etcd/log-evidence.js';
 import { explainFailure } from './etcd-causes.js';
 import { findOomKill } from './kernel-log.js';
 import { readEtcdLog } from './read/etcd-log.js';
@@ -40,6 +46,10 @@ export async function readRecentPast(
   const hasFailed = (run: Run): boolean =>
     (hasCrashed(run) && !endedWithHost(run)) || (areLogsRemoved && ofPod.includes(run) && isShort(run));
   const listSince = (ageMs: number) => last.entries.filter(({ atMs = 0 }) => nowMs - atMs < ageMs);
+  const listSyncsMs = (ageMs: number) =>
+    listSince(ageMs)
+      .flatMap((entry) => parseSlowLine(entry) ?? [])
+      .flatMap(({ kind, tookMs }) => (kind === 'sync' ? [tookMs] : []));
   const recent = listSince(slowWindowMs);
   const failed = runs
     .filter((run) => (run !== last || run.fatal !== undefined) && hasFailed(run))
@@ -56,9 +66,8 @@ export async function readRecentPast(
     oomKill: kill?.cause?.evidence,
     restarts: areLogsRemoved && ofPod.every(hasFailed) ? last.restarts : undefined,
     slowRequests: sumUpSlowRequests(last.source, recent),
-    stalledSyncsMs: listSince(minuteMs)
-      .flatMap((entry) => parseSlowLine(entry) ?? [])
-      .flatMap(({ kind, tookMs }) => (kind === 'sync' ? [tookMs] : [])),
+    stalledSyncsMs: listSyncsMs(minuteMs),
+    earlierSyncsMs: listSyncsMs(stallWindowMs),
     repeatedError: findRepeatedError(recent, nowMs),
     addedIds: listAddedIds(last, nowMs),
     clusterMismatch: findRepeatedError(

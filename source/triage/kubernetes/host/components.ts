@@ -10,7 +10,7 @@ import { readUnitActivity } from '../../../host/units.js';
 import { readComponentLog } from '../../host/logs/component-log.js';
 import { quoteLine } from '../../host/logs/quote.js';
 import { findRepeatedError, findTellingError } from '../../host/logs/repeated-error.js';
-import { findRuns, keepsRestarting } from '../../host/logs/runs.js';
+import { findRuns, keepsRestarting, type Run } from '../../host/logs/runs.js';
 import type { HostComponent } from '../evidence.js';
 import { leaseTakeoverMs } from '../host-state.js';
 import { formatEndpoint, isLocal } from './local-address.js';
@@ -89,9 +89,19 @@ async function examineController(
       keepsRestarting: keepsRestarting(runs),
       repeatedError,
       memoryKill,
+      lostLeaseAtMs: findLostLease(runs.at(health.state === 'down' ? -1 : -2), ports.nowMs),
     }
   );
 }
+
+/** The kubelet waits up to five minutes before it restarts a container. */
+const backOffMaxMs = 300_000;
+
+/** Both programs log these words, and exit. */
+const findLostLease = (run: Run | undefined, nowMs: number): number | undefined =>
+  run?.entries.findLast(
+    ({ message, atMs = 0 }) => nowMs - atMs < backOffMaxMs && /^leaderelection lost/iu.test(message),
+  )?.atMs;
 
 /** Undefined if the endpoint is turned off. */
 async function askHealth(

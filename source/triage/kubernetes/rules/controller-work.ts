@@ -12,6 +12,7 @@ import { showKubelet, showProgram } from '../host-commands.js';
 import { describeRepeatedError, findComponent, findOwnNodeName, findRecentStart } from '../host-state.js';
 import { isAwaitingLease, isControllerDown } from './controllers.js';
 import { isEtcdOut } from './etcd.js';
+import { blameNetworkPods } from './network-pods.js';
 import { listLiveKinds } from './storage/kinds.js';
 
 const codes = [
@@ -75,8 +76,12 @@ export function describeWaiting(work: readonly PendingWork[], evidence: Kubernet
   return `${safeText(`${namespace}/${name}`)} has waited for ${waited}${more}${cause}`;
 }
 
+export const explainSandboxes = (pods: readonly PendingWork[], evidence: KubernetesEvidence) =>
+  explainNoAddress(pods, evidence) ??
+  (pods.every(({ step }) => step === 'sandbox') ? blameNetworkPods(pods, evidence) : undefined);
+
 /** Explains pods without a sandbox if the IPAM plugin host-local has no address left. The kubelet works then. */
-export function explainNoAddress(
+function explainNoAddress(
   pods: readonly PendingWork[],
   evidence: KubernetesEvidence,
 ): Pick<Verdict, 'title' | 'why' | 'evidence' | 'next' | 'commands' | 'traits'> | undefined {
@@ -227,7 +232,7 @@ function judgeKubelets(evidence: KubernetesEvidence): Verdict<Code> | undefined 
         evidence: describeWaiting(pods, evidence),
         next: `on ${nodes}, read the log of the kubelet`,
         commands: showKubelet(evidence.host),
-        ...explainNoAddress(pods, evidence),
+        ...explainSandboxes(pods, evidence),
       };
 }
 

@@ -64,7 +64,9 @@ function judgeControllers(evidence: KubernetesEvidence): readonly Verdict<Code>[
     const silent = lease && isControllerSilent(program, evidence) ? reportSilent(lease, evidence) : undefined;
     const unseen = lease === undefined ? reportUnseen(program, controller, evidence) : undefined;
     const verdict = judgeLocal(program, controller, evidence) ?? silent ?? unseen;
-    return verdict === undefined ? [] : { ...verdict, program };
+    return verdict === undefined
+      ? []
+      : { ...verdict, program, ...explainLostLease(verdict, program, evidence) };
   });
   if (
     verdicts.length > 0 ||
@@ -77,6 +79,21 @@ function judgeControllers(evidence: KubernetesEvidence): readonly Verdict<Code>[
   const { halt } = findClusterTime(evidence);
   const verb = names.length === 1 ? 'works' : 'work';
   return [reportOk(`${formatNames(names)} ${halt === undefined ? verb : 'worked until the outage'}`)];
+}
+
+/** Says why a program of this host has ended, if it could not renew its lease. Each renewal is a write to etcd. */
+export function explainLostLease(
+  verdict: Verdict,
+  program: string | undefined,
+  evidence: KubernetesEvidence,
+): Partial<Pick<Verdict, 'evidence' | 'traits'>> {
+  const atMs = program === undefined ? undefined : findComponent(evidence, program)?.lostLeaseAtMs;
+  return atMs === undefined
+    ? {}
+    : {
+        evidence: `it exited ${formatAge(evidence.probedAtMs - atMs)} ago, because it could not renew its lease; ${verdict.evidence}`,
+        traits: ['follows-disk-stall'],
+      };
 }
 
 export const isControllerSilent = (program: string, evidence: KubernetesEvidence): boolean =>

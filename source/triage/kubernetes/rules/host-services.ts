@@ -19,11 +19,12 @@ import {
   leaseTakeoverMs,
 } from '../host-state.js';
 import { renewKubelet } from '../kubeadm-commands.js';
-import { describeWaiting, explainNoAddress, listUnstartedPods } from './controller-work.js';
+import { describeWaiting, explainSandboxes, listUnstartedPods } from './controller-work.js';
 import { listCutOff } from './endpoint.js';
 import { isEtcdOut } from './etcd.js';
 import { isHostApiServerDown } from './host-api-server.js';
 import { judgeAccess, listKubeconfigFaults } from './kubeconfigs.js';
+import { blameNetworkPods } from './network-pods.js';
 
 const codes = ['host-kubelet-down', 'host-runtime-down', 'host-kubelet-failing'] as const;
 type Code = (typeof codes)[number];
@@ -195,7 +196,11 @@ function findIdleness(evidence: KubernetesEvidence): KubeletFault | undefined {
   // A new node has never been ready, and waits for its network plugin.
   const wasReady = ready !== undefined && ready.sinceMs - node.createdAtMs > notReadyMaxMs;
   if (wasReady && ready.status === 'False' && evidence.probedAtMs - ready.sinceMs > notReadyMaxMs) {
-    return report('reports that it is not ready', safeText(ready.message));
+    const waiting = [{ node: node.name, message: ready.message || ready.reason }];
+    return {
+      ...report('reports that it is not ready', safeText(ready.message)),
+      ...blameNetworkPods(waiting, evidence),
+    };
   }
   const pods = ready?.status === 'True' ? listUnstartedPods(evidence).filter((pod) => pod.node === name) : [];
   return pods.length === 0
@@ -203,7 +208,7 @@ function findIdleness(evidence: KubernetesEvidence): KubeletFault | undefined {
     : {
         title: 'pods do not start on this host',
         evidence: describeWaiting(pods, evidence),
-        ...explainNoAddress(pods, evidence),
+        ...explainSandboxes(pods, evidence),
         severity: 'warning',
       };
 }

@@ -10,7 +10,7 @@ export function explainMemoryKill(
   { atMs, limitBytes }: MemoryKill,
   program: string,
   { host }: KubernetesEvidence,
-): Pick<Verdict, 'evidence' | 'next' | 'commands'> {
+): Pick<Verdict, 'evidence' | 'next' | 'commands' | 'traits'> {
   const end = `containerd reports OOMKilled at ${clockTime(atMs)}`;
   const path = host?.staticPods.find((pod) => pod.program === program)?.path;
   return limitBytes === undefined || path === undefined
@@ -23,5 +23,6 @@ export function explainMemoryKill(
         evidence: `${end}; its memory limit is ${Math.round(limitBytes / 2 ** 20)}Mi`,
         next: 'raise or remove the memory limit in its manifest, and check that this host has that much memory free',
         commands: [hostCommand('grep', '-n', '-A3', 'limits:', path), hostCommand('free', '-m')],
+        traits: ['outlasts-start'],
       };
 }

@@ -1,14 +1,25 @@
 import { listGroups } from '../../../base/collections.js';
-import { formatAge, formatCount } from '../../../base/text/quantities.js';
+import { byteSize, formatAge, formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { restartKubeletCommand } from '../../../etcd/distributions/service-control.js';
-import { etcdscopeCommand, type TypedCommand } from '../../../etcd/distributions/typed-command.js';
+import {
+  etcdscopeCommand,
+  hostCommand,
+  type TypedCommand,
+} from '../../../etcd/distributions/typed-command.js';
 import { buildStep, defineRule, joinAdvice, reportInGrace, reportOk, type Verdict } from '../../finding.js';
 import { findClusterTime, findOldLeases } from '../cluster-time.js';
-import { type KubernetesEvidence, type LeaseEvidence, type NodeEvidence, nodesMax } from '../evidence.js';
+import {
+  type DiskShortage,
+  type KubernetesEvidence,
+  type LeaseEvidence,
+  type NodeEvidence,
+  nodesMax,
+} from '../evidence.js';
 import { formatNames, thisHost } from '../finding.js';
 import { showKubelet } from '../host-commands.js';
 import { findComponent, findOwnNodeName, hasJustStarted, leaseTakeoverMs } from '../host-state.js';
+import { blameNetworkPods } from './network-pods.js';
 
 const codes = [
   'node-not-reporting',
@@ -148,6 +159,10 @@ function judgeReadiness(
   return listGroups(problems, ({ what }) => what).map((group): Verdict<Code> => {
     const [{ code, what }] = group;
     const names = group.map(({ node }) => safeText(node.name));
+    const isOwnDisk =
+      what === pressures.DiskPressure &&
+      group.length === 1 &&
+      group[0].node.name === findOwnNodeName(evidence);
     const isReady = code === 'node-pressure';
     return {
       code,
@@ -162,10 +177,27 @@ function judgeReadiness(
         ? {
             next: `check whether a pod of the network plugin (CNI) runs on ${names[0]}`,
             commands: [showPodsOn(group[0].node.name)],
+            ...blameNetworkPods(
+              group.map(({ node }) => ({ node: node.name })),
+              evidence,
+            ),
           }
         : { next: `on ${names[0]}, read the log of the kubelet`, commands: showKubelet(evidence.host) }),
+      ...(isOwnDisk && evidence.diskShortage && { ...describeShortage(evidence.diskShortage), link: 'host' }),
     };
   });
+}
+
+export function describeShortage({ directory, threshold, resource, free, total }: DiskShortage) {
+  const format = resource === 'inodes' ? String : byteSize;
+  return {
+    title: `the disk of ${safeText(directory)} is short of ${resource}`,
+    why: 'the kubelet evicts pods from this node, and no new pods are scheduled on it',
+    evidence: `${format(free)} of ${format(total)} are free, and the kubelet evicts at ${threshold}`,
+    next: 'delete files that are not needed on that file system, or enlarge it',
+    commands: [hostCommand('df', resource === 'inodes' ? '-i' : '-h', directory)],
+    traits: ['blames-no-file'],
+  } as const;
 }
 
 /** Reports the nodes that are not ready, and that `judgeReadiness` still gives time. */

@@ -8,7 +8,8 @@ import { findClusterTime } from '../cluster-time.js';
 import type { KubernetesEvidence, PodEvidence, WorkloadEvidence } from '../evidence.js';
 import { formatNames } from '../finding.js';
 import { findOwnNodeName, hasJustStarted } from '../host-state.js';
-import { isControllerSilent } from './controllers.js';
+import { explainLostLease, isControllerSilent } from './controllers.js';
+import { blameNetworkPods, isFailingNetworkPod, starts } from './network-pods.js';
 import { findSilentNodes, judgeNodes } from './nodes.js';
 import { judgeWebhooks } from './webhooks.js';
 
@@ -37,7 +38,19 @@ function judgeSystemPods(evidence: KubernetesEvidence): readonly Verdict<Code>[]
   const groups = listGroups(pods, (pod) => `${pod.namespace}/${workloadOf(pod.name)} ${pod.status}`);
   return [
     ...missing,
-    ...groups.map((group) => ({ ...reportPods(group), program: findOwnProgram(group, evidence) })),
+    ...groups.map((group) => {
+      const [verdict, program] = [reportPods(group), findOwnProgram(group, evidence)];
+      return {
+        ...verdict,
+        program,
+        ...(group[0].status === 'ContainerCreating' &&
+          blameNetworkPods(
+            group.map(({ node }) => ({ node })),
+            evidence,
+          )),
+        ...(group.length === 1 && explainLostLease(verdict, program, evidence)),
+      };
+    }),
   ];
 }
 
@@ -56,8 +69,6 @@ const isRestarting = ({ node, status }: PodEvidence, evidence: KubernetesEvidenc
 
 /** `coredns-7d4b9c8f5b-x2x7k` → `coredns`, `kube-proxy-x2x7k` → `kube-proxy`. */
 export const workloadOf = (name: string): string => name.replace(/(?:-[a-f0-9]{6,10})?-[a-z0-9]{5}$/u, '');
-
-const starts = /^(?:Pending|ContainerCreating|PodInitializing|Init:\d+\/\d+|SchedulingGated)$/u;
 
 function reportPods(group: Group<PodEvidence>): Verdict<Code> {
   const [first] = group;
@@ -78,6 +89,10 @@ function reportPods(group: Group<PodEvidence>): Verdict<Code> {
     why: whySystemPodsMatter,
     evidence: details.length === 0 ? `its status is ${state}` : safeText(details.join('; ')),
     ...advise(first),
+    ...(isFailingNetworkPod(first) && {
+      why: 'it is the network add-on, which other pods on its node need to start and to be reached',
+      traits: ['about-pod-network'],
+    }),
   };
 }
 

@@ -1,8 +1,7 @@
 /** Judges the two links that a worker can show: its host, and its way to the API server. */
 
-import { byteSize } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { etcdscopeCommand, hostCommand } from '../../../etcd/distributions/typed-command.js';
+import { etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
 import { judgeLink, type Proof, proven, unchecked } from '../../chain/chain.js';
 import { type Diagnosis, joinJudgements } from '../../chain/diagnosis.js';
 import {
@@ -21,7 +20,7 @@ import { apiServerRule } from '../rules/api-server.js';
 import { hostCertificatesRule } from '../rules/host-certificates.js';
 import { hostServicesRule } from '../rules/host-services.js';
 import { judgeAccess } from '../rules/kubeconfigs.js';
-import { judgeRegistration, nodesRule } from '../rules/nodes.js';
+import { describeShortage, judgeRegistration, nodesRule } from '../rules/nodes.js';
 import { podNetworkRule } from '../rules/pod-network.js';
 import { readingRule } from '../rules/reading.js';
 import type { WorkerEvidence } from './observe.js';
@@ -123,18 +122,5 @@ function judgeDisks({ shortages }: WorkerEvidence): readonly Verdict<FindingCode
   if (first === undefined) {
     return [reportOk('no disk is below a hard eviction threshold of the kubelet', thisHost)];
   }
-  const { directory, threshold, resource, free, total } = first;
-  const format = resource === 'inodes' ? String : byteSize;
-  return [
-    {
-      code: 'node-pressure',
-      severity: 'warning',
-      subject: thisHost,
-      title: `the disk of ${safeText(directory)} is short of ${resource}`,
-      why: 'the kubelet evicts pods from this node, and no new pods are scheduled on it',
-      evidence: `${format(free)} of ${format(total)} are free, and the kubelet evicts at ${threshold}`,
-      next: 'delete files that are not needed on that file system, or enlarge it',
-      commands: [hostCommand('df', resource === 'inodes' ? '-i' : '-h', directory)],
-    },
-  ];
+  return [{ code: 'node-pressure', severity: 'warning', subject: thisHost, ...describeShortage(first) }];
 }

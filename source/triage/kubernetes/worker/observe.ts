@@ -3,16 +3,11 @@ import { collectGaps, type Gap } from '../../../host/probe-budget.js';
 import { observe } from '../../collect/observe.js';
 import type { ProbeResult } from '../../etcd/evidence.js';
 import { followUp, probeSurroundings } from '../collect.js';
-import type { KubernetesEvidence } from '../evidence.js';
+import type { DiskShortage, KubernetesEvidence } from '../evidence.js';
 import type { Environment } from '../host/caller.js';
 import { createLivePorts } from '../live-ports.js';
 import { omitObjects } from '../observe.js';
-import {
-  type DiskShortage,
-  listDiskShortages,
-  type NetworkConfiguration,
-  readNetworkConfiguration,
-} from './resources.js';
+import { listDiskShortages, type NetworkConfiguration, readNetworkConfiguration } from './resources.js';
 
 export interface WorkerEvidence {
   /** It has no objects. */

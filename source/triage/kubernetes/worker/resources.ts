@@ -6,6 +6,7 @@ import type { HostFiles } from '../../../host/host-files.js';
 import { readKubeletSettings } from '../../../host/kubelet/settings.js';
 import { listRuntimeFiles } from '../../../host/runtime-files.js';
 import { findRuntimeUnit } from '../../host/logs/supervisor/kubelet-files.js';
+import type { DiskShortage } from '../evidence.js';
 import { cniDirectory, cniFileName } from '../host/pod-network.js';
 
 const ignoreMissing = (error: unknown): undefined => {
@@ -36,15 +37,6 @@ export async function readNetworkConfiguration(host: HostFiles): Promise<Network
   const directory = (await readRuntimePath(host, unit, '(?:conf|network)_dir')) ?? cniDirectory;
   const names = (await host.list(directory).catch(ignoreMissing)) ?? [];
   return { directory, isEmpty: !names.some((name) => cniFileName.test(name)) };
-}
-
-export interface DiskShortage {
-  readonly directory: string;
-  /** Such as `nodefs.available<10%`. */
-  readonly threshold: string;
-  readonly resource: 'disk space' | 'inodes';
-  readonly free: number;
-  readonly total: number;
 }
 
 /** A kubelet that is given any threshold drops these. */

@@ -35,7 +35,9 @@ const killed = record(40_000, 10_000, 'OOMKilled', 419_430_400);
 
 test('an API server that was killed for memory is named so, with its limit, and etcd is not blamed', async () => {
   for (const records of [[killed], [killed, record(2_000)]]) {
-    const { title, evidence } = await judge(...records);
+    const { title, evidence, traits } = await judge(...records);
+    // Otherwise a limit that was just added would get the advice to wait.
+    assert.ok(traits?.includes('outlasts-start'));
     assert.match(title, /killed for lack of memory/u);
     assert.match(evidence, /OOMKilled.*400Mi$/u);
     assert.doesNotMatch(evidence, /2379/u);

@@ -33,7 +33,10 @@ const codes = [
 ] as const;
 type Code = (typeof codes)[number];
 
-export const encryptionRule = defineRule('encryption', 'objects', codes, judgeEncryption);
+export const encryptionRule = defineRule('encryption', 'objects', codes, judgeEncryption, {
+  // The rule has tried the present files on the stored objects.
+  all: ['outlasts-start'],
+});
 
 type Group = Counted<Protection> & { readonly kind: KindStorage };
 

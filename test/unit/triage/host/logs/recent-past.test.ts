@@ -129,6 +129,12 @@ test('calls from another cluster and stalled syncs count only while they last', 
   assert.deepEqual((await judgeLines(t, [...calls, ...syncs], 2)).problems, []);
 });
 
+test('two syncs that outlast the request timeout count for five minutes', async (t) => {
+  const syncs = ['14.0s', '14.1s'].map((took) => warning('slow fdatasync', { took }));
+  assert.deepEqual((await judgeLines(t, syncs, 2)).problems, ['slow-disk']);
+  assert.deepEqual((await judgeLines(t, syncs, 6)).problems, []);
+});
+
 test('the most repeated error ignores addresses, port checks and old lines', async (t) => {
   const lines = [
     ...[1, 2, 3].map((host) => warning('no answer', { error: `dial 10.0.0.${host}:2380` })),
