@@ -4,9 +4,11 @@ import { kubernetesRules } from '../../../source/triage/kubernetes/judge.js';
 
 /** Gives a hand-made finding the traits that its code has in its rule. */
 export function addTraits<Made extends Pick<Finding, 'code' | 'traits'>>(finding: Made): Made {
-  const { code } = finding;
+  const { code, traits = [] } = finding;
   const rule = [...etcdRules, ...kubernetesRules].find(({ codes }) =>
     codes.some((each: FindingCode) => each === code),
   );
-  return rule ? { ...finding, traits: toFinding(rule, { ...reportOk(''), code }).traits ?? [] } : finding;
+  return rule
+    ? { ...finding, traits: toFinding(rule, { ...reportOk(''), code, traits }).traits ?? [] }
+    : finding;
 }

@@ -91,6 +91,16 @@ test('no revert is offered from a minor version that responds, but it is from a 
   assert.match((await examine(upgraded('v1.34.4', 6 * minute))).refusal ?? '', /encryption/u);
 });
 
+test('a memory kill keeps its step while the edit that added the limit starts', async () => {
+  const { steps } = await examine({
+    ...upgraded('v1.34.4', 75),
+    findings: [{ rule: 'api-server', code: 'api-server-unhealthy', traits: ['outlasts-start'] }],
+    objects: [workingPod(api)],
+    edits: [replace(path, /^ {4}resources:$/mu, '$&\n      limits: {memory: 400Mi}', 75)],
+  });
+  assert.equal(steps, 'the step of the rule');
+});
+
 test('a finding about encryption keeps its step while a harmless edit starts', async () => {
   const { steps, remedy } = await examine({
     ...upgraded('v1.34.4', 75),
