@@ -258,6 +258,17 @@ test('damage is found while an etcd holds the database', async (t) => {
   );
 });
 
+test('a WAL that ends before the database is found while an etcd runs on it', async (t) => {
+  const member = await Member.create(t);
+  rmSync(member.segment(2));
+  const lock = await lockFile(member.database);
+  const { causes } = await member.examine().finally(() => lock.release());
+  assert.deepEqual(
+    causes.map(({ id, concerns }) => [id, concerns]),
+    [['torn-wal', 'data']],
+  );
+});
+
 test('a large database is read only on request, once, and not judged while it changes', async (t) => {
   const member = await Member.create(t);
   await member.writeDatabase({ valueBytes: 100_000 });

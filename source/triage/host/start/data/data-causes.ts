@@ -181,8 +181,9 @@ function findEarlyEnd(scans: DataScans, log: LogOutline): StartCause | undefined
     ? createCause(
         'torn-wal',
         'its WAL ends before its database',
-        `${place}: the WAL ends at entry ${last}, and ${files.database?.path} has entry ${index}. ` +
-          'Started like this, etcd would ignore new writes up to that entry.',
+        `the WAL ends at entry ${last}, and ${files.database?.path} has entry ${index}; ` +
+          'etcd ignores new writes up to that entry; ' +
+          `${place}: it was cut${log.firstIndex <= 1 ? ', or deleted and begun again' : ''}`,
       )
     : undefined;
 }

@@ -7,7 +7,7 @@ import { oncePerRun } from '../../../../base/current-run.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import type { HostEtcd } from '../../../../etcd/distributions/installation.js';
 import type { HostFiles } from '../../../../host/host-files.js';
-import type { CauseId, Examination } from '../../../etcd/start/cause.js';
+import type { CauseId, Examination, StartCause } from '../../../etcd/start/cause.js';
 import { type DataScans, findDataCauses } from './data-causes.js';
 import { type DatabaseScan, scanDatabase } from './database-scan.js';
 import { type ReadOptions, readMemberFile, requireResponse } from './file-access.js';
@@ -46,6 +46,10 @@ const lastingCauses: readonly CauseId[] = [
   'mixed-wal',
   'missing-wal',
 ];
+
+/** etcd writes an entry to the WAL before the database, so only a torn last record passes. */
+const isLasting = ({ id, concerns }: StartCause): boolean =>
+  lastingCauses.includes(id) || (id === 'torn-wal' && concerns === 'data');
 
 /** A start that fails changes files once. A second reading usually ends before the next start. */
 const attemptsMax = 2;
@@ -99,7 +103,7 @@ async function examineOnce(
   }
   const running = `process ${holder} has its database open, so an etcd is running on it, and only damage was looked for`;
   const examination = {
-    causes: findDataCauses(scans).filter(({ id }) => !isLocked || lastingCauses.includes(id)),
+    causes: findDataCauses(scans).filter((cause) => !isLocked || isLasting(cause)),
     unchecked: [...(isLocked ? skip(directory, running).unchecked : []), ...listUnread(scans)],
   };
   memory().latest = { stamp, examination, isLocked };
