@@ -16,9 +16,20 @@ export type PathFault =
   /** The TLS handshake with this host's peer certificate fails with this error code. */
   | { readonly step: 'certificate'; readonly error: string }
   /** The member responds to this process, but etcd logs this line about it. Safe text. */
-  | { readonly step: 'dial'; readonly line: string }
+  | { readonly step: 'dial'; readonly line: string; readonly proxy?: PeerProxy | undefined }
   /** The peer port of this host's own member is closed to the others. */
   | { readonly step: 'inbound'; readonly reason: 'blocked' | 'not-listening' | 'no-callers' };
+
+/** The proxy through which etcd calls its peers. Safe text, without secrets. */
+export interface PeerProxy {
+  /** Of its variable, such as `HTTPS_PROXY`. */
+  readonly name: string;
+  readonly address: string;
+  /** `NO_PROXY`, as etcd's environment spells it. */
+  readonly exemptions: string;
+  /** `FILE:LINE`. Undefined if only the process has the variable. */
+  readonly place: string | undefined;
+}
 
 /** Names and URLs are hostile text. */
 export interface BrokenPath {
@@ -30,8 +41,32 @@ export interface BrokenPath {
   readonly seenAtMs: number;
 }
 
+/** The calls of this host to the voters that work, while its member does not serve. */
+export interface OwnCalls {
+  /** The IP address in the member's peer URL. */
+  readonly advertised: string;
+  /** The IP address from which this host calls. */
+  readonly source: string;
+  /** True if each voter closes the connection, and the peer certificate lacks `source`. */
+  readonly isRejected: boolean;
+  /** True if a voter accepts a connection from `advertised`, so that its packets reach that address. */
+  readonly isReached: boolean;
+}
+
+/** A member that was added and has never started, and whose peer URL does not lead to its host. */
+export interface UnreachedMember {
+  /** Hostile text. */
+  readonly url: string;
+  /** True if a connection to that URL is neither accepted nor refused. */
+  readonly isSilent: boolean;
+  /** The IP address from which etcd has rejected a call with this member's certificate. */
+  readonly caller: string | undefined;
+}
+
 export interface PeerPaths {
   readonly broken: readonly BrokenPath[];
   /** The other members that have responded at a peer URL as members of this cluster. Hostile text. */
   readonly proven: readonly string[];
+  readonly calls?: OwnCalls | undefined;
+  readonly unreached?: readonly UnreachedMember[];
 }

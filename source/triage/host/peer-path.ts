@@ -9,12 +9,16 @@ import type { HostFiles } from '../../host/host-files.js';
 import { isRepeatedProbe, noteFailure, noteGap, scaleTimeout } from '../../host/probe-budget.js';
 import type { ClusterEvidence } from '../etcd/evidence.js';
 import { findMemberOnHost, sharesUrl } from '../etcd/host.js';
-import type { BrokenPath, PathFault, PeerPaths } from '../etcd/path-evidence.js';
+import { findDownMember } from '../etcd/host-member.js';
+import type { BrokenPath, PathFault, PeerPaths, UnreachedMember } from '../etcd/path-evidence.js';
 import { findValue } from '../etcd/probe-result.js';
+import { isUnstarted } from '../etcd/responding-members.js';
+import { listWorkingVoters } from '../etcd/start/join-obstacle.js';
 import { connectPort } from './connect-port.js';
 import { findInboundFault } from './inbound-path.js';
-import { findDialErrors } from './logs/dial-errors.js';
+import { findDialErrors, findRejectedCaller, isProxyError } from './logs/dial-errors.js';
 import { listConfigured } from './merge-members.js';
+import { probeOwnCalls } from './own-calls.js';
 import {
   type PeerCluster,
   type PeerFailure,
@@ -23,7 +27,8 @@ import {
   readPeerTls,
   requestPeerCluster,
 } from './peer-port.js';
-import { readMember } from './start/configuration/member.js';
+import { findPeerProxy } from './proxy-variables.js';
+import { type Member, readMember } from './start/configuration/member.js';
 
 const timeoutMs = 1_500;
 /** Most hosts whose peer port is silent are off, and each further port prolongs the wait for them. */
@@ -43,10 +48,13 @@ export async function probePeerPaths(
   earlier: readonly BrokenPath[],
 ): Promise<PeerPaths | undefined> {
   const { probedAtMs } = evidence;
+  const own = findMemberOnHost(evidence);
   // A member that was added and has never started has no name.
   const members = evidence.members.filter(({ name }) => name !== '');
+  const unstarted = evidence.members.filter((each) => each !== own && isUnstarted(each));
+  const voters = findDownMember(evidence) === undefined ? [] : listWorkingVoters(evidence);
   const setup =
-    members.length < 2
+    members.length < 2 && voters.length + unstarted.length === 0
       ? undefined
       : await readMember(host, etcd, probedAtMs).catch((error: unknown) =>
           noteFailure({ probe: 'the probe of the paths to the peers', hides: 'peers' }, error),
@@ -54,13 +62,16 @@ export async function probePeerPaths(
   if (setup?.view.hasNetwork !== true || setup.launch?.hasHostNetwork === false) {
     return undefined;
   }
-  const own = findMemberOnHost(evidence);
   const clusterId = findValue(evidence.host?.stored)?.clusterId ?? evidence.clusterId;
   const options = { tls: await readPeerTls(host, etcd), timeoutMs };
-  const responses = new Map<KnownMember | undefined, Response>(
-    await Promise.all(members.map(async (member) => [member, await requestAnyUrl(member, options)] as const)),
-  );
-  const proven = members.filter(
+  // Nobody calls the only member that has started.
+  const asked = members.length < 2 ? voters : members;
+  const [results, unreached] = await Promise.all([
+    Promise.all(asked.map(async (member) => [member, await requestAnyUrl(member, options)] as const)),
+    findUnreached(setup, unstarted),
+  ]);
+  const responses = new Map<KnownMember | undefined, Response>(results);
+  const proven = asked.filter(
     (member) => member !== own && responses.get(member)?.clusterId === clusterId && clusterId !== undefined,
   );
   const hasLeader = own?.status.known === true && own.status.value.leader !== undefined;
@@ -76,7 +87,8 @@ export async function probePeerPaths(
       return move ?? findInboundFault(member, observed).catch(() => undefined);
     }
     if (outcome === undefined) {
-      return dialErrors.get(member);
+      const line = dialErrors.get(member);
+      return line === undefined ? undefined : explainDial(setup, member, line);
     }
     return isConnected
       ? explainHandshake(member, outcome, options)
@@ -92,7 +104,41 @@ export async function probePeerPaths(
     }
     return [fault === recent?.fault ? recent : { name, url, isLearner, fault, seenAtMs: probedAtMs }];
   };
-  return { broken: (await Promise.all(members.map(probe))).flat(), proven: proven.map(({ name }) => name) };
+  const [broken, calls] = await Promise.all([
+    Promise.all(asked.map(probe)),
+    probeOwnCalls(
+      (own ?? etcd).peerUrls[0] ?? '',
+      setup.settings,
+      voters.map((voter) => ({ url: voter.peerUrls[0] ?? '', ...responses.get(voter) })),
+      options,
+    ),
+  ]);
+  return { broken: broken.flat(), proven: proven.map(({ name }) => name), calls, unreached };
+}
+
+/** A host that is up refuses the connection until its member starts. Behind NAT, the URL may lead to this host. */
+async function findUnreached(
+  { host, etcd, nowMs }: Member,
+  unstarted: readonly KnownMember[],
+): Promise<readonly UnreachedMember[]> {
+  const probe = async ({ peerUrls: [url = '', other] }: KnownMember): Promise<readonly UnreachedMember[]> => {
+    const address = other === undefined ? parseEndpointUrl(url) : undefined;
+    if (address === undefined) {
+      return [];
+    }
+    const [outcome, caller] = await Promise.all([
+      connectPort({ host: address.host, port: address.port }, timeoutMs),
+      findRejectedCaller(host, etcd, address.host, nowMs),
+    ]);
+    const isSilent = isBarred(outcome) || outcome === 'ENETUNREACH';
+    return isSilent || caller !== undefined ? [{ url, isSilent, caller }] : [];
+  };
+  return (await Promise.all(unstarted.map(probe))).flat();
+}
+
+async function explainDial(setup: Member, { peerUrls }: KnownMember, line: string): Promise<PathFault> {
+  const proxy = isProxyError(line) ? await findPeerProxy(setup, peerUrls[0] ?? '') : undefined;
+  return { step: 'dial', line, proxy };
 }
 
 type Response = Partial<PeerCluster & PeerFailure>;

@@ -4,7 +4,7 @@ import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
-import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
+import type { ClusterEvidence, MemberEvidence } from '../../../triage/etcd/evidence.js';
 import { findMemberOnHost, findServingOnHost, sharesUrl } from '../../../triage/etcd/host.js';
 import {
   describeData,
@@ -12,11 +12,12 @@ import {
   findDownMember,
   listRejoinFlags,
 } from '../../../triage/etcd/host-member.js';
-import { findRespondingMembers } from '../../../triage/etcd/responding-members.js';
+import { findRespondingMembers, namesOf } from '../../../triage/etcd/responding-members.js';
 import { hasQuorum } from '../../../triage/etcd/rules/quorum.js';
 import { describeSide, listNames, nameSide } from '../../../triage/etcd/split-brain.js';
 import type { ClusterSide } from '../../../triage/etcd/split-evidence.js';
 import { needsOtherData } from '../../../triage/etcd/start/cause.js';
+import { describeJoinObstacle, listWorkingVoters } from '../../../triage/etcd/start/join-obstacle.js';
 import { startEtcd } from '../../../triage/remedy-steps.js';
 import { type FindRemedy, type Refusal, type Remedy, type RemedyContext, refuse } from '../remedy.js';
 import {
@@ -118,9 +119,36 @@ function askForSide(evidence: ClusterEvidence, etcd: HostEtcd): Refusal | undefi
     : undefined;
 }
 
-async function planJoin(diagnosis: RemedyContext, etcd: HostEtcd): Promise<Remedy> {
+/** Says what was tested of the paths between this host and the voters. */
+function describePaths({ start }: ClusterEvidence, voters: readonly MemberEvidence[]): string {
+  const { proven = [], calls } = start?.paths ?? {};
+  const reached = voters.filter(({ name }) => proven.includes(name));
+  if (reached.length === 0) {
+    return 'Not tested: the paths between the peer ports of this host and the cluster.';
+  }
+  const outbound = `This host reaches the peer port of ${namesOf(reached)}`;
+  if (calls === undefined) {
+    return `${outbound}. Not tested: the way back.`;
+  }
+  return calls.isReached
+    ? `${outbound}, and ${calls.advertised} gets responses. Not tested: whether a firewall closes its own peer port.`
+    : `${outbound}, but ${calls.advertised} gets no response. If the others cannot reach that address, the member gets no snapshot.`;
+}
+
+async function planJoin(diagnosis: RemedyContext, etcd: HostEtcd): Promise<Remedy | Refusal> {
   const { etcd: evidence, choices } = diagnosis;
   const { joinUrl } = choices;
+  const working = listWorkingVoters(evidence);
+  // The paths were tested only to the cluster that responds.
+  const isTested = joinUrl === undefined || working.some(({ peerUrls }) => sharesUrl(peerUrls, [joinUrl]));
+  const obstacle = isTested ? describeJoinObstacle(evidence) : undefined;
+  if (obstacle !== undefined) {
+    return refuse(
+      `this host’s member cannot join, because ${obstacle}`,
+      'Here: see where the path is broken, and correct that first',
+      [etcdscopeCommand('triage', '--all')],
+    );
+  }
   const name = safeText(etcd.name ?? 'this host’s member');
   const [peerUrl = name] = [...etcd.peerUrls, ...(findMemberOnHost(evidence)?.peerUrls ?? [])];
   const rejoin = [
@@ -143,6 +171,7 @@ async function planJoin(diagnosis: RemedyContext, etcd: HostEtcd): Promise<Remed
         until: { kind: 'member-serves' },
       },
     ],
+    cautions: [describePaths(evidence, isTested ? working : [])],
     afterwards:
       joinUrl === undefined || left.length === 0
         ? []

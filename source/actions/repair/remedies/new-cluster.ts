@@ -1,6 +1,7 @@
 /** Makes this host's member a new cluster, from its own data or from a backup. */
 
 import { safeText } from '../../../base/text/safe-text.js';
+import { capitalize } from '../../../base/text/sentence.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { etcdscopeCommand, hostCommand } from '../../../etcd/distributions/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../triage/etcd/evidence.js';
@@ -16,6 +17,7 @@ import { isRunning, memberLabel, namesOf } from '../../../triage/etcd/responding
 import { isContested } from '../../../triage/etcd/rules/host-member.js';
 import { hasQuorum, isQuorumLost } from '../../../triage/etcd/rules/quorum.js';
 import { removalCommand } from '../../../triage/etcd/rules/repair-commands.js';
+import { describeFirstStart, listAwaitedVoters } from '../../../triage/etcd/rules/silent-members.js';
 import { needsOtherData } from '../../../triage/etcd/start/cause.js';
 import { readJournal } from '../journal.js';
 import {
@@ -69,6 +71,9 @@ function askForData(evidence: ClusterEvidence): Refusal | undefined {
     text: `On ${isListComplete(evidence) && silent.length > 0 ? nameHosts(silent) : 'each other host of the cluster'}: start the member, if its data still exists. Nothing is lost then`,
     commands: [hostCommand('etcdscope', 'repair')],
   };
+  const awaited = listAwaitedVoters(evidence);
+  const first =
+    awaited.length === 0 ? start : { text: capitalize(describeFirstStart(awaited)), commands: [] };
   const salvage = isDamaged(down) ? ', as far as it can be salvaged' : '';
   const newCluster = {
     text: isOnlyCopy
@@ -85,7 +90,7 @@ function askForData(evidence: ClusterEvidence): Refusal | undefined {
     reason: isUnusable
       ? `this host’s member ${state}, and ${isOnlyCopy ? 'it is the only voting member' : 'no quorum responds'}`
       : 'the quorum is lost, and this host alone cannot bring it back',
-    options: [...(isOnlyCopy ? [] : [start]), ...(down?.data === 'empty' ? [] : [newCluster]), backup],
+    options: [...(isOnlyCopy ? [] : [first]), ...(down?.data === 'empty' ? [] : [newCluster]), backup],
   };
 }
 

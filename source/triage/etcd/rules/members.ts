@@ -15,7 +15,13 @@ import {
 import { clusterCodes, judgeClusters } from './clusters.js';
 import { judgeDownMember, judgeUnknownMembers, suggestWithoutQuorum } from './host-member.js';
 import { hasQuorum, isQuorumLost, measureMargin } from './quorum.js';
-import { hasBadDates, judgeSilentMembers, messagesOf, silentCodes } from './silent-members.js';
+import {
+  hasBadDates,
+  judgeAwaitedVoters,
+  judgeSilentMembers,
+  messagesOf,
+  silentCodes,
+} from './silent-members.js';
 
 const responseCodes = [
   ...silentCodes,
@@ -108,7 +114,7 @@ function reportNoResponses(evidence: ClusterEvidence): readonly ResponseVerdict[
       ? { next: check }
       : suggestWithoutQuorum(evidence, members.every((member) => member === own) ? '' : check)),
   };
-  return [...judgeUnknownMembers(evidence), verdict];
+  return [...judgeUnknownMembers(evidence), ...judgeAwaitedVoters(evidence), verdict];
 }
 
 /** The members run. The problem is a certificate, or an address that the certificate does not have. */

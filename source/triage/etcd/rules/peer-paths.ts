@@ -4,7 +4,7 @@ import { parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
 import { hostCommand } from '../../../etcd/distributions/typed-command.js';
 import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
-import { findMemberOnHost, plainUrl } from '../host.js';
+import { commandsOf, findHostEtcd, findMemberOnHost, plainUrl } from '../host.js';
 import type { BrokenPath, PathFault } from '../path-evidence.js';
 import { isStarting } from './peer-connections.js';
 import { hasQuorum } from './quorum.js';
@@ -31,7 +31,7 @@ export function judgePeerPaths(evidence: ClusterEvidence): readonly Verdict<Code
   const probed = evidence.start?.paths ?? evidence.hostChecks?.paths;
   const all = probed?.broken.filter((path) => isConfirmed(evidence, path)) ?? [];
   if (all.length === 0) {
-    return probed === undefined ? [] : [summarizePaths(evidence, probed.proven)];
+    return probed === undefined ? [] : summarizePaths(evidence, probed.proven);
   }
   // The old addresses of members that have moved usually have no route either.
   const hasMoved = all.some(({ fault }) => fault.step === 'moved');
@@ -50,6 +50,7 @@ export function judgePeerPaths(evidence: ClusterEvidence): readonly Verdict<Code
       : 'the other members may still run and have all data, so a recovery here could create a second cluster',
     evidence: group.map(describePath).join('; '),
     ...advise(step, group, isWorking),
+    ...blameProxy(evidence, group),
   }));
 }
 
@@ -69,17 +70,43 @@ function isConfirmed(evidence: ClusterEvidence, { name, fault }: BrokenPath): bo
   return evidence.start !== undefined || fault.step === 'tcp' || isDisconnected;
 }
 
-function summarizePaths(evidence: ClusterEvidence, proven: readonly string[]): Verdict<Code> {
+function summarizePaths(evidence: ClusterEvidence, proven: readonly string[]): readonly Verdict<Code>[] {
   const own = findMemberOnHost(evidence);
   const others = evidence.members.filter((each) => each !== own && each.name !== '').map(({ name }) => name);
   const formatNames = (names: readonly string[]): string => formatList(names.map((name) => safeText(name)));
   const silent = others.filter((name) => !proven.includes(name));
-  return silent.length === 0
-    ? reportOk(`peer URL of ${formatNames(others)} reached`)
-    : reportUnknown(
-        `the path to ${formatNames(silent)}`,
-        'no member of this cluster responds to etcdscope at the peer URL',
-      );
+  if (silent.length > 0) {
+    const reason = 'no member of this cluster responds to etcdscope at the peer URL';
+    return [reportUnknown(`the path to ${formatNames(silent)}`, reason)];
+  }
+  return others.length === 0 ? [] : [reportOk(`peer URL of ${formatNames(others)} reached`)];
+}
+
+function blameProxy(
+  evidence: ClusterEvidence,
+  group: readonly BrokenPath[],
+): Pick<Verdict, 'title' | 'evidence' | 'next'> | undefined {
+  const fault = group[0]?.fault;
+  if (fault?.step !== 'dial' || fault.proxy === undefined) {
+    return undefined;
+  }
+  const { name, address, exemptions, place } = fault.proxy;
+  const hosts = evidence.members.flatMap(({ peerUrls }) =>
+    peerUrls.map((url) => parseEndpointUrl(url)?.host),
+  );
+  const installation = findHostEtcd(evidence)?.installation;
+  const reload = installation?.kind === 'service' ? 'run systemctl daemon-reload, and ' : '';
+  // The kubelet restarts a pod whose manifest changes.
+  const needsRestart = place === undefined || installation === undefined || !('manifest' in installation);
+  return {
+    title: `etcd calls ${formatList(group.map((path) => safeText(path.name)))} through a proxy, which fails`,
+    evidence: `${name}=${address} is set in ${place ?? 'its process, but not in its files'}; its log: ${fault.line}`,
+    next: [
+      `add ${safeText([...new Set(hosts)].join())} to ${exemptions} ${place === undefined ? 'of etcd' : 'in that file'}, or remove ${name}`,
+      ...(needsRestart ? [`${reload}restart etcd: ${commandsOf(evidence).restart}`] : []),
+      'do the same on each other member that has the proxy',
+    ],
+  };
 }
 
 const inboundRows = {

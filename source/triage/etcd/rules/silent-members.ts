@@ -5,9 +5,17 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
 import { etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
 import { findValidityState } from '../../../host/credentials/validity.js';
-import { type Advice, buildSubject, reportUnknown, type Verdict } from '../../finding.js';
+import {
+  type Advice,
+  buildStep,
+  buildSubject,
+  joinAdvice,
+  reportUnknown,
+  type Verdict,
+} from '../../finding.js';
 import type { ClusterEvidence, MemberEvidence, ProbeFailureReason } from '../evidence.js';
-import { commandsOf, describeCheck, findHostEtcd } from '../host.js';
+import { commandsOf, describeCheck, findHostEtcd, findMemberOnHost } from '../host.js';
+import { findDownMember, isListComplete } from '../host-member.js';
 import { findMeasuredMembers, findMembersInContact } from '../measured-members.js';
 import { findFailure, findValue } from '../probe-result.js';
 import {
@@ -19,9 +27,15 @@ import {
   isUnstarted,
   memberLabel,
   namesOf,
+  quorumSize,
 } from '../responding-members.js';
 import { isQuorumLost, measureMargin } from './quorum.js';
-import { describeReplacement, removalCommand, replacementCommand } from './repair-commands.js';
+import {
+  describeReplacement,
+  removalCommand,
+  replacementCommand,
+  suggestRecover,
+} from './repair-commands.js';
 
 export const silentCodes = [
   'member-down',
@@ -63,7 +77,10 @@ export function judgeSilentMembers(
     // Without a quorum no member can be removed, and the finding about it leads to `recover`.
     ...unstarted
       .filter(({ isLearner }) => isLearner || !isQuorumLost(evidence))
-      .map((member) => judgeUnstarted(member, measureMargin(evidence).spare === 0)),
+      .map((member) => ({
+        ...judgeUnstarted(member, measureMargin(evidence).spare === 0),
+        ...blameAddress(evidence, member),
+      })),
     ...listGroups(unprobed, reasonOf).map(judgeUnprobed),
   ];
 }
@@ -249,4 +266,68 @@ function judgeUnstarted(member: MemberEvidence, isLast: boolean): Verdict<Code> 
           commands: [removalCommand(member.id ?? 0n)],
         }),
   };
+}
+
+/** A member that the others cannot reach must not be promoted. */
+function blameAddress(
+  { start, hostChecks }: ClusterEvidence,
+  { id = 0n, peerUrls }: MemberEvidence,
+): Pick<Verdict, 'title' | 'evidence' | 'next' | 'commands'> | undefined {
+  const unreached = (start?.paths ?? hostChecks?.paths)?.unreached?.find(({ url }) => peerUrls.includes(url));
+  if (unreached === undefined) {
+    return undefined;
+  }
+  const { url, isSilent, caller } = unreached;
+  const removal = (condition: string) => buildStep(`${condition}remove the member`, removalCommand(id));
+  return {
+    title: `never started: ${isSilent ? 'this host cannot reach ' : ''}the member added for ${safeText(url)}`,
+    ...(caller === undefined
+      ? {
+          evidence: 'a connection to that peer URL is neither accepted nor refused',
+          ...joinAdvice(
+            'check that its host is up and its peer port open, and run etcdscope triage there',
+            removal('if that address is wrong or the host is gone, '),
+          ),
+        }
+      : {
+          evidence: `it calls from ${caller}; etcd rejects these calls, because its certificate lacks that address`,
+          ...joinAdvice(removal(''), 'on its host, run etcdscope triage, which shows how to join again'),
+        }),
+  };
+}
+
+/** The voters that this host's data lists without a name, if no quorum is possible without them. */
+export function listAwaitedVoters(evidence: ClusterEvidence): readonly MemberEvidence[] {
+  const voters = isListComplete(evidence) ? findVoters(evidence) : [];
+  const own = findMemberOnHost(evidence);
+  const awaited = voters.filter((each) => each.name === '' && each !== own && !isRunning(each));
+  return voters.length - awaited.length < quorumSize(voters.length) ? awaited : [];
+}
+
+export const describeFirstStart = (awaited: readonly MemberEvidence[]): string =>
+  `start etcd at ${formatList(awaited.map(({ peerUrls }) => safeText(peerUrls.join())))} with --initial-cluster-state=existing, and all members in --initial-cluster`;
+
+/** Some versions of etcd serve no request before their first quorum, so only the data shows such a member. */
+export function judgeAwaitedVoters(evidence: ClusterEvidence): readonly Verdict<Code>[] {
+  const awaited = listAwaitedVoters(evidence);
+  const urls = awaited.map(({ peerUrls }) => safeText(peerUrls.join()));
+  const voters = findVoters(evidence).length;
+  return awaited.length === 0 || findDownMember(evidence)?.data !== 'intact'
+    ? []
+    : [
+        {
+          severity: 'critical',
+          ...buildSubject(urls),
+          code: 'member-never-started',
+          link: 'membership',
+          traits: ['blames-no-file'],
+          title: `no quorum: ${formatList(urls)} ${urls.length === 1 ? 'was' : 'were'} added, and never started`,
+          why: 'a new voting member counts at once, and no member can be removed without a quorum',
+          evidence: `the data of this host lists ${voters} voting members, ${awaited.length} without a name; a quorum needs ${quorumSize(voters)}`,
+          ...joinAdvice(
+            describeFirstStart(awaited),
+            suggestRecover('if that is not possible, continue alone: the recover command shows how'),
+          ),
+        },
+      ];
 }

@@ -40,8 +40,8 @@ import {
   causeTraits,
   findCauseLink,
   hasCauseTrait,
+  includesStart,
   isHindrance,
-  isLeftToRepair,
   isOfCertificate,
   isPending,
   needsOtherData,
@@ -60,7 +60,7 @@ import {
 } from './host-member.js';
 import { hasQuorum } from './quorum.js';
 import { describeReplacement, replacementCommand, suggestRecover } from './repair-commands.js';
-import { hasBadDates } from './silent-members.js';
+import { hasBadDates, listAwaitedVoters } from './silent-members.js';
 
 export const startFailureRule = defineRule(
   'start-failure',
@@ -86,7 +86,8 @@ function judgeStartFailure(evidence: ClusterEvidence): readonly Verdict<CauseId>
   // The findings are shown in the order of the chain, and the last of them says how to start the member.
   const causes = down.causes.toSorted((a, b) => rankLink(findCauseLink(a)) - rankLink(findCauseLink(b)));
   const name = nameOf(down);
-  if (causes.length === 0 && down.isRunning && listHiddenVoters(evidence).length > 0) {
+  const isWaiting = listHiddenVoters(evidence).length + listAwaitedVoters(evidence).length > 0;
+  if (causes.length === 0 && down.isRunning && isWaiting) {
     return [];
   }
   if (causes.length === 0) {
@@ -287,7 +288,7 @@ function suggestRemedy(
   if (isOfKubelet && (down.isRunning || isManagedByDistribution(down.etcd.installation))) {
     return { next: `restart the kubelet, which starts ${nameOf(down)}` };
   }
-  if (down.etcd.parkedManifest === undefined && down.causes.every(isLeftToRepair)) {
+  if (down.etcd.parkedManifest === undefined && down.causes.every(includesStart)) {
     return undefined;
   }
   // The correction of a start limit has this step already.

@@ -123,6 +123,8 @@ export type StartCause = {
       readonly commands?: readonly TypedCommand[];
       /** Set by `correctBy` if `repair` may run the commands. */
       readonly steps?: readonly RemedyStep[];
+      /** Set if the correction also starts the member. */
+      readonly isLastStep?: true;
     }
   | {
       /**
@@ -219,9 +221,9 @@ export function buildCause(key: string, known: KnownMessage, evidence: string): 
     : { id, title, evidence, concerns: known.concerns };
 }
 
-/** True if `repair` corrects the cause. It then also starts the member. */
-export const isLeftToRepair = (cause: StartCause): boolean =>
-  'commands' in cause && cause.commands?.some(isRepairCommand) === true;
+/** True if the correction also starts the member, as `repair` does. */
+export const includesStart = (cause: StartCause): boolean =>
+  'next' in cause && (cause.isLastStep ?? cause.commands?.some(isRepairCommand)) === true;
 
 /** True while the kubelet is about to start the member. */
 export const isPending = ({ id }: StartCause): boolean => id === 'start-pending';

@@ -3,6 +3,7 @@ import { findMemberOnHost } from '../host.js';
 import { findValue } from '../probe-result.js';
 import { isUnstarted } from '../responding-members.js';
 import { isPending, needsOtherData, type StartCause } from './cause.js';
+import { describeJoinObstacle, findRejection, isNewMember } from './join-obstacle.js';
 import { createMountCause } from './mount-cause.js';
 
 /**
@@ -20,6 +21,9 @@ const refusals: Readonly<Partial<Record<DataState, Pick<StartCause, 'id' | 'titl
 
 /** These follow from a start on the directory below the mount point, and end with the mount. */
 const ofBareMountPoint = ['wrong-owner', 'member-list', 'initial-cluster', 'peers-unreachable'];
+
+/** The log shows only these results of rejected calls. */
+const ofRejection = ['peers-unreachable', 'no-quorum', 'start-pending'];
 
 const isRefusal = ({ id }: StartCause): boolean => Object.values(refusals).some((each) => each.id === id);
 
@@ -44,7 +48,12 @@ export function selectCauses(
     data === 'intact' &&
     host?.isListening !== true &&
     start.causes.every((cause) => isPending(cause) || ['unknown', 'self-repair'].includes(cause.concerns));
-  const corrections = start.causes.filter(
+  const isNew = isNewMember(evidence, data !== 'empty');
+  const rejection = findRejection(evidence, isNew);
+  const found = rejection
+    ? [...start.causes.filter(({ id }) => !ofRejection.includes(id)), rejection]
+    : start.causes;
+  const corrections = found.filter(
     (cause) =>
       'next' in cause &&
       cause.concerns !== 'unknown' &&
@@ -62,6 +71,10 @@ export function selectCauses(
       start.causes.some((cause) => needsOtherData(cause) && !isRefusal(cause)))
   ) {
     return [createMountCause(absent, describeData())];
+  }
+  // Every member that joins has an empty directory.
+  if (isNew && describeJoinObstacle(evidence) && corrections.some(({ id }) => id === 'peers-unreachable')) {
+    return corrections;
   }
   const refusal = membership.known ? refusals[data] : undefined;
   if (refusal !== undefined) {

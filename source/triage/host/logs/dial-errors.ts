@@ -1,27 +1,31 @@
+import { isIP } from 'node:net';
+import { minuteMs } from '../../../base/text/quantities.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import type { KnownMember } from '../../../etcd/distributions/known-members.js';
 import type { HostFiles } from '../../../host/host-files.js';
-import type { PathFault } from '../../etcd/path-evidence.js';
 import { quoteLine } from './quote.js';
 import { readEtcdLog } from './read/etcd-log.js';
 import { findRuns } from './runs.js';
 
 /** etcd reports an unreachable peer every five seconds. */
 const recentMs = 10_000;
-/** A peer that has only just started causes other errors, such as a refused connection. */
-const lastingError = /proxyconnect|Forbidden|Bad Gateway|dial tcp: lookup |x509: /u;
+/** Go reports the status with which a proxy refuses a tunnel as the error. */
+export const isProxyError = (message: string): boolean =>
+  /proxyconnect|Forbidden|Bad Gateway|Service Unavailable|Proxy Authentication Required/u.test(message);
 
-/** Finds the errors with which etcd fails to reach these members, as behind a proxy in its environment. */
+/** A peer that has only just started causes other errors, such as a refused connection. */
+const isLasting = (message: string): boolean =>
+  isProxyError(message) || /dial tcp: lookup |x509: /u.test(message);
+
+/** Quotes the errors with which etcd fails to reach these members, as behind a proxy in its environment. */
 export async function findDialErrors(
   host: HostFiles,
   etcd: HostEtcd,
   members: readonly KnownMember[],
   nowMs: number,
-): Promise<ReadonlyMap<KnownMember, PathFault>> {
+): Promise<ReadonlyMap<KnownMember, string>> {
   const entries = members.length === 0 ? [] : (findRuns(await readEtcdLog(host, etcd)).at(-1)?.entries ?? []);
-  const errors = entries.filter(
-    ({ atMs = 0, message }) => nowMs - atMs < recentMs && lastingError.test(message),
-  );
+  const errors = entries.filter(({ atMs = 0, message }) => nowMs - atMs < recentMs && isLasting(message));
   return new Map(
     members.flatMap((member) => {
       const id = member.id?.toString(16);
@@ -29,7 +33,28 @@ export async function findDialErrors(
         ({ message, fields }) =>
           id !== undefined && (fields?.['remote-peer-id'] === id || message.includes(id)),
       );
-      return entry === undefined ? [] : [[member, { step: 'dial', line: quoteLine(entry) }] as const];
+      return entry === undefined ? [] : [[member, quoteLine(entry)] as const];
     }),
   );
+}
+
+/** The kubelet starts a member that fails at least every five minutes. */
+const callPauseMaxMs = 6 * minuteMs;
+
+/** Finds the other address from which etcd has rejected a call whose certificate is for this address. */
+export async function findRejectedCaller(
+  host: HostFiles,
+  etcd: HostEtcd,
+  address: string,
+  nowMs: number,
+): Promise<string | undefined> {
+  const entries = findRuns(await readEtcdLog(host, etcd)).at(-1)?.entries ?? [];
+  const entry = entries.findLast(
+    ({ atMs = 0, message, fields }) =>
+      nowMs - atMs < callPauseMaxMs &&
+      /^rejected connection.*(?:does not match any of DNSNames|certificate is valid for)/u.test(message) &&
+      [fields?.['ip-addresses']].flat().includes(address),
+  );
+  const caller = String(entry?.fields?.['remote-addr']).replace(/^\[|\]?:\d+$/gu, '');
+  return isIP(caller) === 0 || caller === address ? undefined : caller;
 }

@@ -1,0 +1,160 @@
+/** A member that cannot join, seen from its own host and from the others. */
+
+import assert from 'node:assert/strict';
+import { findMemberRemedy } from '../../../../source/actions/repair/remedies/member.js';
+import { findNewClusterRemedy } from '../../../../source/actions/repair/remedies/new-cluster.js';
+import { noCommandFlags } from '../../../../source/etcd/distributions/typed-command.js';
+import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/etcd/evidence.js';
+import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
+import type { OwnCalls, PathFault, PeerPaths } from '../../../../source/triage/etcd/path-evidence.js';
+import { nextText } from '../../../../source/triage/finding.js';
+import {
+  causeOf,
+  choosing,
+  diagnosisOf,
+  peerUrlOf,
+  problemOf,
+  staticPod,
+  withData,
+  withEtcd,
+  withHost,
+} from '../../../support/repair/diagnoses.js';
+import { classify, toRefusal, toRemedy } from '../../../support/repair/outline.js';
+import {
+  clusterOf,
+  hostOf,
+  memberId,
+  memberOf,
+  observed,
+  probedAtMs,
+  silentMember,
+  unstartedMember,
+  withStatus,
+} from '../../../support/triage/cluster-evidence.js';
+import { aloneAndDown, downWithQuorum, withStartCause } from '../../../support/triage/start-causes.js';
+import { test } from '../../../support/untimed-test.js';
+
+function find(evidence: ClusterEvidence, wanted: string) {
+  const finding = judgeCluster(evidence).find(({ code }) => code === wanted);
+  return finding && { ...finding, steps: nextText(finding, noCommandFlags) };
+}
+
+function withPaths(evidence: ClusterEvidence, paths: Partial<PeerPaths>): ClusterEvidence {
+  const start = evidence.start ?? withStartCause(evidence).start;
+  return { ...evidence, start: start && { ...start, paths: { broken: [], proven: [], ...paths } } };
+}
+
+const breakPaths = (fault: PathFault, ...ordinals: readonly number[]) => ({
+  broken: ordinals.map((each) => ({
+    name: `m${each}`,
+    url: peerUrlOf(each),
+    isLearner: false,
+    fault,
+    seenAtMs: probedAtMs,
+  })),
+});
+
+const learnerOf = (ordinal: number): MemberEvidence => ({ ...unstartedMember(ordinal), isLearner: true });
+const second = withStatus(2, { leader: memberId(2) });
+const wiped = withStartCause(withData(downWithQuorum, undefined));
+const joining = withStartCause(
+  withEtcd({ ...wiped, members: [learnerOf(1), second] }, staticPod),
+  causeOf('peers-unreachable', { concerns: 'configuration' }),
+);
+const rejected: OwnCalls = {
+  advertised: '10.0.2.15',
+  source: '10.0.0.9',
+  isRejected: true,
+  isReached: false,
+};
+const blocked = { step: 'tcp', otherPort: 2379 } as const;
+
+const join = async (evidence: ClusterEvidence, joinUrl?: string) =>
+  findMemberRemedy(problemOf('any', { link: 'member' }), diagnosisOf(evidence, choosing({ joinUrl })));
+
+test('a master that joins with a wrong address is told to join with the address that works', async () => {
+  for (const members of [joining.members, [second]]) {
+    const evidence = withPaths({ ...joining, members }, { calls: rejected });
+    const { title = '', steps = '' } = find(evidence, 'peers-unreachable') ?? {};
+    assert.match(title, /m2 cannot reach .*10\.0\.2\.15/u);
+    assert.match(steps, /--apiserver-advertise-address=10\.0\.0\.9.*kubeadm reset/u);
+    assert.equal(steps.includes('member remove'), members.length > 1);
+    assert.equal(find(evidence, 'empty-directory'), undefined);
+    assert.equal(await join(evidence), undefined);
+    assert.equal(classify(await join(evidence, peerUrlOf(2))), 'refusal');
+  }
+});
+
+test('a master that has run is not told to reset its host', () => {
+  for (const evidence of [wiped, downWithQuorum]) {
+    const finding = find(withPaths(withEtcd(evidence, staticPod), { calls: rejected }), 'peers-unreachable');
+    assert.doesNotMatch(finding?.steps ?? 'reset', /reset|remove/u);
+  }
+});
+
+test('a join is refused only if no voter can be called', async () => {
+  assert.match(toRefusal(await join(withPaths(wiped, breakPaths(blocked, 2, 3)))).reason, /m2 and m3/u);
+  assert.equal(find(withPaths(joining, breakPaths(blocked, 2)), 'empty-directory'), undefined);
+  const unproven = [
+    breakPaths(blocked, 2),
+    breakPaths({ step: 'name' }, 2, 3),
+    { calls: { ...rejected, isRejected: false } },
+  ];
+  for (const paths of unproven) {
+    assert.equal(classify(await join(withPaths(wiped, paths))), 'remedy');
+  }
+  assert.equal(classify(await join(withPaths(wiped, { calls: rejected }), 'https://other:2380')), 'remedy');
+});
+
+test('the plan of a join says what was not tested', async () => {
+  const describe = async (paths: Partial<PeerPaths>) =>
+    String(toRemedy(await join(withPaths(wiped, paths))).cautions);
+  assert.match(await describe({}), /^Not tested/u);
+  assert.match(await describe({ proven: ['m2'] }), /of m2\. Not tested: the way back/u);
+  const calls = { ...rejected, isRejected: false };
+  assert.match(await describe({ proven: ['m2'], calls }), /10\.0\.2\.15 gets no response/u);
+});
+
+test('a learner is to be promoted only if its address may be right', () => {
+  const stepsWith = (unreached: PeerPaths['unreached'] = []) => {
+    const hostChecks = {
+      services: observed({ running: [], causes: [] }),
+      paths: { broken: [], proven: [], unreached },
+    };
+    const evidence = clusterOf([memberOf(1), learnerOf(2)], { host: hostOf(), hostChecks });
+    return find(evidence, 'member-never-started')?.steps ?? '';
+  };
+  assert.match(stepsWith(), /member promote/u);
+  for (const caller of [undefined, '10.0.0.9']) {
+    assert.match(
+      stepsWith([{ url: peerUrlOf(2), isSilent: caller === undefined, caller }]),
+      /^(?!.*promote).*member remove/u,
+    );
+  }
+});
+
+test('a voter that never started explains a member that does not respond, if the quorum needs it', async () => {
+  const unnamed = { ...silentMember(3), name: '' };
+  const waiting = (...others: readonly MemberEvidence[]) =>
+    withHost({ ...aloneAndDown, members: [silentMember(1), ...others] }, { isListening: true });
+  const [headline] = judgeCluster(waiting(unnamed));
+  assert.deepEqual([headline?.code, headline?.severity], ['member-never-started', 'critical']);
+  assert.ok(headline?.title.includes(peerUrlOf(3)));
+  const refusal = toRefusal(await findNewClusterRemedy(headline, diagnosisOf(waiting(unnamed))));
+  assert.match(refusal.options[0]?.text ?? '', /--initial-cluster-state=existing/u);
+  assert.equal(find(waiting(silentMember(2), unnamed), 'member-never-started'), undefined);
+  assert.equal(find(waiting(silentMember(2)), 'member-never-started'), undefined);
+});
+
+test('a proxy between the peers is named with its place, and all members are exempted', () => {
+  const proxy = {
+    name: 'HTTPS_PROXY',
+    address: 'proxy:3128',
+    exemptions: 'no_proxy',
+    place: '/etc/etcd.env:3',
+  };
+  const paths = breakPaths({ step: 'dial', line: 'proxyconnect tcp: refused', proxy }, 2, 3);
+  const finding = find(withPaths(downWithQuorum, paths), 'peer-dial-fails');
+  assert.match(finding?.evidence ?? '', /HTTPS_PROXY=proxy:3128 .*\/etc\/etcd\.env:3/u);
+  assert.match(finding?.steps ?? '', /10\.0\.0\.241,10\.0\.0\.242,10\.0\.0\.243 to no_proxy.*daemon-reload/u);
+});
