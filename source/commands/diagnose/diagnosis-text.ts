@@ -86,9 +86,9 @@ export function listMain(view: DiagnosisView, { columns, rows }: Screen): readon
     others.filter(({ severity, rule }) => severity === 'unknown' && !(headline && rule === 'coverage')),
   );
   const notes = others.filter((each) => each.ignored || isRemark(each));
-  const optional = [...problems, ...unknown, ...notes];
   // A fault inside its grace period, a step that waits and the line about work take no room from the rest.
   const urgent = notes.filter((each) => (each.isInGrace || each.awaitsOperator) && headline === undefined);
+  const optional = [...new Set([...urgent, ...problems, ...unknown, ...notes])];
   const describeNote = (note: Finding): string => noteText(note, commandFlags, columns);
   let shown: ReadonlyMap<Finding, string> = new Map(urgent.map((each) => [each, describeNote(each)]));
   const addedRows = countRows([...listWork(view, columns), ...shown.values()], columns);

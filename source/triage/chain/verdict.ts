@@ -61,7 +61,7 @@ export function describeVerdict(
   ];
   const unproven = `${partly.length === 1 ? partly[0] : 'the cluster'} was only partly checked`;
   if (findNewFault(judgement.findings) !== undefined) {
-    const rest = partly.length === 0 ? ': it may end by itself' : `, and ${unproven}`;
+    const rest = partly.length === 0 ? '' : `, and ${unproven}`;
     return { severity: 'unknown', text: `a fault is too new to judge${rest}` };
   }
   return partly.length === 0

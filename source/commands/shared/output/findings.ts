@@ -71,8 +71,11 @@ export function listDetails(
 export const findingText = (...args: Parameters<typeof listDetails>): string =>
   [titleText(args[0], args[2]), ...listDetails(...args)].join('\n');
 
-/** Returns the title of a remark. If the title asks the operator to act, its commands follow. */
+/** Returns the title of a remark, and its commands if it asks the operator to act. A new fault has all its details. */
 export function noteText(note: Finding, flags: CommandFlags, columns: number | undefined): string {
+  if (note.isInGrace) {
+    return findingText(note, flags, columns, { isBrief: true });
+  }
   const commands = note.awaitsOperator
     ? listDetailLines(note, undefined, flags).filter(({ isCommand }) => isCommand)
     : [];

@@ -133,7 +133,7 @@ test('the line about work leaves out pods that are over, and says if it covers o
 test('a result without a problem shows the work, and each fault in a grace period with its age', async () => {
   const request = certificateRequest('csr-1', 'kubernetes.io/kubelet-serving');
   const objects = [
-    node('worker-1', { status: 'False', lastTransitionTime: timeBefore(40_000) }),
+    node('worker-1', { status: 'False', message: 'no CNI', lastTransitionTime: timeBefore(40_000) }),
     { ...request, metadata: { name: 'csr-1', creationTimestamp: timeBefore(50_000) } },
     failPull('web', refused),
   ];
@@ -153,7 +153,7 @@ test('a result without a problem shows the work, and each fault in a grace perio
     { columns: 80, rows: 24 },
   ).join('\n');
   assert.match(text, /^ {2}nodes 1 of 2 not ready · pods 1 of 3 not ready: etcdscope tail pods$/mu);
-  assert.match(text, /node worker-1 has not been ready for 40s/u);
+  assert.match(text, /node worker-1 has not been ready for 40s\n.*worker-1: no CNI/u);
   assert.match(text, /1 certificate request has waited for 50s/u);
   assert.ok(!diagnosis.findings.some(({ title }) => title === '2 nodes report'));
 });
