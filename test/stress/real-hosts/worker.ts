@@ -64,6 +64,13 @@ test('triage and repair on a real kubeadm worker', async (t) => {
     await worker.runAsRoot('mv /root/10-lab.conflist /etc/cni/net.d/');
   });
 
+  await t.test('a new hostname', async () => {
+    await worker.runAsRoot('hostname renamed; systemctl restart kubelet');
+    await see(/hostname was changed from m2 to renamed/u);
+    await worker.runAsRoot('hostname m2; systemctl restart kubelet');
+    await seeSound();
+  });
+
   await t.test('the master names a worker whose kubelet port is closed', async () => {
     const rule = 'INPUT -i eth0 -p tcp --dport 10250 -j REJECT --reject-with icmp-host-prohibited';
     await worker.runAsRoot(`iptables -I ${rule}`);

@@ -59,7 +59,7 @@ async function connect(t: TestContext, files: Files, loopback: LoopbackState = '
   }).catch((error: unknown) => error);
 }
 
-async function examine(t: TestContext, files: Files) {
+async function observe(t: TestContext, files: Files) {
   const root = await createWorker(t, files);
   const ports = {
     host: machineHostFiles(root),
@@ -67,7 +67,11 @@ async function examine(t: TestContext, files: Files) {
     nowMs: Date.now,
     signal: t.signal,
   };
-  const value = await observeWorker(ports, Infinity);
+  return observeWorker(ports, Infinity);
+}
+
+async function examine(t: TestContext, files: Files) {
+  const value = await observe(t, files);
   return { ...diagnoseWorker(value, []), remedy: planServiceStart(value.kubernetes.downServices ?? []) };
 }
 
@@ -132,6 +136,24 @@ test('an expired certificate is replaced from a master', async (t) => {
   const renewal = findings.find(({ code }) => code === 'kube-certificate-expired');
   assert.match(String(renewal?.next), /on a master.*system:node:w1/u);
   assert.doesNotMatch(JSON.stringify(renewal?.commands), /kubeadm|repair/u);
+});
+
+test('a new hostname is named if the Node of the certificate exists', async (t) => {
+  const { certificate, key } = await authority.issue({ commonName: 'system:node:w1' });
+  const findTitle = async (hostname: string) => {
+    const files = { [pair]: `${certificate}\n${key}`, '/proc/sys/kernel/hostname': hostname };
+    const observed = await observe(t, { ...running, ...network, ...files });
+    const kubernetes = {
+      ...observed.kubernetes,
+      components: [{ program: 'kubelet', state: 'healthy', observation: '', startedAtMs: undefined }],
+      kubeconfigs: [
+        { user: 'kubelet', path: '', server: '', identity: 'system:node:w1', outcome: 'works', detail: '' },
+      ],
+    } as const;
+    return diagnoseWorker({ ...observed, kubernetes }, []).headline?.title;
+  };
+  assert.match((await findTitle('renamed\n')) ?? '', /hostname was changed from w1 to renamed/u);
+  assert.equal(await findTitle('W1\n'), undefined);
 });
 
 test('the network configuration is looked for where the runtime reads it', async (t) => {

@@ -140,10 +140,16 @@ const reportNextStart = (fault: string): KubeletFault => ({
 });
 
 /** The kubelet takes the host name at its start, and its certificate only permits the Node of its old name. */
-function findRenaming({ host, nodeLeases }: KubernetesEvidence): Omit<KubeletFault, 'severity'> | undefined {
+function findRenaming(evidence: KubernetesEvidence): Omit<KubeletFault, 'severity'> | undefined {
+  const { host, nodeLeases, kubeconfigs = [] } = evidence;
   const { name = '', hostname = name, usesHostname } = host?.node ?? {};
   const hasLease = (node: string): boolean => nodeLeases.items.some((lease) => lease.name === node);
-  return usesHostname === true && hasLease(name) && !hasLease(hostname)
+  // A worker reads no leases, but the kubelet's kubeconfig was tried with a read of its Node.
+  const hasNode = kubeconfigs.some(
+    ({ identity, outcome, isNotFound }) =>
+      identity === `system:node:${name}` && outcome === 'works' && !isNotFound,
+  );
+  return usesHostname === true && hostname !== name && (hasLease(name) || hasNode) && !hasLease(hostname)
     ? {
         title: safeText(`the hostname was changed from ${name} to ${hostname}, which the kubelet cannot use`),
         evidence: safeText(
