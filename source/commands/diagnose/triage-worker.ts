@@ -55,6 +55,7 @@ export async function triageWorker(
     durationMs: performance.now() - currentRun().startMs,
     exitNote: [
       `This host is a worker. Its control plane ${place}, and was not checked.`,
+      ...(headline === undefined ? ['Neither were its pods: triage on a master judges them.'] : []),
       ...(verdict === 'unknown' ? ['The exit code is therefore 3.'] : []),
       ...(needsRoot ? ['Run etcdscope with sudo to read the kubelet’s files.'] : []),
     ].join(' '),

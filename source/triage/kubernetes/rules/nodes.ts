@@ -131,7 +131,7 @@ function reportSilent(silent: readonly LeaseEvidence[], evidence: KubernetesEvid
 function adviseSilent([name, ...others]: readonly string[], evidence: KubernetesEvidence): string {
   return others.length === 0 && name === findOwnNodeName(evidence)
     ? 'read the log of the kubelet of this host'
-    : `on ${others.length === 0 ? name : 'these hosts'}, check whether the machine and its kubelet are running`;
+    : `on ${others.length === 0 ? name : 'these hosts'}, check whether the machine and its kubelet are running. etcdscope triage works there too`;
 }
 
 interface NodeProblem {
