@@ -65,13 +65,20 @@ export const listUnstartedPods = (evidence: KubernetesEvidence): readonly Pendin
   ...listOverdueWork(evidence, 'start'),
 ];
 
+/** Of the many outer clauses, only the clause with the sandbox image or the CNI plugin says where to look. */
+function abridgeSandboxError(message: string): string {
+  const inner = findInnermostClause(message);
+  const [part] = /failed to get sandbox image "[^"]+"|plugin type="[^"]+" failed/u.exec(message) ?? [];
+  return part === undefined || inner.includes(part) ? inner : `${part}: … ${inner}`;
+}
+
 export function describeWaiting(work: readonly PendingWork[], evidence: KubernetesEvidence): string {
   const { namespace, name, sinceMs = 0, message } = work[0] ?? {};
   const more =
     work.length > 1
       ? `, and ${formatNumber(work.length - 1)} more ${work.length === 2 ? 'is' : 'are'} waiting`
       : '';
-  const cause = message === undefined ? '' : `: ${quoteLine({ message })}`;
+  const cause = message === undefined ? '' : `: ${quoteLine({ message: abridgeSandboxError(message) })}`;
   const waited = formatAge(findClusterTime(evidence).judgedAtMs - sinceMs);
   return `${safeText(`${namespace}/${name}`)} has waited for ${waited}${more}${cause}`;
 }
