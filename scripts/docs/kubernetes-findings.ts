@@ -110,7 +110,7 @@ const topics: Readonly<Record<KubernetesRule, Topic>> = {
   workloads: {
     title: 'Workloads',
     about:
-      'The trouble of one workload is only counted. This rule groups the pods of Deployments, StatefulSets and DaemonSets by the cause that the pod tail shows. It reports a cause that has kept a quarter of all pods, in at least three workloads, from starting for two minutes. It also reports pods that have waited for a minute because each node is cordoned or tainted, and a workload that has at least 50 failed pods and keeps creating more. Plain `triage` reads the first 300 pods, and `--kubernetes` reads 10,000.',
+      'The trouble of one workload is only counted. This rule groups the pods of Deployments, StatefulSets and DaemonSets by the cause that the pod tail shows. It reports a cause that has kept a quarter of all pods, in at least three workloads, from starting for two minutes. It also reports pods that have waited for a minute because each node is cordoned or tainted, unless only taints keep them from the workers. It reports a workload that has at least 50 failed pods and keeps creating more. Plain `triage` reads the first 300 pods, and `--kubernetes` reads 10,000.',
   },
   'system-pods': {
     title: 'System pods',

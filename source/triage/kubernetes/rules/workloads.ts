@@ -45,7 +45,7 @@ function judgeWorkloads(evidence: KubernetesEvidence): readonly Blockage[] {
   const waiting = hasNodeFault ? [] : pods.filter(({ stage }) => stage !== 'failed');
   return [
     ...listGroups(waiting, describeCause).map(
-      (group) => judgeCordon(group, evidence, judgedAtMs) ?? judgeShared(group, evidence, judgedAtMs),
+      (group) => judgeClosedNodes(group, evidence, judgedAtMs) ?? judgeShared(group, evidence, judgedAtMs),
     ),
     ...listGroups(failed, (pod) => `${nameWorkload(pod)} ${pod.cause}`).map((group) =>
       judgeFlood(group, judgedAtMs),
@@ -73,41 +73,69 @@ function describeWait(pods: Group<BlockedPod>, nowMs: number): string {
 }
 
 /** `0/2 nodes are available: 1 node(s) had untolerated taint {…}, 1 node(s) were unschedulable` */
-function isOnlyCordoned(pod: BlockedPod): boolean {
-  const reasons =
-    pod.stage === 'pending'
-      ? describeCause(pod)
-          .split(/[:,] \d+ /u)
-          .slice(1)
-      : [];
-  return (
-    reasons.includes('node(s) were unschedulable') &&
-    reasons.every((reason) => /^node\(s\) (?:were unschedulable|had (?:untolerated )?taint)/u.test(reason))
-  );
-}
+const listReasons = (pod: BlockedPod): readonly string[] =>
+  pod.stage === 'pending'
+    ? describeCause(pod)
+        .split(/[:,] \d+ /u)
+        .slice(1)
+    : [];
 
-function judgeCordon(
+const cordonReason = 'node(s) were unschedulable';
+const isTaint = (reason: string): boolean => /^node\(s\) had (?:untolerated )?taint/u.test(reason);
+
+/** Reports pods that each node turns away by a cordon or a taint. */
+function judgeClosedNodes(
   pods: Group<BlockedPod>,
   { nodes }: KubernetesEvidence,
   nowMs: number,
 ): Blockage | undefined {
+  const reasons = listReasons(pods[0]);
+  const isOverdue = pods.some(({ createdAtMs }) => nowMs - createdAtMs > cordonGraceMs);
+  if (
+    !isOverdue ||
+    reasons.length === 0 ||
+    !reasons.every((each) => each === cordonReason || isTaint(each))
+  ) {
+    return undefined;
+  }
+  const pending = {
+    ...blockage,
+    why: 'new and evicted pods stay Pending until a node accepts them',
+    evidence: describeWait(pods, nowMs),
+  };
+  if (!reasons.includes(cordonReason)) {
+    // Workers may be tainted on purpose, and then the pod lacks a toleration.
+    const hasOnlyMasters = nodes.items.length > 0 && nodes.items.every(({ isMaster }) => isMaster);
+    return hasOnlyMasters ? { ...pending, ...taintedMasters } : undefined;
+  }
   const cordoned = nodes.items.filter(({ isCordoned }) => isCordoned).map(({ name }) => name);
   const [first] = cordoned;
-  const isOverdue = pods.some(({ createdAtMs }) => nowMs - createdAtMs > cordonGraceMs);
-  if (first === undefined || !isOverdue || !isOnlyCordoned(pods[0])) {
+  if (first === undefined) {
     return undefined;
   }
   const names = formatNames(cordoned.map((name) => safeText(name)));
   return {
-    ...blockage,
+    ...pending,
     subject: names,
     title: `pods have no node to run on: ${names} ${cordoned.length === 1 ? 'is' : 'are'} cordoned`,
-    why: 'new and evicted pods stay Pending until a node accepts them',
-    evidence: describeWait(pods, nowMs),
     next: 'if the maintenance of a node is over, uncordon it',
     commands: [hostCommand('kubectl', 'uncordon', first)],
   };
 }
+
+const taintedMasters = {
+  title: 'pods have no node to run on: each node is a tainted master',
+  ...joinAdvice(
+    buildStep(
+      'list the taints',
+      hostCommand('kubectl', 'get', 'nodes', '-o', 'custom-columns=NAME:.metadata.name,TAINTS:.spec.taints'),
+    ),
+    buildStep(
+      'join a worker. If the masters are meant to run workloads, remove kubeadm’s taint instead',
+      hostCommand('kubectl', 'taint', 'nodes', '--all', 'node-role.kubernetes.io/control-plane-'),
+    ),
+  ),
+};
 
 function judgeShared(
   group: Group<BlockedPod>,

@@ -73,6 +73,17 @@ test('a cordon that leaves no node is a finding, also with one workload', async 
   assert.match(nextText(finding ?? assert.fail(), noCommandFlags), /kubectl uncordon worker-1$/u);
 });
 
+test('a taint is a finding if the cluster has only masters', async () => {
+  const pending = unschedulablePod(
+    'web',
+    '0/1 nodes are available: 1 node(s) had untolerated taint(s). no new claims',
+  );
+  const master = { 'node-role.kubernetes.io/control-plane': '' };
+  assert.deepEqual(await findProblems([pending]), []);
+  const [finding] = await findProblems([node('worker-1', {}, master), pending]);
+  assert.match(nextText(finding ?? assert.fail(), noCommandFlags), /taint nodes --all \S+control-plane-$/u);
+});
+
 test('a workload that keeps creating rejected pods is a finding', async () => {
   const [finding] = await findProblems(reject(60, minuteMs));
   assert.match(finding?.title ?? '', /^shop\/report .*OutOfcpu$/u);
@@ -101,19 +112,41 @@ test('the trouble of single workloads, a rollout and a drain raise no alarm', as
   }
 });
 
-test('a node without free pod addresses is explained without the ID of the sandbox', async () => {
+async function failSandbox(description: string) {
   const waiting = placedPod('web', neverStarted('ContainerCreating', ''));
-  const cause = 'no IP addresses available in range set: 10.244.1.1-10.244.1.254';
   const event = {
     apiVersion: 'v1',
     kind: 'Event',
     metadata: { name: 'web.1', namespace: 'shop' },
     involvedObject: { name: waiting.metadata.name },
     reason: 'FailedCreatePodSandBox',
-    message: `Failed to create pod sandbox: rpc error: code = Unknown desc = failed to setup network for sandbox "${'5e'.repeat(32)}": plugin type="bridge" failed (add): failed to allocate for range 0: ${cause}`,
+    message: `Failed to create pod sandbox: rpc error: code = Unknown desc = ${description}`,
   };
   const [finding = assert.fail()] = await findProblems([waiting, event]);
-  assert.equal(finding.evidence, `shop/${waiting.metadata.name} has waited for 5m: ${cause}`);
+  return {
+    finding,
+    cause: finding.evidence.replace(`shop/${waiting.metadata.name} has waited for 5m: `, ''),
+  };
+}
+
+const networkFailure = `failed to setup network for sandbox "${'5e'.repeat(32)}"`;
+
+test('the error of a sandbox is cut to its image or plugin, and its innermost clause', async () => {
+  const image = 'failed to get sandbox image "pause:3.6"';
+  const lookup = 'lookup registry.k8s.io on 127.0.0.53:53: no such host';
+  const pull = await failSandbox(`${image}: failed to pull image "pause:3.6": dial tcp: ${lookup}`);
+  assert.equal(pull.cause, `${image}: … ${lookup}`);
+  const denial = 'error getting ClusterInformation: connection is unauthorized: Unauthorized';
+  const calico = await failSandbox(`${networkFailure}: plugin type="calico" failed (add): ${denial}`);
+  assert.equal(calico.cause, `plugin type="calico" failed: … ${denial}`);
+});
+
+test('a node without free pod addresses is explained without the ID of the sandbox', async () => {
+  const exhausted = 'no IP addresses available in range set: 10.244.1.1-10.244.1.254';
+  const { finding, cause } = await failSandbox(
+    `${networkFailure}: plugin type="bridge" failed (add): failed to allocate for range 0: ${exhausted}`,
+  );
+  assert.equal(cause, exhausted);
   assert.match(nextText(finding, noCommandFlags), /\/var\/lib\/cni\/networks/u);
 });
 
