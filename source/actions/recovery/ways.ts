@@ -35,14 +35,16 @@ export function describeWays(
   const etcd = findHostEtcd(evidence);
   const own = findMemberOnHost(evidence);
   const local = mayHaveData(evidence) ? own : undefined;
-  // A learner may be far behind.
-  const survivor = best === undefined || (best.isLearner && local !== undefined) ? local : best;
+  const down = findDownMember(evidence);
+  // A learner may be far behind, but `rescue` refuses damaged data while a member runs on sound data.
+  const prefersLocal = best?.isLearner === true && local !== undefined && !isDamaged(down);
+  const survivor = best === undefined || prefersLocal ? local : best;
   const managed = etcd && describeManagedWay(evidence, etcd, survivor ?? own);
   if (managed !== undefined) {
     return [managed];
   }
   // A rescue would build the new cluster at the lost address.
-  if (findDownMember(evidence)?.causes.some(({ id }) => id === 'address-missing') === true) {
+  if (down?.causes.some(({ id }) => id === 'address-missing') === true) {
     const text =
       'Here: give the host its old address again, or move the member. This shows the choices if no quorum is left';
     const lines = [commandText(etcdscopeCommand('repair', '--dry-run'), flags)];
@@ -54,7 +56,6 @@ export function describeWays(
       text: `On the host of ${memberLabel(member)}, if it still exists: see whether it can be started. If a quorum works then, stop here`,
       lines: [commandElsewhere('triage')],
     }));
-  const down = findDownMember(evidence);
   const starting =
     down === undefined || down.isRunning ? [] : listSafeStart(down).map((each) => commandText(each, flags));
   const start = [
