@@ -201,7 +201,7 @@ const topics: Readonly<Record<RuleId, Topic>> = {
   learner: {
     title: 'Learners',
     about:
-      'A learner can be promoted once it has 90 % of the leader’s log and is less than 1,000 entries behind.',
+      'A learner can be promoted once it has 90 % of the leader’s log and is less than 1,000 entries behind. That is a remark, or a warning if this host’s member must join again, because etcd accepts one learner at a time.',
   },
   versions: {
     title: 'Versions',

@@ -1,6 +1,7 @@
 import { formatAge, formatCount, formatNumber, percent } from '../../../base/text/quantities.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
+import { findDownMember } from '../host-member.js';
 import { findFailure } from '../probe-result.js';
 import {
   findRespondingLeader,
@@ -8,7 +9,9 @@ import {
   memberLabel,
   type RespondingMember,
 } from '../responding-members.js';
+import { needsOtherData } from '../start/cause.js';
 import { raftLag, raftLagWarning } from './lag.js';
+import { hasQuorum } from './quorum.js';
 import { promotionCommand, removalCommand } from './repair-commands.js';
 
 /**
@@ -97,7 +100,7 @@ function judgeLearnerMember(evidence: ClusterEvidence, learner: RespondingMember
     return reportStuck(learner, leader.raftIndex, stoodMs);
   }
   return progress.isReady
-    ? reportReady(member)
+    ? { ...reportReady(member), ...(needsJoin(evidence) && blocksJoin) }
     : reportOk(
         `learner ${name} is catching up: ${formatCount(progress.entries, 'entry', 'entries')} to go`,
         name,
@@ -119,6 +122,16 @@ function reportReady(member: MemberEvidence): Verdict<Code> {
     commands: [promotionCommand(member.id ?? 0n)],
   };
 }
+
+const needsJoin = (evidence: ClusterEvidence): boolean =>
+  hasQuorum(evidence) && findDownMember(evidence)?.causes.some(needsOtherData) === true;
+
+const blocksJoin = {
+  severity: 'warning',
+  link: 'none',
+  traits: ['independent', 'blames-no-file'],
+  why: 'etcd accepts one learner at a time, so this host’s member cannot join before that',
+} as const;
 
 function reportStuck(
   { member, status }: RespondingMember,

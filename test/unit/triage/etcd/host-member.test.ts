@@ -28,6 +28,7 @@ import {
 } from '../../../support/triage/cluster-evidence.js';
 import {
   aloneAndDown,
+  downWithQuorum,
   staleDatabase,
   withStartCause,
   wrongOwner,
@@ -281,4 +282,21 @@ test('the guide names no added member when the only one that is down is this hos
   const first = describeRecovery(withStartCause(evidence, wrongOwner), noCommandFlags).first.join('\n');
   assert.match(first, /^This host’s member is down: /u);
   assert.doesNotMatch(first, /was added/u);
+});
+
+const learner = { ...withStatus(4, { isLearner: true, leader: memberId(2) }), isLearner: true };
+
+test('a learner that blocks the join of this host’s member is shown with its promotion', () => {
+  const evidence = { ...downWithQuorum, members: [...downWithQuorum.members, learner] };
+  const findSeverity = (cause: StartCause) =>
+    judgeCluster(withStartCause(evidence, cause)).find(({ code }) => code === 'learner-ready')?.severity;
+  assert.deepEqual([staleDatabase, wrongOwner].map(findSeverity), ['warning', 'ok']);
+});
+
+test('the guide continues with a running learner only if the data of this host is damaged', () => {
+  const evidence = { ...aloneAndDown, members: [...[1, 2, 3].map((n) => silentMember(n)), learner] };
+  const guide = (cause: StartCause) =>
+    recoveryLines(describeRecovery(withStartCause(evidence, cause), noCommandFlags)).join('\n');
+  assert.match(guide(staleDatabase), /continue with m4 alone/u);
+  assert.match(guide(wrongOwner), /continue with m1 alone/u);
 });
