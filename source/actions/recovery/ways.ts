@@ -50,7 +50,8 @@ export function describeWays(
     const lines = [commandText(etcdscopeCommand('repair', '--dry-run'), flags)];
     return [{ title: 'Correct the address first', steps: [{ text, lines }] }];
   }
-  const checks = findVoters(evidence)
+  // A learner makes no quorum, but it may have the only sound data.
+  const checks = (isDamaged(down) ? evidence.members : findVoters(evidence))
     .filter((member) => member !== own && !member.status.known && member.peerUrls.length > 0)
     .map((member) => ({
       text: `On the host of ${memberLabel(member)}, if it still exists: see whether it can be started. If a quorum works then, stop here`,

@@ -299,4 +299,7 @@ test('the guide continues with a running learner only if the data of this host i
     recoveryLines(describeRecovery(withStartCause(evidence, cause), noCommandFlags)).join('\n');
   assert.match(guide(staleDatabase), /continue with m4 alone/u);
   assert.match(guide(wrongOwner), /continue with m1 alone/u);
+  const stopped = { ...evidence, members: evidence.members.with(3, { ...silentMember(4), isLearner: true }) };
+  const lines = recoveryLines(describeRecovery(withStartCause(stopped, staleDatabase), noCommandFlags));
+  assert.match(lines.join('\n'), /host of m4, if it still exists: see whether.*rescue/su);
 });
