@@ -3,6 +3,7 @@
 import { Agent, request } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { parse } from 'yaml';
+import { eventually } from '../../../support/eventually.js';
 import type { Host } from '../hosts/host.js';
 import { stretch } from '../limits.js';
 
@@ -62,7 +63,11 @@ export class ApiClient {
 
   /** Like `send`, but rejects unless the request succeeds. Returns the parsed response. */
   async call<Result = object>(...args: Parameters<ApiClient['send']>): Promise<Result> {
-    const response = await this.send(...args);
+    // An API server that has just started rejects a list with 429 until it has filled that cache. Real clients retry too.
+    const response = await eventually(`the cache of ${args[1]} is filled`, async () => {
+      const each = await this.send(...args);
+      return !(each.status === 429 && each.body.includes('(re)initializing')) && each;
+    });
     if (!isSuccess(response)) {
       throw new Error(`${args[0]} ${args[1]}: ${response.status} ${response.body.slice(0, 500)}`);
     }
