@@ -11,7 +11,6 @@ import {
 } from '../responding-members.js';
 import { needsOtherData } from '../start/cause.js';
 import { raftLag, raftLagWarning } from './lag.js';
-import { hasQuorum } from './quorum.js';
 import { promotionCommand, removalCommand } from './repair-commands.js';
 
 /**
@@ -124,7 +123,7 @@ function reportReady(member: MemberEvidence): Verdict<Code> {
 }
 
 const needsJoin = (evidence: ClusterEvidence): boolean =>
-  hasQuorum(evidence) && findDownMember(evidence)?.causes.some(needsOtherData) === true;
+  evidence.quorumRead.known && findDownMember(evidence)?.causes.some(needsOtherData) === true;
 
 const blocksJoin = {
   severity: 'warning',
