@@ -65,6 +65,8 @@ test('triage and repair on a real kubeadm worker', async (t) => {
   });
 
   await t.test('a new hostname', async () => {
+    // sudo prints a warning for a hostname that it cannot resolve.
+    await worker.runAsRoot('echo 127.0.1.1 renamed >> /etc/hosts');
     await worker.runAsRoot('hostname renamed; systemctl restart kubelet');
     await see(/hostname was changed from m2 to renamed/u);
     await worker.runAsRoot('hostname m2; systemctl restart kubelet');
