@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { type TestContext, test } from 'node:test';
-import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import type { TestContext } from 'node:test';
+import { createLoginVariables, type LoginRun, testWithLogins } from '../../support/etcd/logins.js';
 import { type RunningEtcd, startEtcd } from '../../support/etcd/start-etcd.js';
 import { eventually } from '../../support/eventually.js';
 import { runProgram } from '../../support/program/run-program.js';
@@ -14,44 +14,43 @@ interface Refusal {
 
 const free = 'http://127.0.0.1:1';
 
-async function startCluster(t: TestContext, members: number): Promise<RunningEtcd> {
-  const etcd = await startEtcd({ version: '3.6', members });
+type Cluster = RunningEtcd & { run(args: readonly string[]): ReturnType<typeof runProgram> };
+
+async function startCluster(t: TestContext, { version, user }: LoginRun, members: number): Promise<Cluster> {
+  const etcd = await startEtcd({ version, members, ...(user && { auth: { rootPassword: user.password } }) });
   t.after(etcd.stop);
-  return etcd;
+  return { ...etcd, run: (args) => runProgram(args, { env: createLoginVariables(user) }) };
 }
 
-async function expectRefusals(etcd: RunningEtcd, refusals: readonly Refusal[]): Promise<void> {
+async function expectRefusals(etcd: Cluster, refusals: readonly Refusal[]): Promise<void> {
   for (const { command, why } of refusals) {
     const args = [...command.split(' '), '--yes', '--endpoints', etcd.endpoints.join()];
-    const { code, stdout, stderr } = await runProgram(args);
+    const { code, stdout, stderr } = await etcd.run(args);
     assert.notEqual(code, 0, `${command}\n${stdout}`);
     assert.match(stderr, why, command);
   }
 }
 
-async function expectNeedless(etcd: RunningEtcd, command: string, why: RegExp): Promise<void> {
-  const { code, stderr } = await runProgram([...command.split(' '), '--endpoints', etcd.endpoints.join()]);
+async function expectNeedless(etcd: Cluster, command: string, why: RegExp): Promise<void> {
+  const { code, stderr } = await etcd.run([...command.split(' '), '--endpoints', etcd.endpoints.join()]);
   assert.equal(code, 0, stderr);
   assert.match(stderr, why, command);
 }
 
-const list = (etcd: RunningEtcd): Promise<string> => etcd.etcdctl('member', 'list');
+const list = (etcd: Cluster): Promise<string> => etcd.etcdctl('member', 'list');
 
-async function readPeerUrl(etcd: RunningEtcd, name: string): Promise<string> {
+async function readPeerUrl(etcd: Cluster, name: string): Promise<string> {
   return new RegExp(`, ${name}, ([^,]+),`, 'u').exec(await list(etcd))?.[1] ?? '';
 }
 
-async function findLeader(etcd: RunningEtcd): Promise<string> {
-  const { stdout } = await runProgram(['status', '-w', 'json', '--endpoints', etcd.endpoints.join()]);
+async function findLeader(etcd: Cluster): Promise<string> {
+  const { stdout } = await etcd.run(['status', '-w', 'json', '--endpoints', etcd.endpoints.join()]);
   const { members } = JSON.parse(stdout) as { members: readonly { name: string; role: string }[] };
   return members.find(({ role }) => role === 'leader')?.name ?? '';
 }
 
-test('all members are healthy', async (t) => {
-  if (!haveEtcd(t, '3.6')) {
-    return;
-  }
-  const etcd = await startCluster(t, 3);
+testWithLogins('all members are healthy', async (t, setup) => {
+  const etcd = await startCluster(t, setup, 3);
   const before = await list(etcd);
   const url = await readPeerUrl(etcd, 'm2');
   const leader = await findLeader(etcd);
@@ -74,11 +73,8 @@ test('all members are healthy', async (t) => {
   assert.equal(await list(etcd), before);
 });
 
-test('one of three members is lost, then two', async (t) => {
-  if (!haveEtcd(t, '3.6')) {
-    return;
-  }
-  const etcd = await startCluster(t, 3);
+testWithLogins('one of three members is lost, then two', async (t, setup) => {
+  const etcd = await startCluster(t, setup, 3);
   const before = await list(etcd);
   await etcd.kill(2);
   await eventually('the others have a leader', async () => ['m1', 'm2'].includes(await findLeader(etcd)));
@@ -99,25 +95,22 @@ test('one of three members is lost, then two', async (t) => {
   assert.equal(await list(etcd), before);
 });
 
-test('a member that runs, but cannot be reached from here, is not taken for lost', async (t) => {
-  if (!haveEtcd(t, '3.6')) {
-    return;
-  }
-  const etcd = await startCluster(t, 3);
-  await etcd.terminate(2);
-  await etcd.restart([`--advertise-client-urls=${free}`]);
-  const endpoints = etcd.endpoints.slice(0, 2).join();
-  const { code, stderr } = await runProgram(['member', 'replace', 'm3', '--yes', '--endpoints', endpoints]);
-  assert.equal(code, 1);
-  assert.match(stderr, /m3 runs: m\d.* from it\. Only this host cannot reach it/u);
-  assert.match(await list(etcd), /, started, m3,/u);
-});
+testWithLogins(
+  'a member that runs, but cannot be reached from here, is not taken for lost',
+  async (t, setup) => {
+    const etcd = await startCluster(t, setup, 3);
+    await etcd.terminate(2);
+    await etcd.restart([`--advertise-client-urls=${free}`]);
+    const endpoints = etcd.endpoints.slice(0, 2).join();
+    const { code, stderr } = await etcd.run(['member', 'replace', 'm3', '--yes', '--endpoints', endpoints]);
+    assert.equal(code, 1);
+    assert.match(stderr, /m3 runs: m\d.* from it\. Only this host cannot reach it/u);
+    assert.match(await list(etcd), /, started, m3,/u);
+  },
+);
 
-test('a learner waits, and the only voting member stays', async (t) => {
-  if (!haveEtcd(t, '3.6')) {
-    return;
-  }
-  const etcd = await startCluster(t, 1);
+testWithLogins('a learner waits, and the only voting member stays', async (t, setup) => {
+  const etcd = await startCluster(t, setup, 1);
   await expectRefusals(etcd, [{ command: 'member remove m1', why: /m1 is the only voting member/u }]);
   await etcd.etcdctl('member', 'add', 'm2', '--learner', `--peer-urls=${free}`);
   const before = await list(etcd);

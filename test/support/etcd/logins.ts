@@ -1,6 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { chooseVersions, type EtcdVersion } from './etcd-binaries.js';
+import { type TestContext, test } from 'node:test';
+import { chooseVersions, type EtcdVersion, haveEtcd } from './etcd-binaries.js';
 
 export const rootUser = { name: 'root', password: 'hush-of-root' };
 
@@ -16,6 +17,22 @@ export const listLoginRuns = (versions: readonly EtcdVersion[]) => [
     user: rootUser,
   })),
 ];
+
+export type LoginRun = ReturnType<typeof listLoginRuns>[number];
+
+/** Defines a test that runs on etcd 3.6 without authentication, and on `loginVersions` with it. */
+export function testWithLogins(name: string, body: (t: TestContext, setup: LoginRun) => Promise<void>): void {
+  for (const setup of listLoginRuns(['3.6'])) {
+    test(`${setup.title}: ${name}`, async (t) => {
+      if (haveEtcd(t, setup.version)) {
+        await body(t, setup);
+      }
+    });
+  }
+}
+
+export const createLoginVariables = (user: LoginRun['user']): Readonly<Record<string, string>> =>
+  user === undefined ? {} : { ETCDCTL_USER: `${user.name}:${user.password}` };
 
 /** Writes the password into the directory, and returns the flags of the login. */
 export async function createLoginFlags(
