@@ -3,7 +3,7 @@ import { dropPeriod } from '../../../base/text/sentence.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { EtcdError, isAccessRefusal } from '../../../etcd/client/errors.js';
 import type { PlanCheck } from '../plan.js';
-import { failCheck } from '../plan-checks.js';
+import { cautionCheck, failCheck } from '../plan-checks.js';
 
 interface Ports {
   readonly client: Pick<EtcdClient, 'maintenance'>;
@@ -17,9 +17,14 @@ interface Ports {
 export function checkRootRole({ client, signal }: Ports): Promise<readonly PlanCheck[]> {
   return client.maintenance.hashKv(Number.MAX_SAFE_INTEGER, { signal }).then(
     () => [],
-    (error: unknown) =>
-      error instanceof EtcdError && isAccessRefusal(error)
-        ? [failCheck(`this needs the role root, but ${dropPeriod(safeText(error.message))}`)]
-        : [],
+    (error: unknown) => {
+      if (!(error instanceof EtcdError) || ['future-revision', 'unimplemented'].includes(error.kind)) {
+        return [];
+      }
+      const reason = dropPeriod(safeText(error.message));
+      return isAccessRefusal(error)
+        ? [failCheck(`this needs the role root, but ${reason}`)]
+        : [cautionCheck(`it is unknown whether this client has the rights for this change: ${reason}`)];
+    },
   );
 }

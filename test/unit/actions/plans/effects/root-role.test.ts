@@ -21,6 +21,6 @@ test('a change of members is refused in the plan if etcd refuses the login or it
 
 test('no other result of the probe refuses a plan', async () => {
   assertObjections(await checkPromotion(refuseWith('future-revision')));
-  assertObjections(await checkPromotion(refuseWith('timeout')));
+  assertObjections(await checkPromotion(refuseWith('timeout')), ['caution', /unknown whether/u]);
   assertObjections(await checkPromotion(async () => HashKVResponse.create()));
 });
