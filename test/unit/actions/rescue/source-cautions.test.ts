@@ -6,7 +6,7 @@ import { emptyFolder } from '../../../support/empty-folder.js';
 import { test } from '../../../support/untimed-test.js';
 import { assertObjections } from '../plans/effects/assert-checks.js';
 
-test('a restore warns only if it is known to turn authentication off', async (t) => {
+test('a restore warns if it may turn authentication off', async (t) => {
   const data = await emptyFolder(t);
   const check = (isAuthEnabled?: boolean) => listSourceCautions({ data, wal: undefined }, { isAuthEnabled });
   assertObjections(await check(false));
@@ -18,7 +18,10 @@ test('a restore warns only if it is known to turn authentication off', async (t)
   await file.close();
   assertObjections(await check(false), ['caution', /auth enable/u]);
   assertObjections(await check(true));
-  assertObjections(await check());
+  assertObjections(await check(), ['caution', /on now, and unknown in the restored data/u]);
+  await writeFile(`${data}/member/snap/db`, Buffer.alloc(16_384));
+  assertObjections(await check(false), ['caution', /unknown in the present database \(.+\), and off/u]);
+  assertObjections(await check(true));
 });
 
 test('a rescue names a second WAL, but not a link to the same WAL', async (t) => {
