@@ -10,7 +10,7 @@ import {
   openClient,
   openFile,
 } from './shared/connection.js';
-import { write } from './shared/output/write.js';
+import { writeHint } from './shared/output/hint.js';
 
 /** `etcdscope` without a command: opens the inspector. */
 export const inspectCommand: Command = {
@@ -74,7 +74,7 @@ export async function inspectCluster(
     return runOnTerminal(client, invocation, target);
   }
   if (isTerminal(invocation.io)) {
-    await write(invocation.io.stderr, dumbTerminalText);
+    await writeHint(invocation.io, dumbTerminalText);
   }
   if (file !== undefined) {
     const { showContents } = await import('./local/show-contents.js');

@@ -2,7 +2,6 @@
 
 import { debugLog } from '../base/debug/debug-log.js';
 import { explainError } from '../base/errors/explain-error.js';
-import { addSudoInText } from '../base/sudo/embedded-commands.js';
 import { programVersion } from '../base/version.js';
 import { etcdctlNames } from '../commands/aliases/global-flags.js';
 import { listFlags, parseCommandLine } from '../commands/choose-command.js';
@@ -10,9 +9,9 @@ import { describeCommandLine, startDebugLog } from '../commands/debug-flag.js';
 import { loadCommands } from '../commands/registry.js';
 import { restoreBytes } from '../commands/shared/argument-bytes.js';
 import { type Command, type CommandIo, UsageError } from '../commands/shared/command.js';
+import { setGivenLogin, writeHint } from '../commands/shared/output/hint.js';
 import { write } from '../commands/shared/output/write.js';
 import { exitOnUnhandledErrors, findLostOutput, processIo, Stopped } from '../commands/shared/process-io.js';
-import { findSudo } from '../local/find-sudo.js';
 
 /** Exit code for a wrong command line: EX_USAGE of sysexits. It differs from triage's 1, 2 and 3. */
 const usageExitCode = 64;
@@ -58,6 +57,7 @@ export async function runCommandLine(argv: readonly string[], io: CommandIo): Pr
   if (flags.has('help')) {
     return printInformation(await helpText(command, topic ?? operands[0], io), io);
   }
+  setGivenLogin({ flags, io });
   const runInstead = (meant: readonly string[]) => runCommandLine(meant, io);
   const invocation = { name: command.name, operands, flags, repeated, rest, io, runInstead };
   if ('isTTY' in io.stderr && io.stderr.isTTY === true && etcdctlNames.has(command.name)) {
@@ -104,10 +104,10 @@ async function reportError(error: unknown, io: CommandIo): Promise<number> {
   if (reason instanceof Stopped) {
     debugLog?.event('stopped', { reason: reason.message });
     debugLog?.error('error', error);
-    await write(io.stderr, `etcdscope: ${reason.message}\n`).catch(() => undefined);
+    await writeHint(io, `etcdscope: ${reason.message}\n`).catch(() => undefined);
     return reason.exitCode;
   }
-  const message = addSudoInText(explainError(error), findSudo(io.env));
-  await write(io.stderr, `etcdscope: ${message}\n`).catch(() => undefined);
+  const message = explainError(error);
+  await writeHint(io, `etcdscope: ${message}\n`).catch(() => undefined);
   return error instanceof UsageError ? usageExitCode : failureExitCode;
 }

@@ -20,9 +20,10 @@ import { type Invocation, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { parseLeaseId } from '../shared/lease-id.js';
 import { parseCountFlag } from '../shared/numbers.js';
+import { writeHint } from '../shared/output/hint.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { rightAligned, type Table } from '../shared/output/table.js';
-import { linesText, write } from '../shared/output/write.js';
+import { linesText } from '../shared/output/write.js';
 import {
   createActionCommand,
   formatChange,
@@ -220,7 +221,7 @@ async function renewUntilStopped(
     if (signal.aborted || !(error instanceof EtcdError && transientErrors.has(error.kind))) {
       throw error;
     }
-    await write(io.stderr, `not renewed, retrying: ${safeText(error.message)}\n`);
+    await writeHint(io, `not renewed, retrying: ${safeText(error.message)}\n`);
   };
   for (let response: AccessResponse | undefined = first; ; ) {
     const ttlSeconds = response?.ttl ?? 1;

@@ -10,7 +10,7 @@ import { explainError } from '../../base/errors/explain-error.js';
 import { type Command, type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { findAction } from '../shared/find-action.js';
-import { write } from '../shared/output/write.js';
+import { writeHint } from '../shared/output/hint.js';
 import { ignoreFlag } from '../shared/triage-exit-codes.js';
 import { createLoadReport } from './load-report.js';
 import { confirmAndRunPlan, gateFlags } from './run-maintenance.js';
@@ -168,7 +168,7 @@ async function runTest(test: typeof testPerf, invocation: Invocation): Promise<n
     if (error instanceof UsageError || invocation.io.signal.aborted) {
       throw error;
     }
-    await write(invocation.io.stderr, `etcdscope: ${explainError(error)}\n`);
+    await writeHint(invocation.io, `etcdscope: ${explainError(error)}\n`);
     return couldNotTest;
   }
 }

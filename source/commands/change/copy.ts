@@ -19,6 +19,7 @@ import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { parseKeyOperand } from '../shared/key-range.js';
 import { explainWrongPath } from '../shared/no-keys.js';
 import { parseCountFlag } from '../shared/numbers.js';
+import { writeHint } from '../shared/output/hint.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { linesText, write } from '../shared/output/write.js';
 import { isHungUp } from '../shared/process-io.js';
@@ -165,7 +166,7 @@ async function runCopy(invocation: Invocation): Promise<number> {
     if (error instanceof UsageError || io.signal.aborted) {
       throw error;
     }
-    await write(io.stderr, `etcdscope: ${explainError(error)}\n`);
+    await writeHint(io, `etcdscope: ${explainError(error)}\n`);
     return couldNotCopy;
   }
 }
@@ -225,7 +226,7 @@ async function copy(
         json: () => resultJson(compared, auditPath),
         text: () => resultText(compared, markKey, auditPath),
       });
-      await write(invocation.io.stderr, linesText(describeLostLeases(compared)));
+      await writeHint(invocation.io, linesText(describeLostLeases(compared)));
       return compared.different === 0 ? allEqual : different;
     },
   };

@@ -21,6 +21,7 @@ import { probeCluster } from '../../triage/collect/probe-cluster.js';
 import type { CommandIo, FlagSpec, Invocation } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';
 import { formatFlag } from '../shared/output/format.js';
+import { writeHint } from '../shared/output/hint.js';
 import { createPrinter, type Printer } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
 import { ProgressLine } from '../shared/progress.js';
@@ -152,7 +153,7 @@ export async function confirmAndRunPlan(
     ports,
     io.signal,
     // Lost output aborts the signal, so the run stops between two steps and audits that.
-    (event) => void showProgress(event, plan, line, { prose, stderr: io.stderr }).catch(() => undefined),
+    (event) => void showProgress(event, plan, line, { prose, io }).catch(() => undefined),
   );
   if (frame !== undefined && result.outcome === 'done') {
     return frame.end(result, plan);
@@ -218,7 +219,7 @@ async function showProgress(
   event: RunEvent,
   plan: MaintenancePlan,
   line: ProgressLine,
-  { prose, stderr }: Pick<Printer, 'prose'> & Pick<CommandIo, 'stderr'>,
+  { prose, io }: Pick<Printer, 'prose'> & { readonly io: CommandIo },
 ): Promise<void> {
   const step = `step ${event.step + 1} of ${plan.steps.length}`;
   const current = plan.steps[event.step];
@@ -232,10 +233,10 @@ async function showProgress(
       if (current?.kind === 'await-member') {
         await write(prose, snippetText(plan.start));
       }
-      return write(stderr, `${step}: ${current === undefined ? '' : nameStep(current)} …\n`);
+      return writeHint(io, `${step}: ${current === undefined ? '' : nameStep(current)} …\n`);
     case 'step-ended':
       line.end();
-      return write(stderr, `${step}: ${event.result.message}\n`);
+      return writeHint(io, `${step}: ${event.result.message}\n`);
   }
 }
 

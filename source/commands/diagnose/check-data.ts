@@ -5,7 +5,7 @@ import { describeRefusal, findRespondingMembers, memberLabel } from '../../triag
 import { comparisonCost } from '../../triage/etcd/rules/data.js';
 import { describeNoMembers } from '../../triage/etcd/sql-store/store.js';
 import type { FlagSpec, Invocation } from '../shared/command.js';
-import { write } from '../shared/output/write.js';
+import { writeHint } from '../shared/output/hint.js';
 import { withProgress } from '../shared/progress.js';
 import { confirmCost } from '../shared/read-cost.js';
 
@@ -23,14 +23,14 @@ export async function checkData(
   io: Invocation['io'],
 ): Promise<DataCheck | undefined> {
   if (probed.sqlStore !== undefined) {
-    await write(io.stderr, `${describeNoMembers(probed.sqlStore)} whose data could be compared\n`);
+    await writeHint(io, `${describeNoMembers(probed.sqlStore)} whose data could be compared\n`);
     return undefined;
   }
   const responding = findRespondingMembers(probed).length;
   if (responding < 2) {
     const what = responding === 0 ? 'no member responds' : 'only one member responds';
     const reason = describeRefusal(probed.members);
-    await write(io.stderr, `${what}, so there is no data to compare${reason ? `; ${reason}` : ''}\n`);
+    await writeHint(io, `${what}, so there is no data to compare${reason ? `; ${reason}` : ''}\n`);
     return undefined;
   }
   await confirmCost(`Comparing ${comparisonCost(probed)}.`, isAgreed, io);

@@ -19,8 +19,8 @@ import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { readIgnoredNames } from '../shared/ignored-findings.js';
 import { keyringFlags } from '../shared/keyring-flags.js';
 import { formatFlag } from '../shared/output/format.js';
+import { writeHint } from '../shared/output/hint.js';
 import { createPrinter } from '../shared/output/printer.js';
-import { write } from '../shared/output/write.js';
 import { findLostOutput } from '../shared/process-io.js';
 import { ignoreFlag, triageExitCodes, uncheckedExitCode } from '../shared/triage-exit-codes.js';
 import { checkData, dataFlag } from './check-data.js';
@@ -119,7 +119,7 @@ async function runTriage(invocation: Invocation): Promise<number> {
       throw error;
     }
     const reason = explainError(error);
-    await write(io.stderr, `etcdscope: could not check the cluster: ${reason}\n`);
+    await writeHint(io, `etcdscope: could not check the cluster: ${reason}\n`);
     return uncheckedExitCode;
   }
 }
@@ -235,8 +235,8 @@ async function writeReport(
   files: ReportFiles,
   io: CommandIo,
 ): Promise<boolean> {
-  await write(
-    io.stderr,
+  await writeHint(
+    io,
     'For the report, keys are counted and a few thousand values are read, for 5 s at most.\n',
   );
   try {
@@ -253,11 +253,11 @@ async function writeReport(
       nowMs: io.now,
     });
     await saveReport(report, files);
-    await write(io.stderr, `${describeReport(report, files.paths).join('\n')}\n`);
+    await writeHint(io, `${describeReport(report, files.paths).join('\n')}\n`);
     return true;
   } catch (error) {
     io.signal.throwIfAborted();
-    await write(io.stderr, `etcdscope: ${explainError(error)}\n`);
+    await writeHint(io, `etcdscope: ${explainError(error)}\n`);
     return false;
   }
 }

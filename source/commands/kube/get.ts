@@ -12,6 +12,7 @@ import { helmRevisions } from '../../kubernetes/objects/tables/helm.js';
 import { networkPluginCatalog } from '../../kubernetes/objects/tables/network-plugins.js';
 import { type Invocation, UsageError } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';
+import { writeHint } from '../shared/output/hint.js';
 import { maskedHint } from '../shared/output/stored-value.js';
 import { linesText, write } from '../shared/output/write.js';
 import { confirmCost } from '../shared/read-cost.js';
@@ -45,7 +46,7 @@ export async function runGet(invocation: Invocation, operands: readonly string[]
     async ({ source, past, target }) => {
       const ranges = await findRanges(request.targets, request.namespace, source, invocation);
       const otherStores = listOtherStores(ranges, target);
-      await write(invocation.io.stderr, linesText(otherStores));
+      await writeHint(invocation.io, linesText(otherStores));
       const [range] = ranges;
       if (isWatch) {
         if (range === undefined || ranges.length > 1) {
@@ -60,8 +61,8 @@ export async function runGet(invocation: Invocation, operands: readonly string[]
       const isManifest = ['yaml', 'json'].includes(request.print.output.kind) && source.root !== '';
       if (isManifest && source.revision !== undefined && ranges.length === 1 && isOneObject(range)) {
         const command = formatRollback(range, source.revision, addKubeFlags(target.commandFlags, invocation));
-        await write(
-          invocation.io.stderr,
+        await writeHint(
+          invocation.io,
           `kubectl refuses this old resourceVersion. To roll back, run:\n  ${command}\n`,
         );
       }
@@ -87,8 +88,8 @@ export async function findRanges(
   const builtIn = new KindCatalog();
   const catalog = areBuiltIn(targets, builtIn) ? builtIn : await readCatalog(source, io.signal);
   const ranges = resolveTargets(targets, catalog, namespace);
-  await write(
-    io.stderr,
+  await writeHint(
+    io,
     catalog.gap === undefined ? '' : `Kinds may be missing, because ${safeText(catalog.gap)}\n`,
   );
   return ranges;
@@ -238,7 +239,7 @@ class Listing {
       ...(this.#hasSecrets && !this.#isSummary && !showsSecrets ? [maskedHint] : []),
       ...(isEmpty && output.kind === 'table' ? [describeNothing(ranges)] : []),
     ];
-    await write(this.#invocation.io.stderr, linesText(lines));
+    await writeHint(this.#invocation.io, linesText(lines));
   }
 }
 

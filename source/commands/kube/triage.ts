@@ -29,8 +29,8 @@ import { type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { readIgnoredNames } from '../shared/ignored-findings.js';
 import { parseMomentFlags, parseTimeFlag } from '../shared/moment-flags.js';
+import { writeHint } from '../shared/output/hint.js';
 import { createPrinter, type Printer } from '../shared/output/printer.js';
-import { write } from '../shared/output/write.js';
 import { findLostOutput } from '../shared/process-io.js';
 import { uncheckedExitCode } from '../shared/triage-exit-codes.js';
 import { noObjectsMessage, type OpenObjects, openObjects } from './open-objects.js';
@@ -81,7 +81,7 @@ export async function runKubeTriage(invocation: Invocation, operands: readonly s
     if (error instanceof UsageError || findLostOutput(io) !== undefined) {
       throw error;
     }
-    await write(io.stderr, `etcdscope: could not check Kubernetes: ${explainError(error)}\n`);
+    await writeHint(io, `etcdscope: could not check Kubernetes: ${explainError(error)}\n`);
     return uncheckedExitCode;
   }
 }

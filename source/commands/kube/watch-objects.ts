@@ -8,6 +8,7 @@ import type {
 } from '../../kubernetes/objects/object-source.js';
 import type { Invocation } from '../shared/command.js';
 import { queueMessages } from '../shared/message-queue.js';
+import { writeHint } from '../shared/output/hint.js';
 import { write } from '../shared/output/write.js';
 import { type GetRequest, type KindReading, planReading } from './get-request.js';
 import { createPrinter, type ObjectPrinter } from './printers.js';
@@ -33,17 +34,14 @@ export async function watchObjects(
     const revision = await printAll(source, range, reading, printer, io);
     for await (const { message } of receiveMessages(source, range, revision, io.signal)) {
       if (message.kind === 'lost') {
-        await write(
-          io.stderr,
-          'changes were compacted before they could be read: all objects follow again\n',
-        );
+        await writeHint(io, 'changes were compacted before they could be read: all objects follow again\n');
         break;
       }
       if (message.kind === 'refused') {
         throw message.error;
       }
       if (message.kind === 'interrupted') {
-        await write(io.stderr, `interrupted: ${safeText(message.error.message)} Retrying …\n`);
+        await writeHint(io, `interrupted: ${safeText(message.error.message)} Retrying …\n`);
       }
       if (message.kind === 'changes') {
         const unchecked = new UnreadableTally();
@@ -54,7 +52,7 @@ export async function watchObjects(
           io.stdout,
           printer.print(await dropExceptions(source, changed, reading.selectors, io.signal)),
         );
-        await write(io.stderr, uncheckedText(unchecked));
+        await writeHint(io, uncheckedText(unchecked));
       }
     }
   }

@@ -31,8 +31,8 @@ import { keyringFlags } from '../shared/keyring-flags.js';
 import { explainWrongPath } from '../shared/no-keys.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag } from '../shared/output/format.js';
+import { writeHint } from '../shared/output/hint.js';
 import { createPrinter } from '../shared/output/printer.js';
-import { write } from '../shared/output/write.js';
 import { CommandPast } from '../shared/past.js';
 import { ProgressLine } from '../shared/progress.js';
 import { backupsFlag } from '../shared/salvage-flags.js';
@@ -158,7 +158,7 @@ async function findDamaged(
   if (io.signal.aborted) {
     throw failure;
   }
-  await write(io.stderr, summaryText(search.report, shown, failure));
+  await writeHint(io, summaryText(search.report, shown, failure));
   if (failure !== undefined) {
     return unfinishedExitCode;
   }

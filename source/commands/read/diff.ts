@@ -27,9 +27,9 @@ import { keyringFlags } from '../shared/keyring-flags.js';
 import { findRevision, type PastMoment, parseTimeFlag } from '../shared/moment-flags.js';
 import { explainWrongPath } from '../shared/no-keys.js';
 import { formatFlag } from '../shared/output/format.js';
+import { writeHint } from '../shared/output/hint.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { managedFieldsFlag } from '../shared/output/stored-value.js';
-import { write } from '../shared/output/write.js';
 import { CommandPast, pastBackupsFlag } from '../shared/past.js';
 import { findLostOutput } from '../shared/process-io.js';
 import {
@@ -176,8 +176,8 @@ async function findMeantSnapshot(key: Uint8Array, invocation: Invocation): Promi
 }
 
 async function diffWithCluster(file: string, invocation: Invocation): Promise<number> {
-  await write(
-    invocation.io.stderr,
+  await writeHint(
+    invocation.io,
     `running etcdscope diff --prefix '' --file ${safeText(shellWord(file))} --live\n`,
   );
   const flags = new Map(invocation.flags).set('prefix', true).set('live', true).set(fileFlag.name, file);
@@ -193,7 +193,7 @@ export async function exitAsDiff(io: CommandIo, compare: () => Promise<number>):
       throw error;
     }
     const reason = explainError(error);
-    await write(io.stderr, `etcdscope: could not compare: ${reason}\n`);
+    await writeHint(io, `etcdscope: could not compare: ${reason}\n`);
     return failed;
   }
 }

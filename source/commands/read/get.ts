@@ -23,8 +23,8 @@ import { keyringFlags } from '../shared/keyring-flags.js';
 import { momentFlags, withMoment } from '../shared/moment-flags.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag } from '../shared/output/format.js';
+import { writeHint } from '../shared/output/hint.js';
 import { managedFieldsFlag } from '../shared/output/stored-value.js';
-import { write } from '../shared/output/write.js';
 import { type CommandPast, incompletePast, pastBackupsFlag } from '../shared/past.js';
 import { decodesValues, KeyPrinter } from './get-printer.js';
 
@@ -142,8 +142,8 @@ async function printKeys(
     // stdout stays empty, as with etcdctl, because programs may rely on that.
     const { key = new Uint8Array(), rangeEnd = [], revision } = request;
     const isSingle = rangeEnd.length === 0;
-    await write(
-      io.stderr,
+    await writeHint(
+      io,
       `${isSingle ? `${keyText(key)} does not exist` : 'no keys found'}${suggestHex(key)}\n`,
     );
     if (!flags.has('from-key')) {
@@ -158,7 +158,7 @@ async function printKeys(
     }
   }
   for (const remark of printer.remarks) {
-    await write(io.stderr, `etcdscope: ${remark}\n`);
+    await writeHint(io, `etcdscope: ${remark}\n`);
   }
   return 0;
 }

@@ -28,9 +28,9 @@ import { keyringFlags } from '../shared/keyring-flags.js';
 import { explainWrongPath } from '../shared/no-keys.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag } from '../shared/output/format.js';
+import { writeHint } from '../shared/output/hint.js';
 import { createPrinter, type List } from '../shared/output/printer.js';
 import { rightAligned } from '../shared/output/table.js';
-import { write } from '../shared/output/write.js';
 import { CommandPast, pastBackupsFlag } from '../shared/past.js';
 
 export const stepsMaxDefault = 100;
@@ -161,11 +161,11 @@ export async function showHistory(
   const tail = { end: endJson(end), ...(await past.readJsonFields(new GapTally())) };
   const isMistyped = count === 0 && (await explainAbsence?.()) === true;
   await list.end({ tail, text: isMistyped ? 'the key does not exist\n' : endText(key, count, end) });
-  await write(io.stderr, end?.reason === undefined ? '' : `${end.reason}\n`);
+  await writeHint(io, end?.reason === undefined ? '' : `${end.reason}\n`);
   const { requests, bytes, ms } = reader.cost;
   if (isLargeRead({ requests, bytes })) {
-    await write(
-      io.stderr,
+    await writeHint(
+      io,
       `${formatCount(requests, 'request')}, ${byteSize(bytes)} of values read, ${duration(ms)}\n`,
     );
   }

@@ -14,7 +14,7 @@ import {
 } from '../../keyspace/search/key-search.js';
 import type { ListingPorts } from '../../keyspace/tree/listing.js';
 import type { CommandIo, Invocation } from '../shared/command.js';
-import { write } from '../shared/output/write.js';
+import { writeHint } from '../shared/output/hint.js';
 import { confirmCost } from '../shared/read-cost.js';
 
 /** Measures how much a search has to read, and asks for confirmation when that is a lot. */
@@ -25,7 +25,7 @@ export async function confirmExtent(
 ): Promise<SearchExtent> {
   const extent = await measureExtent(options, reads, io.signal);
   if (extent.keys === 0 && options.prefix !== '') {
-    await write(io.stderr, `no key begins with "${keyText(toBytes(options.prefix))}"\n`);
+    await writeHint(io, `no key begins with "${keyText(toBytes(options.prefix))}"\n`);
   } else if (isLargeRead(extent)) {
     const cost = `Searching ${describeReadingCost(extent.keys, extent.bytes, reads.budget)}.`;
     await confirmCost(cost, flags.has('yes'), io);
@@ -71,6 +71,6 @@ export async function reportSearchFailure(error: unknown, io: CommandIo): Promis
   if (!(error instanceof EtcdError) || io.signal.aborted) {
     throw error;
   }
-  await write(io.stderr, `etcdscope: ${error.message}\n`);
+  await writeHint(io, `etcdscope: ${error.message}\n`);
   return unfinishedExitCode;
 }

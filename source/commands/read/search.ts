@@ -28,8 +28,9 @@ import { momentFlags, withMoment } from '../shared/moment-flags.js';
 import { explainWrongPath } from '../shared/no-keys.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag } from '../shared/output/format.js';
+import { writeHint } from '../shared/output/hint.js';
 import { createPrinter, type Printer } from '../shared/output/printer.js';
-import { linesText, write } from '../shared/output/write.js';
+import { linesText } from '../shared/output/write.js';
 import { type CommandPast, pastBackupsFlag } from '../shared/past.js';
 import { ProgressLine } from '../shared/progress.js';
 import { confirmExtent, reportSearchFailure, searchToEnd, unfinishedExitCode } from './run-key-search.js';
@@ -181,7 +182,7 @@ class SearchOutput {
     const history = failure === undefined ? await past.readJsonFields() : {};
     const summary = { ...summaryJson(report, failure, past.gaps.isEmpty), ...history };
     await this.#printer.printRecords([{ json: () => summary }]);
-    await write(this.#io.stderr, this.#summary(report, failure));
+    await writeHint(this.#io, this.#summary(report, failure));
   }
 
   async #print(matches: readonly RankedKey[]): Promise<void> {

@@ -48,7 +48,7 @@ export function commandFlagsOf(origin: ConnectionOrigin): CommandFlags {
   // The next sudo drops the variables that this one was given.
   const findGiven = (name: ConnectionFlagName) =>
     flags.get(name) ?? (sudo && findSetting(name, flags, origin.env)?.value);
-  const login = listLoginFlags(findGiven).flatMap((name) => formatFlag(name, findGiven(name)));
+  const login = formatLogin(origin, findGiven);
   return {
     ...(login.length > 0 && { login }),
     etcdscope: [
@@ -89,11 +89,19 @@ function formatImplied(
  * A certificate is the login if it replaces the certificate that this host's files offer. Next to `--endpoints` it is needed
  * for TLS in any case, and another host has its own.
  */
-function listLoginFlags(findGiven: (name: ConnectionFlagName) => unknown): readonly ConnectionFlagName[] {
-  if (findGiven('user') !== undefined) {
-    return ['user', 'password-file'];
+function formatLogin(
+  origin: ConnectionOrigin,
+  findGiven: (name: ConnectionFlagName) => string | boolean | undefined,
+): readonly string[] {
+  // Another host has neither the variables nor the contexts of this shell.
+  if (findFlagValue(origin, 'user') !== undefined) {
+    return (['user', 'password-file'] as const).flatMap((name) =>
+      formatFlag(name, findFlagValue(origin, name)),
+    );
   }
-  return findGiven('endpoints') === undefined ? ['cert', 'key'] : [];
+  return findGiven('endpoints') === undefined
+    ? (['cert', 'key'] as const).flatMap((name) => formatFlag(name, findGiven(name)))
+    : [];
 }
 
 /** For a command that has no connection. */

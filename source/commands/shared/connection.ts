@@ -34,8 +34,9 @@ import { addHostKnowledge, hasStartFault } from './host-knowledge.js';
 import { checkToken, createKeyringOpener, readKeyringFlags } from './keyring.js';
 import { formatFileFlags, formatKeyringFlags } from './keyring-flags.js';
 import { parseCountFlag } from './numbers.js';
+import { setResolvedLogin, writeHint } from './output/hint.js';
 import { createPrinter } from './output/printer.js';
-import { linesText, write } from './output/write.js';
+import { linesText } from './output/write.js';
 import { acceptsConnections, probeLoopback } from './reachability.js';
 import { backupsFlag } from './salvage-flags.js';
 import type { FileRequest, ServedFile } from './served-file.js';
@@ -146,7 +147,7 @@ async function warnOfStaleReads(client: EtcdClient, { io }: Invocation): Promise
   const endpoint = client.findCutOffEndpoint?.();
   if (endpoint !== undefined) {
     const text = `warning: the member at ${endpoint} sees no leader, so the cluster may have newer data: run etcdscope triage`;
-    await write(io.stderr, `${safeText(text)}\n`);
+    await writeHint(io, `${safeText(text)}\n`);
   }
 }
 
@@ -195,7 +196,7 @@ export async function openFile(file: string, invocation: ConnectionRequest): Pro
     // A program that reads JSON gets no hints, but its user must not take this data for sound.
     const { warnOfSalvage } = await import('../../local/salvage/text.js');
     const flags = formatFileFlags([backupsFlag, identityFlag], invocation.flags);
-    await write(invocation.io.stderr, linesText(warnOfSalvage(contents.salvage, served.path, flags)));
+    await writeHint(invocation.io, linesText(warnOfSalvage(contents.salvage, served.path, flags)));
   }
   await printNotes({ notes }, invocation);
   return { ...fileTarget(served, invocation), notes, file: contents, close: served.stop };
@@ -275,6 +276,7 @@ async function resolveTarget(given: ConnectionRequest): Promise<ConnectionTarget
     defaults,
     contextName: resolved.contextName,
   });
+  setResolvedLogin(io, commandFlags);
   return {
     contextName,
     source,

@@ -11,7 +11,7 @@ import { type CommandIo, type FlagSpec, type FlagValues, type Invocation, UsageE
 import { type ConnectionTarget, withClient } from './connection.js';
 import type { FlagName } from './flag-name.js';
 import { parseCountFlag } from './numbers.js';
-import { write } from './output/write.js';
+import { writeHint } from './output/hint.js';
 import { CommandPast } from './past.js';
 
 /** The flags that read an earlier state of the keys. `--rev` is etcdctl's. */
@@ -76,8 +76,8 @@ async function searchMoment(
   const guess = found.kind === 'moment' ? found.moment.time?.guess : undefined;
   if (guess !== undefined) {
     const span = `${formatNumber(guess.fromRevision)} to ${formatNumber(guess.toRevision)}`;
-    await write(
-      io.stderr,
+    await writeHint(
+      io,
       `▲ The revision of that time is a guess: it may be any from ${span}. To be exact, take one from etcdscope timeline or history.\n`,
     );
   }
@@ -111,7 +111,7 @@ export async function findStart(
   }
   const { oldestLogged: revision, newest, isCompacted: isCut } = found;
   const text = `The WAL has no time that early, so all of it is shown, since rev ${formatNumber(revision)}.`;
-  await write(io.stderr, `${text}\n`);
+  await writeHint(io, `${text}\n`);
   return { moment: { revision, time: undefined }, newest, isCut };
 }
 
@@ -133,7 +133,7 @@ export async function findRevision(
     return wanted.revision;
   }
   const moment = await findPastMoment(wanted, new CommandPast(storedClient, target, io), io, target);
-  await write(io.stderr, `${label} ${formatPastRevision(moment, io.now())}\n`);
+  await writeHint(io, `${label} ${formatPastRevision(moment, io.now())}\n`);
   return moment.revision;
 }
 

@@ -16,8 +16,8 @@ import { readCatalog } from '../../kubernetes/objects/read-catalog.js';
 import type { Invocation } from './command.js';
 import type { ConnectionTarget } from './connection.js';
 import { type KeyRange, prefixRange } from './key-range.js';
+import { writeHint } from './output/hint.js';
 import { createPrinter } from './output/printer.js';
-import { write } from './output/write.js';
 
 export interface KeyQuery {
   readonly key: Uint8Array;
@@ -43,7 +43,7 @@ export async function explainNoKeys(
     const { count } = key.length === 0 ? { count: 1 } : await client.kv.range(range, { signal });
     if (count > 0) {
       const keys = `${formatNumber(count)} ${count === 1 ? 'key begins' : 'keys begin'}`;
-      return isSingle ? write(io.stderr, `${keys} with ${keyText(key)}: add --prefix\n`) : undefined;
+      return isSingle ? writeHint(io, `${keys} with ${keyText(key)}: add --prefix\n`) : undefined;
     }
     return (await suggestPath(client, target, query, invocation, signal)) || isSingle
       ? undefined
@@ -120,7 +120,7 @@ async function suggestPath(
       ? `for Kubernetes objects, use: ${commandText(etcdscopeCommand(...forKind), target.commandFlags)}`
       : `did you mean ${keys.map((each) => keyText(toBytes(each))).join(' or ')}?`;
   const problem = isSingle && !isName ? 'there is no key' : 'no key begins with';
-  await write(io.stderr, keys.length === 0 ? '' : `${problem} "${keyText(key)}"; ${advice}\n`);
+  await writeHint(io, keys.length === 0 ? '' : `${problem} "${keyText(key)}"; ${advice}\n`);
   return keys.length > 0;
 }
 
@@ -144,8 +144,8 @@ export function warnOfUnknownKinds(
     for (const kind of typeof kinds === 'string'
       ? await findUnknownKinds(client, target, kinds.split(','), signal)
       : []) {
-      await write(
-        io.stderr,
+      await writeHint(
+        io,
         `warning: the kind "${safeText(kind)}" was not found in this cluster; etcdscope du --by kind lists the kinds\n`,
       );
     }

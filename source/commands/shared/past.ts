@@ -20,7 +20,8 @@ import type { CommandIo, ExitCode, FlagSpec, FlagValues } from './command.js';
 import type { ConnectionTarget } from './connection.js';
 import { identityFlag } from './file-flag.js';
 import { formatFileFlags } from './keyring-flags.js';
-import { linesText, write } from './output/write.js';
+import { writeHint } from './output/hint.js';
+import { linesText } from './output/write.js';
 import { ProgressLine } from './progress.js';
 import { backupsFlag } from './salvage-flags.js';
 
@@ -110,7 +111,7 @@ export class CommandPast {
     if (extent !== undefined) {
       this.#isAnnounced = true;
       const { text } = describeOrigin(extent, this.#target.file !== undefined, this.#io.now());
-      await write(this.#io.stderr, `${safeText(text)}\n`);
+      await writeHint(this.#io, `${safeText(text)}\n`);
     }
   }
 
@@ -136,7 +137,7 @@ export class CommandPast {
       await this.announce();
     }
     const next = this.gaps.isEmpty ? [] : ['A backup can close such gaps: --backups PATH names one.'];
-    await write(this.#io.stderr, linesText([...this.gaps.describe(namedKeysMax), ...next]));
+    await writeHint(this.#io, linesText([...this.gaps.describe(namedKeysMax), ...next]));
   }
 
   async #findExtent(): Promise<HistoryExtent | undefined> {

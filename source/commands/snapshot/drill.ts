@@ -13,8 +13,9 @@ import { checkKeys } from '../../triage/kubernetes/backup-keys.js';
 import { fetcherOf } from '../shared/backup-fetcher.js';
 import type { CommandIo, Invocation } from '../shared/command.js';
 import { createKeyringOpener } from '../shared/keyring.js';
+import { writeHint } from '../shared/output/hint.js';
 import { createPrinter, type Result } from '../shared/output/printer.js';
-import { linesText, write } from '../shared/output/write.js';
+import { linesText } from '../shared/output/write.js';
 import { withProgress } from '../shared/progress.js';
 import { withSnapshot } from './open-snapshot.js';
 import { verifySnapshot } from './verify.js';
@@ -76,7 +77,7 @@ const isOwnFailure = (error: unknown): boolean =>
 
 async function reportFailure(error: unknown, what: string, code: number, io: CommandIo): Promise<number> {
   io.signal.throwIfAborted();
-  await write(io.stderr, `etcdscope: ${what}: ${safeText(explainError(error))}\n`);
+  await writeHint(io, `etcdscope: ${what}: ${safeText(explainError(error))}\n`);
   return code;
 }
 

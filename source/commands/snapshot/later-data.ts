@@ -6,7 +6,8 @@ import { machineHostFiles, openHost } from '../../host/host-files.js';
 import type { OlderData } from '../../triage/etcd/evidence.js';
 import { requireYes } from '../shared/ask-line.js';
 import type { Invocation } from '../shared/command.js';
-import { linesText, write } from '../shared/output/write.js';
+import { writeHint } from '../shared/output/hint.js';
+import { linesText } from '../shared/output/write.js';
 
 /**
  * Says so when this host has data with later revisions than the snapshot, because the new cluster will lack
@@ -35,7 +36,7 @@ export async function confirmOverLaterData(
     ),
     'It stays as it is.',
   ];
-  await write(io.stderr, linesText(lines));
+  await writeHint(io, linesText(lines));
   if (flags.has('yes') || io.stdin.isTTY !== true) {
     return false;
   }

@@ -1,5 +1,4 @@
 import { shellWord } from '../../../node-core/shared/shell-word.js';
-import { addSudoInText } from '../../base/sudo/embedded-commands.js';
 import type { Json } from '../../base/text/json-output.js';
 import { formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
@@ -12,11 +11,11 @@ import {
   restoreSnapshot,
 } from '../../etcd/snapshots/restore-snapshot.js';
 import { readSnapshotFacts } from '../../etcd/snapshots/snapshot-facts.js';
-import { findSudo } from '../../local/find-sudo.js';
 import { type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { parseCountFlag } from '../shared/numbers.js';
+import { writeHint } from '../shared/output/hint.js';
 import { createPrinter } from '../shared/output/printer.js';
-import { linesText, write } from '../shared/output/write.js';
+import { linesText } from '../shared/output/write.js';
 import { withProgress } from '../shared/progress.js';
 import { parseTextFlag } from '../shared/text-flag.js';
 import { findRestoreHost, fitToHost } from './host-settings.js';
@@ -49,7 +48,7 @@ export async function runRestore(invocation: Invocation, path: string): Promise<
     const isBesideMember = host.configured === undefined && host.hostEtcd?.dataDirectory !== undefined;
     const warnings = await (isBesideMember ? checkRestoreBesideMember(file, invocation) : check());
     const fitted = await fitToHost(given, host, peerUrls, invocation);
-    await write(io.stderr, addSudoInText(linesText([...fitted.notes, ...warnings]), findSudo(io.env)));
+    await writeHint(io, linesText([...fitted.notes, ...warnings]));
     if (await confirmOverLaterData(revision, given.dataDirectory, invocation)) {
       await check();
     }

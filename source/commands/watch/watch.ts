@@ -28,6 +28,7 @@ import {
 } from '../shared/no-keys.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag, hasEtcdctlFormat } from '../shared/output/format.js';
+import { writeHint } from '../shared/output/hint.js';
 import { createPrinter, type Printer } from '../shared/output/printer.js';
 import { linesText, write } from '../shared/output/write.js';
 import { CommandPast, pastBackupsFlag } from '../shared/past.js';
@@ -179,7 +180,7 @@ async function meansKubeWatch(
     !flags.has('rev') &&
     !flags.has('since') &&
     (await namesKubernetesKind(client, target, word, [range], io.signal)) === true;
-  await write(io.stderr, isMeant ? podsInsteadNote : '');
+  await writeHint(io, isMeant ? podsInsteadNote : '');
   return isMeant;
 }
 
@@ -250,7 +251,7 @@ async function findSince(
     return since.revision;
   }
   const { moment } = await findStart(since, new CommandPast(client, target, io), io, target);
-  await write(io.stderr, `since ${formatPastRevision(moment, io.now())}\n`);
+  await writeHint(io, `since ${formatPastRevision(moment, io.now())}\n`);
   return moment.revision;
 }
 
@@ -360,7 +361,7 @@ class Tail {
       const wasChecked = this.#unchecked.count === 0;
       await this.#announceLog();
       await this.#print(message);
-      await write(this.#invocation.io.stderr, wasChecked ? linesText(this.#describeUnchecked()) : '');
+      await writeHint(this.#invocation.io, wasChecked ? linesText(this.#describeUnchecked()) : '');
       this.#nextRevision = nextRevisionAfter(message) ?? this.#nextRevision;
       if (this.#left <= 0 || (isFile && findReachedRevision(message) >= this.#replayedTo)) {
         break;
@@ -410,7 +411,7 @@ class Tail {
     const text = isDecoded
       ? 'caught up: decoding again'
       : `more than ${formatNumber(decodedBehindMax)} events wait: printing without decoding until they are written`;
-    await write(this.#invocation.io.stderr, `${text}\n`);
+    await writeHint(this.#invocation.io, `${text}\n`);
   }
 
   /** Events go to stdout; what happened to the connection goes to stderr, or into the JSON Lines. */
@@ -494,8 +495,8 @@ class Tail {
             `to resume: ${formatResumeCommand([this.#options.command, ...operands], flags, this.#nextRevision)}`,
           ]
         : [];
-    await write(
-      io.stderr,
+    await writeHint(
+      io,
       linesText([...foldedLines(this.#folded), ...this.#describeUnchecked(), ...resume]),
     ).catch(() => undefined);
   }

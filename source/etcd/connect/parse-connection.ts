@@ -231,6 +231,11 @@ async function readPassword(inputs: ConnectionInputs, read: Read): Promise<Setti
 
 function askPassword(inputs: ConnectionInputs, user: string): Promise<string> {
   if (inputs.askPassword === undefined) {
+    // A printed command repeats the name from ETCDCTL_USER, and must also work in a script.
+    const exported = findSetting('user', new Map(), inputs.env)?.value;
+    if (exported?.startsWith(`${user}:`)) {
+      return Promise.resolve(exported.slice(user.length + 1));
+    }
     throw new ConnectionError(
       `no password for user "${user}": give --password-file, or set ETCDCTL_PASSWORD.`,
     );

@@ -113,8 +113,11 @@ export const isRepairCommand = ({ words }: TypedCommand): boolean =>
   words.join() === repairCommand.words.join();
 
 /** The command as one line for the caller's shell. Safe text. */
-export const commandText = (command: TypedCommand, flags: CommandFlags): string =>
-  addSudo(addLogin(formatForRoot(command, flags), flags.login), flags.sudo);
+export function commandText(command: TypedCommand, flags: CommandFlags): string {
+  const line = formatForRoot(command, flags);
+  // The session's flags and this shell already give an `EtcdscopeCommand` its login.
+  return addSudo(command.program === 'etcdscope' ? line : addLogin(line, flags.login), flags.sudo);
+}
 
 /** Gives the commands within a sentence the caller's login and sudo. */
 export const adaptText = (text: string, { login, sudo }: CommandFlags): string =>

@@ -145,3 +145,19 @@ for (const version of loginVersions) {
     assert.equal((await connect(t, endpoint, { name: 'root', password: 'new' }).kv.range(everyKey)).count, 1);
   });
 }
+
+for (const version of loginVersions) {
+  test(`etcd ${version}: the command in an error keeps the login, and runs`, async (t) => {
+    if (!haveEtcd(t, version)) {
+      return;
+    }
+    const { etcd } = await startHost(t, version, 1, [], rootUser);
+    const env = { ETCDCTL_ENDPOINTS: etcd.endpoints.join(), ETCDCTL_USER: `root:${rootUser.password}` };
+    const { stderr } = await runProgram(['user', 'delete', 'nobody', '--dry-run'], { env });
+    assert.match(stderr, /etcdscope user list --user=root shows/u);
+    assert.equal((await runProgram(['user', 'list', '--user=root'], { env })).code, 0);
+    assert.match((await runProgram(['user', 'list', '--user=roo'], { env })).stderr, /no password/u);
+    await etcd.etcdctl('put', 'k', 'run etcdscope triage');
+    assert.match((await runProgram(['get', 'k'], { env })).stdout, /^run etcdscope triage$/mu);
+  });
+}

@@ -6,7 +6,7 @@ import { parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
 import { listStopCommands } from '../../../etcd/distributions/printed-steps.js';
 import { supervisorOf } from '../../../etcd/distributions/registry.js';
 import { restartPods, waitWithKubelet } from '../../../etcd/distributions/steps/pods.js';
-import { etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
+import { etcdscopeCommand, repairCommand } from '../../../etcd/distributions/typed-command.js';
 import { findDownMember, isListComplete } from '../../../triage/etcd/down-member.js';
 import { findHostEtcd } from '../../../triage/etcd/host.js';
 import { hasQuorum } from '../../../triage/etcd/rules/quorum.js';
@@ -50,7 +50,7 @@ export const findCertificateRemedy: FindRemedy = async (finding, context) => {
   const hasExpired = signings.length > 0 || replaced.some(({ state }) => state === 'expired');
   const forOthers = {
     text: 'The certificates of the other masters probably expire at the same time. On each of them, run',
-    commands: [etcdscopeCommand('repair')],
+    commands: [repairCommand],
   };
   const later = {
     text: 'When the cluster works again, let the kubelet rotate its certificate',

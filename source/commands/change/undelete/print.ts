@@ -23,7 +23,6 @@ import { hasEndingDefinition } from '../../../actions/undelete/pending-deletions
 import type { Restoration, RestoredObject } from '../../../actions/undelete/restore-objects.js';
 import type { FoundDeletion } from '../../../actions/undelete/search-result.js';
 import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
-import { addSudoInText } from '../../../base/sudo/embedded-commands.js';
 import { bytesField } from '../../../base/text/json-output.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
@@ -35,6 +34,7 @@ import { findSudo } from '../../../local/find-sudo.js';
 import { boundsJson } from '../../read/timeline/json.js';
 import type { Invocation } from '../../shared/command.js';
 import { formatFlag } from '../../shared/output/format.js';
+import { writeHint } from '../../shared/output/hint.js';
 import { createPrinter } from '../../shared/output/printer.js';
 import { maskedHint } from '../../shared/output/stored-value.js';
 import { linesText, write } from '../../shared/output/write.js';
@@ -58,7 +58,7 @@ export async function printRestoration(deletion: FoundDeletion, { flags, io }: I
   const sudo = findSudo(io.env);
   let isReadable = true;
   if (restoration.objects.length === 0) {
-    await write(io.stderr, `${describeSearch(deletion)}\n`);
+    await writeHint(io, `${describeSearch(deletion)}\n`);
   } else if (typeof file === 'string') {
     isReadable = await writeCallerFile(resolve(file), 'new', documents, sudo);
   } else if (objects.length > 0) {
@@ -86,7 +86,7 @@ export async function printRestoration(deletion: FoundDeletion, { flags, io }: I
     ...describeNotes(deletion, file !== undefined),
     ...(isMasked && hasSecrets ? [maskedHint] : []),
   ];
-  await write(io.stderr, addSudoInText(linesText(lines), sudo));
+  await writeHint(io, linesText(lines));
   return withheld > 0 ? 1 : chooseExitCode(deletion);
 }
 

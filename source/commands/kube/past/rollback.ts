@@ -16,6 +16,7 @@ import { withClient } from '../../shared/connection.js';
 import { fileFlag } from '../../shared/file-flag.js';
 import { tokenFlag } from '../../shared/keyring-flags.js';
 import { findRevision, parseMomentFlags } from '../../shared/moment-flags.js';
+import { writeHint } from '../../shared/output/hint.js';
 import { printValue } from '../../shared/output/stored-value.js';
 import { linesText, write } from '../../shared/output/write.js';
 import { describeMissing } from '../get.js';
@@ -173,5 +174,5 @@ async function printRollback(
     `The state of rev ${formatNumber(revision)} ${effect}.`,
     ...remarks.map((each) => safeText(each)),
   ];
-  await write(io.stderr, linesText([...lines, ...sentences, ...next]));
+  await writeHint(io, linesText([...lines, ...sentences, ...next]));
 }

@@ -18,7 +18,7 @@ import { type TailModel, tailedKinds } from '../../../kubernetes/tail/tail-model
 import { TailPicture } from '../../../kubernetes/tail/tail-picture.js';
 import type { CommandIo } from '../../shared/command.js';
 import { queueMessages } from '../../shared/message-queue.js';
-import { write } from '../../shared/output/write.js';
+import { writeHint } from '../../shared/output/hint.js';
 import { describeHole } from '../../watch/hole-text.js';
 import type { TailJournal } from './journal.js';
 
@@ -92,10 +92,10 @@ export class TailReplay {
       case 'refused':
         throw message.error;
       case 'interrupted':
-        return write(io.stderr, `interrupted: ${safeText(message.error.message)} Retrying …\n`);
+        return writeHint(io, `interrupted: ${safeText(message.error.message)} Retrying …\n`);
       case 'hole':
         this.isComplete = false;
-        return write(io.stderr, `${describeHole(message)}\n`);
+        return writeHint(io, `${describeHole(message)}\n`);
       case 'events': {
         const changes = message.events.flatMap((event) => this.#toChange(event));
         const revisions = changes.map(({ stored }) => stored.revision);

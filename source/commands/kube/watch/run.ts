@@ -8,7 +8,8 @@ import { isOfHelm } from '../../../kubernetes/objects/tables/helm.js';
 import { isViewedByWorkload } from '../../../kubernetes/tail/tail-model.js';
 import { type FlagValues, type Invocation, UsageError } from '../../shared/command.js';
 import { findStart, type PastMoment, parseTimeFlag } from '../../shared/moment-flags.js';
-import { linesText, write } from '../../shared/output/write.js';
+import { writeHint } from '../../shared/output/hint.js';
+import { linesText } from '../../shared/output/write.js';
 import { CommandPast } from '../../shared/past.js';
 import { parseTextFlag } from '../../shared/text-flag.js';
 import { findRanges, rootOf } from '../get.js';
@@ -39,8 +40,8 @@ export async function runKubeWatch(typed: Invocation, words: readonly string[]):
       if (!(canRetry && io.now() < untilMs && error instanceof EtcdError && isTransient(error))) {
         throw error;
       }
-      await write(
-        io.stderr,
+      await writeHint(
+        io,
         error.message === reported ? '' : `interrupted: ${safeText(error.message)} Retrying …\n`,
       );
       reported = error.message;
@@ -90,9 +91,9 @@ async function watchOnce(
       const selectors = { labels, fields };
       if (!typed.flags.has('once')) {
         const other = isLog ? '' : ', by workload; --log prints each change';
-        await write(typed.io.stderr, `following ${subject}${other}\n`);
+        await writeHint(typed.io, `following ${subject}${other}\n`);
       }
-      await write(typed.io.stderr, linesText(takesParts ? [] : unknownNames.map(explainExactName)));
+      await writeHint(typed.io, linesText(takesParts ? [] : unknownNames.map(explainExactName)));
       const history = new CommandPast(objects.client, objects.target, typed.io);
       const past = since && (await findPast(since, history, objects, typed));
       const request = { source, ranges, namespace, selectors, past, subject, isJson, excluded, nameParts };
@@ -147,7 +148,7 @@ async function findPast(
   { io }: Invocation,
 ): Promise<TailPast> {
   const { moment, newest } = await findStart(since, history, io, target);
-  await write(io.stderr, `since ${formatPastRevision(moment, io.now())}\n`);
+  await writeHint(io, `since ${formatPastRevision(moment, io.now())}\n`);
   return { client: history.decrypt(), times: history.times, start: moment, newest };
 }
 

@@ -19,9 +19,9 @@ import type { FlagValues, Invocation } from '../../shared/command.js';
 import type { ConnectionTarget } from '../../shared/connection.js';
 import { explainNoKeys } from '../../shared/no-keys.js';
 import { formatFlag } from '../../shared/output/format.js';
+import { writeHint } from '../../shared/output/hint.js';
 import { createPrinter } from '../../shared/output/printer.js';
 import { tableText } from '../../shared/output/table.js';
-import { write } from '../../shared/output/write.js';
 import type { CommandPast } from '../../shared/past.js';
 import { ProgressLine } from '../../shared/progress.js';
 import { confirmCost } from '../../shared/read-cost.js';
@@ -70,18 +70,18 @@ export async function showUsage(
     }
     const { hasRaft } = await client.readCapabilities({ signal: io.signal });
     const used = query.isPast === true ? undefined : await readBytesInUse(client, hasRaft);
-    await write(io.stderr, notesText(survey, rows, used, io.now() - startMs) + (damage?.formatNote() ?? ''));
+    await writeHint(io, notesText(survey, rows, used, io.now() - startMs) + (damage?.formatNote() ?? ''));
     const kinds = isOverview(query, flags)
       ? await showRegistry(query, rows, ports, line, invocation)
       : undefined;
     if (query.isPast !== true && target.file === undefined) {
-      await write(io.stderr, describeFlood(kinds ?? rows, registryRoots, target.commandFlags, hasRaft));
+      await writeHint(io, describeFlood(kinds ?? rows, registryRoots, target.commandFlags, hasRaft));
       if (hasRaft && used !== undefined && query.prefix === '' && !survey.isPart) {
-        await write(io.stderr, describeLargeHistory(rows, used, target.commandFlags));
+        await writeHint(io, describeLargeHistory(rows, used, target.commandFlags));
       }
     }
     if (!hasRaft && used !== undefined && !flags.has('count-only')) {
-      await write(io.stderr, await describeStoredHistory(client, survey.revision, io.signal));
+      await writeHint(io, await describeStoredHistory(client, survey.revision, io.signal));
     }
     return 0;
   } finally {
@@ -116,7 +116,7 @@ async function showRegistry(
     line.end();
     if ((sumOfRows(kinds).bytes ?? 0) > bytes / 2) {
       const table = tableText(buildUsageTable('kind', survey, sortRows(kinds, flags)));
-      await write(io.stderr, `\nMost of the current data is below ${nameKey(root)}:\n${table}`);
+      await writeHint(io, `\nMost of the current data is below ${nameKey(root)}:\n${table}`);
       return kinds;
     }
   }

@@ -1,12 +1,11 @@
 /** Commands describe a result once, and the printer of the `--write-out` format picks the view to print. */
 
-import { addSudoInText } from '../../../base/sudo/embedded-commands.js';
 import { type Json, jsonText } from '../../../base/text/json-output.js';
-import { findSudo } from '../../../local/find-sudo.js';
 import type { Output } from '../../etcdctl/printers/output.js';
 import type { Printer as EtcdctlFormat } from '../../etcdctl/printers/printer.js';
 import type { CommandIo, Invocation } from '../command.js';
 import { formatFlag, hasEtcdctlFormat } from './format.js';
+import { writeHint } from './hint.js';
 import { type Column, type Row, type Table, TableWriter, tableText } from './table.js';
 import { write } from './write.js';
 
@@ -111,7 +110,7 @@ class SimplePrinter implements Printer {
   }
 
   hint(text: string): Promise<void> {
-    return write(this.io.stderr, addSudoInText(text, findSudo(this.io.env)));
+    return writeHint(this.io, text);
   }
 }
 

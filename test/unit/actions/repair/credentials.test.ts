@@ -141,13 +141,13 @@ test('a renewal restarts the program that loads the file, and is advised for the
   assert.match(remedy.title, /1 certificate with kubeadm$/u);
   assert.deepEqual(
     [listAfterwards(remedy), remedy.cautions, listEffects(remedy).includes('starts-member')],
-    [['repair'], [], false],
+    [['etcdscope repair'], [], false],
   );
   assert.doesNotMatch(readConfiguration(remedy), /certSANs/u);
   assert.deepEqual(listAfterwards(await ask(expire('apiserver'))), []);
   assert.deepEqual(
     listAfterwards(await ask(expire('apiserver'), { etcd: { ...healthyAlone, knownFrom: [] } })),
-    ['repair'],
+    ['etcdscope repair'],
   );
   assert.equal(outline(await ask(expiring))[1], 'kubeadm certs renew apiserver');
 });
@@ -203,7 +203,7 @@ test('a stopped unit is started after openssl has signed its certificate', async
   assert.match(remedy.title, /1 certificate with openssl$/u);
   assert.deepEqual(
     [listAfterwards(remedy), listEffects(remedy)],
-    [['repair'], ['runs-program', 'writes-certificates']],
+    [['etcdscope repair'], ['runs-program', 'writes-certificates']],
   );
   assert.deepEqual(
     outline(await ask(unit, { etcd: withHost(allDown, { isListening: true }), kubernetes: undefined })),

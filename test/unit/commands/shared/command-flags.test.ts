@@ -134,3 +134,45 @@ test('an undo command names its cluster once, however the cluster was chosen', (
   assert.deepEqual(pin({ env: { ETCDCTL_ENDPOINTS: 'a:2379' } }), ['--endpoints=a:2379']);
   assert.deepEqual(pin({ flags: new Map([['endpoints', 'a:2379']]) }), ['--endpoints=a:2379']);
 });
+
+test('the user of a variable or a context is named for other hosts', () => {
+  const values = new Map([
+    ['user', 'ada'],
+    ['password-file', '/p'],
+  ] as const);
+  for (const [env, login] of [
+    [{}, '--user=ada --password-file=/p'],
+    [{ ETCDCTL_USER: 'bob:secret' }, '--user=bob'],
+  ] as const) {
+    const flags = commandFlagsOf({
+      flags: new Map(),
+      shell: env,
+      env,
+      defaults: { source: 'context', values },
+    });
+    assert.deepEqual(adaptScript(['etcdscope rejoin'], flags), [`etcdscope rejoin ${login}`]);
+    assert.equal(commandText(hostCommand('etcdscope', 'repair'), flags), `etcdscope repair ${login}`);
+    assert.equal(commandText(disarm, flags), 'etcdscope disarm');
+  }
+});
+
+test('in a sentence, only the commands that log in get the login', () => {
+  for (const text of [
+    'run etcdscope triage@, or add --file x',
+    "etcd's keys: etcdscope put@ KEY --file FILE",
+    "etcdscope del@ 'see etcdscope get x'",
+    'etcdscope user grant-role@ a b',
+    "etcdscope get 'a, b' --file x",
+    'etcdscope snapshot verify x; etcdscope decode; etcdscope context list; etcdscope checks it',
+  ]) {
+    assert.equal(adaptText(text.replace('@', ''), flagsOf({ user: 'a:b' })), text.replace('@', ' --user=a'));
+  }
+});
+
+test('a command does not get its password file twice', () => {
+  const flags = flagsOf({ user: 'a', 'password-file': '/p' });
+  assert.equal(
+    adaptText('etcdscope du --password-file=/p', flags),
+    'etcdscope du --user=a --password-file=/p',
+  );
+});
