@@ -11,6 +11,7 @@ import type { HostFiles } from '../../../host/host-files.js';
 import { findFlagPath } from '../../../host/host-path.js';
 import { findManifestDirectory } from '../../../host/manifests/directory.js';
 import { canonicalHost } from '../../../host/network/address-syntax.js';
+import { parseHosts } from '../../../host/network/hosts-file.js';
 import { readLines } from '../../../host/setting-sources.js';
 
 /** A file that names the address, by canonical address. */
@@ -36,11 +37,11 @@ export interface AddressFiles {
 
 /** Never rejects: a file that cannot be read names no address. */
 export async function readAddressFiles(host: HostFiles): Promise<AddressFiles> {
-  const hosts = (await readText(host, '/etc/hosts')).split('\n').map((line) => line.trim().split(/\s+/u));
+  const hosts = parseHosts(await readText(host, '/etc/hosts'));
   const lookUp = (isWanted: (name: string) => boolean): readonly string[] =>
-    hosts.flatMap(([address = '', ...names]) => (names.some(isWanted) ? [canonicalHost(address)] : []));
+    hosts.flatMap(([name, address]) => (isWanted(name) ? [canonicalHost(address)] : []));
   const resolve = (name: string): readonly string[] =>
-    isIP(name) === 0 ? lookUp((each) => each.toLowerCase() === name.toLowerCase()) : [name];
+    isIP(name) === 0 ? lookUp((each) => each === name.toLowerCase()) : [name];
   const shorten = (name: string) => name.trim().toLowerCase().split('.')[0];
   const hostname = shorten(await readText(host, '/proc/sys/kernel/hostname'));
   const manifests = await findManifestDirectory(host);

@@ -1,6 +1,6 @@
-import { isIP } from 'node:net';
 import { type HostFiles, readText } from '../../../../host/host-files.js';
 import { addHostAliases } from '../../../../host/network/host-aliases.js';
+import { parseHosts } from '../../../../host/network/hosts-file.js';
 import { listRunningPrograms } from '../../../../host/processes/running-program.js';
 import { ignoreUnreadable } from '../optional-files.js';
 import { findMainManager } from './managers.js';
@@ -39,9 +39,3 @@ async function readMemberAddresses(host: HostFiles, suffix: string): Promise<Rea
   }
   return new Map();
 }
-
-const parseHosts = (text: string): readonly (readonly [name: string, address: string])[] =>
-  text.split('\n').flatMap((line) => {
-    const [address = '', ...names] = line.replace(/#.*/su, '').trim().toLowerCase().split(/\s+/u);
-    return isIP(address) === 0 ? [] : names.map((name) => [name, address] as const);
-  });
