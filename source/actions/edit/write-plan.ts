@@ -15,6 +15,7 @@ import { confirmationFor } from '../plans/confirmation.js';
 import type { KeysEffect } from '../plans/effects/effect.js';
 import { measureWrite } from '../plans/effects/write-volume.js';
 import type { PlanCheck, PlanResult, StoredBefore, WriteStep } from '../plans/plan.js';
+import { cautionCheck } from '../plans/plan-checks.js';
 import { buildTransaction } from '../plans/write-step.js';
 import { previewLines } from './preview.js';
 import { type Change, findRefusal, isKubernetes, isSecretSubject } from './refusal.js';
@@ -223,7 +224,7 @@ function checkLaterWrites({ restored }: WriteRequest, current: KeyValue | undefi
     restored.version === 0 ? 'perhaps written more than once' : `written ${formatNumber(writes)} times`;
   const change = isRecreated ? 'deleted and created again' : written;
   const text = `the key was ${change} since that revision, so this may overwrite another client's change; see etcdscope history`;
-  return isRecreated || writes > 1 ? [{ result: 'caution', text }] : [];
+  return isRecreated || writes > 1 ? [cautionCheck(text)] : [];
 }
 
 /** Puts a text in double quotes, as `etcdctl txn` reads it. */

@@ -4,7 +4,7 @@ import { parseVariables } from '../processes/running-program.js';
 import type { Container, PublishedPort } from './container.js';
 import { entriesAt, itemsAt, readJson, textAt, textsAt, valueAt } from './records.js';
 
-/** Lists the containers of Docker and Compose, without those of pods. */
+/** Lists the containers of Docker and Compose, without the containers of Kubernetes pods. */
 export async function* listDockerContainers(host: HostFiles): AsyncIterable<Container> {
   const configured = textAt(await readJson(host, '/etc/docker/daemon.json'), 'data-root');
   for (const root of configured

@@ -2,6 +2,7 @@
 
 import { posix } from 'node:path';
 import { locateWal } from '../../../../../node-core/shared/wal-location.js';
+import { listAncestors } from '../../../../base/files/real-path.js';
 import { hostCommand } from '../../../../etcd/distributions/typed-command.js';
 import { listNames } from '../../../../host/host-files.js';
 import { isWithin } from '../../../../host/resolve-links.js';
@@ -85,7 +86,7 @@ async function reportData(
     (tree) => !own.some((other) => other !== tree && isWithin(tree, other)),
   );
   const hidden = trees
-    .flatMap(listParents)
+    .flatMap((path) => listAncestors(path).slice(1).toReversed())
     .filter((parent) => denials.some(({ path }) => isWithin(parent, path)));
   const separatePaths = [...new Set([...denials.map(({ path }) => path), ...hidden])].filter(
     (path) => !trees.some((tree) => isWithin(path, tree)),
@@ -111,11 +112,6 @@ async function reportData(
     next: `make the user ${user.name} the owner of the data`,
     ...(isCertain && correctBy(steps)),
   });
-}
-
-function listParents(path: string): readonly string[] {
-  const parent = posix.dirname(path);
-  return parent === path ? [] : [...listParents(parent), parent];
 }
 
 /** Returns the paths to change recursively: the directory, or only etcd's entries if it also has other files. */
