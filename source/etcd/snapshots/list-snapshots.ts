@@ -75,6 +75,8 @@ export const compareListed = (a: ListedSnapshot, b: ListedSnapshot): number =>
 export interface NewestSnapshot {
   /** undefined when there is none. */
   readonly file: Extract<ListedSnapshot, { kind: 'snapshot' | 'compressed' | 'encrypted' }> | undefined;
+  /** The newest good file that `isWanted` accepts. */
+  readonly wanted: NewestSnapshot['file'];
   /** The usual time between two backups in milliseconds. undefined when there are too few to say. */
   readonly usualGapMs: number | undefined;
   /** A file whose date is in the future. Such files do not count, because their age is unknown. */
@@ -119,19 +121,23 @@ export async function findNewestSnapshot(
   // A job may write a checksum or a log next to each backup.
   const named = sorted.filter(({ name }) => usualName.test(name));
   const usualGapMs = findUsualGap((named.length > 0 ? named : sorted).map(({ timeMs }) => timeMs));
+  let newest: NewestSnapshot['file'];
   for (const { path, name } of sorted) {
     const file = await inspectFile(path, name);
     const isGood =
       file?.kind === 'compressed' ||
       (file?.kind === 'encrypted' && (await isOwn(file))) ||
       (file?.kind === 'snapshot' && file.hasHash && (await isOwn(file)));
-    if (isGood && file.isPastMoment !== true && isWanted(file)) {
-      return { file, usualGapMs, futureDated };
+    if (isGood && file.isPastMoment !== true) {
+      newest ??= file;
+      if (isWanted(file)) {
+        return { file: newest, wanted: file, usualGapMs, futureDated };
+      }
     }
   }
   const forbidden = entries.find((each) => each.forbidden)?.forbidden;
-  if (forbidden !== undefined) {
+  if (newest === undefined && forbidden !== undefined) {
     throw forbidden;
   }
-  return { file: undefined, usualGapMs, futureDated };
+  return { file: newest, wanted: undefined, usualGapMs, futureDated };
 }

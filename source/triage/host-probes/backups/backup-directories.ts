@@ -51,12 +51,7 @@ export async function readBackups(
   const own = await findScheduledDirectory(host, etcd).catch(() => undefined);
   const [ofKubespray] = isDown && etcd !== undefined ? await listKubesprayDirectories(host) : [];
   const isOwn = createOwnerCheck(owner);
-  const read = async (path: string, actualPath: string): Promise<BackupDirectory> => ({
-    ...(await readDirectory(path, actualPath, isOwn, nowMs)),
-    ...(isEarlier && {
-      ofEarlierCluster: (await readDirectory(path, actualPath, isOwn, nowMs, isEarlier)).newest,
-    }),
-  });
+  const read = (path: string, actualPath: string) => readDirectory(path, actualPath, isOwn, nowMs, isEarlier);
   const found: BackupDirectory[] = [];
   // The directories are read in sequence, because each file system that hangs blocks one of Node's few threads.
   for (const path of new Set([...directories, own, ofKubespray].filter((each) => each !== undefined))) {
@@ -113,18 +108,21 @@ async function readDirectory(
   actualPath: string,
   isOwn: OwnerCheck,
   nowMs: number,
-  isWanted?: EarlierCheck,
+  isEarlier: EarlierCheck | undefined,
 ): Promise<BackupDirectory> {
   try {
-    const { file, usualGapMs, futureDated } = await findNewestSnapshot(actualPath, isOwn, nowMs, isWanted);
-    const newest: BackupDirectory['newest'] = file && {
-      path: path + file.path.slice(actualPath.length),
-      savedAtMs: file.savedAtMs,
-      state: file.kind !== 'snapshot' ? file.kind : file.isChecked ? 'checked' : 'not checked',
-    };
+    const found = await findNewestSnapshot(actualPath, isOwn, nowMs, isEarlier);
+    const { usualGapMs, futureDated } = found;
+    const toBackup = (file: typeof found.file): BackupDirectory['newest'] =>
+      file && {
+        path: path + file.path.slice(actualPath.length),
+        savedAtMs: file.savedAtMs,
+        state: file.kind !== 'snapshot' ? file.kind : file.isChecked ? 'checked' : 'not checked',
+      };
     const future =
       futureDated === undefined ? {} : { futureDated: path + futureDated.slice(actualPath.length) };
-    return { path, newest, usualGapMs, problem: undefined, ...future };
+    const earlier = isEarlier && { ofEarlierCluster: toBackup(found.wanted) };
+    return { path, newest: toBackup(found.file), usualGapMs, problem: undefined, ...future, ...earlier };
   } catch (error) {
     // An installation that has not saved any yet has no directory either.
     const isMissing = error instanceof Error && errorCode(error.cause) === 'ENOENT';
