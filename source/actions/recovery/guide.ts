@@ -40,6 +40,7 @@ import { explainAbsentMounts } from '../../triage/etcd/start/mount-cause.js';
 import { joinSteps } from '../../triage/finding.js';
 import type { RepairAdvice } from '../../triage/repair-advice.js';
 import { describeDataDoubt, describeDifferentData, type KeyCounts } from './different-data.js';
+import { describeLeftCluster, describeManagedRejoin } from './left-cluster.js';
 import { nameProcedure, type RecoveryGuide, type RecoveryProcedure } from './outline.js';
 import { offersChoice, preferRepair } from './prefer-repair.js';
 import {
@@ -144,7 +145,12 @@ function describeQuorum(evidence: ClusterEvidence, flags: CommandFlags): Recover
   const joinable = findClusterWithoutHost(evidence) ?? findClusterForDamaged(evidence);
   const rejoin = joinable === undefined ? [] : [describeRejoinProcedure(joinable, evidence, flags)];
   if (evidence.quorumRead.known) {
-    return { ...common, quorum: 'held', ...describeWorkingCluster(evidence, flags, counts, rejoin) };
+    const managed = describeManagedRejoin(evidence);
+    return {
+      ...common,
+      quorum: 'held',
+      ...describeWorkingCluster(evidence, flags, counts, managed ? [managed] : rejoin),
+    };
   }
   const doubt = explainPossibleQuorum(evidence, best, counts);
   if (doubt !== undefined) {
@@ -166,9 +172,14 @@ function describeWorkingCluster(
   counts: string,
   rejoin: readonly RecoveryProcedure[],
 ): Omit<RecoveryGuide, 'quorum' | 'members' | 'best'> {
+  const left = findDownMember(evidence) === undefined ? describeLeftCluster(evidence) : undefined;
+  if (left !== undefined) {
+    return { hasLostData: true, ...left };
+  }
   const margin = measureMargin(evidence);
   const dataDoubt = describeDataDoubt(evidence, flags);
-  const state = dataDoubt === undefined ? 'nothing has to be recovered:' : `${dataDoubt.title}, although`;
+  const need = rejoin.length === 0 ? 'nothing has to be recovered:' : 'without this host’s member,';
+  const state = dataDoubt === undefined ? need : `${dataDoubt.title}, although`;
   const title = `${state} a quorum works together (${counts})`;
   const needsTriage =
     rejoin.length === 0 && (margin.responding < margin.voters || (evidence.split?.rivals ?? []).length > 0);

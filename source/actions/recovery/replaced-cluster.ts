@@ -1,5 +1,7 @@
 /** The guide for a cluster that works, but has lost the data that it had before. */
 
+import { formatList } from '../../base/text/format-list.js';
+import { safeText } from '../../base/text/safe-text.js';
 import { toWord } from '../../etcd/distributions/procedures/script.js';
 import { unknownBackup } from '../../etcd/distributions/procedures/source.js';
 import { type CommandFlags, commandText, etcdscopeCommand } from '../../etcd/distributions/typed-command.js';
@@ -8,6 +10,7 @@ import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { findHostEtcd } from '../../triage/etcd/host.js';
 import { describeEarlierBackup, judgeSameCluster } from '../../triage/etcd/rules/same-cluster.js';
 import { describeDirectory } from '../../triage/etcd/start-doubt.js';
+import { describeJoin } from './left-cluster.js';
 import type { RecoveryGuide, RecoveryProcedure } from './outline.js';
 import { describeDistributionRestore } from './procedures.js';
 import { commandElsewhere } from './steps.js';
@@ -49,8 +52,33 @@ export function describeReplacedCluster(
           ]),
       'Run etcdscope triage on the host of each member: it may find the cause, or newer data. If other members still serve the earlier cluster, restore nothing, and join this host to them. A restore gives up all later writes.',
     ],
-    ways: [{ title, steps: [...steps, last] }],
+    ways: listWays(evidence, { title, steps: [...steps, last] }),
   };
+}
+
+/** Earlier members that did not respond here may still serve, and a restore would then make a split brain. */
+function listWays(evidence: ClusterEvidence, restore: RecoveryProcedure): readonly RecoveryProcedure[] {
+  const peers = evidence.seenBefore?.absentPeers ?? [];
+  if (peers.length === 0) {
+    return [restore];
+  }
+  const check = (condition: string) => ({
+    text: `On the host of each other earlier member, at ${formatList(peers.map(safeText))}: see whether the earlier cluster still runs, or can be started. Continue only ${condition}`,
+    lines: [commandElsewhere('triage')],
+  });
+  return [
+    {
+      title: 'If the earlier cluster still exists, join it and restore nothing',
+      steps: [
+        check('once it has a quorum. If it still lists the emptied member, follow the advice there instead'),
+        describeJoin(evidence),
+      ],
+    },
+    {
+      title: `Only if it is lost. ${restore.title}`,
+      steps: [check('if none of these hosts has its data'), ...restore.steps],
+    },
+  ];
 }
 
 /** The restore is a comment, so that a pasted guide gives up no write. */

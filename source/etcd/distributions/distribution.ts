@@ -48,6 +48,8 @@ export interface Distribution {
 
   /** Patterns of the data directory, for a member whose files do not name it. */
   readonly dataPlaces?: readonly string[];
+  /** The pattern of the directory to which it moves the data of a removed member that starts again. */
+  readonly removedDataPlace?: string;
   /** A directory that has scheduled backups if it exists. */
   readonly backupDirectory?: string;
   readonly uploader?: 'k3s' | 'rke2' | 'kops';

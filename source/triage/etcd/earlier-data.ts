@@ -4,6 +4,9 @@ import type { ClusterEvidence, OlderData, SeenCluster } from './evidence.js';
 import { newestRevision } from './responding-members.js';
 import type { UploadedBackup } from './store-evidence.js';
 
+/** A cluster that has run without its earlier data for a week was rebuilt on purpose. */
+export const ageOfDataMaxMs = 7 * 86_400_000;
+
 /** The directory with the highest revision may be from an incident long ago, because a restore can lower the revision. */
 const findLastDirectory = ({ olderData, revision, seenAtMs }: SeenCluster): OlderData | undefined =>
   olderData.find((data) => data.revision >= revision && data.writtenAtMs >= seenAtMs) ??

@@ -143,6 +143,8 @@ export interface SeenCluster {
    * newest first.
    */
   readonly olderData: readonly OlderData[];
+  /** The peer URLs of its members that the present cluster does not list, without the scheme. Hostile text. */
+  readonly absentPeers?: readonly string[];
 }
 
 export interface BackupDirectory {

@@ -9,6 +9,7 @@ import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import type { KnownMember } from '../../etcd/distributions/known-members.js';
 import { distributionOf, supervisorOf } from '../../etcd/distributions/registry.js';
 import type { Supervisor } from '../../etcd/distributions/supervisors/supervisor.js';
+import { findUrlHost, isLoopbackUrl, isWildcard } from '../../host/network/address-syntax.js';
 import type { ClusterEvidence, MemberEvidence, QuotaEvidence } from './evidence.js';
 import { findValue } from './probe-result.js';
 
@@ -65,6 +66,12 @@ export function findHostEtcd(evidence: ClusterEvidence): HostEtcd | undefined {
   const isOfCluster = host?.isSource === true || findMemberOnHost(evidence) !== undefined;
   return isOfCluster ? host?.etcd : undefined;
 }
+
+/** The URLs at which other hosts reach this member. Once it has joined, its files may name only its listeners. */
+export const listOwnPeerUrls = ({ peerUrls, settings }: HostEtcd): readonly string[] =>
+  [...new Set([...peerUrls, ...(settings?.get('listen-peer-urls')?.split(',') ?? [])])].filter(
+    (url) => url !== '' && !isLoopbackUrl(url) && !isWildcard(findUrlHost(url)),
+  );
 
 /** Commands to type on the hosts of this cluster's members. Safe text. */
 export function commandsOf(

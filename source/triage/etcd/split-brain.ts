@@ -20,6 +20,12 @@ export function findSplitBrain({ split }: ClusterEvidence): SplitBrain | undefin
   return split?.own?.hasQuorum === true && rivals.length > 0 ? { own: split.own, rivals } : undefined;
 }
 
+/** Finds the cluster that still has the data, if the probed cluster has started without it. */
+export function findSurvivingSide({ split }: ClusterEvidence): Rival | undefined {
+  const sides = split?.rivals.filter(({ wiped }) => wiped === 'own') ?? [];
+  return sides.find(({ hasQuorum }) => hasQuorum) ?? sides[0];
+}
+
 /**
  * Lists the members that may belong to a second cluster. If both clusters have the same id, the only sign is a second
  * leader.

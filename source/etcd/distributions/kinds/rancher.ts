@@ -28,6 +28,7 @@ function defineRancher(installation: Rancher) {
       command: formatRancherRenewal(installation),
     },
     dataPlaces: [`${data}/server/db/etcd`],
+    removedDataPlace: `${data}/server/db/etcd-backup-*`,
     describeJoin: (host) => describeRancherJoin(installation, host),
     describeRecovery: (lost) => describeRancherRecovery(installation, lost),
     controlPlane: {

@@ -9,7 +9,6 @@ import { formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
 import { etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
-import { findUrlHost, isLoopbackUrl, isWildcard } from '../../../host/network/address-syntax.js';
 import { type Advice, addNote, joinSteps, listSteps, type Verdict } from '../../finding.js';
 import {
   type DownMember,
@@ -22,7 +21,7 @@ import {
   listSafeStartCommands,
 } from '../down-member.js';
 import type { ClusterEvidence } from '../evidence.js';
-import { describeFirstChecks, describeRepeatedError, findHostEtcd } from '../host.js';
+import { describeFirstChecks, describeRepeatedError, findHostEtcd, listOwnPeerUrls } from '../host.js';
 import { describeManifestDoubt } from '../manifest-doubt.js';
 import { findFailure, findValue } from '../probe-result.js';
 import {
@@ -143,10 +142,7 @@ function suggestJoin({ etcd, member, data }: DownMember, lead: string, flags: re
   if (member?.id !== undefined) {
     return { next: `${lead}${describeReplacement('this host')}`, commands: [replacementCommand(member)] };
   }
-  // The files of a member that has already joined may name only its listeners.
-  const peerUrl = [...etcd.peerUrls, ...(etcd.settings?.get('listen-peer-urls')?.split(',') ?? [])].find(
-    (url) => url !== '' && !isLoopbackUrl(url) && !isWildcard(findUrlHost(url)),
-  );
+  const [peerUrl] = listOwnPeerUrls(etcd);
   return etcd.name === undefined || peerUrl === undefined
     ? { next: `${join}. To see what to do on this host, run etcdscope member add NAME PEER_URL --wait` }
     : {

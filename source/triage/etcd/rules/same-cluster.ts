@@ -1,4 +1,5 @@
 import { findRescuedRevision } from '../../../../node-core/formats/membership/rescued-cluster.js';
+import { formatList } from '../../../base/text/format-list.js';
 import { formatAge, formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { etcdscopeCommand, hostCommand } from '../../../etcd/distributions/typed-command.js';
@@ -7,6 +8,7 @@ import { defineRule, listSteps, type Verdict } from '../../finding.js';
 import { type EarlierData, findEarlierData } from '../earlier-data.js';
 import type { ClusterEvidence, OlderData, SeenCluster } from '../evidence.js';
 import { newestRevision } from '../responding-members.js';
+import { findSurvivingSide, nameSide } from '../split-brain.js';
 import { describeDirectory } from '../start-doubt.js';
 
 /** Revisions that the cluster may be behind what was seen, because a member that lags may respond. */
@@ -97,10 +99,7 @@ export function judgeSameCluster(evidence: ClusterEvidence): readonly Verdict<Co
       why: 'if nobody did this on purpose, data is lost although etcd is healthy: Kubernetes no longer knows its objects, and kubelets terminate pods that it does not know',
       evidence: `${earlier}; now cluster ${hexId(evidence.clusterId ?? 0n)} at revision ${now}`,
       next: listSteps(
-        seen.olderData.length === 0
-          ? adviseSearch(evidence)
-          : describeOlderData(seen.olderData, evidence.probedAtMs),
-        `restore the newest data: the recover command shows how. ${describeEarlierBackup(data, evidence.probedAtMs)}`,
+        ...adviseRecovery(evidence, seen, data),
         'if the cluster was restored or rebuilt on purpose, accept it with triage --accept-cluster',
       ),
       commands: [
@@ -109,6 +108,27 @@ export function judgeSameCluster(evidence: ClusterEvidence): readonly Verdict<Co
         etcdscopeCommand('triage', '--accept-cluster'),
       ],
     },
+  ];
+}
+
+function adviseRecovery(
+  evidence: ClusterEvidence,
+  { olderData, absentPeers = [] }: SeenCluster,
+  data: EarlierData,
+): readonly string[] {
+  const surviving = findSurvivingSide(evidence);
+  if (surviving !== undefined) {
+    return [
+      `restore nothing: the earlier cluster still runs on ${nameSide(surviving)}. The recover command shows how to join it`,
+    ];
+  }
+  const condition =
+    absentPeers.length === 0
+      ? ''
+      : `if the earlier cluster still runs at ${formatList(absentPeers.map(safeText))}, join it. Otherwise `;
+  return [
+    olderData.length === 0 ? adviseSearch(evidence) : describeOlderData(olderData, evidence.probedAtMs),
+    `${condition}restore the newest data: the recover command shows how. ${describeEarlierBackup(data, evidence.probedAtMs)}`,
   ];
 }
 

@@ -12,14 +12,21 @@ import { openHost } from '../../../host/host-files.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { collectGaps, hasEtcdGaps } from '../../../host/probe-budget.js';
 import { observe, observeOrDefault } from '../../collect/observe.js';
-import { createEarlierCheck, type EarlierCheck } from '../../etcd/earlier-data.js';
-import type { BackupDirectory, ClusterEvidence, OlderData, SeenCluster } from '../../etcd/evidence.js';
-import { findHostEtcd, findMemberOnHost, findServingOnHost, plainUrl } from '../../etcd/host.js';
+import { ageOfDataMaxMs, createEarlierCheck, type EarlierCheck } from '../../etcd/earlier-data.js';
+import type { BackupDirectory, ClusterEvidence, SeenCluster } from '../../etcd/evidence.js';
+import {
+  findHostEtcd,
+  findMemberOnHost,
+  findServingOnHost,
+  listOwnPeerUrls,
+  plainUrl,
+} from '../../etcd/host.js';
 import { findValue } from '../../etcd/probe-result.js';
 import { newestRevision } from '../../etcd/responding-members.js';
 import { hasQuorum } from '../../etcd/rules/quorum.js';
 import { assumeRescue, findReplacement, isFarBelow } from '../../etcd/rules/same-cluster.js';
 import { isKeptData, readLeftCluster } from '../data-directories/kept-data.js';
+import type { OlderClusterData } from '../data-directories/older-data.js';
 import { type KnownCluster, KnownClusters } from '../membership/known-clusters.js';
 import type { BackupOwner } from './backup-owner.js';
 
@@ -39,14 +46,35 @@ type EarlierState = Pick<ClusterEvidence, 'seenBefore' | 'backups' | 'backupsToR
 const ageMaxMs = 60_000;
 /** The same time while a replaced cluster is reported, so that the finding ends soon after the operator accepts it. */
 const ageOfFindingMaxMs = 6_000;
-/** A cluster that has run without its earlier data for a week was rebuilt on purpose. */
-const ageOfDataMaxMs = 7 * 86_400_000;
 
 const searchGap = { probe: 'the search for older data', hides: 'membership', isTentative: true } as const;
 
 /** It is not known which side of a split brain continues, so neither is remembered unless the operator accepts it. */
 const isSplit = ({ split }: ClusterEvidence): boolean =>
   split?.rivals.some(({ wiped }) => wiped !== 'rival') === true;
+
+const listAbsentPeers = (earlier: readonly string[], now: KnownCluster): readonly string[] =>
+  earlier.map(plainUrl).filter((peer) => !now.peers.includes(peer));
+
+/** A cluster that has removed this host's member must still be found when that member starts a cluster of its own. */
+function keepOwnPeers(
+  evidence: ClusterEvidence,
+  now: KnownCluster,
+  before: KnownCluster | undefined,
+): KnownCluster {
+  const { etcd, stored, isSource } = evidence.host ?? {};
+  if (etcd === undefined || findMemberOnHost(evidence) !== undefined) {
+    return now;
+  }
+  const own = listOwnPeerUrls(etcd).map(plainUrl);
+  const remembered = before?.clusterId === now.clusterId ? before.peers : [];
+  const kept = [
+    ...(findValue(stored)?.clusterId === now.clusterId ? own : []),
+    // If this host's files name no peer URL, any of the remembered URLs may be its own.
+    ...remembered.filter((peer) => (own.length === 0 ? isSource : own.includes(peer))),
+  ];
+  return { ...now, peers: [...new Set([...now.peers, ...kept])] };
+}
 
 /** Adds to the evidence what this user and this host know about the cluster from earlier. */
 export class LocalEvidence {
@@ -57,7 +85,7 @@ export class LocalEvidence {
     | undefined;
   /** The directory of each snapshot that this session saved. */
   readonly #savedIn: string[] = [];
-  #olderData: Promise<readonly OlderData[]> | undefined;
+  #olderData: Promise<readonly OlderClusterData[]> | undefined;
   /** The directories that are being read. They stay here when their file system hangs. */
   #reading: readonly string[] | undefined;
   /** Stays set while the file system of the snapshot hangs. */
@@ -269,9 +297,10 @@ export class LocalEvidence {
     // A search that was late only for an earlier caller has finished since.
     if (earlier === undefined && !isSplit(evidence) && gaps.length === 0 && !hasEtcdGaps(searchGap)) {
       const isOlder = before?.clusterId === now.clusterId && before.revision > now.revision;
-      await this.#clusters.remember(
-        isOlder ? { ...now, revision: before.revision, seenAtMs: before.seenAtMs } : now,
-      );
+      await this.#clusters.remember({
+        ...keepOwnPeers(evidence, now, before),
+        ...(isOlder && { revision: before.revision, seenAtMs: before.seenAtMs }),
+      });
       this.#olderData = undefined;
     }
     return earlier;
@@ -295,6 +324,7 @@ export class LocalEvidence {
           clusterId,
           revision,
           seenAtMs,
+          absentPeers: listAbsentPeers(before.peers, now),
           // The new cluster soon passes the revision of the old data.
           olderData: await this.#findOlderData(evidence, {
             ...now,
@@ -317,7 +347,13 @@ export class LocalEvidence {
     );
     const [newest] = olderData;
     return (
-      newest && { clusterId: undefined, revision: newest.revision, seenAtMs: newest.writtenAtMs, olderData }
+      newest && {
+        clusterId: undefined,
+        revision: newest.revision,
+        seenAtMs: newest.writtenAtMs,
+        olderData,
+        absentPeers: listAbsentPeers(newest.peerUrls, now),
+      }
     );
   }
 
@@ -325,11 +361,12 @@ export class LocalEvidence {
   async #findOlderData(
     evidence: ClusterEvidence,
     { revision, peers }: KnownCluster,
-  ): Promise<readonly OlderData[]> {
+  ): Promise<readonly OlderClusterData[]> {
     const isOfCluster = (urls: readonly string[]): boolean =>
       urls.some((url) => peers.includes(plainUrl(url)));
+    const { removedDataPlace } = distributionOf(findHostEtcd(evidence)?.installation);
     this.#olderData ??= import('../data-directories/older-data.js').then(({ findOlderData }) =>
-      findOlderData(openHost(this.#options.environment), revision, { isOfCluster }),
+      findOlderData(openHost(this.#options.environment), revision, { isOfCluster, removedDataPlace }),
     );
     // The data of a member that serves has grown since its revision was read.
     const live = findServingOnHost(evidence) && evidence.host?.etcd?.dataDirectory;

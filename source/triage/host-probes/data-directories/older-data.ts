@@ -41,11 +41,15 @@ const usualPlaces: readonly string[] = [
 const directoriesMax = 200;
 const shownMax = 3;
 
+export type OlderClusterData = OlderData & Pick<SnapshotFacts, 'peerUrls'>;
+
 interface Search {
   /** Paths of directories, with `*` for any end of a name. */
   readonly places?: readonly string[];
   /** Tells by the peer URLs of its members whether data is of the wanted cluster. A host may have several. */
   readonly isOfCluster?: (peerUrls: readonly string[]) => boolean;
+  /** Data at this place is of the wanted cluster, although it no longer lists this host's member. */
+  readonly removedDataPlace?: string | undefined;
 }
 
 /**
@@ -55,11 +59,17 @@ interface Search {
 export async function findOlderData(
   host: HostFiles,
   revision: number,
-  { places = usualPlaces, isOfCluster = () => true }: Search = {},
-): Promise<readonly OlderData[]> {
-  return (await readDataDirectories(host, places))
-    .filter((data) => data.revision > revision && isOfCluster(data.peerUrls))
-    .map(({ path, revision: later, writtenAtMs }) => ({ path, revision: later, writtenAtMs }))
+  { places = usualPlaces, isOfCluster = () => true, removedDataPlace }: Search = {},
+): Promise<readonly OlderClusterData[]> {
+  const removed = removedDataPlace === undefined ? [] : await expandPlace(host, removedDataPlace);
+  return (await readDataDirectories(host, [...removed, ...places]))
+    .filter((data) => data.revision > revision && (removed.includes(data.path) || isOfCluster(data.peerUrls)))
+    .map(({ path, revision: later, writtenAtMs, peerUrls }) => ({
+      path,
+      revision: later,
+      writtenAtMs,
+      peerUrls,
+    }))
     .toSorted((a, b) => b.revision - a.revision)
     .slice(0, shownMax);
 }

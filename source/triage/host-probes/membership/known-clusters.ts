@@ -10,7 +10,7 @@ import { parseObject } from '../../../host/logs/log.js';
 
 /** A cluster that this user has connected to. */
 export interface KnownCluster {
-  /** Peer URLs of its members, without the scheme. */
+  /** Peer URLs of its members, without the scheme. This host's member stays here after its removal. */
   readonly peers: readonly string[];
   /** Undefined in a file of the first release. */
   readonly members?: readonly KnownMember[] | undefined;

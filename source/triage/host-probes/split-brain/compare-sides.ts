@@ -18,10 +18,12 @@ import type { ProbeResult } from '../../etcd/evidence.js';
 import { sharesUrl } from '../../etcd/host.js';
 import { quorumSize } from '../../etcd/responding-members.js';
 import type { ClusterSide, Rival, SplitEvidence } from '../../etcd/split-evidence.js';
+import type { EarlierCluster } from './earlier-cluster.js';
 import type { MemberResponse, ProbePorts } from './probe-member.js';
 
 interface Ports extends Pick<ProbePorts, 'signal' | 'nowMs'> {
   readonly rescues: readonly Rescue[];
+  readonly earlier: EarlierCluster | undefined;
 }
 
 interface Group {
@@ -113,6 +115,12 @@ const claimsMember = ({ best }: Group, { side }: Group): boolean =>
 
 const isRescued = ({ side }: Group): boolean => findRescuedRevision(side.clusterId) !== undefined;
 
+/** The id alone is no proof, because a first member that starts empty derives the same id again. */
+const continuesCluster = ({ side, best }: Group, earlier: EarlierCluster | undefined): boolean =>
+  side.clusterId === earlier?.clusterId &&
+  (side.revision === undefined || side.revision >= (earlier.revision ?? 0)) &&
+  (earlier.members ?? []).some(({ peerUrls }) => sharesUrl(peerUrls, best.itself.peerUrls));
+
 /**
  * Compares another cluster with this cluster. Undefined for an unrelated cluster that merely runs at the address of a
  * former member.
@@ -128,27 +136,38 @@ async function compareRival(own: Group, rival: Group, ports: Ports): Promise<Riv
   const compared = await readBoth(own, rival, (...clients) => compareHistories(clients, ports));
   const { relation, rescuedRevision } = compared.known ? compared.value : {};
   const isEmpty = rival.side.revision === 1;
-  if (!isLinked && !isEmpty && relation === 'unrelated') {
+  // After a removal, neither cluster lists a member of the other.
+  const wasLeft = !isLinked && !isEmpty && continuesCluster(rival, ports.earlier);
+  const isKnown = isLinked || isEmpty || wasLeft;
+  if (!isKnown && relation === 'unrelated') {
     return undefined;
   }
   const read = await readBoth(own, rival, (one, other) =>
     findFork([createReads(one, ports), createReads(other, ports)], rescuedRevision, ports.signal),
   );
   const common = read.known ? read.value.revision : undefined;
-  const isRelated = isLinked || isEmpty || hasSameId || common !== undefined || isRescued(rival);
+  const isRelated = isKnown || hasSameId || common !== undefined || isRescued(rival);
+  // Two bootstraps can begin with the same writes, so the samples of a host that started again may look related.
+  const wentBack = wasLeft && (own.side.revision ?? 0) < (ports.earlier?.revision ?? 0);
   // The samples can miss a common past that the list of all keys shows.
-  const isDisjoint = relation === 'unrelated' && read.known && (common ?? 0) <= bootstrap.revisionsMax;
+  const isDisjoint =
+    (relation === 'unrelated' || wentBack) && read.known && (common ?? 0) <= bootstrap.revisionsMax;
+  const fork = read.known ? read.value : { reason: read.why.message };
+  return isRelated
+    ? { ...rival.side, wiped: findWiped(own, rival, { isDisjoint, wasLeft }), fork }
+    : undefined;
+}
+
+function findWiped(
+  own: Group,
+  rival: Group,
+  { isDisjoint, wasLeft }: { readonly isDisjoint: boolean; readonly wasLeft: boolean },
+): Rival['wiped'] {
   const isWiped = (one: Group, other: Group): boolean =>
     !claimsMember(one, other) &&
     !isRescued(one) &&
     (one.side.revision === 1 || (isDisjoint && (one.side.revision ?? 0) <= (other.side.revision ?? 0)));
-  return isRelated
-    ? {
-        ...rival.side,
-        wiped: isWiped(rival, own) ? 'rival' : isWiped(own, rival) ? 'own' : undefined,
-        fork: read.known ? read.value : { reason: read.why.message },
-      }
-    : undefined;
+  return !wasLeft && isWiped(rival, own) ? 'rival' : isWiped(own, rival) ? 'own' : undefined;
 }
 
 async function readBoth<T>(

@@ -14,7 +14,7 @@ import { findHostEtcd, findMemberOnHost, sharesUrl } from '../../etcd/host.js';
 import { listSplitCandidates } from '../../etcd/split-brain.js';
 import type { SplitEvidence } from '../../etcd/split-evidence.js';
 import { readPeerTls } from '../peers/peer-port.js';
-import { listFormerMembers } from './former-members.js';
+import { findFormerMembers } from './former-members.js';
 import { type MemberResponse, type ProbePorts, probeFormerMember, probeMember } from './probe-member.js';
 
 interface SplitSearch extends Pick<ProbePorts, 'signal' | 'nowMs'> {
@@ -28,8 +28,8 @@ export async function findSplit(evidence: ClusterEvidence, search: SplitSearch):
   const { host, options, environment } = search;
   const etcd = findHostEtcd(evidence);
   const rescues = await readRescues(environment);
-  const former =
-    etcd === undefined ? [] : await listFormerMembers(evidence, { host, etcd, environment, rescues });
+  const { former = [], earlier } =
+    etcd === undefined ? {} : await findFormerMembers(evidence, { host, etcd, environment, rescues });
   const suspects = [...listSplitCandidates(evidence), ...evidence.members.filter(isUnreadable)];
   const clients: EtcdClient[] = [];
   const ports: ProbePorts = {
@@ -58,7 +58,7 @@ export async function findSplit(evidence: ClusterEvidence, search: SplitSearch):
     const { id } = responding.find((each) => each === findMemberOnHost(evidence)) ?? responding[0] ?? {};
     const own = all.find(({ asked, clusterId }) => asked.id === id && clusterId === evidence.clusterId);
     const { compareSides } = await import('./compare-sides.js');
-    return own === undefined ? { rivals: [] } : await compareSides(own, all, { ...search, rescues });
+    return own === undefined ? { rivals: [] } : await compareSides(own, all, { ...search, rescues, earlier });
   } finally {
     for (const client of clients) {
       client.close();

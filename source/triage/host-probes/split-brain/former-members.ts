@@ -8,8 +8,6 @@ import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { findRaftSnapshots } from '../../../../node-core/formats/raft-snapshot.js';
 import { findSegments } from '../../../../node-core/formats/wal/segment-name.js';
-import { stateDirectory } from '../../../base/files/state-directory.js';
-import { userHome } from '../../../base/files/user-home.js';
 import { formatEndpointUrl, parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import type { KnownMember } from '../../../etcd/distributions/known-members.js';
@@ -22,10 +20,10 @@ import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { listHostsAtPort } from '../../../host/network/sockets.js';
 import { observeOrDefault } from '../../collect/observe.js';
 import type { ClusterEvidence } from '../../etcd/evidence.js';
-import { plainUrl, sharesUrl } from '../../etcd/host.js';
-import { KnownClusters } from '../membership/known-clusters.js';
+import { sharesUrl } from '../../etcd/host.js';
 import type { MemberSearch } from '../membership/known-members.js';
 import { addClientUrls, addMember, createMember, listConfigured } from '../membership/merge-members.js';
+import { type EarlierCluster, findEarlierCluster } from './earlier-cluster.js';
 
 interface Sources extends Omit<MemberSearch, 'canGuess'> {
   readonly rescues: readonly Rescue[];
@@ -36,30 +34,31 @@ const membersMax = 16;
 const snapshotsMax = 5;
 
 /** Never rejects: a source that cannot be read is left out. */
-export async function listFormerMembers(
+export async function findFormerMembers(
   evidence: ClusterEvidence,
   { host, etcd, environment, rescues }: Sources,
-): Promise<readonly KnownMember[]> {
+): Promise<{ readonly former: readonly KnownMember[]; readonly earlier: EarlierCluster | undefined }> {
   const listed = [...evidence.members.flatMap(({ peerUrls }) => peerUrls), ...etcd.peerUrls];
-  const memory = new KnownClusters(stateDirectory(environment, userHome()));
-  const read = [
-    memory.findByPeer(etcd.peerUrls.map(plainUrl)).then((cluster) => cluster?.members ?? []),
-    readRemovedMembers(host, etcd),
-    listCallers(etcd, listed),
-  ].map((members) =>
-    observeOrDefault({ probe: 'the search for former members', hides: 'member' }, members, []),
-  );
+  const gap = { probe: 'the search for former members', hides: 'member' } as const;
+  const [earlier, removed, callers] = await Promise.all([
+    observeOrDefault(gap, findEarlierCluster(evidence, { host, etcd, environment }), undefined),
+    observeOrDefault(gap, readRemovedMembers(host, etcd), []),
+    observeOrDefault(gap, listCallers(etcd, listed), []),
+  ]);
   const rescue = rescues.find(({ clusterId }) => clusterId === evidence.clusterId);
-  return [
+  const former = [
     ...(evidence.host?.membersBeforeRescue ?? []),
     ...(rescue?.previous.members.map(createMember) ?? []),
     ...listConfigured(etcd).slice(1),
-    ...(await Promise.all(read)).flat(),
+    ...(earlier?.members ?? []),
+    ...removed,
+    ...callers,
   ]
     .filter(({ peerUrls }) => peerUrls.length > 0 && !sharesUrl(peerUrls, listed))
     .reduce(addMember, [])
     .slice(0, membersMax)
     .map((member) => addClientUrls(member, [], { etcd, canGuess: true }));
+  return { former, earlier };
 }
 
 /** `--force-new-cluster` removes the other members. The database keeps their ids, and older files their URLs. */

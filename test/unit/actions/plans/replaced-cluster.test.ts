@@ -6,7 +6,9 @@ import { describeKopsRecovery } from '../../../../source/etcd/distributions/proc
 import { noCommandFlags } from '../../../../source/etcd/distributions/typed-command.js';
 import { createEarlierCheck, findEarlierData } from '../../../../source/triage/etcd/earlier-data.js';
 import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
+import { judgeSameCluster } from '../../../../source/triage/etcd/rules/same-cluster.js';
 import { clusterId, clusterOf, withStatus } from '../../../support/triage/cluster-evidence.js';
+import { splitOf } from '../../../support/triage/split-evidence.js';
 
 const emptied = clusterOf([withStatus(1, { revision: 95 })]);
 const trash = { path: '/trash', revision: 3_478, writtenAtMs: 200 };
@@ -131,4 +133,45 @@ test('after a second wipe, the guide names each earlier directory once', () => {
   const olderData = [trash, { path: '/original', revision: 2_000, writtenAtMs: 1 }];
   const { first } = guideOn({ kind: 'kops' }, { seenBefore: { ...seen, olderData } });
   assert.deepEqual(first.join().match(/\/trash|\/original/gu), ['/trash', '/original']);
+});
+
+const anyRestore =
+  /cluster-reset|k0s restore|recover-from|cluster-restore|snapshot-restore|restore-backup|repair --from/u;
+
+for (const [installation, join] of [
+  [{ kind: 'k3s' }, /server: https:\S+:6443/u],
+  [{ kind: 'rke2' }, /server: https:\S+:9345/u],
+  [{ kind: 'k0s' }, /--token-file/u],
+  [{ kind: 'talos' }, /talosctl.* reset/u],
+  [{ kind: 'openshift' }, /forceRedeploymentReason/u],
+  [{ kind: 'rke1' }, /rke up/u],
+  [{ kind: 'kops' }, /state\.before/u],
+  [{ kind: 'service', unit: 'etcd' }, /etcdscope rejoin/u],
+] as const) {
+  test(`${installation.kind}: an emptied member joins the earlier members, and checks them first if they are silent`, () => {
+    const seenBefore = { ...seen, absentPeers: ['10.0.0.242:2380'] };
+    const serving = guideOn(installation, { seenBefore, split: splitOf({ wiped: 'own' }) });
+    assert.match(listCommands(serving), join);
+    assert.doesNotMatch(recoveryLines(serving).join('\n'), anyRestore);
+
+    const silent = guideOn(installation, { seenBefore });
+    const [first = '', second = ''] = silent.ways.map((way) => listCommands({ ...silent, ways: [way] }));
+    assert.match(first, join);
+    assert.doesNotMatch(first, anyRestore);
+    assert.match(second, anyRestore);
+    for (const { steps } of silent.ways) {
+      assert.match(steps[0]?.text ?? '', /10\.0\.0\.242:2380/u);
+      assert.deepEqual(steps[0]?.lines, ['etcdscope triage']);
+    }
+  });
+}
+
+test('before the join, the earlier cluster gets its quorum back and drops the old entry of this host', () => {
+  const absent = [{ id: 0xabn, name: 'm1', peerUrls: emptied.members[0]?.peerUrls ?? [], isSilent: false }];
+  const more = { seenBefore: seen, split: splitOf({ wiped: 'own', hasQuorum: false, absent }) };
+  assert.match(
+    listCommands(guideOn({ kind: 'k3s' }, more)),
+    /^etcdscope recover\netcdscope member remove 0*ab\n/u,
+  );
+  assert.match(String(judgeSameCluster({ ...emptied, ...more })[0]?.next), /^restore nothing/u);
 });

@@ -105,3 +105,15 @@ test('a cluster is remembered if the search for older data was late at first, an
   assert.equal(gaps[0]?.probe, 'the search for older data');
   assert.equal((await run().add(stray)).seenBefore?.clusterId, clusterId);
 });
+
+test('a run between the removal of this host’s member and its empty start does not hide the earlier cluster', async (t) => {
+  const { run } = await prepareRuns(t);
+  await run().add(whole);
+  await run().add(clusterOf([memberOf(2), memberOf(3)], { host: hostOf() }));
+  const { seenBefore } = await run().add(stray);
+  assert.equal(seenBefore?.clusterId, clusterId);
+  assert.deepEqual(
+    seenBefore.absentPeers,
+    [2, 3].map((n) => new URL(memberOf(n).peerUrls.join()).host),
+  );
+});

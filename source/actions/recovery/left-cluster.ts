@@ -1,0 +1,87 @@
+/** The way back for this host's member, if its cluster has continued without it. */
+
+import { hexId } from '../../base/text/quantities.js';
+import { describeNewHost } from '../../etcd/distributions/new-member.js';
+import { type ProcedureStep, peerHostOf } from '../../etcd/distributions/procedures/script.js';
+import { distributionOf } from '../../etcd/distributions/registry.js';
+import { findDownMember } from '../../triage/etcd/down-member.js';
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import { findHostEtcd, findMemberOnHost, listOwnPeerUrls, sharesUrl } from '../../triage/etcd/host.js';
+import { findRespondingMembers, namesOf } from '../../triage/etcd/responding-members.js';
+import { describeSide, findSurvivingSide, listNames, nameSide } from '../../triage/etcd/split-brain.js';
+import type { RecoveryGuide, RecoveryProcedure } from './outline.js';
+import { commandElsewhere } from './steps.js';
+
+/** The guide for a member that has started empty, while the other members still have the data. */
+export function describeLeftCluster(
+  evidence: ClusterEvidence,
+): Pick<RecoveryGuide, 'title' | 'first' | 'ways'> | undefined {
+  const [own, surviving] = [evidence.split?.own, findSurvivingSide(evidence)];
+  if (own === undefined || surviving === undefined) {
+    return undefined;
+  }
+  const there = `On the host of ${listNames(surviving)[0]}`;
+  const regainQuorum = {
+    text: `${there}: bring back the quorum of that cluster first`,
+    lines: [commandElsewhere('recover')],
+  };
+  const ownUrls = own.running.map(({ peerUrl }) => peerUrl);
+  // `rejoin` removes the old entry itself.
+  const removals = surviving.absent
+    .filter(({ peerUrls }) => isManaged(evidence) && sharesUrl(peerUrls, ownUrls))
+    .map(({ id }) => ({
+      text: `${there}: remove the member that has lost its data`,
+      lines: [commandElsewhere('member', 'remove', hexId(id))],
+    }));
+  const join = describeJoin(evidence, surviving.running[0]?.peerUrl);
+  return {
+    title: `${nameSide(own)} started without the data of the cluster, which still runs on ${nameSide(surviving)}`,
+    first: [
+      `Restore nothing: the data is on ${describeSide(surviving)}.`,
+      `The join gives up the writes of ${describeSide(own)}.`,
+      ...(own.running.length > 1 ? [`Each of ${nameSide(own)} has to join in this way.`] : []),
+    ],
+    ways: [
+      {
+        title: `Join the cluster of ${nameSide(surviving)}`,
+        steps: [...(surviving.hasQuorum ? [] : [regainQuorum]), ...removals, join],
+      },
+    ],
+  };
+}
+
+/** Undefined unless this host's member is down, and a working cluster whose distribution manages etcd does not list it. */
+export function describeManagedRejoin(evidence: ClusterEvidence): RecoveryProcedure | undefined {
+  const down = findDownMember(evidence);
+  const others = findRespondingMembers(evidence).map(({ member }) => member);
+  return down?.data === 'unlisted' && down.member === undefined && isManaged(evidence)
+    ? {
+        title: `Join the cluster of ${namesOf(others)}`,
+        steps: [describeJoin(evidence, others[0]?.peerUrls[0])],
+      }
+    : undefined;
+}
+
+const isManaged = (evidence: ClusterEvidence): boolean =>
+  distributionOf(findHostEtcd(evidence)?.installation).isManaged === true;
+
+/** @param peerUrl the URL of a member of the cluster to join */
+export function describeJoin(evidence: ClusterEvidence, peerUrl = 'PEER_URL'): ProcedureStep {
+  const etcd = findHostEtcd(evidence);
+  if (etcd === undefined || !isManaged(evidence)) {
+    return {
+      text: `${etcd === undefined ? `On the host of ${namesOf(evidence.members)}` : 'Here'}: join that cluster. This compares the data of both sides, and says how to stop etcd first`,
+      lines: [commandElsewhere('rejoin', peerUrl)],
+    };
+  }
+  const { name = 'NAME', peerUrls } = findMemberOnHost(evidence) ?? {
+    ...etcd,
+    peerUrls: listOwnPeerUrls(etcd),
+  };
+  const member = { name, peerUrls, clientUrls: etcd.clientUrls };
+  const otherHost = peerHostOf({ ...member, peerUrls: [peerUrl] });
+  return {
+    text: 'On the hosts that the comments name: have this host join that cluster',
+    lines: describeNewHost(etcd, { member, otherHost, cluster: [], version: undefined }),
+  };
+}
