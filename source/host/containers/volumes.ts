@@ -13,19 +13,10 @@ export async function locateInVolume(
   container: Container,
   path: string,
 ): Promise<string | undefined> {
-  const mounts = container.mounts.map(({ inside, outside }) => ({
-    point: posix.resolve('/', inside),
-    outside,
-  }));
-  const toHost = (inside: string): string | undefined => {
-    const mount = findMountOf(inside, mounts);
-    return mount?.outside?.startsWith('/')
-      ? posix.resolve(mount.outside, posix.relative(mount.point, inside))
-      : undefined;
-  };
+  const toHost = (inside: string) => guessInVolume(container, inside);
   const linkAt = async (inside: string) => {
     // The runtime has resolved the source of a mount on the host.
-    const directory = mounts.some(({ point }) => point === inside)
+    const directory = container.mounts.some((mount) => posix.resolve('/', mount.inside) === inside)
       ? undefined
       : toHost(posix.dirname(inside));
     return (
@@ -35,4 +26,16 @@ export async function locateInVolume(
   };
   const absolute = path.startsWith('/') ? path : `${container.workingDirectory}/${path}`;
   return resolveBelow('/', absolute, linkAt).then(toHost, () => undefined);
+}
+
+/** Like `locateInVolume`, but reads no file. A symbolic link can make the result wrong. */
+export function guessInVolume({ mounts, workingDirectory }: Container, path: string): string | undefined {
+  const absolute = posix.resolve('/', workingDirectory, path);
+  const mount = findMountOf(
+    absolute,
+    mounts.map(({ inside, outside }) => ({ point: posix.resolve('/', inside), outside })),
+  );
+  return mount?.outside?.startsWith('/')
+    ? posix.resolve(mount.outside, posix.relative(mount.point, absolute))
+    : undefined;
 }

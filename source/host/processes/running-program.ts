@@ -28,6 +28,8 @@ export interface RunningProgram {
   readonly files: HostFiles;
   /** Finds the host's path of a file that the process sees. Undefined if the file is missing, or out of reach. */
   locate(path: string): Promise<string | undefined>;
+  /** Like `locate`, but reads only the mount tables. A symbolic link can make the result wrong. */
+  guessPath(path: string): Promise<string | undefined>;
 }
 
 /** Lists the processes with this name. Below `ETCDSCOPE_ROOT`, only the `/proc` of that tree counts. */
@@ -61,6 +63,7 @@ export async function listRunningPrograms(host: HostFiles, name: string): Promis
         network !== undefined && network === (await readLink(`${locateHostEntry(proc)}/ns/net`)),
       files,
       locate: (path) => locateOnHost(host, `${proc}/${pid}`, files, path).catch(() => undefined),
+      guessPath: (path) => guessOnHost(`${proc}/${pid}`, path).catch(() => undefined),
     });
   }
   return programs;
@@ -79,6 +82,15 @@ const readLink = (path: string): Promise<string | undefined> => tryRead(path, ()
 /** The entry of a process that has the namespaces of the inspected host. */
 const locateHostEntry = (proc: string): string => (proc === '/proc' ? '/proc/self' : `${proc}/1`);
 
+const toAbsolute = async (entry: string, path: string): Promise<string> =>
+  path.startsWith('/') ? path : `${await readlink(`${entry}/cwd`)}/${path}`;
+
+async function guessOnHost(entry: string, path: string): Promise<string | undefined> {
+  const inside = posix.resolve(await toAbsolute(entry, path));
+  const mounted = await listMountedPaths(inside, entry, locateHostEntry(posix.dirname(entry)));
+  return mounted.includes(inside) ? inside : mounted[0];
+}
+
 async function locateOnHost(
   host: HostFiles,
   entry: string,
@@ -86,8 +98,7 @@ async function locateOnHost(
   path: string,
 ): Promise<string | undefined> {
   const proc = posix.dirname(entry);
-  const absolute = path.startsWith('/') ? path : `${await readlink(`${entry}/cwd`)}/${path}`;
-  const throughProcess = await files.actualPath(absolute);
+  const throughProcess = await files.actualPath(await toAbsolute(entry, path));
   const identity = await identify(throughProcess);
   if (identity === undefined) {
     return undefined;

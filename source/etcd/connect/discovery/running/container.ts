@@ -1,7 +1,7 @@
 import { safeText } from '../../../../base/text/safe-text.js';
 import { isImageOf } from '../../../../host/container-run.js';
 import type { Container } from '../../../../host/containers/container.js';
-import { locateInVolume } from '../../../../host/containers/volumes.js';
+import { guessInVolume, locateInVolume } from '../../../../host/containers/volumes.js';
 import { type HostFiles, readText } from '../../../../host/host-files.js';
 import { isLoopbackUrl, isWildcard } from '../../../../host/network/address-syntax.js';
 import type { RunningProgram } from '../../../../host/processes/running-program.js';
@@ -34,6 +34,7 @@ export async function describeContainer(
     locateFile: async (path) => (await locateInVolume(host, container, path)) ?? program?.locate(path),
     // Outside a volume, the path would end with the process.
     locateData: (path) => locateInVolume(host, container, path),
+    guessData: async (path) => guessInVolume(container, path),
   }).then(async (found) =>
     hasHostNetwork ? found : reachFromHost(found, container, await listAddresses(host, program)),
   );

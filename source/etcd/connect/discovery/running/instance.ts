@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
-import type { HostFiles } from '../../../../host/host-files.js';
+import { errorCode } from '../../../../../node-core/shared/disk-error.js';
+import { guardMemberData, type HostFiles, hungDiskCode } from '../../../../host/host-files.js';
 import type { Launch } from '../../../../host/launch.js';
 import { settingsFromArguments, settingsFromVariables } from '../../../../host/settings.js';
 import type { Installation } from '../../../distributions/installation.js';
@@ -26,6 +27,8 @@ interface Start extends Pick<Candidate, 'source' | 'evidence'> {
   /** These two return the host's path, or undefined for a path that must not be used. */
   locateFile(path: string): Promise<string | undefined>;
   locateData(path: string): Promise<string | undefined>;
+  /** Returns the probable path on the host, and does not touch its disk. */
+  guessData(path: string): Promise<string | undefined>;
 }
 
 /** Only located paths reach the candidate, so no other credentials of this host are used. @throws ConnectionError */
@@ -52,10 +55,8 @@ export async function describeStart(host: HostFiles, start: Start): Promise<Cand
   }
   const data = all.get('data-dir') || `${all.get('name') || 'default'}.etcd`;
   const wal = all.get('wal-dir') || data;
-  // A data directory without its WAL would look damaged.
-  if (paths.set(wal, await start.locateData(wal)).get(wal) !== undefined) {
-    paths.set(data, await start.locateData(data));
-  }
+  const [dataOnHost, walOnHost] = await locateDirectories(host, start, data, wal);
+  paths.set(data, dataOnHost).set(wal, walOnHost);
   const clients: ClientPair[] = [];
   for (const pair of [
     ...findOperatorsPair(launch.variables, posix.normalize),
@@ -82,6 +83,25 @@ export async function describeStart(host: HostFiles, start: Start): Promise<Cand
       missingFiles: [],
     },
   });
+}
+
+/** Probes the disk first. If it hangs, the guessed paths are returned, which the host then gives to no reader. */
+async function locateDirectories(
+  host: HostFiles,
+  start: Start,
+  data: string,
+  wal: string,
+): Promise<readonly (string | undefined)[]> {
+  const [guessedData, guessedWal] = await Promise.all([data, wal].map(start.guessData));
+  if (guessedData !== undefined && guessedWal !== undefined) {
+    guardMemberData(guessedData, wal === data ? undefined : guessedWal);
+    if ((await host.actualPath(guessedData).then(() => undefined, errorCode)) === hungDiskCode) {
+      return [guessedData, guessedWal];
+    }
+  }
+  const located = await start.locateData(wal);
+  // A data directory without its WAL would look damaged.
+  return located === undefined ? [] : [await start.locateData(data), located];
 }
 
 export const findCandidate = ({ candidate }: Instance): Candidate | undefined =>

@@ -33,6 +33,7 @@ export async function describeProcess(host: HostFiles, program: RunningProgram):
       installation: { kind: 'service' },
       launch: { args, variables, image: undefined, hasHostNetwork: true, isLiteral: true },
       locateFile,
+      guessData: program.guessPath,
       locateData: locateIf(async (path) => (await statFile(host, path)).uid === uid),
     }),
   );

@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { chmod, readFile, writeFile } from 'node:fs/promises';
+import { chmod, readFile, symlink, writeFile } from 'node:fs/promises';
 import type { TestContext } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { describeRecovery } from '../../../../../source/actions/recovery/guide.js';
 import { noChoices } from '../../../../../source/actions/repair/choices.js';
 import { chooseRemedy, prepareRepair } from '../../../../../source/actions/repair/choose-remedy.js';
 import { findMember } from '../../../../../source/etcd/connect/discovery/discover.js';
+import { listCandidates } from '../../../../../source/etcd/connect/discovery/running/list-instances.js';
 import { noCommandFlags } from '../../../../../source/etcd/distributions/typed-command.js';
 import { isDiskHung } from '../../../../../source/host/disk-probe.js';
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
@@ -56,7 +57,7 @@ async function hangDisk(t: TestContext) {
       await setImmediate();
     }
   };
-  return { root, resume };
+  return { root, write, resume };
 }
 
 test('no reader gets a path of the data while a read of it has not returned', async (t) => {
@@ -138,4 +139,21 @@ test('a thread is stuck if it stays in state D without running, unless a cgroup 
     '/sys/fs/cgroup/freezer/etcd/freezer.self_freezing': '1\n',
   };
   assert.deepEqual(await watch('__refrigerator', () => 3, frozen), [undefined, 0]);
+});
+
+test('a process whose disk hangs gets its data directory from the mount tables', async (t) => {
+  const { root, write, resume } = await hangDisk(t);
+  await write({
+    '/proc/7/stat': '7 (etcd) S 1',
+    '/proc/7/status': 'Uid:\t0\t0\n',
+    '/proc/7/cmdline': 'etcd\0--data-dir=/data\0',
+    '/proc/7/environ': '',
+    '/proc/7/mountinfo': '31 1 8:16 /etcd /data rw - ext4 /dev/sdb rw\n',
+    '/proc/1/mountinfo': '30 1 8:16 / /var/lib rw - ext4 /dev/sdb rw\n',
+    '/proc/1/ns/mnt': '',
+    '/proc/7/ns/mnt': '',
+  });
+  await Promise.all([1, 7].map((pid) => symlink('net:[1]', `${root}/proc/${pid}/ns/net`)));
+  const [candidate] = await listCandidates(machineHostFiles(root)).finally(resume);
+  assert.equal(candidate?.etcd?.dataDirectory, '/var/lib/etcd');
 });
