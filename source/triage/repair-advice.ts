@@ -45,11 +45,13 @@ export type RepairAdvice = { readonly finding: Finding } & (
 );
 
 /**
- * True if there is a problem and this host runs a member. The code of the remedies is large, so callers check this
- * before they load it.
+ * True if there is a problem and `repair` would find the same member. The code of the remedies is large, so callers
+ * check this before they load it.
  */
 export const needsRepairAdvice = ({ headline, observations }: Examined): boolean =>
-  isProblem(headline?.severity ?? 'ok') && observations.etcd.host?.isSource === true;
+  isProblem(headline?.severity ?? 'ok') &&
+  observations.etcd.host?.isSource === true &&
+  !observations.etcd.host.etcd?.isChosenByEndpoint;
 
 /**
  * Returns the flag by which an option discards writes, such as `--new-cluster`. Undefined if the option has no such

@@ -61,10 +61,7 @@ function listRescueProcedures(
   }
   // A rescue would build the new cluster at the lost address.
   if (down?.causes.some(({ id }) => id === 'address-missing') === true) {
-    const text =
-      'Here: give the host its old address again, or move the member. This shows the choices if no quorum is left';
-    const lines = [commandText(etcdscopeCommand('repair', '--dry-run'), flags)];
-    return [{ title: 'Correct the address first', steps: [{ text, lines }] }];
+    return listAddressProcedures(etcd, flags);
   }
   // A learner does not count for a quorum, but it may have the only undamaged data.
   const checks = (isDamaged(down) ? evidence.members : findVoters(evidence))
@@ -132,6 +129,17 @@ function listRescueProcedures(
       steps: [...start, ...checks, rescue, ...rejoining],
     },
   ];
+}
+
+function listAddressProcedures(
+  etcd: HostEtcd | undefined,
+  flags: CommandFlags,
+): readonly RecoveryProcedure[] {
+  const words = etcd?.isChosenByEndpoint ? ['triage'] : ['repair', '--dry-run'];
+  const text =
+    'Here: give the host its old address again, or move the member. This shows the choices if no quorum is left';
+  const lines = [commandText(etcdscopeCommand(...words), flags)];
+  return [{ title: 'Correct the address first', steps: [{ text, lines }] }];
 }
 
 /**

@@ -59,7 +59,12 @@ async function chooseGuide(invocation: Invocation): Promise<RecoveryGuide> {
   const { guide, evidence } = await buildGuide(invocation);
   const { host, members } = evidence;
   const isListed = findHostEtcd(evidence) !== undefined;
-  if (host?.etcd === undefined || host.isSource || (isListed && evidence.membership.known)) {
+  if (
+    host?.etcd === undefined ||
+    host.isSource ||
+    host.etcd.isChosenByEndpoint ||
+    (isListed && evidence.membership.known)
+  ) {
     return guide;
   }
   const own = await buildGuide(ignoreGivenCluster(invocation)).catch((error: unknown) =>

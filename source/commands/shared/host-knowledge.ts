@@ -16,12 +16,13 @@ type HostIo = Pick<CommandIo, 'env' | 'now'>;
 const journalGap = { probe: 'reading the journal of repair', hides: 'host' } as const;
 
 export function addHostKnowledge(
-  { readHost, ownMember, sqlStore }: Resolved,
+  { readHost, ownMember, findOwnMember, sqlStore }: Resolved,
   options: ConnectOptions,
   io: HostIo,
 ): { readonly options: ConnectOptions; readonly readHost: ReadHost } {
+  const findMember = ownMember === undefined ? findOwnMember : async () => ownMember;
   return {
-    options: { ...options, readKnownMembers: ownMember && createMemberReader(ownMember, options, io) },
+    options: { ...options, readKnownMembers: findMember && createMemberReader(findMember, options, io) },
     async readHost(host = openHost(io.env)) {
       const { createHostProbes, readSqlStore } = await import('../../triage/host-probes/probes.js');
       const { readUnfinishedRepair } = await import('../../actions/repair/unfinished.js');
@@ -61,16 +62,20 @@ const knownMembersAgeMaxMs = 60_000;
 
 /** The client and each probe of the cluster ask for the members, and share one reading of the files. */
 function createMemberReader(
-  etcd: HostEtcd,
+  findMember: () => Promise<HostEtcd | undefined>,
   { user, endpoints }: ConnectOptions,
   io: HostIo,
-): () => Promise<KnownMembers> {
+): () => Promise<KnownMembers | undefined> {
   const canGuess = user === undefined || endpoints.every((url) => url.startsWith('https:'));
   const read = async () => {
+    const etcd = await findMember();
+    if (etcd === undefined) {
+      return undefined;
+    }
     const { readKnownMembers } = await import('../../triage/host-probes/membership/known-members.js');
     return readKnownMembers({ host: openHost(io.env), etcd, environment: io.env, canGuess });
   };
-  let latest: { readonly atMs: number; readonly members: Promise<KnownMembers> } | undefined;
+  let latest: { readonly atMs: number; readonly members: Promise<KnownMembers | undefined> } | undefined;
   return () => {
     if (latest === undefined || io.now() - latest.atMs > knownMembersAgeMaxMs) {
       latest = { atMs: io.now(), members: read() };

@@ -238,7 +238,7 @@ export interface EtcdClient {
   readonly endpoints: readonly Endpoint[];
   /** True for a server that has no other clients, such as the server of a file. */
   readonly isPrivate?: boolean;
-  /** Undefined unless the endpoints belong to this host's member. */
+  /** Has no result unless the endpoints belong to this host's member. */
   readonly readKnownMembers?: ConnectOptions['readKnownMembers'];
   /** The timeout of calls that set none. */
   readonly commandTimeoutMs: number;

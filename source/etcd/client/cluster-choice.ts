@@ -36,7 +36,7 @@ interface SurveyedCluster extends RespondingCluster {
   readonly hasLeader: boolean;
 }
 
-type KnownMembers = Awaited<ReturnType<NonNullable<ConnectOptions['readKnownMembers']>>>;
+type KnownMembers = NonNullable<Awaited<ReturnType<NonNullable<ConnectOptions['readKnownMembers']>>>>;
 
 const surveyIntervalMs = 2_000;
 

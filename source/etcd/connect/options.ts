@@ -9,7 +9,7 @@ export interface ConnectOptions {
    */
   readonly otherMembers?: readonly string[] | undefined;
   /** Reads the members that this host knows, when its own does not serve. Never rejects. */
-  readonly readKnownMembers?: (() => Promise<KnownMembers>) | undefined;
+  readonly readKnownMembers?: (() => Promise<KnownMembers | undefined>) | undefined;
   /**
    * Unix socket of a server that this program started on a file. All connections go there, and the endpoint is
    * only the file's name.

@@ -90,6 +90,8 @@ export interface Resolved {
   readonly otherMembers?: readonly string[] | undefined;
   /** The member on this host, when the endpoints belong to it. */
   readonly ownMember?: HostEtcd | undefined;
+  /** Takes the place of `ownMember` for given endpoints, because most commands do not need that search. */
+  readonly findOwnMember?: () => Promise<HostEtcd | undefined>;
   /** True if only a process or a container runtime led to the endpoints. */
   readonly isOfInstance?: boolean | undefined;
   /** The kine on this host, when its files led to it. */
@@ -130,19 +132,20 @@ async function chooseSource(inputs: ResolveInputs): Promise<Resolved> {
       contextName: undefined,
       source,
       notes: [],
-      readHost: (host = inputs.openHost()) => readUnusedHost(host),
+      ...createHostReaders(inputs, inputs.env),
     };
   }
   const saved = await inputs.readContexts();
   if (saved.current !== undefined && inputs.ignoresCurrentContext !== true) {
     const { current } = saved;
+    const defaults = toConnectionDefaults(current, findContext(saved, current));
     return {
-      defaults: toConnectionDefaults(current, findContext(saved, current)),
+      defaults,
       env: inputs.env,
       contextName: current,
       source: 'context',
       notes: [`using the saved context ${current}`],
-      readHost: (host = inputs.openHost()) => readUnusedHost(host),
+      ...createHostReaders(inputs, inputs.env, defaults),
     };
   }
   return searchHost(inputs);
@@ -175,7 +178,7 @@ async function resolveContext(inputs: ResolveInputs, name: string): Promise<Reso
     // Other endpoints may lead to another cluster, which a confirmation must not call by this context's name.
     contextName: isElsewhere ? undefined : name,
     source: isElsewhere ? `context ${name}, --endpoints` : 'context',
-    readHost: (host = inputs.openHost()) => readUnusedHost(host),
+    ...createHostReaders(inputs, env, defaults),
     notes: exported.length === 0 ? [] : [`context ${name} is used, not ${exported.join(', ')}`],
   };
 }
@@ -304,6 +307,21 @@ async function resolveUnusable(
     `found ${source}, whose files give no connection; once they are corrected, run etcdscope again`,
   ];
   return { defaults: { source, values: new Map([['endpoints', endpoint]]) }, source, notes };
+}
+
+function createHostReaders(
+  inputs: ResolveInputs,
+  env: Environment,
+  defaults?: ConnectionDefaults,
+): Pick<Resolved, 'readHost' | 'findOwnMember'> {
+  const readFlag = (name: ConnectionFlagName) =>
+    findSetting(name, inputs.flags, env)?.value ?? defaults?.values.get(name);
+  const find = async (host: HostFiles) =>
+    (await import('./discovery/endpoint-member.js')).findEndpointMember(host, { ...inputs, readFlag });
+  return {
+    readHost: async (host = inputs.openHost()) => (await find(host)) ?? readUnusedHost(host),
+    findOwnMember: async () => (await find(inputs.openHost()))?.etcd,
+  };
 }
 
 /**

@@ -41,6 +41,8 @@ export interface RancherServer {
 /** The etcd member that runs on a host, as the host's files describe it. */
 export interface HostEtcd {
   readonly installation: Installation;
+  /** True if given endpoints chose it, so that a command without them may find another etcd of this host. */
+  readonly isChosenByEndpoint?: boolean;
   /** The member's name; undefined when the files do not say it. */
   readonly name: string | undefined;
   /** The peer URLs that the member advertises; empty when the files do not say them. */
@@ -77,7 +79,9 @@ export const defaultQuotaBytes = 2 * 1024 ** 3;
 
 /** The settings of kops' etcd-manager. */
 export interface ManagerSettings {
-  /** The store of the cluster `main`. kops keeps the stores of its other clusters next to it. */
+  /** Missing for `main`. `flags` are shell words with which etcdscope reaches the cluster on a control plane host. */
+  readonly cluster?: { readonly name: string; readonly flags: string };
+  /** The store of this cluster. kops keeps the stores of its other clusters next to it. */
   readonly backupStore?: string | undefined;
   /** Its `S3_ENDPOINT`. */
   readonly storeServer?: string | undefined;

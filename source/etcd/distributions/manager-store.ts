@@ -14,15 +14,16 @@ export interface ManagerStore {
 const omitLogin = (url: string): string => url.replace(/(?<=:\/\/)[^/]*@/u, '');
 
 export function findManagerStore(
-  { backupStore, storeServer }: ManagerSettings,
+  { backupStore, storeServer, cluster: own }: ManagerSettings,
   cluster: string,
 ): ManagerStore {
-  const main = omitLogin(backupStore ?? 'STATE-STORE/CLUSTER/backups/etcd/main')
+  const name = own?.name ?? 'main';
+  const url = omitLogin(backupStore ?? `STATE-STORE/CLUSTER/backups/etcd/${name}`)
     // The pod has the host's files at /rootfs.
     .replace(/^(?:file:\/\/)?(?:\/rootfs)?\//u, 'file:///')
     .replace(/\/?(?:\?.*)?$/su, '');
   return {
-    url: cluster === 'main' ? main : main.replace(/[^/]*$/u, cluster),
+    url: cluster === name ? url : url.replace(/[^/]*$/u, cluster),
     server: storeServer
       ? omitLogin(storeServer.includes('://') ? storeServer : `https://${storeServer}`)
       : undefined,
@@ -49,6 +50,11 @@ export function formatStoreCopy(store: ManagerStore, name: string, from?: string
   return posix.isAbsolute(target) ? `install -D -m 600 ${from ?? '/dev/stdin'} ${toWord(target)}` : undefined;
 }
 
+/** Returns the `--cluster-name` of a cluster's manager. */
+export const nameManager = (cluster = 'main'): string => (cluster === 'main' ? 'etcd' : `etcd-${cluster}`);
+
+export const locateManagerLog = (cluster?: string): string => `/var/log/${nameManager(cluster)}.log`;
+
 /** An etcd cluster with its own etcd-manager. */
 export interface ManagedCluster {
   readonly log: string;
@@ -57,7 +63,7 @@ export interface ManagedCluster {
 
 /** Only some installations have `cilium`. */
 export const listManagedClusters = (settings: ManagerSettings): readonly ManagedCluster[] =>
-  ['main', 'events', 'cilium'].map((name) => ({
-    log: name === 'main' ? '/var/log/etcd.log' : `/var/log/etcd-${name}.log`,
+  (settings.cluster ? [settings.cluster.name] : ['main', 'events', 'cilium']).map((name) => ({
+    log: locateManagerLog(name),
     store: findManagerStore(settings, name),
   }));

@@ -63,7 +63,8 @@ export function findServingOnHost(evidence: ClusterEvidence): MemberEvidence | u
  */
 export function findHostEtcd(evidence: ClusterEvidence): HostEtcd | undefined {
   const { host } = evidence;
-  const isOfCluster = host?.isSource === true || findMemberOnHost(evidence) !== undefined;
+  const isOfCluster =
+    host?.isSource === true || host?.etcd?.isChosenByEndpoint || findMemberOnHost(evidence) !== undefined;
   return isOfCluster ? host?.etcd : undefined;
 }
 
@@ -72,6 +73,10 @@ export const listOwnPeerUrls = ({ peerUrls, settings }: HostEtcd): readonly stri
   [...new Set([...peerUrls, ...(settings?.get('listen-peer-urls')?.split(',') ?? [])])].filter(
     (url) => url !== '' && !isLoopbackUrl(url) && !isWildcard(findUrlHost(url)),
   );
+
+/** True if a distribution manages this cluster's members. `rescue`, `rejoin` and `repair` then refuse. */
+export const isManagedCluster = (evidence: ClusterEvidence): boolean =>
+  distributionOf(findHostEtcd(evidence)?.installation).isManaged === true;
 
 /** Commands to type on the hosts of this cluster's members. Safe text. */
 export function commandsOf(

@@ -32,6 +32,11 @@ export async function requireOwnCluster(invocation: ConnectionRequest): Promise<
   }
   await withClient({ ...invocation, isDiagnosis: true }, async (client, { readHost, contextName }) => {
     const probe = await probeCluster({ client, readHost, nowMs: io.now, signal: io.signal });
+    if (findHostEtcd(probe)?.isChosenByEndpoint) {
+      throw new ExpectedError(
+        `repair works only on the etcd that it finds without endpoints, which may not be ${contextName}, so nothing was done: triage and recover print the steps for these endpoints`,
+      );
+    }
     if (findHostEtcd(probe) === undefined) {
       throw new ExpectedError(
         `nothing shows that ${contextName} is the cluster of this host, so nothing was done: run repair on a member’s host, without --endpoints, ETCDCTL_ENDPOINTS or a context`,

@@ -1,8 +1,8 @@
 import type { Distribution, Renewal } from '../distribution.js';
 import type { ManagerSettings } from '../installation.js';
-import { listManagedClusters } from '../manager-store.js';
+import { listManagedClusters, locateManagerLog } from '../manager-store.js';
 import { describeKopsRecovery } from '../procedures/kops.js';
-import { describeKopsJoin, endMainManager, managerKeyDirectory } from '../procedures/kops-join.js';
+import { describeKopsJoin, endManager, locateManagerKeys } from '../procedures/kops-join.js';
 import { controlPlane } from '../steps/pods.js';
 import { noSteps } from '../supervisors/supervisor.js';
 import { plainControlPlane } from './static-pod.js';
@@ -24,29 +24,30 @@ export const defineKops = (settings: ManagerSettings): Distribution => ({
     ...noSteps,
     commands: {
       status: 'pgrep -ax etcd',
-      log: 'tail -n 100 /var/log/etcd.log',
-      restart: endMainManager,
+      log: `tail -n 100 ${locateManagerLog(settings.cluster?.name)}`,
+      restart: endManager(settings.cluster?.name),
     },
-    log: { kind: 'file', path: '/var/log/etcd.log' },
+    log: { kind: 'file', path: locateManagerLog(settings.cluster?.name) },
     kubelet: { unit: 'kubelet' },
   }),
   isManaged: true,
   renewal: {
     text: 'end etcd-manager, which makes new certificates when the kubelet starts it again',
-    command: endMainManager,
+    command: endManager(settings.cluster?.name),
   },
   clientRenewal: replaceMachines,
   controlPlane: {
     ...plainControlPlane,
-    nodeMarkers: [managerKeyDirectory],
+    nodeMarkers: [locateManagerKeys()],
     listCertificateDirectories: async () => certificateDirectories,
     renewal: replaceMachines,
   },
   quota: 'ETCD_QUOTA_BACKEND_BYTES in spec.etcdClusters[].manager.env: kops edit cluster',
   // etcd-manager mounts a volume for each cluster.
   dataPlaces: ['/mnt/*/data/*', '/mnt/disks/*/data/*'],
-  uploader: 'kops',
-  describeJoin: describeKopsJoin,
+  // The checks of the stores would offer the backups of `main` to any cluster.
+  ...(settings.cluster === undefined && { uploader: 'kops' }),
+  describeJoin: (host) => describeKopsJoin(host, settings.cluster?.name),
   describeRecovery: (lost) => describeKopsRecovery(settings, lost),
   managedClusters: listManagedClusters(settings),
 });

@@ -1,16 +1,18 @@
+import { nameManager } from '../manager-store.js';
 import { chain, mentionUntested, type NewHost, onHostOf, toWord } from './script.js';
 
-/** Spares the managers of the other clusters, such as `etcd-events`. The kubelet starts it again. */
-export const endMainManager = String.raw`pkill -f '^\S*etcd-manager .*--cluster-name=etcd( |$)'`;
+/** Spares the managers of the other clusters. The kubelet starts it again. */
+export const endManager = (cluster?: string): string =>
+  String.raw`pkill -f '^\S*etcd-manager .*--cluster-name=${nameManager(cluster)}( |$)'`;
 
 export const kopsManual = 'https://kops.sigs.k8s.io/operations/etcd_backup_restore_encryption/';
 
-export const managerKeyDirectory = '/etc/kubernetes/pki/etcd-manager-main';
+export const locateManagerKeys = (cluster = 'main'): string => `/etc/kubernetes/pki/etcd-manager-${cluster}`;
 
 /** etcd-manager creates this file only on the member's own host. */
 export const nameManagerKey = (member: string): string => `etcd-manager-server-${member}.key`;
 
-export function describeKopsJoin({ member }: NewHost): readonly string[] {
+export function describeKopsJoin({ member }: NewHost, cluster?: string): readonly string[] {
   const [url = ''] = member.peerUrls;
   const port = /:(\d+)\/?$/u.exec(url)?.[1] ?? '2380';
   return [
@@ -19,14 +21,14 @@ export function describeKopsJoin({ member }: NewHost): readonly string[] {
     `# ${onHostOf(member)}, or on its new machine: move the state and the data aside, and restart etcd-manager.`,
     '# These commands do nothing on another host, on an empty volume, or while etcd listens.',
     ...chain(
-      `test -e ${toWord(`${managerKeyDirectory}/${nameManagerKey(member.name)}`)}`,
+      `test -e ${toWord(`${locateManagerKeys(cluster)}/${nameManagerKey(member.name)}`)}`,
       `listener="$(ss -Hltn sport = :${port})"`,
       'test -z "$listener"',
       `state="$(grep -lsF -e ${toWord(url)} /mnt/*/state /mnt/disks/*/state || true)"`,
       'test -f "$state"',
       'old="$(mktemp -d "$state.before-XXXXXX")"',
       'find "$(dirname "$state")" -maxdepth 1 \\( -name state -o -name data \\) -exec mv -t "$old" {} +',
-      endMainManager,
+      endManager(cluster),
     ),
   ];
 }

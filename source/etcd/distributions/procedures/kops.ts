@@ -2,8 +2,14 @@
 
 import { safeText } from '../../../base/text/safe-text.js';
 import type { ManagerSettings } from '../installation.js';
-import { findManagerStore, formatStoreCopy, locateInStore, type ManagerStore } from '../manager-store.js';
-import { kopsManual } from './kops-join.js';
+import {
+  findManagerStore,
+  formatStoreCopy,
+  locateInStore,
+  locateManagerLog,
+  type ManagerStore,
+} from '../manager-store.js';
+import { endManager, kopsManual } from './kops-join.js';
 import {
   chain,
   type LostQuorum,
@@ -24,13 +30,19 @@ const formatRestart = (container: string): string => `crictl stop $(crictl ps -q
 
 export function describeKopsRecovery(settings: ManagerSettings, lost: LostQuorum): Procedure {
   const { source, hasQuorum, nowMs = Date.now() } = lost;
-  const [main, events] = [findManagerStore(settings, 'main'), findManagerStore(settings, 'events')];
+  const { cluster } = settings;
+  const flags = cluster === undefined ? '' : ` ${cluster.flags}`;
+  const includesEvents = !hasQuorum && cluster === undefined;
+  const [store, events] = [
+    findManagerStore(settings, cluster?.name ?? 'main'),
+    findManagerStore(settings, 'events'),
+  ];
   const directory = source?.split('/').at(-2) ?? '';
-  const isStored = source === locateInStore(main, `${directory}/${dataFile}`);
+  const isStored = source === locateInStore(store, `${directory}/${dataFile}`);
   const name = isStored ? directory : `${new Date(nowMs).toISOString().slice(0, 19)}Z-000099`;
   const keep = {
     text: 'Here: save the present data, because the restore replaces it',
-    lines: ['etcdscope snapshot save /root/etcd-before-restore-$(date +%s).db'],
+    lines: [`etcdscope snapshot save /root/etcd-before-restore-$(date +%s).db${flags}`],
   };
   const ofEvents = {
     text: `${atStore}: request the restore of the cluster for events. EVENTS-BACKUP is the last name of the list`,
@@ -40,15 +52,15 @@ export function describeKopsRecovery(settings: ManagerSettings, lost: LostQuorum
     title: `Have etcd-manager restore ${safeText(source ?? `the data of ${lost.survivor.name}`)}`,
     manual: `kOps, "etcd backup, restore and encryption": ${kopsManual}`,
     steps: [
-      hasQuorum ? keep : describeMajority(main),
-      ...(isStored ? [] : [describeUpload(main, name, lost)]),
-      { text: `${atStore}: request the restore`, lines: requestRestore(main, name) },
-      ...(hasQuorum ? [] : [ofEvents]),
+      hasQuorum ? keep : describeMajority(store, flags),
+      ...(isStored ? [] : [describeUpload(store, name, lost, flags)]),
+      { text: `${atStore}: request the restore`, lines: requestRestore(store, name) },
+      ...(includesEvents ? [ofEvents] : []),
       {
         text: 'On every control plane host: restart etcd-manager. It moves the present data to data-trashcan, and restores',
-        lines: [formatRestart('etcd-manager')],
+        lines: [cluster === undefined ? formatRestart('etcd-manager') : endManager(cluster.name)],
       },
-      describeWait(hasQuorum ? [main] : [main, events]),
+      describeWait(includesEvents ? [store, events] : [store], locateManagerLog(cluster?.name)),
       {
         text: 'On every control plane host, after the restore: restart the API server, which serves its old cache until then. If you have stopped it, start it',
         lines: [
@@ -56,30 +68,32 @@ export function describeKopsRecovery(settings: ManagerSettings, lost: LostQuorum
           '# Controllers and kubelets have caches, too. To replace all nodes: kops rolling-update cluster --force',
         ],
       },
-      {
-        text: 'On a control plane host: delete the leases of API servers that no longer exist',
-        lines: [
-          'etcdscope get /registry/masterleases/ --prefix --keys-only',
-          'etcdscope del /registry/masterleases/OLD-ADDRESS --bypass-kubernetes',
-        ],
-      },
+      ...(cluster === undefined ? [leaseRemoval] : []),
     ],
   };
 }
 
-const describeMajority = (main: ManagerStore): ProcedureStep => ({
+const leaseRemoval: ProcedureStep = {
+  text: 'On a control plane host: delete the leases of API servers that no longer exist',
+  lines: [
+    'etcdscope get /registry/masterleases/ --prefix --keys-only',
+    'etcdscope del /registry/masterleases/OLD-ADDRESS --bypass-kubernetes',
+  ],
+};
+
+const describeMajority = (store: ManagerStore, flags: string): ProcedureStep => ({
   text: 'On the control plane hosts: start a majority of them, with new volumes where the old volumes are lost. etcd-manager restores nothing before that. If a quorum works then, stop here',
   lines: [
     mentionUntested('kops', kopsManual),
     '# Before you start a host, withdraw any restore that this lists (see below). It would roll the cluster back.',
-    formatControl(main, 'list-commands'),
+    formatControl(store, 'list-commands'),
     '# Once the hosts run:',
-    'etcdscope triage',
+    `etcdscope triage${flags}`,
   ],
 });
 
 /** The meta file comes last, because it makes etcd-manager list the backup. */
-function describeUpload(store: ManagerStore, name: string, lost: LostQuorum): ProcedureStep {
+function describeUpload(store: ManagerStore, name: string, lost: LostQuorum, flags: string): ProcedureStep {
   const { source, isSurvivorHere, dataDirectory } = lost;
   const file = `/root/etcd-${name}.db`;
   // A member that has restarted without a quorum serves no snapshot, and `--file` refuses a directory that is in use.
@@ -89,7 +103,7 @@ function describeUpload(store: ManagerStore, name: string, lost: LostQuorum): Pr
   const from = live === undefined ? source : copy;
   const save = [
     ...(live === undefined ? [] : [`cp -aT ${toWord(live)} ${copy}`]),
-    `etcdscope snapshot save ${file}${from === undefined ? '' : ` --file ${toWord(from)}`}`,
+    `etcdscope snapshot save ${file}${from === undefined ? flags : ` --file ${toWord(from)}`}`,
     `gzip -f ${file}`,
   ];
   const last = `${toWord(locateInStore(store, ''))}"$(${formatControl(store, 'list-backups')} | tail -n 1)"/${metaFile}`;
@@ -130,8 +144,8 @@ const requestRestore = (store: ManagerStore, name: string): readonly string[] =>
   );
 
 /** etcd-manager reads its queue when it starts, and keeps it in memory. */
-const describeWait = (stores: readonly ManagerStore[]): ProcedureStep => ({
-  text: `${atStore}: repeat this until no request is listed. /var/log/etcd.log of the leading etcd-manager shows the progress`,
+const describeWait = (stores: readonly ManagerStore[], log: string): ProcedureStep => ({
+  text: `${atStore}: repeat this until no request is listed. ${log} of the leading etcd-manager shows the progress`,
   lines: [
     ...stores.map((store) => formatControl(store, 'list-commands')),
     '# A request stays queued until it has run, and then also rolls back a cluster that has recovered.',

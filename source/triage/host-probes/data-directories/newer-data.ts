@@ -3,9 +3,11 @@
 import { posix } from 'node:path';
 import { hourMs } from '../../../base/text/quantities.js';
 import { ignoreUnreadable } from '../../../etcd/connect/discovery/optional-files.js';
+import { listContainerMembers } from '../../../etcd/connect/discovery/running/list-instances.js';
 import { listServices } from '../../../etcd/connect/discovery/system-service.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
-import { supervisorOf } from '../../../etcd/distributions/registry.js';
+import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
+import { expandPlace } from '../../../host/expand-place.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { findFlagPath } from '../../../host/host-path.js';
 import { readWriteTime } from '../../../host/logs/log-file.js';
@@ -126,7 +128,7 @@ async function isUnstartedRestore(host: HostFiles, directory: string): Promise<b
  */
 async function listOtherEtcdData(
   host: HostFiles,
-  { installation, parkedManifest }: HostEtcd,
+  { installation, parkedManifest, dataDirectory = '' }: HostEtcd,
 ): Promise<readonly string[]> {
   const manifests = [
     ...(await readManifests(host)),
@@ -143,5 +145,15 @@ async function listOtherEtcdData(
     }
   };
   await ignoreUnreadable(addServices());
-  return others.flatMap((program) => findFlagPath(program, 'data-dir') ?? []);
+  const { isContainer, managedClusters, dataPlaces = [] } = distributionOf(installation);
+  const containers = isContainer ? await listContainerMembers(host) : [];
+  const managed = await Promise.all(
+    (managedClusters ? dataPlaces : []).map((place) => expandPlace(host, place)),
+  );
+  return [
+    ...others.flatMap((program) => findFlagPath(program, 'data-dir') ?? []),
+    ...containers.flatMap((each) => each.dataDirectory ?? []),
+    // Each cluster of kops has its own volume.
+    ...managed.flat().filter((path) => posix.dirname(path) !== posix.dirname(dataDirectory)),
+  ];
 }

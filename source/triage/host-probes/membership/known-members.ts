@@ -32,7 +32,7 @@ export async function readKnownMembers(search: MemberSearch): Promise<KnownMembe
   const { host, etcd, environment, canGuess } = search;
   const [stored, apiServer, remembered] = await Promise.all([
     readHostData(host, etcd),
-    ignoreUnreadable(findApiServer(host)),
+    etcd.isChosenByEndpoint ? undefined : ignoreUnreadable(findApiServer(host)),
     observeOrDefault(
       { probe: 'reading the remembered members', hides: 'member' },
       new KnownClusters(stateDirectory(environment, userHome())).findByPeer(etcd.peerUrls.map(plainUrl)),

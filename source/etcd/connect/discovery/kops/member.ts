@@ -3,13 +3,14 @@
 import type { HostFiles } from '../../../../host/host-files.js';
 import { listNames } from '../../../../host/host-files.js';
 import { type Settings, settingsFromVariables } from '../../../../host/settings.js';
-import type { Installation } from '../../../distributions/installation.js';
-import { managerKeyDirectory, nameManagerKey } from '../../../distributions/procedures/kops-join.js';
+import type { HostEtcd, ManagerSettings } from '../../../distributions/installation.js';
+import { locateManagerKeys, nameManagerKey } from '../../../distributions/procedures/kops-join.js';
 import { parseEndpointUrl } from '../../endpoint.js';
 import type { Candidate } from '../candidate.js';
 import { clientRenewal, parseQuota, splitUrls } from '../etcd-server.js';
 import { ignoreUnreadable } from '../optional-files.js';
 import { maskSettings } from '../shown-settings.js';
+import type { StaticPod } from '../static-pod.js';
 import { addMemberAliases } from './addresses.js';
 import { findMainManager } from './managers.js';
 import type { ManagerNode } from './state.js';
@@ -19,30 +20,44 @@ import { findVolume, type ManagerVolume } from './volume.js';
 export async function addKopsMember(host: HostFiles, used: Candidate): Promise<Candidate> {
   const manager = await ignoreUnreadable(findMainManager(host));
   await addMemberAliases(host);
-  const volume = await findVolume(host, parseEndpointUrl(used.endpoints[0] ?? '')?.port);
+  const { etcd, others } = await readKopsMember(host, manager, used.endpoints);
+  return {
+    ...used,
+    clients: used.clients?.map((pair) => ({ ...pair, renewal: clientRenewal(etcd.installation) })),
+    // Only a certificate shows who responds.
+    otherEndpoints: others
+      .flatMap((node) => splitUrls(node.clientUrls.join()))
+      .filter((url) => url.startsWith('https:')),
+    etcd,
+  };
+}
+
+export async function readKopsMember(
+  host: HostFiles,
+  manager: StaticPod | undefined,
+  clientUrls: readonly string[],
+  cluster?: ManagerSettings['cluster'],
+): Promise<{ readonly etcd: HostEtcd; readonly others: readonly ManagerNode[] }> {
+  const volume = await findVolume(host, parseEndpointUrl(clientUrls[0] ?? '')?.port);
   const nodes = volume?.nodes ?? [];
-  const keys = await listNames(host, managerKeyDirectory);
+  const keys = await listNames(host, locateManagerKeys(cluster?.name));
   const named = nodes.filter(({ name }) => keys.includes(nameManagerKey(name)));
   const own = named.length === 1 ? named[0] : undefined;
-  const installation: Installation = {
+  const installation: HostEtcd['installation'] = {
     kind: 'kops',
+    ...(cluster && { cluster }),
     backupStore: manager?.settings.get('backup-store'),
     ...(manager?.variables.has('S3_ENDPOINT') && { storeServer: manager.variables.get('S3_ENDPOINT') }),
   };
   // The manager passes its own `ETCD_*` variables on.
   const passed = settingsFromVariables(manager?.variables ?? new Map());
   return {
-    ...used,
-    clients: used.clients?.map((pair) => ({ ...pair, renewal: clientRenewal(installation) })),
-    // Only a certificate shows who responds.
-    otherEndpoints: nodes
-      .flatMap((node) => (node === own ? [] : splitUrls(node.clientUrls.join())))
-      .filter((url) => url.startsWith('https:')),
+    others: nodes.filter((node) => node !== own),
     etcd: {
       installation,
       name: own?.name,
       peerUrls: splitUrls(own?.peerUrls.join() ?? ''),
-      clientUrls: used.endpoints,
+      clientUrls,
       metricsUrls: [],
       quotaBytes: manager && parseQuota(manager.settings),
       dataDirectory: volume && `${volume.path}/data/${volume.token}`,

@@ -1,6 +1,6 @@
 import type { HostFiles } from '../../../../host/host-files.js';
 import { manifestDirectory } from '../../../../host/manifests/directory.js';
-import { managerKeyDirectory } from '../../../distributions/procedures/kops-join.js';
+import { locateManagerKeys } from '../../../distributions/procedures/kops-join.js';
 import { describeUsedEtcd, findApiServer } from '../api-server.js';
 import type { Candidate, DiscoveryPlace } from '../candidate.js';
 import { ignoreUnreadable } from '../optional-files.js';
@@ -30,7 +30,7 @@ async function detect(host: HostFiles): Promise<Candidate | undefined> {
 
 /** Makes the names of kops' members resolve for a connection that was not discovered, such as one to `events`. */
 export async function resolveMemberNames(host: HostFiles): Promise<void> {
-  if (await host.exists(managerKeyDirectory)) {
+  if (await host.exists(locateManagerKeys())) {
     await (await import('../kops/addresses.js')).addMemberAliases(host);
   }
 }

@@ -23,9 +23,11 @@ export const listCandidates = async (host: HostFiles): Promise<readonly Candidat
   (await listInstances(host)).flatMap((instance) => findCandidate(instance) ?? []);
 
 /** Reads no process on a host without containers. */
+export const listContainers = (host: HostFiles): Promise<readonly Instance[]> =>
+  describeContainers(host, () => listMembers(host));
+
 export async function listContainerMembers(host: HostFiles): Promise<readonly HostEtcd[]> {
-  const containers = await describeContainers(host, () => listMembers(host));
-  return containers.flatMap((instance) => findCandidate(instance)?.etcd ?? []);
+  return (await listContainers(host)).flatMap((instance) => findCandidate(instance)?.etcd ?? []);
 }
 
 const listMembers = async (host: HostFiles): Promise<readonly RunningProgram[]> =>

@@ -62,7 +62,7 @@ export async function searchInstances(
 }
 
 /** The files of a Kubernetes node name the cluster's etcd, so any other etcd there is a tenant's. */
-async function isNode(host: HostFiles): Promise<boolean> {
+export async function isNode(host: HostFiles): Promise<boolean> {
   const { nodeMarkers } = controlPlaneOf(await findNodeInstallation(host));
   // The kubelet's package creates an empty directory for manifests.
   const isUsed = (path: string) =>
@@ -86,7 +86,7 @@ function omitLeftovers(instances: readonly Instance[]): readonly Instance[] {
   return instances.filter((each) => each.isRunning || !inUse.includes(findData(each) ?? ''));
 }
 
-const connectTo = (candidate: Candidate, inputs: DiscoveryInputs): Promise<Discovery> =>
+export const connectTo = (candidate: Candidate, inputs: DiscoveryInputs): Promise<Discovery> =>
   discoverIn([{ source: candidate.source, searchedPaths: '', detect: async () => candidate }], inputs);
 
 async function describeAll(all: readonly Instance[], inputs: DiscoveryInputs): Promise<readonly string[]> {
@@ -106,12 +106,15 @@ async function describeInstance(instance: Instance, inputs: DiscoveryInputs): Pr
     return [`${label} is not used: ${candidate.message.replace(/\.?$/u, '.')}`];
   }
   const data = findData(instance) === undefined ? '' : `, with its data in ${findData(instance)}`;
-  if (!isRunning) {
-    return [`${label} is stopped${data}; its log: ${supervisorOf(candidate.etcd).commands.log}`];
+  const state = isRunning
+    ? `runs${data}:`
+    : `is stopped${data}; its log: ${supervisorOf(candidate.etcd).commands.log}`;
+  if (!isRunning && candidate.endpoints.length === 0) {
+    return [`${label} ${state}`];
   }
   const { found, attempts } = await connectTo(candidate, inputs);
   const next = found
     ? [`etcdscope ${formatFlags(found.settings, found.endpoints)}`]
     : attempts.flatMap(({ problems }) => problems);
-  return [`${label} runs${data}:`, ...next.map((line) => `  ${line}`)];
+  return [`${label} ${state}`, ...next.map((line) => `  ${line}`)];
 }

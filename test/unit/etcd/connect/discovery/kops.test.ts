@@ -4,8 +4,10 @@ import { cp, readdir, readFile, rm } from 'node:fs/promises';
 import { isManagedData } from '../../../../../source/actions/rescue/local-member.js';
 import { startRun } from '../../../../../source/base/current-run.js';
 import { findMember } from '../../../../../source/etcd/connect/discovery/discover.js';
+import { findEndpointMember } from '../../../../../source/etcd/connect/discovery/endpoint-member.js';
 import { decodeManagerState } from '../../../../../source/etcd/connect/discovery/kops/state.js';
 import { describeNewHost } from '../../../../../source/etcd/distributions/new-member.js';
+import { findRecoveryProcedure, supervisorOf } from '../../../../../source/etcd/distributions/registry.js';
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
 import { findAliasAddress } from '../../../../../source/host/network/host-aliases.js';
 import { readKubernetesHost } from '../../../../../source/triage/kubernetes/host/read-host.js';
@@ -124,4 +126,36 @@ test('the certificates in the directory of each program are read', async (t) => 
     found?.evidence.certificates.map(({ user }) => user),
     ['the API server', 'the scheduler'],
   );
+});
+
+test('the port of events chooses its member, and no step for it touches main', async (t) => {
+  const { root } = await createKopsHost(t);
+  const find = async (endpoints: string) => {
+    const readFlag = (name: string) => ({ endpoints, cacert: '/my ca' })[name];
+    return (
+      await findEndpointMember(machineHostFiles(root), {
+        nowMs: 0,
+        readFlag,
+        acceptsConnections: assert.fail,
+      })
+    )?.etcd;
+  };
+  assert.deepEqual([await find('127.0.0.1:4001'), await find('other.test:4002')], [undefined, undefined]);
+  const etcd = (await find('localhost:4002')) ?? assert.fail();
+  assert.deepEqual(await find(`etcd-events-b${kopsSuffix}:4002`), etcd);
+  assert.deepEqual([etcd.name, etcd.dataDirectory], ['etcd-events-a', `${kopsEventsVolume}/data/other`]);
+  const member = { name: 'etcd-events-a', peerUrls: etcd.peerUrls, clientUrls: [] };
+  const steps = [true, false].flatMap(
+    (hasQuorum) =>
+      findRecoveryProcedure(etcd, { survivor: member, isSurvivorHere: false, others: [], hasQuorum })
+        ?.steps ?? [],
+  );
+  const script = [
+    ...describeNewHost(etcd, { member, cluster: [], otherHost: '', version: undefined }),
+    ...steps.flatMap(({ text, lines }) => [text, ...lines]),
+    ...Object.values(supervisorOf(etcd).commands),
+  ].join('\n');
+  assert.match(script, /etcd-manager-events\/.*--cluster-name=etcd-events.*\/events restore-backup/su);
+  assert.doesNotMatch(script, /\bmain\b|name=etcd\(|\^etcd-manager\$|etcd\.log|masterleases/u);
+  assert.doesNotMatch(script, /etcdscope (?!.*--endpoints http:\/\/127.0.0.1:4002 --cacert '\/my ca')/u);
 });

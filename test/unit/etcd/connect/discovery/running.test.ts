@@ -248,3 +248,34 @@ test('a record with any field of a wrong type does not hide the other containers
     }
   }
 });
+
+test('an endpoint chooses its container, unless that is in doubt', async (t) => {
+  const bindings = { PortBindings: { '2379/tcp': [{ HostPort: '22379' }] } };
+  const host = await tree(t, {
+    ...describeDocker('a', plain(2379)),
+    ...describeDocker('b', plain(2379), {}, bindings),
+  });
+  await assert.rejects(
+    resolve(host),
+    /logs a\s+etcdscope --endpoints \S+:12379.*logs b\s+etcdscope --endpoints \S+:22379/su,
+  );
+  const choose = async (endpoints: string, isListening = false) => {
+    const flags = new Map([['endpoints', endpoints]]);
+    const { readHost, defaults } = await resolve(host, {
+      flags,
+      acceptsConnections: async () => isListening,
+    });
+    assert.equal(defaults, undefined);
+    return (await readHost()).etcd?.dataDirectory?.split('/').at(-2);
+  };
+  assert.equal(await choose('http://127.0.0.1:12379'), 'a');
+  assert.equal(await choose('192.0.2.1:12379, localhost:22379,'), 'b');
+  assert.equal(await choose(':12379,:22379'), undefined);
+  assert.equal(await choose(':2379'), undefined);
+  assert.equal(await choose(':12379', true), undefined, 'another server has the port');
+  await host.write(describeDocker('new', plain(2379), { State: { Pid: 7 } }));
+  await addProcess(host, 7, plain(2379), { cgroup: '/docker/id-new', network: 2 });
+  assert.equal(await choose(':12379', true), 'new');
+  await host.write({ '/etc/kubernetes/kubelet.conf': '' });
+  assert.equal(await choose(':22379'), undefined);
+});
