@@ -148,7 +148,7 @@ function listKeepSteps(kept: Members, evidence: ClusterEvidence): readonly Proce
     );
   return [
     ...(hasQuorum
-      ? [...present.map(stop), ...listRemovalSteps(side, present[0]?.peerUrls[0])]
+      ? [...present.map(stop), ...listRemovalSteps(side, evidence, present[0]?.peerUrls[0])]
       : [...[...staying, ...leaving].map(stop), describeRescue(nameMembers(staying), evidence)]),
     ...listJoinSteps(side, [buildSide(present, [], evidence)], evidence),
   ];

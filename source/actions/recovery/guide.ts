@@ -21,7 +21,7 @@ import {
   listBrokenVoterPaths,
 } from '../../triage/etcd/down-member.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { commandsOf, findHostEtcd, findMemberOnHost } from '../../triage/etcd/host.js';
+import { commandsOf, findHostEtcd, findMemberOnHost, isManagedCluster } from '../../triage/etcd/host.js';
 import { findMountFault } from '../../triage/etcd/mount-fault.js';
 import { findFailure, findValue } from '../../triage/etcd/probe-result.js';
 import {
@@ -37,7 +37,7 @@ import { isLoginImpossible, isQuorumLost, measureMargin } from '../../triage/etc
 import { findSplitBrain } from '../../triage/etcd/split-brain.js';
 import { isMisdirected, isPending } from '../../triage/etcd/start/cause.js';
 import { explainAbsentMounts } from '../../triage/etcd/start/mount-cause.js';
-import { joinSteps } from '../../triage/finding.js';
+import { joinSteps, type Verdict } from '../../triage/finding.js';
 import type { RepairAdvice } from '../../triage/repair-advice.js';
 import { describeDataDoubt, describeDifferentData, type KeyCounts } from './different-data.js';
 import { describeLeftCluster, describeManagedRejoin } from './left-cluster.js';
@@ -67,13 +67,25 @@ export function describeRecovery(
       : describeSplitBrain(split, evidence, flags, offersChoice(advice, '--join'));
   return preferRepair(
     adaptGuide(
-      { ...addAbsentMounts(guide, evidence, flags), ...describeWrongDirectory(evidence, flags) },
+      {
+        ...addAbsentMounts(addEndpointNote(guide, evidence), evidence, flags),
+        ...describeWrongDirectory(evidence, flags),
+      },
       flags,
     ),
     advice,
     evidence,
     flags,
   );
+}
+
+/** A command for another member has no connection flags, and alone would find another etcd or none. */
+function addEndpointNote(guide: RecoveryGuide, evidence: ClusterEvidence): RecoveryGuide {
+  const note =
+    'On a host with several instances of etcd, each command needs --endpoints and the certificates of the member that it is for. Add them where they are missing.';
+  return findHostEtcd(evidence)?.isChosenByEndpoint && guide.first.length > 0
+    ? { ...guide, first: [...guide.first, note] }
+    : guide;
 }
 
 /** The guides write their commands for a root shell, and without a login. */
@@ -229,6 +241,8 @@ function findClusterForDamaged(evidence: ClusterEvidence): readonly string[] | u
     : undefined;
 }
 
+const wait = 'Do not recover anything yet.';
+
 /**
  * Returns the reason why a quorum may exist, although no linearizable read has succeeded. The guide then offers no new
  * cluster.
@@ -238,7 +252,6 @@ function explainPossibleQuorum(
   best: RespondingMember | undefined,
   counts: string,
 ): Pick<RecoveryGuide, 'title' | 'first' | 'restore'> | undefined {
-  const wait = 'Do not recover anything yet.';
   if (evidence.isUndecided || evidence.otherClusters.length > 0) {
     return {
       title: 'some members run another cluster than the others',
@@ -275,17 +288,7 @@ function explainPossibleQuorum(
   }
   const [path] = listBrokenVoterPaths(evidence).length === 0 ? [] : judgePeerPaths(evidence);
   if (path !== undefined) {
-    return {
-      title: path.title,
-      first: [
-        `${wait} The other members may run, and have all data: ${path.evidence}.`,
-        `${capitalize(joinSteps(path.next))}.`,
-        // Names and routes can disappear together with the hosts.
-        ...(path.code === 'peer-name-unresolved' || path.code === 'peer-without-route'
-          ? ['Only if you have seen that the other hosts are lost permanently: etcdscope rescue --dry-run']
-          : []),
-      ],
-    };
+    return describeBrokenPath(evidence, path);
   }
   const unprobed = findVoters(evidence).filter(({ status }) => !status.known && mayBeHealthy(status.why));
   const { spare } = measureMargin(evidence);
@@ -308,17 +311,37 @@ function explainPossibleQuorum(
   return areMembersKnown ? undefined : describeUnknownMembers(evidence);
 }
 
+function describeBrokenPath(
+  evidence: ClusterEvidence,
+  path: Verdict,
+): Pick<RecoveryGuide, 'title' | 'first' | 'restore'> {
+  // Names and routes can disappear together with the hosts.
+  const mayBeLost = path.code === 'peer-name-unresolved' || path.code === 'peer-without-route';
+  const lastResort = isManagedCluster(evidence)
+    ? 'save this member’s data with etcdscope snapshot save, and restore it with the steps below'
+    : 'etcdscope rescue --dry-run';
+  return {
+    title: path.title,
+    first: [
+      `${wait} The other members may run, and have all data: ${path.evidence}.`,
+      `${capitalize(joinSteps(path.next))}.`,
+      ...(mayBeLost
+        ? [`Only if you have seen that the other hosts are lost permanently: ${lastResort}`]
+        : []),
+    ],
+    restore: mayBeLost ? describeDistributionRestore(evidence) : undefined,
+  };
+}
+
 function describeUnknownMembers(
   evidence: ClusterEvidence,
 ): Pick<RecoveryGuide, 'title' | 'first' | 'restore'> {
-  const installation = findHostEtcd(evidence)?.installation;
   const unreadable = findFailure(evidence.host?.stored);
-  const backup =
-    installation !== undefined && distributionOf(installation).isManaged
-      ? 'restore a backup with the steps below'
-      : isDamaged(findDownMember(evidence))
-        ? 'save what is left of the damaged files here: etcdscope rescue'
-        : 'continue from a backup on one host: etcdscope rescue BACKUP';
+  const backup = isManagedCluster(evidence)
+    ? 'restore a backup with the steps below'
+    : isDamaged(findDownMember(evidence))
+      ? 'save what is left of the damaged files here: etcdscope rescue'
+      : 'continue from a backup on one host: etcdscope rescue BACKUP';
   return {
     title: 'no member responds, and this host has no data that names the members',
     restore: describeDistributionRestore(evidence),

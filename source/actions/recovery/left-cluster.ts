@@ -3,10 +3,15 @@
 import { hexId } from '../../base/text/quantities.js';
 import { describeNewHost } from '../../etcd/distributions/new-member.js';
 import { type ProcedureStep, peerHostOf } from '../../etcd/distributions/procedures/script.js';
-import { distributionOf } from '../../etcd/distributions/registry.js';
 import { findDownMember } from '../../triage/etcd/down-member.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { findHostEtcd, findMemberOnHost, listOwnPeerUrls, sharesUrl } from '../../triage/etcd/host.js';
+import {
+  findHostEtcd,
+  findMemberOnHost,
+  isManagedCluster,
+  listOwnPeerUrls,
+  sharesUrl,
+} from '../../triage/etcd/host.js';
 import { findRespondingMembers, namesOf } from '../../triage/etcd/responding-members.js';
 import { describeSide, findSurvivingSide, listNames, nameSide } from '../../triage/etcd/split-brain.js';
 import type { RecoveryGuide, RecoveryProcedure } from './outline.js';
@@ -28,7 +33,7 @@ export function describeLeftCluster(
   const ownUrls = own.running.map(({ peerUrl }) => peerUrl);
   // `rejoin` removes the old entry itself.
   const removals = surviving.absent
-    .filter(({ peerUrls }) => isManaged(evidence) && sharesUrl(peerUrls, ownUrls))
+    .filter(({ peerUrls }) => isManagedCluster(evidence) && sharesUrl(peerUrls, ownUrls))
     .map(({ id }) => ({
       text: `${there}: remove the member that has lost its data`,
       lines: [commandElsewhere('member', 'remove', hexId(id))],
@@ -54,7 +59,7 @@ export function describeLeftCluster(
 export function describeManagedRejoin(evidence: ClusterEvidence): RecoveryProcedure | undefined {
   const down = findDownMember(evidence);
   const others = findRespondingMembers(evidence).map(({ member }) => member);
-  return down?.data === 'unlisted' && down.member === undefined && isManaged(evidence)
+  return down?.data === 'unlisted' && down.member === undefined && isManagedCluster(evidence)
     ? {
         title: `Join the cluster of ${namesOf(others)}`,
         steps: [describeJoin(evidence, others[0]?.peerUrls[0])],
@@ -62,13 +67,10 @@ export function describeManagedRejoin(evidence: ClusterEvidence): RecoveryProced
     : undefined;
 }
 
-const isManaged = (evidence: ClusterEvidence): boolean =>
-  distributionOf(findHostEtcd(evidence)?.installation).isManaged === true;
-
 /** @param peerUrl the URL of a member of the cluster to join */
 export function describeJoin(evidence: ClusterEvidence, peerUrl = 'PEER_URL'): ProcedureStep {
   const etcd = findHostEtcd(evidence);
-  if (etcd === undefined || !isManaged(evidence)) {
+  if (etcd === undefined || !isManagedCluster(evidence)) {
     return {
       text: `${etcd === undefined ? `On the host of ${namesOf(evidence.members)}` : 'Here'}: join that cluster. This compares the data of both sides, and says how to stop etcd first`,
       lines: [commandElsewhere('rejoin', peerUrl)],

@@ -13,7 +13,7 @@ import {
   formatForRoot,
 } from '../../etcd/distributions/typed-command.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { findHostEtcd } from '../../triage/etcd/host.js';
+import { findHostEtcd, isManagedCluster } from '../../triage/etcd/host.js';
 import {
   describeSides,
   listNames,
@@ -58,7 +58,7 @@ export function describeSplitBrain(
           // is its own.
           ...others.flatMap(listNames).map((name) => describeStop(name, evidence)),
           ...listAddressSteps(kept),
-          ...listRemovalSteps(kept, others[0]?.running[0]?.peerUrl),
+          ...listRemovalSteps(kept, evidence, others[0]?.running[0]?.peerUrl),
           ...listJoinSteps(kept, others, evidence, hasRepair),
           {
             text: 'Here: check that one cluster is left. Then start the clients',
@@ -96,13 +96,17 @@ const listAddressSteps = ({ running }: ClusterSide): readonly ProcedureStep[] =>
 /** Assumes that all hosts run etcd the way that this host does. */
 export function describeStop(host: string, evidence: ClusterEvidence): ProcedureStep {
   const etcd = findHostEtcd(evidence);
-  const stop = etcd === undefined ? [] : listStopCommands({ ...etcd, parkedManifest: undefined });
+  // Members that share a host have containers with different names.
+  const stop =
+    etcd === undefined || etcd.isChosenByEndpoint
+      ? []
+      : listStopCommands({ ...etcd, parkedManifest: undefined });
   return {
     text: `On the host of ${host}: stop etcd`,
     lines:
       stop.length > 0
         ? stop.map((command) => formatForRoot(command))
-        : ['# Stop its service, or move the manifest of its static pod away.'],
+        : ['# Stop its service or container, or move the manifest of its static pod away.'],
   };
 }
 
@@ -112,9 +116,13 @@ export type SideMembers = Pick<ClusterSide, 'running' | 'absent'>;
  * etcd adds no member while a listed member is missing.
  * @param firstUrl the peer URL of the first member to join, whose `rejoin` removes its own entry
  */
-export const listRemovalSteps = (kept: SideMembers, firstUrl = ''): readonly ProcedureStep[] =>
+export const listRemovalSteps = (
+  kept: SideMembers,
+  evidence: ClusterEvidence,
+  firstUrl = '',
+): readonly ProcedureStep[] =>
   kept.absent
-    .filter(({ peerUrls }) => !peerUrls.includes(firstUrl))
+    .filter(({ peerUrls }) => isManagedCluster(evidence) || !peerUrls.includes(firstUrl))
     .map(({ id, name, isSilent }) => ({
       text: `On the host of ${listNames(kept)[0]}: remove ${safeText(name)}${isSilent ? ', unless it runs or you can start it' : ''}. etcd adds no member while another member is missing`,
       lines: [commandElsewhere('member', 'remove', hexId(id))],
@@ -126,12 +134,18 @@ export function listJoinSteps(
   evidence: ClusterEvidence,
   hasRepair = false,
 ): readonly ProcedureStep[] {
-  const distribution = findManagingDistribution(evidence);
   const silent = [...others, kept].flatMap(({ absent }) => absent.filter(({ isSilent }) => isSilent));
-  const hosts = [
-    ...others.flatMap(listNames),
-    ...new Set(silent.map(({ name }) => `${safeText(name)}, if it still exists and is not a member`)),
-  ];
+  const ifLeft = ', if it still exists and is not a member';
+  if (isManagedCluster(evidence)) {
+    const silentUrls = new Map(silent.map(({ name, peerUrls }) => [name, peerUrls.join()]));
+    return [
+      ...others
+        .flatMap(({ running }) => running)
+        .map(({ name, peerUrl }) => describeManagedJoin(kept, name, peerUrl)),
+      ...[...silentUrls].map(([name, urls]) => describeManagedJoin(kept, name, urls, ifLeft)),
+    ];
+  }
+  const hosts = [...others.flatMap(listNames), ...new Set(silent.map(({ name }) => safeText(name) + ifLeft))];
   const peerUrl = kept.running[0]?.peerUrl ?? '';
   const join = hasRepair
     ? [commandElsewhere('repair', '--join', peerUrl)]
@@ -141,12 +155,20 @@ export function listJoinSteps(
       ];
   return hosts.map((host) => ({
     text: `On the host of ${host}: join ${nameSide(kept)}`,
-    lines:
-      distribution === undefined
-        ? join
-        : [`# Stop it, move its etcd data away, and join it as the manual of ${distribution} says.`],
+    lines: join,
   }));
 }
+
+/** `member add --wait` prints the distribution's own steps. */
+const describeManagedJoin = (
+  kept: SideMembers,
+  name: string,
+  peerUrl: string,
+  condition = '',
+): ProcedureStep => ({
+  text: `On the host of ${listNames(kept)[0]}: add ${safeText(name)}${condition}. This shows what to do on its host, and waits for it`,
+  lines: [commandElsewhere('member', 'add', name || 'NAME', peerUrl || 'PEER_URL', '--wait')],
+});
 
 /** Returns the name of the distribution that manages etcd's members itself, if there is one. */
 export function findManagingDistribution(evidence: ClusterEvidence): string | undefined {

@@ -21,7 +21,13 @@ import {
   listSafeStartCommands,
 } from '../down-member.js';
 import type { ClusterEvidence } from '../evidence.js';
-import { describeFirstChecks, describeRepeatedError, findHostEtcd, listOwnPeerUrls } from '../host.js';
+import {
+  describeFirstChecks,
+  describeRepeatedError,
+  findHostEtcd,
+  isManagedCluster,
+  listOwnPeerUrls,
+} from '../host.js';
 import { describeManifestDoubt } from '../manifest-doubt.js';
 import { findFailure, findValue } from '../probe-result.js';
 import {
@@ -114,6 +120,7 @@ export function suggestRejoin(evidence: ClusterEvidence, down: DownMember): Advi
   const restored = findRescuedRevision(evidence.clusterId);
   if (down.data === 'other-cluster' && doubt === undefined && restored !== undefined && own > restored) {
     return suggestJoin(
+      evidence,
       down,
       `the cluster was rescued or restored from revision ${formatNumber(restored)}, and this host has later writes, up to ${formatNumber(own)}. To give them up, `,
       ['--accept-loss'],
@@ -124,14 +131,19 @@ export function suggestRejoin(evidence: ClusterEvidence, down: DownMember): Advi
   const isRescued = doubt !== undefined && findRescuedRevision(stored?.clusterId) !== undefined;
   const caution =
     !isRescued && isFarBelow(theirs, own)
-      ? `${revisions}, so first make sure that the cluster has the data that you want. To keep this host’s data, stop etcd on all hosts and run etcdscope rescue here. Otherwise `
+      ? `${revisions}, so first make sure that the cluster has the data that you want. To keep this host’s data, stop etcd on all hosts and run ${isManagedCluster(evidence) ? 'etcdscope recover' : 'etcdscope rescue'} here. Otherwise `
       : choice;
   const lead = down.data === 'empty' ? `${describeEmpty(down)}. If the data is lost, ` : caution;
-  return suggestJoin(down, lead, listRejoinFlags(down));
+  return suggestJoin(evidence, down, lead, listRejoinFlags(down));
 }
 
 /** `rejoin` refuses where a distribution manages etcd. The member commands print that distribution's steps. */
-function suggestJoin({ etcd, member, data }: DownMember, lead: string, flags: readonly string[]): Advice {
+function suggestJoin(
+  evidence: ClusterEvidence,
+  { etcd, member, data }: DownMember,
+  lead: string,
+  flags: readonly string[],
+): Advice {
   const join = `${lead}join the member to the cluster again`;
   if (!distributionOf(etcd.installation).isManaged) {
     return {
@@ -139,15 +151,21 @@ function suggestJoin({ etcd, member, data }: DownMember, lead: string, flags: re
       commands: [etcdscopeCommand('rejoin', ...flags)],
     };
   }
+  // With given endpoints, the client does not fall back to the other members.
+  const other = etcd.isChosenByEndpoint ? findRespondingMembers(evidence)[0]?.member.endpoint : undefined;
+  const route = other === undefined ? {} : { endpoints: [other] };
   if (member?.id !== undefined) {
-    return { next: `${lead}${describeReplacement('this host')}`, commands: [replacementCommand(member)] };
+    return {
+      next: `${lead}${describeReplacement('this host')}`,
+      commands: [{ ...replacementCommand(member), ...route }],
+    };
   }
   const [peerUrl] = listOwnPeerUrls(etcd);
   return etcd.name === undefined || peerUrl === undefined
     ? { next: `${join}. To see what to do on this host, run etcdscope member add NAME PEER_URL --wait` }
     : {
         next: `${join}. The member add command shows what to do on this host`,
-        commands: [etcdscopeCommand('member', 'add', etcd.name, peerUrl, '--wait')],
+        commands: [{ ...etcdscopeCommand('member', 'add', etcd.name, peerUrl, '--wait'), ...route }],
       };
 }
 

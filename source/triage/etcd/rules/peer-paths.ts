@@ -5,7 +5,7 @@ import { supervisorOf } from '../../../etcd/distributions/registry.js';
 import { hostCommand } from '../../../etcd/distributions/typed-command.js';
 import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
-import { commandsOf, findHostEtcd, findMemberOnHost, plainUrl } from '../host.js';
+import { commandsOf, findHostEtcd, findMemberOnHost, isManagedCluster, plainUrl } from '../host.js';
 import type { BrokenPath, PathFault } from '../path-evidence.js';
 import { isStarting } from './peer-connections.js';
 import { hasQuorum } from './quorum.js';
@@ -50,7 +50,7 @@ export function judgePeerPaths(evidence: ClusterEvidence): readonly Verdict<Code
       ? 'the cluster has a quorum, so no data is at risk. But the member of this host needs a path to and from each peer'
       : 'the other members may still run and have all data, so a recovery here could create a second cluster',
     evidence: group.map(describePath).join('; '),
-    ...advise(step, group, isWorking),
+    ...advise(step, group, evidence),
     ...blameProxy(evidence, group),
   }));
 }
@@ -145,7 +145,7 @@ function describeSteps(fault: PathFault): string {
 function advise(
   step: PathFault['step'],
   group: readonly BrokenPath[],
-  isWorking: boolean,
+  evidence: ClusterEvidence,
 ): Pick<Verdict, 'title' | 'next' | 'commands'> {
   const names = formatList(group.map(({ name }) => safeText(name)));
   const addresses = group.flatMap(({ url }) => parseEndpointUrl(url) ?? []);
@@ -202,9 +202,9 @@ function advise(
     case 'moved':
       return {
         title: `the member list has the old ${group.length === 1 ? 'address' : 'addresses'} of ${names}`,
-        next: isWorking
+        next: hasQuorum(evidence)
           ? 'give each of these members its new peer URL with etcdscope member update'
-          : 'the member list changes only with a quorum. Return the hosts to their old addresses and flags, then move one member at a time with etcdscope member update. If that is impossible, stop etcd on all hosts, run etcdscope rescue on the host with the highest revision, and etcdscope rejoin on the others',
+          : `the member list changes only with a quorum. Return the hosts to their old addresses and flags, then move one member at a time with etcdscope member update. If that is impossible, stop etcd on all hosts, ${isManagedCluster(evidence) ? 'and run etcdscope recover on the host with the highest revision' : 'run etcdscope rescue on the host with the highest revision, and etcdscope rejoin on the others'}`,
       };
   }
 }

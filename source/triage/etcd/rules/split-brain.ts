@@ -1,6 +1,7 @@
 import { etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
 import { buildStep, buildSubject, defineRule, joinAdvice, type Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
+import { isManagedCluster } from '../host.js';
 import {
   describeSide,
   describeSides,
@@ -29,7 +30,9 @@ export function judgeSplitBrain(evidence: ClusterEvidence): readonly Verdict<Cod
   const unreported = rivals.filter(
     (rival) => !evidence.otherClusters.some(({ clusterId }) => clusterId === rival.clusterId),
   );
-  return own === undefined ? [] : unreported.map((rival) => judgeRival(own, rival));
+  return own === undefined
+    ? []
+    : unreported.map((rival) => judgeRival(own, rival, isManagedCluster(evidence)));
 }
 
 const describeRunning = (side: ClusterSide): string =>
@@ -61,7 +64,10 @@ function reportChoice(split: SplitBrain): Verdict<Code> {
   };
 }
 
-function judgeRival(own: ClusterSide, rival: Rival): Verdict<Code> {
+const managedJoin =
+  'run etcdscope member replace NAME in the cluster that continues, or etcdscope member add NAME PEER_URL --wait if it does not list the member';
+
+function judgeRival(own: ClusterSide, rival: Rival, isManaged: boolean): Verdict<Code> {
   const common = {
     ...buildSubject(listNames(rival)),
     evidence: `${describeSide(own)}; ${describeSide(rival)}`,
@@ -74,7 +80,7 @@ function judgeRival(own: ClusterSide, rival: Rival): Verdict<Code> {
       code: 'second-cluster-without-data',
       title: `split brain: ${describeRunning(rival)} as a second cluster`,
       why: `${wiped} started without the cluster’s data, and clients see different data at different endpoints`,
-      next: `on the host of ${wiped}, check that the disk of the data directory is mounted. If the data is lost, run there: etcdscope rejoin`,
+      next: `on the host of ${wiped}, check that the disk of the data directory is mounted. If the data is lost, ${isManaged ? managedJoin : 'run there: etcdscope rejoin'}`,
     };
   }
   return {
@@ -85,7 +91,9 @@ function judgeRival(own: ClusterSide, rival: Rival): Verdict<Code> {
     why: 'once both clusters have a quorum, each accepts writes that the other never gets',
     next: [
       'choose which cluster continues before you start more members',
-      'on each host that leaves its cluster: etcdscope rejoin',
+      isManaged
+        ? `for each member that leaves its cluster, ${managedJoin}`
+        : 'on each host that leaves its cluster: etcdscope rejoin',
     ],
   };
 }

@@ -32,6 +32,7 @@ import {
   findHostEtcd,
   findMemberOnHost,
   findServingOnHost,
+  isManagedCluster,
 } from '../host.js';
 import { findMountFault } from '../mount-fault.js';
 import { memberLabel } from '../responding-members.js';
@@ -340,7 +341,7 @@ function suggestRescue(evidence: ClusterEvidence, down: DownMember): Advice {
     );
   }
   if (!isDamaged(down)) {
-    const wait = `leave ${name} as it is until the others have a quorum, then join it again: etcdscope rejoin`;
+    const wait = `leave ${name} as it is until the others have a quorum, then ${isManagedCluster(evidence) ? 'run triage again, which shows how to join it' : 'join it again: etcdscope rejoin'}`;
     return suggestRecover(
       `${down.data === 'empty' ? describeStart(evidence, down) : wait}. If the quorum cannot come back, the recover command shows how to recover the cluster`,
     );
