@@ -92,7 +92,7 @@ const bindings: readonly Binding<TriageState, TriageEvent>[] = [
     action: 'triage.repair',
     description: 'repair the first broken link on this host; the plan is shown first',
     hint: (state) => (isRepairable(state) ? 'repair' : undefined),
-    isOffered: ({ evidence }) => evidence?.host?.isSource === true,
+    isOffered: ({ evidence }) => evidence?.host?.isSource === true && !evidence.host.etcd?.isChosenByEndpoint,
     changes: 'cluster',
     disabled: ({ isWritable }) =>
       isWritable ? undefined : 'Read-only: start etcdscope with --write, or run etcdscope repair.',
