@@ -125,8 +125,7 @@ function listRemedyItems(advice: RepairAdvice, isBrief: boolean): readonly Advic
   }));
   // The kubectl command that bypasses a broken endpoint is still needed if the steps fail.
   const { link, commands = [] } = advice.finding;
-  const around =
-    canBeTyped && link === 'endpoint' ? commands.filter(({ words }) => words.includes('--server')) : [];
+  const around = link === 'endpoint' ? commands.filter(({ words }) => words.includes('--server')) : [];
   const detour =
     around.length > 0 ? [{ label: '→', text: 'Until then, this gets in', commands: around }] : [];
   const offer = [
@@ -153,5 +152,6 @@ function listRemedyItems(advice: RepairAdvice, isBrief: boolean): readonly Advic
     ...offer,
     ...shown,
     ...(more === 0 ? [] : [{ label: '', text: `and ${more} more steps`, commands: [] }]),
+    ...detour,
   ];
 }

@@ -16,6 +16,7 @@ import type {
 } from '../../../../source/triage/kubernetes/evidence.js';
 import { buildKubernetesChain, judgeKubernetes } from '../../../../source/triage/kubernetes/judge.js';
 import { listBalancerSteps } from '../../../../source/triage/kubernetes/rules/endpoint.js';
+import { listRepairItems } from '../../../../source/triage/repair-advice.js';
 import { createAuthority } from '../../../support/etcd/certificates.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';
 import { manifest, manifests, masterWith } from '../../../support/kubernetes/example-faults.js';
@@ -81,6 +82,7 @@ function judge(evidence: KubernetesEvidence) {
   const problems = findings.filter(({ link }) => link === 'endpoint' || link === 'api-server');
   return {
     state: buildKubernetesChain(evidence, findings).find(({ id }) => id === 'endpoint')?.state,
+    finding: problems[0],
     problems: problems.map(({ severity, link }) => `${severity} ${link}`),
     text: `${problems[0]?.title}; ${problems[0]?.evidence}`,
     commands: problems[0]?.commands?.map((command) => formatForRoot(command)) ?? [],
@@ -192,6 +194,16 @@ test('a stopped unit is started only if it is configured for the endpoint, and i
   assert.deepEqual(await listSteps(stopped, 'EHOSTUNREACH'), []);
   const pod = { [`${manifests}/kube-vip.yaml`]: manifest('kube-vip', '') };
   assert.deepEqual(await listSteps({ ...configured, ...unit('keepalived', false), ...pod }, 'ETIMEDOUT'), []);
+});
+
+test('the way around a dead endpoint is printed also if the repair has a doubt', async () => {
+  const { finding } = await judgeOutage('EHOSTUNREACH', {});
+  assert.ok(finding);
+  const advice = { finding, title: 'Start keepalived', steps: [], doubts: ['The evidence is incomplete.'] };
+  for (const isBrief of [true, false]) {
+    const [last] = listRepairItems(advice, isBrief).at(-1)?.commands ?? [];
+    assert.match(last?.words.join(' ') ?? '', /--server https:\/\/10\.0\.0\.2:6443/u);
+  }
 });
 
 test('the log of kube-vip is quoted, and no firewall is blamed without evidence', async (t) => {
