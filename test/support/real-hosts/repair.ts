@@ -156,3 +156,11 @@ export function createRepairer(operator: Operator, wayName: string | undefined):
     return ways[chosen as keyof typeof ways](operator, host, flags);
   };
 }
+
+/** A wiped leader catches up by itself, because its successor has no record of the entries that it had. */
+export const makeLeader = (host: RealHost, peerUrl = `https://${host.address}:2380`): Promise<string> =>
+  eventuallySucceeds(
+    `${host.name} leads`,
+    () => host.run(`sudo etcdscope move-leader ${peerUrl} --yes`),
+    hostTimeoutScale,
+  );

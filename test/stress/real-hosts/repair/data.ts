@@ -6,6 +6,7 @@ import type { Judge } from '../../../support/real-hosts/judge.js';
 import { hostTimeoutScale, type Lab, type RealHost } from '../../../support/real-hosts/lab.js';
 import {
   listFindingCodes,
+  makeLeader,
   reboot,
   runRepair,
   waitForFinding,
@@ -136,6 +137,7 @@ export const dataCases: readonly RepairCase[] = [
     'a wiped member joins again without a choice',
     async ({ lab, judge, first, third, repair }) => {
       await write(first, 'before-wipe');
+      await makeLeader(first);
       await wipe(third);
       await waitForFinding(third, /empty-directory|lost-entries/u);
       await repair(third);

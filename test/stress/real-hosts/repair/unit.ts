@@ -8,7 +8,7 @@ import { eventuallySucceeds } from '../../../support/eventually.js';
 import { temporaryDirectory } from '../../../support/node-core/temporary-backend.js';
 import { peerUrl, unitData } from '../../../support/real-hosts/etcd-unit.js';
 import { hostTimeoutScale, type Lab, type RealHost } from '../../../support/real-hosts/lab.js';
-import { reboot, waitForFinding, waitUntilServing } from '../../../support/real-hosts/repair.js';
+import { makeLeader, reboot, waitForFinding, waitUntilServing } from '../../../support/real-hosts/repair.js';
 import { onThreeUnits, onUnit, type RepairCase } from './case.js';
 
 const etcdctl = '/opt/judge/etcdctl';
@@ -102,6 +102,7 @@ export const unitCases: readonly RepairCase[] = [
 
   onThreeUnits('units-wiped-member', 'a wiped member joins again', async ({ lab, first, third, repair }) => {
     await write(first, 'first');
+    await makeLeader(first, peerUrl(first));
     await third.runAsRoot(`systemctl stop etcd; rm -r ${unitData}/member; systemctl start --no-block etcd`);
     await waitForFinding(third, /empty-directory|lost-entries/u);
     await repair(third);
