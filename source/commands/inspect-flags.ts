@@ -8,8 +8,9 @@ export const inspectFlags: readonly FlagSpec[] = [
   {
     name: 'write',
     type: 'boolean',
-    description: 'allow actions that change the cluster; without this flag the inspector only reads',
+    description: 'allow changes from the start; otherwise the inspector only reads until you type :write',
   },
+  { name: 'read-only', type: 'boolean', description: 'forbid all changes; overrides --write and :write' },
   fileFlag,
   {
     ...backupsFlag,

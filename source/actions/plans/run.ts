@@ -127,7 +127,7 @@ export async function runPlan(
 
 function explainNoRun(plan: MaintenancePlan, { isReadOnly }: MaintenancePorts): string | undefined {
   if (isReadOnly === true && changesCluster(plan)) {
-    return 'this session is read-only, so nothing was done: start etcdscope with --write';
+    return 'this session is read-only, so nothing was done: type :write to allow changes';
   }
   return canRun(plan) ? undefined : 'the plan’s checks do not pass; nothing was done';
 }

@@ -8,23 +8,28 @@ import { ignoreDenied } from '../../etcd/client/read-failure.js';
 import { contextsPath, readContexts } from '../../etcd/connect/contexts/contexts-file.js';
 import { noContexts, type SavedContexts } from '../../etcd/connect/contexts/saved-context.js';
 import { type ConnectionFlagName, type Environment, findSetting } from '../../etcd/connect/flags.js';
-import type { ConnectOptions } from '../../etcd/connect/options.js';
+import type { ConnectOptions, UserCredentials } from '../../etcd/connect/options.js';
 import { parseConnection } from '../../etcd/connect/parse-connection.js';
 import { ofCluster, type Resolved, resolveConnection } from '../../etcd/connect/resolve-connection.js';
 import type { CommandFlags } from '../../etcd/distributions/typed-command.js';
 import { openHost } from '../../host/host-files.js';
 import type { Clusters, OpenedCluster } from '../../inspector/contexts/effects/clusters.js';
-import type { ClusterChoice, ClusterChoices } from '../../inspector/contexts/reduce.js';
+import {
+  type ClusterChoice,
+  type ClusterChoices,
+  startedId,
+  urlIdPrefix,
+} from '../../inspector/contexts/state.js';
 import type { OpenHistory } from '../../keyspace/history/log/open-history.js';
 import type { OpenKeyring } from '../../kubernetes/encryption/keyring.js';
 import type { OwnMembers } from '../../local/cluster/own-members.js';
 import type { ReadHost } from '../../triage/collect/host-report.js';
 import { clusterName } from '../shared/cluster-name.js';
 import type { CommandIo, FlagValues } from '../shared/command.js';
-import { fullCommandFlags } from '../shared/command-flags.js';
+import { fullCommandFlags, replaceUser } from '../shared/command-flags.js';
 import { openClient } from '../shared/connection.js';
 import { createHistoryOpener } from '../shared/history/opener.js';
-import { addHostKnowledge } from '../shared/host-knowledge.js';
+import { addHostKnowledge, addLogin } from '../shared/host-knowledge.js';
 import { createKeyringOpener } from '../shared/keyring.js';
 import { acceptsConnections, probeLoopback } from '../shared/reachability.js';
 
@@ -46,7 +51,6 @@ export interface StartedCluster {
 const kept: readonly string[] = ['dial-timeout', 'command-timeout', 'keepalive-time', 'keepalive-timeout'];
 
 const contextId = (name: string): string => `context:${name}`;
-const startedId = 'started';
 const hostId = 'host';
 
 /**
@@ -55,9 +59,13 @@ const hostId = 'host';
 export function createClusters(started: StartedCluster, flags: FlagValues, io: CommandIo): Clusters {
   const keptFlags: FlagValues = new Map([...flags].filter(([name]) => kept.includes(name)));
   const path = contextsPath(io.env, userHome());
-  const resolveCluster = (contextName: string | undefined, env: Environment): Promise<Resolved> =>
+  const resolveCluster = (
+    contextName: string | undefined,
+    env: Environment,
+    given = keptFlags,
+  ): Promise<Resolved> =>
     resolveConnection({
-      flags: keptFlags,
+      flags: given,
       env,
       contextName,
       nowMs: io.now(),
@@ -67,15 +75,25 @@ export function createClusters(started: StartedCluster, flags: FlagValues, io: C
       acceptsConnections,
     });
   const resolveHost = () => resolveCluster(undefined, removeClusterVariables(io.env));
+  /** Any server may be behind a URL, so it gets no login and no certificate, from whatever source. */
+  const resolveUrl = async (url: string): Promise<Resolved> => {
+    const values = new Map([['endpoints', url]] as const);
+    const resolved = await resolveCluster(undefined, {}, new Map([...keptFlags, ...values]));
+    return { ...resolved, source: 'URL', notes: [], env: {}, defaults: { source: ':ctx', values } };
+  };
+  const resolveId = (id: string): Promise<Resolved> => {
+    if (id.startsWith(urlIdPrefix)) {
+      return resolveUrl(id.slice(urlIdPrefix.length));
+    }
+    return id === hostId ? resolveHost() : resolveCluster(id.slice(contextId('').length), io.env);
+  };
   return {
     list: () => listClusters(started, path, resolveHost),
-    open: async (id, askPassword, signal) => {
+    open: async (id, askPassword, signal, login) => {
       if (id === startedId) {
-        const { options, ...target } = started;
-        return openCluster(options, { ...target, notes: [] }, signal);
+        return openCluster({ ...started, notes: [] }, login, signal);
       }
-      const resolved =
-        id === hostId ? await resolveHost() : await resolveCluster(id.slice(contextId('').length), io.env);
+      const resolved = await resolveId(id);
       const parsed = await parseConnection({
         flags: keptFlags,
         env: resolved.env,
@@ -83,18 +101,33 @@ export function createClusters(started: StartedCluster, flags: FlagValues, io: C
         otherMembers: resolved.otherMembers,
         readFile: (file) => readBoundedFile(file, smallFileBytesMax, signal),
         nowMs: io.now(),
-        askPassword,
+        askPassword: async (user) => login?.password ?? askPassword(user),
       });
-      const { options, readHost } = addHostKnowledge(resolved, parsed, io);
-      const { source, notes, registryRoot } = resolved;
-      const contextName = resolved.contextName ?? clusterName(options.endpoints[0] ?? '');
-      const { env, defaults } = resolved;
-      const commandFlags = fullCommandFlags({ flags: keptFlags, shell: io.env, env, defaults });
-      const openKeyring = createKeyringOpener({ flags: keptFlags, io });
-      const target = { contextName, source, commandFlags, notes, readHost, registryRoot, openKeyring };
-      const openHistory = createHistoryOpener({ kind: 'host' }, { flags: keptFlags, io });
-      return openCluster(options, { ...target, openHistory }, signal);
+      return openCluster({ ...describeTarget(resolved, parsed, keptFlags, io), choiceId: id }, login, signal);
     },
+  };
+}
+
+type Target = Omit<OpenedCluster, 'client'> & { readonly options: ConnectOptions };
+
+function describeTarget(
+  resolved: Resolved,
+  parsed: ConnectOptions,
+  flags: FlagValues,
+  io: CommandIo,
+): Target {
+  const { options, readHost } = addHostKnowledge(resolved, parsed, io);
+  const { source, notes, registryRoot, env, defaults } = resolved;
+  return {
+    options,
+    readHost,
+    source,
+    notes,
+    registryRoot,
+    contextName: resolved.contextName ?? clusterName(options.endpoints[0] ?? ''),
+    commandFlags: fullCommandFlags({ flags, shell: io.env, env, defaults }),
+    openKeyring: createKeyringOpener({ flags, io }),
+    openHistory: createHistoryOpener({ kind: 'host' }, { flags, io }),
   };
 }
 
@@ -156,24 +189,24 @@ function hostChoice(
   return [{ id: hostId, name: clusterName(first), source, detail: origin ?? notes[0] ?? endpoints }];
 }
 
-const probeKey = new TextEncoder().encode('health');
-
 /** Connects, logs in and reads once. Closes the client if that fails. */
 async function openCluster(
-  options: ConnectOptions,
-  target: Omit<OpenedCluster, 'client'>,
+  { options, commandFlags, ...target }: Target,
+  login: UserCredentials | undefined,
   signal: AbortSignal,
 ): Promise<OpenedCluster> {
   signal.throwIfAborted();
-  const client = await openClient(options);
+  const client = await openClient(login ? addLogin(options, login) : options);
   try {
     await probeCluster(client, signal);
-    return { client, ...target };
+    return { client, ...target, commandFlags: login ? replaceUser(commandFlags, login.name) : commandFlags };
   } catch (error) {
     client.close();
     throw error;
   }
 }
+
+const probeKey = new TextEncoder().encode('health');
 
 /** Reads one key. The read is serializable, so it needs no leader. "Permission denied" is a response, too. */
 async function probeCluster({ kv }: EtcdClient, signal: AbortSignal): Promise<void> {

@@ -39,7 +39,7 @@ export const localCommand: Command = {
       placeholder: 'N',
       description: 'run 1, 3 or 5 members, each in its own process; more than one member is experimental',
     },
-    { name: 'read-only', type: 'boolean', description: 'open the inspector read-only, as without --write' },
+    { name: 'read-only', type: 'boolean', description: 'open the inspector read-only, and forbid :write' },
   ],
   examples: {
     'etcdscope local --demo': 'try everything on a throwaway cluster',
@@ -117,7 +117,8 @@ async function inspectLocal(cluster: LocalCluster, invocation: Invocation): Prom
       notes: [...(writable && cluster.members.length > 1 ? [drillNote] : []), ...(isDemo ? [demoNote] : [])],
       ...(writable ? { ownMembers: controlCluster(cluster, ownClient) } : {}),
     };
-    const code = await inspectCluster(client, { ...invocation, flags: new Map() }, target);
+    const inspectorFlags = new Map([...flags].filter(([name]) => name === 'read-only'));
+    const code = await inspectCluster(client, { ...invocation, flags: inspectorFlags }, target);
     ended.abort();
     await life;
     const obituary = cluster.obituary();

@@ -63,7 +63,7 @@ export function narrowToAction(command: Command, action = ''): Command {
 }
 
 const jobs = [
-  ['etcdscope', 'open the inspector; --write allows changes'],
+  ['etcdscope', 'open the inspector; :write allows changes'],
   ['etcdscope kube watch pods', 'tail the pods of Kubernetes, grouped by workload'],
   ['etcdscope triage', 'find out what is wrong, and what to do next'],
 ] as const;

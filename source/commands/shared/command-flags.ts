@@ -115,6 +115,21 @@ export function fullCommandFlags(origin: ConnectionOrigin): CommandFlags {
   return { ...commandFlagsOf(origin), etcdscope: formatFlags(origin), implied: [] };
 }
 
+/** Returns the flags for the same cluster, after the operator has logged in as this user. */
+export function replaceUser(flags: CommandFlags, user: string): CommandFlags {
+  const login = formatFlag('user', user);
+  const dropLogin = (words: readonly string[] = []) =>
+    words.filter((word) => !/^--(user|password-file)=/u.test(word));
+  return {
+    ...flags,
+    login,
+    etcdscope: [...dropLogin(flags.etcdscope), ...login],
+    implied: dropLogin(flags.implied),
+    withoutEndpoints: [...dropLogin(flags.withoutEndpoints), ...login],
+    etcdctl: { ...flags.etcdctl, user: withoutPassword('user', user) },
+  };
+}
+
 function formatFlags(origin: ConnectionOrigin): readonly string[] {
   return ofEtcdscope.flatMap((name) => formatFlag(name, findFlagValue(origin, name)));
 }

@@ -1,6 +1,6 @@
 /** Lets a connection fall back on what this host's data directory and earlier runs know about the cluster. */
 
-import type { ConnectOptions } from '../../etcd/connect/options.js';
+import type { ConnectOptions, UserCredentials } from '../../etcd/connect/options.js';
 import type { Resolved } from '../../etcd/connect/resolve-connection.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import type { KnownMembers } from '../../etcd/distributions/known-members.js';
@@ -58,15 +58,25 @@ export async function hasStartFault(
   return causes.some((cause) => !isListening || isOfCertificate(cause));
 }
 
+/** Without TLS, a guessed address could be any server, which must not get a password. */
+const canGuessMembers = ({ user, endpoints }: ConnectOptions): boolean =>
+  user === undefined || endpoints.every((url) => url.startsWith('https:'));
+
+/** Sets the user of options that `addHostKnowledge` has returned. */
+export function addLogin(options: ConnectOptions, user: UserCredentials): ConnectOptions {
+  const next = { ...options, user };
+  return canGuessMembers(next) === canGuessMembers(options) ? next : { ...next, readKnownMembers: undefined };
+}
+
 const knownMembersAgeMaxMs = 60_000;
 
 /** The client and each probe of the cluster ask for the members, and share one reading of the files. */
 function createMemberReader(
   findMember: () => Promise<HostEtcd | undefined>,
-  { user, endpoints }: ConnectOptions,
+  options: ConnectOptions,
   io: HostIo,
 ): () => Promise<KnownMembers | undefined> {
-  const canGuess = user === undefined || endpoints.every((url) => url.startsWith('https:'));
+  const canGuess = canGuessMembers(options);
   const read = async () => {
     const etcd = await findMember();
     if (etcd === undefined) {

@@ -52,3 +52,8 @@ export function ignoreDenied(error: unknown): undefined {
 export function isDenied(error: unknown): boolean {
   return kindOf(error) === 'permission-denied';
 }
+
+/** Returns true when the call had no login, or a wrong login. */
+export function isUnauthenticated(error: unknown): boolean {
+  return kindOf(error) === 'unauthenticated';
+}

@@ -54,10 +54,19 @@ export type ActionsDialog =
       readonly typed: string;
       /** True after return was pressed with a text other than the name. */
       readonly isMistyped?: boolean;
+      /** True while the plan is made again. It cannot be confirmed then. */
+      readonly isStale?: boolean;
       /** True if the changes of a secret are shown. */
       readonly showsSecrets: boolean;
       /** Set for the plan of a `KeysForm`. */
       readonly request?: KeysRequest | undefined;
+    }
+  /** The plan with this title could not be made again. */
+  | {
+      readonly kind: 'outdated';
+      readonly title: string;
+      readonly reason: string;
+      readonly isNeedless: boolean;
     }
   | RunningDialog
   | {

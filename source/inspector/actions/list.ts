@@ -17,7 +17,7 @@ export interface ActionItem {
   readonly purpose: string;
   /** The commands of etcdscope that do the same. */
   readonly commands: readonly string[];
-  /** True if the action changes the cluster, so that running it needs `--write`. */
+  /** True if the action changes the cluster, so that running it needs `:write`. */
   readonly isChange: boolean;
 }
 

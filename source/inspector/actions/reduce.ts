@@ -66,6 +66,12 @@ export const reduceActions: Reduce<ActionsState, ActionsEvent, ActionsEffect> = 
       return step({ ...state, dialog: toggleSecrets(state.dialog) });
     case 'planned':
       return showPlan(state, event.action, event.planned);
+    case 'write-wanted':
+      return step(state, [], [event]);
+    case 'write-allowed':
+      return refreshPlan({ ...state, isWritable: true });
+    case 'planned-again':
+      return showFreshPlan(state, event.planned);
     case 'run-progressed':
       return step(
         { ...state, dialog: applyProgress(state.dialog, event.event) },
@@ -89,12 +95,13 @@ export const reduceActions: Reduce<ActionsState, ActionsEvent, ActionsEffect> = 
 
 function beginSession(
   state: ActionsState,
-  { contextName, writable, commandFlags, file, source, endpoints }: SessionFacts,
+  { contextName, writable, forbidsWrites = false, commandFlags, file, source, endpoints }: SessionFacts,
 ): ActionsStep {
   return step({
     ...state,
     contextName,
     isWritable: writable,
+    forbidsWrites,
     isFile: file !== undefined,
     commandFlags: commandFlags ?? noCommandFlags,
     connection: { source, endpoints },
@@ -147,6 +154,33 @@ function askConfirmation(state: ActionsState, plan: MaintenancePlan): ActionsSte
     return step(state, [], [{ type: 'write-left' }]);
   }
   return step({ ...state, dialog: createConfirmation(adaptPlan(plan, state.commandFlags)) });
+}
+
+/** A read-only plan may have been open for a long time, so the operator confirms a new plan. */
+function refreshPlan(state: ActionsState): ActionsStep {
+  const { dialog } = state;
+  return dialog?.kind === 'confirm'
+    ? step({ ...state, dialog: { ...dialog, isStale: true } }, [{ type: 'plan-again', plan: dialog.plan }])
+    : step(state);
+}
+
+function showFreshPlan(state: ActionsState, planned: PlanResult): ActionsStep {
+  const { dialog, commandFlags } = state;
+  if (dialog?.kind !== 'confirm' || dialog.isStale !== true) {
+    return step(state);
+  }
+  if (planned.kind === 'plan') {
+    const fresh = createConfirmation(adaptPlan(planned.plan, commandFlags));
+    return step({ ...state, dialog: { ...fresh, request: dialog.request } });
+  }
+  const { reason, kind } = planned;
+  const refused = {
+    kind: 'outdated',
+    title: dialog.plan.title,
+    reason,
+    isNeedless: kind === 'needless',
+  } as const;
+  return step({ ...state, dialog: refused }, [], leaveDialog(state).intents);
 }
 
 function toggleSecrets(dialog: ActionsDialog | undefined): ActionsDialog | undefined {

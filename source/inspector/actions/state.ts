@@ -24,6 +24,7 @@ export interface ActionsState {
   readonly commandFlags: CommandFlags;
   /** If false, plans that change the cluster are shown, but cannot be started. */
   readonly isWritable: boolean;
+  readonly forbidsWrites: boolean;
   /** True if a file is shown, which cannot be changed. */
   readonly isFile: boolean;
   /** True while the screen shows the past. No action can be started then. */
@@ -52,6 +53,8 @@ export type ActionsEvent =
           | 'repair-advised'
           | 'show-recovery'
           | 'snapshot-wanted'
+          | 'write-wanted'
+          | 'write-allowed'
           | 'suggest-action';
       }
     >
@@ -66,6 +69,7 @@ export type ActionsEvent =
   | { readonly type: 'commands-copied' }
   | { readonly type: 'recovery-described'; readonly guide: RecoveryGuide }
   | { readonly type: 'planned'; readonly action: ActionId; readonly planned: PlanResult }
+  | { readonly type: 'planned-again'; readonly planned: PlanResult }
   | { readonly type: 'keys-progressed'; readonly text: string }
   /** A deletion has found so many keys that it offers a snapshot in `file`. */
   | { readonly type: 'keys-counted'; readonly note: string; readonly file: string }
@@ -127,6 +131,7 @@ export type ActionsEffect =
         readonly evidence: ClusterEvidence;
       };
     }
+  | { readonly type: 'plan-again'; readonly plan: MaintenancePlan }
   | { readonly type: 'run-plan'; readonly plan: MaintenancePlan }
   /** Ends the run of the plan after its current step. */
   | { readonly type: 'stop-run'; readonly plan: MaintenancePlan };
@@ -135,6 +140,7 @@ export const initialActions: ActionsState = {
   contextName: '',
   commandFlags: noCommandFlags,
   isWritable: false,
+  forbidsWrites: false,
   isFile: false,
   isPast: false,
   evidence: undefined,

@@ -90,7 +90,7 @@ export const asksForName = ({ isWritable }: ActionsState, plan: MaintenancePlan)
 function confirmPlan(state: ActionsState, dialog: Extract<ActionsDialog, { kind: 'confirm' }>): ActionsStep {
   const { plan, typed, request } = dialog;
   const isChange = changesCluster(plan);
-  if (!canRun(plan) || (isChange && (!state.isWritable || state.isPast))) {
+  if (dialog.isStale === true || !canRun(plan) || (isChange && (!state.isWritable || state.isPast))) {
     return step(state);
   }
   return !isChange || typed.trim() === plan.confirmation

@@ -77,6 +77,8 @@ export interface InspectorOptions extends Fetching {
   readonly clusters?: Clusters;
   /** `--write`: allows changes in every cluster of the session. A cluster with `ownMembers` does not need it. */
   readonly writable: boolean;
+  /** `--read-only`: forbids `:write` in every cluster of the session. */
+  readonly forbidsWrites?: boolean;
   readonly stdin: TerminalInput;
   readonly stdout: TerminalOutput;
   /**
@@ -119,12 +121,13 @@ const allowsChanges = (
 
 /** Creates the services of one session. Its timers end when `signal` aborts. */
 function makeServices(
-  { environment, fetcher, writable, clock = machineClock }: InspectorOptions,
+  { environment, fetcher, writable, forbidsWrites, clock = machineClock }: InspectorOptions,
   { client, readHost, registryRoot, openKeyring, openHistory, ownMembers, file }: OpenedParts,
   signal: AbortSignal,
   switching: Switching | undefined,
   lender: TerminalLender,
 ): Services {
+  let isWritable = allowsChanges(writable, { ownMembers, file });
   return {
     client,
     readHost,
@@ -132,7 +135,12 @@ function makeServices(
     openKeyring,
     openHistory,
     ownMembers,
-    isWritable: allowsChanges(writable, { ownMembers, file }),
+    get isWritable() {
+      return isWritable;
+    },
+    allowChanges() {
+      isWritable = allowsChanges(forbidsWrites !== true, { file });
+    },
     isFile: file !== undefined,
     dataTimeMs: () => (file?.current.kind === 'read' ? file.current.newest.time?.atMs : undefined),
     switching,
@@ -205,30 +213,39 @@ class Sessions {
     this.#ending.signal.addEventListener('abort', () => unfollow?.(), { once: true });
   }
 
-  #factsOf(target: Pick<SessionFacts, 'contextName' | 'source' | 'commandFlags'>): SessionFacts {
+  #factsOf(target: Pick<SessionFacts, 'contextName' | 'source' | 'commandFlags' | 'choiceId'>): SessionFacts {
     const { client, ownMembers, file } = this.#cluster;
     const writable = allowsChanges(this.#options.writable, this.#cluster);
     const ownCluster = ownMembers && { members: ownMembers.list(), isTemporary: ownMembers.isTemporary };
     const { ignoredFindings } = this.#options.settingsStore?.settings ?? {};
     const { endpoints } = client;
-    return { ...target, ignoredFindings, writable, endpoints, ownCluster, file: file?.current };
+    const { forbidsWrites } = this.#options;
+    return {
+      ...target,
+      ignoredFindings,
+      writable,
+      forbidsWrites,
+      endpoints,
+      ownCluster,
+      file: file?.current,
+    };
   }
 
   #switchTo(opened: OpenedCluster): void {
-    const { contextName, source, commandFlags, notes } = opened;
+    const { contextName, source, commandFlags, notes, choiceId } = opened;
     this.#ending.abort();
     void this.#cluster.openHistory?.close?.();
     this.#cluster.client.close();
     this.#cluster = opened;
     this.#ending = new AbortController();
     const runtime = this.#runtime;
-    const facts = this.#factsOf({ contextName, source, commandFlags });
+    const facts = this.#factsOf({ contextName, source, commandFlags, choiceId });
     runtime?.switchTo(this.createServices(), facts);
     if (runtime === undefined) {
       return;
     }
     reportNotes(runtime, notes);
-    runtime.dispatch({ to: 'ui', event: switchedNotice(contextName, facts.writable) });
+    runtime.dispatch({ to: 'ui', event: switchedNotice(facts) });
     this.#followFile(runtime);
   }
 

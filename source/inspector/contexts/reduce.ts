@@ -1,75 +1,23 @@
-// Switching to another cluster: the list of clusters, the connection attempt, the password.
+// The connection: the switch to another cluster, the login, and the permission to write.
 
+import { confirmationFor } from '../../actions/plans/confirmation.js';
 import { clampIndex } from '../../base/text/list-window.js';
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import type { Intent } from '../state/intent.js';
-import type { SessionEvent } from '../state/session.js';
-import { type Reduce, type Step, step } from '../state/step.js';
-
-/** A cluster that the user can switch to. */
-export interface ClusterChoice {
-  /** Identifies the cluster for `Clusters.open`. */
-  readonly id: string;
-  /** The name in the status line and in confirmations. */
-  readonly name: string;
-  /** The source of the connection settings: `saved`, `kubeadm`, `as started`. */
-  readonly source: string;
-  /** The endpoint, or the way in which it was found. */
-  readonly detail: string;
-}
-
-export interface ClusterChoices {
-  readonly choices: readonly ClusterChoice[];
-  /** Sentences about contexts and files that could not be used. */
-  readonly problems: readonly string[];
-}
-
-export type ContextsDialog =
-  | { readonly kind: 'listing'; readonly wanted: string }
-  | ({ readonly kind: 'choosing'; readonly cursor: number } & ClusterChoices)
-  | { readonly kind: 'connecting'; readonly choice: ClusterChoice }
-  | {
-      readonly kind: 'password';
-      readonly choice: ClusterChoice;
-      readonly user: string;
-      /** Shown as bullets. */
-      readonly typed: string;
-    }
-  | { readonly kind: 'failed'; readonly choice: ClusterChoice; readonly reason: string };
-
-export interface ContextsState {
-  readonly dialog: ContextsDialog | undefined;
-  readonly currentName: string;
-  /** Names of the known clusters, for completion. */
-  readonly names: readonly string[];
-}
-
-export type ContextsEvent =
-  | SessionEvent
-  /** Connects to the named cluster. With an empty name, shows the list. */
-  | { readonly type: 'clusters-wanted'; readonly name: string }
-  /** Reads the names for completion. */
-  | { readonly type: 'names-wanted' }
-  | { readonly type: 'names-listed'; readonly names: readonly string[] }
-  | { readonly type: 'clusters-listed'; readonly listed: ClusterChoices }
-  | { readonly type: 'cursor-moved'; readonly by: number }
-  | { readonly type: 'cluster-chosen' }
-  | { readonly type: 'password-wanted'; readonly user: string }
-  | { readonly type: 'password-typed'; readonly text: string }
-  | { readonly type: 'password-entered' }
-  | { readonly type: 'connecting-failed'; readonly reason: string }
-  | { readonly type: 'dialog-left' };
-
-export type ContextsEffect =
-  | { readonly type: 'list-clusters' }
-  | { readonly type: 'list-names' }
-  /** Connects to a cluster. Success ends the session, and with it this state. */
-  | { readonly type: 'connect'; readonly id: string }
-  | { readonly type: 'give-password'; readonly password: string }
-  | { readonly type: 'stop-connecting' };
-
-export const initialContexts: ContextsState = { dialog: undefined, currentName: '', names: [] };
-
-type ContextsStep = Step<ContextsState, ContextsEffect>;
+import type { SessionFacts } from '../state/session.js';
+import { type Reduce, step } from '../state/step.js';
+import { askLogin, describeCurrent, followAccess, loginNotice, submitPassword, submitUser } from './login.js';
+import { askPermission, submitPermission } from './permission.js';
+import {
+  type ClusterChoice,
+  type ClusterChoices,
+  type ContextsDialog,
+  type ContextsEffect,
+  type ContextsEvent,
+  type ContextsState,
+  type ContextsStep,
+  urlIdPrefix,
+} from './state.js';
 
 function beginListing(state: ContextsState, wanted: string): ContextsStep {
   return step({ ...state, dialog: { kind: 'listing', wanted } }, [{ type: 'list-clusters' }]);
@@ -79,17 +27,28 @@ function beginConnecting(state: ContextsState, choice: ClusterChoice): ContextsS
   return step({ ...state, dialog: { kind: 'connecting', choice } }, [{ type: 'connect', id: choice.id }]);
 }
 
+function parseUrlChoice(text: string): ClusterChoice | undefined {
+  return /:\/\/|:\d+$/u.test(text) && !text.includes('@')
+    ? { id: `${urlIdPrefix}${text}`, name: text, source: 'URL', detail: text }
+    : undefined;
+}
+
+const explainUnknown = (wanted: string): string =>
+  /:.*@/u.test(wanted)
+    ? 'Leave the user and the password out of the URL. A dialog asks for them.'
+    : `There is no cluster named ${wanted}. :ctx also takes a URL, such as http://10.0.0.1:2379.`;
+
 function showClusters(state: ContextsState, { choices, problems }: ClusterChoices): ContextsStep {
   if (state.dialog?.kind !== 'listing') {
     return step(state);
   }
   const { wanted } = state.dialog;
-  const named = choices.find(({ name }) => name === wanted);
+  const named = choices.find(({ name }) => name === wanted) ?? parseUrlChoice(wanted);
   if (named !== undefined) {
     return beginConnecting(state, named);
   }
-  const unknown = wanted === '' ? [] : [`There is no cluster named ${wanted}.`];
-  const current = choices.findIndex(({ name }) => name === state.currentName);
+  const unknown = wanted === '' ? [] : [explainUnknown(wanted)];
+  const current = choices.findIndex(({ name }) => name === state.facts?.contextName);
   const dialog: ContextsDialog = {
     kind: 'choosing',
     cursor: Math.max(0, current),
@@ -102,7 +61,7 @@ function showClusters(state: ContextsState, { choices, problems }: ClusterChoice
 function connectToChosen(state: ContextsState): ContextsStep {
   const { dialog } = state;
   if (dialog?.kind === 'failed') {
-    return beginConnecting(state, dialog.choice);
+    return (dialog.choice.isCurrent === true ? askLogin : beginConnecting)(state, dialog.choice);
   }
   const choice = dialog?.kind === 'choosing' ? dialog.choices[dialog.cursor] : undefined;
   return choice === undefined ? step(state) : beginConnecting(state, choice);
@@ -117,35 +76,53 @@ function moveCursor(state: ContextsState, by: number): ContextsStep {
   return step({ ...state, dialog: { ...dialog, cursor } });
 }
 
-/** Passes the password on, and drops it from the state. */
-function submitPassword(state: ContextsState): ContextsStep {
+function submitText(state: ContextsState): ContextsStep {
   const { dialog } = state;
-  if (dialog?.kind !== 'password') {
-    return step(state);
+  switch (dialog?.kind) {
+    case 'user':
+      return submitUser(state, dialog);
+    case 'password':
+      return submitPassword(state, dialog);
+    case 'permission':
+      return submitPermission(state, dialog);
+    default:
+      return step(state);
   }
-  const next: ContextsDialog = { kind: 'connecting', choice: dialog.choice };
-  return step({ ...state, dialog: next }, [{ type: 'give-password', password: dialog.typed }]);
 }
 
-/**
- * Closes the dialog. From a failed or running attempt, it returns to the list. The current session is not
- * affected.
- */
+/** Closes the dialog. From an attempt at another cluster, it returns to the list. The session is not affected. */
 function leaveDialog(state: ContextsState): ContextsStep {
   const { dialog } = state;
-  const isUnderWay = dialog?.kind === 'connecting' || dialog?.kind === 'password';
-  const stopped: readonly ContextsEffect[] = isUnderWay ? [{ type: 'stop-connecting' }] : [];
-  if (!isUnderWay && dialog?.kind !== 'failed') {
-    return step({ ...state, dialog: undefined });
+  const closed = { ...state, dialog: undefined };
+  if (dialog === undefined || !('choice' in dialog)) {
+    return step(closed);
+  }
+  if (dialog.choice.isCurrent === true) {
+    return step(closed, [{ type: 'stop-connecting' }], state.access === 'refused' ? [loginNotice] : []);
   }
   const relisted = beginListing(state, '');
-  return step(relisted.state, [...stopped, ...relisted.effects]);
+  return step(relisted.state, [{ type: 'stop-connecting' }, ...relisted.effects]);
+}
+
+function nameCluster(state: ContextsState, evidence: ClusterEvidence): ContextsState {
+  const isIdentified = evidence.clusterId !== undefined || evidence.members.some(({ name }) => name !== '');
+  const confirmation = confirmationFor(state.facts?.contextName ?? '', evidence);
+  return isIdentified && confirmation !== state.confirmation ? { ...state, confirmation } : state;
+}
+
+function askOtherUser(state: ContextsState): ContextsStep {
+  return state.dialog?.kind === 'password'
+    ? step(askLogin(state, state.dialog.choice).state, [{ type: 'stop-connecting' }])
+    : step(state);
 }
 
 function askPassword(state: ContextsState, user: string): ContextsStep {
   const { dialog } = state;
   return dialog?.kind === 'connecting'
-    ? step({ ...state, dialog: { kind: 'password', choice: dialog.choice, user, typed: '' } })
+    ? step({
+        ...state,
+        dialog: { kind: 'password', choice: dialog.choice, user, cause: 'awaited', typed: '' },
+      })
     : step(state);
 }
 
@@ -159,7 +136,19 @@ function showConnectFailure(state: ContextsState, reason: string): ContextsStep 
 export const reduceContexts: Reduce<ContextsState, ContextsEvent, ContextsEffect> = (state, event) => {
   switch (event.type) {
     case 'session-started':
-      return step({ ...state, currentName: event.facts.contextName });
+      return step({ ...state, facts: event.facts, confirmation: event.facts.contextName });
+    case 'cluster-judged':
+      return followAccess(nameCluster(state, event.evidence), event.evidence);
+    case 'write-wanted':
+      return askPermission(state, event);
+    case 'login-wanted':
+      return askLogin(state, describeCurrent(state));
+    case 'login-refused':
+      return state.dialog?.kind === 'connecting'
+        ? askLogin(state, state.dialog.choice, state.dialog.user)
+        : step(state);
+    case 'other-user-wanted':
+      return askOtherUser(state);
     case 'connection-changed':
     case 'file-changed':
     case 'second-passed':
@@ -181,21 +170,27 @@ export const reduceContexts: Reduce<ContextsState, ContextsEvent, ContextsEffect
       return moveCursor(state, event.by);
     case 'cluster-chosen':
       return connectToChosen(state);
-    case 'password-typed':
+    case 'text-typed':
       return step(
-        state.dialog?.kind === 'password'
+        state.dialog !== undefined && 'typed' in state.dialog
           ? { ...state, dialog: { ...state.dialog, typed: event.text } }
           : state,
       );
-    case 'password-entered':
-      return submitPassword(state);
+    case 'text-entered':
+      return submitText(state);
     case 'dialog-left':
       return leaveDialog(state);
   }
 };
 
 /** The notice after a switch to another cluster. */
-export function switchedNotice(name: string, isWritable: boolean): Extract<Intent, { type: 'notify' }> {
-  const actions = isWritable ? ' Changes are allowed here, after you type this name.' : '';
-  return { type: 'notify', tone: isWritable ? 'warning' : 'ok', text: `Switched to ${name}.${actions}` };
+export function switchedNotice({
+  contextName,
+  writable,
+  commandFlags,
+}: SessionFacts): Extract<Intent, { type: 'notify' }> {
+  const user = commandFlags?.etcdctl['user'];
+  const name = user ? `${contextName} as ${user}` : contextName;
+  const actions = writable ? ' Changes are allowed here, after you type this name.' : '';
+  return { type: 'notify', tone: writable ? 'warning' : 'ok', text: `Switched to ${name}.${actions}` };
 }

@@ -1,14 +1,42 @@
-import type { MaintenancePlan } from '../../actions/plans/plan.js';
+import { type MaintenancePlan, type PlanResult, refusePlan } from '../../actions/plans/plan.js';
+import { explainError } from '../../base/errors/explain-error.js';
+import { safeText } from '../../base/text/safe-text.js';
 import type { Services } from './services.js';
 
-/** Adds the checks of its effects to a plan before a dialog shows it. Any other result of planning stays as it is. */
-export async function checkPlanned<
-  Planned extends { readonly kind: string; readonly plan?: MaintenancePlan },
->(planned: Planned, services: Services): Promise<Planned> {
+interface Planned {
+  readonly kind: string;
+  readonly plan?: MaintenancePlan;
+  readonly reason?: string;
+}
+
+/** The steps identify a plan, because a dialog shows an adapted copy of it. */
+const planners = new WeakMap<MaintenancePlan['steps'], () => Promise<Planned>>();
+
+/** Makes a plan for a dialog, and adds the checks of its effects. Any other result of planning stays as it is. */
+export async function checkPlanned<Result extends Planned>(
+  prepare: () => Promise<Result>,
+  services: Services,
+): Promise<Result> {
+  const planned = await prepare();
   if (planned.plan === undefined) {
     return planned;
   }
+  planners.set(planned.plan.steps, () => checkPlanned(prepare, services));
   const { checkPlan } = await import('../../actions/plans/effects/check-plan.js');
   const { addIdentity } = await import('../../actions/plans/same-cluster.js');
   return { ...planned, plan: await addIdentity(await checkPlan(planned.plan, services), services) };
+}
+
+/** Repeats the planning of `checkPlanned` on the present state of the cluster. Never rejects. */
+export async function planAgain({ steps }: MaintenancePlan): Promise<PlanResult> {
+  try {
+    const planned = await planners.get(steps)?.();
+    return planned?.plan === undefined
+      ? refusePlan(
+          planned?.reason ?? 'the data has changed since the plan was made. Choose the action again.',
+        )
+      : { kind: 'plan', plan: planned.plan };
+  } catch (error) {
+    return refusePlan(safeText(explainError(error)));
+  }
 }

@@ -25,6 +25,8 @@ export interface Services extends Fetching {
   readonly ownMembers?: OwnMembers | undefined;
   /** The runner accepts a plan that changes the cluster only if this is true. */
   readonly isWritable?: boolean;
+  /** Sets `isWritable` until the session ends, unless changes are forbidden. */
+  allowChanges?(): void;
   /** True if a file is shown instead of a running cluster. */
   readonly isFile?: boolean;
   /**

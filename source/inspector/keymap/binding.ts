@@ -28,7 +28,7 @@ export interface Binding<State, Event> {
    */
   readonly isOffered?: (state: State) => boolean;
   /**
-   * What the shortcut changes, at once or after a plan. Running a plan on the cluster needs --write. The
+   * What the shortcut changes, at once or after a plan. Running a plan on the cluster needs :write. The
    * palette does not run such a binding for a near match.
    */
   readonly changes?: 'cluster' | 'this-host';

@@ -11,13 +11,13 @@ import {
   type ActionsState,
   initialActions,
 } from '../actions/state.js';
+import { reduceContexts } from '../contexts/reduce.js';
 import {
   type ContextsEffect,
   type ContextsEvent,
   type ContextsState,
   initialContexts,
-  reduceContexts,
-} from '../contexts/reduce.js';
+} from '../contexts/state.js';
 import { initialKeys, type KeysEffect, type KeysEvent, type KeysState, reduceKeys } from '../keys/reduce.js';
 import {
   initialMembers,
@@ -198,6 +198,15 @@ function routeIntent(intent: Intent): readonly AppEvent[] {
         { to: 'value', event: intent },
         { to: 'keys', event: intent },
       ];
+    case 'write-wanted':
+      return [{ to: 'contexts', event: intent }];
+    case 'write-allowed':
+      return [
+        { to: 'ui', event: intent },
+        { to: 'actions', event: intent },
+        { to: 'value', event: intent },
+        { to: 'triage', event: intent },
+      ];
     case 'write-left':
     case 'access-regained':
       return [{ to: 'value', event: intent }];
@@ -238,6 +247,7 @@ function routeIntent(intent: Intent): readonly AppEvent[] {
         { to: 'triage', event: intent },
         { to: 'actions', event: intent },
         { to: 'time', event: intent },
+        { to: 'contexts', event: intent },
       ];
     case 'repair-advised':
       return [

@@ -57,8 +57,12 @@ export interface SessionFacts {
   readonly commandFlags?: CommandFlags | undefined;
   /** The setting of the same name. */
   readonly ignoredFindings?: readonly string[] | undefined;
-  /** False without `--write`: nothing may change the cluster. */
+  /** While it is false, nothing may change the cluster. `write-allowed` sets it. */
   readonly writable: boolean;
+  /** `--read-only`: the operator cannot allow changes. */
+  readonly forbidsWrites?: boolean | undefined;
+  /** Identifies the cluster for `Clusters.open`. Undefined for the cluster that the program started with. */
+  readonly choiceId?: string | undefined;
   readonly endpoints: readonly string[];
   /** The members, if this program has started them. Only then can it stop them, and offer drills. */
   readonly ownCluster?: OwnCluster | undefined;
@@ -94,3 +98,5 @@ export function explainNoPlan({
   }
   return isPast ? 'The screen shows the past. Press esc to return to now.' : undefined;
 }
+
+export const writesForbiddenText = 'etcdscope was started with --read-only, which forbids changes.';

@@ -44,7 +44,7 @@ export type Comparison =
 
 export type TriageEvent =
   | SessionEvent
-  | Extract<Intent, { type: 'cluster-judged' | 'select-finding' | 'check-again' }>
+  | Extract<Intent, { type: 'cluster-judged' | 'select-finding' | 'check-again' | 'write-allowed' }>
   | { readonly type: 'cursor-moved'; readonly by: number }
   | { readonly type: 'finding-scrolled'; readonly by: number }
   | { readonly type: 'triage-resized'; readonly columns: number; readonly rows: number }
@@ -185,6 +185,8 @@ export const reduceTriage: Reduce<TriageState, TriageEvent, TriageEffect> = (sta
         isFile: event.facts.file !== undefined,
         salvage: salvageOf(event.facts.file),
       });
+    case 'write-allowed':
+      return step({ ...state, isWritable: true });
     case 'file-changed':
       return step({ ...state, salvage: salvageOf(event.file) });
     case 'connection-changed':

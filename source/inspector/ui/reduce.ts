@@ -71,7 +71,7 @@ export interface UiState extends CommandState, CopyState, LeavingState, Settings
 }
 
 export type UiEvent =
-  | Extract<Intent, { type: 'focus' | 'notify' | 'reader-opened' }>
+  | Extract<Intent, { type: 'focus' | 'notify' | 'reader-opened' | 'write-allowed' }>
   | PaletteEvent
   | LeavingEvent
   | CopyEvent
@@ -202,6 +202,8 @@ function updateUi(state: UiState, event: UiEvent | SessionEvent): UiState {
       return withConnection(state, event.state, event.nowMs);
     case 'file-changed':
       return { ...state, facts: state.facts && { ...state.facts, file: event.file } };
+    case 'write-allowed':
+      return { ...state, facts: state.facts && { ...state.facts, writable: true } };
     case 'moment-chosen':
       return { ...state, moment: event.moment };
     case 'second-passed':

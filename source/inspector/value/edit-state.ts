@@ -77,7 +77,7 @@ export type EditEvent =
       readonly request: WriteRequest | undefined;
       readonly planned: WritePlanResult;
     }
-  | Extract<Intent, { type: 'write-ended' | 'write-left' }>
+  | Extract<Intent, { type: 'write-ended' | 'write-left' | 'write-allowed' }>
   | { readonly type: 'conflict-merged' }
   | { readonly type: 'conflict-overwritten' }
   | { readonly type: 'conflict-revealed' }
@@ -92,8 +92,8 @@ export interface Deletion {
 
 /** Changes to keys, which outlast the choice of another key. */
 export interface EditState {
-  /** False without `--write`: nothing may change the cluster. */
   readonly isWritable: boolean;
+  readonly forbidsWrites: boolean;
   /** True if a file is shown, which cannot be changed. */
   readonly isFile: boolean;
   /** The name that some confirmations ask the user to type. */

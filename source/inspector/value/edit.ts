@@ -9,6 +9,7 @@ import { plainText } from '../../base/text/plain-text.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { StoredValue, ValueContent } from '../../keyspace/values/content.js';
 import { storedBytesOf } from '../../kubernetes/codec/decryption-record.js';
+import { writesForbiddenText } from '../state/session.js';
 import { type Step, step } from '../state/step.js';
 import type {
   Conflict,
@@ -69,8 +70,8 @@ export function explainNoEdit(state: ValueState): string | undefined {
     return general;
   }
   // The plan comes only after the editor, so the operator's text would be lost.
-  if (!state.edit.isWritable) {
-    return 'Read-only: start etcdscope with --write to edit values.';
+  if (state.edit.forbidsWrites) {
+    return writesForbiddenText;
   }
   if (state.past !== undefined) {
     return 'A past value cannot be edited. Press esc for the current one.';
@@ -160,6 +161,9 @@ function startEdit(state: ValueState, bypasses: boolean): ValueStep {
   const refusal = findRefusal('edit', { key: toBytes(state.key), value: stored?.value }, bypasses);
   if (refusal !== undefined) {
     return refuseChange(state, 'edit', refusal);
+  }
+  if (!state.edit.isWritable) {
+    return step(state, [], [{ type: 'write-wanted', edit: { bypasses } }]);
   }
   const base = stored?.value;
   const revision = stored?.modRevision ?? 0;
@@ -413,6 +417,10 @@ export function reduceEdit(state: ValueState, event: EditEvent): ValueStep {
   switch (event.type) {
     case 'edit-wanted':
       return startEdit(state, event.bypasses);
+    case 'write-allowed': {
+      const allowed = { ...state, edit: { ...state.edit, isWritable: true } };
+      return event.edit === undefined ? step(allowed) : startEdit(allowed, event.edit.bypasses);
+    }
     case 'delete-wanted':
       return startDelete(state, event.bypasses);
     case 'undo-wanted':

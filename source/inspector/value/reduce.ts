@@ -120,9 +120,9 @@ export const reduceValue: Reduce<ValueState, ValueEvent, ValueEffect> = (state, 
 const reduceParts: Reduce<ValueState, ValueEvent, ValueEffect> = (state, event) => {
   switch (event.type) {
     case 'session-started': {
-      const { writable: isWritable, contextName, file } = event.facts;
+      const { writable: isWritable, forbidsWrites = false, contextName, file } = event.facts;
       const isFile = file !== undefined;
-      return step({ ...state, edit: { ...state.edit, isWritable, isFile, contextName } });
+      return step({ ...state, edit: { ...state.edit, isWritable, forbidsWrites, isFile, contextName } });
     }
     case 'search-begun':
     case 'search-typed':
@@ -176,6 +176,7 @@ const reduceParts: Reduce<ValueState, ValueEvent, ValueEffect> = (state, event) 
     case 'write-planned':
     case 'write-ended':
     case 'write-left':
+    case 'write-allowed':
     case 'conflict-merged':
     case 'conflict-overwritten':
     case 'conflict-revealed':

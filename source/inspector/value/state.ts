@@ -204,7 +204,14 @@ export const initialValue: ValueState = {
   view: initialView,
   search: undefined,
   owners: undefined,
-  edit: { isWritable: false, isFile: false, contextName: '', stage: undefined, deletion: undefined },
+  edit: {
+    isWritable: false,
+    forbidsWrites: false,
+    isFile: false,
+    contextName: '',
+    stage: undefined,
+    deletion: undefined,
+  },
   large: { natures: noNatures, preparing: undefined, comparison: undefined, comparing: undefined },
 };
 

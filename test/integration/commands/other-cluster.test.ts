@@ -35,7 +35,32 @@ test('a password asked for at the start is typed blind, and then the keys are re
   assert.equal(await named.backInShell(), 0);
 
   const nameless = await openShell(t, connection, { columns: 80, rows: 24 });
+  await nameless.see('User:');
+  nameless.type('\x1b');
+  await nameless.see('Type :login');
   await nameless.see(/✖ not read:[\s\S]*--user[\s\S]*--password[\s\S]*⏎ tries again/u);
+  nameless.type(':login\r');
+  await nameless.see('User:');
+  nameless.type('root\rhunter3\r');
+  await nameless.see('The user or the password is wrong');
+  nameless.type('hunter2\r');
+  await nameless.see('/second/');
+  assert.doesNotMatch(nameless.written(), /hunter/u);
+
+  // The server would accept the exported login, so the dialog proves that it was not sent.
+  const exported = await openShell(t, connection, { env: { ETCDCTL_USER: 'root:hunter2' } });
+  await exported.see('/second/');
+  exported.type(`:ctx ${etcd.endpoints[0]}\r`);
+  await exported.see('User:');
+  exported.type('root\rhunter2\r');
+  await exported.see(/Switched to \S+ as root/u);
+
+  const mistyped = await openShell(t, connection, { env: { ETCDCTL_USER: 'rot:hunter2' } });
+  await mistyped.see('Password of rot:');
+  mistyped.type('\t');
+  await mistyped.see('User:');
+  mistyped.type('root\rhunter2\r');
+  await mistyped.see('/second/');
   nameless.type('q');
   assert.equal(await nameless.backInShell(), 0);
 });
@@ -82,9 +107,7 @@ test('from one etcd to another and back: password typed blind, nothing of the fi
   shell.type(':ctx locked\r');
   await shell.see('Password of root:');
   shell.type('wrong\r');
-  await shell.see(/root/u);
-  await shell.see('try again');
-  shell.type('\r');
+  await shell.see('The user or the password is wrong');
   await shell.see('Password of root:');
   shell.type('hunter2');
   await shell.see('Password of root: •••••••');

@@ -147,7 +147,7 @@ test('without --write an action shows its plan, and says how to run it', async (
   shell.type('6');
   await shell.see('This session is read-only');
   shell.type(':defrag\r');
-  assert.match(await shell.see('Checked now'), /─ plan only[\s\S]*--write/u);
+  assert.match(await shell.see('Checked now'), /─ plan only[\s\S]*:write/u);
   assert.doesNotMatch(shell.screen(), /to confirm/u);
   shell.type('\x1b');
   await shell.unsee('plan only');

@@ -30,6 +30,7 @@ export interface ScreenOptions {
   readonly contextName?: string;
   readonly source?: string;
   readonly writable?: boolean;
+  readonly forbidsWrites?: boolean;
   readonly environment?: Readonly<Record<string, string>>;
   readonly host?: Host;
   readonly keeping?: SettingsStore;
@@ -130,6 +131,7 @@ export class Screen {
         contextName: options.contextName ?? 'prod-a',
         source: options.source ?? 'flags',
         writable: options.writable ?? false,
+        forbidsWrites: options.forbidsWrites ?? false,
         stdin: this.terminal.stdin,
         stdout: this.terminal.stdout,
         stderr: this.terminal.stdout,

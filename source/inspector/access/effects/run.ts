@@ -51,8 +51,8 @@ async function perform(effect: AccessEffect, services: Services): Promise<Access
         nowMs: () => services.nowMs(),
         registryRoots: likelyRoots(registryRoot),
       };
-      const planned = await prepareAccessChange(ports, change, contextName);
-      return { type: 'planned', planned: await checkPlanned(planned, services) };
+      const prepare = () => prepareAccessChange(ports, change, contextName);
+      return { type: 'planned', planned: await checkPlanned(prepare, services) };
     }
   }
 }

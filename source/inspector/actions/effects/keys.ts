@@ -48,9 +48,11 @@ export async function planKeys(
     }
   };
   try {
-    const result = await perform(effect, { ...createPorts(services), signal, onProgress }, services);
-    const event =
-      'type' in result ? result : toEvent(await checkPlanned(result, services), effect.form.request);
+    const planned = await checkPlanned(async () => {
+      const result = await perform(effect, { ...createPorts(services), signal, onProgress }, services);
+      return 'type' in result ? ({ kind: 'event', event: result } as const) : result;
+    }, services);
+    const event = planned.kind === 'event' ? planned.event : toEvent(planned, effect.form.request);
     signal.throwIfAborted();
     dispatch(event);
   } catch (error) {

@@ -20,7 +20,7 @@ import type { CommandFlags } from '../../../etcd/distributions/typed-command.js'
 import type { RevisionClock } from '../../../keyspace/history/revision-clock.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import { LocalEvidence } from '../../../triage/host-probes/backups/local-evidence.js';
-import { checkPlanned } from '../../effects/check-planned.js';
+import { checkPlanned, planAgain } from '../../effects/check-planned.js';
 import type { Services } from '../../effects/services.js';
 import { resolveSnapshotPath } from '../../effects/user-path.js';
 import { getListingPorts } from '../../keys/effects/run.js';
@@ -55,6 +55,7 @@ export const actionsSlots: EffectSlots<ActionsEffect> = {
   'plan-load': 'plan',
   'plan-rescue': 'plan',
   'plan-keys': 'plan',
+  'plan-again': 'plan',
 };
 
 export const runActionsEffect: RunEffect<ActionsEffect, ActionsEvent, Services> = (
@@ -62,12 +63,11 @@ export const runActionsEffect: RunEffect<ActionsEffect, ActionsEvent, Services> 
   services,
   dispatch,
 ) => {
-  const reportPlan = async (action: ActionId, planning: Promise<PlanResult>): Promise<void> =>
-    dispatch({ type: 'planned', action, planned: await checkPlanned(await planning, services) });
+  const reportPlan = async (action: ActionId, prepare: () => Promise<PlanResult>): Promise<void> =>
+    dispatch({ type: 'planned', action, planned: await checkPlanned(prepare, services) });
   switch (effect.type) {
     case 'plan-compact':
-      void reportPlan(
-        'compact',
+      void reportPlan('compact', () =>
         prepareCompact(createHistoryPorts(services, effect.clock), effect.target, effect.contextName),
       );
       return;
@@ -77,35 +77,40 @@ export const runActionsEffect: RunEffect<ActionsEffect, ActionsEvent, Services> 
         target: undefined,
         snapshotPath: file && resolveSnapshotPath(file, services.environment),
       };
-      void reportPlan('reclaim', prepareReclaim(createHistoryPorts(services, []), options, contextName));
+      void reportPlan('reclaim', () =>
+        prepareReclaim(createHistoryPorts(services, []), options, contextName),
+      );
       return;
     }
     case 'plan-snapshot': {
       const path = resolveSnapshotPath(effect.file, services.environment);
-      void reportPlan('snapshot', prepareSnapshot(services, path, effect.contextName));
+      void reportPlan('snapshot', () => prepareSnapshot(services, path, effect.contextName));
       return;
     }
     case 'plan-defragment':
-      void reportPlan('defragment', prepareDefragment(services, effect.contextName));
+      void reportPlan('defragment', () => prepareDefragment(services, effect.contextName));
       return;
     case 'plan-disarm':
-      void reportPlan('disarm', prepareDisarm(services, effect.alarm, effect.contextName));
+      void reportPlan('disarm', () => prepareDisarm(services, effect.alarm, effect.contextName));
       return;
     case 'plan-member-change':
-      void reportPlan('members', prepareMemberChange(services, effect.change, effect.contextName));
+      void reportPlan('members', () => prepareMemberChange(services, effect.change, effect.contextName));
       return;
     case 'plan-load':
-      void reportPlan('check-perf', prepareLoad(services, effect.options, effect.contextName));
+      void reportPlan('check-perf', () => prepareLoad(services, effect.options, effect.contextName));
       return;
     case 'plan-rescue':
       // The promise rejects when the inspector ends.
-      reportPlan('rescue', planRescue(services, effect.commandFlags)).catch(() => undefined);
+      reportPlan('rescue', () => planRescue(services, effect.commandFlags)).catch(() => undefined);
       return;
     case 'plan-keys': {
       const signal = beginReading(services);
       void import('./keys.js').then(({ planKeys }) => planKeys(effect, services, signal, dispatch));
       return;
     }
+    case 'plan-again':
+      void planAgain(effect.plan).then((planned) => dispatch({ type: 'planned-again', planned }));
+      return;
     case 'describe-recovery':
       dispatch({
         type: 'recovery-described',

@@ -4,6 +4,7 @@ import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { DialogModel, PaneSize, ViewContext } from '../../components/pane-model.js';
 import { paragraph, planRows } from '../../components/plan-rows.js';
+import { allowChangesBinding, readOnlyRows } from '../../components/read-only.js';
 import type { ActionsDialog } from '../dialog.js';
 import { type ActionId, actionItems } from '../list.js';
 import type { ActionsEvent, ActionsState } from '../state.js';
@@ -51,11 +52,13 @@ export function dialogView(
     case 'recovery':
       return recoveryView(dialog, columns);
     case 'planning':
-      return planningView(dialog.action);
+      return planningView(nameOf(dialog.action));
     case 'refused':
-      return refusedView(dialog, columns);
+      return refusedView(nameOf(dialog.action), dialog, columns);
+    case 'outdated':
+      return refusedView(dialog.title, dialog, columns);
     case 'confirm':
-      return confirmView(dialog, state, columns);
+      return dialog.isStale === true ? planningView(dialog.plan.title) : confirmView(dialog, state, columns);
     case 'running':
       return runningView(dialog, columns, nowMs);
     case 'ended':
@@ -67,9 +70,9 @@ function nameOf(action: ActionId): string {
   return actionItems.find(({ id }) => id === action)?.name ?? action;
 }
 
-function planningView(action: ActionId): ActionsDialogView {
+function planningView(title: string): ActionsDialogView {
   return {
-    title: [span(nameOf(action))],
+    title: [span(title)],
     tone: 'plain',
     lines: [[span('Querying every member, checking what is safe now…')]],
     bindings: [cancel],
@@ -86,12 +89,13 @@ function reportWrittenView(texts: readonly string[], width: number): ActionsDial
 }
 
 function refusedView(
-  { action, reason, isNeedless }: Extract<ActionsDialog, { kind: 'refused' }>,
+  title: string,
+  { reason, isNeedless }: Extract<ActionsDialog, { kind: 'refused' | 'outdated' }>,
   width: number,
 ): ActionsDialogView {
   const tone = isNeedless === true ? 'plain' : 'warning';
   return {
-    title: [span(`${nameOf(action)}: ${isNeedless === true ? 'not needed' : 'not possible now'}`)],
+    title: [span(`${title}: ${isNeedless === true ? 'not needed' : 'not possible now'}`)],
     tone,
     lines: [...paragraph(reason, width, tone), [], [span('Nothing was done.', 'dim')]],
     bindings: [close],
@@ -107,8 +111,19 @@ function obstacleRows({ checks }: MaintenancePlan, width: number): readonly Row[
   return ['This cannot be started now:', ...obstacles].flatMap((text) => paragraph(text, width, 'critical'));
 }
 
-const readOnlyText =
-  'This session is read-only, so it only shows the plan. To run it, start etcdscope with --write.';
+function listConfirmBindings(plan: MaintenancePlan, isOnlyShown: boolean, { forbidsWrites }: ActionsState) {
+  const secrets = plan.preview?.isSecret === true ? [reveal] : [];
+  if (canRun(plan) && !isOnlyShown) {
+    const start = createEnterBinding('start', 'start the plan; a change needs the name of the cluster first');
+    return [start, ...secrets, cancel];
+  }
+  return [
+    ...(isOnlyShown && !forbidsWrites ? [allowChangesBinding<ActionsEvent>({ type: 'write-wanted' })] : []),
+    ...(!canRun(plan) && (plan.next ?? []).length > 0 ? [copy] : []),
+    ...secrets,
+    close,
+  ];
+}
 
 function confirmView(
   dialog: Extract<ActionsDialog, { kind: 'confirm' }>,
@@ -117,25 +132,17 @@ function confirmView(
 ): ActionsDialogView {
   const { plan, typed, isMistyped, showsSecrets } = dialog;
   const isOnlyShown = !state.isWritable && changesCluster(plan);
-  const mayStart = canRun(plan) && !isOnlyShown;
   const name = safeText(plan.confirmation);
   const label = isMistyped === true ? `Not started: this is not ${name}:` : `Type ${name} to confirm:`;
-  const secrets = plan.preview?.isSecret === true ? [reveal] : [];
   return {
     title: [span(plan.title, 'plain', true), ...(isOnlyShown ? [span(' ─ plan only', 'dim')] : [])],
     tone: canRun(plan) ? (asksForName(state, plan) ? 'warning' : 'plain') : 'critical',
     lines: [
-      ...(isOnlyShown ? [...paragraph(readOnlyText, width, 'warning'), []] : []),
+      ...(isOnlyShown ? readOnlyRows(state.forbidsWrites, width) : []),
       ...(canRun(plan) ? [] : [...obstacleRows(plan, width), [], ...nextRows(plan, width)]),
       ...planRows(addUndoShortcut(dialog), state.commandFlags, showsSecrets, width),
     ],
     ...(asksForName(state, plan) ? { prompt: { label, text: typed } } : {}),
-    bindings: mayStart
-      ? [
-          createEnterBinding('start', 'start the plan; a change needs the name of the cluster first'),
-          ...secrets,
-          cancel,
-        ]
-      : [...(!canRun(plan) && (plan.next ?? []).length > 0 ? [copy] : []), ...secrets, close],
+    bindings: listConfirmBindings(plan, isOnlyShown, state),
   };
 }

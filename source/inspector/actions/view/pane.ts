@@ -20,7 +20,7 @@ import { labelledRows, paragraph, resultRows } from '../../components/plan-rows.
 import { createTypingHandler } from '../../components/text-field.js';
 import type { Binding, KeyPress } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
-import { explainNoPlan } from '../../state/session.js';
+import { explainNoPlan, writesForbiddenText } from '../../state/session.js';
 import { type ActionId, actionItems } from '../list.js';
 import type { ActionsEvent, ActionsState } from '../state.js';
 import { asksForName } from '../submit.js';
@@ -90,11 +90,14 @@ function actionsContent(state: ActionsState, { columns, rows }: PaneSize): PaneC
 const toPaneLines = (name: string, rows: readonly Row[]): readonly PaneLine[] =>
   rows.map((row, index) => ({ key: `${name} ${index}`, row }));
 
-function modeLines({ isWritable, contextName, evidence }: ActionsState, width: number): readonly PaneLine[] {
+function modeLines(
+  { isWritable, forbidsWrites, contextName, evidence }: ActionsState,
+  width: number,
+): readonly PaneLine[] {
   const name = safeText(evidence === undefined ? contextName : confirmationFor(contextName, evidence));
   const text = isWritable
     ? `Every change shows its plan and checks, asks for the name ${name}, and is written to the audit log.`
-    : 'This session is read-only. You can see every plan, and save a snapshot or a report. To change the cluster, start etcdscope with --write.';
+    : `This session is read-only. You can see every plan, and save a snapshot or a report. ${forbidsWrites ? writesForbiddenText : 'To change the cluster, type :write.'}`;
   return toPaneLines('mode', [...paragraph(text, width, isWritable ? 'dim' : 'warning'), []]);
 }
 

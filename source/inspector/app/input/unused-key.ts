@@ -22,7 +22,10 @@ function describeWriteCondition({ ui: { facts } }: AppState): string {
   if (facts?.file !== undefined) {
     return ' (not in a file)';
   }
-  return facts?.writable === true ? '' : ' (needs --write)';
+  if (facts?.forbidsWrites === true) {
+    return ' (not with --read-only)';
+  }
+  return facts?.writable === true ? '' : ' (needs :write)';
 }
 
 function findUse<Id extends PaneId>(state: AppState, id: Id, press: KeyPress): readonly Use[] {

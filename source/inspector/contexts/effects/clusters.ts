@@ -1,17 +1,20 @@
 // The inspector's interface to other clusters: list them, connect, and switch the session.
 
 import type { EtcdClient } from '../../../etcd/client/api.js';
+import type { UserCredentials } from '../../../etcd/connect/options.js';
 import type { CommandFlags } from '../../../etcd/distributions/typed-command.js';
 import type { OpenHistory } from '../../../keyspace/history/log/open-history.js';
 import type { OpenKeyring } from '../../../kubernetes/encryption/keyring.js';
 import type { OwnMembers } from '../../../local/cluster/own-members.js';
 import type { ReadHost } from '../../../triage/collect/host-report.js';
 import type { FollowedFile } from '../../effects/followed-file.js';
-import type { ClusterChoices } from '../reduce.js';
+import type { ClusterChoices } from '../state.js';
 
 /** A connection to a cluster that has responded. */
 export interface OpenedCluster {
   readonly client: EtcdClient;
+  /** The id that it was opened with. */
+  readonly choiceId?: string;
   readonly contextName: string;
   readonly source: string;
   /** Flags that the suggested commands need to reach this cluster. */
@@ -37,11 +40,13 @@ export interface Clusters {
   /**
    * Connects, and waits for a first response. Rejects with a sentence, or if `signal` is aborted. Nothing stays
    * open in either case.
+   * @param login replaces the user of the cluster's settings
    */
   open(
     id: string,
     askPassword: (user: string) => Promise<string>,
     signal: AbortSignal,
+    login?: UserCredentials,
   ): Promise<OpenedCluster>;
 }
 

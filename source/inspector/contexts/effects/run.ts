@@ -2,9 +2,10 @@
 
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import { explainError } from '../../../base/errors/explain-error.js';
+import { isUnauthenticated } from '../../../etcd/client/read-failure.js';
 import type { Services } from '../../effects/services.js';
 import type { EffectSlots, RunEffect } from '../../state/step.js';
-import type { ClusterChoices, ContextsEffect, ContextsEvent } from '../reduce.js';
+import type { ClusterChoices, ContextsEffect, ContextsEvent } from '../state.js';
 
 /** A connection attempt, which can be stopped and may wait for a password. */
 interface Attempt {
@@ -44,7 +45,10 @@ export const runContextsEffect: RunEffect<ContextsEffect, ContextsEvent, Service
       void listClusters(services).then((listed) => dispatch({ type: 'clusters-listed', listed }));
       return;
     case 'connect':
-      void connectToCluster(effect.id, services, dispatch);
+      void connectToCluster(effect, services, dispatch);
+      return;
+    case 'allow-changes':
+      services.allowChanges?.();
       return;
     case 'give-password':
       attempts.get(services)?.givePassword(effect.password);
@@ -62,7 +66,11 @@ async function listClusters({ switching }: Services): Promise<ClusterChoices> {
   }
 }
 
-async function connectToCluster(id: string, services: Services, dispatch: Dispatch): Promise<void> {
+async function connectToCluster(
+  { id, login }: Extract<ContextsEffect, { type: 'connect' }>,
+  services: Services,
+  dispatch: Dispatch,
+): Promise<void> {
   const { switching } = services;
   if (switching === undefined) {
     return;
@@ -79,13 +87,17 @@ async function connectToCluster(id: string, services: Services, dispatch: Dispat
       dispatch({ type: 'password-wanted', user });
     });
   try {
-    const opened = await switching.clusters.open(id, askPassword, signal);
+    const opened = await switching.clusters.open(id, askPassword, signal, login);
     if (signal.aborted) {
       opened.client.close();
     } else {
       switching.switchTo(opened);
     }
   } catch (error) {
-    dispatch({ type: 'connecting-failed', reason: explainError(error) });
+    dispatch(
+      isUnauthenticated(error)
+        ? { type: 'login-refused' }
+        : { type: 'connecting-failed', reason: explainError(error) },
+    );
   }
 }

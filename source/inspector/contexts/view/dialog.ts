@@ -8,7 +8,13 @@ import { paragraph } from '../../components/plan-rows.js';
 import { createTypingHandler } from '../../components/text-field.js';
 import type { Binding, KeyPress } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
-import type { ClusterChoice, ContextsDialog, ContextsEvent, ContextsState } from '../reduce.js';
+import {
+  type ClusterChoice,
+  type ContextsDialog,
+  type ContextsEvent,
+  type ContextsState,
+  urlIdPrefix,
+} from '../state.js';
 
 type ContextsDialogView = DialogModel<ContextsState, ContextsEvent>;
 type ContextsBinding = Binding<ContextsState, ContextsEvent>;
@@ -49,7 +55,7 @@ export function contextsDialog(state: ContextsState, size: PaneSize): ContextsDi
         bindings: [createLeaveBinding('stay here')],
       };
     case 'choosing':
-      return choosingView(dialog, state.currentName, size);
+      return choosingView(dialog, state.facts?.contextName ?? '', size);
     case 'connecting':
       return {
         title: titleOf(dialog.choice),
@@ -61,6 +67,10 @@ export function contextsDialog(state: ContextsState, size: PaneSize): ContextsDi
         ],
         bindings: [createLeaveBinding('stop')],
       };
+    case 'permission':
+      return permissionView(dialog, state.facts?.endpoints ?? [], size.columns);
+    case 'user':
+      return userView(dialog, size.columns);
     case 'password':
       return passwordView(dialog, size.columns);
     case 'failed':
@@ -69,13 +79,22 @@ export function contextsDialog(state: ContextsState, size: PaneSize): ContextsDi
         tone: 'warning',
         lines: [
           ...paragraph(safeText(dialog.reason), size.columns, 'warning'),
+          ...(dialog.choice.id.startsWith(`${urlIdPrefix}https`)
+            ? paragraph(noCertificateText, size.columns)
+            : []),
           [],
           [span('The current session continues.', 'dim')],
         ],
-        bindings: [createChooseBinding('try again'), createLeaveBinding('other clusters')],
+        bindings: [
+          createChooseBinding('try again'),
+          createLeaveBinding(dialog.choice.isCurrent === true ? 'close' : 'other clusters'),
+        ],
       };
   }
 }
+
+const noCertificateText =
+  'A URL is opened without certificates. To use certificates, save a context with etcdscope context save.';
 
 const titleOf = ({ name }: ClusterChoice): Row => [span('Cluster '), span(safeText(name), 'plain', true)];
 
@@ -128,10 +147,43 @@ function choiceRow(
   ];
 }
 
-const bullet = '•';
+const createEnterBinding = (hint: string): ContextsBinding => ({
+  ...createChooseBinding(hint),
+  description: hint,
+  run: () => [{ type: 'text-entered' }],
+});
 
-function passwordView(
-  { choice, user, typed }: Extract<ContextsDialog, { kind: 'password' }>,
+const otherUser: ContextsBinding = {
+  keys: ['tab'],
+  action: 'contexts.other-user',
+  description: 'log in as another user',
+  hint: 'other user',
+  run: () => [{ type: 'other-user-wanted' }],
+};
+
+function permissionView(
+  { name, typed, isMistyped }: Extract<ContextsDialog, { kind: 'permission' }>,
+  endpoints: readonly string[],
+  columns: number,
+): ContextsDialogView {
+  const text =
+    'This allows changes until you quit, log in or switch clusters. Each change still shows its plan, and asks for your confirmation.';
+  return {
+    title: [span('Allow changes to '), span(safeText(name), 'plain', true)],
+    tone: 'warning',
+    lines: [
+      ...paragraph(safeText(endpoints.join(', ')), columns, 'dim'),
+      [],
+      ...paragraph(text, columns),
+      ...(isMistyped ? paragraph('That was not the name of this cluster.', columns, 'warning') : []),
+    ],
+    prompt: { label: `Type ${safeText(name)} to allow changes:`, text: typed },
+    bindings: [createEnterBinding('allow'), createLeaveBinding('stay read-only')],
+  };
+}
+
+function userView(
+  { choice, typed }: Extract<ContextsDialog, { kind: 'user' }>,
   columns: number,
 ): ContextsDialogView {
   return {
@@ -140,32 +192,50 @@ function passwordView(
     lines: [
       ...detailRows(choice, columns),
       [],
-      ...paragraph('The password is used to log in, and is not stored.', columns, 'dim'),
+      ...paragraph('Type the name of an etcd user to log in.', columns),
+    ],
+    prompt: { label: 'User:', text: typed },
+    bindings: [createEnterBinding('next'), createLeaveBinding('cancel')],
+  };
+}
+
+const bullet = '•';
+
+function passwordView(
+  { choice, user, cause, typed }: Extract<ContextsDialog, { kind: 'password' }>,
+  columns: number,
+): ContextsDialogView {
+  return {
+    title: titleOf(choice),
+    tone: 'plain',
+    lines: [
+      ...detailRows(choice, columns),
+      [],
+      ...(cause === 'refused'
+        ? paragraph('The user or the password is wrong. Try again.', columns, 'warning')
+        : paragraph('The password is used to log in, and is not stored.', columns, 'dim')),
     ],
     prompt: {
       label: `Password of ${safeText(user)}:`,
       text: bullet.repeat(Array.from(typed).length),
     },
-    bindings: [
-      { ...createChooseBinding('log in'), run: () => [{ type: 'password-entered' }] },
-      createLeaveBinding('stop'),
-    ],
+    bindings: [createEnterBinding('log in'), otherUser, createLeaveBinding('stop')],
   };
 }
 
-/** Handles key presses in the password field, where every key but return and escape is text. */
+/** Handles key presses in a text field. It leaves tab to the bindings. */
 export function findContextsTypingHandler({
   dialog,
-}: ContextsState): ((key: KeyPress) => readonly ContextsEvent[]) | null {
-  if (dialog?.kind !== 'password') {
+}: ContextsState): ((key: KeyPress) => readonly ContextsEvent[] | undefined) | null {
+  if (dialog === undefined || !('typed' in dialog)) {
     return null;
   }
   const { typed } = dialog;
   const field = createTypingHandler<ContextsEvent>(typed, {
-    onText: (text) => [{ type: 'password-typed', text }],
-    onEnter: () => [{ type: 'password-entered' }],
+    onText: (text) => [{ type: 'text-typed', text }],
+    onEnter: () => [{ type: 'text-entered' }],
     onLeave: () => [{ type: 'dialog-left' }],
   });
   // Backspace does not close the empty field: the user cannot see how many characters are left.
-  return (key) => (key.name === 'backspace' && typed === '' ? [] : field(key));
+  return (key) => (key.name === 'tab' || (key.name === 'backspace' && typed === '') ? undefined : field(key));
 }

@@ -164,7 +164,7 @@ function damageRows(match: SearchMatch | undefined, columns: number): readonly R
     [],
     ...paragraph(`✖ ${safeText(match.damage)}`, columns, 'critical'),
     ...paragraph(
-      'Press ⏎ to go to the key, and v to see its value. There, h shows older versions, and :bypass-undo restores one (needs --write).',
+      'Press ⏎ to go to the key, and v to see its value. There, h shows older versions, and :bypass-undo restores one (needs :write).',
       columns,
       'dim',
     ),

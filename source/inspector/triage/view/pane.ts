@@ -94,8 +94,7 @@ const bindings: readonly Binding<TriageState, TriageEvent>[] = [
     hint: (state) => (isRepairable(state) ? 'repair' : undefined),
     isOffered: ({ evidence }) => evidence?.host?.isSource === true && !evidence.host.etcd?.isChosenByEndpoint,
     changes: 'cluster',
-    disabled: ({ isWritable }) =>
-      isWritable ? undefined : 'Read-only: start etcdscope with --write, or run etcdscope repair.',
+    disabled: ({ isWritable }) => (isWritable ? undefined : 'Read-only: type :write to allow changes.'),
     run: () => [{ type: 'repair-wanted' }],
   },
   {

@@ -139,8 +139,8 @@ async function planKeys(
   dispatch: Dispatch,
 ): Promise<void> {
   try {
-    const planned = await prepareUndelete(services, deletion, options, contextName);
-    dispatch({ type: 'planned', planned: await checkPlanned(planned, services) });
+    const prepare = () => prepareUndelete(services, deletion, options, contextName);
+    dispatch({ type: 'planned', planned: await checkPlanned(prepare, services) });
   } catch (error) {
     dispatch({ type: 'planned', planned: { kind: 'refused', reason: safeText(explainError(error)) } });
   }

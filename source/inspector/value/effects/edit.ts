@@ -33,7 +33,7 @@ export async function runEditEffect(
       dispatch({
         type: 'write-planned',
         request,
-        planned: await checkPlanned(await prepareWrite(services, request, contextName), services),
+        planned: await checkPlanned(() => prepareWrite(services, request, contextName), services),
       });
       return;
     }
@@ -90,7 +90,7 @@ async function readPrior({ key, target }: UndoEffect, services: Services): Promi
 async function planUndo(effect: UndoEffect, services: Services, dispatch: Dispatch): Promise<void> {
   try {
     const request = await buildUndoRequest(effect, await readPrior(effect, services), services);
-    const planned = await checkPlanned(await prepareWrite(services, request, effect.contextName), services);
+    const planned = await checkPlanned(() => prepareWrite(services, request, effect.contextName), services);
     dispatch({ type: 'write-planned', request, planned });
   } catch (error) {
     const reason = `The earlier value cannot be restored: ${explainError(error)}`;

@@ -67,7 +67,8 @@ async function waitFor(screen: Screen, kind: string): Promise<void> {
     await screen.advance(100);
     const dialog = dialogOf(screen);
     const isReading = dialog?.kind === 'keys-form' && dialog.progress !== undefined;
-    const isWorking = isReading || dialog?.kind === 'planning' || dialog?.kind === 'running';
+    const isStale = dialog?.kind === 'confirm' && dialog.isStale === true;
+    const isWorking = isReading || isStale || dialog?.kind === 'planning' || dialog?.kind === 'running';
     return !isWorking && screen.inspector.runtime.getState().value.edit.stage?.kind !== 'planning';
   });
   assert.equal(dialogOf(screen)?.kind, kind, screen.frame);
@@ -102,7 +103,7 @@ for (const [command, answers] of Object.entries(changes)) {
         await screen.type(`${answer}\r`);
       }
       await waitFor(screen, 'confirm');
-      assert.match(screen.frame, /─ plan only[\s\S]*--write[\s\S]*Checked now/u);
+      assert.match(screen.frame, /─ plan only[\s\S]*:write[\s\S]*Checked now/u);
       assert.doesNotMatch(screen.frame, /to confirm/u);
 
       const { runtime } = screen.inspector;
@@ -115,9 +116,14 @@ for (const [command, answers] of Object.entries(changes)) {
       assert.ok(dialog?.kind === 'confirm');
       assert.ok(canRun(dialog.plan), `only the missing --write stops the plan\n${screen.frame}`);
 
+      // Every planner can make its plan again.
+      runtime.dispatch({ to: 'actions', event: { type: 'write-allowed' } });
+      confirm();
+      await waitFor(screen, 'confirm');
+      const fresh = dialogOf(screen);
+      assert.ok(fresh?.kind === 'confirm' && fresh.plan.evidence !== dialog.plan.evidence);
+
       // The runner refuses the plan even if the pane wrongly takes the session for writable.
-      const facts = { contextName: 'prod-a', source: 'flags', endpoints: [], writable: true };
-      runtime.dispatch({ to: 'actions', event: { type: 'session-started', facts, nowMs: 0 } });
       confirm();
       await waitFor(screen, 'ended');
       assert.match(screen.frame, /this session is read-only, so nothing was done/u);

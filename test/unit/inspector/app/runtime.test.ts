@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import { effectRunners } from '../../../../source/inspector/app/effect-runners.js';
 import { Runtime } from '../../../../source/inspector/app/runtime.js';
-import type { ClusterChoices } from '../../../../source/inspector/contexts/reduce.js';
+import type { ClusterChoices } from '../../../../source/inspector/contexts/state.js';
 import type { Services } from '../../../../source/inspector/effects/services.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
@@ -154,7 +154,10 @@ describe('the runtime', () => {
       kind: 'choosing',
       cursor: 0,
       choices: [],
-      problems: ['There is no cluster named second.', 'current'],
+      problems: [
+        'There is no cluster named second. :ctx also takes a URL, such as http://10.0.0.1:2379.',
+        'current',
+      ],
     });
     runtime.stop();
   });

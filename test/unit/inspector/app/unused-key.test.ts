@@ -101,11 +101,11 @@ describe('a key that does nothing', () => {
     assert.deepEqual(silent, []);
   });
 
-  test('says that it needs --write, and offers no pane that has no tab', () => {
+  test('says that it needs :write, and offers no pane that has no tab', () => {
     const explain = (state: AppState, key: string) => spokenLines(pressKeys(state, '3', key).state)[1];
     assert.equal(
       explain(readOnly, 'delete'),
-      'Notice: Del does nothing in Watch. It works in Keys (1) (needs --write), Value (2) (needs --write) and Members (4) (needs --write).',
+      'Notice: Del does nothing in Watch. It works in Keys (1) (needs :write), Value (2) (needs :write) and Members (4) (needs :write).',
     );
     assert.doesNotMatch(explain(writable, 'delete') ?? '', /--write/u);
     assert.equal(explain(empty, 'O'), 'Notice: O does nothing in Watch. ? shows all shortcuts.');

@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
+import { EtcdError } from '../../../../source/etcd/client/errors.js';
 import { noCommandFlags } from '../../../../source/etcd/distributions/typed-command.js';
 import type { Clusters, OpenedCluster } from '../../../../source/inspector/contexts/effects/clusters.js';
+import { emptyFolder } from '../../../support/empty-folder.js';
+import { eventually } from '../../../support/eventually.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import {
@@ -55,15 +58,15 @@ function fakeClusters(opened: FakeClient): Clusters {
         ],
         problems: [],
       }),
-    open: async (id, askPassword, signal) => {
+    open: async (id, askPassword, signal, login) => {
       if (id === 'd') {
         throw new ExpectedError('https://10.3.0.1:2379 refuses connections: check that etcd runs there.');
       }
       if (id === 'host') {
         await new Promise((_, reject) => signal.addEventListener('abort', reject));
       }
-      if (id === 'c' && (await askPassword('root')) !== 'hunter2') {
-        throw new ExpectedError('The login as root was refused: check --user and the password.');
+      if (id === 'c' && (login?.password ?? (await askPassword('root'))) !== 'hunter2') {
+        throw new EtcdError('unauthenticated', 'The login was refused.', '', '');
       }
       return { client: opened, ...target };
     },
@@ -108,6 +111,8 @@ describe('another cluster', () => {
         await screen.type('3');
         await screen.press('return');
         assertGolden(screen, name('refused'));
+        await screen.type('hunter2\r');
+        assert.match(screen.frame, /Switched to prod-b/);
       }, size);
     });
 
@@ -115,6 +120,19 @@ describe('another cluster', () => {
       await onScreen(async ({ screen }) => {
         await choose(screen, 4);
         assertGolden(screen, name('connecting'));
+        await screen.press('escape', 'escape');
+        await choose(screen, 3);
+        assertGolden(screen, name('failed'));
+      }, size);
+    });
+
+    test(`is not needed for a login or a permission, at ${size.columns}×${size.rows}`, async () => {
+      await onScreen(async ({ screen }) => {
+        await screen.type(':login\rroot');
+        assertGolden(screen, name('user'));
+        await screen.press('escape');
+        await screen.type(':write\r');
+        assertGolden(screen, name('permission'));
       }, size);
     });
   }
@@ -213,4 +231,85 @@ test('only --write allows changes after a switch away from a cluster that the pr
       { client: own.client, ownMembers: own, writable },
     );
   }
+});
+
+test('a password in the URL of :ctx is neither used nor repeated', async () => {
+  await onScreen(async ({ screen, first }) => {
+    await screen.type(':ctx http://root:hunter2@b:1\r');
+    assert.match(screen.frame, /Leave the user and the password out/);
+    assert.doesNotMatch(screen.frame, /hunter2/);
+    assert.equal(first.closed, 0);
+  });
+});
+
+describe(':write', () => {
+  const see = (screen: Screen, text: string) =>
+    eventually(`the screen says ${text}`, async () => {
+      await screen.settle();
+      return screen.frame.includes(text);
+    });
+
+  async function planNewKey(screen: Screen): Promise<void> {
+    await screen.press('N', 'ctrl+u');
+    await screen.type('/new\rmine\r\r');
+    await see(screen, 'plan only');
+  }
+
+  const readNewKey = ({ store }: FakeClient) =>
+    store.range({ key: Buffer.from('/new') }).kvs.map(({ value }) => Buffer.from(value).toString());
+
+  test('needs the name of the cluster, and ends with the connection', async () => {
+    await onScreen(async ({ screen }) => {
+      await screen.type(':write\r');
+      await screen.type('prod-b\r');
+      assert.match(screen.frame, / RO .*not the name of this cluster/s);
+      await screen.type('prod-a\r');
+      assert.match(screen.frame, / RW /);
+      await screen.type(':ctx prod-b\r');
+      assert.match(screen.frame, /prod-b .* RO /);
+      await planNewKey(screen);
+    });
+  });
+
+  for (const keys of ['w', ':write\r']) {
+    test(`continues a plan to its confirmation after ${keys.trim()}`, async (t) => {
+      const options = { columns: 120, rows: 50, environment: { XDG_STATE_HOME: await emptyFolder(t) } };
+      await onScreen(async ({ screen, first }) => {
+        await planNewKey(screen);
+        await screen.type(`${keys}prod-a\r`);
+        await see(screen, 'Type prod-a to confirm');
+        assert.deepEqual(readNewKey(first), []);
+        await screen.type('prod-a\r');
+        await see(screen, '─ done');
+        assert.deepEqual(readNewKey(first), ['mine']);
+      }, options);
+    });
+  }
+
+  for (const size of sizes) {
+    test(`drops a plan that is no longer possible, at ${size.columns}×${size.rows}`, async () => {
+      await onScreen(async ({ screen, first }) => {
+        await planNewKey(screen);
+        first.write('/new', 'theirs', 0);
+        await screen.type('wprod-a\r');
+        await see(screen, '/new exists already');
+        assertGolden(screen, `actions-outdated-${size.columns}x${size.rows}`);
+      }, size);
+    });
+  }
+
+  test('is forbidden by --read-only, also in another cluster', async () => {
+    await onScreen(
+      async ({ screen }) => {
+        await planNewKey(screen);
+        await screen.press('w');
+        assert.doesNotMatch(screen.frame, /allow changes/);
+        await screen.press('escape');
+        await screen.type(':ctx prod-b\r');
+        await screen.type(':write\r');
+        assert.match(screen.frame, /prod-b .* RO .*--read-only/s);
+      },
+      { forbidsWrites: true },
+    );
+  });
 });

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { describe, test } from 'node:test';
 import type { ActionsDialog } from '../../../../source/inspector/actions/dialog.js';
 import { panes } from '../../../../source/inspector/app/layout/panes.js';
-import type { ContextsDialog } from '../../../../source/inspector/contexts/reduce.js';
+import type { ContextsDialog } from '../../../../source/inspector/contexts/state.js';
 import type { WidePhase } from '../../../../source/inspector/keys/search.js';
 import type { ReaderPageId } from '../../../../source/inspector/state/intent.js';
 import { paneIds } from '../../../../source/inspector/state/intent.js';
@@ -39,6 +39,7 @@ const dialogs: {
     running: 'actions-running',
     ended: 'actions-ended',
     load: 'actions-load',
+    outdated: 'actions-outdated',
     'keys-form': 'keys-new',
     'report-file': 'actions-report-file',
     'report-writing': 'actions-report-writing',
@@ -48,8 +49,10 @@ const dialogs: {
     listing: 'contexts-listing',
     choosing: 'contexts-list',
     connecting: 'contexts-connecting',
+    user: 'contexts-user',
+    permission: 'contexts-permission',
     password: 'contexts-password',
-    failed: 'contexts-refused',
+    failed: 'contexts-failed',
   },
   editing: {
     editor: undefined,

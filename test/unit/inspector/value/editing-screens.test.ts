@@ -230,13 +230,15 @@ describe('editing a value on the screen', () => {
     });
   });
 
-  test('is off while read-only', async (t) => {
-    const { environment } = await placeWith(t, 'true');
+  test('asks for the permission while read-only, and then opens the editor', async (t) => {
+    const { environment } = await placeWith(t, 'sed -i s/200/300/ "$1"');
     const client = new FakeClient({ ...demoCluster, keys: { [limits[0]]: limits[1] } }).up();
     await withScreen({ client, columns: 120, rows: 40, environment }, async (screen) => {
       await showKey(screen, limits[0]);
       await screen.press('e');
-      assert.match(screen.frame, /Read-only: start etcdscope with --write/u);
+      assert.match(screen.frame, /Type prod-a to allow changes/u);
+      await screen.type('prod-a\r');
+      await settleUntil(screen, 'Type prod-a to confirm');
     });
   });
 });

@@ -3,6 +3,7 @@
 import { parseKeyText } from '../../../../base/text/parse-key-text.js';
 import { offeredSeparators, parseSeparator } from '../../../../keyspace/tree/separator.js';
 import { type ActionId, actionItems } from '../../../actions/list.js';
+import { explainNoPermission } from '../../../contexts/permission.js';
 import type { Binding } from '../../../keymap/binding.js';
 import { keyLabels } from '../../../keymap/labels.js';
 import { separatorText } from '../../../keys/separator.js';
@@ -247,14 +248,29 @@ export const argumentCommands: readonly Command[] = [
     name: 'ctx',
     aliases: ['context', 'contexts'],
     argument: {
-      label: 'NAME',
+      label: 'NAME|URL',
       isRequired: false,
       suggestValues: ({ contexts }) => contexts.names,
       valuesRequest: { to: 'contexts', event: { type: 'names-wanted' } },
     },
-    description: 'switch to another cluster: saved, or found on this host',
+    description: 'switch to another cluster: saved, on this host, or at a URL',
     keys: '',
     run: (_, name) => [{ to: 'contexts', event: { type: 'clusters-wanted', name } }],
+  },
+  {
+    name: 'write',
+    isChange: true,
+    description: 'allow changes on this connection; asks for the name of the cluster',
+    keys: '',
+    disabled: ({ contexts }) => explainNoPermission(contexts),
+    run: () => [{ to: 'contexts', event: { type: 'write-wanted' } }],
+  },
+  {
+    name: 'login',
+    description: 'log in to this cluster with a user and a password',
+    keys: '',
+    disabled: ({ ui }) => (ui.facts?.file === undefined ? undefined : 'A file needs no login.'),
+    run: () => [{ to: 'contexts', event: { type: 'login-wanted' } }],
   },
   {
     name: 'filter',
@@ -450,7 +466,7 @@ export const argumentCommands: readonly Command[] = [
     aliases: ['backup'],
     isChange: true,
     argument: { label: 'FILE', isRequired: false },
-    description: 'save a backup of all data to a new file; works without --write',
+    description: 'save a backup of all data to a new file; works without :write',
     keys: '',
     disabled: ({ actions }) => planBinding?.disabled?.({ ...actions, isPast: false }),
     run: (state, file) => chooseWithText(state, 'snapshot', file),
