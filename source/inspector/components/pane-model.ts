@@ -1,5 +1,6 @@
 import type { Row } from '../../base/text/row.js';
 import type { Binding, KeyPress } from '../keymap/binding.js';
+import type { Subject } from '../keymap/subject.js';
 import type { PaneId } from '../state/intent.js';
 import type { ScreenRoom } from './screen-room.js';
 
@@ -51,6 +52,10 @@ export interface DialogContent {
  */
 export interface DialogModel<State, Event> extends DialogContent {
   readonly bindings: readonly Binding<State, Event>[];
+  /** Set if the dialog shows the subject of its pane. The subject's actions then work, and close it with this event. */
+  readonly closeForAction?: Event;
+  /** The keys whose hints come first. */
+  readonly footer?: readonly string[];
 }
 
 /** The pure half of a pane. Its component, the keyboard, the mouse and the screen reader all use it. */
@@ -59,6 +64,12 @@ export interface PaneModel<State, Event> {
   /** One word: `Keys`. */
   readonly name: string;
   readonly bindings: readonly Binding<State, Event>[];
+  /** Returns what is selected. Its actions get the keys for which `bindings` have no use at the moment. */
+  subject?(state: State): Subject | undefined;
+  /** The keys whose hints come first. About five fit into 80 columns. */
+  readonly footer?: readonly string[];
+  /** Returns the event with which `q` closes a view inside the pane, if one is open. */
+  close?(state: State): Event | undefined;
   view(state: State, size: PaneSize, context: ViewContext): PaneContent;
   /** Returns the open dialog, if there is one. `size` is the largest room inside its border. */
   dialog?(state: State, size: PaneSize, context: ViewContext): DialogModel<State, Event> | undefined;

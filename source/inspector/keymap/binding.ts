@@ -46,3 +46,31 @@ export function offeredBindings<State, Event>(
 ): readonly Binding<State, Event>[] {
   return bindings.filter(({ isOffered }) => isOffered?.(state) !== false);
 }
+
+/** Returns the binding that gets a key: the first that works, or else the first that says why it does not. */
+export function chooseBinding<State, Event>(
+  bindings: readonly Binding<State, Event>[],
+  state: State,
+  key: string,
+): Binding<State, Event> | undefined {
+  const bound = bindings.filter(({ keys }) => keys.includes(key));
+  return (
+    (bound.length > 1 ? bound.find(({ disabled }) => disabled?.(state) === undefined) : undefined) ?? bound[0]
+  );
+}
+
+/** Makes a binding work on a state that contains its own. */
+export function adaptBinding<Inner, InnerEvent, State, Event>(
+  binding: Binding<Inner, InnerEvent>,
+  select: (state: State) => Inner,
+  address: (events: readonly InnerEvent[], state: State) => readonly Event[],
+): Binding<State, Event> {
+  const { hint, isOffered, disabled, run } = binding;
+  return {
+    ...binding,
+    hint: (state) => (typeof hint === 'function' ? hint(select(state)) : hint),
+    isOffered: (state) => isOffered?.(select(state)) !== false,
+    disabled: (state) => disabled?.(select(state)),
+    run: (state) => address(run(select(state)), state),
+  };
+}

@@ -1,4 +1,4 @@
-import { type Binding, offeredBindings } from './binding.js';
+import { type Binding, chooseBinding, offeredBindings } from './binding.js';
 
 /** Names of keys on the screen, and the hints in the footer. */
 
@@ -32,17 +32,19 @@ export interface Hint {
   readonly text: string;
 }
 
-/** Returns the footer's hints for the bindings that work now. */
+/** Returns the hints of the bindings that work now, each with a key that no earlier binding takes. */
 export function hintsOf<State, Event>(
   bindings: readonly Binding<State, Event>[],
   state: State,
 ): readonly Hint[] {
-  return offeredBindings(bindings, state).flatMap(({ keys, hint, disabled }) => {
-    const [key] = keys;
+  const offered = offeredBindings(bindings, state);
+  return offered.flatMap((binding) => {
+    const { keys, hint, disabled } = binding;
     const text = typeof hint === 'function' ? hint(state) : hint;
-    if (text === undefined || key === undefined || disabled?.(state) !== undefined) {
+    if (text === undefined || disabled?.(state) !== undefined) {
       return [];
     }
-    return [{ key: keyLabel(key), text }];
+    const key = keys.find((each) => chooseBinding(offered, state, each) === binding);
+    return key === undefined ? [] : [{ key: keyLabel(key), text }];
   });
 }

@@ -351,7 +351,6 @@ type RowEvent = EventOf<
   | 'row-opened'
   | 'row-closed'
   | 'row-entered'
-  | 'value-wanted'
   | 'watch-wanted'
   | 'count-wanted'
   | 'restore-wanted'
@@ -368,8 +367,6 @@ function reduceRow(state: KeysState, event: RowEvent): KeysStep {
       return closeRow(state, row);
     case 'row-entered':
       return enterRow(state, row);
-    case 'value-wanted':
-      return step(state, [], showRowValue(row));
     case 'watch-wanted':
       return watchRow(state, row);
     case 'count-wanted':
@@ -413,7 +410,6 @@ const endsWaiting: ReadonlySet<KeysEvent['type']> = new Set<KeysEvent['type']>([
   'row-opened',
   'row-closed',
   'row-entered',
-  'value-wanted',
   'watch-wanted',
   'reload-wanted',
   'separator-chosen',
@@ -532,7 +528,6 @@ const reduceTree: Reduce<KeysState, KeysEvent, KeysEffect> = (state, event) => {
     case 'row-opened':
     case 'row-closed':
     case 'row-entered':
-    case 'value-wanted':
     case 'watch-wanted':
     case 'count-wanted':
     case 'restore-wanted':

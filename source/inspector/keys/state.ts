@@ -120,7 +120,6 @@ export type KeysEvent =
   | { readonly type: 'row-opened' }
   | { readonly type: 'row-closed' }
   | { readonly type: 'row-entered' }
-  | { readonly type: 'value-wanted' }
   | { readonly type: 'watch-wanted' }
   | { readonly type: 'count-wanted' }
   /** Offers to bring back the key, or what was deleted in the directory. */

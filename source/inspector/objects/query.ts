@@ -4,6 +4,7 @@ import { listAt, textAt } from '../../kubernetes/codec/tree.js';
 import type { ObjectKind } from '../../kubernetes/objects/kind.js';
 import { readPodSelector, selectsPods } from '../../kubernetes/objects/pod-selector.js';
 import { parseLabelSelector } from '../../kubernetes/objects/selectors.js';
+import { isOfHelm } from '../../kubernetes/objects/tables/helm.js';
 
 /** Selects the rows of a table: a kind, a namespace, and the object that the rows belong to. */
 
@@ -117,4 +118,12 @@ export function findPodsTest(kind: ObjectKind, object: KubeMap): BelongingTest |
       return text === '' ? undefined : { kind: 'labels', selector: text };
     }
   }
+}
+
+/** The format in which Value shows an object, unless the user chose another. */
+export function offerFormat(kind: ObjectKind | undefined): 'helm' | 'decoded' | 'yaml' {
+  if (kind !== undefined && isOfHelm(kind)) {
+    return 'helm';
+  }
+  return kind?.kind === 'Secret' ? 'decoded' : 'yaml';
 }

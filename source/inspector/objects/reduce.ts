@@ -1,6 +1,5 @@
 import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { clampIndex, listWindow } from '../../base/text/list-window.js';
-import { isOfHelm } from '../../kubernetes/objects/tables/helm.js';
 import type { ObjectTable } from '../../kubernetes/objects/tables/table.js';
 import type { Intent } from '../state/intent.js';
 import { type Reduce, type Step, step } from '../state/step.js';
@@ -14,8 +13,8 @@ import {
   listByPriority,
 } from './columns.js';
 import { reduceLogs } from './logs.js';
-import type { QueryTarget, Relation } from './query.js';
-import { type AppliedChanges, applyRowChanges, applyVerdicts, findRow, judgeAgain } from './rows.js';
+import { offerFormat, type QueryTarget, type Relation } from './query.js';
+import { type AppliedChanges, applyRowChanges, applyVerdicts, judgeAgain } from './rows.js';
 import {
   type ObjectsEffect,
   type ObjectsEvent,
@@ -55,17 +54,18 @@ function openTable(
   root: ByteString,
   target: QueryTarget,
   { visit, trail }: { readonly visit: Omit<Visit, 'query'>; readonly trail: readonly Visit[] },
+  isChosen = false,
 ): ObjectsStep {
   const run = state.run + 1;
-  const opening = { visit, trail, isPending: target.by !== 'query' };
+  const opening = { visit, trail, isChosen, isPending: target.by !== 'query' };
   return step({ ...state, run, opening }, [
     { type: 'open-objects', run, root, target, moment: state.moment },
   ]);
 }
 
 /** The tables to go back to from the next table. */
-const trailFrom = ({ open, trail }: ObjectsState): readonly Visit[] =>
-  open === undefined ? trail : [...trail, visitOf(open)].slice(-trailMax);
+const trailFrom = ({ open, trail }: ObjectsState, isOpener = false): readonly Visit[] =>
+  open === undefined ? trail : [...trail, { ...visitOf(open), isOpener }].slice(-trailMax);
 
 /** Shows a table that the user left, unless it is still open. */
 function returnTo(state: ObjectsState, { query, cursor }: EventOf<'table-wanted'>): ObjectsStep {
@@ -85,7 +85,7 @@ function openWanted(state: ObjectsState, { root, target }: EventOf<'objects-want
   const [, argument = '', filter = ''] =
     /^(?:-A\b|(?:-n +)?([^-/!\s][^=|\s]*)(?!\S))? *\/?(.*)$/su.exec(target.argument) ?? [];
   const visit = { ...plainVisit, arrangement: { ...plainArrangement, filter } };
-  return openTable(state, root, { ...target, argument }, { visit, trail });
+  return openTable(state, root, { ...target, argument }, { visit, trail }, true);
 }
 
 function showObjects(state: ObjectsState, event: EventOf<'show-objects'>): ObjectsStep {
@@ -101,7 +101,7 @@ function goOn(state: ObjectsState, target: QueryTarget, visit = plainVisit): Obj
   if (open === undefined) {
     return step(state);
   }
-  return openTable(state, open.query.root, target, { visit, trail: trailFrom(state) });
+  return openTable(state, open.query.root, target, { visit, trail: trailFrom(state, true) });
 }
 
 /** Opens the same table again, for example at another moment. */
@@ -142,7 +142,11 @@ function showOpened(
     judgedMs: 0,
   };
   const next = { ...state, open, trail, opening: undefined };
-  return step(next, [], isPending ? [{ type: 'focus', pane: 'objects' }] : []);
+  return step(
+    next,
+    [],
+    isPending ? [{ type: 'focus', pane: 'objects', isOpened: state.opening?.isChosen !== true }] : [],
+  );
 }
 
 /** Puts the cursor on its row. If the row is gone, on the row that took its place. */
@@ -176,15 +180,8 @@ function showSelected(state: ObjectsState): ObjectsStep {
   return step(
     { ...state, shownKey: key },
     [],
-    [{ type: 'show-key', key: toBytes(key), format: offerFormat(state) }],
+    [{ type: 'show-key', key: toBytes(key), format: offerFormat(state.open?.query.kind) }],
   );
-}
-
-function offerFormat({ open }: ObjectsState) {
-  if (open !== undefined && isOfHelm(open.query.kind)) {
-    return 'helm';
-  }
-  return open?.query.kind.kind === 'Secret' ? 'decoded' : 'yaml';
 }
 
 function addRead(state: ObjectsState, open: OpenTable, event: EventOf<'objects-read'>): ObjectsStep {
@@ -275,60 +272,24 @@ function goToRelated(state: ObjectsState, { query }: OpenTable, relation: Relati
 function goBack(state: ObjectsState): ObjectsStep {
   const visit = state.trail.at(-1);
   if (visit === undefined) {
-    return step(state, [], [{ type: 'focus', pane: 'keys' }]);
+    return step(state, [], [{ type: 'focus', pane: 'keys', isOpened: false }]);
   }
   const target: QueryTarget = { by: 'query', query: visit.query, selected: visit.cursor };
   return openTable(state, visit.query.root, target, { visit, trail: state.trail.slice(0, -1) });
 }
 
-const describe = (
-  { moment }: ObjectsState,
-  { query }: OpenTable,
-  key: ByteString,
-  isUpdate: boolean,
-): ObjectsEffect => ({
-  type: 'describe-object',
-  root: query.root,
-  kind: query.kind,
-  key,
-  moment,
-  isUpdate,
-});
-
-/** An open description follows its object. */
-function describeAgain(
-  state: ObjectsState,
-  open: OpenTable,
-  { written }: AppliedChanges,
-): readonly ObjectsEffect[] {
-  const key = state.description?.key;
-  return key !== undefined && written.some((row) => row.key === key)
-    ? [describe(state, open, key, true)]
-    : [];
-}
-
-function showDescription(
-  state: ObjectsState,
-  { query, rows }: OpenTable,
-  { key, parts, isUpdate }: EventOf<'object-described'>,
-): ObjectsStep {
-  const { description } = state;
-  if (isUpdate) {
-    return step(description?.key === key ? { ...state, description: { ...description, parts } } : state);
-  }
-  const { namespace = '', name = '' } = findRow(rows, key) ?? {};
-  const text = `${query.kind.singular} ${namespace === '' ? '' : `${namespace}/`}${name}`;
-  return step(
-    { ...state, pendingPage: undefined, description: { key, text, parts } },
-    [],
-    [{ type: 'reader-opened', page: 'description' }],
-  );
-}
-
-/** Sends the selected object to another pane. */
-function sendSelected(state: ObjectsState, toIntents: (key: Uint8Array) => readonly Intent[]): ObjectsStep {
+function enterSelected(state: ObjectsState, { query }: OpenTable): ObjectsStep {
   const key = selectedRow(state)?.key;
-  return key === undefined ? step(state) : step({ ...state, shownKey: key }, [], toIntents(toBytes(key)));
+  if (key === undefined) {
+    return step(state);
+  }
+  const shown = {
+    type: 'show-key',
+    key: toBytes(key),
+    format: offerFormat(query.kind),
+    opens: 'value',
+  } as const;
+  return step({ ...state, shownKey: key }, [], [shown, { type: 'focus', pane: 'value' }]);
 }
 
 function restoreFromTable(state: ObjectsState, { query }: OpenTable): ObjectsStep {
@@ -421,8 +382,18 @@ export const reduceObjects: Reduce<ObjectsState, ObjectsEvent, ObjectsEffect> = 
       return goBack(state);
     case 'pod-logs-wanted':
       return step({ ...state, pendingPage: 'logs' }, [
-        { type: 'follow-logs', key: event.key, moment: state.moment },
+        { ...event, type: 'follow-logs', moment: state.moment },
       ]);
+    case 'description-wanted':
+      return step({ ...state, pendingPage: 'description' }, [
+        { ...event, type: 'describe-object', moment: state.moment },
+      ]);
+    case 'object-described':
+      return step(
+        { ...state, pendingPage: undefined, description: event.description },
+        [],
+        state.pendingPage === undefined ? [] : [{ type: 'reader-opened', page: 'description' }],
+      );
     case 'logs-read':
     case 'logs-held': {
       const opens = event.type === 'logs-read' && event.isFirst;
@@ -466,6 +437,8 @@ type OpenEvent = Exclude<
     | 'objects-resized'
     | 'table-left'
     | 'pod-logs-wanted'
+    | 'description-wanted'
+    | 'object-described'
     | 'logs-read'
     | 'logs-held'
     | 'page-failed'
@@ -483,7 +456,7 @@ function reduceOpen(state: ObjectsState, open: OpenTable, event: OpenEvent): Obj
         return step(state);
       }
       const applied = applyRowChanges(open.rows, event.changes, open.table, event.nowMs);
-      return step(showChanges(state, open, applied), describeAgain(state, open, applied));
+      return step(showChanges(state, open, applied));
     }
     case 'objects-counted':
       return step(showLeft(state, open, event));
@@ -514,38 +487,9 @@ function reduceOpen(state: ObjectsState, open: OpenTable, event: OpenEvent): Obj
     case 'objects-focused':
       return showSelected({ ...state, shownKey: undefined });
     case 'object-entered':
-      return sendSelected(state, (key) => [
-        { type: 'show-key', key, format: offerFormat(state), opens: event.opens },
-        { type: 'focus', pane: 'value' },
-      ]);
-    case 'object-watched':
-      return sendSelected(state, (prefix) => [
-        { type: 'watch-prefix', prefix },
-        { type: 'focus', pane: 'watch' },
-      ]);
+      return enterSelected(state, open);
     case 'restore-wanted':
       return restoreFromTable(state, open);
-    case 'object-revealed':
-      return sendSelected(state, (key) => [
-        { type: 'reveal-key', key },
-        { type: 'focus', pane: 'keys' },
-      ]);
-    case 'description-wanted': {
-      const key = selectedRow(state)?.key;
-      return key === undefined
-        ? step(state)
-        : step({ ...state, pendingPage: 'description' }, [describe(state, open, key, false)]);
-    }
-    case 'workload-logs-wanted': {
-      const key = selectedRow(state)?.key;
-      return key === undefined
-        ? step(state)
-        : step({ ...state, pendingPage: 'logs' }, [
-            { type: 'follow-logs', key, workload: open.query, moment: state.moment },
-          ]);
-    }
-    case 'object-described':
-      return showDescription(state, open, event);
     case 'related-wanted':
       return goToRelated(state, open, event.relation);
     case 'namespace-toggled':

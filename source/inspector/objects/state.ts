@@ -62,10 +62,18 @@ export interface Visit {
   readonly cursor: ByteString | undefined;
   readonly arrangement: Arrangement;
   readonly columnsSkipped: number;
+  /** True if the next table was opened from a row of this table. */
+  readonly isOpener?: boolean;
+}
+
+interface DescribedObject {
+  readonly root: ByteString;
+  /** Undefined for a custom resource whose definition must be read first. */
+  readonly kind: ObjectKind | undefined;
+  readonly key: ByteString;
 }
 
 export interface Description {
-  readonly key: ByteString;
   /** `pod shop/web-1` */
   readonly text: string;
   readonly parts: readonly DescribedPart[];
@@ -82,6 +90,8 @@ export interface ObjectsState {
         readonly trail: readonly Visit[];
         /** True if etcd is read first, and the table then takes the focus. A known query opens at once. */
         readonly isPending: boolean;
+        /** True if the user chose the kind by its name or its tab, so that `q` has no pane to return to. */
+        readonly isChosen: boolean;
       }
     | undefined;
   /** The page that opens when its first read ends. */
@@ -157,20 +167,11 @@ export type ObjectsEvent =
   | { readonly type: 'objects-resized'; readonly rows: number; readonly columns: number }
   | { readonly type: 'row-moved'; readonly by: number }
   | { readonly type: 'objects-focused' }
-  | { readonly type: 'object-entered'; readonly opens?: 'history' | 'secret' }
-  | { readonly type: 'object-watched' }
+  | { readonly type: 'object-entered' }
   /** Offers to bring back the object, which the past still has, or what was deleted from the table. */
   | { readonly type: 'restore-wanted' }
-  | { readonly type: 'object-revealed' }
-  | { readonly type: 'description-wanted' }
-  | {
-      readonly type: 'object-described';
-      readonly key: ByteString;
-      readonly parts: readonly DescribedPart[];
-      /** True if the object changed while its description is open. */
-      readonly isUpdate: boolean;
-    }
-  | { readonly type: 'workload-logs-wanted' }
+  | ({ readonly type: 'description-wanted' } & DescribedObject)
+  | { readonly type: 'object-described'; readonly description: Description }
   | { readonly type: 'page-failed'; readonly reason: string }
   /** The user closed the description or the logs, or no longer waits for them. */
   | { readonly type: 'page-left' }
@@ -211,14 +212,8 @@ export type ObjectsEffect =
   | { readonly type: 'stop-page' }
   | { readonly type: 'stop-opening' }
   | { readonly type: 'read-kinds'; readonly root: ByteString }
-  | {
-      readonly type: 'describe-object';
-      readonly root: ByteString;
-      readonly kind: ObjectKind;
-      readonly key: ByteString;
-      readonly moment: Moment | undefined;
-      readonly isUpdate: boolean;
-    };
+  /** Describes an object, and again when it changes, until `stop-page`. */
+  | ({ readonly type: 'describe-object'; readonly moment: Moment | undefined } & DescribedObject);
 
 export const initialObjects: ObjectsState = {
   open: undefined,

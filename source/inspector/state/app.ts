@@ -187,6 +187,7 @@ type AppStep = Step<AppState, AppEffect>;
 function routeIntent(intent: Intent): readonly AppEvent[] {
   switch (intent.type) {
     case 'focus':
+      return [{ to: 'ui', event: { isOpened: intent.isUnasked !== true, ...intent } }];
     case 'notify':
     case 'copy':
     case 'reader-opened':
@@ -364,7 +365,7 @@ const jumps: ReadonlySet<string> = new Set([
   'looked-up',
   'search-entered',
   'change-revealed',
-  'change-opened',
+  'intents-sent',
   'moment-found',
   'moment-wanted',
   'bar-entered',

@@ -32,16 +32,22 @@ export type ReaderPageId = 'help' | 'notices' | 'description' | 'logs';
  * it.
  */
 export type Intent =
-  /** `isUnasked` yields to the overview, and to an operator who has begun to type. */
-  | { readonly type: 'focus'; readonly pane: PaneId; readonly isUnasked?: boolean }
+  | {
+      readonly type: 'focus';
+      readonly pane: PaneId;
+      /** Yields to the overview, and to an operator who has begun to type. */
+      readonly isUnasked?: boolean;
+      /** True if `q` returns from the pane. That is the default for an intent, but not for an event of a tab. */
+      readonly isOpened?: boolean;
+    }
   /** Show the value of the key under the cursor. Undefined if no key is selected. */
   | {
       readonly type: 'show-key';
       readonly key: Uint8Array | undefined;
       /** The format for this value, unless the user chose another format. */
       readonly format?: 'yaml' | 'helm' | 'decoded';
-      /** Lists the changes of the object, or shows it although it is a secret. */
-      readonly opens?: 'history' | 'secret' | undefined;
+      /** The current value, the changes of an object, the older values of a key, or a secret without its mask. */
+      readonly opens?: 'value' | 'history' | 'versions' | 'secret' | undefined;
     }
   /** Select a key in the tree, and open the directories above it. */
   | { readonly type: 'reveal-key'; readonly key: Uint8Array }
@@ -88,8 +94,12 @@ export type Intent =
   /** Judge etcd and Kubernetes again now. */
   | { readonly type: 'check-again' }
   | { readonly type: 'reader-opened'; readonly page: ReaderPageId }
-  /** Show the logs that this host has of the pod with this key. */
-  | { readonly type: 'pod-logs-wanted'; readonly key: ByteString }
+  /** Show the logs that this host has of the pod or workload with this key. */
+  | {
+      readonly type: 'pod-logs-wanted';
+      readonly key: ByteString;
+      readonly workload?: Pick<ObjectsQuery, 'root' | 'kind'>;
+    }
   /** Copy a text to the clipboard, through the terminal. */
   | { readonly type: 'copy'; readonly text: string }
   | { readonly type: 'watch-prefix'; readonly prefix: Uint8Array }

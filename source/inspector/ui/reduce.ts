@@ -47,6 +47,8 @@ export interface UiState extends CommandState, CopyState, LeavingState, Settings
   readonly places: Places;
   /** The panes that escape returns to, from the first pane to the nearest. */
   readonly openers: readonly PaneId[];
+  /** The panes that `q` returns to, the nearest last. Choosing a tab forgets them. */
+  readonly returns: readonly PaneId[];
   /** True if Keys hides its preview of the value. */
   readonly isZoomed: boolean;
   /** True after the first key press. */
@@ -76,6 +78,8 @@ export type UiEvent =
   | LeavingEvent
   | CopyEvent
   | SettingsEvent
+  /** Passes on the requests of an action that belongs to no pane. */
+  | { readonly type: 'intents-sent'; readonly intents: readonly Intent[] }
   /** The user went back (-1) or forward (1) from a place. */
   | { readonly type: 'went'; readonly by: -1 | 1; readonly from: VisitedPlace }
   /** Unlike `focus`, it leaves no place to go back to. */
@@ -107,6 +111,7 @@ export const initialUi: UiState = {
   focus: 'keys',
   places: noPlaces,
   openers: [],
+  returns: [],
   isZoomed: false,
   hasInput: false,
   isSplitHeld: false,
@@ -132,6 +137,7 @@ export function resetUi(ui: UiState): UiState {
   const isOnObject = ui.focus === 'value' && ui.openers.at(-1) === 'objects';
   const atFirstPane = {
     ...ui,
+    returns: [],
     focus: ui.openers[0] ?? ui.focus,
     ...{ facts, connection, moment, places, openers, reader, dialog, toast, palette, leaving },
   };
@@ -141,11 +147,23 @@ export function resetUi(ui: UiState): UiState {
 /** Time for which a notice stays on the screen, in milliseconds. A critical notice stays until the next notice. */
 const toastLifeMs = { ok: 5_000, warning: 15_000, critical: Number.POSITIVE_INFINITY } as const;
 
+function listReturns({ returns, focus }: UiState, pane: PaneId, isOpened: boolean): readonly PaneId[] {
+  if (isOpened) {
+    return [...returns, focus].filter((each) => each !== pane);
+  }
+  return returns.at(-1) === pane ? returns.slice(0, -1) : [];
+}
+
 /** A return to one of the openers forgets the panes after it, so that escape never goes in circles. */
-function focusPane(state: UiState, pane: PaneId): UiState {
+function focusPane(state: UiState, pane: PaneId, isOpened = false): UiState {
   const trail = [...state.openers, state.focus];
   const index = trail.indexOf(pane);
-  return { ...state, focus: pane, openers: index < 0 ? trail : trail.slice(0, index) };
+  return {
+    ...state,
+    focus: pane,
+    returns: listReturns(state, pane, isOpened),
+    openers: index < 0 ? trail : trail.slice(0, index),
+  };
 }
 
 /** The footer of a full-screen page shows the notice. An earlier notice would seem to be about the page. */
@@ -211,7 +229,9 @@ function updateUi(state: UiState, event: UiEvent | SessionEvent): UiState {
     case 'focus':
       return event.isUnasked === true && (state.hasInput || state.focus === 'overview')
         ? state
-        : focusPane(state, event.pane);
+        : focusPane(state, event.pane, event.isOpened);
+    case 'intents-sent':
+      return state;
     case 'first-pane-chosen':
       return { ...state, focus: event.pane };
     case 'input-began':
@@ -289,9 +309,13 @@ function restorePlace(state: UiState, event: UiEvent | SessionEvent): readonly I
     ...(moment?.revision === state.moment?.revision ? [] : [{ type: 'choose-moment', moment } as const]),
     ...(row === undefined ? [] : [{ type: 'row-wanted', row } as const]),
     ...(table === undefined ? [] : [{ type: 'table-wanted', ...table } as const]),
-    { type: 'focus', pane },
+    { type: 'focus', pane, isOpened: false },
   ];
 }
 
 export const reduceUi: Reduce<UiState, UiEvent | SessionEvent, never> = (state, event) =>
-  step(updateUi(state, event), [], restorePlace(state, event));
+  step(
+    updateUi(state, event),
+    [],
+    event.type === 'intents-sent' ? event.intents : restorePlace(state, event),
+  );

@@ -63,13 +63,18 @@ function readKey(
 
 function showKey(state: ValueState, { key: bytes, format, opens }: EventOf<'show-key'>): ValueStep {
   const key = bytes === undefined ? undefined : fromBytes(bytes);
-  if (opens === undefined && key === state.key && shownContent(state).kind !== 'failed') {
+  const isShown =
+    opens === undefined ||
+    (opens === 'value' &&
+      state.past === undefined &&
+      (format === undefined || state.view.format !== undefined));
+  if (isShown && key === state.key && shownContent(state).kind !== 'failed') {
     return step(state);
   }
   const read = readKey(state, key, state.moment, format);
-  if (opens === 'history') {
-    const opened = openHistory(read.state, 'none', true);
-    return step(opened.state, [...read.effects, ...opened.effects]);
+  if (opens === 'history' || opens === 'versions') {
+    const opened = openHistory(read.state, 'none', opens === 'history');
+    return step({ ...opened.state, isOpenedOnHistory: true }, [...read.effects, ...opened.effects]);
   }
   return step({ ...read.state, view: { ...read.state.view, isUnmasked: opens === 'secret' } }, read.effects);
 }
@@ -243,7 +248,11 @@ function reduceHistory(state: ValueState, event: HistoryEvent): Step<ValueState,
   const { key = '', past } = state;
   switch (event.type) {
     case 'history-opened':
-      return openHistory(state, event.compare, registryKey(key, storedValue(state)) !== undefined);
+      return openHistory(
+        { ...state, isOpenedOnHistory: false },
+        event.compare,
+        registryKey(key, storedValue(state)) !== undefined,
+      );
     case 'history-closed':
       return past === undefined
         ? step(state)

@@ -80,6 +80,8 @@ export interface ValueState {
   readonly live: LiveValue;
   /** The history of the key while it is shown in place of the live value. */
   readonly past: PastState | undefined;
+  /** True if another pane has opened the history. */
+  readonly isOpenedOnHistory: boolean;
   readonly view: ValueView;
   readonly search: ValueSearch | undefined;
   /** The search for the object's owners, if any. */
@@ -201,6 +203,7 @@ export const initialValue: ValueState = {
   moment: undefined,
   live: initialLive,
   past: undefined,
+  isOpenedOnHistory: false,
   view: initialView,
   search: undefined,
   owners: undefined,

@@ -295,22 +295,12 @@ function exportLog(state: WatchState, file: string): WatchStep {
 
 const nextTypes = { all: 'puts', puts: 'deletes', deletes: 'all' } as const;
 
-function goToCurrentChange(state: WatchState, toIntents: (key: Uint8Array) => readonly Intent[]): WatchStep {
+function revealCurrentChange(state: WatchState): WatchStep {
   const change = currentChange(state);
   if (change === undefined) {
     return step(state);
   }
-  return step({ ...state, dialog: undefined }, [], toIntents(toBytes(change.key)));
-}
-
-function restoreDeletedKey(state: WatchState): WatchStep {
-  const change = currentChange(state);
-  if (change?.type !== 'deleted') {
-    return step(state);
-  }
-  const { key, revision: deletedAt, before: value } = change;
-  const wanted = { type: 'undelete-wanted', key, isDirectory: false, deletedAt, value } as const;
-  return step({ ...state, dialog: undefined }, [], [{ ...wanted, revision: undefined }]);
+  return step({ ...state, dialog: undefined }, [], revealKey(toBytes(change.key)));
 }
 
 const isOfTail = (event: WatchEvent): event is TailEvent => event.type.startsWith('tail-');
@@ -409,14 +399,7 @@ const reduceLog: Reduce<WatchState, Exclude<WatchEvent, TailEvent>, WatchEffect>
     case 'follow-toggled':
       return toggleFollowedKey(state);
     case 'change-revealed':
-      return goToCurrentChange(state, revealKey);
-    case 'change-opened':
-      return goToCurrentChange(state, (key) => [
-        { type: 'show-key', key },
-        { type: 'focus', pane: 'value' },
-      ]);
-    case 'restore-wanted':
-      return restoreDeletedKey(state);
+      return revealCurrentChange(state);
     default:
       return reduceDialog(state, event);
   }

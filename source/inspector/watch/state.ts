@@ -97,9 +97,6 @@ export type WatchEvent =
   | { readonly type: 'types-cycled' }
   | { readonly type: 'follow-toggled' }
   | { readonly type: 'change-revealed' }
-  | { readonly type: 'change-opened' }
-  /** Offers to bring back the deleted key, and what went with it. */
-  | { readonly type: 'restore-wanted' }
   | { readonly type: 'detail-opened' }
   | { readonly type: 'detail-moved'; readonly by: 1 | -1 }
   | { readonly type: 'secret-toggled' }

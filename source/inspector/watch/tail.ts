@@ -53,8 +53,6 @@ export type TailEvent =
   | { readonly type: 'tail-pause-toggled' }
   | { readonly type: 'tail-log-lines-toggled' }
   | { readonly type: 'tail-entered' }
-  | { readonly type: 'tail-value-wanted' }
-  | { readonly type: 'tail-logs-wanted' }
   | { readonly type: 'tail-left' }
   | { readonly type: 'tail-filter-typed'; readonly text: string; readonly isTyping: boolean };
 
@@ -204,12 +202,6 @@ export function reduceTail(state: TailState, event: TailEvent, room: TailRoom): 
       return showTail({ ...state, hasLogLines: !state.hasLogLines });
     case 'tail-entered':
       return enterLine(state, room);
-    case 'tail-value-wanted':
-      return showValue(state, selectedTailLine(state, room)?.objectKey);
-    case 'tail-logs-wanted': {
-      const key = selectedPodKey(state, room);
-      return step(state, [], key === undefined ? [] : [{ type: 'pod-logs-wanted', key }]);
-    }
     case 'tail-left':
       return step(
         state.opened === undefined

@@ -1,8 +1,9 @@
 import type { Binding } from '../../keymap/binding.js';
-import type { AppEvent, AppState } from '../../state/app.js';
+import { type AppEvent, type AppState, domainEvent } from '../../state/app.js';
 import { type PaneId, paneIds } from '../../state/intent.js';
 import { placeOf } from '../../ui/places.js';
 import { hasRoomForPreview } from '../layout/layout.js';
+import { type PaneOf, panes } from '../layout/panes.js';
 import { listTabbedPanes, paneKey } from '../layout/tabs.js';
 import { describeNoKubernetes } from '../registry-root.js';
 import { copySelection, explainNothingToCopy } from './copy-selection.js';
@@ -59,8 +60,8 @@ function leaveNearest(state: AppState): readonly AppEvent[] {
   if (dismissed.length > 0) {
     return dismissed;
   }
-  const { focus, openers, moment } = state.ui;
-  const opener = openers.at(-1);
+  const { focus, openers, returns, moment } = state.ui;
+  const opener = returns.at(-1) ?? openers.at(-1);
   const isPast = moment !== undefined || state.time.search !== undefined;
   if (opener !== undefined && (!isPast || focus === 'value' || focus === 'watch')) {
     return focusPane(opener);
@@ -86,8 +87,33 @@ function createHistoryBinding(
   };
 }
 
+/** Closes a view inside the pane, or returns to the pane that opened this pane. Undefined if neither is open. */
+function closeView<Id extends PaneId>(state: AppState, id: Id): readonly AppEvent[] | undefined {
+  const pane: PaneOf<Id> = panes[id];
+  const closing = pane.close?.(state[id]);
+  const opener = state.ui.returns.at(-1);
+  const leaving = opener && focusPane(opener);
+  if (closing === undefined) {
+    return leaving;
+  }
+  // A history that was opened from a list has no value behind it to return to.
+  const leavesToo = id === 'value' && state.value.isOpenedOnHistory;
+  return [domainEvent(id, closing), ...(leavesToo ? (leaving ?? []) : [])];
+}
+
+export const copyBinding: AppBinding = {
+  keys: ['c'],
+  action: 'app.copy',
+  description:
+    "copy the selection: a key, a value, a change with its diff, a member's URLs, or a finding's commands",
+  hint: 'copy',
+  disabled: explainNothingToCopy,
+  run: copySelection,
+};
+
 /** Shortcuts that work everywhere except in a text field or a dialog. Panes override only escape. */
 export const globalBindings: readonly AppBinding[] = [
+  copyBinding,
   {
     keys: ['tab'],
     action: 'app.next-pane',
@@ -121,13 +147,6 @@ export const globalBindings: readonly AppBinding[] = [
     action: 'app.redraw',
     description: 'draw the screen again',
     run: () => [{ to: 'ui', event: { type: 'redraw' } }],
-  },
-  {
-    keys: ['c'],
-    action: 'app.copy',
-    description: 'copy the selected key, the value, or the commands of a finding',
-    disabled: explainNothingToCopy,
-    run: copySelection,
   },
   {
     keys: ['!'],
@@ -187,10 +206,11 @@ export const globalBindings: readonly AppBinding[] = [
     run: () => [{ to: 'ui', event: { type: 'reader-opened', page: 'help' } }],
   },
   {
-    keys: ['q', 'ctrl+c'],
-    action: 'app.quit',
-    description: 'quit; ctrl+c quits from anywhere',
-    hint: 'quit',
-    run: quit,
+    keys: ['q'],
+    action: 'app.close',
+    description: 'close the view and return to where it was opened; quit if none is open',
+    hint: (state) => (closeView(state, state.ui.focus) === undefined ? 'quit' : 'close'),
+    run: (state) => closeView(state, state.ui.focus) ?? quit(state),
   },
+  { keys: ['ctrl+c'], action: 'app.quit', description: 'quit from anywhere', run: quit },
 ];

@@ -3,15 +3,20 @@ import { toBytes } from '../../../base/bytes/byte-string.js';
 import { byteSize, formatCount } from '../../../base/text/quantities.js';
 import { isPlainText, keyLine, safeText } from '../../../base/text/safe-text.js';
 import { commandText } from '../../../etcd/distributions/typed-command.js';
-import { formatNames, type TextDocument, type ValueNature } from '../../../keyspace/values/document.js';
-import { cursorRow } from '../../keys/cursor.js';
-import type { KeysState } from '../../keys/reduce.js';
-import { selectedRow } from '../../objects/state.js';
+import {
+  formatNames,
+  type TextDocument,
+  type ValueDocument,
+  type ValueNature,
+} from '../../../keyspace/values/document.js';
+import type { Finding } from '../../../triage/finding.js';
 import type { AppEvent, AppState } from '../../state/app.js';
 import { listShownCommands } from '../../triage/advice.js';
-import { findSelected, type TriageState } from '../../triage/reduce.js';
+import type { TriageState } from '../../triage/reduce.js';
 import { clipboardBytesMax, explainCopyLimit } from '../../ui/clipboard.js';
 import { isListing, isMasked, shownContent, shownDocument, type ValueState } from '../../value/state.js';
+import { changeText } from '../../watch/view/change-dialog.js';
+import { selectionOf } from './subjects/action.js';
 
 /** The text to copy and its notice, or the reason why nothing can be copied. */
 type Copyable = { readonly text: string; readonly notice: string } | string;
@@ -43,16 +48,8 @@ function limitToClipboard(copied: Copyable): Copyable {
   return bytes > clipboardBytesMax ? explainCopyLimit(bytes) : copied;
 }
 
-export function selectedPath({ search, ...keys }: KeysState): string | undefined {
-  if (search !== undefined) {
-    return search.matches[search.selected]?.path;
-  }
-  const row = cursorRow({ search, ...keys });
-  if (row?.kind !== 'child') {
-    return undefined;
-  }
-  return row.child.leaf?.key ?? row.child.directory?.path;
-}
+/** The footer asks after each event whether the value can be copied. */
+const copiedDocuments = new WeakMap<ValueDocument, Copyable>();
 
 /** Returns the value in the format that is shown. A hex dump is copied as its digits. */
 function valueToCopy(state: ValueState): Copyable {
@@ -64,13 +61,19 @@ function valueToCopy(state: ValueState): Copyable {
   if (content.kind !== 'present' || document === undefined) {
     return 'There is no value to copy.';
   }
+  const copied = copiedDocuments.get(document) ?? documentToCopy(document, content.nature);
+  copiedDocuments.set(document, copied);
+  return copied;
+}
+
+function documentToCopy(document: ValueDocument, nature: ValueNature): Copyable {
   const { length } = document.kind === 'text' ? document.text : document.bytes;
   if (length > clipboardBytesMax) {
     return explainCopyLimit(length);
   }
   const text =
     document.kind === 'text'
-      ? escapeLines(restoreTabs(document, content.nature))
+      ? escapeLines(restoreTabs(document, nature))
       : bufferOf(document.bytes).toString(document.format);
   const what = document.format === 'diff' ? 'diff' : `value as ${formatNames[document.format]}`;
   return { text, notice: `Copied the ${what}, ${byteSize(Buffer.byteLength(text))}.` };
@@ -84,10 +87,9 @@ const restoreTabs = ({ format, text }: TextDocument, nature: ValueNature): strin
 const escapeLines = (text: string): string => text.replaceAll(/[^\t\r\n]+/gu, (part) => safeText(part));
 
 /** Returns the shell commands of the selected finding, one per line. */
-function commandsToCopy(state: TriageState): Copyable {
+function commandsToCopy(state: TriageState, finding: Finding): Copyable {
   const { commandFlags } = state;
-  const finding = findSelected(state);
-  const commands = finding === undefined ? [] : listShownCommands(state, finding);
+  const commands = listShownCommands(state, finding);
   if (commands.length === 0) {
     return 'There is no command to copy here.';
   }
@@ -97,30 +99,37 @@ function commandsToCopy(state: TriageState): Copyable {
   };
 }
 
-function selectCopyable({ ui, keys, value, triage, objects }: AppState): Copyable {
-  switch (ui.focus) {
-    case 'keys': {
-      const path = selectedPath(keys);
-      return path === undefined ? 'No key is selected.' : keyToCopy(toBytes(path));
-    }
-    case 'objects': {
-      const row = selectedRow(objects);
-      return row === undefined ? 'No object is selected.' : keyToCopy(toBytes(row.key));
-    }
-    case 'value':
-      return valueToCopy(value);
-    case 'triage':
-      return commandsToCopy(triage);
-    case 'overview':
-    case 'watch':
-    case 'members':
-    case 'actions':
-      return 'Nothing to copy here: c works in Keys, Objects, Value and Triage.';
+function selectCopyable(state: AppState): Copyable {
+  if (state.ui.focus === 'value') {
+    return valueToCopy(state.value);
   }
+  const {
+    finding,
+    change,
+    member = -1,
+    directory,
+    key = directory,
+  } = selectionOf(state, state.ui.focus).subject;
+  if (change !== undefined) {
+    return { text: changeText(change, state.watch.dialog), notice: 'Copied the change with its diff.' };
+  }
+  const commands = finding && commandsToCopy(state.triage, finding);
+  if (commands !== undefined && (typeof commands !== 'string' || key === undefined)) {
+    return commands;
+  }
+  const urls = state.members.evidence?.members[member]?.clientUrls ?? [];
+  if (urls.length > 0) {
+    return { text: safeText(urls.join(',')), notice: `Copied ${formatCount(urls.length, 'client URL')}.` };
+  }
+  return key === undefined ? 'Nothing is selected that can be copied.' : keyToCopy(toBytes(key));
 }
 
 /** Returns why nothing can be copied now, or undefined if something can. */
 export function explainNothingToCopy(state: AppState): string | undefined {
+  // A diff is too costly to make for the footer.
+  if (selectionOf(state, state.ui.focus).subject.change !== undefined) {
+    return undefined;
+  }
   const copied = limitToClipboard(selectCopyable(state));
   return typeof copied === 'string' ? copied : undefined;
 }

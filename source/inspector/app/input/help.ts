@@ -7,6 +7,8 @@ import type { AppState } from '../../state/app.js';
 import { type PaneId, paneIds } from '../../state/intent.js';
 import { type PaneOf, panes } from '../layout/panes.js';
 import { type AppBinding, globalBindings, numberedBindings } from './bindings.js';
+import { selectionOf } from './subjects/action.js';
+import { type SubjectKind, subjectKinds } from './subjects/kinds.js';
 
 export interface KeyHelp {
   readonly keys: string;
@@ -37,15 +39,38 @@ function paneSection<Id extends PaneId>(id: Id, state: AppState | undefined): re
   return lines.length === 0 ? [] : [{ title: name, lines }];
 }
 
+function subjectSection({ noun, actions }: SubjectKind, state: AppState | undefined): readonly KeySection[] {
+  const existing = actions.filter(
+    ({ isOffered }) =>
+      state === undefined || paneIds.some((id) => isOffered?.(selectionOf(state, id)) !== false),
+  );
+  return existing.length === 0
+    ? []
+    : [{ title: `The selected ${noun}`, lines: existing.map(describeBinding) }];
+}
+
 /**
- * Returns the shortcuts that exist in this state: the focused pane first, then the global shortcuts, then the
- * other panes. Without a state, returns all shortcuts for the manual page.
+ * Returns the shortcuts that exist in this state: the focused pane and its selection first, then the global
+ * shortcuts, then the rest. Without a state, returns all shortcuts for the manual page.
  */
 export function keySections(state?: AppState): readonly KeySection[] {
   const focus = state?.ui.focus;
   const first = focus === undefined ? [] : paneSection(focus, state);
   const others = paneIds.filter((id) => id !== focus).flatMap((id) => paneSection(id, state));
-  return [...first, { title: 'Everywhere', lines: globalHelp() }, ...others];
+  const listKinds = (areSelected: boolean) =>
+    subjectKinds
+      .filter(
+        ({ isSelected }) =>
+          areSelected === (state !== undefined && isSelected(selectionOf(state, state.ui.focus))),
+      )
+      .flatMap((kind) => subjectSection(kind, state));
+  return [
+    ...first,
+    ...listKinds(true),
+    { title: 'Everywhere', lines: globalHelp() },
+    ...listKinds(false),
+    ...others,
+  ];
 }
 
 /** Draws the help. Descriptions are wrapped, never cut. */

@@ -1,29 +1,20 @@
 /** Sends each key press to what is in front: a question, a page, the palette, a dialog or a pane. */
 
-import { dialogRoom } from '../../components/dialog.js';
-import { type Binding, type KeyPress, offeredBindings } from '../../keymap/binding.js';
+import { chooseBinding, type KeyPress, offeredBindings } from '../../keymap/binding.js';
 import { findBinding, pressesOf } from '../../keymap/key-press.js';
 import { isForeignLetter, latinPress } from '../../keymap/latin-keys.js';
 import { defaultPageSize, findListStep, isNavigationKey } from '../../keymap/list-bindings.js';
-import { selectedRow } from '../../objects/state.js';
-import {
-  type AppEvent,
-  type AppState,
-  type DomainEvents,
-  type DomainStates,
-  domainEvent,
-  reduceApp,
-} from '../../state/app.js';
+import { type AppEvent, type AppState, domainEvent, reduceApp } from '../../state/app.js';
 import type { PaneId } from '../../state/intent.js';
 import { findDialogHost, isUnread } from '../layout/dialogs.js';
 import { isTooSmall } from '../layout/layout.js';
-import { type DialogHostId, dialogOf, findTypingHandler, type PaneOf, panes } from '../layout/panes.js';
-import { dismissNotice, globalBindings } from './bindings.js';
-import { selectedPath } from './copy-selection.js';
+import { type DialogHostId, findTypingHandler } from '../layout/panes.js';
+import { type AppBinding, dismissNotice, globalBindings } from './bindings.js';
 import { handlePaletteKey } from './palette/palette.js';
 import { findPendingView } from './pending-view.js';
-import { handleQuestionKey } from './quit-question.js';
+import { handleQuestionKey, quit } from './quit-question.js';
 import { handleReaderKey } from './reader.js';
+import { listDialogShortcuts, listPaneBindings, listPaneShortcuts } from './shortcuts.js';
 import { explainUnusedKey, findAdvice } from './unused-key.js';
 
 /** True while key presses type text: a command, a filter, or the name of a cluster. */
@@ -43,43 +34,22 @@ function typeIntoField<Id extends DialogHostId>(
   return findTypingHandler(state, id)?.(press)?.map((event) => domainEvent(id, event));
 }
 
-function runBinding<Id extends DialogHostId>(
+function runShortcut(
   state: AppState,
-  id: Id,
-  bindings: readonly Binding<DomainStates[Id], DomainEvents[Id]>[],
+  shortcuts: readonly AppBinding[],
   press: KeyPress,
 ): readonly AppEvent[] | undefined {
-  const binding = findBinding(offeredBindings(bindings, state[id]), press);
-  if (binding === undefined) {
-    return undefined;
-  }
-  const reason = binding.disabled?.(state[id]);
-  if (reason !== undefined) {
-    return [createWarning(reason)];
-  }
-  return binding.run(state[id]).map((event) => domainEvent(id, event));
-}
-
-function handlePaneKey<Id extends PaneId>(
-  state: AppState,
-  id: Id,
-  press: KeyPress,
-): readonly AppEvent[] | undefined {
-  const pane: PaneOf<Id> = panes[id];
-  return typeIntoField(state, id, press) ?? runBinding(state, id, pane.bindings, press);
+  const binding = chooseBinding(shortcuts, state, press.name);
+  const reason = binding?.disabled?.(state);
+  return reason === undefined ? binding?.run(state) : [createWarning(reason)];
 }
 
 /**
  * Returns the events of a pane's shortcut, whether the pane is focused or not; none if the pane has no such
  * shortcut.
  */
-export function runPaneBinding<Id extends PaneId>(
-  state: AppState,
-  id: Id,
-  press: KeyPress,
-): readonly AppEvent[] {
-  const pane: PaneOf<Id> = panes[id];
-  return runBinding(state, id, pane.bindings, press) ?? [];
+export function runPaneBinding(state: AppState, id: PaneId, press: KeyPress): readonly AppEvent[] {
+  return runShortcut(state, offeredBindings(listPaneBindings(id), state), press) ?? [];
 }
 
 /**
@@ -105,8 +75,11 @@ function handleDialogKey<Id extends DialogHostId>(
   if (by !== undefined) {
     return [{ to: 'ui', event: { type: 'dialog-scrolled', by } }];
   }
-  const bindings = dialogOf(state, id, dialogRoom(state.ui))?.bindings ?? [];
-  return typeIntoField(state, id, press) ?? runBinding(state, id, bindings, press) ?? scrollByLetter(press);
+  return (
+    typeIntoField(state, id, press) ??
+    runShortcut(state, listDialogShortcuts(state, id), press) ??
+    scrollByLetter(press)
+  );
 }
 
 /** The other list shortcuts scroll a dialog, unless the dialog uses them itself. */
@@ -120,33 +93,12 @@ const createWarning = (text: string): AppEvent => ({
   event: { type: 'notify', tone: 'warning', text },
 });
 
-function handleGlobalKey(state: AppState, press: KeyPress): readonly AppEvent[] {
-  const binding = findBinding(globalBindings, press);
-  if (binding === undefined) {
-    return isForeignLetter(press)
-      ? [createWarning(`There is no shortcut ${press.name}: switch the keyboard to Latin letters.`)]
-      : [
-          {
-            to: 'ui',
-            event: {
-              type: 'key-explained',
-              text: findAdvice(state, press) ?? explainUnusedKey(state, press),
-            },
-          },
-        ];
+function explainKey(state: AppState, press: KeyPress): AppEvent {
+  if (isForeignLetter(press)) {
+    return createWarning(`There is no shortcut ${press.name}: switch the keyboard to Latin letters.`);
   }
-  const reason = binding.disabled?.(state);
-  return reason === undefined ? binding.run(state) : [createWarning(reason)];
-}
-
-/** `e` in Keys and Objects edits the selection as it does in Value: in the editor, then with a plan. */
-function editSelection(state: AppState, press: KeyPress): readonly AppEvent[] | undefined {
-  const { ui, keys, objects, value } = state;
-  const selected = ui.focus === 'keys' ? selectedPath(keys) : selectedRow(objects)?.key;
-  const isList = ui.focus === 'keys' || ui.focus === 'objects';
-  return press.name === 'e' && isList && selected !== undefined && selected === value.key
-    ? [{ to: 'ui', event: { type: 'focus', pane: 'value' } }, ...runPaneBinding(state, 'value', press)]
-    : undefined;
+  const text = findAdvice(state, press) ?? explainUnusedKey(state, press);
+  return { to: 'ui', event: { type: 'key-explained', text } };
 }
 
 /** In k9s, ctrl+d deletes. The advice is shown once, because other users page with this shortcut. */
@@ -157,21 +109,8 @@ function adviseOnPageDown(state: AppState, press: KeyPress): readonly AppEvent[]
     : [createWarning(text)];
 }
 
-/** True for an escape that the pane has no use for. It then does what it does everywhere. */
-function isIdleEscape(state: AppState, press: KeyPress): boolean {
-  return press.name === 'escape' && !isTyping(state) && isDisabled(state, state.ui.focus, press);
-}
-
-function isDisabled<Id extends PaneId>(state: AppState, id: Id, press: KeyPress): boolean {
-  const pane: PaneOf<Id> = panes[id];
-  return findBinding(offeredBindings(pane.bindings, state[id]), press)?.disabled?.(state[id]) !== undefined;
-}
-
 /** Shortcuts that always work, also in dialogs and text fields. */
 const freeKeys = ['ctrl+c', 'ctrl+l', 'ctrl+z'];
-
-/** Shortcuts that work when the terminal is too small to show anything. */
-const blindKeys = ['q', ...freeKeys];
 
 const escapePress: KeyPress = { name: 'escape', text: '' };
 
@@ -201,10 +140,10 @@ export function separateEscape(state: AppState, press: KeyPress): readonly KeyPr
 export function handleKey(state: AppState, typedPress: KeyPress): readonly AppEvent[] {
   const press = isTyping(state) ? typedPress : latinPress(typedPress);
   if (freeKeys.includes(press.name)) {
-    return handleGlobalKey(state, press);
+    return runShortcut(state, globalBindings, press) ?? [];
   }
   if (isTooSmall(state.ui)) {
-    return blindKeys.includes(press.name) ? handleGlobalKey(state, press) : [];
+    return press.name === 'q' ? quit(state) : [];
   }
   const cancel = findPendingView(state)?.cancel;
   if (cancel !== undefined && findListStep(press) === undefined) {
@@ -223,9 +162,7 @@ export function handleKey(state: AppState, typedPress: KeyPress): readonly AppEv
   if (dialog !== undefined) {
     return handleDialogKey(state, dialog, press);
   }
-  const events = isIdleEscape(state, press) ? undefined : handlePaneKey(state, state.ui.focus, press);
-  if (events === undefined) {
-    return editSelection(state, press) ?? handleGlobalKey(state, press);
-  }
+  const events = typeIntoField(state, state.ui.focus, press) ??
+    runShortcut(state, listPaneShortcuts(state), press) ?? [explainKey(state, press)];
   return [...events, ...(press.name === 'escape' ? dismissNotice(state) : adviseOnPageDown(state, press))];
 }

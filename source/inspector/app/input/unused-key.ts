@@ -8,6 +8,8 @@ import type { AppState } from '../../state/app.js';
 import type { PaneId } from '../../state/intent.js';
 import { type PaneOf, panes } from '../layout/panes.js';
 import { listTabbedPanes, paneKey } from '../layout/tabs.js';
+import { selectionOf } from './subjects/action.js';
+import { subjectKinds } from './subjects/kinds.js';
 
 /** What a shortcut does in one pane. */
 interface Use {
@@ -45,7 +47,6 @@ const rowsMax = 2;
 /** What to press in place of a shortcut from k9s, lazygit or an earlier release, by pane and shortcut. */
 const advice: Readonly<Record<string, string>> = {
   'keys d': 'Press Del to delete the selection (shows a plan first), or v for its value.',
-  'keys e': 'To edit a value, select its key in the tree, then press e.',
   'keys ctrl+d': 'ctrl+d moves a page down. Press Del to delete; a plan is shown first.',
   'objects ctrl+d': 'ctrl+d moves a page down. To delete, use kubectl, or press v and then Del.',
   'objects p': 'Press P to show only unhealthy objects. p tails the pods in Overview and Watch.',
@@ -55,7 +56,6 @@ const advice: Readonly<Record<string, string>> = {
   'keys n': 'Press N to create a key.',
   'keys R': 'Press M to rename or move the selection.',
   'value m': 'Press x to show a masked value.',
-  'value w': 'Press ctrl+w to wrap long lines.',
   'value y': 'Press Y to copy the line, or c to copy the value.',
   'watch f': 'Press * to show only this key.',
   'watch n': 'Press Q to choose the routine changes that are not listed.',
@@ -69,7 +69,15 @@ export const findAdvice = ({ ui }: AppState, press: KeyPress): string | undefine
 
 export function explainUnusedKey(state: AppState, press: KeyPress): string {
   const { focus, columns } = state.ui;
-  const lead = `${keyLabel(press.name)} does nothing in ${panes[focus].name}.`;
+  const selection = selectionOf(state, focus);
+  const nouns = subjectKinds
+    .filter(
+      ({ isSelected, actions }) =>
+        !isSelected(selection) && findBinding(offeredBindings(actions, selection), press) !== undefined,
+    )
+    .map(({ noun }) => `a ${noun}`);
+  const condition = nouns.length === 0 ? '' : ` It acts on ${nouns.join(', or on ')}, if one is selected.`;
+  const lead = `${keyLabel(press.name)} does nothing ${condition === '' ? `in ${panes[focus].name}` : 'here'}.${condition}`;
   const uses = listTabbedPanes(state).flatMap((id) => findUse(state, id, press));
   if (uses.length === 0) {
     return `${lead} ? shows all shortcuts.`;

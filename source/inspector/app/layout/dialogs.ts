@@ -1,6 +1,5 @@
 import { rowText } from '../../../base/text/rows.js';
 import { dialogRoom, dialogTopMax } from '../../components/dialog.js';
-import { type Hint, hintsOf, keyLabel } from '../../keymap/labels.js';
 import type { AppState } from '../../state/app.js';
 import { paneIds } from '../../state/intent.js';
 import { type DialogHostId, dialogOf } from './panes.js';
@@ -29,19 +28,4 @@ export function findDialogExtent(state: AppState): {
 /** True while the dialog has lines that the operator has not scrolled to. */
 export function isUnread({ ui: { dialog } }: AppState): boolean {
   return dialog.seen < dialog.topMax;
-}
-
-/** Return scrolls while there are unread lines, and its hint says so. */
-function relabelReturnHint(state: AppState, hint: Hint): Hint {
-  return isUnread(state) && hint.key === keyLabel('return') ? { ...hint, text: 'read on' } : hint;
-}
-
-function hostHints<Id extends DialogHostId>(state: AppState, id: Id): readonly Hint[] {
-  return hintsOf(dialogOf(state, id, dialogRoom(state.ui))?.bindings ?? [], state[id]);
-}
-
-/** Returns the hints of the open dialog. */
-export function dialogHints(state: AppState): readonly Hint[] {
-  const host = findDialogHost(state);
-  return host === undefined ? [] : hostHints(state, host).map((hint) => relabelReturnHint(state, hint));
 }

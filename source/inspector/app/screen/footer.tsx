@@ -6,15 +6,13 @@ import { areListsEqual } from '../../components/equality.js';
 import { hintsRow } from '../../components/hints.js';
 import { noticeRows } from '../../components/notice.js';
 import { useAppState } from '../../components/use-app-state.js';
-import { type Hint, hintsOf } from '../../keymap/labels.js';
-import type { AppState, DomainEvents, DomainStates } from '../../state/app.js';
-import type { PaneId } from '../../state/intent.js';
+import type { Hint } from '../../keymap/labels.js';
+import type { AppState } from '../../state/app.js';
 import { isFullScreenPage } from '../../ui/reduce.js';
-import { type AppBinding, globalBindings } from '../input/bindings.js';
 import { isTyping } from '../input/keyboard.js';
 import { findPendingView } from '../input/pending-view.js';
+import { paneHints } from '../input/shortcuts.js';
 import { findDialogHost } from '../layout/dialogs.js';
-import { type PaneOf, panes } from '../layout/panes.js';
 
 interface FooterProps {
   readonly columns: number;
@@ -60,30 +58,16 @@ export function Footer({ columns }: FooterProps): ReactNode {
   );
 }
 
-/** The hints of these bindings are always at the right end. */
-const isPinned = ({ action }: AppBinding): boolean =>
-  ['app.command', 'app.help', 'app.quit'].includes(action);
-const pinnedBindings = globalBindings.filter(isPinned);
-const otherBindings = globalBindings.filter((binding) => !isPinned(binding));
-
-function paneHints<Id extends PaneId>(state: AppState, id: Id): readonly Hint[] {
-  const pane: PaneOf<Id> = panes[id];
-  return hintsOf<DomainStates[Id], DomainEvents[Id]>(pane.bindings, state[id]);
-}
-
-const selectPinnedHints = (state: AppState): readonly Hint[] => hintsOf(pinnedBindings, state);
-
-const selectOtherHints = (state: AppState): readonly Hint[] => [
-  ...paneHints(state, state.ui.focus),
-  ...hintsOf(otherBindings, state),
-];
+/** These hints are always at the right end. */
+const isPinned = ({ key }: Hint): boolean => [':', '?', 'q'].includes(key);
 
 /** Blanks between the two groups of hints. */
 const gap = 2;
 
 function KeyHints({ columns }: FooterProps): ReactNode {
-  const pinned = useAppState(selectPinnedHints, areListsEqual);
-  const others = useAppState(selectOtherHints, areListsEqual);
+  const hints = useAppState(paneHints, areListsEqual);
+  const pinned = hints.filter(isPinned);
+  const others = hints.filter((hint) => !isPinned(hint));
   const right = [...hintsRow(pinned, columns), span(' ')];
   const left = [span(' '), ...hintsRow(others, columns - rowWidth(right) - 1 - gap)];
   return <Bar left={left} right={right} columns={columns} />;

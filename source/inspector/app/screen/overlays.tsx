@@ -9,7 +9,8 @@ import type { AppState } from '../../state/app.js';
 import { paletteContent } from '../input/palette/palette.js';
 import { quitDialog, quitHints } from '../input/quit-question.js';
 import { readerPage } from '../input/reader.js';
-import { dialogHints, findDialogHost } from '../layout/dialogs.js';
+import { dialogHints } from '../input/shortcuts.js';
+import { findDialogHost } from '../layout/dialogs.js';
 import { dialogOf } from '../layout/panes.js';
 
 interface OverlayProps {

@@ -10,6 +10,7 @@ import { spokenPalette } from '../input/palette/palette.js';
 import { findPendingView } from '../input/pending-view.js';
 import { spokenQuestion } from '../input/quit-question.js';
 import { createTextTest, findShortcuts, readerPage } from '../input/reader.js';
+import { listDialogShortcuts } from '../input/shortcuts.js';
 import { findDialogHost } from '../layout/dialogs.js';
 import { contentOf, type DialogHostId, dialogOf, panes } from '../layout/panes.js';
 import { selectTabs } from '../layout/tabs.js';
@@ -58,7 +59,7 @@ function spokenDialog<Id extends DialogHostId>(state: AppState, id: Id): readonl
   if (dialog === undefined) {
     return [];
   }
-  const keys = hintsOf(dialog.bindings, state[id]).map(({ key, text }) => `${key} ${text}`);
+  const keys = hintsOf(listDialogShortcuts(state, id), state).map(({ key, text }) => `${key} ${text}`);
   return [
     `Dialog: ${rowText(dialog.title)}`,
     ...dialog.lines.map((row) => formatSpoken(rowText(row))),

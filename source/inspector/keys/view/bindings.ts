@@ -12,14 +12,6 @@ const explainNoDirectory = (state: KeysState): string | undefined => {
   return row?.kind === 'child' && row.child.directory !== undefined ? undefined : 'Select a directory first.';
 };
 
-const explainNoKey = (state: KeysState): string | undefined => {
-  const row = cursorRow(state);
-  if (row?.kind !== 'child') {
-    return 'Select a key first.';
-  }
-  return row.child.leaf === undefined ? 'This is a directory: ⏎ opens it.' : undefined;
-};
-
 /** A search has rows of its own, and ⏎ on the row of a failed read tries again. */
 function explainNoRow(state: KeysState): string | undefined {
   const row = cursorRow(state);
@@ -39,25 +31,13 @@ const nextOf = <Item extends string>(items: readonly [Item, ...Item[]], item: It
 const explainNoSearchText = ({ search }: KeysState): string | undefined =>
   search === undefined || search.text === '' ? 'Press / and type a part of a key first.' : undefined;
 
-function createChangeBinding(
-  key: string,
-  action: Extract<KeysEvent, { type: 'change-wanted' }>['action'],
-  description: string,
-): KeysBinding {
-  const needsRow = action !== 'new' && action !== 'import';
+function createChangeBinding(key: string, action: 'new' | 'import', description: string): KeysBinding {
   return {
     keys: [key],
     action: `keys.${action}`,
-    changes: action === 'export' ? 'this-host' : 'cluster',
+    changes: 'cluster',
     description,
-    disabled: (state) => {
-      if (state.search !== undefined) {
-        return 'Go to a match with ⏎ first, or close the search.';
-      }
-      return needsRow && cursorRow(state)?.kind !== 'child'
-        ? 'Select a key or a directory first.'
-        : undefined;
-    },
+    disabled: ({ search }) => search && 'Go to a match with ⏎ first, or close the search.',
     run: () => [{ type: 'change-wanted', action }],
   };
 }
@@ -122,25 +102,16 @@ export const keysBindings: readonly KeysBinding[] = [
     run: () => [{ type: 'watch-wanted' }],
   },
   {
-    keys: ['v', 'y'],
-    action: 'keys.value',
-    description: 'show the value; e edits it',
-    hint: 'value',
-    disabled: explainNoKey,
-    run: () => [{ type: 'value-wanted' }],
-  },
-  {
     keys: ['#'],
     action: 'keys.count',
     description: 'count the keys in the directory; the server visits every key to count them',
     disabled: explainNoDirectory,
     run: () => [{ type: 'count-wanted' }],
   },
-  createChangeBinding('N', 'new', 'create a key in this directory, optionally with a TTL'),
-  createChangeBinding('C', 'copy', 'copy the key or directory to another name'),
-  createChangeBinding('M', 'rename', 'rename or move the key or directory'),
-  createChangeBinding('delete', 'delete', 'delete the key or directory; shows a plan first'),
-  createChangeBinding('E', 'export', 'export the key or directory to a file'),
+  {
+    ...createChangeBinding('N', 'new', 'create a key in this directory, optionally with a TTL'),
+    hint: 'new',
+  },
   createChangeBinding('I', 'import', 'import keys from a file; shows the changes first'),
   {
     keys: ['u'],

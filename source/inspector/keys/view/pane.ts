@@ -14,6 +14,7 @@ import { keysBindings } from './bindings.js';
 import { largestKeysDialog } from './largest-keys-dialog.js';
 import { type ReadingToEnd, treeRow } from './rows.js';
 import { matchLines, searchDialog, searchNote, searchTitle } from './search-view.js';
+import { findKeysSubject } from './subject.js';
 import { keysTitle } from './title.js';
 import { usageDialog } from './usage-dialog.js';
 
@@ -138,6 +139,8 @@ export const keysPane: PaneModel<KeysState, KeysEvent> = {
   id: 'keys',
   name: 'Keys',
   bindings: keysBindings,
+  subject: findKeysSubject,
+  footer: ['return', '/', 'm', 'A', 'd', 'l', 'L', 'N', 'delete', 'H', 'w', 'c'],
   view,
   dialog: (state, size) =>
     largestKeysDialog(state, size) ?? usageDialog(state, size) ?? searchDialog(state, size),

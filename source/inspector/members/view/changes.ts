@@ -56,7 +56,9 @@ const explainNoLeader: Explain = (member, { evidence }) => {
   return findLeader(statuses)?.id === member.id ? `${memberLabel(member)} is the leader already.` : undefined;
 };
 
-export const changeBindings: readonly Binding<MembersState, MembersEvent>[] = [
+export const addBinding = createBinding('add', 'N', 'add', 'add a member', always);
+
+export const memberChangeBindings: readonly Binding<MembersState, MembersEvent>[] = [
   createBinding(
     'replace',
     'R',
@@ -73,7 +75,6 @@ export const changeBindings: readonly Binding<MembersState, MembersEvent>[] = [
     explainNoPromotion,
     'promote',
   ),
-  createBinding('add', 'N', 'add', 'add a member', always),
   createBinding('remove', 'delete', 'remove', 'remove the selected member', always),
   createBinding('update', 'e', 'update', 'change the peer URL of the selected member', always),
   createBinding('lead', 'L', 'lead', 'make the selected member the leader', explainNoLeader),

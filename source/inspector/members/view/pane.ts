@@ -13,10 +13,10 @@ import type { Binding } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
 import type { ShownFile } from '../../state/session.js';
 import type { MembersEvent, MembersState } from '../reduce.js';
-import { changeBindings, explainNoMembers } from './changes.js';
+import { addBinding, explainNoMembers } from './changes.js';
 import { detailRows } from './details.js';
 import { factRows, respondingText } from './facts.js';
-import { ownBindings } from './own/bindings.js';
+import { drillsBinding } from './own/bindings.js';
 import { ownDialog } from './own/dialogs.js';
 import { describeDrillKey, drillRows } from './own/drill.js';
 import { cutRows } from './own/processes.js';
@@ -39,7 +39,7 @@ const bindings: readonly Binding<MembersState, MembersEvent>[] = [
     isOffered: ({ showsDetails }) => showsDetails,
     run: () => [{ type: 'details-toggled' }],
   },
-  ...ownBindings,
+  drillsBinding,
   {
     keys: ['r'],
     action: 'members.refresh',
@@ -47,13 +47,16 @@ const bindings: readonly Binding<MembersState, MembersEvent>[] = [
     hint: 'refresh',
     run: () => [{ type: 'refresh-members' }],
   },
-  ...changeBindings,
+  addBinding,
 ];
 
 export const membersPane: PaneModel<MembersState, MembersEvent> = {
   id: 'members',
   name: 'Members',
   bindings,
+  subject: ({ cursor }) => ({ member: cursor }),
+  footer: ['return', 'D', 's', 'K', 'space', 'x'],
+  close: ({ showsDetails }) => (showsDetails ? { type: 'details-toggled' } : undefined),
   view,
   dialog: ownDialog,
   typing: () => null,

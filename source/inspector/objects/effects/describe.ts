@@ -1,4 +1,5 @@
-import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
+import { type ByteString, fromBytes, toBytes } from '../../../base/bytes/byte-string.js';
+import { explainError } from '../../../base/errors/explain-error.js';
 import { formatCount } from '../../../base/text/quantities.js';
 import type { Moment } from '../../../keyspace/history/moment.js';
 import { describeValue } from '../../../kubernetes/codec/describe.js';
@@ -22,9 +23,11 @@ import {
   readEventTimes,
 } from '../../../kubernetes/objects/tables/events.js';
 import { isOfHelm } from '../../../kubernetes/objects/tables/helm.js';
+import { changeFeed } from '../../effects/change-feed.js';
 import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import type { Services } from '../../effects/services.js';
-import { shownTimeMs } from '../state.js';
+import { createSleep } from '../../effects/sleep.js';
+import { type ObjectsEvent, shownTimeMs } from '../state.js';
 
 export interface DescribedKey {
   readonly root: ByteString;
@@ -41,8 +44,57 @@ const eventsMax = 2_000;
 
 const events = new KindCatalog().findServed('', 'events');
 
+/** The least time between two descriptions of an object that keeps changing, in milliseconds. */
+const updateMs = 250;
+
+/** Describes an object, and again after each change. Ends with the signal, or if the first read fails. */
+export async function followDescription(
+  services: Services,
+  described: DescribedKey,
+  signal: AbortSignal,
+  dispatch: (event: ObjectsEvent) => void,
+): Promise<void> {
+  const { key, root, kind, moment } = described;
+  const { namespace, name } = placeOf(key, root, kind);
+  const text = `${kind.singular} ${namespace === '' ? '' : `${namespace}/`}${name}`;
+  let isStale = false;
+  const describe = async (): Promise<boolean> => {
+    isStale = false;
+    const parts = await describeKey(services, described, signal).catch((error: unknown) =>
+      explainError(error),
+    );
+    dispatch(
+      typeof parts === 'string'
+        ? { type: 'page-failed', reason: parts }
+        : { type: 'object-described', description: { text, parts } },
+    );
+    return typeof parts !== 'string';
+  };
+  if (moment !== undefined) {
+    await describe();
+    return;
+  }
+  const stopListening = changeFeed(services).listen((message) => {
+    isStale ||=
+      message.kind === 'hole' ||
+      (message.kind === 'events' &&
+        message.events.some(({ kv }) => kv?.key.length === key.length && fromBytes(kv.key) === key));
+  });
+  try {
+    const isOpen = await describe();
+    while (isOpen && !signal.aborted) {
+      await createSleep(services)(updateMs, signal);
+      if (isStale) {
+        await describe();
+      }
+    }
+  } finally {
+    stopListening();
+  }
+}
+
 /** Reads an object and its events, and says in words how it is. Returns a sentence if it cannot be described. */
-export async function describeKey(
+async function describeKey(
   services: Services,
   described: DescribedKey,
   signal: AbortSignal,
@@ -56,7 +108,7 @@ export async function describeKey(
     return 'The object does not exist any more.';
   }
   if (value.kind !== 'object') {
-    return 'The value cannot be read as an object. ⏎ shows it.';
+    return 'The value cannot be read as an object. y shows it.';
   }
   const nowMs = shownTimeMs(moment, services.nowMs());
   const object = isOfHelm(kind) ? decodeRelease(value, true) : value;

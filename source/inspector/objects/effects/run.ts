@@ -4,6 +4,7 @@ import { keyText } from '../../../base/text/safe-text.js';
 import { EtcdError } from '../../../etcd/client/errors.js';
 import { Budget, ratesFor } from '../../../keyspace/tree/budget.js';
 import { definitionsDirectory } from '../../../kubernetes/codec/owners.js';
+import { splitKindParts } from '../../../kubernetes/codec/registry-key.js';
 import type { KindCatalog } from '../../../kubernetes/objects/catalog.js';
 import { EtcdObjects, keysOf } from '../../../kubernetes/objects/etcd-objects.js';
 import type { ObjectKind } from '../../../kubernetes/objects/kind.js';
@@ -17,7 +18,7 @@ import type { Services } from '../../effects/services.js';
 import { createSleep } from '../../effects/sleep.js';
 import type { RunEffect } from '../../state/step.js';
 import type { ObjectsEffect, ObjectsEvent } from '../state.js';
-import { describeKey } from './describe.js';
+import { followDescription } from './describe.js';
 import { findBuiltInDirectory, findBuiltInKind, findStoredKind, guessKind, readKinds } from './kinds.js';
 import { followLogs } from './pod-logs.js';
 import { type FoundTable, findRelated } from './related.js';
@@ -89,12 +90,10 @@ class ObjectsRuns {
         await followLogs(this.#services, effect, signal, send);
         return;
       }
-      const parts = await describeKey(this.#services, effect, signal);
-      send(
-        typeof parts === 'string'
-          ? { type: 'page-failed', reason: parts }
-          : { type: 'object-described', key: effect.key, parts, isUpdate: effect.isUpdate },
-      );
+      const { root, key } = effect;
+      const directory = `${splitKindParts(key.slice(root.length)).join('/')}/`;
+      const kind = effect.kind ?? (await this.#findKindOf(root, directory, signal, dispatch));
+      await followDescription(this.#services, { ...effect, kind }, signal, send);
     } catch (error) {
       if (!signal.aborted) {
         dispatch({ type: 'page-failed', reason: explainError(error) });
@@ -195,12 +194,22 @@ class ObjectsRuns {
           ? `This cluster has no kind ${target.name}.`
           : `The kind ${target.name} is unknown, but ${gap}.`;
       }
-      case 'directory': {
-        const { directory } = target;
-        const kind = findBuiltInDirectory(directory) ?? findStoredKind(await readAll(), directory);
-        return openAll(root, kind ?? (await this.#guess(root, directory, signal)));
-      }
+      case 'directory':
+        return openAll(root, await this.#findKindOf(root, target.directory, signal, dispatch));
     }
+  }
+
+  async #findKindOf(
+    root: ByteString,
+    directory: ByteString,
+    signal: AbortSignal,
+    dispatch: Dispatch,
+  ): Promise<ObjectKind> {
+    return (
+      findBuiltInDirectory(directory) ??
+      findStoredKind(await this.#readKinds(root, dispatch), directory) ??
+      this.#guess(root, directory, signal)
+    );
   }
 
   /** The argument is a namespace. For a kind without namespaces it is the name of an object, which is selected. */

@@ -13,16 +13,6 @@ const isAboutPods = ({ open }: ObjectsState): boolean => open?.query.kind.plural
 
 const hasListedPods = ({ open }: ObjectsState): boolean => open !== undefined && hasPods(open.query.kind);
 
-const hasLogs = (state: ObjectsState): boolean =>
-  isAboutPods(state) || (hasListedPods(state) && state.open?.query.kind.isNamespaced === true);
-
-function showLogs(state: ObjectsState): ObjectsEvent {
-  const key = selectedRow(state)?.key;
-  return isAboutPods(state) && key !== undefined
-    ? { type: 'pod-logs-wanted', key }
-    : { type: 'workload-logs-wanted' };
-}
-
 const explainNoNamespaces = ({ open }: ObjectsState): string | undefined =>
   open?.query.kind.isNamespaced === true ? undefined : 'This kind has no namespaces.';
 
@@ -89,34 +79,6 @@ export const objectsBindings: readonly ObjectsBinding[] = [
     ],
   },
   {
-    keys: ['l'],
-    action: 'objects.logs',
-    description: 'follow the logs of a pod, or of the pods of a workload or service, on this host',
-    hint: 'logs',
-    disabled: (state) =>
-      explainNoObject(state) ?? (hasLogs(state) ? undefined : 'Only pods and workloads have logs.'),
-    run: (state) => [showLogs(state)],
-  },
-  {
-    keys: ['x'],
-    action: 'objects.mask',
-    description: 'show a Secret with its values decoded',
-    hint: 'decode',
-    disabled: (state) =>
-      state.open?.query.kind.kind === 'Secret'
-        ? explainNoObject(state)
-        : 'x decodes Secrets. Press ctrl+w to show more columns.',
-    run: () => [{ type: 'object-entered', opens: 'secret' }],
-  },
-  {
-    keys: ['v', 'y'],
-    action: 'objects.value',
-    description: 'show the object as YAML; e edits it',
-    hint: (state) => (hasListedPods(state) ? 'YAML' : undefined),
-    disabled: explainNoObject,
-    run: () => [{ type: 'object-entered' }],
-  },
-  {
     keys: ['left'],
     action: 'objects.back',
     description: 'go back to the previous table, or to Keys',
@@ -137,22 +99,6 @@ export const objectsBindings: readonly ObjectsBinding[] = [
     run: () => [{ type: 'unwell-toggled' }],
   },
   {
-    keys: ['d'],
-    action: 'objects.describe',
-    description: 'describe the object, with its events',
-    hint: 'describe',
-    disabled: explainNoObject,
-    run: () => [{ type: 'description-wanted' }],
-  },
-  {
-    keys: ['h'],
-    action: 'objects.history',
-    description: 'list the changes of the object',
-    hint: 'history',
-    disabled: explainNoObject,
-    run: () => [{ type: 'object-entered', opens: 'history' }],
-  },
-  {
     keys: ['right'],
     action: 'objects.pods',
     description:
@@ -160,7 +106,7 @@ export const objectsBindings: readonly ObjectsBinding[] = [
     disabled: explainNoObject,
     run: (state) => [
       isAboutPods(state)
-        ? showLogs(state)
+        ? { type: 'pod-logs-wanted', key: selectedRow(state)?.key ?? '' }
         : { type: 'related-wanted', relation: hasListedPods(state) ? 'pods' : 'owned' },
     ],
   },
@@ -179,14 +125,6 @@ export const objectsBindings: readonly ObjectsBinding[] = [
     disabled: (state) =>
       isAboutPods(state) ? 'A pod owns no objects. Press o for its owner.' : explainNoObject(state),
     run: () => [{ type: 'related-wanted', relation: 'owned' }],
-  },
-  {
-    keys: ['w'],
-    action: 'objects.watch',
-    description: 'watch the changes of the object',
-    hint: 'watch',
-    disabled: explainNoObject,
-    run: () => [{ type: 'object-watched' }],
   },
   {
     keys: ['u'],
@@ -239,13 +177,6 @@ export const objectsBindings: readonly ObjectsBinding[] = [
     description: 'apply the filter to all objects of a large kind; the lower border shows the cost',
     disabled: explainNoSearch,
     run: () => [{ type: 'rest-wanted' }],
-  },
-  {
-    keys: ['T'],
-    action: 'objects.tree',
-    description: 'go to the key in the tree',
-    disabled: explainNoObject,
-    run: () => [{ type: 'object-revealed' }],
   },
   {
     keys: ['r'],

@@ -12,7 +12,7 @@ import { titleRoom } from '../../components/title-room.js';
 import { countPart } from '../query.js';
 import { layOutTable, pageRows } from '../reduce.js';
 import { createFilter } from '../row.js';
-import { type ObjectsEvent, type ObjectsState, type OpenTable, shownTimeMs } from '../state.js';
+import { type ObjectsEvent, type ObjectsState, type OpenTable, selectedRow, shownTimeMs } from '../state.js';
 import { objectsBindings, setFilter } from './bindings.js';
 import { headingRow, messageRow, objectRow } from './table.js';
 
@@ -234,6 +234,13 @@ export const objectsPane: PaneModel<ObjectsState, ObjectsEvent> = {
   id: 'objects',
   name: 'Objects',
   bindings: objectsBindings,
+  subject: (state) => ({
+    key: selectedRow(state)?.key,
+    root: state.open?.query.root,
+    kind: state.open?.query.kind,
+  }),
+  footer: ['return', 'x', 'd', 'l', 'y', 'h', '/', 'P'],
+  close: ({ trail }) => (trail.at(-1)?.isOpener === true ? { type: 'table-left' } : undefined),
   view,
   typing: ({ open, rows }) =>
     open?.isTyping === true

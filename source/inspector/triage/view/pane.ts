@@ -141,6 +141,7 @@ export const triagePane: PaneModel<TriageState, TriageEvent> = {
   id: 'triage',
   name: 'Triage',
   bindings,
+  subject: (state) => ({ finding: findSelected(state) }),
   view,
   typing: () => null,
   createResizeEvent: ({ columns, rows }) => ({ type: 'triage-resized', columns, rows }),

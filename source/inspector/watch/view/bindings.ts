@@ -3,17 +3,12 @@ import type { Binding } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
 import { currentChange } from '../selection.js';
 import type { WatchEvent, WatchState } from '../state.js';
-import { addTailMeaning, explainNoPod, explainNoTail } from './tail-bindings.js';
+import { addTailMeaning, explainNoTail } from './tail-bindings.js';
 
 type WatchBinding = Binding<WatchState, WatchEvent>;
 
 const explainNoChange = (state: WatchState): string | undefined =>
   currentChange(state) === undefined ? 'No change is selected.' : undefined;
-
-export const explainNoDeletion = (state: WatchState): string | undefined =>
-  currentChange(state)?.type === 'deleted'
-    ? undefined
-    : 'Select a deletion first. Press F twice to list only deletions.';
 
 const logBindings: readonly WatchBinding[] = [
   {
@@ -54,30 +49,6 @@ const logBindings: readonly WatchBinding[] = [
     description: 'show what changes most, and which requests and clients load etcd',
     hint: 'busiest',
     run: () => [{ type: 'top-opened' }],
-  },
-  {
-    keys: ['T'],
-    action: 'watch.reveal',
-    description: 'go to the key in the tree',
-    hint: 'to key',
-    disabled: explainNoChange,
-    run: () => [{ type: 'change-revealed' }],
-  },
-  {
-    keys: ['v'],
-    action: 'watch.value',
-    description: 'show the value of the key',
-    hint: 'value',
-    disabled: explainNoChange,
-    run: () => [{ type: 'change-opened' }],
-  },
-  {
-    keys: ['u'],
-    action: 'watch.undelete',
-    changes: 'cluster',
-    description: 'undelete the key, or all keys that were deleted with it',
-    disabled: explainNoDeletion,
-    run: () => [{ type: 'restore-wanted' }],
   },
   {
     keys: ['*'],
@@ -130,15 +101,6 @@ export const watchBindings: readonly WatchBinding[] = [
     description: 'show the pods of Kubernetes by workload, or the list of changes again',
     hint: ({ tail, hasKubernetes }) => (tail.isShown ? 'changes' : hasKubernetes ? 'tail pods' : undefined),
     run: () => [{ type: 'tail-toggled' }],
-  },
-  {
-    keys: ['l'],
-    action: 'watch.pod-logs',
-    needs: 'registry',
-    description: 'in the pod tail, show the last log lines of a pod that runs on this host',
-    hint: ({ tail }) => (tail.isShown ? 'logs' : undefined),
-    disabled: explainNoPod,
-    run: () => [{ type: 'tail-logs-wanted' }],
   },
   {
     keys: ['i'],

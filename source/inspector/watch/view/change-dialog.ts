@@ -10,7 +10,7 @@ import {
   hexLease,
 } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
-import { cutRow, span } from '../../../base/text/rows.js';
+import { cutRow, rowText, span } from '../../../base/text/rows.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
 import { findChangedObject, findIdentifyingValue } from '../../../keyspace/watch/changed-object.js';
 import { findWriterOfChange } from '../../../keyspace/watch/incremental-filter.js';
@@ -22,7 +22,7 @@ import { noiseRules } from '../../../kubernetes/codec/noise-rules.js';
 import { bindingWriter } from '../../../kubernetes/codec/writer.js';
 import { keyName } from '../../components/key-name.js';
 import type { PaneSize } from '../../components/pane-model.js';
-import type { ChangeDialog } from '../dialog.js';
+import type { ChangeDialog, WatchDialog } from '../dialog.js';
 import { differenceRows } from './difference-rows.js';
 
 const labelWidth = 10;
@@ -140,6 +140,17 @@ function comparisonRows(
 function linesOf(dialog: ChangeDialog, columns: number): readonly Row[] {
   const rows: readonly Row[] = [...headRows(dialog.change, columns), [], ...comparisonRows(dialog, columns)];
   return rows.map((row) => cutRow(row, columns));
+}
+
+/** Copied lines are cut only beyond this width. */
+const copiedColumns = 10_000;
+
+/** Returns a change as text for the clipboard. Secrets stay masked, unless the open dialog shows them. */
+export function changeText(change: LoggedChange, open: WatchDialog | undefined): string {
+  const closed = { kind: 'change', number: 0, change, isRevealed: false, showsManagers: false } as const;
+  return linesOf(open?.kind === 'change' ? open : closed, copiedColumns)
+    .map((row) => rowText(row).trimEnd())
+    .join('\n');
 }
 
 /** Longer names are cut, to leave room for what happened. */

@@ -2,7 +2,6 @@ import { isLoadDimension } from '../../../triage/report/load-table.js';
 import type { Binding } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
 import type { WatchEvent, WatchState } from '../state.js';
-import { explainNoDeletion } from './bindings.js';
 
 type WatchBinding = Binding<WatchState, WatchEvent>;
 
@@ -31,26 +30,10 @@ export const changeBindings: readonly WatchBinding[] = [
     run: () => [{ type: 'detail-moved', by: 1 }],
   },
   {
-    keys: ['T', 'o'],
+    keys: ['o'],
     action: 'watch.change.reveal',
     description: 'go to the key in the tree',
-    hint: 'to key',
     run: () => [{ type: 'change-revealed' }],
-  },
-  {
-    keys: ['v'],
-    action: 'watch.change.value',
-    description: 'show the value of the key',
-    hint: 'value',
-    run: () => [{ type: 'change-opened' }],
-  },
-  {
-    keys: ['u'],
-    action: 'watch.change.undelete',
-    description: 'undelete the key, or all keys that were deleted with it',
-    hint: 'undelete',
-    disabled: explainNoDeletion,
-    run: () => [{ type: 'restore-wanted' }],
   },
   {
     keys: ['*'],

@@ -18,6 +18,7 @@ import { changeBindings, noiseBindings, topBindings } from './dialog-bindings.js
 import { entryRows } from './entry-rows.js';
 import { nameSpans, nameWidth, shortKeyName } from './key-name.js';
 import { noiseLines, noiseTitle } from './noise-dialog.js';
+import { findWatchSubject } from './subject.js';
 import { tailContent } from './tail-content.js';
 import { topLines, topTitle } from './top-dialog.js';
 
@@ -232,6 +233,8 @@ function dialogView(state: WatchState, size: PaneSize): DialogModel<WatchState, 
         tone: 'plain',
         lines: changeLines(open, size),
         bindings: changeBindings,
+        closeForAction: { type: 'watch-dialog-left' },
+        footer: ['left', 'right', 'u', 'c', 'y', 'h', 'l', 'T', '*'],
       };
     case 'noise':
       return {
@@ -267,6 +270,9 @@ export const watchPane: PaneModel<WatchState, WatchEvent> = {
   id: 'watch',
   name: 'Watch',
   bindings: watchBindings,
+  subject: findWatchSubject,
+  footer: ['p', 'space', 'return', 'u', '/', 'l', 'y', 'c'],
+  close: ({ tail }) => (tail.isShown && tail.opened !== undefined ? { type: 'tail-left' } : undefined),
   view: watchContent,
   dialog: dialogView,
   typing: ({ typed, tail }) => {

@@ -1,7 +1,7 @@
 import type { Binding } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
 import type { WatchEvent, WatchState } from '../state.js';
-import { selectedPodKey, selectedTailLine } from '../tail.js';
+import { selectedTailLine } from '../tail.js';
 
 type WatchBinding = Binding<WatchState, WatchEvent>;
 
@@ -12,15 +12,6 @@ const explainNoObject = (state: WatchState): string | undefined =>
 
 export const explainNoTail = ({ tail }: WatchState): string | undefined =>
   tail.isShown ? undefined : 'This shortcut works in the pod tail. Press p to show it.';
-
-export function explainNoPod(state: WatchState): string | undefined {
-  if (!state.tail.isShown) {
-    return explainNoTail(state);
-  }
-  return selectedPodKey(state.tail, state) === undefined
-    ? 'Select one pod first. Press ⏎ to list all pods of a workload.'
-    : undefined;
-}
 
 function explainNoEntry(state: WatchState): string | undefined {
   if (state.tail.opened !== undefined) {
@@ -53,11 +44,6 @@ const tailBindings: readonly Pick<WatchBinding, 'keys' | 'hint' | 'disabled' | '
     keys: ['space'],
     hint: ({ tail }) => (tail.isPaused ? 'follow' : 'pause'),
     run: () => [{ type: 'tail-pause-toggled' }],
-  },
-  {
-    keys: ['v'],
-    disabled: explainNoObject,
-    run: () => [{ type: 'tail-value-wanted' }],
   },
   ...listBindings<WatchState, WatchEvent>('watch', {
     move: (by) => ({ type: 'tail-moved', by }),

@@ -253,7 +253,7 @@ describe('the watch pane filters', () => {
 });
 
 describe('the watch pane tells others', () => {
-  test('where the selected key is, and that its value is wanted', () => {
+  test('where the selected key is', () => {
     const watch = watching(5);
     watch.send({ type: 'log-moved', by: -1 });
     const key = new Uint8Array(Buffer.from('/k/3'));
@@ -264,10 +264,6 @@ describe('the watch pane tells others', () => {
         { type: 'reveal-key', key: Buffer.from(key) },
         { type: 'focus', pane: 'keys' },
       ]),
-    );
-    assert.deepEqual(
-      reduceWatch(watch.state(), { type: 'change-opened' }).intents.map(({ type }) => type),
-      ['show-key', 'focus'],
     );
   });
 

@@ -13,6 +13,8 @@ import {
 import { type PaneId, paneIds } from '../../../state/intent.js';
 import { type PaneOf, panes } from '../../layout/panes.js';
 import { globalBindings } from '../bindings.js';
+import { type SubjectAction, selectionOf } from '../subjects/action.js';
+import { type SubjectKind, subjectKinds } from '../subjects/kinds.js';
 import { argumentCommands } from './argument-commands.js';
 import type { Command } from './command.js';
 import { kindCommands } from './kind-commands.js';
@@ -52,6 +54,33 @@ function paneCommands<Id extends PaneId>(id: Id): readonly Command[] {
   return pane.bindings.map(commandOf);
 }
 
+function createSubjectCommand(
+  { noun, isSelected }: SubjectKind,
+  action: SubjectAction,
+  name: string,
+): Command {
+  const pane = paneIds.find((id) => name.startsWith(`${id}.`));
+  const select = (state: AppState) => selectionOf(state, pane ?? state.ui.focus);
+  return {
+    name,
+    description: action.description,
+    keys: keyLabels(action),
+    isChange: action.changes !== undefined,
+    needs: pane === 'objects' ? 'registry' : action.needs,
+    isOffered: (state) =>
+      (pane !== undefined || isSelected(select(state))) && action.isOffered?.(select(state)) !== false,
+    disabled: (state) =>
+      isSelected(select(state)) ? action.disabled?.(select(state)) : `Select a ${noun} first.`,
+    run: (state) => [...focusPane(state, select(state).pane), ...action.run(select(state))],
+  };
+}
+
+const subjectCommands: readonly Command[] = subjectKinds.flatMap((kind) =>
+  kind.actions.flatMap((action) =>
+    [action.action, ...(action.aliases ?? [])].map((name) => createSubjectCommand(kind, action, name)),
+  ),
+);
+
 const createDetailsCommand = (name: string, aliases: readonly string[], subject: string): Command => ({
   name,
   aliases,
@@ -90,7 +119,7 @@ const isOffered = ({ name }: Command): boolean => !argumentCommandNames.has(name
 export const commands: readonly Command[] = [
   ...argumentCommands,
   ...drillCommands,
-  ...[...globalCommands, ...paneIds.flatMap(paneCommands)].filter(isOffered),
+  ...[...globalCommands, ...paneIds.flatMap(paneCommands), ...subjectCommands].filter(isOffered),
   createDetailsCommand('certs', ['cert', 'certificates'], 'TLS certificate'),
   createDetailsCommand('metrics', [], 'metrics'),
   ...kindCommands,

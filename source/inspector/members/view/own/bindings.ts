@@ -26,18 +26,19 @@ const explainProcess =
 
 const isPaused = (state: MembersState): boolean => findProcess(state)?.state === 'paused';
 
-export const ownBindings: readonly OwnBinding[] = [
-  {
-    keys: ['D'],
-    action: 'members.drills',
-    changes: 'this-host',
-    description: 'choose a drill, such as losing the leader, or end the drill (local clusters only)',
-    hint: ({ own }) => (own?.drill === undefined ? 'drills' : 'end the drill'),
-    isOffered,
-    run: ({ own }) => [
-      own?.drill === undefined ? { type: 'own-dialog-opened', kind: 'drills' } : { type: 'drill-left' },
-    ],
-  },
+export const drillsBinding: OwnBinding = {
+  keys: ['D'],
+  action: 'members.drills',
+  changes: 'this-host',
+  description: 'choose a drill, such as losing the leader, or end the drill (local clusters only)',
+  hint: ({ own }) => (own?.drill === undefined ? 'drills' : 'end the drill'),
+  isOffered,
+  run: ({ own }) => [
+    own?.drill === undefined ? { type: 'own-dialog-opened', kind: 'drills' } : { type: 'drill-left' },
+  ],
+};
+
+export const processBindings: readonly OwnBinding[] = [
   {
     keys: ['s'],
     action: 'members.stop',

@@ -1,0 +1,95 @@
+/** The shortcuts that exist now, in order of precedence. The keyboard and all hints use these lists. */
+
+import { dialogRoom } from '../../components/dialog.js';
+import { adaptBinding, type Binding, offeredBindings } from '../../keymap/binding.js';
+import { type Hint, hintsOf, keyLabel } from '../../keymap/labels.js';
+import {
+  type AppEvent,
+  type AppState,
+  type DomainEvents,
+  type DomainStates,
+  domainEvent,
+} from '../../state/app.js';
+import type { PaneId } from '../../state/intent.js';
+import { findDialogHost, isUnread } from '../layout/dialogs.js';
+import { type DialogHostId, dialogOf, type PaneOf, panes } from '../layout/panes.js';
+import { type AppBinding, copyBinding, globalBindings } from './bindings.js';
+import { type Selection, selectionOf } from './subjects/action.js';
+import { subjectKinds } from './subjects/kinds.js';
+
+function adaptDomainBindings<Id extends DialogHostId>(
+  id: Id,
+  bindings: readonly Binding<DomainStates[Id], DomainEvents[Id]>[],
+): readonly AppBinding[] {
+  return bindings.map((binding) =>
+    adaptBinding(
+      binding,
+      (state: AppState) => state[id],
+      (events) => events.map((event) => domainEvent(id, event)),
+    ),
+  );
+}
+
+const adapted: Partial<Record<PaneId, readonly AppBinding[]>> = {};
+
+export function listPaneBindings<Id extends PaneId>(id: Id): readonly AppBinding[] {
+  const pane: PaneOf<Id> = panes[id];
+  const bindings = adapted[id] ?? adaptDomainBindings(id, pane.bindings);
+  adapted[id] = bindings;
+  return bindings;
+}
+
+/** @param closing events that close what covers the pane, before an action runs */
+function listSubjectShortcuts(
+  selection: Selection,
+  closing: readonly AppEvent[] = [],
+): readonly AppBinding[] {
+  return subjectKinds
+    .flatMap(({ isSelected, actions }) => (isSelected(selection) ? offeredBindings(actions, selection) : []))
+    .map((action) =>
+      adaptBinding(
+        action,
+        () => selection,
+        (events) => [...closing, ...events],
+      ),
+    );
+}
+
+export const listPaneShortcuts = (state: AppState): readonly AppBinding[] => [
+  ...offeredBindings(listPaneBindings(state.ui.focus), state),
+  ...listSubjectShortcuts(selectionOf(state, state.ui.focus)),
+  ...globalBindings,
+];
+
+export function listDialogShortcuts<Id extends DialogHostId>(state: AppState, id: Id): readonly AppBinding[] {
+  const { bindings = [], closeForAction } = dialogOf(state, id, dialogRoom(state.ui)) ?? {};
+  const own = offeredBindings(adaptDomainBindings(id, bindings), state);
+  return closeForAction === undefined || id !== state.ui.focus
+    ? own
+    : [
+        ...own,
+        copyBinding,
+        ...listSubjectShortcuts(selectionOf(state, state.ui.focus), [domainEvent(id, closeForAction)]),
+      ];
+}
+
+/** Puts the hints of these keys first, and leaves out a hint that repeats an earlier text. */
+function rankHints(hints: readonly Hint[], keys: readonly string[]): readonly Hint[] {
+  const first = keys.flatMap((key) => hints.find((hint) => hint.key === keyLabel(key)) ?? []);
+  return [...first, ...hints].filter(
+    ({ text }, at, all) => all.findIndex((hint) => hint.text === text) === at,
+  );
+}
+
+export const paneHints = (state: AppState): readonly Hint[] =>
+  rankHints(hintsOf(listPaneShortcuts(state), state), panes[state.ui.focus].footer ?? []);
+
+/** Return scrolls while the dialog has unread lines, and its hint says so. */
+export function dialogHints(state: AppState): readonly Hint[] {
+  const host = findDialogHost(state);
+  const hints = host === undefined ? [] : hintsOf(listDialogShortcuts(state, host), state);
+  const { footer } = (host && dialogOf(state, host, dialogRoom(state.ui))) ?? {};
+  return (footer === undefined ? hints : rankHints(hints, footer)).map((hint) =>
+    isUnread(state) && hint.key === keyLabel('return') ? { ...hint, text: 'read on' } : hint,
+  );
+}

@@ -1,0 +1,3 @@
+import type { SubjectAction } from './action.js';
+
+export const findingActions: readonly SubjectAction[] = [];

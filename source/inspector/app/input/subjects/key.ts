@@ -1,0 +1,103 @@
+import { toBytes } from '../../../../base/bytes/byte-string.js';
+import { domainEvent } from '../../../state/app.js';
+import { explainNoPlan } from '../../../state/session.js';
+import { explainNoEdit } from '../../../value/edit.js';
+import { type Selection, type SubjectAction, send } from './action.js';
+import { findObject, openValue } from './object.js';
+
+/** Value has its own history, edit and deletion, which act on the revision that it shows. */
+const isInList = ({ pane }: Selection): boolean => pane !== 'value';
+
+export const keyActions: readonly SubjectAction[] = [
+  {
+    keys: ['y', 'v'],
+    action: 'selected.value',
+    aliases: ['keys.value', 'watch.value', 'objects.value'],
+    description: 'show the value; an object is shown as YAML',
+    hint: (selection) => (findObject(selection) === undefined ? 'value' : 'YAML'),
+    isOffered: (selection) =>
+      isInList(selection) || selection.app.value.past !== undefined || selection.app.ui.reader !== undefined,
+    run: (selection) => openValue(selection, 'value'),
+  },
+  {
+    keys: ['h', 'H'],
+    action: 'selected.history',
+    aliases: ['objects.history'],
+    description: 'list the changes of an object, or show the older values of a key',
+    hint: 'history',
+    isOffered: isInList,
+    run: (selection) => openValue(selection, findObject(selection) === undefined ? 'versions' : 'history'),
+  },
+  {
+    keys: ['e'],
+    action: 'selected.edit',
+    changes: 'cluster',
+    description: 'edit the value in $EDITOR; shows a plan before it writes',
+    isOffered: isInList,
+    disabled: ({ app, subject }) =>
+      app.value.key === subject.key ? undefined : 'Press y to read the value first, and edit it there.',
+    run(selection) {
+      const text = explainNoEdit(selection.app.value);
+      return [
+        ...send({ type: 'focus', pane: 'value' }),
+        ...(text === undefined
+          ? [domainEvent('value', { type: 'edit-wanted', bypasses: false })]
+          : send({ type: 'notify', tone: 'warning', text })),
+      ];
+    },
+  },
+  {
+    keys: ['w'],
+    action: 'selected.watch',
+    aliases: ['objects.watch'],
+    description: 'watch the changes of the key',
+    hint: 'watch',
+    isOffered: ({ pane }) => pane !== 'watch',
+    run: ({ subject: { key = '' } }) =>
+      send({ type: 'watch-prefix', prefix: toBytes(key) }, { type: 'focus', pane: 'watch' }),
+  },
+  {
+    keys: ['T'],
+    action: 'selected.tree',
+    aliases: ['watch.reveal', 'objects.tree'],
+    description: 'go to the key in the tree',
+    hint: 'to key',
+    isOffered: ({ pane }) => pane !== 'keys',
+    run: ({ subject: { key = '' } }) =>
+      send({ type: 'reveal-key', key: toBytes(key) }, { type: 'focus', pane: 'keys' }),
+  },
+];
+
+/** A row that is both a key and a directory counts as the directory. */
+const createPathAction = (
+  shortcut: string,
+  action: 'copy' | 'rename' | 'delete' | 'export',
+  description: string,
+): SubjectAction => ({
+  keys: [shortcut],
+  action: `selected.${action}`,
+  aliases: [`keys.${action}`],
+  changes: action === 'export' ? 'this-host' : 'cluster',
+  description,
+  disabled: ({ app }) => (action === 'export' ? undefined : explainNoPlan(app.actions)),
+  run: ({ app, subject: { key = '', directory } }) =>
+    send({
+      type: 'change-keys',
+      action,
+      key: directory ?? key,
+      isPrefix: directory !== undefined,
+      revision: app.ui.moment?.revision,
+    }),
+});
+
+export const pathActions: readonly SubjectAction[] = [
+  createPathAction('C', 'copy', 'copy the key or directory to another name'),
+  createPathAction('M', 'rename', 'rename or move the key or directory'),
+  {
+    ...createPathAction('delete', 'delete', 'delete the key or directory; shows a plan first'),
+    hint: (selection) =>
+      findObject(selection) === undefined && selection.subject.change === undefined ? 'delete' : undefined,
+    isOffered: isInList,
+  },
+  { ...createPathAction('E', 'export', 'export the key or directory to a file'), isOffered: isInList },
+];

@@ -1,0 +1,18 @@
+import { adaptBinding } from '../../../keymap/binding.js';
+import { memberChangeBindings } from '../../../members/view/changes.js';
+import { processBindings } from '../../../members/view/own/bindings.js';
+import { domainEvent } from '../../../state/app.js';
+import type { Selection, SubjectAction } from './action.js';
+
+/** The reducer of Members acts on the member under its cursor, so the cursor moves there first. */
+export const memberActions: readonly SubjectAction[] = [...processBindings, ...memberChangeBindings].map(
+  (binding) =>
+    adaptBinding(
+      binding,
+      ({ app, subject: { member = 0 } }: Selection) => ({ ...app.members, cursor: member }),
+      (events, { app, subject: { member = 0 } }) =>
+        [{ type: 'cursor-moved', by: member - app.members.cursor } as const, ...events].map((event) =>
+          domainEvent('members', event),
+        ),
+    ),
+);

@@ -1,0 +1,114 @@
+import { type ByteString, toBytes } from '../../../../base/bytes/byte-string.js';
+import { isObjectPlace, registryKey } from '../../../../kubernetes/codec/registry-key.js';
+import { builtInKinds } from '../../../../kubernetes/objects/built-in-kinds.js';
+import type { ObjectKind } from '../../../../kubernetes/objects/kind.js';
+import { hasPods, offerFormat } from '../../../objects/query.js';
+import { type AppEvent, domainEvent } from '../../../state/app.js';
+import type { Intent } from '../../../state/intent.js';
+import { type Selection, type SubjectAction, send } from './action.js';
+
+interface SelectedObject {
+  readonly key: ByteString;
+  readonly root: ByteString;
+  /** Undefined for a custom resource whose definition must be read first. */
+  readonly kind: ObjectKind | undefined;
+}
+
+function findRoot(
+  {
+    app: {
+      triage: { kubernetes },
+    },
+  }: Selection,
+  key: ByteString,
+): ByteString | undefined {
+  if (kubernetes.kind === 'judged' && kubernetes.root !== undefined && isObjectPlace(kubernetes.root, key)) {
+    return kubernetes.root;
+  }
+  return kubernetes.kind === 'absent' ? undefined : registryKey(key)?.root;
+}
+
+export function findObject(selection: Selection): SelectedObject | undefined {
+  const { key, root = key && findRoot(selection, key), kind } = selection.subject;
+  if (key === undefined || root === undefined) {
+    return undefined;
+  }
+  return {
+    key,
+    root,
+    kind: kind ?? builtInKinds.find(({ directory }) => key.startsWith(directory, root.length)),
+  };
+}
+
+export function openValue(
+  selection: Selection,
+  opens: Extract<Intent, { type: 'show-key' }>['opens'],
+): readonly AppEvent[] {
+  const object = findObject(selection);
+  return send(
+    {
+      type: 'show-key',
+      key: toBytes(selection.subject.key ?? ''),
+      opens,
+      ...(object && { format: offerFormat(object.kind) }),
+    },
+    { type: 'focus', pane: 'value' },
+  );
+}
+
+function findLogsRequest(selection: Selection): Intent | undefined {
+  const { podKey } = selection.subject;
+  const { key = '', root = '', kind } = findObject(selection) ?? {};
+  if (podKey !== undefined || kind?.plural === 'pods') {
+    return { type: 'pod-logs-wanted', key: podKey ?? key };
+  }
+  return kind?.isNamespaced === true && hasPods(kind)
+    ? { type: 'pod-logs-wanted', key, workload: { root, kind } }
+    : undefined;
+}
+
+/** The capital letters are for the panes in which the small letter has another meaning. */
+export const objectActions: readonly SubjectAction[] = [
+  {
+    keys: ['d', 'D'],
+    action: 'selected.describe',
+    aliases: ['objects.describe'],
+    needs: 'registry',
+    description: 'describe the object, with its events',
+    hint: 'describe',
+    disabled: ({ subject }) =>
+      subject.change?.type === 'deleted' ? 'The object was deleted. Press h for its history.' : undefined,
+    run(selection) {
+      const object = findObject(selection);
+      return object === undefined ? [] : [domainEvent('objects', { type: 'description-wanted', ...object })];
+    },
+  },
+  {
+    keys: ['l', 'L'],
+    action: 'selected.logs',
+    aliases: ['objects.logs', 'watch.pod-logs'],
+    needs: 'registry',
+    description: 'follow the logs of a pod, or of the pods of a workload or service, on this host',
+    hint: 'logs',
+    disabled: (selection) =>
+      findLogsRequest(selection) === undefined ? 'Only pods and workloads have logs.' : undefined,
+    run(selection) {
+      const request = findLogsRequest(selection);
+      return request === undefined ? [] : send(request);
+    },
+  },
+  {
+    keys: ['x'],
+    action: 'selected.decode',
+    aliases: ['objects.mask'],
+    needs: 'registry',
+    description: 'show a Secret with its values decoded',
+    hint: 'decode',
+    isOffered: ({ pane }) => pane !== 'value',
+    disabled: (selection) =>
+      findObject(selection)?.kind?.kind === 'Secret'
+        ? undefined
+        : 'x decodes Secrets. Press ctrl+w to show more columns.',
+    run: (selection) => openValue(selection, 'secret'),
+  },
+];

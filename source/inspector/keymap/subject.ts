@@ -1,0 +1,23 @@
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import type { LoggedChange } from '../../keyspace/watch/log-entry.js';
+import type { ObjectKind } from '../../kubernetes/objects/kind.js';
+import type { Finding } from '../../triage/finding.js';
+
+/**
+ * What is selected in a pane. A row can be several things, such as a change and the pod that it changed. Each
+ * part brings its actions, which are declared in `app/input/subjects/`.
+ */
+export interface Subject {
+  /** A plain key, or the key of a Kubernetes object. */
+  readonly key?: ByteString | undefined;
+  /** The root of the object's registry, and its kind. Both are derived from the key if they are left out. */
+  readonly root?: ByteString | undefined;
+  readonly kind?: ObjectKind | undefined;
+  /** The only pod of a workload. */
+  readonly podKey?: ByteString | undefined;
+  readonly directory?: ByteString | undefined;
+  readonly change?: LoggedChange | undefined;
+  /** An index into the members of the evidence. */
+  readonly member?: number | undefined;
+  readonly finding?: Finding | undefined;
+}
