@@ -1,6 +1,7 @@
 import { lowerV8WorkerPriority } from '../../node-core/shared/thread-priority.js';
 import type { EtcdClient } from '../etcd/client/api.js';
 import { saveSettings } from '../inspector/config/settings-file.js';
+import { ScreenRepairs } from './change/repair/on-screen.js';
 import { createClusters, type StartedCluster } from './cluster/clusters.js';
 import type { CommandIo, Invocation } from './shared/command.js';
 import { identityFlag } from './shared/file-flag.js';
@@ -20,9 +21,10 @@ export const canDraw = (io: CommandIo): boolean => isTerminal(io) && io.env['TER
 /** Runs the inspector until it ends. Needs a terminal that can draw. @returns the exit code */
 export async function runOnTerminal(
   client: EtcdClient,
-  { flags, io }: Invocation,
+  invocation: Invocation,
   target: StartedCluster & { readonly notes: readonly string[] },
 ): Promise<number> {
+  const { flags, io } = invocation;
   const { runInspector } = await loadInspector();
   const kept = await loadCheckedSettings(io);
   setTimeout(() => void finishStart(), deferredWorkMs).unref();
@@ -31,6 +33,7 @@ export async function runOnTerminal(
     ? (await import('./shared/backup-fetcher.js')).fetcherOf({ flags, io })
     : undefined;
   yieldToScreen(io);
+  const repairs = new ScreenRepairs(invocation);
   return runInspector({
     client,
     contextName: target.contextName,
@@ -51,6 +54,9 @@ export async function runOnTerminal(
     stderr: process.stderr,
     environment: io.env,
     fetcher,
+    user: target.options.user,
+    runRepair: repairs.run,
+    onExit: () => repairs.finish(),
     settingsStore: { ...kept, save: (settings) => saveSettings(kept.file, settings) },
   });
 }

@@ -58,7 +58,7 @@ export async function runCommandLine(argv: readonly string[], io: CommandIo): Pr
     return printInformation(await helpText(command, topic ?? operands[0], io), io);
   }
   setGivenLogin({ flags, io });
-  const runInstead = (meant: readonly string[]) => runCommandLine(meant, io);
+  const runInstead = (meant: readonly string[], own = io) => runCommandLine(meant, own);
   const invocation = { name: command.name, operands, flags, repeated, rest, io, runInstead };
   if ('isTTY' in io.stderr && io.stderr.isTTY === true && etcdctlNames.has(command.name)) {
     await (await import('../commands/aliases/difference-note.js')).noteDifferences(command.name, invocation);

@@ -15,6 +15,7 @@ export interface DetailLine {
   readonly isCommand?: true;
   /** A line for a file gets no margin, because it is copied with its indentation. */
   readonly isPasted?: true;
+  readonly isShortcut?: true;
 }
 
 const labelWidth = 10;
@@ -32,6 +33,7 @@ interface DetailOptions {
    * shows.
    */
   readonly isBrief?: boolean;
+  readonly adaptItem?: (item: AdviceItem) => AdviceItem;
 }
 
 /** @param width undefined to leave the lines unwrapped */
@@ -39,14 +41,14 @@ export function listDetailLines(
   finding: Finding,
   width: number | undefined,
   flags: CommandFlags,
-  { advice, isBrief = false }: DetailOptions = {},
+  { advice, isBrief = false, adaptItem = (item) => item }: DetailOptions = {},
 ): readonly DetailLine[] {
   const findRoom = (prefixWidth: number): number => Math.max(widthMin, (width ?? Infinity) - prefixWidth);
   const layOut = (label: string, prefixWidth: number, lines: readonly string[]): readonly DetailLine[] =>
     lines.map((text, index) => ({ prefix: (index === 0 ? label : '').padEnd(prefixWidth), text }));
   const { title, why, change } = finding;
   const facts = isBrief ? listNewFacts(finding) : splitFacts(finding.evidence);
-  const items = listAdviceItems(finding, advice, isBrief);
+  const items = listAdviceItems(finding, advice, isBrief).map(adaptItem);
   const file = change?.lines.length ? [change.path] : [];
   const above = [title, ...file];
   const shorten = isBrief
@@ -68,13 +70,14 @@ export function listDetailLines(
       ),
     ),
     ...layOut('why', labelWidth, wrapAfter(labelWidth, shorten(why))),
-    ...items.flatMap(({ label, text, commands, pasted = [] }) => [
+    ...items.flatMap(({ label, text, commands, pasted = [], shortcuts = [] }) => [
       ...layOut(
         label,
         numberWidth,
         wrapAfter(numberWidth, adaptText(shorten(startSentence(text), true), flags)),
       ),
       ...pasted.map((line) => ({ prefix: '', text: line, isPasted: true as const })),
+      ...shortcuts.map((line) => ({ prefix: commandIndent, text: line, isShortcut: true as const })),
       ...commands.map((each) => ({
         prefix: commandIndent,
         text: commandText(each, flags),

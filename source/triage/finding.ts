@@ -49,6 +49,8 @@ export interface Finding<Rule extends RuleId = RuleId> {
   readonly raisedBy?: readonly Finding[];
   /** The static pod of this host that it is about. It is not in the JSON. */
   readonly program?: string | undefined;
+  /** The object of Kubernetes that it is about, or the first of several. It is not in the JSON. */
+  readonly object?: ObjectName | undefined;
   /** Set if an upgrade that is under way causes it. It is not in the JSON. */
   readonly followsUpgrade?: true;
   /** Set for an `ok` finding about a fault that is still inside its grace period. It is not in the JSON. */
@@ -70,6 +72,13 @@ export interface Finding<Rule extends RuleId = RuleId> {
   readonly next: Steps;
   /** The commands for those steps, in the order to type them. */
   readonly commands?: readonly StepCommand[];
+}
+
+/** Hostile text. `kind` is a name that kubectl takes. */
+export interface ObjectName {
+  readonly kind: string;
+  readonly namespace?: string;
+  readonly name: string;
 }
 
 /** `step` is the text of the step that the command carries out. Without it, the command follows the last step. */

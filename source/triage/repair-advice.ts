@@ -16,6 +16,10 @@ export interface AdviceItem {
   readonly commands: readonly TypedCommand[];
   /** Lines for a file, which are printed with their own indentation and no other. */
   readonly pasted?: readonly string[];
+  /** Set if the command repairs this host. It is the text without any mention of that command. */
+  readonly remedy?: string;
+  /** Lines with the inspector's shortcuts, which replace commands. */
+  readonly shortcuts?: readonly string[];
 }
 
 /** Marks a warning that `--yes` does not pass. */
@@ -87,7 +91,7 @@ export function listRepairItems(advice: RepairAdvice, isBrief = false): readonly
   const text = `Or ${advice.title.replace(/^./u, (letter) => letter.toLowerCase())}, without your edit`;
   return [
     ...listCorrectionItems(correction),
-    { label: '→', text, commands: [etcdscopeCommand('repair')] },
+    { label: '→', text, remedy: text, commands: [etcdscopeCommand('repair')] },
     ...listDoubtItems(advice.doubts),
   ];
 }
@@ -133,6 +137,7 @@ function listRemedyItems(advice: RepairAdvice, isBrief: boolean): readonly Advic
     {
       label: '→',
       text: `${title}. This command shows its plan, and asks first`,
+      remedy: title,
       commands: [etcdscopeCommand('repair')],
     },
   ];

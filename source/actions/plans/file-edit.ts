@@ -14,6 +14,9 @@ export interface FileEdit {
 
 export const nameEdited = ({ path }: FileEdit): string => safeText(basename(path));
 
+export const labelEdit = (edit: FileEdit): string =>
+  `Changes to ${nameEdited(edit)}${edit.lines.length > 0 ? ' (a copy of your version is kept)' : ''}`;
+
 /** If the diff is too long, its hunk headers go first, and then its end. */
 export function formatEdit(edit: FileEdit, linesMax = Infinity): readonly string[] {
   const all = edit.hunks ?? formatPatch(edit);

@@ -1,7 +1,7 @@
 import { byteSize } from '../../base/text/quantities.js';
 import { type CommandFlags, commandText, pinCluster } from '../../etcd/distributions/typed-command.js';
 import { doubtSign } from '../../triage/repair-advice.js';
-import { formatEdit, nameEdited } from './file-edit.js';
+import { formatEdit, labelEdit } from './file-edit.js';
 import type { MaintenancePlan, PlanCheck, PlanPreview } from './plan.js';
 import type { SizeChange } from './steps.js';
 
@@ -61,10 +61,7 @@ export function listPlanSections(
     ...(plan.edits ?? [])
       .filter((edit) => formatEdit(edit).length > 0)
       .map((edit) => ({
-        ...section(
-          `Changes to ${nameEdited(edit)}${edit.lines.length > 0 ? ' (a copy of your version is kept)' : ''}`,
-          [],
-        ),
+        ...section(labelEdit(edit), []),
         commands: formatEdit(edit, editLinesMax),
       })),
   ];

@@ -27,13 +27,14 @@ export function isConfirmedByFlags(plan: MaintenancePlan, flags: Invocation['fla
  * there
  */
 export async function confirmPlan(plan: MaintenancePlan, io: CommandIo): Promise<void> {
-  if (io.stdin.isTTY !== true) {
+  if (io.stdin.isTTY !== true && io.screen === undefined) {
     throw new UsageError(
       `cannot ask for confirmation without a terminal; read the plan with --dry-run, then add ${listDoubts(plan).length === 0 ? '--yes' : `--confirm ${shellWord(plan.confirmation)}`}`,
     );
   }
   const declined = `not confirmed: the answer was not ${plan.confirmation}; nothing was done`;
-  const typed = await askLine(`Type ${plan.confirmation} to confirm: `, declined, io);
+  const typed = await (io.screen?.askName() ??
+    askLine(`Type ${plan.confirmation} to confirm: `, declined, io));
   if (typed.trim() !== plan.confirmation) {
     throw new ExpectedError(declined);
   }

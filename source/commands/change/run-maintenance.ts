@@ -126,6 +126,7 @@ export async function confirmAndRunPlan(
     prose,
     planText(plan, { ...view, columns: prose.columns, rows: isAsked ? io.stdout.rows : undefined }),
   );
+  io.screen?.showPlan(plan);
   if (!canRun(plan)) {
     await write(prose, snippetText(plan.next));
     const obstacles = failedChecks(plan.checks).map(({ text }) => dropPeriod(text));
@@ -221,6 +222,7 @@ async function showProgress(
   line: ProgressLine,
   { prose, io }: Pick<Printer, 'prose'> & { readonly io: CommandIo },
 ): Promise<void> {
+  io.screen?.showProgress(event);
   const step = `step ${event.step + 1} of ${plan.steps.length}`;
   const current = plan.steps[event.step];
   switch (event.type) {

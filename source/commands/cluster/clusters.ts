@@ -199,7 +199,12 @@ async function openCluster(
   const client = await openClient(login ? addLogin(options, login) : options);
   try {
     await probeCluster(client, signal);
-    return { client, ...target, commandFlags: login ? replaceUser(commandFlags, login.name) : commandFlags };
+    return {
+      client,
+      ...target,
+      user: login ?? options.user,
+      commandFlags: login ? replaceUser(commandFlags, login.name) : commandFlags,
+    };
   } catch (error) {
     client.close();
     throw error;

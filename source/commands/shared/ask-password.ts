@@ -36,5 +36,5 @@ export function createPasswordPrompt(io: CommandIo): ((user: string) => Promise<
     passwords.set(user, password);
     return password;
   };
-  return io.stdin.isTTY === true ? ask : undefined;
+  return io.stdin.isTTY === true ? ask : io.screen?.askPassword;
 }

@@ -2,6 +2,7 @@ import type { Readable, Writable } from 'node:stream';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import type { PlanResult } from '../../actions/plans/plan.js';
 import type { MaintenancePorts } from '../../actions/plans/run.js';
+import type { RepairScreen } from '../../actions/repair/screen.js';
 import type { FlagName } from './flag-name.js';
 
 /** A flag as data: parsing, `--help` and shell completion are made from it. */
@@ -52,6 +53,8 @@ export interface CommandIo {
   readonly signal: AbortSignal;
   /** Wall time, milliseconds. */
   readonly now: () => number;
+  /** Set if the inspector runs the command. It gets the plan, the questions and the progress. */
+  readonly screen?: RepairScreen | undefined;
 }
 
 export interface Invocation {
@@ -64,8 +67,8 @@ export interface Invocation {
   /** The arguments after the command's name, unparsed, for commands that take another program's flags. */
   readonly rest: readonly string[];
   readonly io: CommandIo;
-  /** Runs another command line, for a command that finds out that the other one was meant. */
-  readonly runInstead?: (argv: readonly string[]) => Promise<number>;
+  /** Runs another command line: the one that was meant, or the inspector's repair with I/O of its own. */
+  readonly runInstead?: (argv: readonly string[], io?: CommandIo) => Promise<number>;
   /** Set if the command is a step of a repair, which then shows or runs the checked plan. */
   readonly takePlan?: (planned: PlanResult, ports: MaintenancePorts) => Promise<void>;
   /** Wall time of that repair's plan. Paths with a time in their name use it, so that plan and run agree. */

@@ -1,4 +1,5 @@
 import { byteSize } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
 import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
 import type { CommandIo } from './command.js';
 
@@ -27,6 +28,7 @@ export class ProgressLine {
   }
 
   show(text: string): void {
+    this.#io.screen?.showNote(safeText(text));
     const nowMs = this.#io.now();
     if (this.#isShown && !screens.has(this.#io) && nowMs - this.#shownAtMs >= everyMs) {
       this.#shownAtMs = nowMs;
@@ -36,6 +38,7 @@ export class ProgressLine {
 
   /** Writes a line that stays, in place of any progress line. It is also written without a terminal. */
   announce(line: string): void {
+    this.#io.screen?.showNote(safeText(line.trim()));
     if (!screens.has(this.#io)) {
       this.#io.stderr.write(`${this.#isShown ? '\r\u001b[K' : ''}${line}\n`);
     }

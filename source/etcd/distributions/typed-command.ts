@@ -5,6 +5,7 @@ import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { addSudo, type Sudo } from '../../base/sudo/add-sudo.js';
 import { addSudoInText, addSudoToScript } from '../../base/sudo/embedded-commands.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
+import type { HostLog } from '../../host/logs/log-source.js';
 import { addLogin, addLoginInText } from './keep-login.js';
 
 /** A program and its arguments, which need no shell. */
@@ -21,7 +22,12 @@ export interface EtcdscopeCommand {
 }
 
 /** A command for the operator to type. `commandText` adds the flags that lead to the cluster. */
-export type TypedCommand =
+export type TypedCommand = ProgramCommand & {
+  /** Set if it prints a log: of this host, of the finding's pod, or of another host. */
+  readonly log?: HostLog | 'of-object' | 'elsewhere';
+};
+
+type ProgramCommand =
   | EtcdscopeCommand
   | {
       readonly program: 'etcdctl';

@@ -6,7 +6,7 @@ import type { Log } from './log.js';
 import { readLogFile } from './log-file.js';
 import { readPodLog } from './pod-log.js';
 
-/** The place of etcd's log. */
+/** The place of a program's log. `pod` and `links` are for etcd. */
 export type LogSource =
   /** `file` is the file of `--log-outputs`. */
   | { readonly kind: 'journal'; readonly unit: string; readonly file?: string | undefined }
@@ -14,7 +14,14 @@ export type LogSource =
   | { readonly kind: 'container-journal'; readonly id: string }
   | { readonly kind: 'unknown'; readonly reason: string }
   | { readonly kind: 'pod'; readonly namespace: string }
+  | { readonly kind: 'component'; readonly program: string }
   | { readonly kind: 'links'; readonly directory: string };
+
+export interface HostLog {
+  /** The program or unit that writes it. */
+  readonly name: string;
+  readonly source: LogSource;
+}
 
 export function readLogSource(host: HostFiles, source: LogSource): Promise<Log> {
   switch (source.kind) {
@@ -28,6 +35,8 @@ export function readLogSource(host: HostFiles, source: LogSource): Promise<Log> 
       return Promise.resolve({ parts: [], problem: source.reason });
     case 'pod':
       return readPodLog(host, { program: 'etcd', namespace: source.namespace });
+    case 'component':
+      return readPodLog(host, { program: source.program, runs: 2 });
     case 'links':
       return readLinkedLogs(host, source.directory);
   }

@@ -11,6 +11,7 @@ import type { Intent } from '../state/intent.js';
 import { step } from '../state/step.js';
 import type { ActionsDialog } from './dialog.js';
 import { type ActionId, actionItems } from './list.js';
+import { planRepair } from './repair.js';
 import type { ActionsEffect, ActionsState, ActionsStep } from './state.js';
 
 const keptByDefault = 10_000;
@@ -78,6 +79,8 @@ export function chooseAction(state: ActionsState): ActionsStep {
     return step(state);
   }
   switch (chosen.id) {
+    case 'repair':
+      return planRepair(state);
     case 'recover':
       return showRecovery(state);
     case 'snapshot':

@@ -3,6 +3,7 @@ import type { RunResult, StepResult } from '../../actions/plans/run.js';
 import type { StepReport } from '../../actions/plans/step-report.js';
 import type { JudgedLoad } from '../../actions/prepare/measure-load.js';
 import type { RecoveryGuide } from '../../actions/recovery/outline.js';
+import type { RepairOutcome } from '../../actions/repair/screen.js';
 import type { KeysForm, KeysRequest } from './keys-form.js';
 import type { ActionId } from './list.js';
 
@@ -40,6 +41,7 @@ export type ActionsDialog =
       readonly action: ActionId;
       /** The typed file name, which the operator can correct if the plan refuses it. */
       readonly text?: string;
+      readonly note?: string;
     }
   | {
       readonly kind: 'refused';
@@ -69,6 +71,13 @@ export type ActionsDialog =
       readonly isNeedless: boolean;
     }
   | RunningDialog
+  /** `steps` is empty if the repair has ended without a confirmed plan. */
+  | {
+      readonly kind: 'repaired';
+      readonly outcome: RepairOutcome;
+      readonly steps: MaintenancePlan['steps'];
+      readonly copied?: number;
+    }
   | {
       readonly kind: 'ended';
       readonly plan: MaintenancePlan;
@@ -95,6 +104,8 @@ export interface RunningDialog {
   readonly steps: readonly StepProgress[];
   /** True after the operator pressed esc: the run ends after the current step. */
   readonly isStopping: boolean;
+  /** The latest line of a repair's progress. */
+  readonly note?: string | undefined;
   readonly request?: KeysRequest | undefined;
 }
 

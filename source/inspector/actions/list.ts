@@ -1,4 +1,5 @@
 export type ActionId =
+  | 'repair'
   | 'reclaim'
   | 'compact'
   | 'defragment'
@@ -22,10 +23,17 @@ export interface ActionItem {
 }
 
 /**
- * The first action is the one that a full cluster needs, because it saves a snapshot before history is gone. Its
+ * After the repair comes the action that a full cluster needs, because it saves a snapshot before history is gone. Its
  * parts follow, in the order in which it does them.
  */
 export const actionItems: readonly ActionItem[] = [
+  {
+    id: 'repair',
+    name: 'Repair',
+    purpose: 'fix the first problem that Triage finds on this host',
+    commands: ['repair'],
+    isChange: true,
+  },
   {
     id: 'reclaim',
     name: 'Free space',

@@ -4,7 +4,7 @@ import type { RunEvent, RunResult } from '../../actions/plans/run.js';
 import type { JudgedLoad } from '../../actions/prepare/measure-load.js';
 import { listRecoverySteps } from '../../actions/recovery/outline.js';
 import { clampIndex } from '../../base/text/list-window.js';
-import { type CommandFlags, noCommandFlags } from '../../etcd/distributions/typed-command.js';
+import { type CommandFlags, commandText, noCommandFlags } from '../../etcd/distributions/typed-command.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionFacts } from '../state/session.js';
 import { type Reduce, step } from '../state/step.js';
@@ -12,7 +12,9 @@ import { askForNewFile, beginMemberChange, chooseAction, showRecovery } from './
 import { type ActionsDialog, createConfirmation, type RunningDialog, type StepProgress } from './dialog.js';
 import { type ActionId, actionItems } from './list.js';
 import { beginKeysAction, reduceKeysForm, undoDeletion } from './reduce-keys.js';
+import { isOfRepair, planRepair, reduceRepair } from './repair.js';
 import type { ActionsEffect, ActionsEvent, ActionsState, ActionsStep } from './state.js';
+import { initialActions } from './state.js';
 import { setDialogText, submitText } from './submit.js';
 
 const pastMax = 20;
@@ -26,7 +28,13 @@ export const reduceActions: Reduce<ActionsState, ActionsEvent, ActionsEffect> = 
     case 'cluster-judged':
       return step({ ...state, evidence: event.evidence, findings: event.findings });
     case 'repair-advised':
-      return step({ ...state, advice: event.advice });
+      return step(noteAdvice(state, event.advice));
+    case 'repair-wanted':
+      return openAction(state, event.command);
+    case 'repair-planned':
+    case 'repair-noted':
+    case 'repair-ended':
+      return reduceRepair(state, event);
     case 'cursor-moved':
       return step({
         ...state,
@@ -115,11 +123,25 @@ function selectAction(state: ActionsState, wanted: readonly string[]): ActionsSt
   return step({ ...state, cursor: indexes.findLast((index) => index >= 0) ?? state.cursor });
 }
 
+const hasRemedy = (advice: ActionsState['advice']): boolean => advice !== undefined && 'steps' in advice;
+
+function noteAdvice(state: ActionsState, advice: ActionsState['advice']): ActionsState {
+  const isNew = hasRemedy(advice) && !hasRemedy(state.advice);
+  return { ...state, advice, cursor: isNew && state.cursor === initialActions.cursor ? 0 : state.cursor };
+}
+
+function openAction(state: ActionsState, command: string): ActionsStep {
+  const dialog = state.dialog?.kind === 'repaired' ? undefined : state.dialog;
+  return chooseAction(selectAction({ ...state, dialog }, [command]).state);
+}
+
 function copyCommands(state: ActionsState): ActionsStep {
   const { dialog } = state;
   switch (dialog?.kind) {
     case 'recovery':
       return copyNextStep(state, dialog);
+    case 'repaired':
+      return copyNextAdvice(state, dialog);
     case 'running':
       return copyLines(state, dialog.plan.start ?? []);
     case 'confirm':
@@ -148,6 +170,22 @@ function copyNextStep(
       ]);
 }
 
+/** Copies one piece of advice at a time, because they are alternatives, or for different hosts. */
+function copyNextAdvice(
+  state: ActionsState,
+  dialog: Extract<ActionsDialog, { kind: 'repaired' }>,
+): ActionsStep {
+  const { outcome, copied = 0 } = dialog;
+  const all = outcome.next.filter(({ commands, runsHere }) => commands.length > 0 && runsHere === undefined);
+  const next = all[copied % all.length];
+  return next === undefined
+    ? step(state)
+    : copyLines({ ...state, dialog: { ...dialog, copied: copied + 1 } }, [
+        `# ${next.text}`,
+        ...next.commands.map((each) => commandText(each, state.commandFlags)),
+      ]);
+}
+
 /** Asks to confirm a plan of another pane. It does not replace an open dialog. */
 function askConfirmation(state: ActionsState, plan: MaintenancePlan): ActionsStep {
   if (state.isFile || state.dialog !== undefined) {
@@ -159,6 +197,9 @@ function askConfirmation(state: ActionsState, plan: MaintenancePlan): ActionsSte
 /** A read-only plan may have been open for a long time, so the operator confirms a new plan. */
 function refreshPlan(state: ActionsState): ActionsStep {
   const { dialog } = state;
+  if (isOfRepair(dialog) && dialog?.kind !== 'running') {
+    return planRepair(state);
+  }
   return dialog?.kind === 'confirm'
     ? step({ ...state, dialog: { ...dialog, isStale: true } }, [{ type: 'plan-again', plan: dialog.plan }])
     : step(state);
@@ -219,7 +260,9 @@ function applyProgress(dialog: ActionsDialog | undefined, event: RunEvent): Acti
     return dialog;
   }
   const steps = dialog.steps.map((each, index) => (index === event.step ? progressOf(each, event) : each));
-  return { ...dialog, steps };
+  return event.type === 'step-ended' && dialog.note !== undefined
+    ? { ...dialog, steps, note: undefined }
+    : { ...dialog, steps };
 }
 
 /**
@@ -279,6 +322,9 @@ function askAnotherFile(state: ActionsState, problem: string): ActionsStep {
 
 function leaveDialog(state: ActionsState): ActionsStep {
   const left = { ...state, dialog: undefined };
+  if (isOfRepair(state.dialog) && state.dialog?.kind !== 'running') {
+    return step(left, [{ type: 'stop-repair' }]);
+  }
   switch (state.dialog?.kind) {
     case 'running':
       return stopRun(state, state.dialog);
@@ -297,6 +343,6 @@ function stopRun(state: ActionsState, dialog: RunningDialog): ActionsStep {
     return step(state);
   }
   return step({ ...state, dialog: { ...dialog, isStopping: true } }, [
-    { type: 'stop-run', plan: dialog.plan },
+    isOfRepair(dialog) ? { type: 'stop-repair' } : { type: 'stop-run', plan: dialog.plan },
   ]);
 }

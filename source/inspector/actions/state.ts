@@ -6,6 +6,7 @@ import type { MaintenancePlan, PlanResult } from '../../actions/plans/plan.js';
 import type { RunEvent, RunResult } from '../../actions/plans/run.js';
 import type { JudgedLoad } from '../../actions/prepare/measure-load.js';
 import type { RecoveryGuide } from '../../actions/recovery/outline.js';
+import type { RepairOutcome } from '../../actions/repair/screen.js';
 import { type CommandFlags, noCommandFlags } from '../../etcd/distributions/typed-command.js';
 import type { RevisionClock } from '../../keyspace/history/revision-clock.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
@@ -40,7 +41,20 @@ export interface ActionsState {
   readonly past: readonly RunResult[];
 }
 
+export type RepairEvent =
+  | { readonly type: 'repair-planned'; readonly plan: MaintenancePlan }
+  | { readonly type: 'repair-noted'; readonly note: string }
+  | { readonly type: 'repair-ended'; readonly outcome: RepairOutcome };
+
+export type RepairEffect =
+  /** Starts the command `repair`, as a dry run in a read-only session. */
+  | { readonly type: 'plan-repair'; readonly flags: readonly string[] }
+  | { readonly type: 'confirm-repair'; readonly typed: string }
+  /** Does what Ctrl-C does to the command. */
+  | { readonly type: 'stop-repair' };
+
 export type ActionsEvent =
+  | RepairEvent
   | SessionEvent
   | Extract<
       Intent,
@@ -60,6 +74,8 @@ export type ActionsEvent =
     >
   | { readonly type: 'cursor-moved'; readonly by: number }
   | { readonly type: 'action-chosen' }
+  /** Open the action that does the same as this command of etcdscope, such as `repair`. */
+  | { readonly type: 'repair-wanted'; readonly command: string }
   /** The text in the dialog's field after a key press. */
   | { readonly type: 'text-typed'; readonly text: string }
   | { readonly type: 'text-entered' }
@@ -87,6 +103,7 @@ export type ActionsEvent =
   | { readonly type: 'dialog-left' };
 
 export type ActionsEffect =
+  | RepairEffect
   /** `clock` has the times of revisions that this session saw. */
   | {
       readonly type: 'plan-compact';
@@ -147,7 +164,8 @@ export const initialActions: ActionsState = {
   findings: [],
   advice: undefined,
   connection: { source: '', endpoints: [] },
-  cursor: 0,
+  // On Free space, until there is something to repair.
+  cursor: 1,
   dialog: undefined,
   past: [],
 };

@@ -94,7 +94,9 @@ function confirmPlan(state: ActionsState, dialog: Extract<ActionsDialog, { kind:
     return step(state);
   }
   return !isChange || typed.trim() === plan.confirmation
-    ? step({ ...state, dialog: { ...createRunningDialog(plan), request } }, [{ type: 'run-plan', plan }])
+    ? step({ ...state, dialog: { ...createRunningDialog(plan), request } }, [
+        plan.action === 'repair' ? { type: 'confirm-repair', typed } : { type: 'run-plan', plan },
+      ])
     : step({ ...state, dialog: { ...dialog, isMistyped: true } });
 }
 

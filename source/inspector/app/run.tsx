@@ -3,9 +3,11 @@
 import chalk from 'chalk';
 import { type Instance, render } from 'ink';
 import type { ReactNode } from 'react';
+import type { RunRepair } from '../../actions/repair/screen.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { Fetching } from '../../etcd/backup-store/backup-fetcher.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import type { UserCredentials } from '../../etcd/connect/options.js';
 import type { CommandFlags } from '../../etcd/distributions/typed-command.js';
 import type { OpenHistory } from '../../keyspace/history/log/open-history.js';
 import type { OpenKeyring } from '../../kubernetes/encryption/keyring.js';
@@ -53,6 +55,9 @@ export interface InspectorOptions extends Fetching {
    * closes it.
    */
   readonly client: EtcdClient;
+  /** The login of the connection, which a repair needs for its own connections. */
+  readonly user?: UserCredentials | undefined;
+  readonly runRepair?: RunRepair | undefined;
   /** The cluster's name, which the operator types to confirm an action. */
   readonly contextName: string;
   /** The source of the connection: `flags`, `local demo`, `kubeadm`. */
@@ -111,7 +116,7 @@ const machineClock: Clock = {
 
 type OpenedParts = Pick<
   OpenedCluster,
-  'client' | 'readHost' | 'registryRoot' | 'openKeyring' | 'openHistory' | 'ownMembers' | 'file'
+  'client' | 'user' | 'readHost' | 'registryRoot' | 'openKeyring' | 'openHistory' | 'ownMembers' | 'file'
 >;
 
 const allowsChanges = (
@@ -121,8 +126,8 @@ const allowsChanges = (
 
 /** Creates the services of one session. Its timers end when `signal` aborts. */
 function makeServices(
-  { environment, fetcher, writable, forbidsWrites, clock = machineClock }: InspectorOptions,
-  { client, readHost, registryRoot, openKeyring, openHistory, ownMembers, file }: OpenedParts,
+  { environment, fetcher, runRepair, writable, forbidsWrites, clock = machineClock }: InspectorOptions,
+  { client, user, readHost, registryRoot, openKeyring, openHistory, ownMembers, file }: OpenedParts,
   signal: AbortSignal,
   switching: Switching | undefined,
   lender: TerminalLender,
@@ -146,6 +151,8 @@ function makeServices(
     switching,
     environment,
     fetcher,
+    user,
+    runRepair,
     signal,
     nowMs: clock.nowMs,
     lendTerminal: (use) => lender.lend(use),

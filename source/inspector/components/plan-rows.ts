@@ -1,7 +1,8 @@
+import { type FileEdit, formatEdit, labelEdit } from '../../actions/plans/file-edit.js';
 import type { MaintenancePlan, PlanCheck, PlanPreview } from '../../actions/plans/plan.js';
 import { listPlanSections, type PlanSection } from '../../actions/plans/plan-sections.js';
 import type { RunResult, StepResult } from '../../actions/plans/run.js';
-import { cutEnd, wrap } from '../../base/text/cells.js';
+import { cellWidth, cutEnd, wrap } from '../../base/text/cells.js';
 import { wrapParts } from '../../base/text/flow.js';
 import { duration } from '../../base/text/quantities.js';
 import type { Row, Span, Tone } from '../../base/text/row.js';
@@ -65,10 +66,11 @@ export function planRows(
 ): readonly Row[] {
   const isLast = (section: PlanSection): boolean =>
     plan.preview !== undefined && section.kind === 'text' && section.isEquivalent === true;
-  const sections = listPlanSections(plan, flags).toSorted(
+  const sections = listPlanSections({ ...plan, edits: undefined }, flags).toSorted(
     (one, other) => Number(isLast(one)) - Number(isLast(other)),
   );
   return [
+    ...(plan.edits ?? []).flatMap((edit) => editRows(edit, width)),
     ...previewRows(plan.preview, showsSecrets, width),
     ...sections.flatMap((section) => sectionRows(section, width)),
   ];
@@ -84,6 +86,16 @@ const diffTones: Readonly<Record<string, Tone>> = {
 /** The lines of a diff, each coloured by its sign; long lines are cut. */
 export function diffRows(lines: readonly string[], width: number): readonly Row[] {
   return lines.map((line) => [span(cutEnd(line, width), diffTones[line[0] ?? ''])]);
+}
+
+/** A long line is wrapped, because its end may be all that changes. */
+function editRows(edit: FileEdit, width: number): readonly Row[] {
+  const rows = formatEdit(edit).flatMap((line) =>
+    (cellWidth(line) <= width ? [line] : wrap(line, width)).map((part) => [
+      span(part, diffTones[line[0] ?? '']),
+    ]),
+  );
+  return rows.length === 0 ? [] : [...paragraph(labelEdit(edit), width, 'dim'), ...rows, []];
 }
 
 function previewRows(preview: PlanPreview | undefined, showsSecrets: boolean, width: number): readonly Row[] {

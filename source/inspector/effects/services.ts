@@ -1,5 +1,7 @@
+import type { RunRepair } from '../../actions/repair/screen.js';
 import type { Fetching } from '../../etcd/backup-store/backup-fetcher.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import type { UserCredentials } from '../../etcd/connect/options.js';
 import type { OpenHistory } from '../../keyspace/history/log/open-history.js';
 import type { OpenKeyring } from '../../kubernetes/encryption/keyring.js';
 import type { OwnMembers } from '../../local/cluster/own-members.js';
@@ -9,6 +11,9 @@ import type { Switching } from '../contexts/effects/clusters.js';
 /** The outside world for effects: client, terminal, environment, clock. */
 export interface Services extends Fetching {
   readonly client: EtcdClient;
+  /** The login of the connection, which a repair needs for its own connections. */
+  readonly user?: UserCredentials | undefined;
+  readonly runRepair?: RunRepair | undefined;
   /** Aborted when the session ends. After that, no effect may dispatch events. */
   readonly signal: AbortSignal;
   /** Access to other clusters; undefined if there are none. */

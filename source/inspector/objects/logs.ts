@@ -25,6 +25,8 @@ export type LogsEvent =
       readonly title: string;
       readonly lines: readonly ShownLogLine[];
       readonly isFirst: boolean;
+      /** True if the lines replace the earlier lines. */
+      readonly isWhole?: boolean;
     }
   | { readonly type: 'logs-held'; readonly isHeld: boolean };
 
@@ -34,8 +36,8 @@ export function reduceLogs(page: LogsPage | undefined, event: LogsEvent): LogsPa
   if (event.type === 'logs-held') {
     return page && { ...page, held: event.isHeld ? (page.held ?? page.lines) : undefined };
   }
-  const { title, lines, isFirst } = event;
+  const { title, lines, isFirst, isWhole } = event;
   return isFirst
     ? { title, lines, held: undefined }
-    : page && { ...page, title, lines: [...page.lines, ...lines].slice(-logLinesMax) };
+    : page && { ...page, title, lines: isWhole ? lines : [...page.lines, ...lines].slice(-logLinesMax) };
 }

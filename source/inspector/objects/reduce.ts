@@ -89,8 +89,9 @@ function openWanted(state: ObjectsState, { root, target }: EventOf<'objects-want
 }
 
 function showObjects(state: ObjectsState, event: EventOf<'show-objects'>): ObjectsStep {
-  const { root, kind: name, argument, selected: cursor, onlyUnhealthy = false } = event;
-  const arrangement = onlyUnhealthy ? { ...plainArrangement, onlyUnhealthy } : plainArrangement;
+  const { root, kind: name, argument, selected: cursor, onlyUnhealthy = false, filter = '' } = event;
+  const arrangement =
+    onlyUnhealthy || filter !== '' ? { ...plainArrangement, onlyUnhealthy, filter } : plainArrangement;
   const visit = { ...plainVisit, cursor, arrangement };
   return openTable(state, root, { by: 'name', name, argument }, { visit, trail: [] });
 }
@@ -384,6 +385,8 @@ export const reduceObjects: Reduce<ObjectsState, ObjectsEvent, ObjectsEffect> = 
       return step({ ...state, pendingPage: 'logs' }, [
         { ...event, type: 'follow-logs', moment: state.moment },
       ]);
+    case 'host-log-wanted':
+      return step({ ...state, pendingPage: 'logs' }, [{ type: 'follow-host-log', log: event.log }]);
     case 'description-wanted':
       return step({ ...state, pendingPage: 'description' }, [
         { ...event, type: 'describe-object', moment: state.moment },
@@ -437,6 +440,7 @@ type OpenEvent = Exclude<
     | 'objects-resized'
     | 'table-left'
     | 'pod-logs-wanted'
+    | 'host-log-wanted'
     | 'description-wanted'
     | 'object-described'
     | 'logs-read'

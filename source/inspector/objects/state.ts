@@ -1,4 +1,5 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
+import type { HostLog } from '../../host/logs/log-source.js';
 import type { Moment } from '../../keyspace/history/moment.js';
 import type { KindCatalog } from '../../kubernetes/objects/catalog.js';
 import type { DescribedPart } from '../../kubernetes/objects/describe-object.js';
@@ -117,6 +118,7 @@ export interface ObjectsState {
 export type ObjectsEvent =
   | SessionEvent
   | LogsEvent
+  | { readonly type: 'host-log-wanted'; readonly log: HostLog }
   | Extract<
       Intent,
       { type: 'kind-entered' | 'table-wanted' | 'show-objects' | 'moment-incomplete' | 'pod-logs-wanted' }
@@ -201,6 +203,7 @@ export type ObjectsEffect =
   /** Reads the next part of a large kind. */
   | { readonly type: 'read-more-objects' }
   | { readonly type: 'read-objects-again' }
+  | { readonly type: 'follow-host-log'; readonly log: HostLog }
   /** Follows the logs of a pod or a workload, until `stop-page`. */
   | {
       readonly type: 'follow-logs';

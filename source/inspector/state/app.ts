@@ -206,7 +206,6 @@ function routeIntent(intent: Intent): readonly AppEvent[] {
         { to: 'ui', event: intent },
         { to: 'actions', event: intent },
         { to: 'value', event: intent },
-        { to: 'triage', event: intent },
       ];
     case 'write-left':
     case 'access-regained':
@@ -272,7 +271,7 @@ function routeIntent(intent: Intent): readonly AppEvent[] {
 
 /** Tells the UI that an action has ended, because quitting may wait for that. An open list of leases or users is read again. */
 function reportRunEnd(event: AppEvent): readonly AppEvent[] {
-  const isOver = event.to === 'actions' && event.event.type === 'run-ended';
+  const isOver = event.to === 'actions' && ['run-ended', 'repair-ended'].includes(event.event.type);
   return isOver
     ? [
         { to: 'ui', event: { type: 'run-over' } },

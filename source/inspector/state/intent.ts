@@ -75,11 +75,12 @@ export type Intent =
       readonly query: ObjectsQuery;
       readonly cursor: ByteString | undefined;
     }
-  /** Show nodes or pods. `argument` is the name of a node, the namespace of pods, or empty. */
+  /** Show the table of a kind. `argument` is a namespace, the name of an object that has none, or empty. */
   | {
       readonly type: 'show-objects';
       readonly root: ByteString;
-      readonly kind: 'nodes' | 'pods';
+      readonly kind: string;
+      readonly filter?: string;
       readonly argument: string;
       /** The key of the row to select. */
       readonly selected?: ByteString;

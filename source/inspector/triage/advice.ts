@@ -6,6 +6,7 @@ import { listAdviceItems } from '../../triage/finding-details.js';
 import type { KubernetesCheck } from '../../triage/kubernetes/check.js';
 import type { Examined } from '../../triage/observations.js';
 import { needsRepairAdvice, type RepairAdvice } from '../../triage/repair-advice.js';
+import { createShortcutAdapter, type FindingContext } from '../components/finding-shortcuts.js';
 import { type Judgements, selectDiagnosis } from './diagnosis.js';
 
 export interface AdviceState {
@@ -70,6 +71,12 @@ export function selectAdvice(state: Advised): RepairAdvice | undefined {
   return finding && { ...found, finding };
 }
 
-/** The commands that `c` copies. */
-export const listShownCommands = (state: Advised, finding: Finding): readonly TypedCommand[] =>
-  listAdviceItems(finding, selectAdvice(state), true).flatMap(({ commands }) => commands);
+export const selectContext = (state: Advised): FindingContext => ({ ...state, advice: selectAdvice(state) });
+
+/** The commands that `c` copies: the printed commands, or else the commands that shortcuts have replaced. */
+export function listShownCommands(state: Advised, finding: Finding): readonly TypedCommand[] {
+  const context = selectContext(state);
+  const items = listAdviceItems(finding, context.advice, true);
+  const printed = items.map(createShortcutAdapter(context, finding)).flatMap(({ commands }) => commands);
+  return printed.length > 0 ? printed : items.flatMap(({ commands }) => commands);
+}

@@ -3,17 +3,17 @@
 import { clampIndex } from '../../base/text/list-window.js';
 import { type CommandFlags, noCommandFlags } from '../../etcd/distributions/typed-command.js';
 import type { ClusterEvidence, DataCheck } from '../../triage/etcd/evidence.js';
-import { findValue } from '../../triage/etcd/probe-result.js';
 import type { Finding } from '../../triage/finding.js';
 import type { KubernetesCheck } from '../../triage/kubernetes/check.js';
 import type { Examined } from '../../triage/observations.js';
 import type { RepairAdvice } from '../../triage/repair-advice.js';
 import { isProblem, worseSeverity, worstSeverity } from '../../triage/severity.js';
+import { chooseRepair, listAdvisedCommands } from '../components/finding-shortcuts.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent, ShownFile } from '../state/session.js';
 import { type Reduce, type Step, step } from '../state/step.js';
 import type { Health } from '../state/summary.js';
-import { type AdviceState, renewAdvice, selectAdvice } from './advice.js';
+import { type AdviceState, renewAdvice, selectAdvice, selectContext } from './advice.js';
 import { itemKey, type Judgements, listItems, selectDiagnosis, type TriageItem } from './diagnosis.js';
 
 export interface TriageState extends Judgements {
@@ -21,7 +21,6 @@ export interface TriageState extends Judgements {
   readonly advice: AdviceState | undefined;
   readonly commandFlags: CommandFlags;
   readonly ignoredFindings: readonly string[];
-  readonly isWritable: boolean;
   /** Index of the selected item in `listItems`. */
   readonly cursor: number;
   /** If false, the cursor follows the headline, whichever that is. */
@@ -44,7 +43,7 @@ export type Comparison =
 
 export type TriageEvent =
   | SessionEvent
-  | Extract<Intent, { type: 'cluster-judged' | 'select-finding' | 'check-again' | 'write-allowed' }>
+  | Extract<Intent, { type: 'cluster-judged' | 'select-finding' | 'check-again' }>
   | { readonly type: 'cursor-moved'; readonly by: number }
   | { readonly type: 'finding-scrolled'; readonly by: number }
   | { readonly type: 'triage-resized'; readonly columns: number; readonly rows: number }
@@ -56,9 +55,6 @@ export type TriageEvent =
       readonly explain?: AdviceState['explain'];
       readonly nowMs: number;
     }
-  | { readonly type: 'repair-wanted' }
-  /** `problem` says why it could not be started. */
-  | { readonly type: 'repair-ended'; readonly problem: string | undefined }
   | { readonly type: 'store-check-toggled' }
   /** `problem` says why the choice could not be remembered. */
   | { readonly type: 'store-check-saved'; readonly isOn: boolean; readonly problem?: string }
@@ -75,7 +71,6 @@ export type TriageEffect =
   | { readonly type: 'stop-comparing' }
   /** Asks `repair` for its steps. It replaces an earlier request. */
   | { readonly type: 'find-advice'; readonly examined: Examined }
-  | { readonly type: 'run-repair'; readonly flags: readonly string[] }
   | { readonly type: 'save-store-check'; readonly isOn: boolean }
   /** Judges Kubernetes after a probe of etcd. Only the first probe reads its objects. */
   | { readonly type: 'follow-kubernetes'; readonly examined: Examined; readonly ignored: readonly string[] }
@@ -91,7 +86,6 @@ export const initialTriage: TriageState = {
   advice: undefined,
   commandFlags: noCommandFlags,
   ignoredFindings: [],
-  isWritable: false,
   isFile: false,
   salvage: [],
   cursor: 0,
@@ -150,16 +144,6 @@ export const reduceTriage: Reduce<TriageState, TriageEvent, TriageEffect> = (sta
         [],
         [{ type: 'focus', pane: 'actions' }, suggestAction(state), ...showRecoveryIfLost(state)],
       );
-    case 'repair-wanted': {
-      const earlier = findValue(state.evidence?.host?.repair);
-      const choices = earlier !== undefined && 'flags' in earlier ? earlier.flags : [];
-      const flags = [...choices, ...state.commandFlags.etcdscope];
-      return step(state, state.isWritable ? [{ type: 'run-repair', flags }] : []);
-    }
-    case 'repair-ended':
-      return event.problem === undefined
-        ? lookAgain(state)
-        : step(state, [], [{ type: 'notify', tone: 'warning', text: event.problem }]);
     case 'store-check-toggled':
       return step(state, [{ type: 'save-store-check', isOn: hasUnaskedStore(state) }]);
     case 'store-check-saved':
@@ -181,12 +165,9 @@ export const reduceTriage: Reduce<TriageState, TriageEvent, TriageEffect> = (sta
         ...state,
         commandFlags: event.facts.commandFlags ?? noCommandFlags,
         ignoredFindings: event.facts.ignoredFindings ?? [],
-        isWritable: event.facts.writable,
         isFile: event.facts.file !== undefined,
         salvage: salvageOf(event.facts.file),
       });
-    case 'write-allowed':
-      return step({ ...state, isWritable: true });
     case 'file-changed':
       return step({ ...state, salvage: salvageOf(event.file) });
     case 'connection-changed':
@@ -210,9 +191,12 @@ function announceStoreCheck({ isOn, problem }: Extract<TriageEvent, { type: 'sto
 
 /** Selects the action that the selected finding advises. */
 function suggestAction(state: TriageState): Intent {
-  const commands = (findSelected(state)?.commands ?? []).flatMap(({ program, words: [name = ''] }) =>
-    program === 'etcdscope' ? [name] : [],
-  );
+  const finding = findSelected(state);
+  const commands =
+    chooseRepair(selectContext(state), finding) === 'repair' &&
+    (selectAdvice(state) !== undefined || listAdvisedCommands(finding).length === 0)
+      ? ['repair']
+      : listAdvisedCommands(finding);
   return { type: 'suggest-action', commands };
 }
 
@@ -321,11 +305,13 @@ function scrollFinding(state: TriageState, by: number): TriageState {
   return { ...state, scrolled, isCursorMoved: scrolled > 0 || state.cursor > 0 };
 }
 
-/** While the objects are read again, the earlier verdict and counts stay. */
+/** While the objects and this host are read again, the earlier verdict and counts stay. */
 function updateKubernetes(state: TriageState, check: KubernetesCheck): TriageState {
   const before = state.kubernetes.kind === 'judged' ? state.kubernetes : undefined;
-  const isEmpty = check.kind === 'reading' || (check.kind === 'judged' && check.findings.length === 0);
-  if (isEmpty && before !== undefined && before.findings.length > 0) {
+  const isEmpty =
+    check.kind === 'reading' ||
+    (check.kind === 'judged' && (check.findings.length === 0 || check.evidence.isHostPending === true));
+  if (isEmpty && before !== undefined && before.findings.length > 0 && !before.evidence.isHostPending) {
     return state;
   }
   const kubernetes =

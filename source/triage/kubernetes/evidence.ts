@@ -64,6 +64,8 @@ export interface KubernetesEvidence {
   readonly storage: StorageEvidence;
   /** Undefined when this host does not belong to the cluster, or is no node of Kubernetes. */
   readonly host: HostEvidence | undefined;
+  /** True while the inspector has judged the objects, and still examines a host of the cluster. */
+  readonly isHostPending?: boolean;
   /** The members of etcd. Missing for a file and for the past. */
   readonly etcd?: ClusterEvidence | undefined;
   /** Missing for a file and for the past, and when this host runs no API server of the cluster. */

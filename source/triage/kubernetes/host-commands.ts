@@ -5,21 +5,34 @@ import { showService } from '../../etcd/distributions/supervisors/unit.js';
 import { hostCommand, shellCommand, type TypedCommand } from '../../etcd/distributions/typed-command.js';
 import type { HostEvidence } from './evidence.js';
 
+/** @param node undefined if any node of the cluster will do */
+export const isThisNode = (host: HostEvidence | undefined, node: string | undefined): boolean =>
+  host !== undefined &&
+  (node === undefined || [host.node?.name, host.node?.hostname].includes(node.toLowerCase()));
+
 /**
  * Commands that show why a control plane component does not run. They need no API server. Without a known
  * host they assume static pods, which kubeadm and most other installers use.
  */
-export function showProgram(host: HostEvidence | undefined, program: string): readonly TypedCommand[] {
+export function showProgram(
+  host: HostEvidence | undefined,
+  program: string,
+  node?: string,
+): readonly TypedCommand[] {
+  const isHere = isThisNode(host, node);
   const { unit, crictl } = controlPlaneOf(host);
   if (unit !== undefined) {
-    return showService(unit);
+    return showService(unit, isHere);
   }
   return [
     crictl !== undefined
       ? hostCommand(...crictl, 'ps', '-a', '--name', program)
       : hostCommand('pgrep', '-l', ...matchProgram(program)),
     // The file is readable even if the container runtime does not respond.
-    shellCommand('tail', '-n', '50', `/var/log/pods/*_${program}-*/${program}/*.log`),
+    {
+      ...shellCommand('tail', '-n', '50', `/var/log/pods/*_${program}-*/${program}/*.log`),
+      log: isHere ? { name: program, source: { kind: 'component', program } } : 'elsewhere',
+    },
   ];
 }
 
@@ -30,5 +43,5 @@ export function describeLastLogLine(host: HostEvidence | undefined, program: str
 }
 
 /** Commands that show why a kubelet does not report. */
-export const showKubelet = (host: HostEvidence | undefined): readonly TypedCommand[] =>
-  showService(controlPlaneOf(host).agentUnit ?? 'kubelet');
+export const showKubelet = (host: HostEvidence | undefined, node?: string): readonly TypedCommand[] =>
+  showService(controlPlaneOf(host).agentUnit ?? 'kubelet', isThisNode(host, node));

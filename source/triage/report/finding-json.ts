@@ -19,6 +19,7 @@ export function findingJson(
     raisedBy: _raisedBy,
     traits: _traits,
     program: _program,
+    object: _object,
     isInGrace: _isInGrace,
     awaitsOperator: _awaitsOperator,
     followsUpgrade: _followsUpgrade,

@@ -6,7 +6,11 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
-import { type OpenInspector, openInspector } from '../../../source/inspector/app/run.js';
+import {
+  type InspectorOptions,
+  type OpenInspector,
+  openInspector,
+} from '../../../source/inspector/app/run.js';
 import type { SettingsStore } from '../../../source/inspector/app/settings-store.js';
 import type { Host, Interruption } from '../../../source/inspector/app/terminal/terminal.js';
 import type { Clusters } from '../../../source/inspector/contexts/effects/clusters.js';
@@ -23,7 +27,7 @@ import { type CellLook, FakeTerminal } from './fake-terminal.js';
 /** Local time, so that clocks on golden frames read the same in every time zone. */
 export const startMs = new Date(2026, 10, 21, 10, 42, 7).getTime();
 
-export interface ScreenOptions {
+export interface ScreenOptions extends Pick<InspectorOptions, 'runRepair'> {
   readonly client: EtcdClient;
   readonly columns?: number;
   readonly rows?: number;
@@ -143,6 +147,7 @@ export class Screen {
         ...(options.clusters === undefined ? {} : { clusters: options.clusters }),
         ...(options.ownMembers === undefined ? {} : { ownMembers: options.ownMembers }),
         file: options.file,
+        runRepair: options.runRepair,
         openHistory: options.openHistory,
         ...(options.notes === undefined ? {} : { notes: options.notes }),
         ...(options.keeping === undefined ? {} : { settingsStore: options.keeping }),

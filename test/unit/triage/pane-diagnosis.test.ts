@@ -23,6 +23,7 @@ import {
   toFinding,
 } from '../../../source/triage/finding.js';
 import type { KubernetesCheck } from '../../../source/triage/kubernetes/check.js';
+import { apiServerLink } from '../../../source/triage/kubernetes/links/api-server.js';
 import { omitObjects } from '../../../source/triage/kubernetes/observe.js';
 import type { RuleId } from '../../../source/triage/rule-id.js';
 import { clusterOf, hostOf, membersOf } from '../../support/triage/cluster-evidence.js';
@@ -154,4 +155,25 @@ test('the command of repair is copied without the steps that it runs', () => {
     listShownCommands(state, stopped).map(({ words }) => words.join(' ')),
     ['repair'],
   );
+});
+
+test('a verdict without this host neither replaces a whole verdict, nor says that no API server runs here', () => {
+  const state = after([judgeEtcd([passed], onHost), judgeKubernetes([passed])]);
+  assert.ok(state.kubernetes.kind === 'judged');
+  const read = { items: [], read: 0, total: 0, problem: undefined };
+  const evidence = {
+    ...state.kubernetes.evidence,
+    aliveApiServers: read,
+    systemLeases: read,
+    webhooks: read,
+    etcd: onHost,
+    isHostPending: true,
+  };
+  const early = {
+    ...state.kubernetes,
+    evidence,
+    findings: [problem('scheduler', 'critical', 'controllers')],
+  };
+  assert.equal(selectDiagnosis(after([check(early)], state)).headline, undefined);
+  assert.match(apiServerLink.prove(evidence).detail, /still being examined/u);
 });

@@ -12,8 +12,9 @@ import {
 } from '../../../actions/repair/choose-remedy.js';
 import { type Journal, removeJournal } from '../../../actions/repair/journal.js';
 import { locateCopy } from '../../../actions/repair/kept-files.js';
-import type { Refusal, RemedyContext } from '../../../actions/repair/remedy.js';
+import type { RemedyContext } from '../../../actions/repair/remedy.js';
 import { isEtcdLeftStopped, replacesData } from '../../../actions/repair/resume.js';
+import type { RepairOutcome } from '../../../actions/repair/screen.js';
 import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
@@ -33,15 +34,11 @@ import type { RepairSession } from './session.js';
 import { verifyRepair } from './verify.js';
 import { adviseWayBack } from './way-back.js';
 
-interface Outcome {
-  readonly outcome: RunResult['outcome'] | 'needless' | 'refused' | 'incomplete';
-  readonly message: string;
+interface Outcome extends Omit<RepairOutcome, 'copies'> {
   /** The problems that are left. */
   readonly findings: readonly Finding[];
   /** The finding that is printed with its steps. */
   readonly headline?: Finding | undefined;
-  readonly next: Refusal['options'];
-  readonly result?: RunResult | undefined;
   /** Set if all steps are done. */
   readonly journal?: Journal;
 }
@@ -76,6 +73,13 @@ export async function printOutcome(
   const consequences = listConsequences(headline, findings);
   const others = findings.filter((each) => each !== headline && !consequences.includes(each));
   const edits = journal === undefined ? [] : listKeptEdits(journal);
+  invocation.io.screen?.showOutcome({
+    outcome,
+    message,
+    next,
+    result,
+    copies: edits.map(({ copy }) => copy),
+  });
   await createPrinter(invocation).print({
     json: () => ({
       outcome,
@@ -171,10 +175,17 @@ export async function reportInterruption(
   const isStopped = isEtcdLeftStopped(journal);
   const next = [
     ...(outcome === 'failed'
-      ? [{ text: 'To see the state of this host', commands: [etcdscopeCommand('triage')] }]
+      ? [
+          {
+            text: 'To see the state of this host',
+            runsHere: 'triage' as const,
+            commands: [etcdscopeCommand('triage')],
+          },
+        ]
       : []),
     {
       text: 'The repair is unfinished. To continue it',
+      runsHere: 'repair' as const,
       // With the flags, a much later run would replace the data a second time.
       commands: [
         etcdscopeCommand(
@@ -207,7 +218,11 @@ export async function finishRepair(
     }
   });
   if (verified === undefined) {
-    const check = { text: 'All steps are done. To check the result', commands: [etcdscopeCommand('repair')] };
+    const check = {
+      text: 'All steps are done. To check the result',
+      runsHere: 'repair' as const,
+      commands: [etcdscopeCommand('repair')],
+    };
     const message = `all steps of “${remedy.title}” are done, but the result is not checked`;
     const next = [check, ...(remedy.afterwards ?? []), ...(await adviseUndo())];
     return printOutcome(
@@ -225,6 +240,7 @@ export async function finishRepair(
   if (shortfall === undefined && critical !== undefined) {
     const again = {
       text: 'To repair the next problem, if repair has a remedy',
+      runsHere: 'repair' as const,
       commands: [etcdscopeCommand('repair')],
     };
     const message = `“${remedy.title}” is done, but another problem is left: ${critical.title}`;
@@ -237,6 +253,7 @@ export async function finishRepair(
   if (awaited.length > 0) {
     const check = {
       text: 'New pods may not start yet. To check again',
+      runsHere: 'triage' as const,
       commands: [etcdscopeCommand('kube', 'triage')],
     };
     const message = `done on this host: ${remedy.title}. Not seen to work yet: ${formatList(awaited)}`;

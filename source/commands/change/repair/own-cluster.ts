@@ -55,13 +55,13 @@ export function createOwnRequest({ flags, io, name = '', rest }: Invocation): Co
     // The plan of `rescue` lists the keys.
     flag === 'list-keys' ||
     (connectionFlags.some((each) => each.name === flag) && !clusterFlags.includes(flag));
-  const { stdout, stderr, signal, now } = io;
+  const { stdout, stderr, signal, now, screen } = io;
   return {
     name,
     operands: [],
     rest,
     flags: new Map([...[...flags].filter(([flag]) => isKept(flag)), ['write-out', 'json']]),
-    io: { stdin: Readable.from([]), stdout, stderr, env, signal, now },
+    io: { stdin: Readable.from([]), stdout, stderr, env, signal, now, screen },
     isDiagnosis: true,
     ignoresCurrentContext: true,
     askPassword: createPasswordPrompt(io),

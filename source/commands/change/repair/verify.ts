@@ -115,7 +115,7 @@ async function awaitControllers(
   let awaited = listAwaitedControllers(proven.kubernetes, proven.kubernetes);
   if (awaited.length > 0) {
     line.announce(
-      `waiting up to ${controllersMaxMs / 1_000} s for the controllers; Ctrl-C ends only the wait …`,
+      `waiting up to ${controllersMaxMs / 1_000} s for the controllers; ${io.screen === undefined ? 'Ctrl-C' : 'esc'} ends only the wait …`,
     );
   }
   while (awaited.length > 0 && !io.signal.aborted && io.now() - startMs < controllersMaxMs) {

@@ -50,7 +50,12 @@ export const enableUnit = (unit: string): RemedyStep => ({
   command: hostCommand('systemctl', 'enable', unit),
 });
 
-export const showService = (unit: string): readonly TypedCommand[] => [
+export const showJournal = (unit: string, isHere = true): TypedCommand => ({
+  ...hostCommand('journalctl', '-u', unit, '-n', '100'),
+  log: isHere ? { name: unit, source: { kind: 'journal', unit } } : 'elsewhere',
+});
+
+export const showService = (unit: string, isHere = true): readonly TypedCommand[] => [
   hostCommand('systemctl', 'status', unit),
-  hostCommand('journalctl', '-u', unit, '-n', '100'),
+  showJournal(unit, isHere),
 ];

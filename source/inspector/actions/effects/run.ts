@@ -29,6 +29,7 @@ import type { EffectSlots, RunEffect } from '../../state/step.js';
 import type { ActionId } from '../list.js';
 import type { ActionsEffect, ActionsEvent } from '../state.js';
 import { findAuditLog } from './find-audit-log.js';
+import { runRepairEffect } from './repair.js';
 
 /** Stops the run of a plan. Each run has an entry while it continues. */
 const stops = new WeakMap<MaintenancePlan, AbortController>();
@@ -55,6 +56,7 @@ export const actionsSlots: EffectSlots<ActionsEffect> = {
   'plan-load': 'plan',
   'plan-rescue': 'plan',
   'plan-keys': 'plan',
+  'plan-repair': 'plan',
   'plan-again': 'plan',
 };
 
@@ -127,6 +129,11 @@ export const runActionsEffect: RunEffect<ActionsEffect, ActionsEvent, Services> 
         .then((event) => signal.aborted || dispatch(event));
       return;
     }
+    case 'plan-repair':
+    case 'confirm-repair':
+    case 'stop-repair':
+      runRepairEffect(effect, services, dispatch);
+      return;
     case 'run-plan':
       void executePlan(effect.plan, services, dispatch);
       return;

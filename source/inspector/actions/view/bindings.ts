@@ -29,3 +29,9 @@ export const close = createLeaveBinding('close');
 export const copy = createBinding('c', 'copy', { type: 'commands-copied' }, 'copy the commands');
 export const reveal = createBinding('tab', 'reveal', { type: 'secrets-toggled' }, 'show secret');
 export const undoDeletion = createBinding('u', 'undo', { type: 'undo-wanted' }, 'undo');
+export const repairAgain = createBinding(
+  'R',
+  'repair',
+  { type: 'repair-wanted', command: 'repair' },
+  'plan again',
+);

@@ -14,6 +14,7 @@ import { nextRows } from './command-rows.js';
 import { loadView, memberView, reportFileView, snapshotView, targetView } from './fields.js';
 import { keysFormView } from './keys-form.js';
 import { recoveryView } from './recovery.js';
+import { repairedView, repairingView } from './repair.js';
 import { addUndoShortcut, endedView, runningView } from './run.js';
 
 type ActionsDialogView = DialogModel<ActionsState, ActionsEvent>;
@@ -21,7 +22,7 @@ type ActionsDialogView = DialogModel<ActionsState, ActionsEvent>;
 /** Returns the open dialog as rows and key bindings, or undefined. */
 export function dialogView(
   state: ActionsState,
-  { columns }: PaneSize,
+  { columns, rows }: PaneSize,
   { nowMs }: ViewContext,
 ): ActionsDialogView | undefined {
   const { dialog } = state;
@@ -52,7 +53,7 @@ export function dialogView(
     case 'recovery':
       return recoveryView(dialog, columns);
     case 'planning':
-      return planningView(nameOf(dialog.action));
+      return planningView(nameOf(dialog.action), dialog.note);
     case 'refused':
       return refusedView(nameOf(dialog.action), dialog, columns);
     case 'outdated':
@@ -60,7 +61,11 @@ export function dialogView(
     case 'confirm':
       return dialog.isStale === true ? planningView(dialog.plan.title) : confirmView(dialog, state, columns);
     case 'running':
-      return runningView(dialog, columns, nowMs);
+      return dialog.plan.action === 'repair'
+        ? repairingView(dialog, { columns, rows }, nowMs)
+        : runningView(dialog, columns, nowMs);
+    case 'repaired':
+      return repairedView(dialog, state.commandFlags, columns);
     case 'ended':
       return endedView(dialog, state.commandFlags, columns);
   }
@@ -70,11 +75,14 @@ function nameOf(action: ActionId): string {
   return actionItems.find(({ id }) => id === action)?.name ?? action;
 }
 
-function planningView(title: string): ActionsDialogView {
+function planningView(
+  title: string,
+  note = 'Querying every member, checking what is safe now…',
+): ActionsDialogView {
   return {
     title: [span(title)],
     tone: 'plain',
-    lines: [[span('Querying every member, checking what is safe now…')]],
+    lines: [[span(note)]],
     bindings: [cancel],
   };
 }

@@ -103,9 +103,15 @@ function modeLines(
 
 /** @param isSpaced true for a blank line after each action */
 function itemLines(state: ActionsState, width: number, isSpaced: boolean): readonly PaneLine[] {
+  const remedy = state.advice !== undefined && 'title' in state.advice ? [state.advice.title] : [];
   return actionItems.flatMap(({ id, name, purpose }, index): readonly PaneLine[] => {
     const facts = state.evidence === undefined ? [] : factsOf(id, state.evidence);
-    const [first = [], ...others] = labelledRows(name, [purpose, ...facts], width, 'plain');
+    const [first = [], ...others] = labelledRows(
+      name,
+      [purpose, ...facts, ...(id === 'repair' ? remedy : [])],
+      width,
+      'plain',
+    );
     return [
       { key: id, row: first, selected: index === state.cursor },
       ...toPaneLines(id, isSpaced ? [...others, []] : others),
@@ -113,7 +119,7 @@ function itemLines(state: ActionsState, width: number, isSpaced: boolean): reado
   });
 }
 
-const actionsWithoutMembers: ReadonlySet<ActionId> = new Set(['recover', 'rescue', 'report']);
+const actionsWithoutMembers: ReadonlySet<ActionId> = new Set(['repair', 'recover', 'rescue', 'report']);
 
 /** Returns what the latest evidence says about an action. */
 function factsOf(action: ActionId, evidence: ClusterEvidence): readonly string[] {

@@ -4,6 +4,7 @@ import type { PlanStep } from '../../../actions/plans/plan.js';
 import { kindOf } from '../../../actions/plans/step-kinds.js';
 import { wrap } from '../../../base/text/cells.js';
 import { span } from '../../../base/text/rows.js';
+import { isOfRepair } from '../../actions/repair.js';
 import type { ActionsState } from '../../actions/state.js';
 import type { DialogContent, PaneSize } from '../../components/pane-model.js';
 import type { KeyPress } from '../../keymap/binding.js';
@@ -39,6 +40,9 @@ function findCurrentWorker(actions: ActionsState): string | undefined {
 }
 
 function quitQuestion(actions: ActionsState): string {
+  if (isOfRepair(actions.dialog)) {
+    return 'A repair is running. If you leave, it ends after the current step, and may leave etcd stopped. The next repair continues it.';
+  }
   if (findCurrentStep(actions)?.kind === 'load-test') {
     return 'A load test is running. If you leave now, it ends, and etcd removes its keys by itself within minutes.';
   }

@@ -13,6 +13,8 @@ import type { ClusterChoices } from '../state.js';
 /** A connection to a cluster that has responded. */
 export interface OpenedCluster {
   readonly client: EtcdClient;
+  /** The login of the connection, which a repair needs for its own connections. */
+  readonly user?: UserCredentials | undefined;
   /** The id that it was opened with. */
   readonly choiceId?: string;
   readonly contextName: string;

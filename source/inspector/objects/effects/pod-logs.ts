@@ -77,6 +77,12 @@ export async function followLogs(
   }
 }
 
+export function formatLogText(text: string): string {
+  // A copy, because a slice would keep all of a long line in memory.
+  const start = Buffer.from(text.slice(0, 2 * lineLengthMax)).toString();
+  return cutEnd(safeLogText(start).replaceAll('\t', '  '), lineLengthMax);
+}
+
 const formatId = ({ name, uid, isStatic }: LoggedPod): string =>
   isStatic === true ? name : `${name}_${uid}`;
 
@@ -153,10 +159,7 @@ class FollowedPods {
     return lines.slice(-logLinesMax).map(({ container, text, atMs, isRemark = false }) => {
       sortMs = atMs ?? sortMs;
       const source = safeText([...podNames, ...(containers.length > 1 ? [container] : [])].join('/'));
-      // A copy, because a slice would keep all of a long line in memory.
-      const start = Buffer.from(text.slice(0, 2 * lineLengthMax)).toString();
-      const shown = cutEnd(safeLogText(start).replaceAll('\t', '  '), lineLengthMax);
-      return { source, text: shown, atMs, sortMs, isRemark };
+      return { source, text: formatLogText(text), atMs, sortMs, isRemark };
     });
   }
 }

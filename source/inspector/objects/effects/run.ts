@@ -19,6 +19,7 @@ import { createSleep } from '../../effects/sleep.js';
 import type { RunEffect } from '../../state/step.js';
 import type { ObjectsEffect, ObjectsEvent } from '../state.js';
 import { followDescription } from './describe.js';
+import { followHostLog } from './host-log.js';
 import { findBuiltInDirectory, findBuiltInKind, findStoredKind, guessKind, readKinds } from './kinds.js';
 import { followLogs } from './pod-logs.js';
 import { type FoundTable, findRelated } from './related.js';
@@ -63,6 +64,7 @@ class ObjectsRuns {
         return;
       case 'describe-object':
       case 'follow-logs':
+      case 'follow-host-log':
         void this.#readPage(effect, dispatch);
         return;
       case 'stop-page':
@@ -76,7 +78,7 @@ class ObjectsRuns {
   }
 
   async #readPage(
-    effect: Extract<ObjectsEffect, { type: 'describe-object' | 'follow-logs' }>,
+    effect: Extract<ObjectsEffect, { type: 'describe-object' | 'follow-logs' | 'follow-host-log' }>,
     dispatch: Dispatch,
   ): Promise<void> {
     const signal = AbortSignal.any([this.#page.signal, this.#services.signal]);
@@ -86,6 +88,10 @@ class ObjectsRuns {
       }
     };
     try {
+      if (effect.type === 'follow-host-log') {
+        await followHostLog(this.#services, effect.log, signal, send);
+        return;
+      }
       if (effect.type === 'follow-logs') {
         await followLogs(this.#services, effect, signal, send);
         return;

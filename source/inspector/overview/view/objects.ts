@@ -18,7 +18,7 @@ import {
   type Statement,
 } from './item.js';
 
-type ShowObjects = Extract<Intent, { type: 'show-objects' }>;
+type ShowObjects = Extract<Intent, { type: 'show-objects' }> & { readonly kind: 'nodes' | 'pods' };
 
 /** An unhealthy object. Its texts are safe. */
 interface Listed {

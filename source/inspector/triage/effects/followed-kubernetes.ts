@@ -3,6 +3,7 @@ import type { Gap } from '../../../host/probe-budget.js';
 import { Budget, type BudgetRates } from '../../../keyspace/tree/budget.js';
 import { EtcdObjects } from '../../../kubernetes/objects/etcd-objects.js';
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
+import { isHostOfCluster } from '../../../triage/etcd/rules/repair.js';
 import { ignoreWarnings } from '../../../triage/finding.js';
 import { countNodes, countPods, countWorkloads } from '../../../triage/kubernetes/census.js';
 import type { JudgedKubernetes } from '../../../triage/kubernetes/check.js';
@@ -79,6 +80,7 @@ export class FollowedKubernetes {
   #gaps: readonly Gap[] = [];
   #stage: 'judging' | 'surveying' | 'following' = 'judging';
   #askingHost: Promise<void> | undefined;
+  #isCritical = false;
   #hostAskedMs = 0;
   #judgedMs = 0;
   #retriedMs: number;
@@ -123,6 +125,7 @@ export class FollowedKubernetes {
     this.#reader.forgetPartialReads(nowMs);
     const isTroubled =
       wasSilent ||
+      (this.#isCritical && evidence.host !== undefined) ||
       feed.isSilent ||
       this.#gaps.length > 0 ||
       isHostApiServerDown(evidence) ||
@@ -194,6 +197,7 @@ export class FollowedKubernetes {
     const evidence: KubernetesEvidence = {
       ...objects,
       host: undefined,
+      isHostPending: hostObservations === undefined && isHostOfCluster(this.#etcd),
       ...hostObservations,
       etcd: services.isFile ? undefined : this.#etcd,
       writers: this.#owner.getWriters(),
@@ -210,8 +214,11 @@ export class FollowedKubernetes {
       const findings = ignoreWarnings(judgeKubernetes(evidence), this.#owner.ignored).filter(
         ({ rule, severity }) =>
           (stage === 'following' || rule !== 'coverage') &&
-          (hostObservations !== undefined || isProblem(severity)),
+          (hostObservations !== undefined || isProblem(severity)) &&
+          // Only this host shows whether an old lease belongs to a controller that has just started.
+          !(evidence.isHostPending && rule === 'controllers'),
       );
+      this.#isCritical = findings.some(({ severity }) => severity === 'critical');
       getStorageSurveys(services).noteFindings(findings);
       this.#report({
         kind: 'judged',

@@ -10,7 +10,6 @@ import type { Services } from '../../effects/services.js';
 import type { EffectSlots, RunEffect } from '../../state/step.js';
 import type { TriageEffect, TriageEvent } from '../reduce.js';
 import { getKubernetesChecks } from './kubernetes-checks.js';
-import { runRepair } from './repair.js';
 
 export const triageSlots: EffectSlots<TriageEffect> = { 'find-advice': 'advice' };
 
@@ -34,11 +33,6 @@ export const runTriageEffect: RunEffect<TriageEffect, TriageEvent, Services> = (
       break;
     case 'find-advice':
       void findAdvice(effect.examined, services, dispatch);
-      break;
-    case 'run-repair':
-      void runRepair(effect.flags, services).then(
-        (problem) => services.signal.aborted || dispatch({ type: 'repair-ended', problem }),
-      );
       break;
     case 'follow-kubernetes':
       adjustTimeouts(services, effect.examined);

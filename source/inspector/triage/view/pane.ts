@@ -13,14 +13,16 @@ import { findRespondingMembers } from '../../../triage/etcd/responding-members.j
 import { comparisonCost } from '../../../triage/etcd/rules/data.js';
 import { type Finding, findShownCode, findSign } from '../../../triage/finding.js';
 import { listDetailLines } from '../../../triage/finding-details.js';
+import { findFindingKey } from '../../../triage/finding-targets.js';
 import type { KubernetesCheck } from '../../../triage/kubernetes/check.js';
 import { isPassed, listPassedChecks } from '../../../triage/passed-checks.js';
 import { countFindings } from '../../../triage/severity.js';
 import { newFault, partlyChecked, summarizeUnproven } from '../../../triage/subject-verdict.js';
+import { createShortcutAdapter } from '../../components/finding-shortcuts.js';
 import type { PaneContent, PaneLine, PaneModel, PaneSize, ViewContext } from '../../components/pane-model.js';
 import type { Binding } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
-import { listShownCommands, selectAdvice } from '../advice.js';
+import { selectAdvice, selectContext } from '../advice.js';
 import { itemKey, listFindings, listItems, listOwnFindings, selectDiagnosis } from '../diagnosis.js';
 import {
   type Comparison,
@@ -63,11 +65,6 @@ function explainNoComparison({ comparison, evidence }: TriageState): string | un
   return responding < 2 ? 'Fewer than two members respond: there is no data to compare.' : undefined;
 }
 
-function isRepairable(state: TriageState): boolean {
-  const finding = findSelected(state);
-  return finding?.link !== undefined || finding?.rule === 'repair';
-}
-
 const bindings: readonly Binding<TriageState, TriageEvent>[] = [
   ...listBindings<TriageState, TriageEvent>('triage', {
     move: (by) => ({ type: 'cursor-moved', by }),
@@ -86,16 +83,6 @@ const bindings: readonly Binding<TriageState, TriageEvent>[] = [
     hint: 'open/close',
     disabled: explainNothingToOpen,
     run: () => [{ type: 'finding-toggled' }],
-  },
-  {
-    keys: ['R'],
-    action: 'triage.repair',
-    description: 'repair the first broken link on this host; the plan is shown first',
-    hint: (state) => (isRepairable(state) ? 'repair' : undefined),
-    isOffered: ({ evidence }) => evidence?.host?.isSource === true && !evidence.host.etcd?.isChosenByEndpoint,
-    changes: 'cluster',
-    disabled: ({ isWritable }) => (isWritable ? undefined : 'Read-only: type :write to allow changes.'),
-    run: () => [{ type: 'repair-wanted' }],
   },
   {
     keys: ['b'],
@@ -141,7 +128,11 @@ export const triagePane: PaneModel<TriageState, TriageEvent> = {
   id: 'triage',
   name: 'Triage',
   bindings,
-  subject: (state) => ({ finding: findSelected(state) }),
+  subject(state) {
+    const finding = findSelected(state);
+    return { finding, key: finding && findFindingKey(finding, state.kubernetes) };
+  },
+  footer: ['R', 'l', 'y', 'o', 'return'],
   view,
   typing: () => null,
   createResizeEvent: ({ columns, rows }) => ({ type: 'triage-resized', columns, rows }),
@@ -248,22 +239,24 @@ function ageText({ probedAtMs, durationMs }: ClusterEvidence, nowMs: number): st
   return ageMs < 5_000 ? 'checked just now' : `checked ${formatAge(ageMs)} ago`;
 }
 
-/** Returns the lines of each item that the cursor can select. The first item begins with the chain. */
+/** Returns the lines of each item that the cursor can select. The chain follows the headline, if there is one. */
 function itemsOf(state: TriageState, width: number): readonly (readonly PaneLine[])[] {
-  const { chain, consequences } = selectDiagnosis(state);
+  const { chain, headline, consequences } = selectDiagnosis(state);
   return listItems(state).map((item, index) => {
     const isSelected = index === state.cursor;
     return [
-      ...(index === 0 ? chainLines(chain, width) : []),
+      ...(index === 0 && headline === undefined ? chainLines(chain, width) : []),
       ...(item === consequences[0] ? [consequencesHeading(consequences.length)] : []),
       ...(item === 'passed'
         ? passedLines(state, isSelected, width)
         : findingLines(item, state, isSelected, width)),
+      ...(item === headline ? chainLines(chain, width) : []),
     ];
   });
 }
 
-function chainLines(chain: Chain, width: number): readonly PaneLine[] {
+function chainLines(all: Chain, width: number): readonly PaneLine[] {
+  const chain = all.filter(({ scope }) => scope !== 'nothing');
   const unchecked = describeUnchecked(chain);
   const rows = [
     ...formatChain(chain, width - indent.length),
@@ -309,21 +302,33 @@ function findingLines(
       selected: selected && first,
     };
   });
-  return open ? [...title, ...detailLines(finding, key, state, width)] : title;
+  return open ? [...title, ...detailLines(finding, key, state, selected, width)] : title;
 }
 
-function detailLines(finding: Finding, key: string, state: TriageState, width: number): readonly PaneLine[] {
-  const commands = listShownCommands(state, finding);
+function detailLines(
+  finding: Finding,
+  key: string,
+  state: TriageState,
+  selected: boolean,
+  width: number,
+): readonly PaneLine[] {
   const details = listDetailLines(finding, width - indent.length, state.commandFlags, {
     advice: selectAdvice(state),
     isBrief: true,
+    adaptItem: createShortcutAdapter(selectContext(state), finding),
   });
+  const commands = details.filter(({ isCommand }) => isCommand);
+  // A shortcut acts on the selected finding.
+  const shortcutTone = selected ? 'accent' : 'dim';
   // Selecting a command with the mouse would include the blanks and borders next to it.
   const copyHint = `c copies ${commands.length === 1 ? 'this command' : 'these commands'}`;
   const rows: readonly Row[] = [
-    ...details.flatMap(({ prefix, text, isCommand, isPasted }) =>
+    ...details.flatMap(({ prefix, text, isCommand, isPasted, isShortcut }) =>
       (isCommand ? wrapCommand(text, Math.max(10, width - indent.length - prefix.length)) : [text]).map(
-        (line) => (isPasted ? [span(line, 'accent')] : [span(indent + prefix, 'dim'), span(line)]),
+        (line) =>
+          isPasted
+            ? [span(line, 'accent')]
+            : [span(indent + prefix, 'dim'), span(line, isShortcut && shortcutTone)],
       ),
     ),
     ...(commands.length === 0 ? [] : [[span(`       ${copyHint}`, 'dim')]]),

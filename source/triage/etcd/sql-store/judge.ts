@@ -2,7 +2,7 @@
 
 import { byteSize, formatAge, formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { showService } from '../../../etcd/distributions/supervisors/unit.js';
+import { showJournal, showService } from '../../../etcd/distributions/supervisors/unit.js';
 import { etcdscopeCommand, hostCommand } from '../../../etcd/distributions/typed-command.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { Severity } from '../../severity.js';
@@ -64,7 +64,7 @@ function judgeDatabase(evidence: ClusterEvidence): ResponseVerdict {
   const name = nameStore(evidence);
   const history = evidence.sqlStore?.history;
   const unit = evidence.host?.sqlStore?.unit;
-  const commands = unit === undefined ? [] : [hostCommand('journalctl', '-u', unit, '-n', '100')];
+  const commands = unit === undefined ? [] : [showJournal(unit)];
   if (history?.known === false && history.why.reason === 'failed') {
     return {
       severity: 'critical',

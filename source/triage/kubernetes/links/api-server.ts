@@ -58,6 +58,9 @@ function proveApiServer(evidence: KubernetesEvidence): Proof {
   if (etcd === undefined && hostApiServer === undefined) {
     return proven('its leases were renewed');
   }
+  if (evidence.isHostPending === true) {
+    return unchecked('this host is still being examined');
+  }
   const readiness = hostApiServer?.readiness;
   if (readiness === undefined) {
     // The demo has no host.

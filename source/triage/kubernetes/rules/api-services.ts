@@ -72,6 +72,7 @@ function report(group: Group<ApiServiceEvidence>, evidence: KubernetesEvidence):
     code: fault === undefined ? 'api-service-unavailable' : 'api-service-bad-ca-bundle',
     severity: 'warning',
     subject: safeText(serviceText(first.service)),
+    object: { kind: 'apiservices', name: first.name },
     title: `${group.length === 1 ? 'aggregated API' : `${group.length} aggregated APIs`} ${formatNames(names)} ${group.length === 1 ? 'does' : 'do'} not respond${fault === undefined ? '' : `: ${fault.title}`}`,
     why: 'the resources of this API cannot be used, no namespace can be deleted, and kubectl is slow or reports discovery errors',
     evidence:

@@ -206,7 +206,10 @@ function judgeController(evidence: KubernetesEvidence, step: keyof typeof stalls
     ),
     ...joinAdvice(
       isNew ? ['it has just started, so check again in a minute'] : [],
-      buildStep(`on ${leader}, read the log of ${program}`, ...showProgram(evidence.host, program)),
+      buildStep(
+        `on ${leader}, read the log of ${program}`,
+        ...showProgram(evidence.host, program, lease?.holder ? leader : undefined),
+      ),
       'check its flags and its permissions',
     ),
   };
@@ -238,7 +241,7 @@ function judgeKubelets(evidence: KubernetesEvidence): Verdict<Code> | undefined 
         why: 'the scheduler keeps sending pods to a node that is Ready',
         evidence: describeWaiting(pods, evidence),
         next: `on ${nodes}, read the log of the kubelet`,
-        commands: showKubelet(evidence.host),
+        commands: showKubelet(evidence.host, nodes),
         ...explainSandboxes(pods, evidence),
       };
 }

@@ -213,7 +213,11 @@ function reportSilent(lease: LeaseEvidence, evidence: KubernetesEvidence): Verdi
       own?.state === 'healthy'
         ? `the ${what} runs on this host, but does not renew its lease: fix the error in its log`
         : `on ${holder === '' ? 'each master' : holder}, find out why the ${what} does not run`,
-    commands: showProgram(evidence.host, lease.name),
+    commands: showProgram(
+      evidence.host,
+      lease.name,
+      own?.state === 'healthy' ? undefined : holder || undefined,
+    ),
     ...(own?.memoryKill && explainMemoryKill(own.memoryKill, lease.name, evidence)),
   };
 }

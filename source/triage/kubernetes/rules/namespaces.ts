@@ -32,6 +32,7 @@ function judgeNamespaces(evidence: KubernetesEvidence): readonly Verdict<'namesp
       code: 'namespace-terminating',
       severity: 'warning',
       subject: formatNames(names),
+      object: { kind: 'namespaces', name: group[0].name },
       title: `${count} been Terminating for ${formatAge(longest)}`,
       why: 'the name of the namespace cannot be reused, and its remaining objects may continue to run and incur costs',
       ...findCause(group[0], isManagerAway),

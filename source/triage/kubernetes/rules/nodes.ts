@@ -124,7 +124,11 @@ function reportSilent(silent: readonly LeaseEvidence[], evidence: KubernetesEvid
           'read the log of one kubelet',
         ]
       : adviseSilent(names, evidence),
-    commands: showKubelet(evidence.host),
+    commands: showKubelet(
+      evidence.host,
+      names.find((name) => name === findOwnNodeName(evidence)) ?? names[0],
+    ),
+    object: silent.map(({ name }) => ({ kind: 'nodes', name }))[0],
   };
 }
 
@@ -182,7 +186,11 @@ function judgeReadiness(
               evidence,
             ),
           }
-        : { next: `on ${names[0]}, read the log of the kubelet`, commands: showKubelet(evidence.host) }),
+        : {
+            next: `on ${names[0]}, read the log of the kubelet`,
+            commands: showKubelet(evidence.host, names[0]),
+          }),
+      object: { kind: 'nodes', name: group[0].node.name },
       ...(isOwnDisk && evidence.diskShortage && { ...describeShortage(evidence.diskShortage), link: 'host' }),
     };
   });

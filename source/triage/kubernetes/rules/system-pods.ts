@@ -7,6 +7,7 @@ import { isProblem } from '../../severity.js';
 import { findClusterTime } from '../cluster-time.js';
 import type { KubernetesEvidence, PodEvidence, WorkloadEvidence } from '../evidence.js';
 import { formatNames } from '../finding.js';
+import { isThisNode } from '../host-commands.js';
 import { findOwnNodeName, hasJustStarted } from '../host-state.js';
 import { explainLostLease, isControllerSilent } from './controllers.js';
 import { blameNetworkPods, isFailingNetworkPod, startingStatus } from './network-pods.js';
@@ -39,7 +40,7 @@ function judgeSystemPods(evidence: KubernetesEvidence): readonly Verdict<Code>[]
   return [
     ...missing,
     ...groups.map((group) => {
-      const [verdict, program] = [reportPods(group), findOwnProgram(group, evidence)];
+      const [verdict, program] = [reportPods(group, evidence), findOwnProgram(group, evidence)];
       return {
         ...verdict,
         program,
@@ -70,7 +71,7 @@ const isRestarting = ({ node, status }: PodEvidence, evidence: KubernetesEvidenc
 /** `coredns-7d4b9c8f5b-x2x7k` → `coredns`, `kube-proxy-x2x7k` → `kube-proxy`. */
 export const workloadOf = (name: string): string => name.replace(/(?:-[a-f0-9]{6,10})?-[a-z0-9]{5}$/u, '');
 
-function reportPods(group: Group<PodEvidence>): Verdict<Code> {
+function reportPods(group: Group<PodEvidence>, evidence: KubernetesEvidence): Verdict<Code> {
   const [first] = group;
   const { namespace, name, status, restarts, container, message, lastEnd } = first;
   const names = group.map((pod) => safeText(pod.name));
@@ -90,7 +91,8 @@ function reportPods(group: Group<PodEvidence>): Verdict<Code> {
     title: `${group.length === 1 ? `${safeText(namespace)}/${names[0]}` : `${group.length} pods of ${safeText(namespace)}/${safeText(workloadOf(name))}`} ${stateText}`,
     why: whySystemPodsMatter,
     evidence: details.length === 0 ? plainState : safeText(details.join('; ')),
-    ...advise(first),
+    object: { kind: 'pods', namespace, name },
+    ...advise(first, evidence),
     ...(isFailingNetworkPod(first) && {
       why: 'it is the network add-on, which other pods on its node need to start and to be reached',
       traits: ['about-pod-network'],
@@ -101,7 +103,7 @@ function reportPods(group: Group<PodEvidence>): Verdict<Code> {
 const imageFaults = /(?:ErrImage|ImagePull|InvalidImageName|ImageInspectError|RegistryUnavailable)/u;
 
 /** A container that never ran has no log, and its events say why. */
-function advise(pod: PodEvidence): Advice {
+function advise(pod: PodEvidence, evidence: KubernetesEvidence): Advice {
   const { namespace, name, node, status, container, restarts, lastEnd } = pod;
   const showObject = etcdscopeCommand('kube', 'get', 'pod', name, '-n', namespace, '-o', 'yaml');
   if (status === 'Terminating') {
@@ -123,7 +125,11 @@ function advise(pod: PodEvidence): Advice {
     return {
       next: `on ${host}, read the container’s log. The Pod object shows how the container is started`,
       commands: [
-        hostCommand('find', '/var/log/pods', '-path', logs, '-exec', 'tail', '-n', '50', '{}', '+'),
+        {
+          ...hostCommand('find', '/var/log/pods', '-path', logs, '-exec', 'tail', '-n', '50', '{}', '+'),
+          log:
+            evidence.host?.node === undefined || isThisNode(evidence.host, node) ? 'of-object' : 'elsewhere',
+        },
         showObject,
       ],
     };

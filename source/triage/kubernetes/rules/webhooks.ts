@@ -232,6 +232,7 @@ function reportBundle(
     code: 'webhook-bad-ca-bundle',
     severity: isRequired ? 'critical' : 'warning',
     subject: safeText(configuration),
+    object: { kind: kind.toLowerCase(), name: configuration },
     title: `${nameWebhooks(group)} cannot be called: ${fault.title}`,
     why: isRequired
       ? rejects.join('; ')
@@ -254,6 +255,7 @@ function reportConversionBundle([group, fault]: Failing<ConversionEvidence, Bund
     code: 'conversion-webhook-bad-ca-bundle',
     severity: 'warning',
     subject: safeText(first.definition),
+    object: { kind: 'crd', name: first.definition },
     title: `the conversion webhook of ${formatNames(group.map(({ definition }) => safeText(definition)))} cannot be called: ${fault.title}`,
     why: unconverted,
     evidence: fault.evidence,
@@ -276,6 +278,7 @@ function reportService(
     code: 'webhook-unavailable',
     severity: effects.length > 0 ? 'critical' : 'warning',
     subject: safeText(serviceText(backend.service)),
+    object: { kind: group[0].kind.toLowerCase(), name: group[0].configuration },
     title: `${nameWebhooks(group)} cannot be called: changes are rejected`,
     why: [`the API server rejects ${describeResources(group)} until the webhook responds`, ...effects].join(
       '; ',

@@ -1,12 +1,12 @@
 /** One master: services, manifests and a full database. */
 
 import assert from 'node:assert/strict';
-import { eventually, eventuallySucceeds } from '../../../support/eventually.js';
-import { openCommand } from '../../../support/program/terminal.js';
+import { eventuallySucceeds } from '../../../support/eventually.js';
 import type { Judge } from '../../../support/real-hosts/judge.js';
 import { hostTimeoutScale, type RealHost } from '../../../support/real-hosts/lab.js';
 import { runRepair, waitForFinding, waitUntilEnded } from '../../../support/real-hosts/repair.js';
 import { onMaster, type RepairCase } from './case.js';
+import { inspectorCases } from './inspector.js';
 
 const manifests = '/etc/kubernetes/manifests';
 const etcdctl =
@@ -44,31 +44,7 @@ export const serviceCases: readonly RepairCase[] = [
     await expectWorking(judge, host);
   }),
 
-  onMaster(
-    'inspector',
-    'R in the inspector repairs a stopped kubelet, and returns to the Triage pane',
-    async ({ t, judge, host }) => {
-      await host.runAsRoot('systemctl stop kubelet');
-      const terminal = openCommand(...host.loginCommand(), { columns: 80, rows: 24 });
-      t.after(() => terminal.kill());
-      terminal.type('sudo etcdscope --write\r');
-      await terminal.see('kubelet');
-      terminal.type('5');
-      t.diagnostic(await terminal.see(/❯.*kubelet[\s\S]*R repair/u));
-      terminal.type('R');
-      await terminal.see(/type m1/iu);
-      terminal.type('m1\r');
-      await eventually(
-        'the repair has ended',
-        () => terminal.screen().includes('Press Enter to return'),
-        hostTimeoutScale,
-      );
-      t.diagnostic(await terminal.see(/repaired: [\s\S]*Press Enter to return/u));
-      terminal.type('\r');
-      t.diagnostic(await terminal.see(/╭ Triage[\s\S]*host ✔/u));
-      await expectWorking(judge, host);
-    },
-  ),
+  ...inspectorCases,
 
   onMaster('moved-manifests', 'all manifests were moved away', async ({ judge, host, repair }) => {
     await host.runAsRoot(`mkdir ${manifests}.bak; mv ${manifests}/*.yaml ${manifests}.bak/`);

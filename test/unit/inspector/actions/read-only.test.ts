@@ -6,7 +6,6 @@ import { test } from 'node:test';
 import { canRun } from '../../../../source/actions/plans/plan.js';
 import { actionItems } from '../../../../source/inspector/actions/list.js';
 import { panes } from '../../../../source/inspector/app/layout/panes.js';
-import { initialTriage, reduceTriage } from '../../../../source/inspector/triage/reduce.js';
 import { eventually } from '../../../support/eventually.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
@@ -148,14 +147,8 @@ test('every action and shortcut that changes the cluster is tried above, or name
       ...['disarm', 'members.promote', 'rescue'],
       // The editor does not open in a read-only session.
       'value.edit',
-      // The next test tries it.
-      'triage.repair',
+      // repair.test.ts tries them.
+      ...['repair', 'selected.repair'],
     ].toSorted(),
   );
-});
-
-test('a read-only session starts no repair', () => {
-  const listEffects = (isWritable: boolean) =>
-    reduceTriage({ ...initialTriage, isWritable }, { type: 'repair-wanted' }).effects.map(({ type }) => type);
-  assert.deepEqual([listEffects(false), listEffects(true)], [[], ['run-repair']]);
 });

@@ -192,3 +192,24 @@ test('the page has the time and the container of each line, and wraps long lines
     });
   }
 });
+
+test('the log of a static pod is followed across a restart, without etcd', async (t) => {
+  const directory = `kube-system_kube-apiserver-m1_${'a'.repeat(32)}/kube-apiserver`;
+  const root = await createRoot(t, { [`${directory}/0.log`]: line('unknown \x1b[2Jflag') });
+  await withScreen(
+    { client: new FakeClient(objectsCluster), environment: { ETCDSCOPE_ROOT: root } },
+    async (screen) => {
+      const see = (pattern: RegExp) =>
+        eventually(String(pattern), () => screen.advance(500).then(() => pattern.test(screen.frame)));
+      const log = {
+        name: 'kube-apiserver',
+        source: { kind: 'component', program: 'kube-apiserver' },
+      } as const;
+      screen.inspector.runtime.dispatch({ to: 'objects', event: { type: 'host-log-wanted', log } });
+      await see(/log of kube-apiserver.*unknown \S+2Jflag/su);
+      await appendFile(`${root}/var/log/pods/${directory}/1.log`, line('serving', 'stderr F', 20));
+      await see(/flag.*next run.*serving/su);
+      assert.equal(screen.frame.match(/2Jflag/gu)?.length, 1);
+    },
+  );
+});

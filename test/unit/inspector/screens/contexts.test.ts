@@ -219,8 +219,8 @@ test('only --write allows changes after a switch away from a cluster that the pr
     await onScreen(
       async ({ screen }) => {
         const listRights = () => {
-          const { actions, value, triage } = screen.inspector.runtime.getState();
-          return [actions.isWritable, value.edit.isWritable, triage.isWritable];
+          const { actions, value, ui } = screen.inspector.runtime.getState();
+          return [actions.isWritable, value.edit.isWritable, ui.facts?.writable];
         };
         assert.deepEqual(listRights(), [true, true, true]);
         await screen.type(':ctx prod-b');

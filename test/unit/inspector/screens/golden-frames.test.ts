@@ -38,6 +38,7 @@ const dialogs: {
     confirm: 'actions-compact-plan',
     running: 'actions-running',
     ended: 'actions-ended',
+    repaired: 'actions-repair-refused',
     load: 'actions-load',
     outdated: 'actions-outdated',
     'keys-form': 'keys-new',

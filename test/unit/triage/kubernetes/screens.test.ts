@@ -79,3 +79,23 @@ test('return lists each check that passed, and a finding stays open while the ve
     assert.match(screen.frame, /cannot be reused.*│ {16}no learners/su);
   });
 });
+
+test('the finding of a pod comes first, and opens the pod without a shell command', async () => {
+  const failing = kubernetesWith([pod('coredns-7d4b9c8f5b-x2x7k', crashing('coredns'))]);
+  await withTriage(failing, { columns: 80, rows: 24 }, async (screen) => {
+    assert.match(screen.frame, /╭ Triage.*\n│❯▲ kube-system\/coredns/u);
+    assert.doesNotMatch(screen.frame, /var\/log|kube get/u);
+    await screen.press('y');
+    await screen.advance(500);
+    assert.match(screen.frame, /╭ Value.*name: coredns-7d4b9c8f5b-x2x7k/su);
+  });
+});
+
+test('the finding of a webhook lists the pods that should serve it', async () => {
+  await withTriage(troubled, { columns: 80, rows: 24 }, async (screen) => {
+    assert.match(screen.frame, /o lists the pods/u);
+    await screen.press('o');
+    await screen.advance(500);
+    assert.match(screen.frame, /╭ Objects.*pods/u);
+  });
+});

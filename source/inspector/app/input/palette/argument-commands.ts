@@ -420,6 +420,14 @@ export const argumentCommands: readonly Command[] = [
     run: (state) => chooseAction(state, 'recover'),
   },
   {
+    name: 'repair',
+    isChange: true,
+    description: 'plan to fix the first problem on this host',
+    keys: '',
+    disabled: explainActionsDisabled,
+    run: (state) => chooseAction(state, 'repair'),
+  },
+  {
     name: 'reclaim',
     isChange: true,
     description: 'plan to free space: snapshot, compact, defragment, disarm NOSPACE',

@@ -1,6 +1,6 @@
 import type { Selection, SubjectAction } from './action.js';
 import { changeActions } from './change.js';
-import { findingActions } from './finding.js';
+import { findingActions, isOfDiagnosis } from './finding.js';
 import { keyActions, pathActions } from './key.js';
 import { memberActions } from './member.js';
 import { findObject, objectActions } from './object.js';
@@ -14,7 +14,7 @@ export interface SubjectKind {
 
 /** If a row is of several kinds, the earlier kind gets a shortcut that both have. */
 export const subjectKinds: readonly SubjectKind[] = [
-  { noun: 'finding', isSelected: ({ subject }) => subject.finding !== undefined, actions: findingActions },
+  { noun: 'finding', isSelected: isOfDiagnosis, actions: findingActions },
   { noun: 'change', isSelected: ({ subject }) => subject.change !== undefined, actions: changeActions },
   { noun: 'member', isSelected: ({ subject }) => subject.member !== undefined, actions: memberActions },
   {

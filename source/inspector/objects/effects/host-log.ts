@@ -1,0 +1,62 @@
+/** Follows the log of a unit or a static pod of this host. It needs no etcd. */
+
+import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { openHost } from '../../../host/host-files.js';
+import { parseEntry } from '../../../host/logs/entry.js';
+import type { Log, LogLine } from '../../../host/logs/log.js';
+import { type HostLog, readLogSource } from '../../../host/logs/log-source.js';
+import type { Services } from '../../effects/services.js';
+import { createSleep } from '../../effects/sleep.js';
+import { type LogsEvent, logLinesMax, type ShownLogLine } from '../logs.js';
+import { formatLogText } from './pod-logs.js';
+
+/** Each read takes the whole end of the log, and may start `journalctl`. */
+const pollMs = 2_000;
+
+type Line = LogLine & { readonly isRemark?: true };
+
+const listLines = ({ parts }: Log): readonly Line[] =>
+  parts
+    .flatMap(({ lines }): readonly Line[] => [
+      { text: 'the next run begins', atMs: lines[0]?.atMs, isRemark: true },
+      ...lines.slice(-logLinesMax),
+    ])
+    .slice(1)
+    .slice(-logLinesMax);
+
+function showLine(line: Line): ShownLogLine {
+  const atMs = line.atMs ?? parseEntry(line).atMs;
+  return { source: '', text: formatLogText(line.text), atMs, sortMs: 0, isRemark: line.isRemark === true };
+}
+
+/** Ends with the signal. @throws ExpectedError if the log cannot be read at first */
+export async function followHostLog(
+  services: Services,
+  { name, source }: HostLog,
+  signal: AbortSignal,
+  dispatch: (event: LogsEvent) => void,
+): Promise<void> {
+  let shown: string | undefined;
+  while (!signal.aborted) {
+    const log = await readLogSource(openHost(services.environment), source);
+    const lines = listLines(log);
+    if (shown === undefined && lines.length === 0 && log.problem !== undefined) {
+      throw new ExpectedError(safeText(`The log of ${name} cannot be shown: ${log.problem}.`));
+    }
+    const title = `log of ${name} on this host${log.problem === undefined ? '' : ` (${log.problem})`}`;
+    const end = JSON.stringify([title, lines.length, lines[0], lines.at(-1)]);
+    if (end !== shown) {
+      // A read that fails leaves the earlier lines.
+      dispatch({
+        type: 'logs-read',
+        title,
+        lines: lines.map(showLine),
+        isFirst: shown === undefined,
+        isWhole: lines.length > 0,
+      });
+    }
+    shown = end;
+    await createSleep(services)(pollMs, signal).catch(() => undefined);
+  }
+}

@@ -1,0 +1,133 @@
+/** Finds the object, the table and the log that a finding is about, so that the inspector can open them. */
+
+import { type ByteString, fromBytes } from '../base/bytes/byte-string.js';
+import { supervisorOf } from '../etcd/distributions/registry.js';
+import type { TypedCommand } from '../etcd/distributions/typed-command.js';
+import type { HostLog } from '../host/logs/log-source.js';
+import { resources } from '../kubernetes/codec/resources.js';
+import { isKubernetesLink } from './chain/links.js';
+import type { ClusterEvidence } from './etcd/evidence.js';
+import { findHostEtcd, findMemberOnHost } from './etcd/host.js';
+import { memberLabel } from './etcd/responding-members.js';
+import { hasCauseTrait } from './etcd/start/cause.js';
+import { type Finding, isAbout, type ObjectName, wholeCluster } from './finding.js';
+import type { KubernetesCheck } from './kubernetes/check.js';
+import { thisHost } from './kubernetes/finding.js';
+
+/** The objects that a command `kube get` prints. */
+export interface ObjectsRequest extends Partial<ObjectName> {
+  readonly kind: string;
+  readonly namespace: string;
+  /** A word that their rows contain, or empty. */
+  readonly filter: string;
+  readonly onlyUnhealthy: boolean;
+}
+
+const findResource = (kind: string) =>
+  resources.find(({ name, shortNames }) => name === kind || name === `${kind}s` || shortNames.includes(kind));
+
+export function readObjectsRequest({ program, words }: TypedCommand): ObjectsRequest | undefined {
+  const [command, action, kind = '', operand = '-'] = words;
+  if (program !== 'etcdscope' || command !== 'kube' || action !== 'get') {
+    return undefined;
+  }
+  const selected = words.find((word) => word.startsWith('--field-selector='))?.split('=')[2];
+  return {
+    kind: findResource(kind)?.name ?? kind,
+    namespace: words.includes('-n') ? (words[words.indexOf('-n') + 1] ?? '') : '',
+    onlyUnhealthy: words.includes('--unhealthy'),
+    ...(operand.startsWith('-') ? { filter: selected ?? '' } : { filter: operand, name: operand }),
+  };
+}
+
+/** Undefined for a list, and for a custom resource, whose directory only its definition has. */
+export function findObjectKey(
+  object: Partial<ObjectName> | undefined,
+  check: KubernetesCheck,
+): ByteString | undefined {
+  const resource = findResource(object?.kind ?? '');
+  if (
+    object?.name === undefined ||
+    resource === undefined ||
+    check.kind !== 'judged' ||
+    check.root === undefined
+  ) {
+    return undefined;
+  }
+  const path = resource.isNamespaced ? `${object.namespace}/${object.name}` : object.name;
+  return check.root + resource.directory + fromBytes(Buffer.from(path));
+}
+
+/** Returns the key of the finding's object. For a static pod, that is its mirror pod. */
+export function findFindingKey(
+  { object, commands = [], program }: Finding,
+  check: KubernetesCheck,
+): ByteString | undefined {
+  const host = check.kind === 'judged' ? check.evidence.host : undefined;
+  const node = host?.staticPods.some((pod) => pod.program === program) ? host.node?.name : undefined;
+  const mirror =
+    node === undefined ? undefined : { kind: 'pods', namespace: 'kube-system', name: `${program}-${node}` };
+  return [object, ...commands.map(readObjectsRequest), mirror]
+    .map((each) => findObjectKey(each, check))
+    .find((key) => key !== undefined);
+}
+
+/** Returns the first command whose objects are not the finding's own object. */
+export function findTableCommand(finding: Finding, check: KubernetesCheck): TypedCommand | undefined {
+  const key = findFindingKey(finding, check);
+  const commands = check.kind === 'judged' && check.root !== undefined ? finding.commands : undefined;
+  return commands?.find((command) => {
+    const request = readObjectsRequest(command);
+    return request !== undefined && (key === undefined || findObjectKey(request, check) !== key);
+  });
+}
+
+/** Returns the log on this host of the program that fails. Undefined if the program runs elsewhere. */
+export function findHostLog(
+  finding: Finding,
+  evidence: ClusterEvidence,
+  check: KubernetesCheck,
+): HostLog | undefined {
+  const { commands = [], cause, change, link, subject, program = change?.program } = finding;
+  const advised = commands.map(({ log }) => log).find((log) => log !== undefined);
+  if (advised !== undefined) {
+    return typeof advised === 'object' ? advised : undefined;
+  }
+  const etcd = findHostEtcd(evidence);
+  const { log, kubelet } = supervisorOf(etcd);
+  // The kubelet also logs why it cannot use the runtime.
+  if (
+    finding.rule === 'host-services' ||
+    program === 'kubelet' ||
+    program === 'runtime' ||
+    hasCauseTrait(cause, 'about-kubelet') ||
+    hasCauseTrait(cause, 'about-runtime')
+  ) {
+    const { unit = 'kubelet', childLog: path } = kubelet ?? {};
+    return {
+      name: 'kubelet',
+      source: path === undefined ? { kind: 'journal', unit } : { kind: 'file', path },
+    };
+  }
+  const name = program ?? (link === 'api-server' && subject === thisHost ? 'kube-apiserver' : 'etcd');
+  if (name !== 'etcd') {
+    const pods = check.kind === 'judged' ? check.evidence.host?.staticPods : undefined;
+    return pods?.some((pod) => pod.program === name)
+      ? { name, source: { kind: 'component', program: name } }
+      : undefined;
+  }
+  const isOwn = program === name || isOfOwnMember(finding, evidence);
+  return isOwn && etcd !== undefined && log.kind !== 'unknown' ? { name, source: log } : undefined;
+}
+
+function isOfOwnMember(finding: Finding, evidence: ClusterEvidence): boolean {
+  const { link, subject, cause } = finding;
+  const member = findMemberOnHost(evidence);
+  return (
+    !isKubernetesLink(link) &&
+    finding.object === undefined &&
+    (cause !== undefined ||
+      (member !== undefined && isAbout(finding, memberLabel(member))) ||
+      (link !== undefined && [wholeCluster, thisHost, findHostEtcd(evidence)?.name].includes(subject)))
+  );
+}

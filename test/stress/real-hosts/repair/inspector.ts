@@ -1,0 +1,83 @@
+/** Repairs from within the inspector. */
+
+import assert from 'node:assert/strict';
+import type { TestContext } from 'node:test';
+import { eventually } from '../../../support/eventually.js';
+import { openCommand } from '../../../support/program/terminal.js';
+import { hostTimeoutScale, type RealHost } from '../../../support/real-hosts/lab.js';
+import { onMaster, type RepairCase } from './case.js';
+
+const manifests = '/etc/kubernetes/manifests';
+/** The machine of the lab may cause a warning about etcd. */
+const recovered = /^[^✖\n]*[●▲] etcd[^✖\n]*● Kubernetes/u;
+
+function logIn(t: TestContext, host: RealHost) {
+  const terminal = openCommand(...host.loginCommand(), { columns: 80, rows: 24 });
+  t.after(() => terminal.kill());
+  const press = async (keys: string, expected: RegExp): Promise<void> => {
+    terminal.type(keys);
+    await eventually(
+      `the screen has ${expected}`,
+      () => expected.test(terminal.screen()),
+      hostTimeoutScale,
+    ).finally(() => t.diagnostic(terminal.screen()));
+  };
+  // A plan starts only after its end was shown.
+  const confirm = async (): Promise<void> => {
+    await press('\x1b[F', /⏎ start/u);
+    await press('m1\r', /Repair ─ /u);
+  };
+  return { press, confirm };
+}
+
+export const inspectorCases: readonly RepairCase[] = [
+  onMaster(
+    'inspector',
+    'a read-only inspector shows a broken manifest, its log and its plan, repairs it, and turns green',
+    async ({ t, judge, host }) => {
+      const manifest = `${manifests}/kube-apiserver.yaml`;
+      const before = await host.runAsRoot(`cat ${manifest}`);
+      const { press, confirm } = logIn(t, host);
+      await press('sudo etcdscope\r', recovered);
+      await host.runAsRoot(`sed -i s/--allow-privileged/--allow-priviledged/ ${manifest}`);
+      await press('', /✖ Kubernetes/u);
+      await press('5', /allow-priviledged.*R shows the plan/su);
+      await press('l', /log of kube-apiserver.*unknown flag: --allow-priviledged/su);
+      await press('q', /╭ Triage/u);
+      await press('0', /R repair/u);
+      await press('R', /:write.*- +- --allow-priviledged.*\+ +- --allow-privileged/su);
+      await press('w', /Type m1 to allow/u);
+      await press('m1\r', /Type m1 to confirm/u);
+      await confirm();
+      await press('', /Repair ─ done/u);
+      await press('\r', recovered);
+      await press('5', /API server ✔/u);
+      await judge.waitUntilWorking(host);
+      assert.equal(await host.runAsRoot(`cat ${manifest}`), before);
+    },
+  ),
+
+  onMaster(
+    'inspector-interrupted',
+    'the inspector shows the log of a dead etcd, and continues a repair that SIGTERM has ended',
+    async ({ t, judge, host }) => {
+      const { press, confirm } = logIn(t, host);
+      await press('sudo etcdscope --write\r', recovered);
+      await host.runAsRoot(`sed -i s/--snapshot-count/--snapshot-cuont/ ${manifests}/etcd.yaml`);
+      await press('5', /snapshot-cuont.*R shows the plan/su);
+      await press('l', /log of etcd on this host/u);
+      await press('/cuont\r', /not defined: -snapshot-cuont/u);
+      await press('q', /╭ Triage/u);
+      await press('R', /Type m1 to confirm/u);
+      assert.match(await host.run('sudo etcdscope repair --yes 2>&1 || true'), /another repair runs/u);
+      await confirm();
+      await press('', /│ ✔ /u);
+      await host.runAsRoot('kill $(cat /run/etcdscope-repair.lock)');
+      await press('', /sudo etcdscope repair.*because of SIGTERM/su);
+      await press('clear; sudo etcdscope --write\r', /repair is unfinished/u);
+      await press(':repair\r', /Type m1 to confirm|Repair ─ (?:done|not needed)/u);
+      await press('\x1b[Fm1\r', recovered);
+      await judge.waitUntilWorking(host);
+    },
+  ),
+];

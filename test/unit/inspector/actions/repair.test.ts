@@ -1,0 +1,214 @@
+/** The real confirmation, runner and audit log of the commands, behind the inspector's dialogs. Only the steps are fakes. */
+
+import assert from 'node:assert/strict';
+import { existsSync, readFileSync } from 'node:fs';
+import { PassThrough } from 'node:stream';
+import { type TestContext, test } from 'node:test';
+import { auditPath } from '../../../../source/actions/plans/audit-file.js';
+import type { MaintenancePlan, PlanCheck } from '../../../../source/actions/plans/plan.js';
+import { failCheck } from '../../../../source/actions/plans/plan-checks.js';
+import type { RunResult } from '../../../../source/actions/plans/run.js';
+import { ScreenRepairs } from '../../../../source/commands/change/repair/on-screen.js';
+import { printOutcome } from '../../../../source/commands/change/repair/outcome.js';
+import { confirmAndRunPlan } from '../../../../source/commands/change/run-maintenance.js';
+import type { CommandIo } from '../../../../source/commands/shared/command.js';
+import { etcdscopeCommand, noCommandFlags } from '../../../../source/etcd/distributions/typed-command.js';
+import { emptyFolder } from '../../../support/empty-folder.js';
+import { eventually } from '../../../support/eventually.js';
+import { demoCluster } from '../../../support/inspector/demo-cluster.js';
+import { FakeClient } from '../../../support/inspector/fake-client.js';
+import { assertGolden, Screen } from '../../../support/inspector/harness.js';
+import { hostOf } from '../../../support/triage/cluster-evidence.js';
+
+function createPlan(checks: readonly PlanCheck[], perform: (text: string) => Promise<void>): MaintenancePlan {
+  return {
+    action: 'repair',
+    title: 'Put the manifest back',
+    happens: ['Two steps.'],
+    edits: [{ path: '/etc/etcd.yaml', lines: [], hunks: ['-    - --nmae=m1', '+    - --name=m1'] }],
+    sameAs: [],
+    checks,
+    undo: 'None.',
+    confirmation: 'm1',
+    clusterId: 0n,
+    evidence: undefined,
+    steps: ['Stop etcd', 'Start etcd'].map((text) => ({
+      kind: 'host-command',
+      effects: [{ kind: 'changes-host' }],
+      text,
+      command: text,
+      perform: () => perform(text).then(() => ({ outcome: 'done', message: 'done' })),
+    })),
+  };
+}
+
+async function openRepair(
+  t: TestContext,
+  { writable = true, isSource = true, checks = [] as readonly PlanCheck[] } = {},
+) {
+  const env = { XDG_STATE_HOME: await emptyFolder(t) };
+  const client = new FakeClient(demoCluster).up();
+  const [started, commands, shell] = [[] as string[], [] as string[], new PassThrough()];
+  const step = Promise.withResolvers<void>();
+  const plan = createPlan(checks, (text) => {
+    started.push(text);
+    return step.promise;
+  });
+  const terminal: CommandIo = {
+    stdin: shell,
+    stdout: shell,
+    stderr: shell,
+    env,
+    now: Date.now,
+    signal: t.signal,
+  };
+  const runInstead = (argv: readonly string[], io = terminal) => {
+    commands.push(argv.join(' '));
+    const invocation = {
+      operands: [],
+      rest: [],
+      io,
+      flags: new Map(argv.map((word) => [word.slice(2), true])),
+    };
+    const again = {
+      text: 'To continue it',
+      commands: [etcdscopeCommand('repair')],
+      runsHere: 'repair',
+    } as const;
+    const end = (result: RunResult) =>
+      printOutcome(
+        { ...result, result, findings: [], next: result.outcome === 'done' ? [] : [again] },
+        noCommandFlags,
+        invocation,
+      );
+    return confirmAndRunPlan(client, { kind: 'plan', plan }, { commandFlags: noCommandFlags }, invocation, {
+      begin: async () => {},
+      end,
+      fail: end,
+    });
+  };
+  const repairs = new ScreenRepairs({ io: terminal, runInstead });
+  const screen = await Screen.open({ client, writable, runRepair: repairs.run });
+  t.after(() => screen.close());
+  const see = (pattern: RegExp) =>
+    eventually(`the screen has ${pattern}`, () => screen.settle().then(() => pattern.test(screen.frame)));
+  await screen.press('5');
+  await see(/Triage ─ \d+ checks/u);
+  const { runtime } = screen.inspector;
+  const { evidence, findings, chain, gaps } = runtime.getState().triage;
+  assert.ok(evidence !== undefined);
+  const host = { ...hostOf(), etcd: undefined, isSource };
+  const judged = { type: 'cluster-judged', evidence: { ...evidence, host }, findings, chain, gaps } as const;
+  runtime.dispatch({ to: 'ui', event: { type: 'intents-sent', intents: [judged] } });
+  await screen.press(...(isSource ? ['R'] : ['6', 'home', 'return']));
+  const confirm = async () => {
+    await see(/Type m1 to confirm/u);
+    await screen.press('m1', 'return');
+    await see(/▸ Stop etcd.*○ Start etcd/su);
+  };
+  const path = auditPath(env, '');
+  const readAudit = () =>
+    (existsSync(path) ? readFileSync(path, 'utf8').trim().split('\n') : []).map(
+      (line) => JSON.parse(line).outcome,
+    );
+  return { screen, see, confirm, started, commands, shell, repairs, readAudit, endStep: step.resolve };
+}
+
+test('a read-only session shows a dry run, and plans again once changes are allowed', async (t) => {
+  const { screen, see, confirm, commands, shell, readAudit, endStep } = await openRepair(t, {
+    writable: false,
+  });
+  await see(/plan only.*:write.*- {4}- --nmae=m1.*\+ {4}- --name=m1.*What happens/su);
+  await screen.press('m1', 'return');
+  assert.deepEqual([commands, readAudit()], [['repair --dry-run'], []]);
+  await screen.press('w', 'prod-a', 'return');
+  await confirm();
+  endStep();
+  await see(/Repair ─ done.*✔ Stop etcd.*✔ Start etcd.*Audit log/su);
+  assert.deepEqual(commands, ['repair --dry-run', 'repair']);
+  assert.deepEqual(readAudit(), ['confirmed', 'done', 'done']);
+  assert.equal(shell.read(), null, 'the command has written over the frame');
+});
+
+test('another name starts nothing, and a closed plan does not block the next one', async (t) => {
+  const { screen, see, started, readAudit } = await openRepair(t);
+  await see(/Type m1 to confirm/u);
+  await screen.press('prod-a', 'return');
+  await see(/this is not m1/u);
+  await screen.press('escape', 'R');
+  await see(/Type m1 to confirm/u);
+  assert.deepEqual([started, readAudit()], [[], []]);
+});
+
+test('a plan with a failed check stays open, and cannot be confirmed', async (t) => {
+  const { screen, see, started } = await openRepair(t, { checks: [failCheck('the quorum would be lost')] });
+  await see(/cannot be started now.*quorum would be lost/su);
+  await screen.press('m1', 'return');
+  assert.match(screen.frame, /cannot be started now/u);
+  assert.deepEqual(started, []);
+});
+
+test('the session of another cluster does not start a repair of this host', async (t) => {
+  const { see, commands } = await openRepair(t, { isSource: false });
+  await see(/only on the etcd of this host/u);
+  assert.deepEqual(commands, []);
+});
+
+test('a step blocks q and :ctx, and esc stops after it', async (t) => {
+  const { screen, see, confirm, started, endStep } = await openRepair(t);
+  await confirm();
+  await screen.press(':', 'ctx', 'return', 'q');
+  assert.match(screen.frame, /step 1 of 2/u);
+  await screen.press('escape');
+  endStep();
+  await see(/Repair ─ stopped.*To continue it, press R/su);
+  assert.deepEqual([started, screen.ended], [['Stop etcd'], undefined]);
+});
+
+test('ctrl+c asks, and quits once the step is in the audit log', async (t) => {
+  const { screen, see, confirm, readAudit, endStep } = await openRepair(t);
+  await confirm();
+  await screen.press('ctrl+c');
+  await see(/A repair is running/u);
+  await screen.press('return');
+  assert.equal(screen.ended, undefined);
+  endStep();
+  await eventually('the inspector has quit', () => screen.ended !== undefined);
+  assert.deepEqual(readAudit().slice(0, 2), ['confirmed', 'done']);
+});
+
+test('an inspector that ends during a step waits for it, and tells the shell how to continue', async (t) => {
+  const { screen, confirm, started, shell, repairs, readAudit, endStep } = await openRepair(t);
+  await confirm();
+  await screen.inspector.close();
+  const finishing = repairs.finish();
+  endStep();
+  await finishing;
+  assert.deepEqual([started, readAudit().slice(0, 2)], [['Stop etcd'], ['confirmed', 'done']]);
+  assert.match(String(shell.read()), /after 1 of 2 steps.*To continue it:\s+etcdscope repair/su);
+});
+
+for (const [columns, rows] of [
+  [80, 24],
+  [120, 40],
+] as const) {
+  test(`a refusal has its options, and c copies one at a time, at ${columns}x${rows}`, async (t) => {
+    const { screen, see } = await openRepair(t);
+    await screen.resize(columns, rows);
+    await see(/Type m1 to confirm/u);
+    const next = [
+      { text: 'To keep the data of this host', commands: [etcdscopeCommand('repair', '--new-cluster')] },
+      { text: 'To go back to the backup', commands: [etcdscopeCommand('repair', '--from', '/backup.db')] },
+    ];
+    const outcome = { outcome: 'refused', message: 'nothing was done: the quorum is lost', next } as const;
+    const { runtime } = screen.inspector;
+    runtime.dispatch({ to: 'actions', event: { type: 'repair-ended', outcome } });
+    await screen.advance(1_000);
+    assertGolden(screen, `actions-repair-refused-${columns}x${rows}`);
+    await screen.press('c', 'c');
+    assert.equal(
+      runtime.getState().ui.copied?.text,
+      '# To go back to the backup\netcdscope repair --from /backup.db\n',
+    );
+  });
+}
