@@ -7,6 +7,8 @@ import { fileURLToPath } from 'node:url';
 
 const words = process.argv.slice(2);
 const isForDemo = words.length === 0 || /^--(demo|data-dir|members|read-only)\b/u.test(words[0]);
+// Drills need three members. A kept data directory may have been made for one.
+const members = words.some((word) => /^--(data-dir|members)\b/u.test(word)) ? [] : ['--members', '3'];
 const program = fileURLToPath(new URL('../dist/etcdscope.mjs', import.meta.url));
-process.argv = [process.execPath, program, ...(isForDemo ? ['local', '--demo'] : []), ...words];
+process.argv = [process.execPath, program, ...(isForDemo ? ['local', '--demo', ...members] : []), ...words];
 await import('../dist/etcdscope.mjs');
