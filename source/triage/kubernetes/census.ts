@@ -47,31 +47,49 @@ const rank = ({ phase, severity }: NotReadyPod): number =>
 const compareWorstFirst = (one: NotReadyPod, other: NotReadyPod): number =>
   rank(one) - rank(other) || other.restarts - one.restarts || compareTexts(one.key, other.key);
 
+/** A container that keeps crashing alternates between these states. */
+const crashStatus = /(?<=^|:)(?:Error|OOMKilled)$/u;
+
+function identifyGroup({ key, namespace, workload, status, restarts }: NotReadyPod): string {
+  const cause = restarts > 0 ? status.replace(crashStatus, 'CrashLoopBackOff') : status;
+  return workload === undefined ? key : `${namespace} ${workload.kind} ${workload.name} ${cause}`;
+}
+
+interface PodGroup {
+  readonly id: string;
+  worst: NotReadyPod;
+  pods: number;
+}
+
+function describeGroup({ id, worst, pods }: PodGroup): UnhealthyPod {
+  const { key, namespace, name, status, severity, restarts, workload } = worst;
+  const pod = { key, namespace, name, status, severity, restarts };
+  return workload && pods > 1 ? { ...pod, group: { id, workload: safeText(workload.name), pods } } : pod;
+}
+
 /** Counts the pods that the table of pods shows as unhealthy, except failed pods that other pods have replaced. */
 export async function countPods(
   reading: ReadObjects<NotReadyPod>,
   nowMs: number,
 ): Promise<Census<UnhealthyPod>> {
   const isSuperseded = await findSuperseded(reading.items);
-  const ranking = new Ranking(worstMax, compareWorstFirst);
+  const groups = new Map<string, PodGroup>();
   let [unhealthy, superseded] = [0, 0];
   await visitInTurns(reading.items, (pod) => {
     if (isSuperseded(pod)) {
       superseded += 1;
     } else if (ratePod(pod, nowMs) !== undefined) {
       unhealthy += 1;
-      ranking.add(pod);
+      const id = identifyGroup(pod);
+      const group = groups.get(id) ?? { id, worst: pod, pods: 0 };
+      group.worst = compareWorstFirst(pod, group.worst) < 0 ? pod : group.worst;
+      group.pods += 1;
+      groups.set(id, group);
     }
   });
-  const worst = ranking.items.map(({ key, namespace, name, status, severity, restarts }) => ({
-    key,
-    namespace,
-    name,
-    status,
-    severity,
-    restarts,
-  }));
-  return { ...createCensus(reading, worst), unhealthy, superseded };
+  const ranking = new Ranking<PodGroup>(worstMax, (one, other) => compareWorstFirst(one.worst, other.worst));
+  await visitInTurns(groups.values(), (group) => ranking.add(group));
+  return { ...createCensus(reading, ranking.items.map(describeGroup)), unhealthy, superseded };
 }
 
 /** A controller that works creates a pod within a moment. */

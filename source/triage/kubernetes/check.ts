@@ -74,4 +74,6 @@ export interface UnhealthyPod extends ObjectName {
   readonly status: string;
   readonly severity: 'critical' | 'warning';
   readonly restarts: number;
+  /** Set if it is the worst of several pods of one workload with one cause. */
+  readonly group?: { readonly id: string; readonly workload: string; readonly pods: number };
 }

@@ -2,7 +2,7 @@ import { visitInTurns } from '../../base/steps.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { isBeingDeleted } from '../../kubernetes/codec/deletion.js';
 import { mergeSelections, selectFields } from '../../kubernetes/codec/field-selection.js';
-import { type KubeMap, listAt, textAt } from '../../kubernetes/codec/tree.js';
+import { type KubeMap, listAt, textAt, valueAt } from '../../kubernetes/codec/tree.js';
 import { findAwaitedScheduler } from '../../kubernetes/objects/awaited-scheduler.js';
 import type { StoredObject } from '../../kubernetes/objects/object-source.js';
 import {
@@ -12,6 +12,7 @@ import {
   podTable,
   summarizePod,
 } from '../../kubernetes/objects/tables/pods.js';
+import { guessWorkloadOfObject } from '../../kubernetes/tail/pod-facts.js';
 import { groupBlockedPods, readBlockedPod } from './blocked-pods.js';
 import type { UnhealthyPod } from './check.js';
 import type { BlockedPod, PodTally, ReadObjects } from './evidence.js';
@@ -30,6 +31,8 @@ export interface NotReadyPod extends UnhealthyPod, PodHealth {
   readonly hasReplicaSet: boolean;
   /** Equal for the Jobs of one CronJob. Empty for a pod without a Job. */
   readonly job: string;
+  /** Undefined for a static pod, and for a pod without an owner. */
+  readonly workload: { readonly kind: string; readonly name: string } | undefined;
   readonly awaitedScheduler: string | undefined;
   readonly work: WaitingObject | undefined;
   readonly blocked: BlockedPod | undefined;
@@ -50,6 +53,7 @@ function readNotReadyPod(object: KubeMap, stored: StoredObject): readonly NotRea
   const pod = { key, namespace: safeText(stored.namespace), name: safeText(stored.name) };
   // The Jobs of a CronJob have its name, and the minute of their schedule.
   const job = findOwner(object, 'Job').replace(/-\d{8}$/u, '');
+  const owner = job === '' ? guessWorkloadOfObject(object) : { kind: 'Job', name: job };
   return [
     {
       key,
@@ -64,9 +68,10 @@ function readNotReadyPod(object: KubeMap, stored: StoredObject): readonly NotRea
       createdMs: timeAt(object, 'metadata', 'creationTimestamp'),
       hasReplicaSet: findOwner(object, 'ReplicaSet') !== '',
       job: job && `${pod.namespace}/${job}`,
+      workload: owner?.kind === 'Node' ? undefined : owner,
       awaitedScheduler: isPresent ? findAwaitedScheduler(object) : undefined,
       work: isDeleted || phase !== 'Pending' ? undefined : readPodWork(object, pod, status),
-      blocked: isPresent ? readBlockedPod(object, pod) : undefined,
+      blocked: isPresent && phase !== 'Running' ? readBlockedPod(object, pod) : undefined,
     },
   ];
 }
@@ -86,11 +91,18 @@ const causeFields = [
   'status.initContainerStatuses.state.waiting',
 ];
 
+/** Is cheaper than `judgePod`, because every pod is tested. */
+const mayBeUnhealthy = (pod: KubeMap): boolean =>
+  phaseOf(pod) !== 'Running' ||
+  isBeingDeleted(pod) ||
+  listAt(pod, 'status', 'containerStatuses').some((each) => valueAt(each, 'ready') !== true) ||
+  listAt(pod, 'status', 'conditions').some((each) => textAt(each, 'status') === 'False');
+
 const podSelection = mergeSelections(podTable.narrowSelection, {
   ...selectFields(podHealthFields),
   more: {
     selection: selectFields(['metadata.ownerReferences', ...schedulingFields, ...causeFields]),
-    isNeeded: (pod) => ['Pending', 'Succeeded', 'Failed'].includes(phaseOf(pod)),
+    isNeeded: mayBeUnhealthy,
   },
 });
 
