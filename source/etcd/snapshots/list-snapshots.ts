@@ -1,5 +1,5 @@
-import { lstat } from 'node:fs/promises';
-import { join } from 'node:path';
+import { lstat, stat } from 'node:fs/promises';
+import { basename, join } from 'node:path';
 import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { isDraftName, parseBackupName } from './backup-name.js';
 import { ArchiveError } from './errors.js';
@@ -102,6 +102,7 @@ export type OwnerCheck = (
 /**
  * Finds the newest snapshot that is complete and not known to be of another cluster. Only as many files are read as it
  * takes. Compressed and encrypted files count without being read. Snapshots of past moments do not count.
+ * @param directory may also be a single snapshot
  * @throws ArchiveError when the directory cannot be read
  */
 export async function findNewestSnapshot(
@@ -110,7 +111,10 @@ export async function findNewestSnapshot(
   nowMs: number,
   isWanted: (file: NonNullable<NewestSnapshot['file']>) => boolean = () => true,
 ): Promise<NewestSnapshot> {
-  const entries = await listEntries(directory);
+  const isFile = (await stat(directory).catch(() => undefined))?.isFile() === true;
+  const entries: readonly Entry[] = isFile
+    ? [{ path: directory, name: basename(directory) }]
+    : await listEntries(directory);
   const files = entries.map(async ({ path, name }) => {
     const stats = await lstat(path).catch(() => undefined);
     return { path, name, timeMs: parseBackupName(name)?.savedAtMs ?? stats?.mtimeMs ?? 0 };
@@ -134,6 +138,11 @@ export async function findNewestSnapshot(
         return { file: newest, wanted: file, usualGapMs, futureDated };
       }
     }
+  }
+  if (isFile && newest === undefined) {
+    throw new ArchiveError(
+      `${directory} is not a usable backup of this cluster: name another file, or a directory.`,
+    );
   }
   const forbidden = entries.find((each) => each.forbidden)?.forbidden;
   if (newest === undefined && forbidden !== undefined) {

@@ -122,7 +122,16 @@ async function readDirectory(
     const future =
       futureDated === undefined ? {} : { futureDated: path + futureDated.slice(actualPath.length) };
     const earlier = isEarlier && { ofEarlierCluster: toBackup(found.wanted) };
-    return { path, newest: toBackup(found.file), usualGapMs, problem: undefined, ...future, ...earlier };
+    // The next backup is saved next to a snapshot that the operator has named.
+    const directory = found.file?.path === actualPath ? directoryOf(path) : path;
+    return {
+      path: directory,
+      newest: toBackup(found.file),
+      usualGapMs,
+      problem: undefined,
+      ...future,
+      ...earlier,
+    };
   } catch (error) {
     // An installation that has not saved any yet has no directory either.
     const isMissing = error instanceof Error && errorCode(error.cause) === 'ENOENT';
