@@ -1,6 +1,6 @@
 /**
  * Makes the pictures of the docs. It runs the demo of the built program in a pseudo-terminal, presses keys, and
- * saves each screen as an SVG file in `media/`, which takes about three minutes.
+ * saves each screen as an SVG file in `media/`, which takes about five minutes.
  * Run it on an idle machine: a busy one adds findings about slow disks.
  *
  *   npm run build && node --import tsx/esm scripts/media.ts [FILE]
@@ -56,16 +56,24 @@ async function resize(terminal: Terminal, columns: number, rows: number): Promis
   );
 }
 
-async function showOverview(terminal: Terminal): Promise<void> {
+async function awaitStart(terminal: Terminal): Promise<void> {
   await terminal.see('3 of 3 responding');
-  await terminal.see('CrashLoopBackOff, ');
   await terminal.see('Press 4, then D');
   await terminal.unsee('Press 4, then D');
-  await terminal.see(/ready 0\/1→1\/1/u);
+}
+
+async function showOverview(terminal: Terminal): Promise<void> {
+  await awaitStart(terminal);
+  // A single wait has a time limit.
+  for (let bars = 1; bars <= 6; bars += 1) {
+    await terminal.see(new RegExp(`│ requests ·*[▁-█]{${bars}}`, 'u'));
+  }
+  await terminal.see(/CrashLoopBackOff, .*ready 0\/1→1\/1/su);
 }
 
 /** The second rollout is recorded, because the tail has then seen all of it. */
 async function awaitRollout(terminal: Terminal): Promise<void> {
+  await awaitStart(terminal);
   await resize(terminal, 100, 19);
   terminal.type('p');
   await terminal.see('1.5.0 → 1.6.0');
@@ -160,12 +168,14 @@ async function showGraphs(terminal: Terminal): Promise<void> {
   await awaitBars(terminal, 46);
 }
 
+/** It has its own session, because its graphs take longer than the rollouts of the tour. */
+const overview: Picture = {
+  file: 'overview.svg',
+  title: 'The overview of the demo cluster: the verdict, members, space, load, keys, pods and changes',
+  prepare: showOverview,
+};
+
 const tour: readonly Picture[] = [
-  {
-    file: 'overview.svg',
-    title: 'The overview of the demo cluster: the verdict, members, database, pods and changes',
-    prepare: showOverview,
-  },
   {
     file: 'rollout.svg',
     title: 'The tail by workload: a rollout, and a pod that runs out of memory',
@@ -211,8 +221,8 @@ async function runSession(pictures: readonly Picture[]): Promise<void> {
   // The settings and the files of this host must not show in the pictures.
   const home = mkdtempSync(path.join(tmpdir(), 'etcdscope-media-'));
   const terminal = openTerminal(['local', '--demo', '--members', '3'], {
-    columns: 110,
-    rows: 32,
+    columns: 120,
+    rows: 36,
     env: { HOME: home, ETCDSCOPE_ROOT: home, ETCDSCOPE_FIRST_PANE: '' },
   });
   try {
@@ -227,7 +237,7 @@ async function runSession(pictures: readonly Picture[]): Promise<void> {
 }
 
 const [wanted] = process.argv.slice(2);
-for (const pictures of [tour, [graphs]]) {
+for (const pictures of [[overview], tour, [graphs]]) {
   if (wanted === undefined || pictures.some(({ file }) => file === wanted)) {
     await runSession(pictures);
   }

@@ -7,6 +7,7 @@ import type { CommandIo, Invocation } from './shared/command.js';
 import { identityFlag } from './shared/file-flag.js';
 import { loadCheckedSettings } from './shared/ignored-findings.js';
 import { yieldToScreen } from './shared/progress.js';
+import { backupsFlag } from './shared/salvage-flags.js';
 
 /** Delay of work that the first frame does not need. */
 const deferredWorkMs = 1_000;
@@ -32,6 +33,7 @@ export async function runOnTerminal(
   const fetcher = flags.has(identityFlag.name)
     ? (await import('./shared/backup-fetcher.js')).fetcherOf({ flags, io })
     : undefined;
+  const backups = flags.get(backupsFlag.name)?.toString();
   yieldToScreen(io);
   const repairs = new ScreenRepairs(invocation);
   return runInspector({
@@ -46,7 +48,8 @@ export async function runOnTerminal(
     openHistory: target.openHistory,
     ownMembers: target.ownMembers,
     file: target.file,
-    clusters: createClusters(target, flags, io),
+    backups,
+    clusters: createClusters({ ...target, backups }, flags, io),
     writable: flags.has('write') && !flags.has('read-only'),
     forbidsWrites: flags.has('read-only'),
     stdin: process.stdin,

@@ -35,7 +35,7 @@ async function compareViews(connections: number): Promise<BenchRow> {
     await pause(measuredMs);
     return ((threadSeconds(pid) - before) / (measuredMs / 1_000)) * 100;
   };
-  const peer = await measureAt(/Load +requests/u);
+  const peer = await measureAt(/Load ─ all members/u);
   screen.type('4');
   const ours = await measureAt(/fsync p99/u);
   const what = `all of etcd's CPU, ${connections} other connections`;

@@ -30,10 +30,9 @@ const podsPerNode = 25;
 const rolloutShare = 0.1;
 const replacementMs = 50;
 const presses = 100;
-/** The findings about the missing control plane come before the pods. */
 const screenRows = 60;
 /** Overview or the tail shows this until it has read all pods. */
-const progress = /unknown: still reading|objects so far/u;
+const progress = /unknown: still|objects so far/u;
 
 interface Measured {
   readonly firstRowsMs: number;

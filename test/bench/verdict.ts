@@ -17,8 +17,7 @@ import { WatchedScreen } from './support/watched-screen.js';
 const rounds = 11;
 const pods = 5_000;
 const nodes = 100;
-/** On 40 rows the unhealthy pods leave no room for the database's contents, which `isWhole` waits for. */
-const screenRows = 50;
+const screenRows = 40;
 
 export const verdict: Bench = {
   name: 'verdict',
@@ -146,10 +145,10 @@ const hasVerdictOfEtcd = (topLine: string): boolean =>
   /healthy|partly checked|warning|critical/u.test(topLine);
 
 /**
- * True once all pods are counted and the database is measured. The Load row is left out, because its rates
+ * True once all pods are counted and the database is measured. The Load tile is left out, because its rates
  * need a second sample of the metrics, 12 s later.
  */
 const isWhole = (screen: string): boolean =>
   screen.includes(`of ${pods.toLocaleString('en')} unhealthy`) &&
   / pods +~?[\d.]+ MB/u.test(screen) &&
-  !/checking|counting|measuring what/u.test(screen);
+  !/checking|counting/u.test(screen);

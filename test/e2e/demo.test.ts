@@ -34,9 +34,9 @@ async function memberPid(shell: Shell): Promise<number> {
 test('the demo opens on an overview with one finding, and says what to try', async (t) => {
   const shell = await openShell(t, ['local', '--demo'], { env: { ETCDSCOPE_FIRST_PANE: '' } });
   await shell.see('Try it: p follows the rollout');
-  await shell.see('1 of 1 responding, leader local');
+  await shell.see('1 of 1 responding');
   await shell.see(/Kubernetes ▲ kube-system\/metrics-server/u);
-  await shell.see(/Pods +▲ 1 of \d+ unhealthy/u);
+  await shell.see(/Pods ─ ▲ 1 of \d+ unhealthy/u);
   shell.type('p');
   await shell.see(/shop\/web.*1\.\d+\.0/u);
   shell.type('q');

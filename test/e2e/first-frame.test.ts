@@ -35,7 +35,7 @@ test('the inspector shows its first frame without the other parts of the program
     },
   );
   await terminal.exited;
-  assert.match(terminal.written(), /Overview.*Backups.*Members.*Database.*help/su);
+  assert.match(terminal.written(), /Overview.*Members.*Space.*Changes.*help/su);
 });
 
 test('the parts for the first frame stay small', () => {

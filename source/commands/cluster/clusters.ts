@@ -41,6 +41,8 @@ export interface StartedCluster {
   readonly commandFlags: CommandFlags;
   readonly readHost?: ReadHost;
   readonly registryRoot?: Resolved['registryRoot'];
+  /** The value of `--backups`. It belongs to the cluster of the start. */
+  readonly backups?: string | undefined;
   readonly openKeyring: OpenKeyring;
   readonly openHistory?: OpenHistory;
   readonly ownMembers?: OwnMembers;

@@ -54,7 +54,7 @@ function SpokenScreen(): ReactNode {
 }
 
 function SkinnedScreen({ environment }: Pick<AppProps, 'environment'>): ReactNode {
-  const skin = useAppState(({ ui }) => chooseSkin(environment, ui.settings));
+  const skin = useAppState(({ ui }) => chooseSkin(environment, ui.settings, ui.hasLightBackground));
   // Ink draws only after a commit. A new key forces one when the terminal was cleared and nothing has changed.
   const redraws = useAppState(({ ui }) => ui.redraws);
   return (

@@ -4,6 +4,7 @@ import chalk from 'chalk';
 import { type Instance, render } from 'ink';
 import type { ReactNode } from 'react';
 import type { RunRepair } from '../../actions/repair/screen.js';
+import { drawsAsciiOnly } from '../../base/text/ascii-text.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { Fetching } from '../../etcd/backup-store/backup-fetcher.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
@@ -27,6 +28,7 @@ import { describeUnfinishedStep } from './input/quit-question.js';
 import { Runtime } from './runtime.js';
 import { applySettings, reportSettingsProblems, type SettingsStore, saveSettings } from './settings-store.js';
 import { startEffects } from './start-effects.js';
+import { backgroundQuery } from './terminal/background.js';
 import { copyToClipboard } from './terminal/clipboard.js';
 import { TerminalLender } from './terminal/lender.js';
 import { followTerminalRequests } from './terminal/requests.js';
@@ -70,6 +72,8 @@ export interface InspectorOptions extends Fetching {
   readonly readHost?: ReadHost | undefined;
   /** The prefix under which this host's API server keeps its objects, if it is configured. */
   readonly registryRoot?: string | undefined;
+  /** The value of `--backups`. It belongs to the cluster of the start. */
+  readonly backups?: string | undefined;
   /** Opens the keys of values that Kubernetes has encrypted. */
   readonly openKeyring?: OpenKeyring | undefined;
   /** Opens the history in a member's WAL. */
@@ -116,7 +120,15 @@ const machineClock: Clock = {
 
 type OpenedParts = Pick<
   OpenedCluster,
-  'client' | 'user' | 'readHost' | 'registryRoot' | 'openKeyring' | 'openHistory' | 'ownMembers' | 'file'
+  | 'client'
+  | 'user'
+  | 'readHost'
+  | 'registryRoot'
+  | 'backups'
+  | 'openKeyring'
+  | 'openHistory'
+  | 'ownMembers'
+  | 'file'
 >;
 
 const allowsChanges = (
@@ -127,7 +139,7 @@ const allowsChanges = (
 /** Creates the services of one session. Its timers end when `signal` aborts. */
 function makeServices(
   { environment, fetcher, runRepair, writable, forbidsWrites, clock = machineClock }: InspectorOptions,
-  { client, user, readHost, registryRoot, openKeyring, openHistory, ownMembers, file }: OpenedParts,
+  { client, user, readHost, registryRoot, backups, openKeyring, openHistory, ownMembers, file }: OpenedParts,
   signal: AbortSignal,
   switching: Switching | undefined,
   lender: TerminalLender,
@@ -137,6 +149,7 @@ function makeServices(
     client,
     readHost,
     registryRoot,
+    backups,
     openKeyring,
     openHistory,
     ownMembers,
@@ -361,11 +374,32 @@ function followMouse(runtime: Runtime, { stdin, stdout, environment }: Inspector
       close: doNothing,
     };
   }
-  const input = openMouseInput(stdin, (report) => handleMouse(runtime, report));
+  const input = openMouseInput(
+    stdin,
+    (report) => handleMouse(runtime, report),
+    () => runtime.dispatch({ to: 'ui', event: { type: 'light-background-found' } }),
+  );
   const applyMouseSetting = (): void => {
     stdout.write(runtime.getState().ui.settings.mouse ? mouseOnSequence : mouseOffSequence);
   };
   return { ...input, set: applyMouseSetting };
+}
+
+/**
+ * Asks the terminal for its background, once the first probe has ended. A start that fails earlier would leave the
+ * response to the shell. Consoles may print the query.
+ */
+function askForBackground(runtime: Runtime, { stdout, environment }: InspectorOptions): void {
+  if (usesScreenReader(environment) || drawsAsciiOnly(environment) || environment['NO_COLOR']) {
+    return;
+  }
+  const unsubscribe = runtime.subscribe(() => {
+    const { members, ui } = runtime.getState();
+    if (members.evidence !== undefined && ui.settings.skin === undefined) {
+      unsubscribe();
+      stdout.write(backgroundQuery);
+    }
+  });
 }
 
 async function copyText(runtime: Runtime, { stdout, environment }: InspectorOptions): Promise<void> {
@@ -441,6 +475,7 @@ export function openInspector(
   const instance = renderApp(app, options, mouse.stdin);
   stdout.write(keepTitleSequence);
   setMouseAndTitle();
+  askForBackground(runtime, options);
   instance.waitUntilExit().catch((error: unknown) => end({ kind: 'fault', error }));
   try {
     sessions.begin(runtime);

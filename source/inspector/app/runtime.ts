@@ -265,7 +265,7 @@ export class Runtime {
       return;
     }
     this.#sentRooms.set(id, size);
-    this.#waiting.push({ event: domainEvent(id, pane.createResizeEvent(room)) });
+    this.#waiting.push({ event: domainEvent(id, pane.createResizeEvent(room, this.getState().ui)) });
   }
 
   /** True while the first probe runs alone. Frames about its progress would only delay its result. */

@@ -79,5 +79,5 @@ export interface PaneModel<State, Event> {
    */
   typing(state: State): ((key: KeyPress) => readonly Event[]) | null;
   /** Creates the event that sends the reducer the pane's size, so that it can page and scroll exactly. */
-  createResizeEvent?(size: PaneSize): Event;
+  createResizeEvent?(size: PaneSize, screen: ScreenRoom): Event;
 }

@@ -16,7 +16,7 @@ import { countFindings, worstSeverity } from '../../triage/severity.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent, SessionFacts, ShownFile } from '../state/session.js';
 import { type Reduce, type Step, step } from '../state/step.js';
-import { type ClusterSummary, unknownCluster } from '../state/summary.js';
+import { type ClusterSummary, revisionRates, unknownCluster } from '../state/summary.js';
 import {
   adviseOwnMembers,
   isDisturbed,
@@ -418,18 +418,4 @@ function reasonOf(
   }
   const reason = severity === 'unknown' ? `${first.title} not known` : first.title;
   return { reason, otherReasons: others.length };
-}
-
-const ratesMax = 60;
-
-/** Revisions per second between the probes, oldest first. */
-export function revisionRates({ samples }: ClusterHistory): readonly number[] {
-  const rates = samples.slice(1).map((sample, index) => {
-    const before = samples[index];
-    const elapsedMs = before === undefined ? 0 : sample.atMs - before.atMs;
-    return before === undefined || elapsedMs <= 0
-      ? 0
-      : Math.max(0, ((sample.revision - before.revision) * 1000) / elapsedMs);
-  });
-  return rates.slice(-ratesMax);
 }

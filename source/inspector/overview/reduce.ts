@@ -1,6 +1,6 @@
 /**
  * The overview keeps what other domains report. It only measures what fills the database. With no probes of its own, it
- * costs nothing at rest. It ranks its rows and does not scroll, so the problems are always on the screen.
+ * costs nothing at rest.
  */
 
 import { chooseFolds } from '../../keyspace/watch/filter.js';
@@ -49,14 +49,15 @@ export const reduceOverview: Reduce<OverviewState, OverviewEvent, OverviewEffect
       return step({ ...state, advice: event.advice, explained: event.explained });
     case 'log-changed': {
       const changes = updateChanges(state.changes, event);
-      return step(changes === state.changes ? state : { ...state, changes });
+      const rates = event.isLive && event.prefix === '' ? event.rates : undefined;
+      return step(changes === state.changes ? state : { ...state, changes, rates });
     }
     case 'usage-ended':
       return step({ ...state, usage: event.usage });
     case 'overview-resized':
-      return measureIfDue({ ...state, room: { columns: event.columns, rows: event.rows } });
+      return measureIfDue({ ...state, room: event.room });
     case 'item-selected':
-      return step({ ...state, selected: event.key });
+      return step({ ...state, selected: { tile: event.tile, key: event.key } });
     case 'link-followed':
       return step(state, [], event.intents);
     case 'refresh-wanted':

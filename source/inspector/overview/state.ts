@@ -1,6 +1,7 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { type CommandFlags, noCommandFlags } from '../../etcd/distributions/typed-command.js';
 import type { Gap } from '../../host/probe-budget.js';
+import type { ChangeRates } from '../../keyspace/watch/rates.js';
 import type { WatchLogView } from '../../keyspace/watch/watch-log.js';
 import type { Chain } from '../../triage/chain/chain.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
@@ -47,6 +48,14 @@ export interface LatestChanges extends WatchedLog {
   readonly numbers: readonly number[];
 }
 
+/** The cells inside the pane's border. */
+export interface OverviewRoom {
+  readonly columns: number;
+  readonly rows: number;
+  /** The height of the terminal. Unlike `rows`, it does not change with a notice. */
+  readonly screenRows: number;
+}
+
 export interface OverviewState {
   /** Undefined until the first probe has ended. */
   readonly evidence: ClusterEvidence | undefined;
@@ -66,24 +75,26 @@ export interface OverviewState {
     | { readonly fullness: Fullness | undefined; readonly root: ByteString | undefined }
     | undefined;
   readonly changes: LatestChanges | undefined;
+  /** Set while the watch is live and covers all keys. */
+  readonly rates: ChangeRates | undefined;
   readonly file: ShownFile | undefined;
   /** Wall time since when no endpoint responds; undefined while an endpoint responds. */
   readonly downSinceMs: number | undefined;
   /** True while the other panes show a past revision. */
   readonly isPast: boolean;
-  /** The key of the selected item. While it is undefined, the cursor follows the worst finding. */
-  readonly selected: string | undefined;
-  /** Cells inside the pane's border; undefined until the pane was shown. */
-  readonly room: { readonly columns: number; readonly rows: number } | undefined;
+  /** The selected item. While it is undefined, the cursor follows the worst finding. */
+  readonly selected: { readonly tile: string; readonly key: string } | undefined;
+  /** Undefined until the pane was shown. */
+  readonly room: OverviewRoom | undefined;
 }
 
 export type OverviewEvent =
   | SessionEvent
   | Extract<Intent, { type: 'cluster-judged' | 'kubernetes-judged' | 'repair-advised' }>
-  | ({ readonly type: 'log-changed' } & WatchedLog)
+  | ({ readonly type: 'log-changed'; readonly rates?: ChangeRates | undefined } & WatchedLog)
   | { readonly type: 'usage-ended'; readonly usage: Usage }
-  | { readonly type: 'overview-resized'; readonly columns: number; readonly rows: number }
-  | { readonly type: 'item-selected'; readonly key: string }
+  | { readonly type: 'overview-resized'; readonly room: OverviewRoom }
+  | { readonly type: 'item-selected'; readonly tile: string; readonly key: string }
   /** The intents lead to another pane. */
   | { readonly type: 'link-followed'; readonly intents: readonly Intent[] }
   | { readonly type: 'refresh-wanted' };
@@ -102,6 +113,7 @@ export const initialOverview: OverviewState = {
   usage: { kind: 'waiting' },
   measured: undefined,
   changes: undefined,
+  rates: undefined,
   file: undefined,
   downSinceMs: undefined,
   isPast: false,

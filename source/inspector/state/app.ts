@@ -283,14 +283,17 @@ function reportRunEnd(event: AppEvent): readonly AppEvent[] {
 /** Passes the Watch pane's log to the overview, so that the overview needs no watch of its own. */
 function reportLog(
   { to, event }: AppEvent,
-  { watch: { log, prefix, stream } }: AppState,
+  { watch: { log, rates, prefix, stream } }: AppState,
 ): readonly AppEvent[] {
   if (to !== 'watch' || event.type !== 'watch-ticked' || log === undefined) {
     return [];
   }
   const problem = 'reason' in stream ? stream.reason : undefined;
   return [
-    { to: 'overview', event: { type: 'log-changed', log, prefix, isLive: stream.kind === 'live', problem } },
+    {
+      to: 'overview',
+      event: { type: 'log-changed', log, rates, prefix, isLive: stream.kind === 'live', problem },
+    },
   ];
 }
 

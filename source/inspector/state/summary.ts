@@ -1,3 +1,5 @@
+import type { ClusterHistory } from '../../triage/etcd/evidence.js';
+
 export type Health = 'unknown' | 'ok' | 'warning' | 'critical';
 
 /** The cluster in one line, for the top of the screen. Fields are undefined while they are not known. */
@@ -29,3 +31,17 @@ export const unknownCluster: ClusterSummary = {
   revisionRates: [],
   clusterId: undefined,
 };
+
+const ratesMax = 60;
+
+/** Revisions per second between the probes, oldest first. */
+export function revisionRates({ samples }: ClusterHistory): readonly number[] {
+  const rates = samples.slice(1).map((sample, index) => {
+    const before = samples[index];
+    const elapsedMs = before === undefined ? 0 : sample.atMs - before.atMs;
+    return before === undefined || elapsedMs <= 0
+      ? 0
+      : Math.max(0, ((sample.revision - before.revision) * 1000) / elapsedMs);
+  });
+  return rates.slice(-ratesMax);
+}

@@ -53,6 +53,7 @@ export interface UiState extends CommandState, CopyState, LeavingState, Settings
   readonly isZoomed: boolean;
   /** True after the first key press. */
   readonly hasInput: boolean;
+  readonly hasLightBackground?: boolean;
   /** True while the mouse drags the line between Keys and the preview. */
   readonly isSplitHeld: boolean;
   readonly reader: Reader | undefined;
@@ -83,6 +84,7 @@ export type UiEvent =
   /** The user went back (-1) or forward (1) from a place. */
   | { readonly type: 'went'; readonly by: -1 | 1; readonly from: VisitedPlace }
   /** Unlike `focus`, it leaves no place to go back to. */
+  | { readonly type: 'light-background-found' }
   | { readonly type: 'first-pane-chosen'; readonly pane: PaneId }
   | { readonly type: 'zoom-toggled' }
   | { readonly type: 'input-began' }
@@ -232,6 +234,8 @@ function updateUi(state: UiState, event: UiEvent | SessionEvent): UiState {
         : focusPane(state, event.pane, event.isOpened);
     case 'intents-sent':
       return state;
+    case 'light-background-found':
+      return { ...state, hasLightBackground: true };
     case 'first-pane-chosen':
       return { ...state, focus: event.pane };
     case 'input-began':

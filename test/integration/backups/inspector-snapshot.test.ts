@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdir, readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { emptyFolder } from '../../support/empty-folder.js';
 import { findEtcd, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { openTerminal } from '../../support/program/terminal.js';
@@ -21,7 +22,7 @@ async function openInspector(t: TestContext, members: number, ...flags: readonly
     env,
   });
   t.after(() => terminal.kill('SIGKILL'));
-  await terminal.see(/Backups +○ none known/u);
+  await terminal.see('○ no backup known');
   return { etcd, terminal, backups };
 }
 
@@ -35,11 +36,18 @@ test('a read-only inspector saves a snapshot from the Backups row, and never rep
   if (!haveEtcd(t, '3.6')) {
     return;
   }
-  const { terminal, backups } = await openInspector(t, 1);
-  // At first, a row about checks that need more time is between the two.
-  await terminal.see(/❯etcd .*\n.*Backups/u);
-  terminal.type('j');
-  await terminal.see('❯Backups');
+  const { etcd, terminal, backups } = await openInspector(t, 1);
+  await terminal.see('free pages');
+  for (const [key, row] of [
+    ['\x1b[C', /^│❯[●▲] /mu],
+    ['\x1b[C', '❯■·'],
+    ['j', '❯■ in use'],
+    ['j', '❯■ free'],
+    ['j', '❯○ no backup'],
+  ] as const) {
+    terminal.type(key);
+    await terminal.see(row);
+  }
   terminal.type('\r');
   await terminal.see(/Snapshot: \S+\.db▏/u);
   terminal.type('\x15');
@@ -49,7 +57,7 @@ test('a read-only inspector saves a snapshot from the Backups row, and never rep
   terminal.type('\r');
   await terminal.see('Save a snapshot ─ done');
   terminal.type('\r');
-  await terminal.see(/Backups +● the last backup is/u);
+  await terminal.see('● the last backup is');
   const file = join(backups, 'one.db');
   assert.equal(countKeys(file), 2);
   assert.equal((await stat(file)).mode & 0o777, 0o600);
@@ -59,6 +67,17 @@ test('a read-only inspector saves a snapshot from the Backups row, and never rep
   await terminal.see(/name a new file|exists already/u);
   assert.deepEqual(await readFile(file), before);
   assert.deepEqual(await readdir(backups), ['one.db']);
+
+  // Another user knows the snapshot only from the flag.
+  for (const named of [backups, file]) {
+    const home = await emptyFolder(t);
+    const env = { HOME: home, XDG_STATE_HOME: home, ETCDSCOPE_FIRST_PANE: 'overview' };
+    const other = openTerminal([`--endpoints=${etcd.endpoints[0]}`, `--backups=${named}`], { env });
+    t.after(() => other.kill('SIGKILL'));
+    await other.see('● the last backup is');
+    other.type('q');
+    await other.exited;
+  }
 });
 
 test('a snapshot is saved without a quorum, with a warning', async (t) => {

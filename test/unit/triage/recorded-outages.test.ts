@@ -22,7 +22,9 @@ import { selectStatus, statusRows } from '../../../source/inspector/app/screen/s
 import type { PaneContent } from '../../../source/inspector/components/pane-model.js';
 import { adjustTimeouts, runProbe } from '../../../source/inspector/effects/probe-timeouts.js';
 import type { Services } from '../../../source/inspector/effects/services.js';
+import { isCutOff } from '../../../source/inspector/overview/state.js';
 import { overviewContent } from '../../../source/inspector/overview/view/pane.js';
+import { findingsTile } from '../../../source/inspector/overview/view/tiles/findings.js';
 import {
   type AppEffect,
   type AppEvent,
@@ -222,7 +224,12 @@ for (const [name, recording] of recordings) {
         ],
       );
       for (const text of [headline?.title ?? [], steps].flat()) {
-        assert.ok(pane.includes(text) && overview.includes(text), `${text}\n${pane}\n${overview}`);
+        // The overview has the steps only while etcd is down.
+        const isInOverview = text === headline?.title || isCutOff(state.overview);
+        assert.ok(
+          pane.includes(text) && (!isInOverview || overview.includes(text)),
+          `${text}\n${pane}\n${overview}`,
+        );
       }
     });
   }
@@ -236,12 +243,8 @@ for (const [name, { observations }] of recordings) {
       (each) => isProblem(each.severity) && !examined.consequences.includes(each),
     );
     assert.equal(selectTabs(state).find((tab) => tab.name === 'Triage')?.count ?? 0, own.length);
-    const overview = drawText(overviewContent(state.overview, size));
-    assert.equal(
-      overview.match(/^ +why /gmu)?.length ?? 0,
-      own.filter(({ why }) => why !== '').length,
-      overview,
-    );
+    const { items } = findingsTile(state.overview, size);
+    assert.equal(items.filter(({ subject }) => subject?.finding).length, own.length);
   });
 }
 

@@ -4,15 +4,17 @@ import { areListsEqual } from '../../components/equality.js';
 import { Pane, type PaneSlotProps } from '../../components/pane.js';
 import { paneRoom } from '../../components/screen-room.js';
 import { useAppState } from '../../components/use-app-state.js';
+import { Dashboard } from '../../overview/view/dashboard.js';
 import type { AppState } from '../../state/app.js';
 import type { PaneId } from '../../state/intent.js';
 import { WatchPane } from '../../watch/view/watch-pane.js';
+import { paneHints } from '../input/shortcuts.js';
 import { findDialogHost } from '../layout/dialogs.js';
 import { placementsFor } from '../layout/layout.js';
 import { type PaneOf, panes } from '../layout/panes.js';
 
 /** These panes show no ages, so they are not drawn again every second. */
-const timelessPanes: readonly PaneId[] = ['overview', 'actions'];
+const timelessPanes: readonly PaneId[] = ['actions'];
 
 function DomainPane<Id extends PaneId>({ id, ...slot }: PaneSlotProps & { readonly id: Id }): ReactNode {
   const pane: PaneOf<Id> = panes[id];
@@ -34,6 +36,9 @@ export function PaneGrid(): ReactNode {
     <Box>
       {placements.map(({ pane, columns, rows }) => {
         const slot = { columns, rows, isFocused: pane === focused };
+        if (pane === 'overview') {
+          return <Dashboard key={pane} selectHints={paneHints} {...slot} />;
+        }
         return pane === 'watch' ? (
           <WatchPane key={pane} {...slot} />
         ) : (

@@ -19,8 +19,12 @@ type Environment = Readonly<Record<string, string | undefined>>;
  * Returns the skin to draw with. A skin from the settings wins over `NO_COLOR`, as no-color.org says. Without
  * one, a `NO_COLOR` that is not empty turns colour off.
  */
-export function chooseSkin(environment: Environment, { skin: chosen, ascii }: Partial<Settings> = {}): Skin {
-  const fallback = environment['NO_COLOR'] ? monochromeSkin : darkSkin;
+export function chooseSkin(
+  environment: Environment,
+  { skin: chosen, ascii }: Partial<Settings> = {},
+  isLight = false,
+): Skin {
+  const fallback = environment['NO_COLOR'] ? monochromeSkin : isLight ? lightSkin : darkSkin;
   const skin = chosen === undefined ? fallback : skins[chosen];
   return (ascii ?? drawsAsciiOnly(environment)) ? (asciiSkins.get(skin) ?? skin) : skin;
 }

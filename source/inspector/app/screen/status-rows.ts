@@ -25,6 +25,7 @@ import type { ShownFile } from '../../state/session.js';
 import type { ClusterSummary, Health } from '../../state/summary.js';
 import { selectDiagnosis } from '../../triage/diagnosis.js';
 import { triageHealth } from '../../triage/reduce.js';
+import { nameCluster } from './status-name.js';
 import { type ShownVerdict, verdictsRow } from './status-verdicts.js';
 
 type HealthState = Pick<AppState, 'ui' | 'members' | 'triage'>;
@@ -259,15 +260,13 @@ function rightEnd(state: StatusState, isRoomy: boolean): Row {
   return [...budgetRow(state, isRoomy), mode, ...source, span(`  ${clockTime(nowMs)} `)];
 }
 
-const nameOf = (state: StatusState): string => safeText(state.ui.facts?.contextName ?? '');
-
 /**
  * Describes the cluster for a screen reader. The text changes only when something happened to the cluster.
  */
 export function describeCluster(state: StatusState): string {
   const summary = summarizeMembers(state.members);
   const rows = [
-    [span(nameOf(state))],
+    [span(nameCluster(state))],
     pastRow(state, true),
     ...(state.ui.facts?.file === undefined
       ? [healthRow(state, summary)]
@@ -284,7 +283,7 @@ export function describeCluster(state: StatusState): string {
 export function statusRows(state: StatusState, columns: number): BarEnds {
   const isRoomy = columns >= 120;
   const summary = summarizeMembers(state.members);
-  const name = span(cutMiddle(nameOf(state), Math.floor(columns / 4)), 'plain', true);
+  const name = span(cutMiddle(nameCluster(state), Math.floor(columns / 4)), 'plain', true);
   const program = isRoomy ? [span(' etcdscope', 'dim'), span('  ')] : [span(' ')];
   const right = rightEnd(state, isRoomy);
   const before = [...program, name, span('  '), ...pastRow(state, isRoomy)];

@@ -1,7 +1,7 @@
 import { cutEnd } from '../../../base/text/cells.js';
-import { safeText } from '../../../base/text/safe-text.js';
 import { severitySign } from '../../../base/text/severity-sign.js';
 import type { AppState } from '../../state/app.js';
+import { nameCluster } from '../screen/status-name.js';
 import { overallHealth } from '../screen/status-rows.js';
 
 /** Escape sequences for the window's title and the clipboard. */
@@ -11,7 +11,7 @@ const titleColumnsMax = 80;
 /** Returns the title of the window: the cluster's name, and a sign for its health. */
 export function windowTitle(state: AppState): string {
   const sign = severitySign(overallHealth(state)).text;
-  const name = safeText(state.ui.facts?.contextName ?? '');
+  const name = nameCluster(state);
   return cutEnd(`${sign} ${name} – etcdscope`, titleColumnsMax);
 }
 

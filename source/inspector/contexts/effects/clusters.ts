@@ -27,6 +27,8 @@ export interface OpenedCluster {
   readonly readHost?: ReadHost | undefined;
   /** The `--etcd-prefix` of this host's API server, if it has one. */
   readonly registryRoot?: string | undefined;
+  /** The value of `--backups`. It belongs to the cluster of the start. */
+  readonly backups?: string | undefined;
   /** Opens the keys of values that Kubernetes has encrypted. */
   readonly openKeyring?: OpenKeyring | undefined;
   /** Opens the history in a member's WAL. */

@@ -1,4 +1,6 @@
+import { resolve } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { isS3Url, parseS3Url, type S3Location } from '../../../etcd/s3/location.js';
 import type { Gap } from '../../../host/probe-budget.js';
 import { MetricsReader } from '../../../triage/collect/metrics-reader.js';
 import { probeCluster } from '../../../triage/collect/probe-cluster.js';
@@ -30,14 +32,25 @@ export const runMembersEffect: RunEffect<MembersEffect, MembersEvent, Services> 
   void refresh(effect, services, (event) => services.signal.aborted || dispatch(event));
 };
 
+function findStore(place: string): S3Location | undefined {
+  try {
+    return isS3Url(place) ? parseS3Url(place) : undefined;
+  } catch {
+    // A malformed URL must not end the session. It is reported as a place without a backup.
+    return undefined;
+  }
+}
+
 export const getProbing = perSession((services) => {
   const { client, signal, readHost, environment } = services;
   const pause = (ms: number) => createSleep(services)(ms, signal).catch(() => undefined);
   const ports = { client, signal, readHost, pause, nowMs: () => services.nowMs() };
-  const local = new LocalEvidence({ environment, endpoints: client.endpoints, client });
+  const named = findStore(services.backups ?? '');
+  const backups = services.backups && named === undefined ? resolve(services.backups) : undefined;
+  const local = new LocalEvidence({ environment, endpoints: client.endpoints, backups, client });
   return {
     local,
-    stores: new StoreChecks({ ...services, ...ports, local }),
+    stores: new StoreChecks({ ...services, ...ports, local, named }),
     metrics: new MetricsReader(ports, { isBackground: true }),
     /** Later refreshes reuse what was read from this host, so a gap stays open until all of that is read again. */
     open: { gaps: [] as readonly Gap[], retryAtMs: 0 },

@@ -17,7 +17,8 @@ import { describeResponding, isInconclusive, labelOf } from '../../../triage/etc
 import { measureMargin } from '../../../triage/etcd/rules/quorum.js';
 import { type Finding, findSign } from '../../../triage/finding.js';
 import type { PaneSize } from '../../components/pane-model.js';
-import { changeTexts, type MembersState, revisionRates } from '../reduce.js';
+import { revisionRates } from '../../state/summary.js';
+import { changeTexts, type MembersState } from '../reduce.js';
 import { loadRows } from './load/rows.js';
 
 const sparklineWidth = 8;

@@ -1,129 +1,111 @@
-import type { PaneSize } from '../../components/pane-model.js';
-import type { OverviewState } from '../state.js';
-import { changesSection } from './changes.js';
-import { databaseSection } from './database.js';
-import { type Item, ranks, type Section, type Statement } from './item.js';
-import { loadSection } from './load.js';
-import { membersSection } from './members.js';
-import { objectSections } from './objects.js';
-import {
-  describeAll,
-  diagnoseOverview,
-  findWorst,
-  listJudged,
-  listProblems,
-  verdictSection,
-} from './verdicts.js';
+import { sumOf } from '../../../base/collections.js';
+import { span } from '../../../base/text/rows.js';
+import { paneRoom, type ScreenRoom } from '../../components/screen-room.js';
+import { isCutOff, type OverviewRoom, type OverviewState } from '../state.js';
+import { type Place, placeTiles, type TileId } from './layout.js';
+import { type Item, labelWidth, statementRow, type Tile } from './tile.js';
+import { busiestTile } from './tiles/busiest.js';
+import { changesTile } from './tiles/changes.js';
+import { findingsTile } from './tiles/findings.js';
+import { keysTile } from './tiles/keys.js';
+import { loadTile } from './tiles/load.js';
+import { membersTile } from './tiles/members.js';
+import { podsTile } from './tiles/pods.js';
+import { spaceTile } from './tiles/space.js';
 
-/** An item with the label of its section, which only the section's first item has. */
-export interface PlacedItem extends Item {
-  readonly label: string;
+export interface PlacedTile extends Place {
+  readonly tile: Tile;
+  /** Set in the one tile that has the cursor. */
+  readonly selected: Item | undefined;
 }
 
-export interface Arrangement {
-  readonly verdict: Statement;
-  readonly items: readonly PlacedItem[];
-  readonly selected: PlacedItem | undefined;
-  /** The number of problems without room. */
-  readonly hiddenFindings: number;
-}
+const makers: Readonly<Record<TileId, (state: OverviewState, room: ScreenRoom) => Tile>> = {
+  findings: findingsTile,
+  members: membersTile,
+  load: loadTile,
+  space: spaceTile,
+  keys: keysTile,
+  pods: (state, room) => podsTile(state, room) ?? busiestTile(state, room),
+  changes: changesTile,
+};
 
-export const labelWidth = 'Kubernetes '.length;
-
-const gapSection = (name: string, rank: number): Section => ({
-  label: '',
-  items: [{ key: `gap ${name}`, rows: [[]], rank }],
-});
-
-/** Makes all that stands above the changes. It must not depend on the changes or on the selection. */
-function describeCluster(state: OverviewState, width: number) {
-  const diagnosis = diagnoseOverview(state);
-  const judged = listJudged(state, diagnosis);
-  const worst = findWorst(judged);
-  const objects = objectSections(state, width);
-  const items = [
-    ...judged.map((each) => verdictSection(each, each === worst, state, width)),
-    ...(state.evidence?.sqlStore === undefined
-      ? [gapSection('members', ranks.firstFine), membersSection(state, width), loadSection(state, width)]
-      : []),
-    gapSection('database', ranks.gap),
-    databaseSection(state, width),
-    ...(objects.length === 0 ? [] : [gapSection('objects', ranks.gap), ...objects]),
-    gapSection('changes', ranks.gap),
-  ].flatMap(placeSection);
-  const problems = judged.map((each) => listProblems(each).length).reduce((sum, count) => sum + count, 0);
-  return { state, width, verdict: describeAll(judged, diagnosis), items, worst, problems };
-}
-
-type Description = ReturnType<typeof describeCluster>;
-
-const descriptions = new WeakMap<OverviewState['findings'], Description>();
+const made = new WeakMap<OverviewState['findings'], { state: OverviewState; tiles: Map<string, Tile> }>();
 
 /** Cached, because most new states only have another change or another selection. */
-function getDescription(state: OverviewState, width: number): Description {
-  const known = descriptions.get(state.findings);
+function getTile(state: OverviewState, id: TileId, room: ScreenRoom): Tile {
+  const known = made.get(state.findings);
   const isSame = (field: keyof OverviewState): boolean =>
     field === 'changes' || field === 'selected' || state[field] === known?.state[field];
-  const fields = Object.keys({ ...known?.state, ...state }) as (keyof OverviewState)[];
-  const description = known?.width === width && fields.every(isSame) ? known : describeCluster(state, width);
-  descriptions.set(state.findings, description);
-  return description;
+  const fields = Object.keys(state) as (keyof OverviewState)[];
+  const tiles = known !== undefined && fields.every(isSame) ? known.tiles : new Map<string, Tile>();
+  const key = `${id} ${room.columns} ${room.rows}`;
+  const tile = (id !== 'changes' && tiles.get(key)) || fillEmpty(makers[id](state, room));
+  made.set(state.findings, { state, tiles: tiles.set(key, tile) });
+  return tile;
 }
 
-function arrangeAfresh(state: OverviewState, { columns, rows }: PaneSize): Arrangement {
-  const width = columns - labelWidth;
-  const { verdict, items: above, worst, problems } = getDescription(state, width);
-  const all = [...above, ...placeSection(changesSection(state, width, rows))];
-  const selectedKey = all.some(({ key }) => key === state.selected) ? state.selected : worst?.name;
-  const items = fitItems(all, rows, selectedKey);
-  return {
-    verdict,
-    items,
-    selected: items.find(({ key }) => key === selectedKey),
-    hiddenFindings: problems - items.filter(({ isProblem }) => isProblem === true).length,
-  };
+/** The cursor can enter every tile. */
+const fillEmpty = (tile: Tile): Tile =>
+  tile.items.length > 0 ? tile : { ...tile, items: [{ key: tile.name, rows: [[]], link: tile.link }] };
+
+const foldedIds = ['members', 'space', 'keys', 'pods', 'changes'] as const;
+
+/** Without room for tiles, each becomes one row below the findings, and the changes get the rest. */
+function foldTiles(state: OverviewState, { columns, rows }: ScreenRoom): Tile {
+  const ids = isCutOff(state) ? (['members', 'changes'] as const) : foldedIds;
+  const findings = getTile(state, 'findings', {
+    columns,
+    rows: isCutOff(state) ? rows : Math.max(2, rows - ids.length),
+  });
+  const free = Math.max(0, rows - ids.length - sumOf(findings.items, (item) => item.rows.length));
+  const folded = ids.flatMap((id): readonly Item[] => {
+    const { name, summary, link, items } = getTile(state, id, { columns, rows: Math.max(1, free) });
+    const row = [span(name.padEnd(labelWidth), 'plain', true), ...statementRow(summary)];
+    return [{ key: `tile ${id}`, rows: [row], link }, ...(id === 'changes' ? items.slice(0, free) : [])];
+  });
+  return { ...findings, items: [...findings.items, ...folded] };
 }
 
-function placeSection({ label, items: [first, ...others] }: Section): readonly PlacedItem[] {
-  return first === undefined
-    ? []
-    : [{ ...first, label }, ...others.map((item) => ({ parent: first.key, ...item, label: '' }))];
+function arrangeAfresh(state: OverviewState, room: OverviewRoom): readonly PlacedTile[] {
+  const places = placeTiles(room, isCutOff(state));
+  const tiles = places.map((place) => ({
+    ...place,
+    tile: places.length === 1 ? foldTiles(state, room) : getTile(state, place.id, paneRoom(place)),
+  }));
+  // If the selected item is gone, the cursor stays in its tile.
+  const focused = tiles.find(({ id }) => id === state.selected?.tile) ?? tiles[0];
+  const items = focused?.tile.items ?? [];
+  const selected = items.find(({ key }) => key === state.selected?.key) ?? items[0];
+  return tiles.map((each) => ({ ...each, selected: each === focused ? selected : undefined }));
 }
 
-/** Takes the selected item, then the others by rank. An item brings its group and its parents along. */
-function fitItems(
-  all: readonly PlacedItem[],
-  rows: number,
-  selected: string | undefined,
-): readonly PlacedItem[] {
-  const byKey = new Map(all.map((item) => [item.key, item]));
-  const shown = new Set<PlacedItem>();
-  const listMissing = (item: PlacedItem | undefined): readonly PlacedItem[] =>
-    item === undefined || shown.has(item) ? [] : [item, ...listMissing(byKey.get(item.parent ?? ''))];
-  let free = rows;
-  for (const item of [byKey.get(selected ?? ''), ...all.toSorted((a, b) => a.rank - b.rank)]) {
-    const group = item?.group === undefined ? [item] : all.filter((each) => each.group === item.group);
-    const missing = [...new Set(group.flatMap(listMissing))];
-    const needed = missing.reduce((sum, each) => sum + each.rows.length, 0);
-    if (needed <= free) {
-      free -= needed;
-      for (const each of missing) {
-        shown.add(each);
+/** The palette also runs the shortcuts of a pane that was never shown. */
+const defaultRoom: OverviewRoom = { columns: 76, rows: 19, screenRows: 24 };
+
+const arrangements = new WeakMap<OverviewState, readonly PlacedTile[]>();
+
+/** Returns the tiles in reading order. Cached, because the footer asks for the selected item after every event. */
+export function arrange(state: OverviewState): readonly PlacedTile[] {
+  const tiles = arrangements.get(state) ?? arrangeAfresh(state, state.room ?? defaultRoom);
+  arrangements.set(state, tiles);
+  return tiles;
+}
+
+export const findSelected = (state: OverviewState): Item | undefined =>
+  arrange(state).find(({ selected }) => selected !== undefined)?.selected;
+
+/** Returns the items that have room: the first ones, or the page with the cursor. */
+export function listShown(placed: PlacedTile): readonly Item[] {
+  const { rows } = paneRoom(placed);
+  let page: Item[] = [];
+  for (const item of placed.tile.items) {
+    if (page.length > 0 && sumOf([...page, item], (each) => each.rows.length) > rows) {
+      if (placed.selected === undefined || page.includes(placed.selected)) {
+        break;
       }
+      page = [];
     }
+    page.push(item);
   }
-  return all.filter((item) => shown.has(item)).map((item) => ({ ...item, rows: item.draw?.() ?? item.rows }));
-}
-
-const arrangements = new WeakMap<OverviewState, { readonly size: PaneSize; readonly result: Arrangement }>();
-
-/** Cached, because the footer asks for the selected item after every event. */
-export function arrange(state: OverviewState, size: PaneSize): Arrangement {
-  const known = arrangements.get(state);
-  if (known?.size.columns === size.columns && known.size.rows === size.rows) {
-    return known.result;
-  }
-  const result = arrangeAfresh(state, size);
-  arrangements.set(state, { size, result });
-  return result;
+  return page;
 }

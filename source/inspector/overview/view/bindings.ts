@@ -1,21 +1,10 @@
-import { clampIndex } from '../../../base/text/list-window.js';
 import type { Binding } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
 import type { Intent } from '../../state/intent.js';
 import type { OverviewEvent, OverviewState } from '../state.js';
-import { type Arrangement, arrange } from './arrange.js';
-import { snapshotLink } from './verdicts.js';
-
-/** The palette also runs the shortcuts of a pane that was never shown. */
-const arrangeShown = (state: OverviewState): Arrangement =>
-  arrange(state, state.room ?? { columns: 77, rows: 19 });
-
-function moveCursor(state: OverviewState, by: number): readonly OverviewEvent[] {
-  const { items, selected } = arrangeShown(state);
-  const linked = items.filter(({ link }) => link !== undefined);
-  const next = linked[clampIndex(linked.findIndex(({ key }) => key === selected?.key) + by, linked.length)];
-  return next === undefined ? [] : [{ type: 'item-selected', key: next.key }];
-}
+import { findSelected } from './arrange.js';
+import { moveSideways, moveVertically } from './cursor.js';
+import { snapshotLink } from './links.js';
 
 const undeleteAnywhere: Intent = {
   type: 'undelete-wanted',
@@ -31,8 +20,8 @@ export const overviewBindings: readonly Binding<OverviewState, OverviewEvent>[] 
     keys: ['return'],
     action: 'overview.open',
     description: 'show the selected finding, member, directory, node, pod or change in its pane',
-    hint: (state) => arrangeShown(state).selected?.link?.hint,
-    run: (state) => [{ type: 'link-followed', intents: arrangeShown(state).selected?.link?.intents ?? [] }],
+    hint: (state) => findSelected(state)?.link.hint,
+    run: (state) => [{ type: 'link-followed', intents: findSelected(state)?.link.intents ?? [] }],
   },
   {
     keys: ['p'],
@@ -47,7 +36,7 @@ export const overviewBindings: readonly Binding<OverviewState, OverviewEvent>[] 
     action: 'overview.snapshot',
     changes: 'this-host',
     description: 'save a snapshot of the cluster to a new file',
-    hint: (state) => (arrangeShown(state).selected?.key === 'Backups' ? 'back up' : undefined),
+    hint: (state) => (state.selected?.tile === 'space' ? 'back up' : undefined),
     isOffered: ({ file, evidence }) => file === undefined && evidence?.sqlStore === undefined,
     run: () => [{ type: 'link-followed', intents: snapshotLink.intents }],
   },
@@ -66,9 +55,20 @@ export const overviewBindings: readonly Binding<OverviewState, OverviewEvent>[] 
     hint: 'check again',
     run: () => [{ type: 'refresh-wanted' }],
   },
-  // Only the view knows which items have room, so it turns a distance into an item.
+  {
+    keys: ['left'],
+    action: 'overview.left',
+    description: 'to the tile on the left',
+    run: (state) => moveSideways(state, -1),
+  },
+  {
+    keys: ['right'],
+    action: 'overview.right',
+    description: 'to the tile on the right',
+    run: (state) => moveSideways(state, 1),
+  },
   ...listBindings<OverviewState, number>('overview', { move: (by) => by }).map((binding) => ({
     ...binding,
-    run: (state: OverviewState) => binding.run(state).flatMap((by) => moveCursor(state, by)),
+    run: (state: OverviewState) => binding.run(state).flatMap((by) => moveVertically(state, by)),
   })),
 ];

@@ -1,58 +1,36 @@
-import { formatCount } from '../../../base/text/quantities.js';
-import type { Row } from '../../../base/text/row.js';
-import { span, spreadRow } from '../../../base/text/rows.js';
-import { severitySign } from '../../../base/text/severity-sign.js';
-import type { PaneContent, PaneLine, PaneModel, PaneSize } from '../../components/pane-model.js';
+import { span } from '../../../base/text/rows.js';
+import type { PaneContent, PaneModel, PaneSize } from '../../components/pane-model.js';
 import type { OverviewEvent, OverviewState } from '../state.js';
-import { type Arrangement, arrange, labelWidth, type PlacedItem } from './arrange.js';
+import { arrange, findSelected, listShown } from './arrange.js';
 import { overviewBindings } from './bindings.js';
-import { hintWidth } from './item.js';
-import { countUnhealthy } from './objects.js';
+import { itemLines, titleRow } from './tile.js';
 
 export const overviewPane: PaneModel<OverviewState, OverviewEvent> = {
   id: 'overview',
   name: 'Overview',
   bindings: overviewBindings,
   view: overviewContent,
+  subject: (state) => findSelected(state)?.subject,
+  footer: ['return', 'R', 'p', 'b', 'l', 'd', 'y'],
   typing: () => null,
-  createResizeEvent: ({ columns, rows }) => ({ type: 'overview-resized', columns, rows }),
+  createResizeEvent: (size, screen) => ({
+    type: 'overview-resized',
+    room: { ...size, screenRows: screen.rows },
+  }),
 };
 
-/** Shows clock times and no ages, so that the passing of time draws no frame. */
+/** The tiles as one list, for a screen reader: the findings, each tile's title, and the items next to the cursor. */
 export function overviewContent(state: OverviewState, size: PaneSize): PaneContent {
-  const arrangement = arrange(state, size);
-  const { items, selected } = arrangement;
-  return {
-    title: titleRow(arrangement, state),
-    lines: items.flatMap((item) => itemLines(item, item === selected, size.columns)),
-  };
-}
-
-function titleRow({ verdict, hiddenFindings }: Arrangement, state: OverviewState): Row {
-  const unhealthy = countUnhealthy(state);
-  const { text, tone } = severitySign(verdict.severity);
-  return [
-    ...(state.isPast ? [span('the present', 'warning'), span(' ─ ', 'dim')] : []),
-    span(`${text} ${verdict.text}`, tone, true),
-    ...(unhealthy === undefined ? [] : [span(' ─ ', 'dim'), span(unhealthy, 'warning')]),
-    ...(hiddenFindings > 0
-      ? [span(` ─ ${formatCount(hiddenFindings, 'more finding')} in Triage`, 'dim')]
-      : []),
-  ];
-}
-
-function itemLines(item: PlacedItem, isSelected: boolean, columns: number): readonly PaneLine[] {
-  const { key, label, rows, link } = item;
-  const otherHint = key === 'pods' ? 'p tail pods' : '';
-  const hint = isSelected && link !== undefined ? `⏎ ${link.hint}` : otherHint;
-  return rows.map((text, index) => {
-    const isFirst = index === 0;
-    const row = [span((isFirst ? label : '').padEnd(labelWidth), 'plain', true), ...text];
-    const hasHint = isFirst && hint !== '' && hintWidth(columns - labelWidth) > 0;
-    return {
-      key: `${key} ${index}`,
-      row: hasHint ? spreadRow(row, [span(hint, 'accent')], columns) : row,
-      selected: isSelected && isFirst,
-    };
+  const tiles = arrange(state.room ? state : { ...state, room: { ...size, screenRows: size.rows } });
+  const lines = tiles.flatMap((placed) => {
+    const { id, tile, selected } = placed;
+    const items = itemLines(listShown(placed), selected);
+    const heading = { key: id, row: [span(`${tile.name}: `), ...titleRow(tile)], selected: false };
+    return id === 'findings' ? items : [heading, ...(selected === undefined ? [] : items)];
   });
+  const cursor = lines.findIndex(({ selected }) => selected);
+  return {
+    title: tiles[0] ? titleRow(tiles[0].tile) : [],
+    lines: lines.slice(Math.max(0, cursor + 1 - size.rows)),
+  };
 }

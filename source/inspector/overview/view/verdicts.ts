@@ -1,23 +1,11 @@
-import { wrap } from '../../../base/text/cells.js';
 import { formatList } from '../../../base/text/format-list.js';
 import { clockTime, formatCount, formatNumber, formatProgress } from '../../../base/text/quantities.js';
-import { span } from '../../../base/text/rows.js';
-import { wrapCommand } from '../../../base/text/wrap-command.js';
-import { commandText } from '../../../etcd/distributions/typed-command.js';
 import { type Diagnosis, joinJudgements } from '../../../triage/chain/diagnosis.js';
 import { describeUnchecked } from '../../../triage/chain/format-chain.js';
 import { isKubernetesLink } from '../../../triage/chain/links.js';
 import { describeVerdict, findNewFault, isUnreadObjects } from '../../../triage/chain/verdict.js';
 import { nameStore } from '../../../triage/etcd/sql-store/store.js';
-import {
-  type Finding,
-  findExplained,
-  findSign,
-  listSteps,
-  nextText,
-  startSentence,
-} from '../../../triage/finding.js';
-import { listAdviceItems } from '../../../triage/finding-details.js';
+import { type Finding, findExplained } from '../../../triage/finding.js';
 import { essentialRules, isEssential, isProblem, severityOrder } from '../../../triage/severity.js';
 import {
   hasUnhealthyObjects,
@@ -31,20 +19,10 @@ import {
 } from '../../../triage/subject-verdict.js';
 import type { ShownFile } from '../../state/session.js';
 import { isCutOff, type OverviewState } from '../state.js';
-import {
-  type Item,
-  type Link,
-  markStale,
-  rankInList,
-  ranks,
-  rankWrong,
-  type Section,
-  type Statement,
-  statementRows,
-} from './item.js';
+import { markStale, type Statement } from './tile.js';
 
 /** A subject with its verdict. `text` is shown unless a finding says what is wrong. */
-export interface Judged extends Statement {
+export interface Judged extends Required<Statement> {
   readonly name: 'etcd' | 'Kubernetes' | 'Backups' | 'File';
   /** Is shown in place of `name`: `kine`. */
   readonly label?: string;
@@ -81,7 +59,7 @@ export function listJudged(state: OverviewState, diagnosis: Diagnosis): readonly
 }
 
 /** True if a check that could not run may hide a fault of the cluster. */
-const mayHideFault = (finding: Finding): boolean =>
+export const mayHideFault = (finding: Finding): boolean =>
   isUnreadObjects(finding) ||
   (finding.severity === 'unknown' && isEssential(finding, Object.values(essentialRules).flat()));
 
@@ -155,14 +133,14 @@ function judgeKubernetes(state: OverviewState, diagnosis: Diagnosis): readonly J
   ];
 }
 
-function judgeBackups({ findings: all, evidence }: OverviewState): readonly Judged[] {
+export function judgeBackups({ findings: all, evidence }: OverviewState): readonly Judged[] {
   if (evidence?.sqlStore !== undefined) {
     return [];
   }
   const findings = all.filter(isAboutBackups);
   const { severity, text } = summarizeBackups(all);
   const isNoneKnown = all.length > 0 && findings.length === 0;
-  return [{ name: 'Backups', severity, text: isNoneKnown ? `${text} on this host` : text, findings }];
+  return [{ name: 'Backups', severity, text: isNoneKnown ? 'no backup known on this host' : text, findings }];
 }
 
 function judgeFile(file: ShownFile): Judged {
@@ -187,14 +165,14 @@ function judgeFile(file: ShownFile): Judged {
 }
 
 /** The first subject with the worst severity. Backups that this host does not know decide nothing. */
-export function findWorst(all: readonly Judged[]): Judged | undefined {
+function findWorst(all: readonly Judged[]): Judged | undefined {
   return all
     .filter(({ name, severity }) => name !== 'Backups' || isProblem(severity))
     .toSorted((a, b) => severityOrder.indexOf(a.severity) - severityOrder.indexOf(b.severity))[0];
 }
 
 /** One verdict for all subjects. It names only the subjects to which it applies. */
-export function describeAll(all: readonly Judged[], diagnosis: Diagnosis): Statement {
+export function describeAll(all: readonly Judged[], diagnosis: Diagnosis): Required<Statement> {
   const severity = findWorst(all)?.severity ?? 'unknown';
   const alike = all.filter(
     (each) => each.severity === severity && (each.name !== 'Backups' || isProblem(severity)),
@@ -222,144 +200,3 @@ const subjectNames = {
   Backups: 'backups',
   File: 'the file',
 } as const;
-
-function linkToTriage(finding: Finding | undefined): Link {
-  return {
-    hint: finding !== undefined && isProblem(finding.severity) ? 'what to do' : 'all checks',
-    intents: [
-      { type: 'select-finding', finding },
-      { type: 'focus', pane: 'triage' },
-    ],
-  };
-}
-
-export const snapshotLink: Link = { hint: 'save a snapshot', intents: [{ type: 'snapshot-wanted' }] };
-
-export const listProblems = ({ findings }: Judged): readonly Finding[] =>
-  findings.filter(({ severity }) => isProblem(severity));
-
-/** @param isWorst true if the remedy of the subject's worst finding should have room */
-export function verdictSection(
-  judged: Judged,
-  isWorst: boolean,
-  state: OverviewState,
-  width: number,
-): Section {
-  const { name, severity, text, findings, consequences = [] } = judged;
-  const problems = listProblems(judged);
-  const items = problems.flatMap((finding, index) => {
-    const item = findingItem(judged, finding, index, width);
-    const rank = isWorst && index === 0 ? ranks.remedy : rankInList(ranks.fine, index);
-    return [
-      item,
-      ...(judged.staleSinceMs === undefined ? explanationItems(finding, item.key, rank, state, width) : []),
-    ];
-  });
-  // The text about backups is the title of a finding, which may be an ignored warning.
-  const quoted = name === 'Backups' ? findings.find((each) => each.severity === severity) : undefined;
-  const summary: Item = {
-    key: name,
-    rows: statementRows(severity, text, width, quoted?.ignored ? findSign(quoted) : undefined),
-    rank: name === 'Backups' ? ranks.summary : ranks.verdict,
-    link:
-      name === 'Backups' && findings.length === 0
-        ? snapshotLink
-        : linkToTriage(name === 'Backups' ? findings[0] : consequences[0]),
-  };
-  return {
-    label: judged.label ?? name,
-    items: [
-      ...(items.length > 0 ? items : [summary]),
-      ...consequenceItems(judged),
-      ...uncheckedItems(judged),
-    ],
-  };
-}
-
-/** The worst finding has the key of its subject. The others are told apart as in Triage. */
-function findingItem(judged: Judged, finding: Finding, index: number, width: number): Item {
-  const { name, findings, staleSinceMs } = judged;
-  const { rule, subject } = finding;
-  const alike = findings.filter((each) => each.rule === rule && each.subject === subject);
-  const now = { severity: finding.severity, text: finding.title };
-  const { severity, text } = staleSinceMs === undefined ? now : markStale(now, staleSinceMs);
-  return {
-    key: index === 0 ? name : `finding ${name} ${rule} ${subject} ${alike.indexOf(finding)}`,
-    rows: statementRows(severity, text, width),
-    rank: index === 0 ? ranks.verdict : rankWrong(index - 1),
-    isProblem: true,
-    link: linkToTriage(finding),
-  };
-}
-
-const explanationIndent = '  next  '.length;
-
-/** The next step and its commands are one item, because the text may refer to the commands. */
-function explanationItems(
-  finding: Finding,
-  parent: string,
-  rank: number,
-  { commandFlags: flags, advice }: OverviewState,
-  width: number,
-): readonly Item[] {
-  const { why, evidence, next, commands = [] } = finding;
-  const room = Math.max(12, width - explanationIndent);
-  const wrapText = (text: string) => (text === '' ? [] : wrap(text, room).map((line) => span(line)));
-  const isPaired = listSteps(next).length > 1 && commands.some(({ step }) => step !== undefined);
-  const steps =
-    advice?.finding === finding || finding.change?.correction || isPaired
-      ? listAdviceItems(finding, advice, true).map((item) => ({
-          ...item,
-          text: `${item.label || ' '} ${startSentence(item.text)}`,
-        }))
-      : [{ text: next, commands, pasted: [] }];
-  const stepLines = steps.flatMap(({ text, commands: typed, pasted = [] }) => [
-    ...wrapText(nextText({ next: text }, flags)),
-    ...pasted.map((line) => span(`|${line}`, 'accent')),
-    ...typed
-      .flatMap((each) => wrapCommand(commandText(each, flags), room))
-      .map((line) => span(line, 'accent')),
-  ]);
-  const parts = [
-    { label: 'why', lines: wrapText(why), rank },
-    { label: 'seen', lines: wrapText(evidence), rank: Math.max(rank, ranks.gap) },
-    { label: 'next', lines: stepLines, rank },
-  ];
-  return parts
-    .filter(({ lines }) => lines.length > 0)
-    .map(({ label, lines, rank }) => ({
-      key: `${parent} ${label}`,
-      parent,
-      rank,
-      rows: lines.map((line, index) => [
-        span((index === 0 ? `  ${label}` : '').padEnd(explanationIndent), 'dim'),
-        line,
-      ]),
-    }));
-}
-
-function consequenceItems({ name, consequences = [] }: Judged): readonly Item[] {
-  const text = `  ${formatCount(consequences.length, 'possible consequence')} of the first problem`;
-  const link = { ...linkToTriage(consequences[0]), hint: 'which' };
-  return consequences.length === 0
-    ? []
-    : [{ key: `consequences ${name}`, rows: [[span(text, 'dim')]], rank: ranks.firstFine, link }];
-}
-
-/** Names what could not be judged if that may hide a fault, so that a verdict is not taken for more than it is. */
-function uncheckedItems(judged: Judged): readonly Item[] {
-  const unchecked = judged.findings.filter(({ severity }) => severity === 'unknown');
-  const first = unchecked.find(mayHideFault);
-  if (first === undefined || judged.name === 'Backups') {
-    return [];
-  }
-  const titles = [...new Set([first, ...unchecked].map(({ title }) => title))].join(', ');
-  return [
-    {
-      key: `unchecked ${judged.name}`,
-      rows: [[span(`○ ${unchecked.length} not checked: ${titles}`, 'dim')]],
-      rank: ranks.firstFine,
-      link: { ...linkToTriage(first), hint: 'why' },
-    },
-  ];
-}

@@ -58,34 +58,34 @@ async function play(): Promise<readonly string[]> {
   await expectScreens(master, 'healthy', [
     // This master has no scheduler and no controller manager that work.
     /Overview ─ ○ no fault was found, but .* only partly checked/u,
-    /Members +● 1 of 1 responding/u,
-    /Database +● .* of 67\.1 MB quota/u,
+    /Members ─ ● 1 of 1 responding/u,
+    /Space ─ ● .* of 67\.1 MB quota/u,
     /p tail pods/u,
   ]);
 
   const trouble = await noSpace.cause({ master, plan });
   await expectScreens(master, 'no-space', [
-    /❯etcd +✖ .*out of space.*⏎ what to do/u,
-    /Kubernetes ✖ .*refuses writes/u,
-    /Database +✖ NOSPACE.*\n.*(?:old versions|free pages)/u,
+    /❯etcd +✖ .*out of space.*⏎ what to do/su,
+    /Overview ─ ✖ critical: etcd and Kubernetes/u,
+    /Space ─ ✖ NOSPACE.*(?:old versions|free pages)/su,
   ]);
   await trouble.undo();
 
   await master.apiServer.crash();
   await expectScreens(master, 'api-server-killed', [
     /Overview ─ ✖ critical: Kubernetes/u,
-    /etcd +(?:● healthy|○ partly checked)/u,
-    /❯Kubernetes ✖ .*API server.*⏎ what to do/u,
+    /[●○] etcd/u,
+    /❯Kubernetes ✖ .*API server.*⏎ what to do/su,
   ]);
 
   await master.supervisor.crash();
   rmSync(master.host.locate('/etc/kubernetes/pki/etcd/server.key'));
   master.supervisor.boot();
   await expectScreens(master, 'etcd-down', [
-    /❯etcd +✖ .*⏎ what to do/u,
+    /❯etcd +✖ .*⏎ what to do/su,
     /server\.key/u,
     /Kubernetes ✖/u,
-    /Members +✖ 0 of 1/u,
+    /Members✖1/u,
   ]);
   return [];
 }

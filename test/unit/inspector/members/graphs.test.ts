@@ -93,15 +93,16 @@ for (const [columns, rows, environment] of [
 
 test('a member that does not respond keeps its history, and the overview counts only the others', () =>
   withLoad({}, async (screen, client) => {
+    await screen.resize(120, 40);
     await screen.press('0');
-    assert.match(screen.frame, /Load +requests 360\/s, failures 6\/s, sent 15\.0 MB\/s/u);
+    assert.match(screen.frame, /requests \S+ +360\/s.*sent +\S+ +15\.0 MB\/s.*failures 6\/s/su);
     await screen.press('4', 'G');
     silence(client, 'm3');
     await screen.advance(6_000);
     assert.match(screen.frame, /requests +120\/s +█+○+ unknown/u);
     assert.match(screen.frame, /most requests: m1, 120\/s/u);
     await screen.press('0');
-    assert.match(screen.frame, /Load +2 of 3 members: requests 240\/s/u);
+    assert.match(screen.frame, /Load ─ 2 of 3 members.*requests \S+ +240\/s/su);
   }));
 
 /** Makes the pages and the status of all members take `delayMs` on the screen's clock, or run into their timeout. */

@@ -5,10 +5,10 @@ import {
   type MembersEvent,
   type MembersState,
   reduceMembers,
-  revisionRates,
   summarizeMembers,
 } from '../../../../source/inspector/members/reduce.js';
 import { type AppEvent, initialApp, reduceApp } from '../../../../source/inspector/state/app.js';
+import { revisionRates } from '../../../../source/inspector/state/summary.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { extendHistory } from '../../../../source/triage/etcd/history.js';
 import { etcdJudge } from '../../../../source/triage/etcd/judge.js';

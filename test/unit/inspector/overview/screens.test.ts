@@ -16,7 +16,7 @@ import {
 } from '../../../support/inspector/harness.js';
 import { troubledCluster } from '../../../support/inspector/troubled-cluster.js';
 import { clusterWith, refusal } from '../../../support/kubernetes/fake-kubernetes.js';
-import { crashing, kubernetesWith, node, pod } from '../../../support/kubernetes/objects.js';
+import { crashing, kubernetesWith, neverStarted, node, pod } from '../../../support/kubernetes/objects.js';
 
 const environment = { ETCDSCOPE_FIRST_PANE: '' };
 
@@ -43,8 +43,9 @@ async function open(screen: Screen, text: RegExp): Promise<void> {
   await screen.press('0');
   const row = screen.lines.findIndex((line, index) => index > 2 && text.test(line));
   assert.ok(row > 0, `${text} is on the overview\n${screen.frame}`);
-  await screen.click(20, row);
-  await screen.click(20, row);
+  const column = screen.lines[row]?.search(text) ?? 0;
+  await screen.click(column, row);
+  await screen.click(column, row);
   await screen.advance(200);
 }
 
@@ -52,9 +53,9 @@ describe('the overview', () => {
   test('is the first screen, and has no part of Kubernetes where there is none', () =>
     withOverview({ ...demoCluster, keys: { '/config/a': 'on' } }, async ({ frame }) => {
       assert.match(frame, /Overview ─ ● etcd is healthy/u);
-      assert.match(frame, /3 of 3 responding, leader m2/u);
-      assert.match(frame, /413 MB of 2\.1 GB quota, 19 %/u);
-      assert.match(frame, /\/config\/ +11 B +1 key/u);
+      assert.match(frame, /3 of 3 responding.*m2 leader/su);
+      assert.match(frame, /19 % of 2\.1 GB quota.*413 MB/su);
+      assert.match(frame, /Keys ─ 1 in all.*\/config\/ +11 B/su);
       assert.doesNotMatch(frame, /Kubernetes|Nodes|pods/iu);
     }));
 
@@ -72,15 +73,18 @@ describe('the overview', () => {
     withOverview(
       { ...troubledCluster(startMs), keys: kubernetes.keys },
       async (screen, client) => {
-        assert.match(screen.frame, /❯etcd +✖ m2 is out of space.*⏎ what to do/u);
+        assert.match(screen.frame, /❯etcd +✖ m2 is out of space.*⏎ what to do/su);
         for (const name of ['a', 'b']) {
           client.write(`/config/${name}`, 'on', screen.clock.nowMs());
         }
         await screen.advance(200);
-        assert.match(screen.frame, /Pods +▲ last reported: 1 of 3 unhealthy/u);
-        await open(screen, /▲ certificate of m1/u);
+        assert.match(screen.frame, /Pods ─ ▲ last reported: 1 of 3 unhealthy/u);
+        for (let step = 0; step < 20 && !/❯etcd +▲ certificate of m1/u.test(screen.frame); step += 1) {
+          await screen.press('down');
+        }
+        await screen.press('return');
         assert.match(screen.frame, /❯▲ certificate of m1.*\n.*evidence/u);
-        await open(screen, /m3 +follower/u);
+        await open(screen, /m3 +[\d.]+ [MG]B/u);
         assert.match(screen.frame, /❯. m3/u);
         await open(screen, /\/junk\//u);
         assert.match(screen.frame, /❯. \/junk\//u);
@@ -90,16 +94,21 @@ describe('the overview', () => {
         assert.match(screen.frame, /╭ Overview/u);
         await open(screen, /web-7d9f-p8qq +CrashLoopBackOff/u);
         assert.match(screen.frame, /Objects ─ pods.*❯✖ web-7d9f-p8qq/su);
-        await open(screen, /^│ +worker-1 +NotReady/u);
+        await open(screen, /worker-1 +NotReady/u);
         assert.match(screen.frame, /Objects ─ nodes.*❯▲ worker-1/su);
         await screen.press('[');
         assert.match(screen.frame, /╭ Overview/u);
         await open(screen, /old versions, overhead/u);
         assert.match(screen.frame, /╭ Actions.*❯Free space/su);
-        await open(screen, /Database/u);
+        await screen.press('0');
+        await screen.click(
+          50,
+          screen.lines.findIndex((line) => line.includes('╭ Space')),
+        );
+        await screen.advance(200);
         assert.match(screen.frame, /Keys and bytes ─ by kind/u);
       },
-      { rows: 44 },
+      { columns: 120, rows: 44 },
     ));
 
   test('costs no more requests and frames at rest than the tree', async (t) => {
@@ -134,8 +143,8 @@ describe('the overview', () => {
     await withScreen({ client, environment }, async (screen) => {
       client.tell({ kind: 'refused', error: refusal });
       await screen.advance(1_000);
-      assert.match(screen.frame, /○ contents unknown: User ann may not read/u);
-      assert.match(screen.frame, /Changes +○ unknown: User ann may not read this/u);
+      assert.match(screen.frame, /Keys ─ ○ unknown.*\n│ User ann may not read/u);
+      assert.match(screen.frame, /Changes ─ ○ unknown: User ann may not read this/u);
     });
   });
 
@@ -179,11 +188,81 @@ describe('the overview', () => {
   for (const [columns, rows] of [
     [80, 24],
     [120, 40],
+    [200, 55],
   ] as const) {
     test(`shows a troubled Kubernetes at ${columns}×${rows}`, () =>
       withOverview(kubernetes, async (screen) => assertGolden(screen, `overview-${columns}x${rows}`), {
         columns,
         rows,
+      }));
+  }
+
+  test('has one row for the pods of one workload with one cause', () => {
+    const create = (workload: string, index: number, status: object) => {
+      const made = pod(`${workload}-h${index % 2}-${index}`, status);
+      const hash = `h${index % 2}`;
+      const ownerReferences = [{ kind: 'ReplicaSet', name: `${workload}-${hash}`, controller: true }];
+      return {
+        ...made,
+        metadata: {
+          ...made.metadata,
+          namespace: 'shop',
+          labels: { 'pod-template-hash': hash },
+          ownerReferences,
+        },
+      };
+    };
+    const pods = [
+      ...Array.from({ length: 60 }, (_, index) =>
+        create('api', index, index < 57 ? crashing('api') : neverStarted('ErrImagePull', '')),
+      ),
+      create('web', 0, crashing('web')),
+    ];
+    return withOverview(clusterWith(kubernetesWith(pods)), async ({ frame }) => {
+      assert.match(frame, /Pods ─ ▲ 61 of 63 unhealthy/u);
+      assert.match(
+        frame,
+        /shop\/api ×57 +CrashLoop.*\n.*shop\/web-h0-0 +CrashLoop.*\n.*shop\/api ×3 +ErrImagePull/u,
+      );
+    });
+  });
+
+  test('gives a finding, a pod and a node their shortcuts', () =>
+    withOverview(kubernetes, async (screen) => {
+      await screen.press('down');
+      assert.match(screen.frame, /⏎ what to do {2}l logs {2}d describe.*╯/u);
+      await screen.press('right', 'right', 'right', 'right', 'y');
+      assert.match(screen.frame, /kind: Node/u);
+      await screen.press('q', 'down', 'y');
+      await screen.advance(200);
+      assert.match(screen.frame, /name: web-7d9f-p8qq/u);
+    }));
+
+  test('shows the busiest directories of a cluster without Kubernetes', () =>
+    withOverview({ ...demoCluster, keys: { '/jobs/a': 'on' } }, async (screen, client) => {
+      client.write('/jobs/a', 'off', screen.clock.nowMs());
+      await screen.advance(4_000);
+      assert.match(screen.frame, /Busiest.*\n│ \/jobs\/ .* 0\.\d\/s ││ \/jobs\/ .* 0\.\d\/s/u);
+    }));
+
+  test('names a member in place of a loopback address', () =>
+    withOverview(demoCluster, async ({ frame }) => assert.match(frame, /^ m1 {2}/u), {
+      contextName: '127.0.0.1:2379',
+    }));
+
+  for (const [background, colour] of [
+    ['ffff/ffff/dddd\x1b\\', 5],
+    ['ff/ff/ff\x07', 5],
+    ['1e1e/1e1e/2e2e\x07', 3],
+  ] as const) {
+    test(`draws warnings in colour ${colour} on the background ${background.slice(0, 8)}`, () =>
+      withOverview(kubernetes, async (screen) => {
+        const before = screen.frame;
+        for (const piece of ['\x1b]1', ...`1;rgb:${background}`]) {
+          await screen.type(piece);
+        }
+        assert.equal(screen.frame, before, 'no part of the response is a shortcut');
+        assert.equal(screen.look(screen.lines[0]?.indexOf('▲') ?? 0, 0).colour, colour);
       }));
   }
 
@@ -193,7 +272,7 @@ describe('the overview', () => {
       async (screen, client) => {
         client.down(screen.clock.nowMs());
         await screen.advance(100);
-        assert.match(screen.frame, /│ Changes [^╰]*\n╰─+╯\n ✖ /u);
+        assert.match(screen.frame, /│ Changes [^╰]*\n╰.+╯\n ✖ /u);
         assert.match(screen.lines.at(-1) ?? '', /q quit/u);
       },
       { columns: 80, rows: 24 },
@@ -215,6 +294,6 @@ describe('the overview', () => {
       }
       client.up();
       await screen.advance(3_000);
-      assert.match(screen.frame, /Members +● 3 of 3/u);
+      assert.match(screen.frame, /Members ─ ● 3 of 3/u);
     }));
 });

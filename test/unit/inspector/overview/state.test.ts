@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { sumOf } from '../../../../source/base/collections.js';
 import { rowText } from '../../../../source/base/text/rows.js';
 import { reduceOverview } from '../../../../source/inspector/overview/reduce.js';
 import {
@@ -7,6 +8,7 @@ import {
   type OverviewEvent,
   type OverviewState,
 } from '../../../../source/inspector/overview/state.js';
+import { arrange, type PlacedTile } from '../../../../source/inspector/overview/view/arrange.js';
 import { overviewBindings } from '../../../../source/inspector/overview/view/bindings.js';
 import { overviewContent } from '../../../../source/inspector/overview/view/pane.js';
 import { toLoggedChange } from '../../../../source/keyspace/watch/logged-change.js';
@@ -75,6 +77,12 @@ const troubled = reduceAll(initialOverview, judge(fullEtcd), {
 const press = (state: OverviewState, key: string): OverviewState =>
   reduceAll(state, ...(overviewBindings.find(({ keys }) => keys.includes(key))?.run(state) ?? []));
 
+const resize = (state: OverviewState, columns: number, screenRows: number, noticeRows = 0): OverviewState =>
+  reduceAll(state, {
+    type: 'overview-resized',
+    room: { columns: columns - 4, rows: screenRows - 5 - noticeRows, screenRows },
+  });
+
 function createLog() {
   const [log, store] = [new WatchLog(), new FakeStore({ ...demoCluster, keys: {} })];
   return (key: string, value: string): OverviewEvent => {
@@ -91,22 +99,49 @@ const draw = (state: OverviewState): string =>
     .join('\n');
 
 describe('the state of the overview', () => {
-  test('fits every height, with what is wrong before what is fine, and moving the cursor moves no row', () => {
-    for (let rows = 5; rows <= 60; rows += 1) {
-      const state = reduceAll(troubled, { type: 'overview-resized', columns: 77, rows });
-      const text = draw(state);
-      assert.ok(text.split('\n').length <= rows, text);
-      assert.match(text, /^❯etcd +✖ .*\nKubernetes ▲.*\nDatabase +✖.*\nPods +▲ 40 of 900/su);
-      assert.ok(!text.includes('follower') || text.includes('shop/web-19'), text);
-      const keysOf = (each: OverviewState) =>
-        overviewContent(each, { columns: 77, rows }).lines.map(({ key }) => key);
-      assert.deepEqual(keysOf(press(state, 'end')), keysOf(state));
+  test('covers every screen with tiles that no finding and no notice moves', () => {
+    for (const columns of [40, 72, 80, 110, 121, 160, 200]) {
+      for (let rows = 10; rows <= 60; rows += 1) {
+        const place = (state: OverviewState, noticeRows: number) =>
+          arrange(resize(state, columns, rows, noticeRows));
+        const corners = (tiles: readonly PlacedTile[]) => tiles.map(({ id, left, top }) => [id, left, top]);
+        const tiles = place(troubled, 2);
+        assert.deepEqual(corners(tiles), corners(place(initialOverview, 0)));
+        assert.equal(
+          sumOf(tiles, (tile) => tile.columns * tile.rows),
+          columns * (rows - 5),
+        );
+        assert.ok(tiles[0]?.tile.items.every((item) => item.rows.length <= 2));
+        assert.match(draw(resize(troubled, columns, rows)), /^❯etcd +✖ /u);
+      }
+    }
+  });
+
+  test('lets the arrow keys reach every item, and shows the selected item', () => {
+    for (const [columns, rows] of [
+      [40, 10],
+      [80, 24],
+      [120, 40],
+      [200, 55],
+    ] as const) {
+      const start = resize(troubled, columns, rows);
+      const reached = new Map([['start', start]]);
+      for (const state of reached.values()) {
+        assert.match(draw(state), /^❯/mu);
+        for (const next of ['up', 'down', 'left', 'right'].map((key) => press(state, key))) {
+          reached.set(JSON.stringify(next.selected) ?? 'start', next);
+        }
+      }
+      assert.equal(
+        reached.size - 1,
+        sumOf(arrange(start), ({ tile }) => tile.items.length),
+      );
     }
   });
 
   test('keeps the selected change while others come, and is not touched by the renewal of a lease', () => {
     const write = createLog();
-    let state = press(reduceAll(initialOverview, write('/config/first', 'on')), 'end');
+    let state = press(reduceAll(resize(initialOverview, 80, 24), write('/config/first', 'on')), 'end');
     for (const name of [...names, ...names]) {
       state = reduceAll(state, write(`/config/${name}`, 'on'));
     }
@@ -128,7 +163,7 @@ describe('the state of the overview', () => {
     }));
     const script: readonly (readonly [OverviewEvent, number])[] = [
       [judge(fullEtcd), 0],
-      [{ type: 'overview-resized', columns: 77, rows: 19 }, 1],
+      [{ type: 'overview-resized', room: { columns: 76, rows: 19, screenRows: 24 } }, 1],
       [judge(fullEtcd), 0],
       [measured, 0],
       [judge(fullEtcd), 0],

@@ -47,14 +47,14 @@ test('Members shows on a larger terminal every column that it shows at 80×24', 
   });
 });
 
-test('a quorum without a spare member has the warning sign, and the overview shows the command', async () => {
+test('a quorum without a spare member has the warning sign, and the overview leads to the command', async () => {
   const client = new FakeClient(demoCluster).up();
   silence(client, 'm3');
   await withScreen({ client }, async (screen) => {
     await screen.advance(1_000);
     await screen.press('4');
     assert.match(screen.frame, /▲ quorum 2\/3/u);
-    await screen.press('0');
+    await screen.press('0', 'return');
     assert.match(screen.frame, /etcdscope member replace/u);
   });
 });
@@ -65,8 +65,8 @@ test('the advice for a killed member of a local cluster names the shortcut', asy
     await screen.advance(1_000);
     await screen.press('4', 'K');
     await screen.advance(3_000);
-    await screen.press('0');
-    assert.match(screen.frame, /in Members \(4\), select m1 and press s/u);
+    await screen.press('0', 'return');
+    assert.match(screen.frame, /in Members \(4\), select m1 and press s/iu);
     assert.doesNotMatch(screen.frame, /systemctl/u);
   });
 });

@@ -1,4 +1,5 @@
 import { PassThrough } from 'node:stream';
+import { siftBackground } from '../../terminal/background.js';
 import type { TerminalInput } from '../../terminal/terminal.js';
 import { type MouseReport, siftReports } from './reports.js';
 
@@ -8,7 +9,7 @@ import { type MouseReport, siftReports } from './reports.js';
  * True for input that may be a key of its own: escape, or alt with a bracket. A sequence that continues with
  * `<` is never a key, so it waits for its end.
  */
-const canBeKey = (held: string): boolean => held === '\x1b' || held === '\x1b[';
+const canBeKey = (held: string): boolean => ['\x1b', '\x1b[', '\x1b]'].includes(held);
 
 /**
  * The time to wait for the rest of a report before escape counts as a key. Terminals send a report in one
@@ -42,8 +43,12 @@ function wrapTerminal(terminal: TerminalInput & Referable, text: PassThrough): T
   return Object.assign(text, methods);
 }
 
-/** Reports the mouse to `onReport`, and passes everything else on to Ink. */
-export function openMouseInput(terminal: TerminalInput, onReport: (report: MouseReport) => void): MouseInput {
+/** Reports the mouse and a light background, and passes everything else on to Ink. */
+export function openMouseInput(
+  terminal: TerminalInput,
+  onReport: (report: MouseReport) => void,
+  onLight: () => void,
+): MouseInput {
   const text = new PassThrough();
   let held = '';
   let waiting: NodeJS.Timeout | undefined;
@@ -53,8 +58,12 @@ export function openMouseInput(terminal: TerminalInput, onReport: (report: Mouse
   };
   const onData = (chunk: string | Buffer): void => {
     clearTimeout(waiting);
-    const sifted = siftReports(held + chunk.toString());
-    held = sifted.rest;
+    const background = siftBackground(held + chunk.toString());
+    const sifted = siftReports(background.text);
+    held = sifted.rest + background.rest;
+    if (background.isLight) {
+      onLight();
+    }
     if (sifted.text !== '') {
       text.write(sifted.text);
     }

@@ -1,11 +1,11 @@
 /** Turns clicks, drags and the wheel into the events of panes. */
 
 import { rowText } from '../../../../base/text/rows.js';
-import { safeText } from '../../../../base/text/safe-text.js';
 import type { PaneLine } from '../../../components/pane-model.js';
 import { paneRoom } from '../../../components/screen-room.js';
 import { findTabAt } from '../../../components/tabs.js';
 import { findTitleDirectory } from '../../../keys/view/title.js';
+import { clickOverview } from '../../../overview/view/cursor.js';
 import type { AppEvent, AppState } from '../../../state/app.js';
 import type { PaneId } from '../../../state/intent.js';
 import { splitRange } from '../../../ui/settings.js';
@@ -14,6 +14,7 @@ import { isOnSplit, isTooSmall, type Placement, placementsFor } from '../../layo
 import { contentOf, panes } from '../../layout/panes.js';
 import { selectTabs } from '../../layout/tabs.js';
 import type { Runtime } from '../../runtime.js';
+import { nameCluster } from '../../screen/status-name.js';
 import { selectStatus, statusRows } from '../../screen/status-rows.js';
 import { numberedBindings } from '../bindings.js';
 import { handleKey, runPaneBinding } from '../keyboard.js';
@@ -111,7 +112,7 @@ const goToDirectory = (path: string): AppEvent => ({
 /** True for a column of the cluster's name in the status line. */
 function isOnClusterName(state: AppState, column: number): boolean {
   const text = rowText(statusRows(selectStatus(state), state.ui.columns).left);
-  const name = text.indexOf(safeText(state.ui.facts?.contextName ?? ''));
+  const name = text.indexOf(nameCluster(state));
   return name >= 0 && column >= name && column < text.indexOf('  ', name);
 }
 
@@ -157,8 +158,10 @@ function click(target: Target, report: MouseReport): void {
     return;
   }
   const line = report.row - placement.top - 1;
-  if (placement.pane === 'overview' && linesOf(state, placement)[line]?.selected === true) {
-    pressInPane(target, 'overview', 'return');
+  if (placement.pane === 'overview') {
+    for (const event of clickOverview(state.overview, report.column, report.row - placement.top)) {
+      target.dispatch({ to: 'overview', event });
+    }
   } else if (line >= 0 && line < paneRoom(placement).rows) {
     selectLine(target, placement, line);
   }

@@ -1,0 +1,74 @@
+/** Places the tiles. Only the size of the terminal decides, so that no finding and no notice moves a tile. */
+
+import { frameColumns, frameRows, type ScreenRoom } from '../../components/screen-room.js';
+import type { OverviewRoom } from '../state.js';
+
+export type TileId = 'findings' | 'members' | 'load' | 'space' | 'keys' | 'pods' | 'changes';
+
+/** A tile with its border, in cells from the upper left corner of the pane. */
+export interface Place extends ScreenRoom {
+  readonly id: TileId;
+  readonly left: number;
+  readonly top: number;
+}
+
+const tiledMin: ScreenRoom = { columns: 72, rows: 22 };
+const loadColumnsMin = 110;
+/** From this size on, Changes stands beside Keys and Load. */
+const wideMin: ScreenRoom = { columns: 160, rows: 44 };
+const roomyRowsMin = 32;
+
+/** The heights of the findings and of the two bands below them, with borders. */
+const heights = [
+  { from: 50, findings: 6, upper: 8, lower: 13 },
+  { from: 38, findings: 6, upper: 7, lower: 8 },
+  { from: roomyRowsMin, findings: 5, upper: 7, lower: 7 },
+];
+const heightsMin = { findings: 4, upper: 5, lower: 5 };
+
+/** Returns only the findings if the terminal has no room for tiles. The lowest tiles give their rows to notices. */
+export function placeTiles(room: OverviewRoom, isDown: boolean): readonly Place[] {
+  const { screenRows } = room;
+  const [columns, rows] = [room.columns + frameColumns, room.rows + frameRows];
+  /** `edges` are the tiles' sides, as shares of the width. */
+  const placeBand = (top: number, bottom: number, ids: readonly TileId[], edges = [0, 1]): readonly Place[] =>
+    ids
+      .map((id, index) => {
+        const [left = 0, right = 0] = edges.slice(index).map((share) => Math.round(share * columns));
+        return { id, left, top, columns: right - left, rows: Math.min(bottom, rows) - top };
+      })
+      .filter((place) => place.rows > frameRows);
+  if (columns < tiledMin.columns || screenRows < (isDown ? roomyRowsMin : tiledMin.rows)) {
+    return placeBand(0, rows, ['findings']);
+  }
+  const { findings, upper, lower } = heights.find(({ from }) => screenRows >= from) ?? heightsMin;
+  if (isDown) {
+    return [
+      ...placeBand(0, rows - upper, ['findings']),
+      ...placeBand(rows - upper, rows, ['members', 'changes'], [0, 0.4, 1]),
+    ];
+  }
+  const [second, third] = [findings + upper, findings + upper + lower];
+  if (columns >= wideMin.columns && screenRows >= wideMin.rows) {
+    return [
+      ...placeBand(0, findings, ['findings']),
+      ...placeBand(findings, second, ['members', 'space', 'pods'], [0, 0.34, 0.6, 1]),
+      ...placeBand(second, third, ['keys'], [0, 0.34]),
+      ...placeBand(third, rows, ['load'], [0, 0.34]),
+      ...placeBand(second, rows, ['changes'], [0.34, 1]),
+    ];
+  }
+  const hasLoad = columns >= loadColumnsMin;
+  const edge = hasLoad ? 0.39 : 0.5;
+  return [
+    ...placeBand(0, findings, ['findings']),
+    ...(hasLoad
+      ? placeBand(findings, second, ['members', 'space', 'load'], [0, edge, 0.72, 1])
+      : placeBand(findings, second, ['members', 'space'], [0, edge, 1])),
+    ...placeBand(second, third, ['keys', 'pods'], [0, edge, 1]),
+    ...placeBand(third, rows, ['changes']),
+  ];
+}
+
+export const contains = ({ left, top, columns, rows }: Place, column: number, row: number): boolean =>
+  column >= left && column < left + columns && row >= top && row < top + rows;

@@ -1,0 +1,93 @@
+import { cutEnd, wrap } from '../../../base/text/cells.js';
+import { clockTime } from '../../../base/text/quantities.js';
+import type { Row } from '../../../base/text/row.js';
+import { span } from '../../../base/text/rows.js';
+import { severitySign } from '../../../base/text/severity-sign.js';
+import { isProblem, type Severity } from '../../../triage/severity.js';
+import type { PaneLine } from '../../components/pane-model.js';
+import type { ScreenRoom } from '../../components/screen-room.js';
+import type { Subject } from '../../keymap/subject.js';
+import type { Link } from './links.js';
+
+export interface Item {
+  /** Stays the same while the item shows the same thing. */
+  readonly key: string;
+  readonly rows: readonly Row[];
+  /** The row that shows the cursor; the first when left out. */
+  readonly cursorRow?: number;
+  readonly link: Link;
+  readonly subject?: Subject;
+}
+
+export interface Statement {
+  /** Left out for a fact that is neither good nor bad. */
+  readonly severity?: Severity;
+  readonly text: string;
+}
+
+export interface Tile {
+  readonly name: string;
+  readonly summary: Statement;
+  /** Replaces the summary in the top border. */
+  readonly title?: Row;
+  /** Stands in the bottom border while the cursor is elsewhere. */
+  readonly note?: string | undefined;
+  /** Leads to the tile's pane. */
+  readonly link: Link;
+  /** What is wrong comes first if not all have room. The cursor reaches the others. */
+  readonly items: readonly Item[];
+}
+
+export const labelWidth = 'Kubernetes '.length;
+
+/** Draws a sign and a text. Only what is wrong has a colour. */
+export function statementRow({ severity, text }: Statement, sign = severity && severitySign(severity)): Row {
+  const isWrong = severity !== undefined && isProblem(severity);
+  return sign
+    ? [span(`${sign.text} `, sign.tone), span(text, isWrong ? sign.tone : 'plain', isWrong)]
+    : [span(text)];
+}
+
+/** Wraps a text, and cuts the last row that has room. */
+export function wrapInto(text: string, { columns, rows }: ScreenRoom): readonly string[] {
+  const lines = wrap(text, columns);
+  return lines.length <= rows
+    ? lines
+    : [...lines.slice(0, rows - 1), cutEnd(lines.slice(rows - 1).join(' '), columns)];
+}
+
+export function statementRows(
+  { severity, text }: Required<Statement>,
+  room: ScreenRoom,
+  sign = severitySign(severity),
+): readonly Row[] {
+  return wrapInto(text, { ...room, columns: room.columns - 2 }).map((line, index) =>
+    statementRow({ severity, text: line }, index === 0 ? sign : { ...sign, text: ' ' }),
+  );
+}
+
+/** Says why a tile has nothing else to show. */
+export const textItem = (text: string, link: Link, room: ScreenRoom): Item => ({
+  key: 'text',
+  rows: wrapInto(text, room).map((line) => [span(line, 'dim')]),
+  link,
+});
+
+export const titleRow = ({ title, summary }: Tile): Row => title ?? statementRow(summary);
+
+export const itemLines = (items: readonly Item[], selected: Item | undefined): readonly PaneLine[] =>
+  items.flatMap((item) =>
+    item.rows.map((row, index) => ({
+      key: `${item.key} ${index}`,
+      row,
+      selected: item === selected && index === (item.cursorRow ?? 0),
+    })),
+  );
+
+/** What was healthy when it was read is unknown now. What was wrong keeps its sign. */
+export function markStale({ severity, text }: Required<Statement>, readAtMs: number): Required<Statement> {
+  return {
+    severity: severity === 'ok' ? 'unknown' : severity,
+    text: `stale, at ${clockTime(readAtMs)}: ${text}`,
+  };
+}

@@ -1,0 +1,177 @@
+import { sumOf } from '../../../../base/collections.js';
+import { fitRight } from '../../../../base/text/cells.js';
+import { byteSize, percent } from '../../../../base/text/quantities.js';
+import type { Row, Tone } from '../../../../base/text/row.js';
+import { span, spreadRow } from '../../../../base/text/rows.js';
+import { findBytesInUse } from '../../../../etcd/client/capabilities.js';
+import type { RespondingMember } from '../../../../triage/etcd/responding-members.js';
+import { hasAlarm } from '../../../../triage/etcd/rules/alarms.js';
+import { fullRatio, measureQuotaUse, quotaWarning } from '../../../../triage/etcd/rules/storage.js';
+import { describeSqlSize } from '../../../../triage/etcd/sql-store/judge.js';
+import { findSign } from '../../../../triage/finding.js';
+import type { ScreenRoom } from '../../../components/screen-room.js';
+import { type Fullness, findFullest, notableBytes, readFullness } from '../../fullness.js';
+import type { OverviewState } from '../../state.js';
+import { gaugeRow } from '../graph.js';
+import { type Link, linkToTriage, linkToUsage, snapshotLink } from '../links.js';
+import { type Item, type Statement, statementRows, type Tile } from '../tile.js';
+import { judgeBackups } from '../verdicts.js';
+
+export function spaceTile(state: OverviewState, room: ScreenRoom): Tile {
+  const link = linkToUsage(state);
+  const summary = describeSize(state);
+  const fullness = state.file === undefined ? readFullness(state.evidence) : undefined;
+  const parts = fullness === undefined ? [] : listParts(fullness, state);
+  const gauge =
+    fullness === undefined
+      ? []
+      : [{ key: 'size', rows: [sizeRow(fullness, parts, summary, room.columns)], link }];
+  // A low tile keeps the largest part that an action can free.
+  const shown =
+    parts.length + 2 <= room.rows
+      ? parts
+      : parts
+          .slice(1)
+          .toSorted((a, b) => b.bytes - a.bytes)
+          .slice(0, 1);
+  const items = [...gauge, ...shown.map((part) => partItem(part, room.columns))];
+  const backups = backupItems(state, { ...room, rows: Math.max(1, room.rows - items.length) });
+  return { name: 'Space', summary, link, items: [...items, ...backups] };
+}
+
+interface Part {
+  readonly name: string;
+  readonly bytes: number;
+  readonly isEstimate?: boolean;
+  readonly tone: Tone;
+  readonly link: Link;
+}
+
+const sizeWidth = 9;
+
+function sizeRow({ dbSize }: Fullness, parts: readonly Part[], { ratio = 1 }: Size, width: number): Row {
+  const shares = parts.map(
+    ({ bytes, tone }) => [bytes < dbSize / 100 ? 0 : (ratio * bytes) / dbSize, tone] as const,
+  );
+  const isSplit = parts.length > 0 && ratio * width >= parts.length;
+  return [
+    ...gaugeRow(isSplit ? shares : [[ratio, 'accent']], width - sizeWidth),
+    span(fitRight(byteSize(dbSize), sizeWidth), 'plain', true),
+  ];
+}
+
+function partItem({ name, bytes, isEstimate, tone, link }: Part, width: number): Item {
+  const size = span(`${isEstimate ? '~' : ''}${byteSize(bytes)}`);
+  return { key: name, rows: [spreadRow([span('■ ', tone), span(name)], [size], width)], link };
+}
+
+function listParts(fullness: Fullness, state: OverviewState): readonly Part[] {
+  const { dbSize, hasNoSpace } = fullness;
+  const isSql = state.evidence?.sqlStore !== undefined;
+  const inUse = findBytesInUse(fullness, !isSql);
+  if (inUse === undefined) {
+    return [];
+  }
+  const linkToAction = (command: string): Link =>
+    isSql
+      ? linkToTriage(undefined)
+      : {
+          hint: 'free space',
+          intents: [
+            { type: 'focus', pane: 'actions' },
+            { type: 'suggest-action', commands: [hasNoSpace ? 'reclaim' : command] },
+          ],
+        };
+  const old = estimateOldBytes(inUse, state);
+  const used = { tone: 'accent', link: linkToUsage(state) } as const;
+  const free: Part = {
+    name: 'free pages',
+    bytes: Math.max(0, dbSize - inUse),
+    tone: 'ok',
+    link: linkToAction('defrag'),
+  };
+  return old < (hasNoSpace ? dbSize / 10 : notableBytes)
+    ? [{ ...used, name: 'in use', bytes: inUse }, free]
+    : [
+        { ...used, name: 'current keys', bytes: inUse - old, isEstimate: true },
+        {
+          name: 'old versions, overhead',
+          bytes: old,
+          isEstimate: true,
+          tone: 'number',
+          link: linkToAction('compact'),
+        },
+        free,
+      ];
+}
+
+/** Returns the bytes in use that no key explains. Growth since the keys were measured may be new keys, so it does not count. */
+function estimateOldBytes(inUse: number, { usage, measured }: OverviewState): number {
+  if (usage.kind !== 'measured' || usage.fillers.some(({ bytes }) => bytes === undefined)) {
+    return 0;
+  }
+  return (
+    Math.min(inUse, measured?.fullness?.dbSizeInUse ?? 0) - sumOf(usage.fillers, ({ bytes = 0 }) => bytes)
+  );
+}
+
+function backupItems(state: OverviewState, room: ScreenRoom): readonly Item[] {
+  return (state.file === undefined && state.evidence !== undefined ? judgeBackups(state) : []).map(
+    ({ severity, text, findings }) => {
+      // The text is the title of a finding, which may be an ignored warning.
+      const quoted = findings.find((each) => each.severity === severity);
+      const statement = {
+        severity,
+        text: severity === 'unknown' && findings.length > 0 ? `backups ${text}` : text,
+      };
+      return {
+        key: 'Backups',
+        rows: statementRows(statement, room, quoted?.ignored ? findSign(quoted) : undefined),
+        link: findings.length === 0 ? snapshotLink : linkToTriage(findings[0]),
+      };
+    },
+  );
+}
+
+/** `ratio` is the used share of the quota. */
+type Size = Statement & { readonly ratio?: number };
+
+function describeSize({ evidence, file, findings }: OverviewState): Size {
+  const fullest = evidence && findFullest(evidence);
+  if (evidence === undefined || fullest === undefined) {
+    const text =
+      evidence === undefined
+        ? 'checking'
+        : evidence.sqlStore === undefined
+          ? 'unknown: no member returned its status'
+          : `unknown: ${evidence.sqlStore.name} does not respond`;
+    return { severity: 'unknown', text };
+  }
+  if (file !== undefined) {
+    return { severity: 'ok', text: byteSize(fullest.status.dbSize) };
+  }
+  return evidence.sqlStore === undefined
+    ? compareWithQuota(fullest, hasAlarm(evidence, 'NOSPACE'))
+    : {
+        severity: findings.find(({ rule }) => rule === 'sql-size')?.severity ?? 'ok',
+        text: describeSqlSize(evidence) ?? '',
+      };
+}
+
+function compareWithQuota(member: RespondingMember, hasNoSpace: boolean): Size {
+  const { dbSize, quota } = member.status;
+  const use = measureQuotaUse(member);
+  const alarm = hasNoSpace ? 'NOSPACE: ' : '';
+  if (use === undefined) {
+    const isOff = quota.kind === 'none';
+    const text = `${alarm}${byteSize(dbSize)}, ${isOff ? 'no quota' : 'quota unknown'}`;
+    return { severity: hasNoSpace ? 'critical' : isOff ? 'ok' : 'unknown', text };
+  }
+  const { bytes, ratio, assumed } = use;
+  const severity = hasNoSpace || ratio >= fullRatio ? 'critical' : ratio >= quotaWarning ? 'warning' : 'ok';
+  return {
+    severity,
+    text: `${alarm}${percent(ratio)} of ${byteSize(bytes)}${assumed ? ' (assumed)' : hasNoSpace ? '' : ' quota'}`,
+    ratio,
+  };
+}
