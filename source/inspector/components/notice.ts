@@ -7,8 +7,8 @@ export type NoticeTone = 'ok' | 'warning' | 'critical';
 const symbols: Readonly<Record<NoticeTone, string>> = { ok: '✔', warning: '▲', critical: '✖' };
 
 /**
- * Draws a notice of at most `width` cells, to lie over the lower edge of the panes.
- * @param rowsMax a longer notice is cut, so that it does not hide what it is about
+ * Draws a notice of at most `width` cells.
+ * @param rowsMax a longer notice is cut
  */
 export function noticeRows(tone: NoticeTone, text: string, width: number, rowsMax = 3): readonly Row[] {
   const room = width - 4;

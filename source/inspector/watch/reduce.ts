@@ -13,6 +13,7 @@ import {
   currentEntry,
   isPauseOverrun,
   keepPlace,
+  keepSelectionInView,
   listedLog,
   moveSelection,
   pauseLog,
@@ -372,7 +373,7 @@ const reduceLog: Reduce<WatchState, Exclude<WatchEvent, TailEvent>, WatchEffect>
     case 'watch-ticked':
       return applyTick(state, event.log, event.stream);
     case 'watch-resized':
-      return step({ ...state, rows: Math.max(1, event.rows), columns: event.columns });
+      return step(keepSelectionInView({ ...state, rows: Math.max(1, event.rows), columns: event.columns }));
     case 'pause-toggled':
       return step(state.pause === undefined ? pauseLog(state) : { ...state, pause: undefined });
     case 'log-moved':

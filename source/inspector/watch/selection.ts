@@ -68,6 +68,9 @@ export function selectEntry(state: WatchState, selected: number, wanted = select
   return { ...state, pause: { log, incrementalFilter, at, selected, wanted, bottom } };
 }
 
+export const keepSelectionInView = (state: WatchState): WatchState =>
+  state.pause === undefined ? state : selectEntry(state, state.pause.selected, state.pause.wanted);
+
 /** Returns the last entry of the window that begins with `top`. */
 function findBottom(incrementalFilter: IncrementalFilter, rows: number, top: number, at: number): number {
   let bottom = top;

@@ -31,16 +31,12 @@ const headRows = 2;
 const footerRows = 1;
 const halfPercent = 50;
 
-/** The overview does not scroll, so a notice must not cover it. */
-const countNoticeRows = (ui: UiState): number =>
-  ui.focus === 'overview' ? Math.min(listNoticeRows(ui).length, Math.floor(ui.rows / 4)) : 0;
-
-/** Returns the visible panes from left to right; none if the terminal is too small. */
+/** Returns the visible panes from left to right, above the notices; none if the terminal is too small. */
 export function placementsFor(ui: UiState): readonly Placement[] {
   if (isTooSmall(ui)) {
     return [];
   }
-  const rows = ui.rows - headRows - footerRows - countNoticeRows(ui);
+  const rows = ui.rows - headRows - footerRows - listNoticeRows(ui).length;
   const whole = { pane: ui.focus, left: 0, top: headRows, columns: ui.columns, rows };
   if (ui.isZoomed || !hasRoomForPreview(ui)) {
     return [whole];

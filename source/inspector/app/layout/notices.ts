@@ -3,17 +3,21 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { noticeRows } from '../../components/notice.js';
 import type { UiState } from '../../ui/reduce.js';
 
-/** The advice about a shortcut, the latest notice, and below it the connection's error while there is one. */
+/**
+ * The advice about a shortcut, the latest notice, and below it the connection's error while there is one. They are cut
+ * to leave the panes half of their rows.
+ */
 export function listNoticeRows(
-  ui: Pick<UiState, 'keyAdvice' | 'toast' | 'connection' | 'columns'>,
+  ui: Pick<UiState, 'keyAdvice' | 'toast' | 'connection' | 'columns' | 'rows'>,
 ): readonly Row[] {
-  const { keyAdvice, toast, connection, columns } = ui;
+  const { keyAdvice, toast, connection, columns, rows } = ui;
   const dismissal = toast?.tone === 'critical' ? ' (esc dismisses this)' : '';
-  return [
-    ...(keyAdvice === undefined ? [] : noticeRows(keyAdvice.tone, safeText(keyAdvice.text), columns)),
-    ...(toast === undefined ? [] : noticeRows(toast.tone, `${safeText(toast.text)}${dismissal}`, columns)),
-    ...(connection.kind === 'down'
-      ? noticeRows('critical', safeText(connection.error.message), columns)
-      : []),
-  ];
+  const notices = [
+    keyAdvice,
+    toast && { ...toast, text: `${toast.text}${dismissal}` },
+    connection.kind === 'down' ? ({ tone: 'critical', text: connection.error.message } as const) : undefined,
+  ].filter((notice) => notice !== undefined);
+  const share = Math.floor((rows - 3) / 2 / notices.length);
+  const rowsMax = Math.max(1, Math.min(3, share));
+  return notices.flatMap(({ tone, text }) => noticeRows(tone, safeText(text), columns, rowsMax));
 }

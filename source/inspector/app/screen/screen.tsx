@@ -1,4 +1,4 @@
-import { Box, Spacer } from 'ink';
+import { Box } from 'ink';
 import type { ReactNode } from 'react';
 import { wrap } from '../../../base/text/cells.js';
 import { span } from '../../../base/text/rows.js';
@@ -29,9 +29,8 @@ export function Screen(): ReactNode {
       <StatusLine columns={screen.columns} />
       <PaneTabs columns={screen.columns} />
       <PaneGrid />
-      <Spacer />
-      <Footer columns={screen.columns} />
       <Notices columns={screen.columns} />
+      <Footer columns={screen.columns} />
       <Overlays screen={screen} />
     </Box>
   );

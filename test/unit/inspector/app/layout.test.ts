@@ -19,8 +19,8 @@ function assertFilled({ ui }: AppState, story: string): void {
   for (const { left, top, columns, rows } of placementsFor(ui)) {
     assert.deepEqual([left, top], [edge, 2], story);
     const freeRows = ui.rows - 3 - rows;
-    const isMakingRoom = ui.focus === 'overview' && (ui.toast ?? ui.keyAdvice) !== undefined;
-    assert.ok(freeRows >= 0 && freeRows <= (isMakingRoom ? ui.rows / 4 : 0), story);
+    const isMakingRoom = (ui.toast ?? ui.keyAdvice) !== undefined;
+    assert.ok(freeRows >= 0 && freeRows <= (isMakingRoom ? ui.rows / 2 : 0), story);
     edge += columns;
   }
   assert.equal(edge, ui.columns, story);

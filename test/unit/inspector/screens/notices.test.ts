@@ -34,6 +34,28 @@ describe('the notices', () => {
     }
   });
 
+  test('cover no row of any pane, so that the last write before an outage stays visible', async () => {
+    for (const [columns, rows] of [
+      [40, 10],
+      [80, 24],
+    ] as const) {
+      const client = new FakeClient(demoCluster).up();
+      await withScreen({ client, columns, rows }, async (screen) => {
+        for (let count = 30; count >= 0; count -= 1) {
+          client.write(`/left-${count}`, 'x', startMs);
+        }
+        client.down(startMs);
+        await screen.advance(12_000);
+        for (const pane of '0124563') {
+          await screen.press(pane);
+          const first = screen.lines.findIndex((line, at) => at > 4 && line.startsWith(' ✖ '));
+          assert.match(screen.lines[first - 1] ?? '', /^╰/u, screen.frame);
+        }
+        assert.match(screen.frame, /\/left-0/u);
+      });
+    }
+  });
+
   test('never lie over the field that is typed into', async () => {
     for (const [columns, rows] of [
       [40, 10],
