@@ -13,7 +13,7 @@ import {
   valueAt,
 } from '../../kubernetes/codec/tree.js';
 import { findWriter } from '../../kubernetes/codec/writer.js';
-import { type Facet, facetsOf } from '../../kubernetes/objects/facets.js';
+import { type Facet, facetsOf, type Rating } from '../../kubernetes/objects/facets.js';
 import { summariseText } from './summarise-text.js';
 
 /** A change of a Kubernetes object in words. Not safe text: names and values come from the cluster. */
@@ -22,6 +22,16 @@ export interface ObjectSummary {
   readonly words: readonly string[];
   /** Undefined if the objects do not show it. */
   readonly writer: string | undefined;
+}
+
+/** The phrases of a summary that are trouble, the end of trouble, or only bookkeeping. */
+export type PhraseRatings = Map<string, Rating | 'routine'>;
+
+function ratePhrase(phrase: string, rating: Rating | 'routine' | undefined, ratings: PhraseRatings): string {
+  if (rating !== undefined) {
+    ratings.set(phrase, rating);
+  }
+  return phrase;
 }
 
 /** Equal trees can come from different bytes: `1.0` and `1`, another order of names, another encoding. */
@@ -98,8 +108,13 @@ function describeImages(label: string, old: string, now: string): readonly strin
   ];
 }
 
-function describeFacets(facets: readonly Facet[], before: KubeMap, after: KubeMap): readonly string[] {
-  return facets.flatMap(({ label, of, isImages, isSentence, essenceOf }) => {
+function describeFacets(
+  facets: readonly Facet[],
+  before: KubeMap,
+  after: KubeMap,
+  ratings: PhraseRatings,
+): readonly string[] {
+  return facets.flatMap(({ label, of, isImages, isSentence, essenceOf, rate }) => {
     const [old, now] = [of(before), of(after)];
     if (old === now || (essenceOf !== undefined && essenceOf(before) === essenceOf(after))) {
       return [];
@@ -107,7 +122,9 @@ function describeFacets(facets: readonly Facet[], before: KubeMap, after: KubeMa
     if (isSentence === true) {
       return [`${label} ${cutToLine(now, sentenceMax) || nothing}`];
     }
-    return isImages === true ? describeImages(label, old, now) : [`${label} ${summariseText(old, now)}`];
+    return isImages === true
+      ? describeImages(label, old, now)
+      : [ratePhrase(`${label} ${summariseText(old, now)}`, rate?.(after, before), ratings)];
   });
 }
 
@@ -177,23 +194,27 @@ function describeOtherChanges(
   return limitWords(words, shown.length);
 }
 
-function describeUpdate(before: KubeObject, after: KubeObject): readonly string[] {
+function describeUpdate(before: KubeObject, after: KubeObject, ratings: PhraseRatings): readonly string[] {
   const facets = facetsOf(after.objectKind);
   const changes = diffObjects(before.tree, after.tree).changes.flatMap(splitMap);
   if (changes.length === 0) {
-    return [sameFields];
+    return [ratePhrase(sameFields, 'routine', ratings)];
   }
   const main = [
     ...describeLifecycle(before.tree, after.tree).map((word) => cutToLine(word, sentenceMax)),
-    ...describeFacets(facets, before.tree, after.tree),
+    ...describeFacets(facets, before.tree, after.tree, ratings),
   ];
   const words =
     main.length > 0 || isSecret(after)
       ? main
-      : limitWords(describeConditions(before.tree, after.tree)).map((word) => cutToLine(word, sentenceMax));
+      : limitWords(describeConditions(before.tree, after.tree, ratings)).map((word) =>
+          cutToLine(word, sentenceMax),
+        );
   const rest = describeOtherChanges(changes, facets, words.length > 0, isSecret(after));
   const all = [...words, ...rest];
-  return all.length === 0 ? [describeQuietChange(changes)] : all.slice(0, wordsMax);
+  return all.length === 0
+    ? [ratePhrase(describeQuietChange(changes), 'routine', ratings)]
+    : all.slice(0, wordsMax);
 }
 
 /** Names a change that only touched uneventful fields. */
@@ -212,17 +233,12 @@ function describeQuietChange(changes: readonly Change[]): string {
 
 const imagesText = (images: string): string => images.split(' ').map(shortImage).join(' ');
 
-function describeCreation({ objectKind, tree }: KubeObject): readonly string[] {
+function describeCreation({ objectKind, tree }: KubeObject, ratings: PhraseRatings): readonly string[] {
   return facetsOf(objectKind)
-    .map(
-      ({ label, of, isImages, isSentence }) =>
-        [
-          label,
-          isImages === true ? imagesText(of(tree)) : cutToLine(of(tree), isSentence && sentenceMax),
-        ] as const,
-    )
-    .filter(([, value]) => value !== '')
-    .map(([label, value]) => `${label} ${value}`)
+    .flatMap(({ label, of, isImages, isSentence, rate }) => {
+      const value = isImages === true ? imagesText(of(tree)) : cutToLine(of(tree), isSentence && sentenceMax);
+      return value === '' ? [] : [ratePhrase(`${label} ${value}`, rate?.(tree, undefined), ratings)];
+    })
     .slice(0, wordsMax);
 }
 
@@ -237,11 +253,19 @@ export function summariseJson(before: KubeTree, after: KubeTree, isHidden: boole
  * Describes in one line what happened to an object. `before` is undefined when the object was created, or
  * when its earlier state is not known. For a deleted object, `after` is its last state. The caller
  * handles a write of identical bytes.
+ * @param ratings receives the ratings of the phrases
  */
-export function summariseObject(before: KubeObject | undefined, after: KubeObject): ObjectSummary {
+export function summariseObject(
+  before: KubeObject | undefined,
+  after: KubeObject,
+  ratings: PhraseRatings = new Map(),
+): ObjectSummary {
   const isSameKind = before?.objectKind === after.objectKind;
   return {
-    words: before === undefined || !isSameKind ? describeCreation(after) : describeUpdate(before, after),
+    words:
+      before === undefined || !isSameKind
+        ? describeCreation(after, ratings)
+        : describeUpdate(before, after, ratings),
     writer: findWriter(before?.tree, after.tree),
   };
 }
@@ -279,14 +303,27 @@ function describeLifecycle(before: KubeMap, after: KubeMap): readonly string[] {
 const readConditions = (object: KubeMap): ReadonlyMap<string, KubeTree> =>
   new Map(listAt(object, 'status', 'conditions').map((each) => [textAt(each, 'type'), each]));
 
+/** The status that means trouble, by the type of a condition. */
+const failingStatuses: ReadonlyMap<string, string> = new Map([
+  ['Available', 'False'],
+  ['Progressing', 'False'],
+  ['PodScheduled', 'False'],
+  ['ReplicaFailure', 'True'],
+  ['DisruptionTarget', 'True'],
+]);
+
+const rateCondition = (type: string, status: string): Rating | undefined =>
+  failingStatuses.get(type) === status ? 'warning' : undefined;
+
 /** Returns phrases such as `Available True→False (MinimumReplicasUnavailable)`. */
-function describeConditions(before: KubeMap, after: KubeMap): readonly string[] {
+function describeConditions(before: KubeMap, after: KubeMap, ratings: PhraseRatings): readonly string[] {
   const old = readConditions(before);
   return [...readConditions(after)].flatMap(([type, condition]) => {
     const [oldStatus, status] = [textAt(old.get(type), 'status'), textAt(condition, 'status')];
     const [oldReason, reason] = [textAt(old.get(type), 'reason'), textAt(condition, 'reason')];
     if (oldStatus !== status) {
-      return [`${type} ${oldStatus || nothing}→${status || nothing}${reason === '' ? '' : ` (${reason})`}`];
+      const phrase = `${type} ${oldStatus || nothing}→${status || nothing}${reason && ` (${reason})`}`;
+      return [ratePhrase(phrase, rateCondition(type, status), ratings)];
     }
     return oldReason === reason ? [] : [`${type} ${oldReason || nothing}→${reason || nothing}`];
   });

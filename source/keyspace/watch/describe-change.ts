@@ -9,15 +9,25 @@ import { isSecret, isSecretKind } from '../../kubernetes/codec/mask.js';
 import { isMasterLeaseKey, isSecretKey } from '../../kubernetes/codec/registry-key.js';
 import { holdsPrivateKey } from '../../kubernetes/codec/secret-value.js';
 import { textAt } from '../../kubernetes/codec/tree.js';
-import { sameFields, summariseJson, summariseObject } from '../history/summarise-object.js';
+import {
+  type PhraseRatings,
+  sameFields,
+  summariseJson,
+  summariseObject,
+} from '../history/summarise-object.js';
 import { bypassWords } from '../history/timeline/bypass-user.js';
 import { describeDiff, diffValues } from '../history/value-diff.js';
 import type { ChangeWords, LoggedChange } from './log-entry.js';
 import { holdsSecrets } from './secrets.js';
 
-function toChangeWords(words: readonly string[], writer = ''): ChangeWords | undefined {
+function toChangeWords(
+  words: readonly string[],
+  writer = '',
+  ratings?: PhraseRatings,
+): ChangeWords | undefined {
   const parts = words.map((word) => safeText(word));
-  return parts.length === 0 ? undefined : { parts, writer: safeText(writer) };
+  const rated = ratings?.size ? { ratings: words.map((word) => ratings.get(word)) } : {};
+  return parts.length === 0 ? undefined : { parts, writer: safeText(writer), ...rated };
 }
 
 /**
@@ -79,8 +89,9 @@ function describeObject(
   if (change.type === 'updated' && before?.kind !== 'object') {
     return undefined;
   }
-  const { words, writer } = summariseObject(before?.kind === 'object' ? before : undefined, after);
-  return toChangeWords(words.length === 0 && writer !== undefined ? ['created'] : words, writer);
+  const ratings: PhraseRatings = new Map();
+  const { words, writer } = summariseObject(before?.kind === 'object' ? before : undefined, after, ratings);
+  return toChangeWords(words.length === 0 && writer !== undefined ? ['created'] : words, writer, ratings);
 }
 
 /** Larger contents are not compared, because a list describes many changes at once. In bytes. */
@@ -136,7 +147,13 @@ function describeWrite(change: LoggedChange): ChangeWords | undefined {
 
 /** The managedFields of such a value name an earlier writer, or anyone. */
 const addBypass = ({ notes }: LoggedChange, words: ChangeWords | undefined): ChangeWords | undefined =>
-  notes.isBypass ? { parts: [bypassWords, ...(words?.parts ?? [])], writer: notes.writer ?? '' } : words;
+  notes.isBypass
+    ? {
+        parts: [bypassWords, ...(words?.parts ?? [])],
+        ratings: ['warning', ...(words?.ratings ?? [])],
+        writer: notes.writer ?? '',
+      }
+    : words;
 
 /**
  * Describes what a change did to its object; undefined if its values are not objects, or were too large to be

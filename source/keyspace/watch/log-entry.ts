@@ -1,4 +1,5 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
+import type { Rating } from '../../kubernetes/objects/facets.js';
 
 /** Bytes that the log keeps of a value that is too large to be kept whole. */
 export const headBytes = 256;
@@ -18,6 +19,8 @@ export interface KeyFacts {
 export interface ChangeWords {
   /** At least one part, such as `status Pending→Running` or `node none→n2`. */
   readonly parts: readonly string[];
+  /** The rating of each part. Left out if no part has one. */
+  readonly ratings?: readonly (Rating | 'routine' | undefined)[];
   /** The probable writer of the change; empty if that is not known. */
   readonly writer: string;
 }

@@ -1,5 +1,9 @@
+import { isBeingDeleted } from '../codec/deletion.js';
 import { isList, isMap, type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from '../codec/tree.js';
-import { summarizePod } from './tables/pods.js';
+import { findEndPhase, judgePod, summarizePod } from './tables/pods.js';
+import { numberAt } from './tables/read-fields.js';
+
+export type Rating = 'critical' | 'warning' | 'ok';
 
 /** A property of an object that is worth mentioning when it changes. */
 export interface Facet {
@@ -14,6 +18,8 @@ export interface Facet {
   readonly isSentence?: true;
   /** The part of the property that has to change, if another facet already tells of the rest. */
   readonly essenceOf?: (object: KubeMap) => string;
+  /** Says whether the new value is trouble or the end of trouble. `before` is undefined for a new object. */
+  readonly rate?: (after: KubeMap, before: KubeMap | undefined) => Rating | undefined;
 }
 
 const text = (value: KubeTree | undefined): string =>
@@ -51,9 +57,36 @@ function annotationFacet(label: string, name: string, ...holder: readonly string
 const countItems = (items: readonly KubeTree[], isCounted: (item: KubeMap) => boolean): number =>
   items.filter((item) => isMap(item) && isCounted(item)).length;
 
+/** A status that only becomes a problem with time, such as ContainerCreating, has no rating. */
+function rateStatus(pod: KubeMap): Rating | undefined {
+  const { severity, fromMs } = judgePod(pod);
+  return fromMs === 0 ? severity : undefined;
+}
+
+function rateReadiness(pod: KubeMap, before: KubeMap | undefined): Rating | undefined {
+  if (before === undefined || isBeingDeleted(pod) || findEndPhase(pod) === 'Succeeded') {
+    return undefined;
+  }
+  const { ready, containers } = summarizePod(pod);
+  if (ready === containers) {
+    return 'ok';
+  }
+  return ready < summarizePod(before).ready ? 'warning' : undefined;
+}
+
+/** Rates a facet by its value. The end of trouble needs an earlier state. */
+const withRatings = (facet: Facet, ratings: Readonly<Record<string, Rating>>): Facet => ({
+  ...facet,
+  rate: (after, before) => {
+    const value = facet.of(after);
+    const rating = Object.hasOwn(ratings, value) ? ratings[value] : undefined;
+    return rating === 'ok' && before === undefined ? undefined : rating;
+  },
+});
+
 /** The columns STATUS, READY and RESTARTS of `kubectl get pods`. */
 const podColumns: readonly Facet[] = [
-  { label: 'status', of: (pod) => summarizePod(pod).status, covers: [] },
+  { label: 'status', of: (pod) => summarizePod(pod).status, covers: [], rate: rateStatus },
   {
     label: 'ready',
     of: (pod) => {
@@ -61,8 +94,14 @@ const podColumns: readonly Facet[] = [
       return `${ready}/${containers}`;
     },
     covers: [],
+    rate: rateReadiness,
   },
-  { label: 'restarts', of: (pod) => String(summarizePod(pod).restarts || ''), covers: [] },
+  {
+    label: 'restarts',
+    of: (pod) => String(summarizePod(pod).restarts || ''),
+    covers: [],
+    rate: (_, before) => before && 'warning',
+  },
 ];
 
 function imagesFacet(...path: readonly string[]): Facet {
@@ -92,7 +131,10 @@ function conditionFacet(type: string, label = type): Facet {
 /** A condition of a node that is shown only when something is wrong. */
 function pressureFacet(type: string): Facet {
   const { of, covers } = conditionFacet(type);
-  return { label: type, of: (node) => (of(node) === 'False' ? '' : of(node)), covers };
+  return withRatings(
+    { label: type, of: (node) => (of(node) === 'False' ? '' : of(node)), covers },
+    { True: 'warning' },
+  );
 }
 
 function portsFacet(...path: readonly string[]): Facet {
@@ -153,7 +195,16 @@ const jobState: Facet = {
   covers: [],
 };
 
-const replicas = [scalarFacet('replicas', 'spec', 'replicas'), replicasFacet('ready', 'readyReplicas')];
+/** Every rollout lowers the number of ready pods, so only the loss of the last pod is rated. */
+const readyReplicas: Facet = {
+  ...replicasFacet('ready', 'readyReplicas'),
+  rate: (after, before) =>
+    before && numberAt(after, 'status', 'readyReplicas') === 0 && numberAt(after, 'spec', 'replicas') > 0
+      ? 'warning'
+      : undefined,
+};
+
+const replicas = [scalarFacet('replicas', 'spec', 'replicas'), readyReplicas];
 const updated = replicasFacet('updated', 'updatedReplicas');
 const templateImages = imagesFacet('spec', 'template', 'spec', 'containers');
 const revision = annotationFacet('revision', 'deployment.kubernetes.io/revision');
@@ -174,10 +225,13 @@ const facetsByKind: Readonly<Record<string, readonly Facet[]>> = {
     restarted,
   ],
   Job: [
-    jobState,
+    withRatings(jobState, { Failed: 'critical', Complete: 'ok' }),
     scalarFacet('active', 'status', 'active'),
     scalarFacet('succeeded', 'status', 'succeeded'),
-    scalarFacet('failed', 'status', 'failed'),
+    {
+      ...scalarFacet('failed', 'status', 'failed'),
+      rate: (job) => (numberAt(job, 'status', 'failed') > 0 ? 'warning' : undefined),
+    },
   ],
   CronJob: [
     scalarFacet('schedule', 'spec', 'schedule'),
@@ -185,7 +239,7 @@ const facetsByKind: Readonly<Record<string, readonly Facet[]>> = {
     scalarFacet('last run', 'status', 'lastScheduleTime'),
   ],
   Node: [
-    conditionFacet('Ready', 'ready'),
+    withRatings(conditionFacet('Ready', 'ready'), { True: 'ok', False: 'critical', Unknown: 'critical' }),
     scalarFacet('unschedulable', 'spec', 'unschedulable'),
     ...['MemoryPressure', 'DiskPressure', 'PIDPressure', 'NetworkUnavailable'].map(pressureFacet),
     taints,
@@ -216,18 +270,21 @@ const facetsByKind: Readonly<Record<string, readonly Facet[]>> = {
     scalarFacet('max', 'spec', 'maxReplicas'),
   ],
   Event: [
-    scalarFacet('reason', 'reason'),
+    {
+      ...scalarFacet('reason', 'reason'),
+      rate: (event) => (textAt(event, 'type') === 'Warning' ? 'warning' : undefined),
+    },
     scalarFacet('count', 'count'),
     { ...scalarFacet('message', 'message'), isSentence: true },
   ],
   RoleBinding: [roleRef],
   ClusterRoleBinding: [roleRef],
-  APIService: [conditionFacet('Available', 'available')],
+  APIService: [withRatings(conditionFacet('Available', 'available'), { True: 'ok', False: 'warning' })],
   CustomResourceDefinition: [conditionFacet('Established', 'established')],
   CertificateSigningRequest: [conditionFacet('Approved', 'approved'), conditionFacet('Denied', 'denied')],
 };
 
-const ready = conditionFacet('Ready', 'ready');
+const ready = withRatings(conditionFacet('Ready', 'ready'), { True: 'ok', False: 'warning' });
 
 /** Returns the properties to show for a kind. For an unknown kind that is whether the object is ready. */
 export function facetsOf(kind: string): readonly Facet[] {

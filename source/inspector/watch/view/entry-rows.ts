@@ -2,13 +2,14 @@
 
 import { cellWidth, fitRight } from '../../../base/text/cells.js';
 import { byteSize, clockTime, clockTimeMs, formatNumber } from '../../../base/text/quantities.js';
-import type { Row, Tone } from '../../../base/text/row.js';
-import { fitRow, rowWidth, span } from '../../../base/text/rows.js';
+import type { Row, Span, Tone } from '../../../base/text/row.js';
+import { fitRow, rowText, rowWidth, span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { findIdentifyingValue } from '../../../keyspace/watch/changed-object.js';
 import type { ChangeWords, LogEntry, LoggedChange, LoggedMark } from '../../../keyspace/watch/log-entry.js';
 import { previewText } from '../../../keyspace/watch/preview.js';
 import { changeSigns } from '../../components/change-signs.js';
+import { isRoutine, joinParts, partSpans } from '../../components/change-words.js';
 import { nameSpans, nameWidth, shortKeyName } from './key-name.js';
 
 /** Describes what happened to the object of a change; undefined if that is not known. */
@@ -47,7 +48,6 @@ function columnsFor(width: number): ChangeColumns {
     : { milliseconds, name: Math.max(1, left), words: 0, size, revision };
 }
 
-const between = ' · ';
 const writerText = ({ writer }: ChangeWords): string => (writer === '' ? '' : `by ${writer}`);
 
 /** The shortest useful beginning of a value. Longer ones are cut. */
@@ -65,7 +65,11 @@ function wordsBesideName(
     return { row, needs: Math.min(previewMin, rowWidth(row)) };
   }
   const writer = writerText(words);
-  const row: Row = [span(` ${words.parts.join(between)}`), span(writer === '' ? '' : `  ${writer}`, 'dim')];
+  const row: Row = [
+    span(' '),
+    ...joinParts(partSpans(words)),
+    span(writer === '' ? '' : `  ${writer}`, 'dim'),
+  ];
   return { row, needs: rowWidth(row) };
 }
 
@@ -73,37 +77,29 @@ function wordsBesideName(
 const linesBelowMax = 2;
 
 /** Puts as many parts on a line as fit. The last line gets all that is left, and may be too long. */
-function packParts(parts: readonly string[], room: number): readonly string[] {
-  const lines: string[] = [];
+function packParts(parts: Row, room: number): Row[] {
+  const lines: Span[][] = [];
   for (const part of parts) {
     const last = lines.at(-1);
-    const longer = last === undefined ? part : `${last}${between}${part}`;
-    const isFull = cellWidth(longer) > room && lines.length < linesBelowMax;
-    if (last === undefined || isFull) {
-      lines.push(part);
+    if (last === undefined || (rowWidth(joinParts([...last, part])) > room && lines.length < linesBelowMax)) {
+      lines.push([part]);
     } else {
-      lines[lines.length - 1] = longer;
+      last.push(part);
     }
   }
-  return lines;
+  return lines.map(joinParts);
 }
 
 function wordsBelow(words: ChangeWords, indent: number, width: number): readonly Row[] {
   const room = Math.max(1, width - indent);
-  const lines = packParts(words.parts, room);
-  const rows = lines.map((line): Row => [span(line)]);
+  const rows = packParts(partSpans(words), room);
   const writer = writerText(words);
   if (writer === '') {
     return indentRows(rows, indent, room);
   }
-  const last = lines.at(-1) ?? '';
-  const hasRoom = cellWidth(`${last}  ${writer}`) <= room;
-  if (hasRoom || lines.length === linesBelowMax) {
-    rows[rows.length - 1] = [span(last), span(`  ${writer}`, 'dim')];
-  } else {
-    rows.push([span(writer, 'dim')]);
-  }
-  return indentRows(rows, indent, room);
+  const longer = [...(rows.at(-1) ?? []), span(`  ${writer}`, 'dim')];
+  const isAppended = rowWidth(longer) <= room || rows.length === linesBelowMax;
+  return indentRows(isAppended ? rows.with(-1, longer) : [...rows, [span(writer, 'dim')]], indent, room);
 }
 
 function indentRows(rows: readonly Row[], indent: number, room: number): readonly Row[] {
@@ -130,6 +126,8 @@ function timeText({ atMs, isReplayed, writtenAfterMs }: LoggedChange, millisecon
   return isReplayed === true ? (after || 'earlier').padEnd(time.length) : time;
 }
 
+const dimRow = (row: Row): Row => [span(rowText(row), 'dim')];
+
 function changeRows(change: LoggedChange, width: number, wordsOf: WordsOf): readonly Row[] {
   const columns = columnsFor(width);
   const [sign, tone] = changeSigns[change.type];
@@ -144,6 +142,9 @@ function changeRows(change: LoggedChange, width: number, wordsOf: WordsOf): read
   }
   const words = wordsOf(change);
   const { row, needs } = wordsBesideName(change, words);
+  if (isRoutine(words)) {
+    return [dimRow([...nameRow(columns.name), ...fitRow(row, columns.words), ...tail])];
+  }
   if (words !== undefined && needs > columns.words) {
     return [[...nameRow(room), ...tail], ...wordsBelow(words, rowWidth(lead), width)];
   }
