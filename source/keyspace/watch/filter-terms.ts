@@ -19,8 +19,10 @@ import type { LoggedChange } from './log-entry.js';
 export interface ChangeReader {
   /** Returns who wrote the change; empty if that is not known. */
   readonly writerOf: (change: LoggedChange) => string;
-  /** Returns the description that Watch shows next to the key; empty if there are none. */
+  /** Returns the text in which words are searched, apart from the key. */
   readonly wordsOf: (change: LoggedChange) => string;
+  /** True if the word is the time, the size or the revision of the change. */
+  readonly hasFigure?: (change: LoggedChange, word: string) => boolean;
   /** Returns the labels of the object before and after the change; empty if the values are not objects. */
   readonly labelsOf: (change: LoggedChange) => readonly KubeMap[];
 }
@@ -64,7 +66,9 @@ function toTextTerm({ words, labels }: ListTerm): Pick<FilterTerm, 'holds' | 're
     const inKey = bytesOf(word);
     const foldCase = (where: string) => (ignoresCase(word) ? where.toLowerCase() : where);
     return (change, read) =>
-      foldCase(change.key).includes(inKey) || foldCase(read.wordsOf(change)).includes(word);
+      foldCase(change.key).includes(inKey) ||
+      read.hasFigure?.(change, word) === true ||
+      foldCase(read.wordsOf(change)).includes(word);
   });
   return {
     readsValues: true,

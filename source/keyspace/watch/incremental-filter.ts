@@ -5,6 +5,7 @@ import { describeChange } from './describe-change.js';
 import { isFiltering, isFolded, judgeEntry, type WatchFilter } from './filter.js';
 import type { ChangeReader } from './filter-terms.js';
 import type { LoggedChange } from './log-entry.js';
+import { hasFigure, readVisibleWords } from './visible-words.js';
 import type { LogEntries } from './watch-log.js';
 
 /** Applies a filter to the log a part at a time, so that the keyboard never waits for it. */
@@ -192,11 +193,12 @@ export class IncrementalFilter {
       return findWriterOfChange(change);
     },
     wordsOf: (change) => {
-      if (change.notes.described === undefined) {
+      if (change.notes.described?.words === undefined) {
         this.#cost += valueBytes(change);
       }
-      return readChange.wordsOf(change);
+      return readVisibleWords(change);
     },
+    hasFigure,
     labelsOf: (change) => {
       this.#cost += valueBytes(change);
       return readChange.labelsOf(change);

@@ -69,6 +69,9 @@ export function* viewPodSets(
   return views;
 }
 
+export const findTalliedStage = ({ stage, trouble }: Pick<PodView, 'stage' | 'trouble'>) =>
+  stage === 'starting' && trouble ? 'waiting' : stage;
+
 /** Sums up the pods of a workload once, so that neither a line nor a key press has to visit them. */
 export class PodTally {
   /** The pods that are still selected, by stage. `waiting` is `starting` with a trouble. */
@@ -91,7 +94,7 @@ export class PodTally {
     if (hasLeft) {
       this.hasLeavingPods = true;
     } else {
-      const word = stage === 'starting' && trouble ? 'waiting' : stage;
+      const word = findTalliedStage({ stage, trouble });
       this.selected.set(word, (this.selected.get(word) ?? 0) + 1);
       this.oldReady += stage === 'ready' && isOutdated ? 1 : 0;
     }

@@ -5,10 +5,10 @@ import { byteSize, duration, formatCount, formatNumber } from '../../base/text/q
 import type { Span } from '../../base/text/row.js';
 import { span } from '../../base/text/rows.js';
 import { safeText } from '../../base/text/safe-text.js';
-import { createRowTest, explainNoMatch } from '../objects/list-filter.js';
+import { explainNoMatch } from '../objects/list-filter.js';
+import { filterViews } from './filter-views.js';
 import type { TailFollower, TailStream } from './follow.js';
 import { recentMs } from './pod-trouble.js';
-import { tallyPods } from './pod-view.js';
 import type { TailSelection } from './selection.js';
 import { limitOf, type TailModel } from './tail-model.js';
 import {
@@ -115,7 +115,7 @@ export class TailPicture {
 
   /**
    * @param opened the id of the workload to show alone, with all its pods
-   * @param filter applies to each pod's workload, name, node, status, cause and labels
+   * @param filter applies to each pod's labels, and to the words in its row and in its workload's row
    */
   layOut(room: TailRoom, opened?: string, filter = ''): TailLayout {
     const id = JSON.stringify([room.columns, room.rows, opened, filter]);
@@ -145,7 +145,7 @@ export class TailPicture {
       return { pinned: [], lines: [] };
     }
     const unfiltered = yield* filterInSteps(this.views, ({ id }) => opened === undefined || id === opened);
-    const views = yield* filterViews(unfiltered, filter);
+    const views = yield* filterViews(unfiltered, filter, this);
     const [first] = views;
     if (first === undefined) {
       const none =
@@ -167,26 +167,4 @@ export class TailPicture {
       ? layOutWorkloads(views, room, this)
       : layOutPods(first, room.columns, this);
   }
-}
-
-/** Keeps the pods that match. A workload without pods is matched by its own name and labels. */
-function* filterViews(views: readonly WorkloadView[], filter: string): Steps<readonly WorkloadView[]> {
-  if (filter === '') {
-    return views;
-  }
-  const matches = createRowTest(filter, true);
-  const found: WorkloadView[] = [];
-  for (const view of views) {
-    const pods = yield* filterInSteps(view.pods, ({ facts, trouble }) =>
-      matches(
-        `${view.id} ${facts.name} ${facts.node} ${facts.status} ${trouble?.cause ?? ''}`.toLowerCase(),
-        facts.labels,
-      ),
-    );
-    if (view.pods.length === 0 ? matches(view.id.toLowerCase(), view.facts?.labels) : pods.length > 0) {
-      found.push({ ...view, pods, tally: yield* tallyPods(pods) });
-    }
-    yield;
-  }
-  return found;
 }

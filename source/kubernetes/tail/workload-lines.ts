@@ -192,10 +192,18 @@ function shareRows(blocks: readonly Block[], rows: number, most: number): number
   return left;
 }
 
-const drawName = (view: WorkloadView): Row =>
+export const drawName = (view: WorkloadView): Row =>
   nameWorkload(view, view.tally.areStatic ? 'static pods' : 'standalone pods');
 
 const padRow = (row: Row, width: number): Row => (rowWidth(row) < width ? fitRow(row, width) : row);
+
+/** The version of a workload, and its last changes. */
+export const listNews = (view: WorkloadView, nowMs: number): Row =>
+  [
+    span(describeVersion(view, 'image '), view.rollout?.previous === undefined ? 'dim' : 'changed'),
+    span(describeAuthor(view, nowMs), 'dim'),
+    span(describeScaling(view, nowMs), view.scaling?.change === undefined ? 'dim' : 'changed'),
+  ].filter(({ text }) => text !== '');
 
 const barWidth = 10;
 
@@ -209,11 +217,7 @@ function drawHead(view: WorkloadView, { head, total }: Columns, nowMs: number): 
   ];
   const isChange = rollout?.previous !== undefined;
   const isScaled = view.scaling?.change !== undefined;
-  const parts = [
-    span(describeVersion(view, 'image '), isChange ? 'changed' : 'dim'),
-    span(describeAuthor(view, nowMs), 'dim'),
-    span(describeScaling(view, nowMs), isScaled ? 'changed' : 'dim'),
-  ];
+  const parts = listNews(view, nowMs);
   const named = cutRow(drawName(view), total - rowWidth([gap, gap, ...progress]));
   const first = [
     stateSign(view.state),

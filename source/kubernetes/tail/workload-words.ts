@@ -14,7 +14,7 @@ import { span } from '../../base/text/rows.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { severitySign } from '../../base/text/severity-sign.js';
 import { recentMs, type Trouble } from './pod-trouble.js';
-import type { PodView } from './pod-view.js';
+import { findTalliedStage, type PodView } from './pod-view.js';
 import { describeImages } from './rollout.js';
 import { isAutoscaler, type Scaler } from './scaling.js';
 import { leftWords } from './selection.js';
@@ -102,6 +102,9 @@ const stageWords: ReadonlyMap<PodView['stage'] | 'waiting', string> = new Map([
   ['failed', 'failed'],
   ['succeeded', 'completed'],
 ]);
+
+/** The word with which `sumUpPods` counts the pod. */
+export const nameStage = (pod: PodView): string => stageWords.get(findTalliedStage(pod)) ?? '';
 
 /** `500 pods: 380 ready (260 old) · 100 starting · 20 terminating`. The total goes if it exceeds `width`. */
 export function sumUpPods(view: WorkloadView, width = Number.POSITIVE_INFINITY): string {

@@ -1,0 +1,60 @@
+import { filterInSteps, finishSteps, type Steps } from '../../base/steps.js';
+import { rowText } from '../../base/text/rows.js';
+import { createRowTest } from '../objects/list-filter.js';
+import { createCells } from './pod-columns.js';
+import { type PodView, tallyPods } from './pod-view.js';
+import { drawName, listNews, type TailMoment } from './workload-lines.js';
+import { identifyPod, type WorkloadView } from './workload-view.js';
+import { describeProgress, nameStage } from './workload-words.js';
+
+/** The sum of the pods is left out: its `1 pending` must find only the pending pod. */
+const readWorkloadWords = (view: WorkloadView, nowMs: number): string =>
+  [
+    view.id,
+    rowText(drawName(view)),
+    describeProgress(view),
+    ...listNews(view, nowMs).map(({ text }) => text),
+    ...[view.trouble, view.blocker].flatMap((each) => [each?.cause, each?.brief, each?.detail]),
+  ].join(' ');
+
+function readPodWords(view: WorkloadView, pod: PodView, { nowMs, logLines }: TailMoment): string {
+  const { facts, trouble } = pod;
+  const cells = finishSteps(createCells(view, [pod], trouble, nowMs));
+  return [
+    ...[facts.name, facts.node, facts.status, trouble?.cause, nameStage(pod)],
+    ...[
+      rowText(cells.status),
+      cells.restarts.text,
+      cells.crash,
+      cells.since,
+      cells.cause.text,
+      cells.message,
+    ],
+    ...cells.times,
+    logLines.get(identifyPod(facts)),
+  ].join(' ');
+}
+
+/** Keeps the pods that match. A workload without pods is matched by its own words and labels. */
+export function* filterViews(
+  views: readonly WorkloadView[],
+  filter: string,
+  moment: TailMoment,
+): Steps<readonly WorkloadView[]> {
+  if (filter === '') {
+    return views;
+  }
+  const matches = createRowTest(filter, true);
+  const found: WorkloadView[] = [];
+  for (const view of views) {
+    const own = readWorkloadWords(view, moment.nowMs).toLowerCase();
+    const pods = yield* filterInSteps(view.pods, (pod) =>
+      matches(`${own} ${readPodWords(view, pod, moment).toLowerCase()}`, pod.facts.labels),
+    );
+    if (view.pods.length === 0 ? matches(own, view.facts?.labels) : pods.length > 0) {
+      found.push({ ...view, pods, tally: yield* tallyPods(pods) });
+    }
+    yield;
+  }
+  return found;
+}
