@@ -117,8 +117,6 @@ function drawStatus({ facts, stage, severity }: PodView): Span {
 export interface Columns {
   readonly total: number;
   readonly name: number;
-  /** The names of workloads are not cut with the names of pods. */
-  readonly head: number;
   /** The status and the restarts share their cells, because the longest statuses come with few restarts. */
   readonly state: number;
   readonly hasRestarts: boolean;
@@ -135,7 +133,10 @@ export const gap = span('  ');
 export const statusWidth = 'ContainerCreating'.length;
 const restartsWidth = '  RESTARTS'.length;
 const causeWidth = { min: 24, wanted: 40 };
-const nameWidthMin = 12;
+const podIndent = '  ';
+const nameWidthMin = 14;
+/** The cells of the column STATUS that the name of a workload can use. */
+const headOverhang = statusWidth - '1/1 ready'.length;
 const wideColumns = 100;
 
 /** Returns the greatest width of the items, and at least `least`. */
@@ -174,7 +175,7 @@ export function* planColumns(
     statusWidth + (hasRestarts ? restartsWidth : 0),
     ({ status, restarts }) => rowWidth(hasRestarts ? [...status, span(' '), restarts] : status),
   );
-  const name = yield* widthOf('NAME'.length, (cells) => cells.name);
+  const name = podIndent.length + (yield* widthOf('NAME'.length, (cells) => cells.name));
   const since = yield* widthOf('SINCE'.length, (cells) => cells.since);
   const wantedNode = yield* widthOf('NODE'.length, (cells) => cells.node);
   const wantedCrash = (yield* hasAny(({ crash }) => crash !== '')) ? 'LAST CRASH'.length : 0;
@@ -190,10 +191,12 @@ export function* planColumns(
   };
   const [node, crash] = [take(wantedNode), take(wantedCrash)];
   const growth = Math.min(headWidth - name, spare - (isStacked ? 0 : causeWidth.wanted - longest));
-  const least = pods.length === 0 ? Math.min(headWidth, Math.floor(total / 2)) : Math.min(name, nameWidthMin);
+  const least =
+    pods.length === 0
+      ? Math.min(headWidth, Math.floor(total / 2))
+      : Math.max(Math.min(name, nameWidthMin), Math.min(headWidth - headOverhang, Math.floor(total / 3)));
   const fitted = Math.max(least, name + (spare < 0 ? spare : Math.max(0, growth)));
-  const head = fitted < name ? Math.max(fitted, Math.min(headWidth, Math.floor(total / 3))) : fitted;
-  return { total, name: fitted, head, state, hasRestarts, crash, since, node, isStacked };
+  return { total, name: fitted, state, hasRestarts, crash, since, node, isStacked };
 }
 
 type Texts = Pick<Cells, 'name' | 'status' | 'restarts' | 'crash' | 'since' | 'node'>;
@@ -211,10 +214,14 @@ function drawColumns(texts: Texts, columns: Columns, tone?: Tone): Row {
   ];
 }
 
+/** Returns the width of all columns before the cause. */
+export const measureColumns = ({ name, state, crash, since, node }: Columns): number =>
+  [name, state, crash, since, node].reduce((sum, width) => sum + (width === 0 ? 0 : 2 + width), 0);
+
 export function drawHeader(columns: Columns): Row {
   const [status, restarts] = [[span('STATUS', 'dim')], span('RESTARTS', 'dim')];
   const texts = { name: 'NAME', status, restarts, crash: 'LAST CRASH', since: 'SINCE', node: 'NODE' };
-  return [...drawColumns(texts, columns, 'dim'), span(columns.isStacked ? '' : '  CAUSE', 'dim')];
+  return [...drawColumns(texts, columns, 'dim'), span(columns.isStacked ? '' : '  CAUSE / VERSION', 'dim')];
 }
 
 export interface DrawnCells {
@@ -224,14 +231,14 @@ export interface DrawnCells {
   readonly message: string;
 }
 
-export const indent = span('    ');
+export const indent = span('      ');
 
 export function drawCells(cells: Cells, columns: Columns): DrawnCells {
-  const first = drawColumns(cells, columns);
+  const first = drawColumns({ ...cells, name: podIndent + cells.name }, columns);
   const { cause, times, status } = cells;
   const fitsColumn = rowWidth([...first, gap, cause]) + causeWidth.min <= columns.total;
   if (status.length === 0 && (columns.isStacked || !fitsColumn)) {
-    return addCause([gap], cells, '', columns.total);
+    return addCause([gap, gap], cells, '', columns.total);
   }
   if (cause.text === '' && cells.message === '') {
     const fitting = [times.join(' · '), times.at(-1) ?? ''].find(

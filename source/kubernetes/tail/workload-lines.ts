@@ -6,9 +6,9 @@ import {
   sortInSteps,
   visitInSteps,
 } from '../../base/steps.js';
-import { wrap } from '../../base/text/cells.js';
+import { cellWidth, cutMiddle, wrap } from '../../base/text/cells.js';
 import { progressBar } from '../../base/text/progress-bar.js';
-import type { Row, Span } from '../../base/text/row.js';
+import type { Row } from '../../base/text/row.js';
 import { cutRow, fitRow, rowWidth, span } from '../../base/text/rows.js';
 import {
   type Cells,
@@ -19,6 +19,7 @@ import {
   gap,
   indent,
   measure,
+  measureColumns,
   planColumns,
   statusWidth,
 } from './pod-columns.js';
@@ -207,36 +208,37 @@ export const listNews = (view: WorkloadView, nowMs: number): Row =>
 
 const barWidth = 10;
 
-function drawHead(view: WorkloadView, { head, total }: Columns, nowMs: number): readonly TailLine[] {
+/** A long name may push the progress to the right, but not out of the column STATUS. */
+function drawNameAndProgress(view: WorkloadView, { name, total }: Columns): Row {
+  const progress = span(describeProgress(view), isActive(view) ? 'plain' : 'dim');
+  const room = Math.min(name + statusWidth + 1, total - 4) - cellWidth(progress.text);
+  const whole = drawName(view);
+  const named =
+    rowWidth(whole) <= room
+      ? whole
+      : whole.slice(0, 1).map((part) => ({ ...part, text: cutMiddle(part.text, Math.max(name, room)) }));
+  return [stateSign(view.state), span(' '), ...padRow(named, name), gap, progress];
+}
+
+/** The news are in the last column. A change that does not fit there gets a line of its own. */
+function drawHead(view: WorkloadView, columns: Columns, nowMs: number, isAlone = false): readonly TailLine[] {
   const { id, replicas, newReady, rollout } = view;
+  const { total } = columns;
   const ready = newReady ?? view.ready;
   const hasBar = !view.isPartial && (newReady !== undefined || (ready > 0 && ready < replicas.desired));
-  const progress = [
-    span(describeProgress(view), isActive(view) ? 'plain' : 'dim'),
-    ...(hasBar ? [span(' '), ...progressBar(ready / replicas.desired, barWidth)] : []),
-  ];
-  const isChange = rollout?.previous !== undefined;
-  const isScaled = view.scaling?.change !== undefined;
-  const parts = listNews(view, nowMs);
-  const named = cutRow(drawName(view), total - rowWidth([gap, gap, ...progress]));
-  const first = [
-    stateSign(view.state),
-    span(' '),
-    ...padRow(named, head),
-    gap,
-    ...padRow(progress, statusWidth),
-  ];
-  const second: Span[] = [];
-  for (const part of parts.filter(({ text }) => text !== '')) {
-    const fits = second.length === 0 && rowWidth([...first, gap, part]) <= total;
-    (fits ? first : second).push(gap, part);
-  }
-  const sum = (): string => (view.hasLeft ? describeLeaving(view) : sumUpPods(view, total - 2));
-  // Only a change of the template or the replicas is worth a second line for the parts that do not fit.
+  const bar = hasBar ? [gap, ...progressBar(ready / replicas.desired, barWidth)] : [];
+  const news = listNews(view, nowMs).flatMap((part) => [gap, part]);
+  const start = drawNameAndProgress(view, columns);
+  const padded = padRow(start, measureColumns(columns));
+  const room = columns.isStacked ? 0 : total - rowWidth(padded);
+  const isChange = rollout?.previous !== undefined || view.scaling?.change !== undefined;
+  const isBelow = (isChange || isAlone) && rowWidth(news) > room;
+  const addBar = (width: number): Row => (rowWidth([...bar, ...news]) <= width ? [...bar, ...news] : news);
+  const sum = (): string => (view.hasLeft ? describeLeaving(view) : sumUpPods(view, total - 4));
   const rows = [
-    [id, first],
-    [`${id} change`, isChange || isScaled ? second : []],
-    [`${id} sum`, needsSum(view) ? [gap, span(sum(), 'dim')] : []],
+    [id, isBelow || room <= 0 || addBar(room).length === 0 ? start : [...padded, ...addBar(room)]],
+    [`${id} change`, isBelow ? [gap, ...addBar(total - 2)] : []],
+    [`${id} sum`, needsSum(view) ? [gap, gap, span(sum(), 'dim')] : []],
   ] as const;
   return rows.flatMap(([key, row]) =>
     row.length === 0 ? [] : [{ key, row: cutRow(row, total), workload: view, objectKey: view.facts?.key }],
@@ -316,9 +318,7 @@ function listDetails(view: WorkloadView, entries: readonly Entry[], columns: Col
   return entries
     .flatMap((entry, index) => {
       const { lines, crowded, message } = drawEntry(view, entry, columns);
-      const below = entry.isTrouble
-        ? drawMessage(view, entry.key, message, columns.total, messageLinesMax)
-        : [];
+      const below = entry.isTrouble ? drawMessage(view, entry, message, columns.total, messageLinesMax) : [];
       return [{ lines, crowded }, ...below.map((line) => ({ lines: [line] }))].map((detail, depth) => ({
         ...detail,
         order: index * 10 + depth,
@@ -378,16 +378,17 @@ function drawEntry(workload: WorkloadView, { key, objectKey, cells, logLine }: E
 
 function drawMessage(
   workload: WorkloadView,
-  id: string,
+  { key, objectKey }: Entry,
   message: string,
   columns: number,
   linesMax: number,
 ): readonly TailLine[] {
-  const lines = message === '' ? [] : wrap(message, Math.max(1, columns - 6));
+  const lines = message === '' ? [] : wrap(message, Math.max(1, columns - 8));
   return lines.slice(0, linesMax).map((line, index) => ({
-    key: `${workload.id} ${id} ${index}`,
+    key: `${workload.id} ${key} ${index}`,
     workload,
-    row: [span(`    ${line}${index === linesMax - 1 && lines.length > linesMax ? ' …' : ''}`, 'dim')],
+    objectKey,
+    row: [indent, span(`${line}${index === linesMax - 1 && lines.length > linesMax ? ' …' : ''}`, 'dim')],
   }));
 }
 
@@ -405,11 +406,11 @@ export function* layOutPods(view: WorkloadView, total: number, moment: TailMomen
   const folds = yield* listFolds({ ...view, pods: [] });
   const entries = yield* createEntries(view, folds, troubled.concat(others), moment);
   const columns = yield* plan([view], yield* mapInSteps(entries, ({ cells }) => cells), total, true);
-  const lines = [...drawHead(view, columns, moment.nowMs)];
+  const lines = [...drawHead(view, columns, moment.nowMs, true)];
   for (const [index, entry] of entries.entries()) {
     const drawn = drawEntry(view, entry, columns);
     const message = entry.cells.message === entries[index - 1]?.cells.message ? '' : drawn.message;
-    lines.push(...drawn.lines, ...drawMessage(view, entry.key, message, total, Number.POSITIVE_INFINITY));
+    lines.push(...drawn.lines, ...drawMessage(view, entry, message, total, Number.POSITIVE_INFINITY));
     yield;
   }
   return { pinned: pinHeader(columns), lines };

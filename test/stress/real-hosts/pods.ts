@@ -24,7 +24,7 @@ async function compare(host: RealHost, words: string): Promise<readonly string[]
   const causeAt = tail.find((line) => /NAME +STATUS/u.test(line))?.indexOf('CAUSE') ?? assert.fail(output);
   return table.flatMap((row) => {
     const [, name = '', ready = '', status] = row.split(/ +/u);
-    const line = tail.find((each) => each.startsWith(`  ${name} `));
+    const line = tail.find((each) => each.startsWith(`    ${name} `));
     if (line === undefined || !before.some((each) => each.startsWith(`${name} `) && after.includes(each))) {
       return [];
     }
