@@ -24,6 +24,8 @@ export interface PaneLine {
   readonly key: string;
   readonly row: Row;
   readonly selected?: boolean;
+  /** For a line that the cursor cannot reach: the shortcut that a click on it presses. */
+  readonly shortcut?: string;
 }
 
 /** The content of a pane's frame. Lines past `size.rows` are not drawn. */

@@ -30,6 +30,7 @@ import {
   type TailEvent,
   type TailState,
 } from './tail.js';
+import { findScopes, needsSearch, searchChanges } from './tail-changes.js';
 import {
   addLoadStep,
   cycleDimension,
@@ -86,8 +87,9 @@ function applyTick(state: WatchState, log: WatchLogView, stream: WatchStream): W
   if (state.dialog?.kind === 'top') {
     state.dialog.keys?.countNewEntries(state.nowMs);
   }
+  const tailChanges = searchChanges(state, state.nowMs);
   // A slow filter may find the first entry of a pause only in a later pass.
-  return filterLog({ ...state, stream, version: state.version + 1 }, (next) =>
+  return filterLog({ ...state, stream, tailChanges, version: state.version + 1 }, (next) =>
     isPauseOverrun(next) && currentEntry(next) === undefined ? reselectEntry(next) : next,
   );
 }
@@ -284,7 +286,14 @@ function filterByTopRow(state: WatchState): WatchStep {
 }
 
 /** Exports the live log, which also has the changes since a pause. If it has dropped the selected entry, exports the paused log. */
-function exportLog(state: WatchState, file: string): WatchStep {
+function exportLog(state: WatchState, file: string | undefined): WatchStep {
+  if (state.tail.isShown && state.log !== undefined) {
+    const { log } = state;
+    const numbers = Array.from({ length: log.next - log.first }, (_, index) => log.first + index);
+    return step(state, [
+      { type: 'export-log', file, log, numbers, hidden: 0, scope: findScopes(state).whole },
+    ]);
+  }
   const { log, incrementalFilter } = isPauseOverrun(state) ? listedLog(state) : state;
   if (log === undefined || incrementalFilter === undefined) {
     return step(state);
@@ -319,9 +328,38 @@ function addLayoutRequest(next: WatchStep): WatchStep {
     : step({ ...next.state, tail }, [...next.effects, ...effects], next.intents);
 }
 
+const addSearchRequest = (next: WatchStep): WatchStep =>
+  needsSearch(next.state) ? { ...next, effects: [...next.effects, { type: 'filter-more' }] } : next;
+
+/** The list of changes keeps the scope of the tail. From all pods, it returns to what it has listed before. */
+function carryScope(state: WatchState, isNarrowed: boolean): WatchStep {
+  const scope = findScopes(state)[isNarrowed ? 'selected' : 'whole'];
+  return scope.namespace === undefined
+    ? step(state)
+    : applyFilter({ ...state, pause: undefined }, { ...showAll, folds: state.filter.folds, scope });
+}
+
+const dropScope = (state: WatchState): WatchStep =>
+  state.filter.scope === undefined ? step(state) : applyFilter(state, { ...state.filter, scope: undefined });
+
+function reduceTailEvent(state: WatchState, event: TailEvent): WatchStep {
+  const next = withTail(state, reduceTail(state.tail, event, state));
+  if (event.type !== 'tail-toggled' && event.type !== 'tail-pods') {
+    return next;
+  }
+  const switched = { ...next.state, tailChanges: undefined };
+  const scoped = switched.tail.isShown
+    ? dropScope(switched)
+    : carryScope(switched, event.type === 'tail-toggled' && event.isNarrowed === true);
+  return step(scoped.state, [...next.effects, ...scoped.effects], next.intents);
+}
+
+const watchPrefix = (state: WatchState, prefix: ByteString): WatchStep =>
+  openWatch({ ...state, filter: { ...showAll, folds: chooseFolds(prefix) } }, prefix);
+
 /** Many events end a pause or close the top dialog. Each of them must also release the log, or stop the sampling. */
 export const reduceWatch: Reduce<WatchState, WatchEvent, WatchEffect> = (state, event) => {
-  const next = addLayoutRequest(reduceLogOrTail(state, event));
+  const next = addSearchRequest(addLayoutRequest(reduceLogOrTail(state, event)));
   if (next.state.pause?.log !== state.pause?.log) {
     state.pause?.log.release();
   }
@@ -333,7 +371,7 @@ export const reduceWatch: Reduce<WatchState, WatchEvent, WatchEffect> = (state, 
 
 const reduceLogOrTail: Reduce<WatchState, WatchEvent, WatchEffect> = (state, event) => {
   if (isOfTail(event)) {
-    return withTail(state, reduceTail(state.tail, event, state));
+    return reduceTailEvent(state, event);
   }
   if (!needsLog.has(event.type)) {
     return reduceLog(state, event);
@@ -356,10 +394,10 @@ const reduceLog: Reduce<WatchState, Exclude<WatchEvent, TailEvent>, WatchEffect>
       return step(state);
     case 'second-passed':
       return step(addSample(state, event.nowMs));
-    case 'watch-prefix': {
-      const prefix = fromBytes(event.prefix);
-      return openWatch({ ...state, filter: { ...showAll, folds: chooseFolds(prefix) } }, prefix);
-    }
+    case 'watch-prefix':
+      return watchPrefix(state, fromBytes(event.prefix));
+    case 'watch-widened':
+      return state.prefix === '' ? dropScope(state) : watchPrefix(state, '');
     case 'watch-since':
       return openWatch(state, state.prefix, { revision: event.revision, newest: event.newest });
     case 'kubernetes-judged': {

@@ -2,6 +2,7 @@ import type { ByteString } from '../../base/bytes/byte-string.js';
 import { chooseFolds, isFolding, showAll, type WatchFilter } from '../../keyspace/watch/filter.js';
 import type { parseTerms } from '../../keyspace/watch/filter-terms.js';
 import type { IncrementalFilter } from '../../keyspace/watch/incremental-filter.js';
+import type { PodScope } from '../../keyspace/watch/pod-scope.js';
 import type { ChangeRates } from '../../keyspace/watch/rates.js';
 import type { FrozenLog, LogEntries, WatchLogView } from '../../keyspace/watch/watch-log.js';
 import type { LoadStep } from '../../triage/etcd/cluster-load.js';
@@ -10,6 +11,7 @@ import type { Intent } from '../state/intent.js';
 import type { SessionEvent, ShownFile } from '../state/session.js';
 import type { WatchDialog } from './dialog.js';
 import { initialTail, type TailEffect, type TailEvent, type TailState } from './tail.js';
+import type { TailChanges } from './tail-changes.js';
 
 /** The state of the stream; `reason` is a sentence. */
 export type WatchStream =
@@ -69,6 +71,7 @@ export interface WatchState {
   readonly columns: number;
   readonly hasKubernetes: boolean;
   readonly tail: TailState;
+  readonly tailChanges: TailChanges | undefined;
 }
 
 export type WatchEvent =
@@ -94,6 +97,7 @@ export type WatchEvent =
   | { readonly type: 'filter-typed'; readonly text: string }
   | { readonly type: 'filter-entered' }
   | { readonly type: 'filter-cleared' }
+  | { readonly type: 'watch-widened' }
   | { readonly type: 'types-cycled' }
   | { readonly type: 'follow-toggled' }
   | { readonly type: 'change-revealed' }
@@ -115,7 +119,8 @@ export type WatchEvent =
   | { readonly type: 'top-left' }
   | { readonly type: 'load-sampled'; readonly step: LoadStep }
   | { readonly type: 'watch-dialog-left' }
-  | { readonly type: 'export-asked'; readonly file: string }
+  /** Without `file`, the file is named after the time. */
+  | { readonly type: 'export-asked'; readonly file?: string }
   /** `message` is one sentence. */
   | { readonly type: 'export-ended'; readonly isDone: boolean; readonly message: string };
 
@@ -138,10 +143,12 @@ export type WatchEffect =
   /** Writes the entries that the filter shows to a new file. */
   | {
       readonly type: 'export-log';
-      readonly file: string;
+      readonly file: string | undefined;
       readonly log: LogEntries;
       readonly numbers: readonly number[];
       readonly hidden: number;
+      /** Leaves out the other changes among `numbers`. */
+      readonly scope?: PodScope;
     };
 
 export const initialWatch: WatchState = {
@@ -164,6 +171,7 @@ export const initialWatch: WatchState = {
   columns: 80,
   hasKubernetes: false,
   tail: initialTail,
+  tailChanges: undefined,
 };
 
 /** Returns changes per second over the last seconds; undefined before there are two samples. */

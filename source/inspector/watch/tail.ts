@@ -41,11 +41,14 @@ export interface TailState {
   readonly opened: { readonly id: string; readonly cursor: TailCursor } | undefined;
   readonly filter: string;
   readonly isTyping: boolean;
+  /** The most lines that the workloads have had. Their part never shrinks, so that the changes below stay in place. */
+  readonly linesMax: number;
 }
 
 export type TailEvent =
   | Extract<Intent, { type: 'tail-pods' }>
-  | { readonly type: 'tail-toggled' }
+  /** `isNarrowed` lists only the changes of the selected line. */
+  | { readonly type: 'tail-toggled'; readonly isNarrowed?: boolean }
   | { readonly type: 'tail-ticked'; readonly picture: TailPicture; readonly layout?: TailLayout | undefined }
   | { readonly type: 'tail-laid-out'; readonly picture: TailPicture; readonly layout: TailLayout }
   | { readonly type: 'tail-failed'; readonly problem: string }
@@ -83,15 +86,21 @@ export const initialTail: TailState = {
   opened: undefined,
   filter: '',
   isTyping: false,
+  linesMax: 0,
 };
 
-const createRequest = (
-  { opened, filter, isTyping }: TailState,
-  { columns, rows }: TailRoom,
-): LayoutRequest => ({
-  room: { columns, rows: rows - (isTyping ? 1 : 0) },
-  opened: opened?.id,
-  filter,
+const splitRowsMin = 10;
+const workloadShare = 0.6;
+
+/** Returns the most rows that the workloads get. The changes get the rest, unless the pane is too low for both. */
+export function countWorkloadRows({ isTyping }: TailState, { rows }: TailRoom): number {
+  return rows < splitRowsMin ? rows - (isTyping ? 1 : 0) : Math.ceil(rows * workloadShare);
+}
+
+const createRequest = (state: TailState, room: TailRoom): LayoutRequest => ({
+  room: { columns: room.columns, rows: countWorkloadRows(state, room) },
+  opened: state.opened?.id,
+  filter: state.filter,
 });
 
 const pendingLayout: TailLayout = { pinned: [{ key: 'pending', row: [span('Listing…', 'dim')] }], lines: [] };
@@ -125,8 +134,19 @@ export function placeCursor(state: TailState, room: TailRoom, by = 0): TailCurso
   const isInPlace = cursor.key === undefined || lines[cursor.index]?.key === cursor.key;
   const found = isInPlace ? -1 : lines.findIndex(({ key }) => key === cursor.key);
   const index = clampIndex((found < 0 ? cursor.index : found) + by, lines.length);
-  const { top } = listWindow(cursor.top, index, lines.length, Math.max(1, room.rows - pinned.length));
+  const { top } = listWindow(
+    cursor.top,
+    index,
+    lines.length,
+    Math.max(1, countWorkloadRows(state, room) - pinned.length),
+  );
   return { key: index === 0 ? undefined : lines[index]?.key, index, top };
+}
+
+function adoptLayout(state: TailState, room: TailRoom): TailState {
+  const { pinned, lines } = layOutTail(state, room);
+  const linesMax = Math.max(state.linesMax, pinned.length + lines.length);
+  return { ...state, cursor: placeCursor(state, room), linesMax };
 }
 
 export const selectedTailLine = (state: TailState, room: TailRoom): TailLine | undefined =>
@@ -186,11 +206,11 @@ export function reduceTail(state: TailState, event: TailEvent, room: TailRoom): 
       return state.isShown ? hideTail(state) : showTail(state);
     case 'tail-ticked': {
       const next = { ...state, picture: event.picture, layout: event.layout };
-      return step(state.isPaused ? state : { ...next, cursor: placeCursor(next, room) });
+      return step(state.isPaused ? state : adoptLayout(next, room));
     }
     case 'tail-laid-out': {
       const next = { ...state, layout: event.layout };
-      return step(event.picture === state.picture ? { ...next, cursor: placeCursor(next, room) } : state);
+      return step(event.picture === state.picture ? adoptLayout(next, room) : state);
     }
     case 'tail-failed':
       return step({ ...state, picture: undefined, problem: event.problem });

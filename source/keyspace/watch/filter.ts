@@ -5,6 +5,7 @@ import { likelyRegistryKey } from '../../kubernetes/codec/registry-key.js';
 import { storedType } from '../../kubernetes/codec/stored-type.js';
 import type { ChangeReader, FilterTerm } from './filter-terms.js';
 import type { LogEntry, LoggedChange } from './log-entry.js';
+import { isInScope, type PodScope } from './pod-scope.js';
 
 /** Decides which entries the log shows: the filter, the followed key, and the rules that fold noise. */
 
@@ -17,6 +18,8 @@ export interface WatchFilter {
   readonly types: 'all' | 'puts' | 'deletes';
   /** The only key to show; undefined for all keys. */
   readonly followed: ByteString | undefined;
+  /** Set if the list was opened from a part of the pod tail. */
+  readonly scope?: PodScope | undefined;
   /** Ids of noise rules whose changes are only counted. */
   readonly folds: ReadonlySet<string>;
   /**
@@ -49,8 +52,8 @@ export function chooseFolds(prefix: ByteString): ReadonlySet<string> {
   return new Set(rules.map(({ id }) => id));
 }
 
-export function isFiltering({ terms, types, followed }: WatchFilter): boolean {
-  return terms.length > 0 || types !== 'all' || followed !== undefined;
+export function isFiltering({ terms, types, followed, scope }: WatchFilter): boolean {
+  return terms.length > 0 || types !== 'all' || followed !== undefined || scope !== undefined;
 }
 
 /** False if noise is shown regardless of the rules. */
@@ -75,8 +78,8 @@ export function judgeEntry(
   if (isFolded(entry.noise, filter)) {
     return 'folded';
   }
-  const { types, followed, terms } = filter;
-  if (followed !== undefined && entry.key !== followed) {
+  const { types, followed, terms, scope } = filter;
+  if ((followed !== undefined && entry.key !== followed) || (scope && !isInScope(entry, scope))) {
     return 'filtered';
   }
   if (types !== 'all' && (entry.type === 'deleted') !== (types === 'deletes')) {

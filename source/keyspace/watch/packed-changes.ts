@@ -1,7 +1,7 @@
 /** Stores watched changes in reused memory. */
 
 import { ByteRing } from '../../base/bytes/byte-ring.js';
-import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
+import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import {
   findStoredForm,
   restoreRecord,
@@ -199,6 +199,11 @@ export class PackedChanges {
   read(slot: number): LoggedChange | undefined {
     const packed = this.#slots[slot];
     return packed && unpack(packed, this.#ring.read(packed.start, packed.bytes).slice());
+  }
+
+  keyAt(slot: number): ByteString | undefined {
+    const packed = this.#slots[slot];
+    return packed && fromBytes(this.#ring.read(packed.start, packed.keyBytes));
   }
 
   /** Returns the noise rule that the change in a slot matches. */

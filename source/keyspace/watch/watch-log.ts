@@ -1,3 +1,4 @@
+import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { LogEntry, LoggedChange, LoggedMark } from './log-entry.js';
 import { countBytes, PackedChanges } from './packed-changes.js';
 
@@ -47,6 +48,8 @@ export interface WatchLogView extends LogEntries {
   readonly replayed: number;
   /** The number of changes that each noise rule matched. */
   readonly noise: ReadonlyMap<string, number>;
+  /** Returns the key of a change without reading the rest of it; undefined for a mark. */
+  keyAt(number: number): ByteString | undefined;
   /** Keeps the present entries. An entry is copied only when the log drops it, so this takes no time. */
   freeze(): FrozenLog;
 }
@@ -114,6 +117,10 @@ export class WatchLog implements WatchLogView {
     return this.#has(number) && !this.#marks.has(number)
       ? this.#packed.noiseAt(this.#slot(number))
       : undefined;
+  }
+
+  keyAt(number: number): ByteString | undefined {
+    return this.#has(number) && !this.#marks.has(number) ? this.#packed.keyAt(this.#slot(number)) : undefined;
   }
 
   freeze(): FrozenLog {

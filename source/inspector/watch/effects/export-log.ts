@@ -1,14 +1,17 @@
 /** Writes the log to a file as JSON Lines. */
 
 import { explainError } from '../../../base/errors/explain-error.js';
+import { filterInSteps } from '../../../base/steps.js';
 import { jsonText } from '../../../base/text/json-output.js';
 import { clockTime, formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { writeUserText } from '../../../etcd/files/user-file.js';
 import { changeJson, markJson } from '../../../keyspace/watch/change-json.js';
 import type { LogEntry, LoggedChange } from '../../../keyspace/watch/log-entry.js';
+import { isInScope } from '../../../keyspace/watch/pod-scope.js';
 import { holdsSecrets } from '../../../keyspace/watch/secrets.js';
 import { findStoredForm } from '../../../kubernetes/codec/decryption-record.js';
+import { runInTurns } from '../../effects/run-in-turns.js';
 import type { Services } from '../../effects/services.js';
 import { resolveUserPath } from '../../effects/user-path.js';
 import type { WatchEffect, WatchEvent } from '../state.js';
@@ -36,12 +39,17 @@ function describeExport(file: string, entries: readonly LogEntry[], hidden: numb
 
 /** Writes the entries that the log shows at this moment to a new file. */
 export async function exportLog(effect: ExportEffect, services: Services): Promise<WatchEvent> {
-  const file = resolveUserPath(effect.file, services.environment);
+  const { scope } = effect;
+  const time = new Date(services.nowMs()).toISOString().replaceAll(/[-:]|\.\d+/gu, '');
+  const file = resolveUserPath(effect.file ?? `etcd-changes-${time}.jsonl`, services.environment);
   // Collect the entries first: while the file is written, the log takes new entries and drops its oldest.
-  const entries = effect.numbers.flatMap((number) => effect.log.at(number) ?? []);
+  const all = effect.numbers.flatMap((number) => effect.log.at(number) ?? []);
+  const wanted = scope && filterInSteps(all, (entry) => entry.kind !== 'change' || isInScope(entry, scope));
+  const entries = (wanted && (await runInTurns(wanted))) ?? all;
+  const hidden = effect.hidden + all.length - entries.length;
   try {
     await writeUserText(file, 'new', formatChunks(entries));
-    return { type: 'export-ended', isDone: true, message: describeExport(file, entries, effect.hidden) };
+    return { type: 'export-ended', isDone: true, message: describeExport(file, entries, hidden) };
   } catch (error) {
     const sentence = explainError(error);
     return { type: 'export-ended', isDone: false, message: safeText(sentence) };

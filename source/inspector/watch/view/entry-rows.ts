@@ -28,6 +28,7 @@ const sizeWidth = 8;
 const revisionWidth = 12;
 /** Names get at most this width, to leave room for words. */
 const nameMax = 44;
+const briefNameMax = 52;
 const nameMin = 18;
 /** Words in fewer cells would say nothing. */
 const wordsMin = 16;
@@ -151,6 +152,28 @@ function changeRows(change: LoggedChange, width: number, wordsOf: WordsOf): read
   // A long name gets the room that the words leave. After short names the words stay in a column.
   const name = Math.max(columns.name, Math.min(nameWidth(keyName), room - needs));
   return [[...nameRow(name), ...fitRow(row, room - name), ...tail]];
+}
+
+/** Draws a change in one line, for the pod tail. The writer is left out before the description is cut. */
+export function briefRow(
+  change: LoggedChange,
+  width: number,
+  words: ChangeWords | undefined,
+  hasNamespace: boolean,
+): Row {
+  const [sign, tone] = changeSigns[change.type];
+  const { resource, name } = shortKeyName(change.key, findIdentifyingValue(change));
+  const shown = { resource, name: hasNamespace ? name : name.slice(name.indexOf('/') + 1) };
+  const lead = [
+    span(`${timeText(change, false)} `, 'dim'),
+    span(sign, tone, true),
+    span(' '),
+    ...nameSpans(shown, Math.min(briefNameMax, Math.floor(width / 3))),
+    span(' '),
+  ];
+  const whole = [...lead, ...wordsBesideName(change, words).row];
+  const row = words !== undefined && rowWidth(whole) > width ? whole.slice(0, -1) : whole;
+  return isRoutine(words) ? dimRow(row) : row;
 }
 
 interface MarkText {

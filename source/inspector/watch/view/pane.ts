@@ -5,6 +5,7 @@ import type { Row, Span } from '../../../base/text/row.js';
 import { cutRow, rowWidth, span } from '../../../base/text/rows.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
 import { describeChange } from '../../../keyspace/watch/describe-change.js';
+import { nameScope } from '../../../keyspace/watch/pod-scope.js';
 import { explainNoMatch } from '../../../kubernetes/objects/list-filter.js';
 import { messageLines } from '../../components/message-lines.js';
 import type { DialogModel, PaneContent, PaneLine, PaneModel, PaneSize } from '../../components/pane-model.js';
@@ -26,6 +27,11 @@ const separator = span(' ─ ', 'dim');
 
 export function watchedText(prefix: ByteString): string {
   return prefix === '' ? 'everything' : keyText(toBytes(prefix));
+}
+
+function nameListed({ prefix, filter: { scope } }: WatchState): string {
+  const watched = watchedText(prefix);
+  return scope === undefined ? watched : `changes of ${nameScope(scope)}${prefix && ` below ${watched}`}`;
 }
 
 function streamSpans({ stream, pause, log, file }: WatchState): Row {
@@ -92,7 +98,7 @@ function titleRow(state: WatchState, columns: number): Row {
   const status = [separator, ...streamSpans(state), ...typesSpans(state)];
   const behind = behindSpans(state);
   const room = titleRoom('Watch', columns) - rowWidth(status) - rowWidth(behind);
-  const whole = watchedText(state.prefix);
+  const whole = nameListed(state);
   const wanted = rowWidth(filterSpans(state, Number.POSITIVE_INFINITY));
   const watched = cutMiddle(whole, Math.max(watchedMin, room - wanted));
   const asked = filterSpans(state, Math.max(askedMin, room - cellWidth(watched)));
@@ -207,7 +213,7 @@ function logLines(state: WatchState, size: PaneSize): readonly PaneLine[] {
 
 export function watchContent(state: WatchState, size: PaneSize): PaneContent {
   if (state.tail.isShown) {
-    return tailContent(state.tail, size, state.file !== undefined);
+    return tailContent(state, size);
   }
   const lines = logLines({ ...state, rows: Math.max(0, size.rows) }, size);
   const { stream } = state;

@@ -2,10 +2,13 @@ import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import type { Span } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { nameScope } from '../../../keyspace/watch/pod-scope.js';
 import { messageLines } from '../../components/message-lines.js';
 import type { PaneContent, PaneLine, PaneSize } from '../../components/pane-model.js';
 import { filterField } from '../../components/text-field.js';
-import { layOutTail, placeCursor, type TailState } from '../tail.js';
+import type { WatchState } from '../state.js';
+import { countWorkloadRows, layOutTail, placeCursor, type TailState } from '../tail.js';
+import { tailChangeLines } from './tail-change-lines.js';
 
 const separator = span(' ─ ', 'dim');
 
@@ -18,17 +21,24 @@ function streamSpan({ picture, problem, isPaused }: TailState, isFile: boolean):
     : (picture?.status ?? span('reading', 'dim'));
 }
 
-function visibleLines(state: TailState, size: PaneSize): readonly PaneLine[] {
+function visibleLines(watch: WatchState, size: PaneSize): readonly PaneLine[] {
+  const state = watch.tail;
   if (state.problem !== undefined) {
     return messageLines(safeText(state.problem), 'warning', size.columns);
   }
   const { index, top } = placeCursor(state, size);
   const { pinned, lines } = layOutTail(state, size);
-  return [
+  const rowsMax = countWorkloadRows(state, size);
+  const workloads: readonly PaneLine[] = [
     ...pinned.map(({ key, row }) => ({ key, row })),
     ...lines
-      .slice(top, top + size.rows - pinned.length)
+      .slice(top, top + rowsMax - pinned.length)
       .map(({ key, row }, at) => ({ key, row, selected: top + at === index })),
+  ];
+  const rows = Math.min(rowsMax, Math.max(state.linesMax, workloads.length) + 1);
+  return [
+    ...Array.from({ length: rows }, (_, at) => workloads[at] ?? { key: `blank ${at}`, row: [] }),
+    ...tailChangeLines(watch, { columns: size.columns, rows: size.rows - rows - (state.isTyping ? 1 : 0) }),
   ];
 }
 
@@ -38,24 +48,25 @@ function noteText(state: TailState, size: PaneSize): string {
     return '';
   }
   const { pinned, lines } = layOutTail(state, size);
-  const below = pinned.length + lines.length - placeCursor(state, size).top - size.rows;
+  const below = pinned.length + lines.length - placeCursor(state, size).top - countWorkloadRows(state, size);
   return `${below > 0 ? `↓ ${formatNumber(below)} · ` : ''}${picture.summary}`;
 }
 
-export function tailContent(state: TailState, size: PaneSize, isFile: boolean): PaneContent {
+export function tailContent(watch: WatchState, size: PaneSize): PaneContent {
+  const state = watch.tail;
   const { namespace, filter, isTyping, picture, hasLogLines } = state;
   const logs = `${formatCount(picture?.logLines.size ?? 0, 'crash log')} on this host`;
   return {
     title: [
-      span(namespace === undefined ? 'all pods' : `pods of ${safeText(namespace)}`),
+      span(nameScope({ namespace })),
       separator,
-      streamSpan(state, isFile),
+      streamSpan(state, watch.file !== undefined),
       ...(filter === '' ? [] : [separator, span(`/${safeText(filter)}`, 'accent')]),
       ...(hasLogLines ? [separator, span(logs, 'dim')] : []),
       ...(picture?.isLargeRead ? [separator, span(picture.cost, 'dim')] : []),
     ],
     note: [span(noteText(state, size), 'dim')],
-    lines: visibleLines(state, size),
+    lines: visibleLines(watch, size),
     ...(isTyping ? { prompt: filterField(filter, true) } : {}),
   };
 }

@@ -5,11 +5,14 @@ import { paneRoom } from '../../components/screen-room.js';
 import { useAppState } from '../../components/use-app-state.js';
 import { changeRate, type WatchState } from '../state.js';
 import { watchContent, watchPane } from './pane.js';
+import { explainNoChanges } from './tail-change-lines.js';
 
 /** There is a new sample every second, but only a change of the rate is visible. */
 function pickVisible(state: WatchState): object {
   if (state.tail.isShown) {
-    return { tail: state.tail };
+    const { selected, others } = state.tailChanges ?? {};
+    const changes = [selected?.scope, selected?.entries, others?.scope, others?.entries];
+    return { ...changes, tail: state.tail, prefix: state.prefix, reason: explainNoChanges(state).text };
   }
   const { nowMs: _now, samples: _samples, dialog: _dialog, ...visible } = state;
   return { ...visible, rate: changeRate(state) };

@@ -72,6 +72,11 @@ function linesOf(state: AppState, { pane, ...size }: Placement): readonly PaneLi
  */
 function selectLine(target: Target, placement: Placement, wanted: number): void {
   const lines = linesOf(target.getState(), placement);
+  const shortcut = lines[wanted]?.shortcut;
+  if (shortcut !== undefined) {
+    pressInPane(target, placement.pane, shortcut);
+    return;
+  }
   const indexOf = new Map(lines.map(({ key }, index) => [key, index]));
   const findSelectedIndex = (): number | undefined => {
     const line = linesOf(target.getState(), placement).find((each) => each.selected === true);

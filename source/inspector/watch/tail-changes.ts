@@ -1,0 +1,99 @@
+/** The lower part of the pod tail: the changes of the selection, and the other changes in the tail's scope. */
+
+import {
+  beginExcerpt,
+  extendExcerpt,
+  hasOlderEntries,
+  type LogExcerpt,
+} from '../../keyspace/watch/log-excerpt.js';
+import type { PodScope } from '../../keyspace/watch/pod-scope.js';
+import type { WatchLogView } from '../../keyspace/watch/watch-log.js';
+import { selectedTailLine, type TailState } from './tail.js';
+
+export interface TailChanges {
+  readonly log: WatchLogView;
+  readonly selected: LogExcerpt;
+  /** Undefined if the selection is the whole scope. */
+  readonly others: LogExcerpt | undefined;
+  readonly isSearching: boolean;
+}
+
+interface TailPane {
+  readonly tail: TailState;
+  readonly tailChanges: TailChanges | undefined;
+  readonly log: WatchLogView | undefined;
+  readonly rows: number;
+  readonly columns: number;
+}
+
+/** Returns the scopes of the selected line and of the tail. An opened workload or a filter narrows the tail to one workload. */
+export function findScopes(state: TailPane): { readonly selected: PodScope; readonly whole: PodScope } {
+  const { namespace, opened, filter } = state.tail;
+  const { workload: view, objectKey } = selectedTailLine(state.tail, state) ?? {};
+  const own: PodScope = view
+    ? { namespace: view.namespace, workload: view.workload ?? 'none' }
+    : { namespace };
+  const isPod = objectKey !== undefined && objectKey !== view?.facts?.key;
+  return {
+    selected: isPod ? { namespace: own.namespace, podKey: objectKey } : own,
+    whole: opened === undefined && filter === '' ? { namespace } : own,
+  };
+}
+
+const isSame = (one: PodScope | undefined, other: PodScope | undefined): boolean =>
+  JSON.stringify(one) === JSON.stringify(other);
+
+/** True if the changes need a tick although none has come. A key press leaves the search to that tick. */
+export function needsSearch(state: TailPane): boolean {
+  const { tail, tailChanges: known, log } = state;
+  if (!tail.isShown || log === undefined) {
+    return false;
+  }
+  const { selected, whole } = findScopes(state);
+  return (
+    known?.log !== log ||
+    known.isSearching ||
+    (!tail.isPaused && [known.selected, known.others].some((each) => each && each.high < log.next)) ||
+    !isSame(known.selected.scope, selected) ||
+    !isSame((known.others ?? known.selected).scope, whole)
+  );
+}
+
+/** An excerpt keeps enough entries for any terminal. */
+const entriesMax = 80;
+const readingMs = 1_000;
+
+/** True while the entries come faster than anyone reads. They then stay for a second, which also saves describing the others. */
+function isHeld({ entries }: LogExcerpt, nowMs: number): boolean {
+  const [oldestMs = 0, newestMs = 0] = [entries[0]?.atMs, entries.at(-1)?.atMs];
+  return (
+    entries.length === entriesMax &&
+    newestMs - oldestMs < readingMs &&
+    nowMs <= newestMs &&
+    newestMs - nowMs <= 2 * readingMs
+  );
+}
+
+/** @param nowMs the time of the last full second */
+export function searchChanges(state: TailPane, nowMs: number): TailChanges | undefined {
+  const { tail, tailChanges, log } = state;
+  if (!tail.isShown || log === undefined) {
+    return undefined;
+  }
+  const known = tailChanges?.log === log ? tailChanges : undefined;
+  const high = tail.isPaused && known ? known.selected.high : log.next;
+  const update = (last: LogExcerpt | undefined, scope: PodScope, except?: PodScope): LogExcerpt => {
+    const isKept = last !== undefined && isSame(last.scope, scope) && isSame(last.except, except);
+    const excerpt = isKept ? last : beginExcerpt(high, scope, except);
+    return isHeld(excerpt, nowMs)
+      ? excerpt
+      : extendExcerpt(excerpt, log, Math.max(high, excerpt.high), entriesMax);
+  };
+  const scopes = findScopes(state);
+  const selected = update(known?.selected, scopes.selected);
+  const others = isSame(scopes.selected, scopes.whole)
+    ? undefined
+    : update(known?.others, scopes.whole, scopes.selected);
+  const isSearching = [selected, others].some((each) => each && hasOlderEntries(each, log, entriesMax));
+  return { log, selected, others, isSearching };
+}

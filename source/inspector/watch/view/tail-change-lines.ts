@@ -1,0 +1,82 @@
+import { toBytes } from '../../../base/bytes/byte-string.js';
+import { clockTime } from '../../../base/text/quantities.js';
+import type { Row, Span } from '../../../base/text/row.js';
+import { cutRow, rowWidth, span } from '../../../base/text/rows.js';
+import { keyText, safeText } from '../../../base/text/safe-text.js';
+import { describeChange } from '../../../keyspace/watch/describe-change.js';
+import type { LogExcerpt } from '../../../keyspace/watch/log-excerpt.js';
+import { nameScope } from '../../../keyspace/watch/pod-scope.js';
+import type { PaneLine, PaneSize } from '../../components/pane-model.js';
+import type { WatchState } from '../state.js';
+import { briefRow, entryRows } from './entry-rows.js';
+
+function headingRow(title: Row, hint: Row, columns: number): Row {
+  const right = rowWidth([...title, ...hint]) + 5 <= columns ? [span(' '), ...hint] : [];
+  const left = cutRow([span('─ ', 'dim'), ...title, span(' ')], columns);
+  return [...left, span('─'.repeat(Math.max(0, columns - rowWidth([...left, ...right]))), 'dim'), ...right];
+}
+
+const hintRow = (key: string, text: string): Row => [span(key, 'accent'), span(` ${text}`, 'dim')];
+
+const excerptRows = ({ entries, scope }: LogExcerpt, count: number, columns: number): readonly Row[] =>
+  entries
+    .slice(Math.max(0, entries.length - count))
+    .flatMap((entry) =>
+      entry.kind === 'change'
+        ? [briefRow(entry, columns, describeChange(entry), scope.namespace === undefined && columns >= 100)]
+        : entryRows(entry, columns, describeChange),
+    );
+
+/** Says why no change is listed. Empty if there are changes. */
+export function explainNoChanges({ stream, file, tailChanges }: WatchState): Span {
+  const { entries = [], sinceMs } = tailChanges?.selected ?? {};
+  if (entries.length > 0) {
+    return span('');
+  }
+  if ('reason' in stream) {
+    return span(`unknown: ${safeText(stream.reason)}`, 'warning');
+  }
+  if (sinceMs === undefined || tailChanges?.isSearching) {
+    return span('searching…', 'dim');
+  }
+  return span(file === undefined ? `none since ${clockTime(sinceMs)}` : 'none at the end of the file', 'dim');
+}
+
+/** The other changes need a heading and two rows to be of use. */
+const otherRowsMin = 3;
+
+/** Draws the changes of the selection. The other changes in the scope get the rows that are left. */
+export function tailChangeLines(state: WatchState, { rows, columns }: PaneSize): readonly PaneLine[] {
+  if (state.tailChanges === undefined || rows < 2) {
+    return [];
+  }
+  const { selected, others } = state.tailChanges;
+  const title = (name: string, { scope }: LogExcerpt): Row => [
+    span(name, 'plain', true),
+    span(' ─ ', 'dim'),
+    span(nameScope(scope)),
+  ];
+  const limit = span(`▲ Only keys below ${keyText(toBytes(state.prefix))} are watched.  `, 'warning');
+  const head = [
+    headingRow(title('Changes', selected), hintRow('*', 'open'), columns),
+    ...(state.prefix === '' ? [] : [[limit, ...hintRow('W', 'watch all')]]),
+  ];
+  const own = [
+    ...head,
+    ...(selected.entries.length === 0
+      ? [[explainNoChanges(state)]]
+      : excerptRows(selected, rows - head.length, columns)),
+  ];
+  const left = rows - own.length;
+  const rest =
+    others === undefined || others.entries.length === 0 || left < otherRowsMin
+      ? []
+      : [
+          headingRow(title('Other changes', others), hintRow('p', 'open'), columns),
+          ...excerptRows(others, left - 1, columns),
+        ];
+  return [
+    ...own.map((row, at) => ({ key: `change ${at}`, row, shortcut: '*' })),
+    ...rest.map((row, at) => ({ key: `other change ${at}`, row, shortcut: 'p' })),
+  ];
+}
