@@ -211,7 +211,7 @@ const barWidth = 10;
 /** A long name may push the progress to the right, but not out of the column STATUS. */
 function drawNameAndProgress(view: WorkloadView, { name, total }: Columns): Row {
   const progress = span(describeProgress(view), isActive(view) ? 'plain' : 'dim');
-  const room = Math.min(name + statusWidth + 1, total - 4) - cellWidth(progress.text);
+  const room = Math.min(name + statusWidth + 2, total - 4) - cellWidth(progress.text);
   const whole = drawName(view);
   const named =
     rowWidth(whole) <= room

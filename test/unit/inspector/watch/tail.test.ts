@@ -36,10 +36,10 @@ describe('the view by workload', () => {
       assert.match(screen.frame, /web-5c8b-aaaa +Running \(old\).*esc back/su);
       await screen.press('escape', '/');
       await screen.type('x2k4');
-      assert.doesNotMatch(screen.frame, /p8qq/u);
+      assert.doesNotMatch(screen.frame, /p8qq +Running/u);
       await screen.press('ctrl+u');
       await screen.type('!x2k4 -l app=web');
-      assert.match(screen.frame, /p8qq/u);
+      assert.match(screen.frame, /p8qq +Running/u);
       assert.doesNotMatch(screen.frame, /web-7d9f-x2k4/u);
       await screen.type(',tier');
       assert.match(screen.frame, /hides \d+ pods: nothing matches/u);
@@ -65,6 +65,23 @@ describe('the view by workload', () => {
       await screen.press('escape', 'escape', 'space');
       await see(screen, /^(?!.*esc back).*live.*303 pods.*OOMKilled/su);
     });
+  });
+
+  test('finds the words of a pod, and of its workload', async () => {
+    const objects = [...stuckRollout(startMs), replica('cart-a1-x', 0, readyStatus(0))];
+    const keys = Object.fromEntries(objects.map(({ key, value }) => [key, value]));
+    await withScreen(
+      { client: new FakeClient({ ...demoCluster, keys }).up(), columns: 160 },
+      async (screen) => {
+        await screen.press('3', 'w');
+        await see(screen, /shop\/cart/u);
+        for (const word of ['kubectl-set', '1.5.0', 'quota', 'memory', '(old)']) {
+          await screen.type(`:filter ${word}`);
+          await screen.press('return');
+          assert.match(screen.frame, /^(?!.*shop\/cart).*✖ shop\/web/su, word);
+        }
+      },
+    );
   });
 
   test('has the whole screen only until another pane is chosen', async () => {

@@ -55,6 +55,29 @@ function sieveOf(log: WatchLog, filter: WatchFilter): IncrementalFilter {
   return incrementalFilter;
 }
 
+test('Watch finds every word of a row, and the command watch only keys and descriptions', () => {
+  const before = pod('Pending', ['kubelet', 1]);
+  const written = {
+    ...change('/registry/pods/default/web', 4_567),
+    before,
+    after: pod('Running', ['kubelet', 2]),
+  };
+  const head = Buffer.from('hello');
+  const plain = { ...change('/greeting', 9, 'created'), head, after: head, size: 5 };
+  const node = change('/registry/minions/a', 8, 'deleted');
+  const entries = [written, plain, node];
+  for (const [text, shown] of [
+    ['by kubelet', [0]],
+    ['4,567', [0]],
+    ['456', []],
+    ['hello', [1]],
+    ['nodes', [2]],
+  ] as const) {
+    assert.deepEqual(findLastShown(sieveOf(logOf(...entries), filterOf(text)), 2, 3), shown, text);
+    assert.ok(!entries.some((entry) => passes(entry, filterOf(text))), text);
+  }
+});
+
 describe('a filter of the log', () => {
   const web = change('/registry/pods/default/Web-1', 2, 'created');
   const limits = change('/config/limits', 3);

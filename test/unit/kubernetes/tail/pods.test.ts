@@ -26,6 +26,7 @@ import {
   type StoredValue,
   stamp,
   storeObject,
+  stuckRollout,
   waitingStatus,
 } from '../../../support/kubernetes/workloads.js';
 import { type SeededRandom, seededRandom, testSeed } from '../../../support/seeded-random.js';
@@ -443,12 +444,26 @@ describe('the columns', () => {
     const [header = '', ...lines] = (await draw(failing(9), 77, 19)).split('\n');
     assert.equal(lines.length, 18);
     for (const line of lines.filter((each) => !each.startsWith('✖'))) {
-      assert.match(line, /^ {2}app/u);
+      assert.match(line, /^ {4}app/u);
       assert.match(
         line.slice(header.indexOf('STATUS')),
         /^(?:CrashLoopBackOff|CreateContainerConfigError) /u,
       );
       assert.match(line.slice(header.indexOf('CAUSE')), /^(?:OOMKilled, exit 137|CreateContainer)/u);
+    }
+  });
+
+  test('have nothing of a workload under the headings about pods', async () => {
+    const long = deployment('kube-prometheus-stack-admission-webhook-receiver', 'hook:1', 1);
+    for (let columns = 60; columns <= 200; columns += 7) {
+      const [header = '', ...lines] = (await draw([...stuckRollout(nowMs), long], columns)).split('\n');
+      const [from, to] = [header.indexOf('RESTARTS'), header.indexOf('CAUSE')];
+      const heads = lines.filter((line) => /^\S/u.test(line));
+      assert.deepEqual(
+        heads.map((line) => line.slice(from, to < 0 ? undefined : to).trim()),
+        ['', ''],
+        `${columns} columns`,
+      );
     }
   });
 

@@ -217,7 +217,7 @@ describe('a rollout', () => {
     const text = await draw([web(writtenBy('kubectl-set', recently)), ...versions, ...pods], 77);
     assert.match(
       text,
-      /^▸ shop\/web +1\/2 new ready █+░+ {2}image 1\.4\.2 → 1\.5\.0\s+by kubectl-set 38s ago$/mu,
+      /^▸ shop\/web +1\/2 new ready\s+█+░+ {2}image 1\.4\.2 → 1\.5\.0\s+by kubectl-set 38s ago$/mu,
     );
   });
 
@@ -291,7 +291,7 @@ describe('a rollout', () => {
     assert.match(text, /^✖ shop\/web .*^✖ shop\/app0/msu);
     assert.match(
       text,
-      /125\/500 new ready .*(?:\n.* ago)?\n +500 pods: 125 ready · 250 not ready · 125 starting\n +125 pods +CrashLoopBackOff .* exit 137/u,
+      /125\/500 new ready.*(?:\n.* ago)?\n +500 pods: 125 ready · 250 not ready · 125 starting\n +125 pods +CrashLoopBackOff .* exit 137/u,
     );
   });
 });
