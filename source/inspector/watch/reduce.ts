@@ -415,7 +415,9 @@ const reduceLog: Reduce<WatchState, Exclude<WatchEvent, TailEvent>, WatchEffect>
     case 'pause-toggled':
       return step(state.pause === undefined ? pauseLog(state) : { ...state, pause: undefined });
     case 'log-moved':
-      return step(moveSelection(state, event.by));
+      return state.tail.isShown
+        ? reduceTailEvent(state, { ...event, type: 'tail-moved' })
+        : step(moveSelection(state, event.by));
     case 'select-change':
       return selectChange(state, event.number);
     case 'log-followed':
@@ -429,7 +431,7 @@ const reduceLog: Reduce<WatchState, Exclude<WatchEvent, TailEvent>, WatchEffect>
     case 'filter-cleared':
       return applyFilter(
         { ...settleSelection(state), typed: undefined, problem: undefined },
-        { ...showAll, folds: state.filter.folds },
+        { ...showAll, folds: state.filter.folds, scope: state.filter.scope },
       );
     case 'types-cycled':
       return applyFilter(state, { ...state.filter, types: nextTypes[state.filter.types] });

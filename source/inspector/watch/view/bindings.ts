@@ -3,97 +3,34 @@ import type { Binding } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
 import { currentChange } from '../selection.js';
 import type { WatchEvent, WatchState } from '../state.js';
-import { addTailMeaning, explainNoTail } from './tail-bindings.js';
+import { countWorkloadRows, selectedTailLine } from '../tail.js';
+import { findScopes } from '../tail-changes.js';
 
-type WatchBinding = Binding<WatchState, WatchEvent>;
+const explainNoList = ({ tail }: WatchState): string | undefined =>
+  tail.isShown ? 'This shortcut works in the list of changes. Press w to show that list.' : undefined;
 
-const explainNoChange = (state: WatchState): string | undefined =>
-  currentChange(state) === undefined ? 'No change is selected.' : undefined;
+function explainNoSelection(state: WatchState): string | undefined {
+  if (state.tail.isShown) {
+    return selectedTailLine(state.tail, state)?.workload === undefined
+      ? 'Select a workload first.'
+      : undefined;
+  }
+  return currentChange(state) === undefined ? 'No change is selected.' : undefined;
+}
 
-const logBindings: readonly WatchBinding[] = [
-  {
-    keys: ['space'],
-    action: 'watch.pause',
-    description:
-      'pause or resume; a pause keeps its entries, and counts the later changes that the log drops',
-    hint: ({ pause }) => (pause === undefined ? 'pause' : 'follow'),
-    run: () => [{ type: 'pause-toggled' }],
-  },
-  {
-    keys: ['return', 'd'],
-    action: 'watch.detail',
-    description:
-      'show the details of the change: its diff, writer and time; in the pod tail, show all pods of the workload',
-    hint: 'detail',
-    disabled: explainNoChange,
-    run: () => [{ type: 'detail-opened' }],
-  },
-  {
-    keys: ['/'],
-    action: 'watch.filter',
-    description:
-      'filter: word, !exclude, this|that, -l app=web; the list of changes also takes kind:pods, ns:shop, type:delete, by:kubelet and re:^/a',
-    hint: 'filter',
-    run: () => [{ type: 'filter-begun' }],
-  },
-  {
-    keys: ['Q'],
-    action: 'watch.noise',
-    description: 'choose which routine changes, such as lease renewals, are counted and not listed',
-    hint: 'noise',
-    run: () => [{ type: 'noise-opened' }],
-  },
-  {
-    keys: ['B'],
-    action: 'watch.top',
-    description: 'show what changes most, and which requests and clients load etcd',
-    hint: 'busiest',
-    run: () => [{ type: 'top-opened' }],
-  },
-  {
-    keys: ['*'],
-    action: 'watch.follow-key',
-    description: 'show only this key, noise included, or all keys again',
-    hint: ({ filter }) => (filter.followed === undefined ? 'only this' : 'all keys'),
-    disabled: (state) => (state.filter.followed === undefined ? explainNoChange(state) : undefined),
-    run: () => [{ type: 'follow-toggled' }],
-  },
-  {
-    keys: ['F'],
-    action: 'watch.types',
-    description: 'show puts only, deletions only, or both',
-    run: () => [{ type: 'types-cycled' }],
-  },
-  {
-    keys: ['escape'],
-    action: 'watch.clear-filter',
-    description: 'clear the filter',
-    disabled: ({ filter }) => (isFiltering(filter) ? undefined : 'Nothing is filtered.'),
-    run: () => [{ type: 'filter-cleared' }],
-  },
-  {
-    keys: ['W'],
-    action: 'watch.everything',
-    description: 'watch every key',
-    disabled: ({ prefix }) => (prefix === '' ? 'Every key is watched already.' : undefined),
-    hint: 'watch all',
-    run: () => [{ type: 'watch-prefix', prefix: new Uint8Array() }],
-  },
-  ...listBindings<WatchState, WatchEvent>('watch', {
-    move: (by) => ({ type: 'log-moved', by }),
-    pageSize: ({ rows }) => rows,
-    overrides: {
-      first: { action: 'watch.oldest', description: 'go to the oldest change that is kept' },
-      last: {
-        action: 'watch.follow',
-        description: 'follow the newest change',
-        run: () => [{ type: 'log-followed' }],
-      },
-    },
-  }),
+function explainNoDetail(state: WatchState): string | undefined {
+  const { tail } = state;
+  return tail.isShown && tail.opened !== undefined && selectedTailLine(tail, state)?.objectKey === undefined
+    ? 'Select one pod or a workload first.'
+    : explainNoSelection(state);
+}
+
+const openDetail = ({ tail }: WatchState): readonly WatchEvent[] => [
+  { type: tail.isShown ? 'tail-entered' : 'detail-opened' },
 ];
 
-export const watchBindings: readonly WatchBinding[] = [
+/** The shortcuts of the list of changes and of the pod tail. The selected pod or change adds its own actions. */
+export const watchBindings: readonly Binding<WatchState, WatchEvent>[] = [
   {
     keys: ['p', 'w'],
     action: 'watch.workloads',
@@ -107,9 +44,133 @@ export const watchBindings: readonly WatchBinding[] = [
     action: 'watch.crash-logs',
     needs: 'registry',
     description: 'in the pod tail, show or hide the last log line of each crashed pod on this host',
-    hint: ({ tail }) => (tail.isShown ? 'crash logs' : undefined),
-    disabled: explainNoTail,
+    hint: 'crash logs',
+    disabled: ({ tail }) =>
+      tail.isShown ? undefined : 'This shortcut works in the pod tail. Press p to show it.',
     run: () => [{ type: 'tail-log-lines-toggled' }],
   },
-  ...logBindings.map(addTailMeaning),
+  {
+    keys: ['space'],
+    action: 'watch.pause',
+    description:
+      'pause or resume; a pause keeps its entries, and counts the later changes that the log drops',
+    hint: ({ tail, pause }) => {
+      if (tail.isShown) {
+        return tail.isPaused ? 'follow' : undefined;
+      }
+      return pause === undefined ? 'pause' : 'follow';
+    },
+    run: ({ tail }) => [{ type: tail.isShown ? 'tail-pause-toggled' : 'pause-toggled' }],
+  },
+  {
+    keys: ['return'],
+    action: 'watch.detail',
+    description:
+      'show the details of the change: its diff, writer and time; in the pod tail, show all pods of the workload',
+    hint: ({ tail }) => (tail.isShown ? (tail.opened === undefined ? 'pods' : undefined) : 'detail'),
+    disabled: explainNoDetail,
+    run: openDetail,
+  },
+  {
+    keys: ['d'],
+    action: 'watch.details',
+    description: 'show the details of a change, or the pods of a workload',
+    isOffered: (state) => !state.tail.isShown || findScopes(state).selected.podKey === undefined,
+    disabled: explainNoDetail,
+    run: openDetail,
+  },
+  {
+    keys: ['/'],
+    action: 'watch.filter',
+    description:
+      'filter: word, !exclude, this|that, -l app=web; the list of changes also takes kind:pods, ns:shop, type:delete, by:kubelet and re:^/a',
+    hint: 'filter',
+    run: ({ tail }) => [
+      tail.isShown
+        ? { type: 'tail-filter-typed', text: tail.filter, isTyping: true }
+        : { type: 'filter-begun' },
+    ],
+  },
+  {
+    keys: ['Q'],
+    action: 'watch.noise',
+    description: 'choose which routine changes, such as lease renewals, are counted and not listed',
+    hint: 'noise',
+    disabled: explainNoList,
+    run: () => [{ type: 'noise-opened' }],
+  },
+  {
+    keys: ['B'],
+    action: 'watch.top',
+    description: 'show what changes most, and which requests and clients load etcd',
+    hint: 'busiest',
+    disabled: explainNoList,
+    run: () => [{ type: 'top-opened' }],
+  },
+  {
+    keys: ['*'],
+    action: 'watch.follow-key',
+    description:
+      'show only this key, noise included, or all keys again; in the pod tail, list the changes of the selection',
+    hint: ({ tail, filter }) => (tail.isShown || filter.followed === undefined ? 'only this' : 'all keys'),
+    disabled: (state) =>
+      state.tail.isShown || state.filter.followed !== undefined ? undefined : explainNoSelection(state),
+    run: ({ tail }) => [
+      tail.isShown ? { type: 'tail-toggled', isNarrowed: true } : { type: 'follow-toggled' },
+    ],
+  },
+  {
+    keys: ['ctrl+s'],
+    action: 'watch.save',
+    changes: 'this-host',
+    description: 'save the changes in a new file in the working directory; :export takes a name',
+    hint: 'save',
+    run: () => [{ type: 'export-asked' }],
+  },
+  {
+    keys: ['F'],
+    action: 'watch.types',
+    description: 'show puts only, deletions only, or both',
+    disabled: explainNoList,
+    run: () => [{ type: 'types-cycled' }],
+  },
+  {
+    keys: ['escape'],
+    action: 'watch.clear-filter',
+    description: 'clear the filter',
+    hint: ({ tail, filter }) => (tail.isShown || filter.scope !== undefined ? 'back' : undefined),
+    disabled: ({ tail, filter }) => {
+      const isNarrowed = tail.isShown ? tail.opened !== undefined || tail.filter !== '' : isFiltering(filter);
+      return isNarrowed ? undefined : 'Nothing is filtered.';
+    },
+    run: ({ tail, filter }) => {
+      if (tail.isShown) {
+        return [{ type: 'tail-left' }];
+      }
+      return [{ type: isFiltering({ ...filter, scope: undefined }) ? 'filter-cleared' : 'tail-toggled' }];
+    },
+  },
+  {
+    keys: ['W'],
+    action: 'watch.everything',
+    description: 'watch every key',
+    disabled: ({ prefix, filter }) =>
+      prefix === '' && filter.scope === undefined ? 'Every key is watched already.' : undefined,
+    hint: 'watch all',
+    run: () => [{ type: 'watch-widened' }],
+  },
+  ...listBindings<WatchState, WatchEvent>('watch', {
+    move: (by) => ({ type: 'log-moved', by }),
+    pageSize: (state) => (state.tail.isShown ? countWorkloadRows(state.tail, state) - 1 : state.rows),
+    overrides: {
+      first: { action: 'watch.oldest', description: 'go to the oldest change that is kept' },
+      last: {
+        action: 'watch.follow',
+        description: 'follow the newest change',
+        run: ({ tail }) => [
+          tail.isShown ? { type: 'tail-moved', by: Number.POSITIVE_INFINITY } : { type: 'log-followed' },
+        ],
+      },
+    },
+  }),
 ];

@@ -277,8 +277,13 @@ export const watchPane: PaneModel<WatchState, WatchEvent> = {
   name: 'Watch',
   bindings: watchBindings,
   subject: findWatchSubject,
-  footer: ['p', 'space', 'return', 'u', '/', 'l', 'y', 'c'],
-  close: ({ tail }) => (tail.isShown && tail.opened !== undefined ? { type: 'tail-left' } : undefined),
+  footer: ['escape', 'p', 'space', 'return', 'u', '/', 'W', 'l', 'y', 'd', 'h', 'c'],
+  close: ({ tail, filter }) => {
+    if (tail.isShown) {
+      return tail.opened && { type: 'tail-left' };
+    }
+    return filter.scope && { type: 'tail-toggled' };
+  },
   view: watchContent,
   dialog: dialogView,
   typing: ({ typed, tail }) => {

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
 import { describe, test } from 'node:test';
+import { emptyFolder } from '../../../support/empty-folder.js';
 import { eventually } from '../../../support/eventually.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
@@ -64,6 +66,35 @@ describe('the view by workload', () => {
       await see(screen, /^(?!.*p8qq).*web-5c8b-299 +Running/su);
       await screen.press('escape', 'escape', 'space');
       await see(screen, /^(?!.*esc back).*live.*303 pods.*OOMKilled/su);
+    });
+  });
+
+  test('shows, lists and saves the changes of the selection and of its namespace', async (t) => {
+    const file = `${await emptyFolder(t)}/tail.jsonl`;
+    const keys = Object.fromEntries(stuckRollout(startMs).map(({ key, value }) => [key, value]));
+    const client = new FakeClient({ ...demoCluster, keys }).up();
+    await withScreen({ client, columns: 120, rows: 40 }, async (screen) => {
+      await screen.press(':', ...'tail shop', '\r');
+      await see(screen, /OOMKilled.*Changes ─ shop\/web.*none since/su);
+      for (const path of ['shop/web-7d9f-new', 'shop/cart-a1-x', 'bank/web-7d9f-far']) {
+        client.write(`/registry/pods/${path}`, replica(path.slice(5), 0, readyStatus(0)).value, startMs);
+      }
+      await see(screen, /^(?!.*7d9f-far).*Changes ─ shop\/web.*web-7d9f-new.*Other changes.*cart-a1-x/su);
+      await screen.click(
+        5,
+        screen.lines.findIndex((line) => line.includes('Changes ─ shop/web')),
+      );
+      assert.match(screen.frame, /^(?!.*(?:cart|7d9f-far)).*changes of shop\/web.*web-7d9f-new/su);
+      await screen.press('escape', 'G');
+      await see(screen, /Changes ─ shop\/cart.*cart-a1-x.*Other changes.*web-7d9f-new/su);
+      await screen.type(`:export ${file}`);
+      await screen.press('return');
+      await see(screen, /Saved 2 changes/u);
+      assert.match(await readFile(file, 'utf8'), /^(?!.*bank\/).*web-7d9f-new.*cart-a1-x/su);
+      await screen.press('p');
+      assert.match(screen.frame, /^(?!.*7d9f-far).*changes of pods of shop.*web-7d9f-new.*cart-a1-x/su);
+      await screen.press('W');
+      assert.match(screen.frame, /everything.*7d9f-far/su);
     });
   });
 
