@@ -28,7 +28,6 @@ const sizeWidth = 8;
 const revisionWidth = 12;
 /** Names get at most this width, to leave room for words. */
 const nameMax = 44;
-const briefNameMax = 52;
 const nameMin = 18;
 /** Words in fewer cells would say nothing. */
 const wordsMin = 16;
@@ -120,14 +119,14 @@ function figuresRow(change: LoggedChange, { size, revision }: ChangeColumns): Ro
  * Returns the time of a change. For a change that is read again it is `earlier`, because etcd does not store
  * when it happened, or `>` and the last time that the write-ahead log shows before it.
  */
-function timeText({ atMs, isReplayed, writtenAfterMs }: LoggedChange, milliseconds: boolean): string {
+export function timeText({ atMs, isReplayed, writtenAfterMs }: LoggedChange, milliseconds: boolean): string {
   const time = milliseconds ? clockTimeMs(atMs) : clockTime(atMs);
   // Without milliseconds, there is room only for the minute.
   const after = writtenAfterMs && `>${clockTime(writtenAfterMs).slice(0, milliseconds ? 8 : 5)}`;
   return isReplayed === true ? (after || 'earlier').padEnd(time.length) : time;
 }
 
-const dimRow = (row: Row): Row => [span(rowText(row), 'dim')];
+export const dimRow = (row: Row): Row => [span(rowText(row), 'dim')];
 
 function changeRows(change: LoggedChange, width: number, wordsOf: WordsOf): readonly Row[] {
   const columns = columnsFor(width);
@@ -152,28 +151,6 @@ function changeRows(change: LoggedChange, width: number, wordsOf: WordsOf): read
   // A long name gets the room that the words leave. After short names the words stay in a column.
   const name = Math.max(columns.name, Math.min(nameWidth(keyName), room - needs));
   return [[...nameRow(name), ...fitRow(row, room - name), ...tail]];
-}
-
-/** Draws a change in one line, for the pod tail. The writer is left out before the description is cut. */
-export function briefRow(
-  change: LoggedChange,
-  width: number,
-  words: ChangeWords | undefined,
-  hasNamespace: boolean,
-): Row {
-  const [sign, tone] = changeSigns[change.type];
-  const { resource, name } = shortKeyName(change.key, findIdentifyingValue(change));
-  const shown = { resource, name: hasNamespace ? name : name.slice(name.indexOf('/') + 1) };
-  const lead = [
-    span(`${timeText(change, false)} `, 'dim'),
-    span(sign, tone, true),
-    span(' '),
-    ...nameSpans(shown, Math.min(briefNameMax, Math.floor(width / 3))),
-    span(' '),
-  ];
-  const whole = [...lead, ...wordsBesideName(change, words).row];
-  const row = words !== undefined && rowWidth(whole) > width ? whole.slice(0, -1) : whole;
-  return isRoutine(words) ? dimRow(row) : row;
 }
 
 interface MarkText {

@@ -4,11 +4,13 @@ import type { Row, Span } from '../../../base/text/row.js';
 import { cutRow, rowWidth, span } from '../../../base/text/rows.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
 import { describeChange } from '../../../keyspace/watch/describe-change.js';
+import type { LogEntry } from '../../../keyspace/watch/log-entry.js';
 import type { LogExcerpt } from '../../../keyspace/watch/log-excerpt.js';
 import { nameScope } from '../../../keyspace/watch/pod-scope.js';
 import type { PaneLine, PaneSize } from '../../components/pane-model.js';
 import type { WatchState } from '../state.js';
-import { briefRow, entryRows } from './entry-rows.js';
+import { briefRow } from './brief-row.js';
+import { entryRows } from './entry-rows.js';
 
 function headingRow(title: Row, hint: Row, columns: number): Row {
   const right = rowWidth([...title, ...hint]) + 5 <= columns ? [span(' '), ...hint] : [];
@@ -18,14 +20,20 @@ function headingRow(title: Row, hint: Row, columns: number): Row {
 
 const hintRow = (key: string, text: string): Row => [span(key, 'accent'), span(` ${text}`, 'dim')];
 
+/** Each entry belongs to one excerpt, so only a new width changes its rows. */
+const drawnEntries = new WeakMap<LogEntry, { readonly columns: number; readonly rows: readonly Row[] }>();
+
 const excerptRows = ({ entries, scope }: LogExcerpt, count: number, columns: number): readonly Row[] =>
-  entries
-    .slice(Math.max(0, entries.length - count))
-    .flatMap((entry) =>
-      entry.kind === 'change'
-        ? [briefRow(entry, columns, describeChange(entry), scope.namespace === undefined && columns >= 100)]
-        : entryRows(entry, columns, describeChange),
-    );
+  entries.slice(Math.max(0, entries.length - count)).flatMap((entry) => {
+    const drawn = drawnEntries.get(entry);
+    if (drawn?.columns === columns) {
+      return drawn.rows;
+    }
+    const rows =
+      entry.kind === 'change' ? [briefRow(entry, scope, columns)] : entryRows(entry, columns, describeChange);
+    drawnEntries.set(entry, { columns, rows });
+    return rows;
+  });
 
 /** Says why no change is listed. Empty if there are changes. */
 export function explainNoChanges({ stream, file, tailChanges }: WatchState): Span {
