@@ -7,7 +7,9 @@ import { selectedPodKey, selectedTailLine } from '../tail.js';
 export function findWatchSubject(state: WatchState): Subject | undefined {
   if (state.tail.isShown) {
     const podKey = selectedPodKey(state.tail, state);
-    return { key: selectedTailLine(state.tail, state)?.objectKey ?? podKey, podKey };
+    const key = selectedTailLine(state.tail, state)?.objectKey ?? podKey;
+    // Each key of the tail ends with a kind, a namespace and a name.
+    return { key, podKey, root: key?.replace(/[^/]+\/[^/]+\/[^/]+$/u, '') };
   }
   const change = currentChange(state);
   return change && { change, key: change.key, root: findChangedObject(change)?.root };

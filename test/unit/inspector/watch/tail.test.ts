@@ -87,7 +87,8 @@ describe('the view by workload', () => {
       assert.match(screen.frame, /^(?!.*(?:cart|7d9f-far)).*changes of shop\/web.*web-7d9f-new/su);
       await screen.press('escape', 'G');
       await see(screen, /Changes ─ shop\/cart.*cart-a1-x.*Other changes.*web-7d9f-new/su);
-      await screen.type(`:export ${file}`);
+      await screen.press(':');
+      await screen.type(`export ${file}`);
       await screen.press('return');
       await see(screen, /Saved 2 changes/u);
       assert.match(await readFile(file, 'utf8'), /^(?!.*bank\/).*web-7d9f-new.*cart-a1-x/su);
