@@ -39,7 +39,7 @@ test('the demo opens on an overview with one finding, and says what to try', asy
   await shell.see(/Pods ─ ▲ 1 of \d+ unhealthy/u);
   shell.type('p');
   await shell.see(/shop\/web.*1\.\d+\.0/u);
-  shell.type('q');
+  shell.type('\x03');
   assert.equal(await shell.backInShell(), 0);
 });
 

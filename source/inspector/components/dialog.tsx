@@ -9,6 +9,7 @@ import type { DialogContent } from './pane-model.js';
 import { Prompt } from './prompt.js';
 import { frameColumns, frameRows, type ScreenRoom } from './screen-room.js';
 import { scrollingRow } from './scrolling.js';
+import { useSpelledHints } from './spelled-keys.js';
 
 /** Longer lines are hard to read. */
 const columnsMax = 100;
@@ -46,6 +47,7 @@ export function Dialog({ content, hints, top = 0, screen }: DialogProps): ReactN
   const { title, tone, lines, prompt } = content;
   const { columns, rows } = dialogRoom(screen);
   const visible = lines.slice(top, top + rows).map((row) => ({ row }));
+  const spelledHints = useSpelledHints(hints);
   const hidden = scrollingRow({ above: top, below: dialogTopMax(lines, screen) - top }, 'warning');
   return (
     <Modal
@@ -54,7 +56,7 @@ export function Dialog({ content, hints, top = 0, screen }: DialogProps): ReactN
       rows={visible.length + (prompt ? promptRows : 0) + frameRows}
       tone={tone === 'plain' ? 'accent' : tone}
       title={title}
-      note={[...hidden, ...hintsRow(hints, columns - 2 - rowWidth(hidden))]}
+      note={[...hidden, ...hintsRow(spelledHints, columns - 2 - rowWidth(hidden))]}
     >
       <List lines={visible} columns={columns} rows={visible.length + (prompt ? 1 : 0)} />
       {prompt && <Prompt {...prompt} columns={columns} />}

@@ -5,6 +5,7 @@ import { cutRow, fitRow, span } from '../../base/text/rows.js';
 import { areRowPropsEqual } from './equality.js';
 import { Line } from './line.js';
 import type { ScreenRoom } from './screen-room.js';
+import { useSpelledRow } from './spelled-keys.js';
 
 export interface ListLine {
   readonly row: Row;
@@ -42,7 +43,8 @@ interface ItemProps {
 /** A span that is inverted already, such as a match, is turned back, so that it still stands out. */
 const invertSpan = (part: Span): Span => ({ ...part, tone: 'plain', inverse: part.inverse !== true });
 
-const Item = memo(function Item({ row, columns, cursor }: ItemProps): ReactNode {
+const Item = memo(function Item({ row: signed, columns, cursor }: ItemProps): ReactNode {
+  const row = useSpelledRow(signed);
   if (cursor === 'focused') {
     return <Line row={[span('❯', 'accent'), ...fitRow(row, columns).map(invertSpan)]} />;
   }

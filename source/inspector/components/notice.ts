@@ -12,7 +12,8 @@ const symbols: Readonly<Record<NoticeTone, string>> = { ok: '✔', warning: '▲
  */
 export function noticeRows(tone: NoticeTone, text: string, width: number, rowsMax = 3): readonly Row[] {
   const room = width - 4;
-  const all = wrap(text, room);
+  // Sentences name the key, because ASCII mode has no room to write it out after they are wrapped.
+  const all = wrap(text.replaceAll('⏎', 'Enter'), room);
   const lines = all.length > rowsMax ? [...all.slice(0, rowsMax - 1), all.slice(rowsMax - 1).join(' ')] : all;
   return lines.map((line, index) => [
     span(` ${index === 0 ? symbols[tone] : ' '} `, tone, true),

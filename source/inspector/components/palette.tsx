@@ -8,6 +8,7 @@ import { List, type ListLine } from './list.js';
 import { Modal } from './modal.js';
 import { Prompt } from './prompt.js';
 import { frameColumns, frameRows, type ScreenRoom } from './screen-room.js';
+import { useSpelledHints } from './spelled-keys.js';
 
 /** A command that matches the typed text. */
 export interface PaletteLine {
@@ -55,12 +56,15 @@ function lineRow(shown: PaletteLine): Row {
 const choosingHints = [{ key: '↓', text: 'choose' }, ...hints.slice(1)];
 
 /** Draws how many commands are out of sight, and the keys. */
-function noteRow({ lines, selected }: PaletteContent, columns: number, rows: number): Row {
+function useNoteRow({ lines, selected }: PaletteContent, columns: number, rows: number): Row {
   const hidden = lines.length - rows;
   const more = hidden > 0 ? `${hidden} more  ` : '';
   return [
     span(more, 'dim'),
-    ...hintsRow(selected === undefined && lines.length > 0 ? choosingHints : hints, columns - more.length),
+    ...hintsRow(
+      useSpelledHints(selected === undefined && lines.length > 0 ? choosingHints : hints),
+      columns - more.length,
+    ),
   ];
 }
 
@@ -106,7 +110,7 @@ export function Palette({ content, screen }: PaletteProps): ReactNode {
       tone="accent"
       name="Command"
       title={problem === undefined ? [] : [span(cutEnd(problem, columns - 12), 'warning')]}
-      note={noteRow(content, columns - 2, listRows)}
+      note={useNoteRow(content, columns - 2, listRows)}
     >
       <List lines={listLines(content, listRows)} columns={columns} rows={listRows} />
       {hasDetail && <List lines={detailLines(content, columns)} columns={columns} rows={detailRows} />}

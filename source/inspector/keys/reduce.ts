@@ -434,7 +434,9 @@ const reduceTree: Reduce<KeysState, KeysEvent, KeysEffect> = (state, event) => {
   }
   switch (event.type) {
     case 'session-started':
-      return step(followFile(state, event.facts.file).state, [{ type: 'follow-changes' }]);
+      return step({ ...followFile(state, event.facts.file).state, isFile: event.facts.file !== undefined }, [
+        { type: 'follow-changes' },
+      ]);
     case 'connection-changed':
       return resumeReads(state, event);
     case 'file-changed':

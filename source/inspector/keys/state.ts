@@ -50,6 +50,7 @@ export interface KeysState {
   readonly feed: Feed;
   /** Used part of the budget for reading keys, in percent. At 100 %, requests wait, to spare the member. */
   readonly budgetPercent: number;
+  readonly isFile: boolean;
   /** The keys that are known while the file that is shown is still read. Undefined at any other time. */
   readonly earlyKeys: readonly FoundKey[] | undefined;
   /** The directory that is being read to its end because the cursor is to go there. */
@@ -251,6 +252,7 @@ export const initialKeys: KeysState = {
   singleRoot: '',
   top: 0,
   rows: 1,
+  isFile: false,
   earlyKeys: undefined,
   toEnd: undefined,
   feed: { kind: 'starting' },

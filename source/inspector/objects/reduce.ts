@@ -382,13 +382,15 @@ export const reduceObjects: Reduce<ObjectsState, ObjectsEvent, ObjectsEffect> = 
     case 'table-left':
       return goBack(state);
     case 'pod-logs-wanted':
-      return step({ ...state, pendingPage: 'logs' }, [
+      return step({ ...state, pendingPage: 'logs', pageSubject: { key: event.key, ...event.workload } }, [
         { ...event, type: 'follow-logs', moment: state.moment },
       ]);
     case 'host-log-wanted':
-      return step({ ...state, pendingPage: 'logs' }, [{ type: 'follow-host-log', log: event.log }]);
+      return step({ ...state, pendingPage: 'logs', pageSubject: undefined }, [
+        { type: 'follow-host-log', log: event.log },
+      ]);
     case 'description-wanted':
-      return step({ ...state, pendingPage: 'description' }, [
+      return step({ ...state, pendingPage: 'description', pageSubject: event }, [
         { ...event, type: 'describe-object', moment: state.moment },
       ]);
     case 'object-described':
@@ -410,9 +412,10 @@ export const reduceObjects: Reduce<ObjectsState, ObjectsEvent, ObjectsEffect> = 
     case 'page-failed':
       return step({ ...state, pendingPage: undefined }, [], [notify(event.reason)]);
     case 'page-left':
-      return step({ ...state, pendingPage: undefined, description: undefined, logs: undefined }, [
-        { type: 'stop-page' },
-      ]);
+      return step(
+        { ...state, pendingPage: undefined, pageSubject: undefined, description: undefined, logs: undefined },
+        [{ type: 'stop-page' }],
+      );
     case 'opening-cancelled':
       return step({ ...state, opening: undefined }, [{ type: 'stop-opening' }]);
     default:

@@ -5,6 +5,7 @@ import type { KindCatalog } from '../../kubernetes/objects/catalog.js';
 import type { DescribedPart } from '../../kubernetes/objects/describe-object.js';
 import type { ObjectKind } from '../../kubernetes/objects/kind.js';
 import type { ObjectTable } from '../../kubernetes/objects/tables/table.js';
+import type { Subject } from '../keymap/subject.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent } from '../state/session.js';
 import type { Arrangement } from './arrange.js';
@@ -97,6 +98,8 @@ export interface ObjectsState {
     | undefined;
   /** The page that opens when its first read ends. */
   readonly pendingPage: 'description' | 'logs' | undefined;
+  /** The object of the description or the logs. The selection of a live list may have moved on. */
+  readonly pageSubject: Subject | undefined;
   readonly description: Description | undefined;
   readonly logs: LogsPage | undefined;
   /** Number of the table that was asked for last. */
@@ -225,6 +228,7 @@ export const initialObjects: ObjectsState = {
   run: 0,
   catalog: undefined,
   pendingPage: undefined,
+  pageSubject: undefined,
   description: undefined,
   logs: undefined,
   isFile: false,

@@ -44,7 +44,7 @@ for (const version of chooseVersions(oldestAndNewest)) {
     await shell.see('│❯a line of a log');
     shell.type('2\x17G');
     await shell.see(`❯${needle}`);
-    shell.type('q');
+    shell.type('\x03');
     await shell.backInShell();
   });
 }

@@ -82,7 +82,7 @@ for (const version of oldestAndNewest) {
     shell.type('t');
     await shell.see(/❯ +▾ reports\/ +600/u);
     assert.doesNotMatch(shell.screen(), /Keys and bytes/u);
-    shell.type('q');
+    shell.type('\x03');
     assert.equal(await shell.backInShell(), 0);
   });
 }

@@ -117,7 +117,7 @@ for (const version of oldestAndNewest) {
       ['put', 'put', 'put', 'delete', 'put'],
     );
     assert.ok(lines.every(({ outcome }) => outcome === 'confirmed' || outcome === 'done'));
-    shell.type('q');
+    shell.type('\x03');
     assert.equal(await shell.backInShell(), 0);
   });
 

@@ -47,7 +47,7 @@ const pod = (phase: string): string =>
 const podKey = '/registry/pods/default/web-1';
 
 async function quit(shell: Shell): Promise<void> {
-  shell.type('q');
+  shell.type('\x03');
   assert.equal(await shell.backInShell(), 0);
 }
 

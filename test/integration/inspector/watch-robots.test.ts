@@ -90,7 +90,7 @@ async function openBusyCluster(t: TestContext, version: EtcdVersion): Promise<Cl
 }
 
 async function quit(shell: Shell): Promise<void> {
-  shell.type('q');
+  shell.type('\x03');
   assert.equal(await shell.backInShell(), 0);
 }
 

@@ -18,7 +18,7 @@ test('the leader is lost and comes back in a drill', async (t) => {
   await shell.see(/✔ LAG is 0/u);
   shell.type('\r');
   await shell.see('The drill is over');
-  shell.type('q');
+  shell.type('\x03');
   assert.equal(await shell.backInShell(), 0);
 });
 
@@ -47,7 +47,7 @@ test('most members are lost in a drill, then a follower is cut off in another on
   await shell.see('⏎ join the network');
   shell.type('\r');
   await shell.see(/✔ LAG falls to 0/u);
-  shell.type('q');
+  shell.type('\x03');
   assert.equal(await shell.backInShell(), 0);
 });
 
@@ -60,6 +60,6 @@ test('the disk is full in a drill, and its end frees the space again', async (t)
   shell.type('D');
   await shell.see('The drill is over');
   await shell.see(/● no alarms/u);
-  shell.type('q');
+  shell.type('\x03');
   assert.equal(await shell.backInShell(), 0);
 });

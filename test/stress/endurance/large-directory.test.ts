@@ -72,6 +72,6 @@ test(`a directory of ${formatNumber(keysMax)} keys is scrolled to its end, given
   shell.type('\r');
   shell.type('\r');
   await shell.see(/❯ +item-123456 /u);
-  shell.type('q');
+  shell.type('\x03');
   assert.equal(await shell.backInShell(), 0);
 });

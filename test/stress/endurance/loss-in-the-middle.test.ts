@@ -157,7 +157,7 @@ test('the member goes in the middle of a search, a listing, a history and a surv
   await shell.see(/40,000 keys, about/u);
   shell.type(escapeKey);
   await shell.unsee('Keys and bytes');
-  shell.type('q');
+  shell.type('\x03');
   assert.equal(await shell.backInShell(), 0);
 });
 
@@ -219,6 +219,6 @@ test('esc cancels long work at once, even if the member does not respond', async
     shell.type(escapeKey);
     await shell.see(/╭ Value ─ \/a ─ text/u);
   });
-  shell.type('q');
+  shell.type('\x03');
   assert.equal(await shell.backInShell(), 0);
 });

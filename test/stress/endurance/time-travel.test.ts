@@ -98,7 +98,7 @@ for (const version of oldestAndNewest) {
     shell.type(`:at ${Math.floor(Date.now() / 1_000)}\r`);
     await shell.see(/is the Unix time of/u);
     await shell.unsee('PAST');
-    shell.type('q');
+    shell.type('\x03');
     assert.equal(await shell.backInShell(), 0);
   });
 
@@ -133,7 +133,7 @@ for (const version of oldestAndNewest) {
     await shell.see(/− \/app\/lost/u);
     await etcd.etcdctl('put', '/app/later', 'y');
     await shell.see(/\d\d:\d\d:\d\d\.\d{3} +\+ \/app\/later/u);
-    shell.type('q');
+    shell.type('\x03');
     assert.equal(await shell.backInShell(), 0);
   });
 
@@ -170,7 +170,7 @@ for (const version of oldestAndNewest) {
     await shell.see('before');
     shell.type(':at 2h\r');
     await shell.see(/The history does not reach/u);
-    shell.type('q');
+    shell.type('\x03');
     assert.equal(await shell.backInShell(), 0);
   });
 }

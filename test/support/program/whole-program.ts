@@ -65,7 +65,7 @@ export async function checkWholeProgram(t: TestContext, program: string, search:
   await terminal.see(/❯ +large/u);
   terminal.type('\r');
   await terminal.see('line 1 of 30,002');
-  terminal.type('q');
+  terminal.type('qq');
   assert.equal(await terminal.exited, 0);
 
   await etcdctl(['user', 'add', 'root:secret']);

@@ -14,7 +14,8 @@ import { handlePaletteKey } from './palette/palette.js';
 import { findPendingView } from './pending-view.js';
 import { handleQuestionKey, quit } from './quit-question.js';
 import { handleReaderKey } from './reader.js';
-import { listDialogShortcuts, listPaneBindings, listPaneShortcuts } from './shortcuts.js';
+import { dropRefusedAdvice, explainRefusal } from './refusal.js';
+import { listDialogShortcuts, listPageShortcuts, listPaneBindings, listPaneShortcuts } from './shortcuts.js';
 import { explainUnusedKey, findAdvice } from './unused-key.js';
 
 /** True while key presses type text: a command, a filter, or the name of a cluster. */
@@ -40,7 +41,7 @@ function runShortcut(
   press: KeyPress,
 ): readonly AppEvent[] | undefined {
   const binding = chooseBinding(shortcuts, state, press.name);
-  const reason = binding?.disabled?.(state);
+  const reason = binding && explainRefusal(state, shortcuts, binding);
   return reason === undefined ? binding?.run(state) : [createWarning(reason)];
 }
 
@@ -93,17 +94,20 @@ const createWarning = (text: string): AppEvent => ({
   event: { type: 'notify', tone: 'warning', text },
 });
 
+const findWorkingAdvice = (state: AppState, press: KeyPress): string | undefined =>
+  dropRefusedAdvice(state, listPaneShortcuts(state), findAdvice(state, press) ?? '') || undefined;
+
 function explainKey(state: AppState, press: KeyPress): AppEvent {
   if (isForeignLetter(press)) {
     return createWarning(`There is no shortcut ${press.name}: switch the keyboard to Latin letters.`);
   }
-  const text = findAdvice(state, press) ?? explainUnusedKey(state, press);
+  const text = findWorkingAdvice(state, press) ?? explainUnusedKey(state, press);
   return { to: 'ui', event: { type: 'key-explained', text } };
 }
 
 /** In k9s, ctrl+d deletes. The advice is shown once, because other users page with this shortcut. */
 function adviseOnPageDown(state: AppState, press: KeyPress): readonly AppEvent[] {
-  const text = press.name === 'ctrl+d' && !isTyping(state) ? findAdvice(state, press) : undefined;
+  const text = press.name === 'ctrl+d' && !isTyping(state) ? findWorkingAdvice(state, press) : undefined;
   return text === undefined || state.ui.notices.some((notice) => notice.text === text)
     ? []
     : [createWarning(text)];
@@ -153,7 +157,9 @@ export function handleKey(state: AppState, typedPress: KeyPress): readonly AppEv
     return handleQuestionKey(press);
   }
   if (state.ui.reader !== undefined) {
-    return handleReaderKey(state, state.ui.reader, press);
+    return (
+      runShortcut(state, listPageShortcuts(state), press) ?? handleReaderKey(state, state.ui.reader, press)
+    );
   }
   if (state.ui.palette !== undefined) {
     return handlePaletteKey(state, press);

@@ -91,9 +91,9 @@ const pageMax = 20;
 /** Copied lines are wrapped only beyond this width. */
 const copiedColumns = 10_000;
 
-const closingKeys = ['?', '!', 'd', 'escape', 'q', 'return'];
+export const closingKeys = ['?', '!', 'd', 'escape', 'q', 'return'];
 
-const close: readonly AppEvent[] = [
+export const closePage: readonly AppEvent[] = [
   { to: 'ui', event: { type: 'reader-closed' } },
   { to: 'objects', event: { type: 'page-left' } },
 ];
@@ -128,8 +128,8 @@ export function handleReaderKey(state: AppState, reader: Reader, press: KeyPress
   }
   const pane = findBinding(numberedBindings, press);
   if (pane !== undefined && pane.disabled?.(state) === undefined) {
-    return [...close, ...pane.run(state)];
+    return [...closePage, ...pane.run(state)];
   }
   const by = pagerKeys.includes(press.name) ? pageSize : findListStep(press, pageSize);
-  return by !== undefined ? scroll(by) : closingKeys.includes(press.name) ? close : [];
+  return by !== undefined ? scroll(by) : closingKeys.includes(press.name) ? closePage : [];
 }

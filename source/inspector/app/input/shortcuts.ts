@@ -11,9 +11,11 @@ import {
   domainEvent,
 } from '../../state/app.js';
 import type { PaneId } from '../../state/intent.js';
+import { isFullScreenPage } from '../../ui/reduce.js';
 import { findDialogHost, isUnread } from '../layout/dialogs.js';
 import { type DialogHostId, dialogOf, type PaneOf, panes } from '../layout/panes.js';
 import { type AppBinding, copyBinding, globalBindings } from './bindings.js';
+import { closePage, closingKeys } from './reader.js';
 import { type Selection, selectionOf } from './subjects/action.js';
 import { subjectKinds } from './subjects/kinds.js';
 
@@ -72,6 +74,21 @@ export function listDialogShortcuts<Id extends DialogHostId>(state: AppState, id
         ...listSubjectShortcuts(selectionOf(state, state.ui.focus), [domainEvent(id, closeForAction)]),
       ];
 }
+
+/** The description and the logs of an object lead to its other views. */
+export function listPageShortcuts(app: AppState): readonly AppBinding[] {
+  const { reader } = app.ui;
+  const subject = app.objects.pageSubject;
+  if (reader === undefined || reader.isTyping || !isFullScreenPage(reader.page) || subject === undefined) {
+    return [];
+  }
+  const own = reader.page === 'logs' ? 'selected.logs' : 'selected.describe';
+  return listSubjectShortcuts({ app, pane: 'objects', subject }, closePage)
+    .filter(({ action, changes }) => action !== own && changes === undefined)
+    .map((binding) => ({ ...binding, keys: binding.keys.filter((key) => !closingKeys.includes(key)) }));
+}
+
+export const pageHints = (state: AppState): readonly Hint[] => hintsOf(listPageShortcuts(state), state);
 
 /** Puts the hints of these keys first, and leaves out a hint that repeats an earlier text. */
 function rankHints(hints: readonly Hint[], keys: readonly string[]): readonly Hint[] {

@@ -46,7 +46,7 @@ const rowsMax = 2;
 
 /** What to press in place of a shortcut from k9s, lazygit or an earlier release, by pane and shortcut. */
 const advice: Readonly<Record<string, string>> = {
-  'keys d': 'Press Del to delete the selection (shows a plan first), or v for its value.',
+  'keys d': 'Press Del to delete the selection (shows a plan first). Press y for its value.',
   'keys ctrl+d': 'ctrl+d moves a page down. Press Del to delete; a plan is shown first.',
   'objects ctrl+d': 'ctrl+d moves a page down. To delete, use kubectl, or press v and then Del.',
   'objects p': 'Press P to show only unhealthy objects. p tails the pods in Overview and Watch.',
@@ -56,7 +56,7 @@ const advice: Readonly<Record<string, string>> = {
   'keys n': 'Press N to create a key.',
   'keys R': 'Press M to rename or move the selection.',
   'value m': 'Press x to show a masked value.',
-  'value y': 'Press Y to copy the line, or c to copy the value.',
+  'value y': 'Press Y to copy the line. Press c to copy the value.',
   'watch f': 'Press * to show only this key.',
   'watch n': 'Press Q to choose the routine changes that are not listed.',
   'members a': 'Press N to add a member.',
@@ -77,7 +77,7 @@ export function explainUnusedKey(state: AppState, press: KeyPress): string {
     )
     .map(({ noun }) => `a ${noun}`);
   const condition = nouns.length === 0 ? '' : ` It acts on ${nouns.join(', or on ')}, if one is selected.`;
-  const lead = `${keyLabel(press.name)} does nothing ${condition === '' ? `in ${panes[focus].name}` : 'here'}.${condition}`;
+  const lead = `${keyLabel(press.name)} does nothing in ${panes[focus].name}.${condition}`;
   const uses = listTabbedPanes(state).flatMap((id) => findUse(state, id, press));
   if (uses.length === 0) {
     return `${lead} ? shows all shortcuts.`;

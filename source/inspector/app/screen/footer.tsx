@@ -5,13 +5,14 @@ import { Bar } from '../../components/bar.js';
 import { areListsEqual } from '../../components/equality.js';
 import { hintsRow } from '../../components/hints.js';
 import { noticeRows } from '../../components/notice.js';
+import { useSpelledHints } from '../../components/spelled-keys.js';
 import { useAppState } from '../../components/use-app-state.js';
 import type { Hint } from '../../keymap/labels.js';
 import type { AppState } from '../../state/app.js';
 import { isFullScreenPage } from '../../ui/reduce.js';
 import { isTyping } from '../input/keyboard.js';
 import { findPendingView } from '../input/pending-view.js';
-import { paneHints } from '../input/shortcuts.js';
+import { pageHints, paneHints } from '../input/shortcuts.js';
 import { findDialogHost } from '../layout/dialogs.js';
 
 interface FooterProps {
@@ -38,6 +39,7 @@ const selectCoveredNotice = ({ ui: { reader, toast } }: AppState) =>
 /** The bottom line: a pending view, a notice that a page covers, or hints for the shortcuts that work now. */
 export function Footer({ columns }: FooterProps): ReactNode {
   const target = useAppState(selectKeyTarget);
+  const actions = useAppState(pageHints, areListsEqual);
   const progress = useAppState(selectProgress);
   const notice = useAppState(selectCoveredNotice);
   if (progress !== undefined) {
@@ -54,7 +56,11 @@ export function Footer({ columns }: FooterProps): ReactNode {
   return target === undefined ? (
     <KeyHints columns={columns} />
   ) : (
-    <Bar left={[span(` ${target}`, 'dim')]} right={[]} columns={columns} />
+    <Bar
+      left={[span(` ${target}  `, 'dim'), ...hintsRow(actions, columns - target.length - 3)]}
+      right={[]}
+      columns={columns}
+    />
   );
 }
 
@@ -65,7 +71,7 @@ const isPinned = ({ key }: Hint): boolean => [':', '?', 'q'].includes(key);
 const gap = 2;
 
 function KeyHints({ columns }: FooterProps): ReactNode {
-  const hints = useAppState(paneHints, areListsEqual);
+  const hints = useSpelledHints(useAppState(paneHints, areListsEqual));
   const pinned = hints.filter(isPinned);
   const others = hints.filter((hint) => !isPinned(hint));
   const right = [...hintsRow(pinned, columns), span(' ')];

@@ -1,6 +1,8 @@
 import { offeredSeparators } from '../../../keyspace/tree/separator.js';
+import { likelyRegistryKey } from '../../../kubernetes/codec/registry-key.js';
 import type { Binding } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
+import { explainNoPlan } from '../../state/session.js';
 import { cursorRow } from '../cursor.js';
 import type { KeysEvent, KeysState } from '../reduce.js';
 import { sortOrders } from '../sort.js';
@@ -11,6 +13,15 @@ const explainNoDirectory = (state: KeysState): string | undefined => {
   const row = cursorRow(state);
   return row?.kind === 'child' && row.child.directory !== undefined ? undefined : 'Select a directory first.';
 };
+
+/** Leaves `l` to the logs of a pod. */
+function explainPod(state: KeysState): string | undefined {
+  const row = state.search === undefined ? cursorRow(state) : undefined;
+  const key = row?.kind === 'child' && row.child.directory === undefined ? row.child.leaf?.key : undefined;
+  return key !== undefined && likelyRegistryKey(key)?.resource === 'pods'
+    ? 'This is not a directory. Press ⏎ for its value.'
+    : undefined;
+}
 
 /** A search has rows of its own, and ⏎ on the row of a failed read tries again. */
 function explainNoRow(state: KeysState): string | undefined {
@@ -37,7 +48,10 @@ function createChangeBinding(key: string, action: 'new' | 'import', description:
     action: `keys.${action}`,
     changes: 'cluster',
     description,
-    disabled: ({ search }) => search && 'Go to a match with ⏎ first, or close the search.',
+    disabled: ({ search, isFile, moment }) =>
+      search === undefined
+        ? explainNoPlan({ isFile, isPast: moment !== undefined })
+        : 'Go to a match with ⏎ first, or close the search.',
     run: () => [{ type: 'change-wanted', action }],
   };
 }
@@ -55,6 +69,7 @@ export const keysBindings: readonly KeysBinding[] = [
     keys: ['right', 'l'],
     action: 'keys.expand',
     description: 'open a directory, or go into it',
+    disabled: explainPod,
     run: () => [{ type: 'row-opened' }],
   },
   {

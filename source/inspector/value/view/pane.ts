@@ -246,7 +246,7 @@ export const valuePane: PaneModel<ValueState, ValueEvent> = {
   name: 'Value',
   bindings: valueBindings,
   subject: ({ key }) => ({ key }),
-  footer: ['x', '/', 'c', 'e', 'u', 'h', 'l', 'd', 'f', 'return'],
+  footer: ['x', '/', 'c', 'e', 'h', 'l', 'f', 'u', 'd', 'return'],
   close: ({ past }) => past && { type: 'history-closed' },
   view,
   dialog: valueDialog,

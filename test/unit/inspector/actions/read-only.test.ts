@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { canRun } from '../../../../source/actions/plans/plan.js';
 import { actionItems } from '../../../../source/inspector/actions/list.js';
+import { subjectKinds } from '../../../../source/inspector/app/input/subjects/kinds.js';
 import { panes } from '../../../../source/inspector/app/layout/panes.js';
 import { eventually } from '../../../support/eventually.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
@@ -133,9 +134,14 @@ for (const [command, answers] of Object.entries(changes)) {
 
 test('every action and shortcut that changes the cluster is tried above, or named here', () => {
   const tried = Object.keys(changes).map((command) => command.split(' ')[0]);
-  const shortcuts = Object.values(panes).flatMap(({ bindings }) =>
-    bindings.flatMap(({ action, changes }) => (changes === 'cluster' ? [action] : [])),
-  );
+  const shortcuts = [
+    ...Object.values(panes).flatMap(({ bindings }) =>
+      bindings.map(({ action, changes }) => ({ action, changes })),
+    ),
+    ...subjectKinds.flatMap(({ actions }) =>
+      actions.map(({ action, aliases, changes }) => ({ action: aliases?.[0] ?? action, changes })),
+    ),
+  ].flatMap(({ action, changes }) => (changes === 'cluster' ? [action] : []));
   const actions = actionItems.flatMap(({ id, isChange }) => (isChange ? [id] : []));
   assert.deepEqual(
     [...actions, ...shortcuts].filter((name) => !tried.includes(name)).toSorted(),
@@ -146,9 +152,9 @@ test('every action and shortcut that changes the cluster is tried above, or name
       // The simulated cluster has no alarm, learner or data directory. run.test.ts tries every kind of step.
       ...['disarm', 'members.promote', 'rescue'],
       // The editor does not open in a read-only session.
-      'value.edit',
+      ...['selected.edit', 'value.edit'],
       // repair.test.ts tries them.
-      ...['repair', 'selected.repair'],
+      ...['repair', 'triage.repair'],
     ].toSorted(),
   );
 });

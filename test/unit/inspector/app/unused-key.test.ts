@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { before, describe, test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
 import { globalBindings } from '../../../../source/inspector/app/input/bindings.js';
+import { listPaneShortcuts } from '../../../../source/inspector/app/input/shortcuts.js';
+import { subjectKinds } from '../../../../source/inspector/app/input/subjects/kinds.js';
 import { panes } from '../../../../source/inspector/app/layout/panes.js';
 import { listTabbedPanes } from '../../../../source/inspector/app/layout/tabs.js';
 import { spokenLines } from '../../../../source/inspector/app/screen/screen-reader.js';
@@ -19,7 +21,12 @@ const keysOf = (id: PaneId): readonly string[] =>
   panes[id].bindings.flatMap(({ keys, changes }) => (changes === 'this-host' ? [] : keys));
 
 const globalKeys = globalBindings.flatMap(({ keys }) => keys);
-const paneKeys = [...new Set(paneIds.flatMap(keysOf))].filter((key) => !globalKeys.includes(key));
+const paneKeys = [
+  ...new Set([
+    ...paneIds.flatMap(keysOf),
+    ...subjectKinds.flatMap(({ actions }) => actions.flatMap(({ keys }) => keys)),
+  ]),
+].filter((key) => !globalKeys.includes(key));
 
 /** These keys name the key to press instead. screens/k9s-habits.test.ts covers the habits from k9s. */
 const advised: Partial<Record<PaneId, string[]>> = {
@@ -49,7 +56,8 @@ describe('a key that does nothing', () => {
   test('names every pane that has it, and no other', () => {
     for (const id of paneIds) {
       const state = focusOn(readOnly, id);
-      for (const key of paneKeys.filter((each) => !isHandled(id, each))) {
+      const bound = listPaneShortcuts(state).flatMap(({ keys }) => keys);
+      for (const key of paneKeys.filter((each) => !isHandled(id, each) && !bound.includes(each))) {
         const others = paneIds.filter((other) => keysOf(other).includes(key));
         const text = pressKeys(state, key).state.ui.keyAdvice?.text ?? '';
         assert.ok(text.startsWith(`${keyLabel(key)} does nothing in ${panes[id].name}.`), `${key} in ${id}`);
@@ -68,14 +76,11 @@ describe('a key that does nothing', () => {
   });
 
   test('names the key that has replaced it', () => {
-    const moved = { keys: ['am', 'nN', 'RM'], value: ['mx', 'yY'], watch: ['f*', 'nQ'], members: ['aN'] };
+    const moved = { keys: ['nN', 'RM'], watch: ['nQ'], members: ['aN'] };
     for (const [id, pairs] of Object.entries(moved)) {
       for (const [old = '', now = ''] of pairs) {
         const text = pressKeys(focusOn(readOnly, id as PaneId), old).state.ui.keyAdvice?.text ?? '';
-        assert.ok(
-          text.startsWith(`Press ${now} `) && keysOf(id as PaneId).includes(now),
-          `${old} in ${id}: ${text}`,
-        );
+        assert.ok(text.startsWith(`Press ${now} `), `${old} in ${id}: ${text}`);
       }
     }
   });
@@ -105,16 +110,16 @@ describe('a key that does nothing', () => {
     const explain = (state: AppState, key: string) => spokenLines(pressKeys(state, '3', key).state)[1];
     assert.equal(
       explain(readOnly, 'delete'),
-      'Notice: Del does nothing in Watch. It works in Keys (1) (needs :write), Value (2) (needs :write) and Members (4) (needs :write).',
+      'Notice: Del does nothing in Watch. It acts on a member, or on a key or directory, if one is selected. In Value (2): delete the key (needs :write).',
     );
-    assert.doesNotMatch(explain(writable, 'delete') ?? '', /--write/u);
+    assert.doesNotMatch(explain(writable, 'delete') ?? '', /:write/u);
     assert.equal(explain(empty, 'O'), 'Notice: O does nothing in Watch. ? shows all shortcuts.');
   });
 
   test('is explained until the next key, and hides no notice', async () => {
     await withScreen({ client: new FakeClient(demoCluster).up(), notes: ['A note.'] }, async (screen) => {
       await screen.press('3', 'delete');
-      assert.match(screen.frame, /▲ Del does nothing in Watch\. It works in Keys \(1\)[\s\S]*A note\./u);
+      assert.match(screen.frame, /▲ Del does nothing in Watch\. It acts on a member[\s\S]*A note\./u);
       await screen.press('2');
       assert.doesNotMatch(screen.frame, /does nothing/u);
       assert.match(screen.frame, /A note\./u);

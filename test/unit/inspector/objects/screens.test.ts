@@ -354,7 +354,7 @@ describe('tables of objects', () => {
       assert.match(screen.frame, /❯ +shop +locked +encrypted at rest with aescbc/);
       assert.match(screen.frame, /▲ shop +torn +damaged: /);
       await screen.press('d');
-      assert.match(screen.frame, /The value cannot be read as an object\. ⏎ shows it\./);
+      assert.match(screen.frame, /The value cannot be read as an object\. y shows it\./);
     });
   });
 

@@ -83,8 +83,8 @@ describe('the clipboard', () => {
 
   test('gets nothing where there is nothing to copy, and that is said', async () => {
     await withScreen(open(), async (screen) => {
-      await screen.press('4', 'c');
-      assert.match(screen.frame, /▲ Nothing to copy here: c works in Keys, Objects, Value and Triage/);
+      await screen.press('6', 'c');
+      assert.match(screen.frame, /▲ Nothing is selected that can be copied/);
       await screen.press('2', 'c');
       assert.match(screen.frame, /▲ There is no value to copy/);
       assert.deepEqual(screen.terminal.clipboard, []);

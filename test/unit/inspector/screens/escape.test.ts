@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { globalBindings } from '../../../../source/inspector/app/input/bindings.js';
 import { isTyping } from '../../../../source/inspector/app/input/keyboard.js';
 import { findPendingView } from '../../../../source/inspector/app/input/pending-view.js';
+import { listPaneShortcuts } from '../../../../source/inspector/app/input/shortcuts.js';
 import { findDialogHost } from '../../../../source/inspector/app/layout/dialogs.js';
-import { panes } from '../../../../source/inspector/app/layout/panes.js';
 import { type AppState, resetApp } from '../../../../source/inspector/state/app.js';
 import { paneIds } from '../../../../source/inspector/state/intent.js';
 import { eventually } from '../../../support/eventually.js';
@@ -46,8 +45,10 @@ describe('escape', () => {
         await capture(firstPane, `:at ${objectsCluster.revision - 3}\r`, '4'),
       ];
       for (const start of starts) {
-        const bindings = [...panes[start.ui.focus].bindings, ...globalBindings];
-        for (const key of bindings.flatMap(({ keys }) => keys.slice(0, 1)).filter((name) => name !== 'q')) {
+        const bindings = listPaneShortcuts(start);
+        for (const key of bindings
+          .flatMap(({ keys }) => keys.slice(0, 1))
+          .filter((name) => name !== 'q' && name !== 'ctrl+c')) {
           const { state } = pressKeys(start, key, ...Array.from({ length: 10 }, () => 'escape'));
           assert.equal(describeView(state), firstPane, `${key} in ${describeView(start)}`);
           assert.equal(state.ui.isQuitting, false);

@@ -15,8 +15,7 @@ export const keyActions: readonly SubjectAction[] = [
     aliases: ['keys.value', 'watch.value', 'objects.value'],
     description: 'show the value; an object is shown as YAML',
     hint: (selection) => (findObject(selection) === undefined ? 'value' : 'YAML'),
-    isOffered: (selection) =>
-      isInList(selection) || selection.app.value.past !== undefined || selection.app.ui.reader !== undefined,
+    isOffered: (selection) => isInList(selection) || selection.app.value.past !== undefined,
     run: (selection) => openValue(selection, 'value'),
   },
   {
