@@ -1,8 +1,14 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { chooseVersions, type EtcdVersion, haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import {
+  formatPrintedLogin,
+  type LoginRun,
+  listLoginRuns,
+  testWithLogins,
+} from '../../support/etcd/logins.js';
 import { eventually } from '../../support/eventually.js';
-import { type MemberHosts, startMemberHosts, startNewHost } from '../../support/hosts/member-hosts.js';
+import { type MemberHosts, startLoggedInHosts, startNewHost } from '../../support/hosts/member-hosts.js';
 import { runProgram } from '../../support/program/run-program.js';
 import { openShell } from '../../support/program/shell.js';
 import { problemsIn, triage } from '../../support/triage/run-triage.js';
@@ -40,8 +46,8 @@ async function fill({ etcd, certificates }: MemberHosts): Promise<void> {
 }
 
 /** Two of three hosts are permanently lost. */
-async function startLostCluster(t: TestContext, version: EtcdVersion): Promise<MemberHosts> {
-  const hosts = await startMemberHosts(t, version);
+async function startLostCluster(t: TestContext, setup: LoginRun): Promise<MemberHosts> {
+  const hosts = await startLoggedInHosts(t, setup);
   await fill(hosts);
   for (const member of [1, 2]) {
     await hosts.etcd.kill(member);
@@ -67,7 +73,7 @@ async function assertRecovered(hosts: MemberHosts): Promise<void> {
 
 /** Types commands that end. There is no terminal, so the rescue gets `--yes`. */
 async function typeToEnd(hosts: MemberHosts, commands: string): Promise<void> {
-  const typed = hosts.type(commands.replace(/^etcdscope rescue(?= &&)/mu, '$& --yes'));
+  const typed = hosts.type(commands.replace(/^etcdscope rescue(?: --user=root)?(?= &&)/mu, '$& --yes'));
   assert.equal(await typed.ended, 0, `${commands}\n${typed.output()}`);
 }
 
@@ -92,12 +98,12 @@ async function addNewHosts(hosts: MemberHosts, { ways }: Guide): Promise<void> {
   }
 }
 
-for (const version of chooseVersions(['3.4', '3.7'])) {
-  test(`etcd ${version}: two of three members are lost, and the last one continues with all data`, async (t) => {
-    if (!haveEtcd(t, version)) {
+for (const setup of listLoginRuns(['3.4', '3.7'])) {
+  test(`${setup.title}: two of three members are lost, and the last one continues with all data`, async (t) => {
+    if (!haveEtcd(t, setup.version)) {
       return;
     }
-    const hosts = await startLostCluster(t, version);
+    const hosts = await startLostCluster(t, setup);
     const guide = await recoverOnceLost(hosts);
     assert.equal(guide.title, 'the quorum is lost: 1 of 3 voting members responds, 2 are needed');
     assert.equal(guide.best, 'm1');
@@ -120,11 +126,8 @@ const recoverOnceLost = (hosts: MemberHosts): Promise<Guide> =>
     return guide.quorum === 'lost' && guide;
   });
 
-test('the last member continues alone although its cluster was out of space', async (t) => {
-  if (!haveEtcd(t, '3.6')) {
-    return;
-  }
-  const hosts = await startMemberHosts(t, '3.6', ['--quota-backend-bytes=1']);
+testWithLogins('the last member continues alone although its cluster was out of space', async (t, setup) => {
+  const hosts = await startLoggedInHosts(t, setup, ['--quota-backend-bytes=1']);
   const { etcd } = hosts;
   await assert.rejects(etcd.etcdctl('put', 'k', 'v'), /database space exceeded/u);
   const [first = ''] = etcd.endpoints;
@@ -136,11 +139,8 @@ test('the last member continues alone although its cluster was out of space', as
   await eventually('it answers alone, and still has the alarm', hasAlarm);
 });
 
-test('no member responds, and only the files of one are left', async (t) => {
-  if (!haveEtcd(t, '3.6')) {
-    return;
-  }
-  const hosts = await startLostCluster(t, '3.6');
+testWithLogins('no member responds, and only the files of one are left', async (t, setup) => {
+  const hosts = await startLostCluster(t, setup);
   await hosts.etcd.kill(0);
   const guide = await recover(hosts);
   assert.equal(guide.title, 'no member responds');
@@ -149,32 +149,32 @@ test('no member responds, and only the files of one are left', async (t) => {
   await assertRecovered(hosts);
 });
 
-test('the inspector leads from the finding to the guide, also without --write', async (t) => {
-  if (!haveEtcd(t, '3.6')) {
-    return;
-  }
-  const hosts = await startLostCluster(t, '3.6');
-  await recoverOnceLost(hosts);
-  const { environment: env } = hosts;
-  const shell = await openShell(t, [], { columns: 80, rows: 24, env });
-  shell.type('5');
-  await shell.see(/quorum is lost: m2 and m3 do not respond/u);
-  shell.type('a');
-  await shell.see(/the quorum is lost: 1 of 3 voting members responds, 2 are needed/u);
-  await shell.see(/c copy step 1/u);
-  shell.type('c');
-  await shell.see(/c copy step 2/u);
-  const copied = /\x1b\]52;c;([\w+/=]+)/u.exec(shell.written())?.[1] ?? '';
-  const lines = Buffer.from(copied, 'base64').toString().trim().split('\n');
-  assert.match(lines.join('\n'), /^# On the host of m2, .*:\netcdscope triage$/u);
-  assert.equal(lines.length, 2, 'the next steps are for other hosts');
-});
+testWithLogins(
+  'the inspector leads from the finding to the guide, also without --write',
+  async (t, setup) => {
+    const hosts = await startLostCluster(t, setup);
+    await recoverOnceLost(hosts);
+    const { environment: env } = hosts;
+    const shell = await openShell(t, [], { columns: 80, rows: 24, env });
+    shell.type('5');
+    await shell.see(/quorum is lost: m2 and m3 do not respond/u);
+    shell.type('a');
+    await shell.see(/the quorum is lost: 1 of 3 voting members responds, 2 are needed/u);
+    await shell.see(/c copy step 1/u);
+    shell.type('c');
+    await shell.see(/c copy step 2/u);
+    const copied = /\x1b\]52;c;([\w+/=]+)/u.exec(shell.written())?.[1] ?? '';
+    const lines = Buffer.from(copied, 'base64').toString().trim().split('\n');
+    assert.match(
+      lines.join('\n'),
+      new RegExp(`^# On the host of m2, .*:\netcdscope triage${formatPrintedLogin(setup)}$`, 'u'),
+    );
+    assert.equal(lines.length, 2, 'the next steps are for other hosts');
+  },
+);
 
-test('a cluster that works needs no recovery', async (t) => {
-  if (!haveEtcd(t, '3.6')) {
-    return;
-  }
-  const hosts = await startMemberHosts(t, '3.6');
+testWithLogins('a cluster that works needs no recovery', async (t, setup) => {
+  const hosts = await startLoggedInHosts(t, setup);
   const guide = await recover(hosts);
   assert.equal(guide.quorum, 'held');
   assert.deepEqual(guide.ways, []);

@@ -34,6 +34,10 @@ export function testWithLogins(name: string, body: (t: TestContext, setup: Login
 export const createLoginVariables = (user: LoginRun['user']): Readonly<Record<string, string>> =>
   user === undefined ? {} : { ETCDCTL_USER: `${user.name}:${user.password}` };
 
+/** Returns what a printed command has at its end, if the login comes from the variables. */
+export const formatPrintedLogin = ({ user }: LoginRun): string =>
+  user === undefined ? '' : ` --user=${user.name}`;
+
 /** Writes the password into the directory, and returns the flags of the login. */
 export async function createLoginFlags(
   directory: string,

@@ -8,6 +8,7 @@ import type { TestContext } from 'node:test';
 import type { UserCredentials } from '../../../source/etcd/connect/options.js';
 import { createAuthority, loopbackHosts } from '../etcd/certificates.js';
 import { type EtcdVersion, findEtcd } from '../etcd/etcd-binaries.js';
+import { createLoginFlags, createLoginVariables, type LoginRun } from '../etcd/logins.js';
 import { type RunningEtcd, startEtcd } from '../etcd/start-etcd.js';
 import { eventually } from '../eventually.js';
 import { goVariables } from '../go-variables.js';
@@ -138,6 +139,23 @@ export async function startMemberHosts(
       const log = await readFile(path.join(directory, 'etcdscope', 'audit.log'), 'utf8').catch(() => '');
       return [...log.matchAll(/"action":"([^"]+)"/gu)].map(([, action = '']) => action);
     },
+  };
+}
+
+/** Starts the hosts for an operator who has exported the login. `certificates` also has the login's flags. */
+export async function startLoggedInHosts(
+  t: TestContext,
+  { version, user }: LoginRun,
+  flags: readonly string[] = [],
+): Promise<MemberHosts> {
+  const hosts = await startMemberHosts(t, version, flags, user);
+  const login = createLoginVariables(user);
+  const exported = Object.entries(login).map(([name, value]) => `export ${name}=${value}\n`);
+  return {
+    ...hosts,
+    environment: { ...hosts.environment, ...login },
+    certificates: [...hosts.certificates, ...(await createLoginFlags(hosts.directory, user))],
+    type: (lines) => hosts.type(exported.join('') + lines),
   };
 }
 
