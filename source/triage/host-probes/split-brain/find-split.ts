@@ -3,12 +3,13 @@
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { createEtcdClient } from '../../../etcd/client/client.js';
 import { systemEnvironment } from '../../../etcd/client/environment.js';
+import { findProbeKey } from '../../../etcd/client/probe-key.js';
 import type { ConnectOptions } from '../../../etcd/connect/options.js';
 import type { KnownMember } from '../../../etcd/distributions/known-members.js';
 import { readRescues } from '../../../etcd/identity/rescue-record.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
-import { buildProbeFailure } from '../../collect/requests.js';
+import { buildProbeFailure, captureResult, createTimeoutSignal } from '../../collect/requests.js';
 import type { ClusterEvidence, MemberEvidence, ProbeResult } from '../../etcd/evidence.js';
 import { findHostEtcd, findMemberOnHost, sharesUrl } from '../../etcd/host.js';
 import { listSplitCandidates } from '../../etcd/split-brain.js';
@@ -25,7 +26,7 @@ interface SplitSearch extends Pick<ProbePorts, 'signal' | 'nowMs'> {
 
 /** Sends no request unless there are former members, or members that may run in another cluster. */
 export async function findSplit(evidence: ClusterEvidence, search: SplitSearch): Promise<SplitEvidence> {
-  const { host, options, environment } = search;
+  const { host, environment } = search;
   const etcd = findHostEtcd(evidence);
   const rescues = await readRescues(environment);
   const { former = [], earlier } =
@@ -35,8 +36,8 @@ export async function findSplit(evidence: ClusterEvidence, search: SplitSearch):
   const ports: ProbePorts = {
     ...search,
     peerTls: etcd && (await readPeerTls(host, etcd)),
-    connect(endpoint) {
-      const opened = openClient(endpoint, options, evidence);
+    async connect(endpoint) {
+      const opened = await openClient(endpoint, search, evidence);
       clients.push(...(opened.known ? [opened.value] : []));
       return opened;
     },
@@ -91,11 +92,11 @@ function addReachableUrls(member: MemberEvidence, evidence: ClusterEvidence): Kn
 }
 
 /** Each side needs a client of its own, because a client stays with one cluster and has one login. */
-function openClient(
+async function openClient(
   endpoint: string,
-  options: ConnectOptions,
+  { options, signal, nowMs }: SplitSearch,
   { members }: ClusterEvidence,
-): ProbeResult<EtcdClient> {
+): Promise<ProbeResult<EtcdClient>> {
   const isSecure = (url: string): boolean => /^https:/iu.test(url);
   if (!isSecure(endpoint) && options.endpoints.some(isSecure)) {
     return buildProbeFailure('not-asked', `${endpoint} is not asked, because this connection uses TLS`);
@@ -103,12 +104,21 @@ function openClient(
   // Anybody may have the address of a former member by now.
   const trusted = [...options.endpoints, ...members.flatMap(({ clientUrls }) => clientUrls)];
   const isVerified = isSecure(endpoint) && options.tls?.skipVerify !== true;
-  if (options.user !== undefined && !isVerified && !sharesUrl([endpoint], trusted)) {
-    return buildProbeFailure(
-      'not-asked',
-      `the password is not sent to ${endpoint} without verified TLS, so run triage on that host`,
-    );
-  }
   const alone = { ...options, endpoints: [endpoint], otherMembers: undefined, readKnownMembers: undefined };
-  return { known: true, value: createEtcdClient(alone, systemEnvironment) };
+  if (options.user === undefined || isVerified || sharesUrl([endpoint], trusted)) {
+    return { known: true, value: createEtcdClient(alone, systemEnvironment) };
+  }
+  // A member that lost its data has lost the users too, so it needs no login.
+  const client = createEtcdClient({ ...alone, user: undefined }, systemEnvironment);
+  const read = await captureResult(findProbeKey(client, createTimeoutSignal({ client, signal, nowMs })));
+  if (read.known) {
+    return { known: true, value: client };
+  }
+  client.close();
+  return read.why.reason === 'not-permitted'
+    ? buildProbeFailure(
+        'not-asked',
+        `the password is not sent to ${endpoint} without verified TLS, so run triage on that host`,
+      )
+    : read;
 }

@@ -14,7 +14,7 @@ export interface ProbePorts {
   readonly peerTls: PeerTls | undefined;
   readonly signal: AbortSignal;
   /** Opens a client of this endpoint alone, or says why the credentials must not go there. */
-  connect(endpoint: string): ProbeResult<EtcdClient>;
+  connect(endpoint: string): Promise<ProbeResult<EtcdClient>>;
   nowMs(): number;
 }
 
@@ -97,7 +97,7 @@ async function requestCluster(
   if (endpoint === undefined) {
     return buildProbeFailure('not-asked', 'no client URL of the other side can be reached from this host');
   }
-  const connected = connect(endpoint);
+  const connected = await connect(endpoint);
   if (!connected.known) {
     return connected;
   }

@@ -105,7 +105,7 @@ test('a member that accepts connections and does not respond is a gap, and a mem
       peerTls: { ca: undefined, cert: undefined, key: undefined },
       // Ends the request as its timeout would.
       signal: stop.signal,
-      connect: () => buildProbeFailure('not-asked', ''),
+      connect: async () => buildProbeFailure('not-asked', ''),
       nowMs: Date.now,
     };
     const former = await collectGaps(() => probeFormerMember(createMember({ peerUrls: [url] }), ports));
