@@ -49,7 +49,7 @@ async function detect(host: HostFiles): Promise<Candidate | undefined> {
       : await readFiles(host, unit?.launch?.files ?? []);
   if (configured === undefined && unit !== undefined) {
     throw new ConnectionError(
-      `${unit.evidence} sets no address, so etcd uses its default, which is tried below.`,
+      `${unit.evidence} sets no address, so etcd uses its default, 127.0.0.1:2379.`,
       'unconfigured',
     );
   }
