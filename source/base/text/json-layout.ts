@@ -74,6 +74,11 @@ export class JsonLayout {
     return [...this.#pieces, this.#tokens.join('')].join('');
   }
 
+  /** The offset of the next token. After a failure, it is the token that is not valid. */
+  get offset(): number {
+    return this.#at;
+  }
+
   #skip(): void {
     while (this.#at < this.#text.length && isBlank(this.#text.charAt(this.#at))) {
       this.#at += 1;

@@ -28,6 +28,13 @@ export interface Conflict {
 export type EditStage =
   /** The user's editor has the terminal. */
   | { readonly kind: 'editor'; readonly start: EditorStart }
+  /** The edited text no longer parses. `start` opens the editor with it. */
+  | {
+      readonly kind: 'malformed';
+      readonly start: EditorStart;
+      readonly draft: Draft;
+      readonly problem: string;
+    }
   | { readonly kind: 'planning'; readonly draft: Draft | undefined }
   | {
       readonly kind: 'refused';
@@ -71,7 +78,9 @@ export type EditEvent =
   | { readonly type: 'undo-wanted'; readonly bypasses: boolean }
   /** Restores the key that was last deleted in this session. */
   | { readonly type: 'undelete-wanted' }
-  | { readonly type: 'edited'; readonly edited: Edited }
+  /** `problem` says where the text no longer parses. */
+  | { readonly type: 'edited'; readonly edited: Edited; readonly problem?: string | undefined }
+  | { readonly type: 'malformed-edited' | 'malformed-accepted' }
   | {
       readonly type: 'write-planned';
       readonly request: WriteRequest | undefined;
@@ -111,7 +120,12 @@ export type UndoTarget =
   | { readonly kind: 'value'; readonly stored: StoredValue };
 
 export type EditEffect =
-  | { readonly type: 'open-editor'; readonly key: ByteString; readonly text: Uint8Array }
+  | {
+      readonly type: 'open-editor';
+      readonly key: ByteString;
+      readonly text: Uint8Array;
+      readonly base: Uint8Array;
+    }
   | { readonly type: 'plan-write'; readonly request: WriteRequest; readonly contextName: string }
   | {
       readonly type: 'plan-undo';

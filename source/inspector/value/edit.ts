@@ -134,7 +134,7 @@ const encoder = new TextEncoder();
 
 function openEditor(state: ValueState, start: EditorStart): ValueStep {
   return step(setStage(state, { kind: 'editor', start }), [
-    { type: 'open-editor', key: start.key, text: start.text },
+    { type: 'open-editor', key: start.key, text: start.text, base: start.base ?? new Uint8Array() },
   ]);
 }
 
@@ -242,7 +242,7 @@ function startUndelete(state: ValueState): ValueStep {
   ]);
 }
 
-function applyEditorResult(state: ValueState, result: Edited): ValueStep {
+function applyEditorResult(state: ValueState, result: Edited, problem: string | undefined): ValueStep {
   const { stage } = state.edit;
   if (stage?.kind !== 'editor') {
     return step(state);
@@ -257,13 +257,18 @@ function applyEditorResult(state: ValueState, result: Edited): ValueStep {
       if (conflict === undefined && Buffer.compare(start.text, start.base ?? new Uint8Array()) === 0) {
         return showWarning(setStage(state, undefined), 'Nothing was written: the text was not changed.');
       }
-      return planEditedText(state, start, start.text);
+      return planEditedText(state, start, start.text, problem);
     case 'text':
-      return planEditedText(state, start, result.text);
+      return planEditedText(state, start, result.text, problem);
   }
 }
 
-function planEditedText(state: ValueState, start: EditorStart, text: Uint8Array): ValueStep {
+function planEditedText(
+  state: ValueState,
+  start: EditorStart,
+  text: Uint8Array,
+  syntaxProblem: string | undefined,
+): ValueStep {
   const request: WriteRequest = {
     change: 'edit',
     key: toBytes(start.key),
@@ -278,7 +283,20 @@ function planEditedText(state: ValueState, start: EditorStart, text: Uint8Array)
     const conflict = { ...start.conflict, draft: { ...draft, base: start.conflict.draft.base }, problem };
     return step(setStage(state, { kind: 'conflict', conflict }));
   }
-  return planWrite(state, draft);
+  return syntaxProblem === undefined
+    ? planWrite(state, draft)
+    : step(setStage(state, { kind: 'malformed', start: { ...start, text }, draft, problem: syntaxProblem }));
+}
+
+function resolveMalformed(state: ValueState, isAccepted: boolean): ValueStep {
+  const { stage } = state.edit;
+  if (stage?.kind !== 'malformed') {
+    return step(state);
+  }
+  const { start, draft, problem } = stage;
+  return isAccepted
+    ? planWrite(state, { ...draft, request: { ...draft.request, remarks: [problem] } })
+    : openEditor(state, start);
 }
 
 function showWritePlan(
@@ -409,7 +427,7 @@ function reduceConflict(
 /** Closes the dialog and keeps the user's text. In a conflict, the text is dropped. */
 function leaveEdit(state: ValueState): ValueStep {
   const { stage } = state.edit;
-  const draft = stage?.kind === 'planning' || stage?.kind === 'refused' ? stage.draft : undefined;
+  const draft = stage !== undefined && 'draft' in stage ? stage.draft : undefined;
   return step(setStage(state, draft === undefined ? undefined : { kind: 'kept', draft }));
 }
 
@@ -428,7 +446,10 @@ export function reduceEdit(state: ValueState, event: EditEvent): ValueStep {
     case 'undelete-wanted':
       return startUndelete(state);
     case 'edited':
-      return applyEditorResult(state, event.edited);
+      return applyEditorResult(state, event.edited, event.problem);
+    case 'malformed-edited':
+    case 'malformed-accepted':
+      return resolveMalformed(state, event.type === 'malformed-accepted');
     case 'write-planned':
       return showWritePlan(state, event);
     case 'write-ended':

@@ -178,6 +178,8 @@ const reduceParts: Reduce<ValueState, ValueEvent, ValueEffect> = (state, event) 
     case 'undo-wanted':
     case 'undelete-wanted':
     case 'edited':
+    case 'malformed-edited':
+    case 'malformed-accepted':
     case 'write-planned':
     case 'write-ended':
     case 'write-left':

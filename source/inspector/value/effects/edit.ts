@@ -25,9 +25,13 @@ export async function runEditEffect(
   dispatch: Dispatch,
 ): Promise<void> {
   switch (effect.type) {
-    case 'open-editor':
-      dispatch({ type: 'edited', edited: await editValue(effect, services) });
+    case 'open-editor': {
+      const { findBrokenSyntax } = await import('../../../actions/edit/syntax.js');
+      const edited = await editValue(effect, services);
+      const text = Buffer.from(edited.kind === 'text' ? edited.text : effect.text).toString();
+      dispatch({ type: 'edited', edited, problem: findBrokenSyntax(plainText(effect.base) ?? '', text) });
       return;
+    }
     case 'plan-write': {
       const { request, contextName } = effect;
       dispatch({
@@ -43,18 +47,20 @@ export async function runEditEffect(
 }
 
 async function editValue(
-  { key, text }: Extract<EditEffect, { type: 'open-editor' }>,
+  { key, text, base }: Extract<EditEffect, { type: 'open-editor' }>,
   services: Services,
 ): Promise<Edited> {
   const limit = await findWriteLimit(services.client, toBytes(key));
   if (limit !== undefined) {
     return { kind: 'failed', reason: limit };
   }
-  const laidOut = layOutJson(plainText(text) ?? '');
+  const ofText = layOutJson(plainText(text) ?? '');
+  // A text that an earlier edit has broken is still laid out, and returns to one line once it is valid.
+  const laidOut = ofText ?? layOutJson(plainText(base) ?? '');
   if (laidOut === undefined) {
     return editText(text, suffixOf(text), services);
   }
-  const changed = await editText(Buffer.from(laidOut.text), '.json', services);
+  const changed = await editText(ofText === undefined ? text : Buffer.from(ofText.text), '.json', services);
   // The editor may have saved another encoding. Its bytes stay as they are, and the plan names the change.
   if (changed.kind !== 'text' || plainText(changed.text) === undefined) {
     return changed;

@@ -31,6 +31,8 @@ export function valueDialog(state: ValueState, size: PaneSize): ValueDialog | un
       return planningView;
     case 'refused':
       return refusedView(stage.change, stage.refusal, columns);
+    case 'malformed':
+      return malformedView(stage.draft, stage.problem, columns);
     case 'conflict':
       return conflictView(stage.conflict, columns);
     case 'editor':
@@ -75,6 +77,35 @@ function refusedView(change: Change, { reason, mayBypass }: Refusal, width: numb
       [span('Nothing was done.', 'dim')],
     ],
     bindings: [createLeaveBinding('close', 'close')],
+  };
+}
+
+function malformedView({ request }: Draft, problem: string, width: number): ValueDialog {
+  return {
+    title: [span(`Edit ${keyText(request.key)}`, 'plain', true)],
+    tone: 'warning',
+    lines: [
+      ...paragraph(problem, width, 'warning'),
+      [],
+      [span('Nothing was written. Your text is kept.', 'dim')],
+    ],
+    bindings: [
+      {
+        keys: ['e', 'return'],
+        action: 'value.edit-again',
+        description: 'open your text in the editor again',
+        hint: 'edit again',
+        run: () => [{ type: 'malformed-edited' }],
+      },
+      {
+        keys: ['w'],
+        action: 'value.write-anyway',
+        description: 'plan to write the text as it is',
+        hint: 'write anyway',
+        run: () => [{ type: 'malformed-accepted' }],
+      },
+      createLeaveBinding('cancel', 'cancel; nothing is written'),
+    ],
   };
 }
 

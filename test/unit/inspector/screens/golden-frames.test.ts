@@ -60,6 +60,7 @@ const dialogs: {
     planning: 'value-edit-planning',
     refused: 'value-edit-refused',
     confirming: 'value-edit-plan',
+    malformed: 'value-edit-malformed',
     kept: undefined,
     conflict: 'value-edit-conflict',
   },

@@ -251,3 +251,27 @@ test('the plan of an edit shows the change first, and the etcdctl command last',
     assert.match(screen.frame, /Changes.*\+500.*What happens.*Undo.*Same as.*etcdctl/su);
   });
 });
+
+async function confirmWrite(screen: Screen): Promise<void> {
+  await settleUntil(screen, 'to confirm');
+  await screen.press('pagedown', 'pagedown');
+  await screen.type('prod-a\r');
+  await settleUntil(screen, '─ done');
+}
+
+for (const [size, key, expected] of [
+  [sizes[0], 'e', '{"rate":300}\n'],
+  [sizes[1], 'w', '{\n  "rate": 3oo\n}'],
+] as const) {
+  test(`an edit that breaks JSON says where, and continues with ${key}`, async (t) => {
+    const place = await placeWith(t, 'sed -i -e s/3oo/300/ -e s/200/3oo/ "$1"');
+    await withKey(place, size, limits, async (screen, client) => {
+      await screen.press('e');
+      await settleUntil(screen, 'no longer valid JSON: see line 2, column 11');
+      assertGolden(screen, `value-edit-malformed-${size.join('x')}`);
+      await screen.press(key);
+      await confirmWrite(screen);
+      assert.equal(storedText(client, limits[0]), expected);
+    });
+  });
+}
