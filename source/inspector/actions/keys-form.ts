@@ -32,7 +32,10 @@ export const keysFields: Readonly<Record<KeysRequest['action'], readonly KeysFie
   delete: [],
   export: ['file'],
   import: ['file'],
+  save: ['file'],
 };
+
+export const writesOnlyFile = ({ action }: KeysRequest): boolean => action === 'export' || action === 'save';
 
 export function createKeysForm(request: KeysRequest): KeysForm {
   const [field] = keysFields[request.action];
@@ -40,6 +43,9 @@ export function createKeysForm(request: KeysRequest): KeysForm {
 }
 
 function suggestText({ action, key }: KeysRequest): string {
+  if (action === 'save') {
+    return key.match(/\w[\w.-]*/gu)?.at(-1) ?? 'value';
+  }
   if (action === 'export') {
     return `${key.match(/\w[\w.-]*/gu)?.join('-') ?? 'keys'}.json`;
   }

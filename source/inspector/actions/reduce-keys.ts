@@ -1,11 +1,18 @@
 import { explainNoPlan } from '../state/session.js';
 import { step } from '../state/step.js';
 import { createConfirmation } from './dialog.js';
-import { checkAnswer, createKeysForm, type KeysForm, type KeysRequest, keysFields } from './keys-form.js';
+import {
+  checkAnswer,
+  createKeysForm,
+  type KeysForm,
+  type KeysRequest,
+  keysFields,
+  writesOnlyFile,
+} from './keys-form.js';
 import type { ActionsEvent, ActionsState, ActionsStep } from './state.js';
 
 export function beginKeysAction(state: ActionsState, request: KeysRequest): ActionsStep {
-  const obstacle = request.action === 'export' ? undefined : explainNoPlan(state);
+  const obstacle = writesOnlyFile(request) ? undefined : explainNoPlan(state);
   if (obstacle !== undefined) {
     return step(state, [], [{ type: 'notify', tone: 'warning', text: obstacle }]);
   }

@@ -148,7 +148,9 @@ export type Intent =
   /** Begin an action on a key or a prefix. A new key gets `key` as its beginning. */
   | {
       readonly type: 'change-keys';
-      readonly action: 'new' | 'copy' | 'rename' | 'delete' | 'export' | 'import';
+      readonly action: 'new' | 'copy' | 'rename' | 'delete' | 'export' | 'import' | 'save';
+      /** The bytes that `save` writes to a file. */
+      readonly value?: Uint8Array;
       readonly key: ByteString;
       readonly isPrefix: boolean;
       /** The past revision that is shown; undefined for the present. */

@@ -20,6 +20,7 @@ import { findLostKey } from './lost-key.js';
 import { reduceOwners } from './owners.js';
 import { reduceFolds } from './reduce-folds.js';
 import { fitView, reduceView, resetView } from './reduce-view.js';
+import { requestSave } from './save.js';
 import { reduceSearch, repeatSearch } from './search.js';
 import {
   initialLive,
@@ -201,6 +202,8 @@ const reduceParts: Reduce<ValueState, ValueEvent, ValueEffect> = (state, event) 
     case 'hex-toggled':
     case 'mask-toggled':
       return reduceView(state, event);
+    case 'save-wanted':
+      return step(state, [], requestSave(state));
     case 'kubectl-copied':
       return copyKubectl(state);
     case 'restore-wanted': {

@@ -137,6 +137,7 @@ export type ValueEvent =
   | { readonly type: 'hex-toggled' }
   | { readonly type: 'mask-toggled' }
   | { readonly type: 'kubectl-copied' }
+  | { readonly type: 'save-wanted' }
   /** Offers to bring back the key, which is gone. */
   | { readonly type: 'restore-wanted' }
   | { readonly type: 'value-reload' };

@@ -15,8 +15,9 @@ import { readAuditLog } from '../../../actions/plans/audit-file.js';
 import { type PlanResult, refusePlan } from '../../../actions/plans/plan.js';
 import { toBytes } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
-import { formatCount } from '../../../base/text/quantities.js';
+import { byteSize, formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { writeUserFile } from '../../../etcd/files/user-file.js';
 import { reasonOf } from '../../../etcd/snapshots/snapshot-file.js';
 import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
@@ -125,6 +126,11 @@ async function perform(
     case 'export': {
       const { message } = await exportKeys(ports, { selection, path, revision, overwrites: false });
       return { type: 'keys-finished', text: message };
+    }
+    case 'save': {
+      const { value = new Uint8Array() } = form.request;
+      await writeUserFile(path, 'new', (file) => file.append(value));
+      return { type: 'keys-finished', text: `Saved ${byteSize(value.length)} to ${safeText(path)}.` };
     }
     case 'import': {
       const file = await readBoundedFile(path, keyFileBytesMax, ports.signal)

@@ -4,7 +4,7 @@ import { safeText } from '../../../base/text/safe-text.js';
 import type { DialogModel } from '../../components/pane-model.js';
 import { labelledRows, paragraph } from '../../components/plan-rows.js';
 import { noSnapshot } from '../choose.js';
-import { type KeysField, type KeysForm, type KeysRequest, keysFields } from '../keys-form.js';
+import { type KeysField, type KeysForm, type KeysRequest, keysFields, writesOnlyFile } from '../keys-form.js';
 import type { ActionsEvent, ActionsState } from '../state.js';
 import { cancel, close, createEnterBinding } from './bindings.js';
 import { fieldView } from './fields.js';
@@ -27,6 +27,7 @@ function describeTitle({ action, key, isPrefix }: KeysRequest): string {
     delete: `Delete ${subject}`,
     export: `Export ${subject}`,
     import: 'Import keys',
+    save: `Save the value of ${subject}`,
   };
   return titles[action];
 }
@@ -44,6 +45,9 @@ function describeField(field: KeysField, { action, isPrefix }: KeysRequest): str
     case 'snapshot':
       return `Type a file on this host to save a snapshot first, or ${noSnapshot} to skip the snapshot.`;
     case 'file':
+      if (action === 'save') {
+        return 'Type a new file on this host. It gets the bytes that etcd stores, neither decoded nor decrypted, and only you can read it.';
+      }
       return action === 'export'
         ? 'Type a new file on this host. It gets the stored values of one revision, secrets too, and only you can read it.'
         : 'Type a file on this host, from an export or from etcdctl get -w json. The plan shows what would change.';
@@ -67,7 +71,7 @@ export function keysFormView(form: KeysForm, width: number): DialogModel<Actions
   }
   const fields = keysFields[request.action];
   const earlier = fields.slice(0, fields.indexOf(field));
-  const last = request.action === 'export' ? 'write' : 'plan';
+  const last = writesOnlyFile(request) ? 'write' : 'plan';
   const lines = [
     ...earlier.flatMap((each) => labelledRows(labels[each], [safeText(answers[each] ?? '')], width)),
     ...(note === undefined ? [] : paragraph(note, width)),

@@ -6,6 +6,7 @@ import { explainNoKubectl } from '../kubectl.js';
 import { findLostKey } from '../lost-key.js';
 import { explainNoOwner } from '../owners.js';
 import { explainNoFold, explainNoLine } from '../reduce-folds.js';
+import { explainNoSave } from '../save.js';
 import { explainNoHits, explainNoSearch } from '../search.js';
 import {
   isDiff,
@@ -256,6 +257,14 @@ const changeBindings: readonly ValueBinding[] = [
     hint: 'edit',
     disabled: explainNoEdit,
     run: () => [{ type: 'edit-wanted', bypasses: false }],
+  },
+  {
+    keys: ['ctrl+s'],
+    action: 'value.save',
+    changes: 'this-host',
+    description: 'save the stored bytes of the value as a file',
+    disabled: explainNoSave,
+    run: () => [{ type: 'save-wanted' }],
   },
   {
     keys: ['u'],

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { chmod, readdir, readFile, writeFile } from 'node:fs/promises';
+import { chmod, readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
 import { emptyFolder } from '../../../support/empty-folder.js';
@@ -275,3 +275,35 @@ for (const [size, key, expected] of [
     });
   });
 }
+
+test('ctrl+s saves the stored bytes in a private file, and replaces no file', async (t) => {
+  const place = await placeWith(t, 'true');
+  const bytes = Buffer.from([0, 255, 13, 10, 27]);
+  await withKey(place, sizes[1], ['/config/blob', bytes], async (screen) => {
+    const saveAs = async (name: string) => {
+      await screen.press('ctrl+u');
+      await screen.paste(path.join(place.directory, name));
+      await screen.press('return');
+    };
+    await screen.press('ctrl+s');
+    await saveAs('editor');
+    await settleUntil(screen, 'exists');
+    await saveAs('blob');
+    await settleUntil(screen, 'Saved 5 B');
+    const file = path.join(place.directory, 'blob');
+    assert.deepEqual([await readFile(file), (await stat(file)).mode & 0o777], [bytes, 0o600]);
+  });
+});
+
+test('ctrl+s does not save a masked secret', async (t) => {
+  const secret = stored('v1', 'Secret', field(1, field(1, 'a')));
+  await withKey(
+    await placeWith(t, 'true'),
+    sizes[1],
+    ['/registry/secrets/default/a', secret],
+    async (screen) => {
+      await screen.press('ctrl+s');
+      assert.match(screen.frame, /Press x to show it, then save it/u);
+    },
+  );
+});
