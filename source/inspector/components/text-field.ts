@@ -22,7 +22,7 @@ export interface TypingHandlers<Event> {
 }
 
 function dropLastCharacter(text: string): string {
-  const last = [...graphemes.segment(text)].at(-1);
+  const last = graphemes.segment(text).containing(text.length - 1);
   return last === undefined ? text : text.slice(0, last.index);
 }
 

@@ -45,12 +45,14 @@ export function pressesOf(chunk: string): readonly KeyPress[] {
 const pastedMax = 4_096;
 
 /**
- * Turns pasted text into presses that only type. Line ends and tabs become blanks, so that a paste can
- * neither submit a field nor leave it. Text after 4,096 UTF-16 units is dropped.
+ * Turns pasted text into one press that only types, so that a paste can neither submit a field nor leave it.
+ * In its `text`, line ends and tabs become blanks, and everything after 4,096 UTF-16 units is dropped.
  */
-export function pastedPresses(text: string): readonly KeyPress[] {
+export function pastedPress(text: string): KeyPress {
   const line = text.slice(0, pastedMax).replaceAll(/[\r\n\t]+/g, ' ');
-  return pressesOf(line).filter((press) => press.text !== '');
+  const typed = pressesOf(line).map((press) => press.text);
+  // Terminals send a pasted line end as a carriage return.
+  return { name: 'paste', text: typed.join(''), pasted: text.replaceAll(/\r\n?/g, '\n') };
 }
 
 /** Returns the binding of a key. Bindings of one list never share a key. */

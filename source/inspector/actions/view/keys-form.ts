@@ -37,7 +37,7 @@ function describeField(field: KeysField, { action, isPrefix }: KeysRequest): str
     case 'key':
       return 'Type the whole name of the key.';
     case 'value':
-      return 'Type its value, as one line. To edit it later in your editor, press e in Value.';
+      return 'Type its value, or paste several lines. To edit it later in your editor, press e in Value.';
     case 'ttl':
       return 'Type a TTL, such as 60 (seconds), 10m or 2h. Leave it empty for a key that does not expire.';
     case 'target':
@@ -53,6 +53,12 @@ function describeField(field: KeysField, { action, isPrefix }: KeysRequest): str
         : 'Type a file on this host, from an export or from etcdctl get -w json. The plan shows what would change.';
   }
 }
+
+const shownMax = 300;
+
+/** A pasted value may be a whole file. */
+const showEnd = (text: string): string =>
+  safeText(text.length > shownMax ? `…${text.slice(-shownMax).toWellFormed()}` : text);
 
 export function keysFormView(form: KeysForm, width: number): DialogModel<ActionsState, ActionsEvent> {
   const { request, answers, field, progress, note, problem } = form;
@@ -73,13 +79,19 @@ export function keysFormView(form: KeysForm, width: number): DialogModel<Actions
   const earlier = fields.slice(0, fields.indexOf(field));
   const last = writesOnlyFile(request) ? 'write' : 'plan';
   const lines = [
-    ...earlier.flatMap((each) => labelledRows(labels[each], [safeText(answers[each] ?? '')], width)),
+    ...earlier.flatMap((each) => labelledRows(labels[each], [showEnd(answers[each] ?? '')], width)),
     ...(note === undefined ? [] : paragraph(note, width)),
     ...paragraph(describeField(field, request), width),
   ];
   const enter = createEnterBinding(earlier.length + 1 < fields.length ? 'next' : last, 'accept the answer');
   return {
-    ...fieldView(describeTitle(request), `${labels[field]}:`, form, lines, width),
+    ...fieldView(
+      describeTitle(request),
+      `${labels[field]}:`,
+      { text: showEnd(form.text), problem },
+      lines,
+      width,
+    ),
     bindings: [enter, cancel],
   };
 }

@@ -187,6 +187,9 @@ function findTypingHandler(state: ActionsState): ((key: KeyPress) => readonly Ac
     case 'report-file':
       return handleTyping(dialog.text);
     case 'keys-form':
+      if (dialog.field === 'value') {
+        return (key) => handleTyping(dialog.text)({ ...key, text: key.pasted ?? key.text });
+      }
       return dialog.field === undefined || dialog.progress !== undefined ? null : handleTyping(dialog.text);
     case 'confirm':
       return asksForName(state, dialog.plan) ? handleTyping(dialog.typed) : null;

@@ -1,6 +1,6 @@
 import type { Key } from 'ink';
 import type { KeyPress } from '../../keymap/binding.js';
-import { pastedPresses, pressesOf } from '../../keymap/key-press.js';
+import { pastedPress, pressesOf } from '../../keymap/key-press.js';
 
 /** Turns Ink's input into key presses and pastes. */
 
@@ -56,5 +56,5 @@ export function parseInput(input: string, key: Key): Input {
 
 /** Turns text that the terminal marked as pasted (bracketed paste) into key presses. */
 export function parsePaste(text: string): Input {
-  return { presses: pastedPresses(text), isPaste: true };
+  return { presses: [pastedPress(text)], isPaste: true };
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { Binding } from '../../../../source/inspector/keymap/binding.js';
-import { findBinding, pastedPresses, pressesOf } from '../../../../source/inspector/keymap/key-press.js';
+import { findBinding, pastedPress, pressesOf } from '../../../../source/inspector/keymap/key-press.js';
 import { hintsOf, keyLabels } from '../../../../source/inspector/keymap/labels.js';
 
 const names = (chunk: string): readonly string[] => pressesOf(chunk).map(({ name }) => name);
@@ -26,10 +26,10 @@ describe('presses', () => {
   });
 
   test('lets a paste only type', () => {
-    const presses = pastedPresses('rm -rf\r\n\tq\x1b\x03');
-    assert.equal(presses.map(({ text }) => text).join(''), 'rm -rf q');
-    assert.equal(pastedPresses('x'.repeat(1_000_000)).length, 4_096);
-    assert.ok(presses.every(({ name }) => !['return', 'tab', 'escape'].includes(name)));
+    const press = pastedPress('rm -rf\r\n\tq\x1b\x03');
+    assert.equal(press.text, 'rm -rf q');
+    assert.equal(pastedPress('x'.repeat(1_000_000)).text.length, 4_096);
+    assert.ok(!['return', 'tab', 'escape'].includes(press.name));
   });
 });
 

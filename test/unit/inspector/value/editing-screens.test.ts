@@ -307,3 +307,15 @@ test('ctrl+s does not save a masked secret', async (t) => {
     },
   );
 });
+
+test('a new key gets a pasted value whole, with its line ends and tabs', async (t) => {
+  const value = `a:\n\tb: ${'x'.repeat(5_000)}\n\nc: 1\n`;
+  await withKey(await placeWith(t, 'true'), sizes[1], limits, async (screen, client) => {
+    await screen.press('1', 'N', 'ctrl+u');
+    await screen.type('/new\r');
+    await screen.paste(value.replaceAll('\n', '\r'));
+    await screen.press('return', 'return');
+    await confirmWrite(screen);
+    assert.equal(storedText(client, '/new'), value);
+  });
+});
