@@ -133,6 +133,18 @@ function listConfirmBindings(plan: MaintenancePlan, isOnlyShown: boolean, { forb
   ];
 }
 
+const repeatedKeysMax = 3;
+
+/** The Undelete dialog has just listed the keys, so the operator need not page through them again. */
+function shortenPreview(plan: MaintenancePlan): MaintenancePlan {
+  const { action, preview } = plan;
+  if (action !== 'undelete' || preview === undefined || preview.lines.length <= repeatedKeysMax + 1) {
+    return plan;
+  }
+  const lines = [...preview.lines.slice(0, repeatedKeysMax), '… and the other keys that were found'];
+  return { ...plan, preview: { ...preview, lines } };
+}
+
 function confirmView(
   dialog: Extract<ActionsDialog, { kind: 'confirm' }>,
   state: ActionsState,
@@ -148,7 +160,7 @@ function confirmView(
     lines: [
       ...(isOnlyShown ? readOnlyRows(state.forbidsWrites, width) : []),
       ...(canRun(plan) ? [] : [...obstacleRows(plan, width), [], ...nextRows(plan, width)]),
-      ...planRows(addUndoShortcut(dialog), state.commandFlags, showsSecrets, width),
+      ...planRows(shortenPreview(addUndoShortcut(dialog)), state.commandFlags, showsSecrets, width),
     ],
     ...(asksForName(state, plan) ? { prompt: { label, text: typed } } : {}),
     bindings: listConfirmBindings(plan, isOnlyShown, state),
