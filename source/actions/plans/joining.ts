@@ -18,6 +18,9 @@ import { findNewMember, findQuotaFlag, hostOf, sharePeerUrl } from './new-member
 import type { NewMember, PlanStep } from './plan.js';
 import { describeTolerance } from './tolerance.js';
 
+export const manualStartText =
+  'Shows what to start on its host, and waits until it has all data. You can stop the wait, and continue later.';
+
 /** The steps that are left until the new member votes, and what they do. */
 export interface Joining {
   readonly steps: readonly PlanStep[];
@@ -48,7 +51,7 @@ export function planJoining(
     ],
     happens: [
       ...(isListed ? [] : [describeAddition(member, isAdded)]),
-      'Shows what to start on its host, and waits until it has all data. You can stop the wait, and continue later.',
+      manualStartText,
       `Promotes ${name}: the cluster then has ${describeTolerance(voters, 1)}.`,
     ],
     start: describeStart(evidence, member, clientUrls, without),

@@ -139,7 +139,7 @@ export function beginMemberChange(
   return id === undefined ? step(state) : planMember(state, { kind: change, id });
 }
 
-export const planMember = (state: ActionsState, change: MemberChange): ActionsStep =>
+export const planMember = (state: ActionsState, change: MemberChange | 'add-own'): ActionsStep =>
   beginPlanning(state, 'members', {
     type: 'plan-member-change',
     change,

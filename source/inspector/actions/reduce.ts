@@ -103,13 +103,23 @@ export const reduceActions: Reduce<ActionsState, ActionsEvent, ActionsEffect> = 
 
 function beginSession(
   state: ActionsState,
-  { contextName, writable, forbidsWrites = false, commandFlags, file, source, endpoints }: SessionFacts,
+  {
+    contextName,
+    writable,
+    forbidsWrites = false,
+    commandFlags,
+    file,
+    source,
+    endpoints,
+    ownCluster,
+  }: SessionFacts,
 ): ActionsStep {
   return step({
     ...state,
     contextName,
     isWritable: writable,
     forbidsWrites,
+    canGrow: ownCluster?.canGrow === true,
     isFile: file !== undefined,
     commandFlags: commandFlags ?? noCommandFlags,
     connection: { source, endpoints },

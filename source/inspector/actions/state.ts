@@ -26,6 +26,8 @@ export interface ActionsState {
   /** If false, plans that change the cluster are shown, but cannot be started. */
   readonly isWritable: boolean;
   readonly forbidsWrites: boolean;
+  /** True if this program can start a new member. */
+  readonly canGrow: boolean;
   /** True if a file is shown, which cannot be changed. */
   readonly isFile: boolean;
   /** True while the screen shows the past. No action can be started then. */
@@ -137,7 +139,8 @@ export type ActionsEffect =
   | { readonly type: 'plan-disarm'; readonly alarm: AlarmKind; readonly contextName: string }
   | {
       readonly type: 'plan-member-change';
-      readonly change: MemberChange;
+      /** `add-own` chooses the name and the port of a member that this program starts. */
+      readonly change: MemberChange | 'add-own';
       readonly contextName: string;
     }
   | { readonly type: 'plan-load'; readonly options: LoadOptions; readonly contextName: string }
@@ -158,6 +161,7 @@ export const initialActions: ActionsState = {
   commandFlags: noCommandFlags,
   isWritable: false,
   forbidsWrites: false,
+  canGrow: false,
   isFile: false,
   isPast: false,
   evidence: undefined,

@@ -111,6 +111,9 @@ function submitMember(state: ActionsState, dialog: MemberDialog): ActionsStep {
       ? refuse('Type a peer URL, such as https://10.0.0.4:2380')
       : planMember(state, { kind: 'update', id, peerUrls });
   }
+  if (change === 'add' && state.canGrow && text.trim() === '') {
+    return planMember(state, 'add-own');
+  }
   const member = parseNewMember(text);
   if (member === undefined) {
     return refuse(newMemberProblem);

@@ -236,7 +236,11 @@ class Sessions {
   #factsOf(target: Pick<SessionFacts, 'contextName' | 'source' | 'commandFlags' | 'choiceId'>): SessionFacts {
     const { client, ownMembers, file } = this.#cluster;
     const writable = allowsChanges(this.#options.writable, this.#cluster);
-    const ownCluster = ownMembers && { members: ownMembers.list(), isTemporary: ownMembers.isTemporary };
+    const ownCluster = ownMembers && {
+      members: ownMembers.list(),
+      isTemporary: ownMembers.isTemporary,
+      canGrow: ownMembers.canGrow,
+    };
     const { ignoredFindings } = this.#options.settingsStore?.settings ?? {};
     const { endpoints } = client;
     const { forbidsWrites } = this.#options;

@@ -45,6 +45,7 @@ export interface OwnCluster {
   readonly members: readonly OwnMember[];
   /** True if the data is deleted at the end, so that drills may fill it and drop its history. */
   readonly isTemporary: boolean;
+  readonly canGrow?: boolean | undefined;
 }
 
 /** Facts about the session that stay the same while it runs. */

@@ -1,5 +1,8 @@
+import { existsSync } from 'node:fs';
+import { mkdtemp, rename, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
+import { findFreePorts } from '../free-port.js';
 import { removeTemporaryData } from '../temporary-data.js';
 import { LocalMember } from './member.js';
 import { localUrl } from './member-process.js';
@@ -12,11 +15,19 @@ export interface MemberPorts {
   readonly peerPort: number;
 }
 
+/** Keeps the ports of several members, because their cluster knows each by its peer URL. */
+export const placesFile = 'members.json';
+/** The name of a member that is started alone. Its data is not in a subdirectory. */
+export const singleName = 'local';
+
 /** Members on this host that this program has started. */
 export class LocalCluster {
   readonly isTemporary: boolean;
-  readonly members: readonly LocalMember[];
-  readonly #places: readonly MemberPorts[];
+  /** False for a single member that keeps its data: it gets new ports at each start, so no peer would find it. */
+  readonly canGrow: boolean;
+  #members: readonly LocalMember[];
+  #isClosed = false;
+  #places: readonly MemberPorts[];
   readonly #directory: string;
   readonly #listeners = new Set<() => void>();
   /** Pairs of members between which the network is cut. */
@@ -27,12 +38,17 @@ export class LocalCluster {
     this.#places = places;
     this.#directory = directory;
     this.isTemporary = isTemporary;
-    const isAlone = places.length === 1;
-    this.members = places.map((place) => {
+    const isAlone = places.length === 1 && places[0]?.name === singleName;
+    this.canGrow = isTemporary || !isAlone;
+    this.#members = places.map((place) => {
       const dataDirectory = isAlone ? directory : path.join(directory, place.name);
       const peers = isAlone ? undefined : places;
       return new LocalMember({ ...place, dataDirectory, peers, isTemporary }, () => this.#reportChange());
     });
+  }
+
+  get members(): readonly LocalMember[] {
+    return this.#members;
   }
 
   get clientUrls(): readonly string[] {
@@ -48,6 +64,55 @@ export class LocalCluster {
     const failure = started.find((result) => result.status === 'rejected');
     if (failure !== undefined) {
       throw failure.reason;
+    }
+  }
+
+  /** Starts a member that the cluster already lists. If that fails, it can be tried again. */
+  async add(name: string, peerPort: number): Promise<void> {
+    const clientPort = (await findFreePorts(2)).find((port) => port !== peerPort) ?? 0;
+    const dataDirectory = path.join(this.#directory, name);
+    if (existsSync(dataDirectory)) {
+      // A removed member had this name.
+      await rename(dataDirectory, await mkdtemp(`${dataDirectory}.removed-`));
+    }
+    if (this.#isClosed) {
+      return;
+    }
+    const place = { name, clientPort, peerPort };
+    this.#places = [...this.#places, place];
+    const options = {
+      ...place,
+      dataDirectory,
+      peers: this.#places,
+      isTemporary: this.isTemporary,
+      isJoining: true,
+    };
+    const member = new LocalMember(options, () => this.#reportChange());
+    this.#members = [...this.#members, member];
+    try {
+      await member.start();
+    } catch (error) {
+      await this.remove(name);
+      throw error;
+    }
+    await this.savePlaces();
+  }
+
+  /** Keeps the member's data. */
+  async remove(name: string): Promise<void> {
+    await this.find(name).stop();
+    this.#members = this.#members.filter((member) => member.name !== name);
+    this.#places = this.#places.filter((place) => place.name !== name);
+    this.#applyCuts(this.#cuts.filter((pair) => !pair.includes(name)));
+    await this.savePlaces();
+  }
+
+  /** Lets the next start on this directory find the members. */
+  async savePlaces(): Promise<void> {
+    if (!this.isTemporary && this.canGrow) {
+      const file = path.join(this.#directory, placesFile);
+      await writeFile(`${file}.new`, `${JSON.stringify(this.#places)}\n`, { flush: true });
+      await rename(`${file}.new`, file);
     }
   }
 
@@ -98,6 +163,7 @@ export class LocalCluster {
 
   /** Ends all members, including paused members, and deletes temporary data. */
   async close(): Promise<void> {
+    this.#isClosed = true;
     await Promise.all(this.members.map((member) => member.close()));
     if (this.isTemporary) {
       await removeTemporaryData(this.#directory);

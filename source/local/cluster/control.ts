@@ -39,6 +39,12 @@ export function controlCluster(cluster: LocalCluster, client: EtcdClient): OwnMe
       case 'cut':
       case 'join':
         return cluster.setCut(order.one, order.other, order.type === 'cut');
+      case 'open-peer-port':
+        return cluster.members[0]?.openPeerPort();
+      case 'add':
+        return cluster.add(order.name, order.peerPort);
+      case 'remove':
+        return cluster.remove(order.name);
       case 'write':
         writing = writeSmallValues(client, cluster.find(order.through).clientUrl, stopWriting.signal);
         return writing;
@@ -53,6 +59,7 @@ export function controlCluster(cluster: LocalCluster, client: EtcdClient): OwnMe
   };
   return {
     isTemporary: cluster.isTemporary,
+    canGrow: cluster.canGrow,
     list: () => cluster.list(),
     follow: (listener, signal) => cluster.follow(listener, signal),
     carryOut,

@@ -42,6 +42,8 @@ export interface MemberOptions {
   readonly peerPort: number;
   /** All members of the cluster, including this member. Undefined for a member that runs alone. */
   readonly peers?: readonly { readonly name: string; readonly peerPort: number }[] | undefined;
+  /** True if the cluster exists already. */
+  readonly isJoining?: boolean;
   /** True when the member deletes the data if this program ends first, such as by SIGKILL. */
   readonly isTemporary: boolean;
   /** The size at which the database is full; the default quota if undefined. */
@@ -73,7 +75,11 @@ export function spawnMember(options: MemberOptions): MemberProcess {
     clientUrl: localUrl(clientPort),
     peerUrl: localUrl(peerPort),
     cluster: all.map((each) => `${each.name}=${localUrl(each.peerPort)}`),
-    more: quotaBytes === undefined ? [] : [`--quota-backend-bytes=${quotaBytes}`],
+    more: [
+      ...(quotaBytes === undefined ? [] : [`--quota-backend-bytes=${quotaBytes}`]),
+      ...(peers?.length === 1 ? ['--experimental-cluster'] : []),
+      ...(options.isJoining === true ? ['--initial-cluster-state=existing'] : []),
+    ],
   };
   const node = spawnNode(flags, isTemporary ? { ETCDSCOPE_NODE_DATA: 'until-orphaned' } : {});
   const ready = waitUntilReady(node, name);

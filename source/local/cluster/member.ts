@@ -4,7 +4,7 @@ import type { ProcessState } from './own-members.js';
 
 /** A member of a local cluster. Its process can end and start again on the same data and ports. */
 export class LocalMember {
-  readonly #options: Omit<MemberOptions, 'quotaBytes'>;
+  #options: Omit<MemberOptions, 'quotaBytes'>;
   readonly #onChange: () => void;
   #process: MemberProcess | undefined;
   #state: ProcessState = 'stopped';
@@ -75,6 +75,14 @@ export class LocalMember {
   async restart(quotaBytes?: number): Promise<void> {
     await this.stop();
     await this.start(quotaBytes);
+  }
+
+  /** A member that was started alone opens its peer port only after a restart. */
+  async openPeerPort(): Promise<void> {
+    if (this.#options.peers === undefined) {
+      this.#options = { ...this.#options, peers: [this.#options] };
+      await this.restart();
+    }
   }
 
   /** Lets the member run again, whatever was done to its process. */

@@ -20,6 +20,12 @@ export type Order =
   | { readonly type: ProcessOrder; readonly name: string }
   /** Cuts the network between two members in both directions, or joins it again. */
   | { readonly type: 'cut' | 'join'; readonly one: string; readonly other: string }
+  /** Lets a member that runs alone accept other members. */
+  | { readonly type: 'open-peer-port' }
+  /** Starts a member that was added to the cluster, with an empty data directory. */
+  | { readonly type: 'add'; readonly name: string; readonly peerPort: number }
+  /** Ends a member that was removed from the cluster, and never starts it again. */
+  | { readonly type: 'remove'; readonly name: string }
   /** Writes a few hundred small values through this member. */
   | { readonly type: 'write'; readonly through: string }
   /** Gives each member a small quota, and writes until the database is full. */
@@ -30,6 +36,8 @@ export type Order =
 export interface OwnMembers {
   /** True if the data is deleted at the end, so that drills may fill it and drop its history. */
   readonly isTemporary: boolean;
+  /** True if it can carry out `add`. */
+  readonly canGrow?: boolean;
   list(): readonly OwnMember[];
   /** Calls back after each change of the list, until the signal is aborted. */
   follow(listener: () => void, signal: AbortSignal): void;

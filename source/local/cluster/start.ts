@@ -1,10 +1,10 @@
-import { readdir, writeFile } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import path from 'node:path';
 import { readBoundedFile, smallFileBytesMax } from '../../../node-core/shared/bounded-read.js';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { findFreePorts } from '../free-port.js';
 import { makeTemporaryData } from '../temporary-data.js';
-import { LocalCluster, type MemberPorts } from './cluster.js';
+import { LocalCluster, type MemberPorts, placesFile, singleName } from './cluster.js';
 import { MemberStartError } from './member-process.js';
 
 export interface LocalClusterOptions {
@@ -15,8 +15,6 @@ export interface LocalClusterOptions {
 
 /** A port that was free can be taken by another program before the member listens on it. */
 const startAttempts = 3;
-/** Keeps the ports of several members, because their cluster knows each by its peer URL. */
-const placesFile = 'members.json';
 
 /** Starts one member, or a cluster of several. A directory that holds a cluster gets all its members. */
 export async function startLocalCluster({ count, directory }: LocalClusterOptions): Promise<LocalCluster> {
@@ -33,9 +31,7 @@ export async function startLocalCluster({ count, directory }: LocalClusterOption
     const places = await choosePlaces(count);
     try {
       const cluster = await startAll(places, directory);
-      if (directory !== undefined && count > 1) {
-        await writeFile(path.join(directory, placesFile), `${JSON.stringify(places)}\n`);
-      }
+      await cluster.savePlaces();
       return cluster;
     } catch (error) {
       const mayBePort = error instanceof MemberStartError && error.isListenFailure;
@@ -51,7 +47,7 @@ export async function startLocalCluster({ count, directory }: LocalClusterOption
 async function choosePlaces(count: number): Promise<MemberPorts[]> {
   const ports = await findFreePorts(2 * count);
   return Array.from({ length: count }, (_, position) => ({
-    name: count === 1 ? 'local' : `local${position + 1}`,
+    name: count === 1 ? singleName : `local${position + 1}`,
     clientPort: ports[2 * position] ?? 0,
     peerPort: ports[2 * position + 1] ?? 0,
   }));

@@ -33,6 +33,9 @@ test('etcd 3.6: the inspector follows changes of permissions', async (t) => {
   const ann = inspector(t, endpoint, 'ann');
 
   await t.test('nobody is told that no member responds when a login is missing', async () => {
+    await stranger.see('User:');
+    stranger.type('\x1b');
+    await stranger.unsee('User:');
     await stranger.see('○ not live');
     stranger.type('6');
     const screen = await stranger.see(/the cluster\s+│\n│\s+requires a login, give --user NAME/u);

@@ -2,7 +2,7 @@ import { dirname } from 'node:path';
 import { machineActor, machineFiles, openAuditLog, readAuditLog } from '../../../actions/plans/audit-file.js';
 import { type MemberChange, planMemberChange } from '../../../actions/plans/member-change.js';
 import type { MaintenancePlan, PlanResult } from '../../../actions/plans/plan.js';
-import { type MaintenancePorts, type RunEvent, runPlan } from '../../../actions/plans/run.js';
+import { type MaintenancePorts, runPlan } from '../../../actions/plans/run.js';
 import { LoadMeter } from '../../../actions/prepare/measure-load.js';
 import { prepareLoad } from '../../../actions/prepare/prepare-load.js';
 import {
@@ -29,6 +29,7 @@ import type { EffectSlots, RunEffect } from '../../state/step.js';
 import type { ActionId } from '../list.js';
 import type { ActionsEffect, ActionsEvent } from '../state.js';
 import { findAuditLog } from './find-audit-log.js';
+import { chooseOwnMember, describeOwnStart, runWithOwnMembers } from './own-members.js';
 import { runRepairEffect } from './repair.js';
 
 /** Stops the run of a plan. Each run has an entry while it continues. */
@@ -158,7 +159,7 @@ function createHistoryPorts(services: Services, clock: RevisionClock): HistoryPo
 
 async function prepareMemberChange(
   services: Services,
-  change: MemberChange,
+  change: MemberChange | 'add-own',
   contextName: string,
 ): Promise<PlanResult> {
   const { client, signal, readHost } = services;
@@ -170,7 +171,10 @@ async function prepareMemberChange(
     pause: (ms: number) => new Promise<void>((done) => services.after(ms, done)),
     readAuditLog: () => readAuditLog(findAuditLog(services)),
   };
-  return planMemberChange(await collectMembershipFacts(ports, contextName), change);
+  const facts = await collectMembershipFacts(ports, contextName);
+  const wanted: MemberChange =
+    change === 'add-own' ? { kind: 'add', member: await chooseOwnMember(facts.evidence) } : change;
+  return describeOwnStart(planMemberChange(facts, wanted), services.ownMembers);
 }
 
 async function planRescue(services: Services, commandFlags: CommandFlags): Promise<PlanResult> {
@@ -188,11 +192,15 @@ async function executePlan(plan: MaintenancePlan, services: Services, dispatch: 
   const stop = new AbortController();
   stops.set(plan, stop);
   const either = AbortSignal.any([stop.signal, services.signal]);
-  const reportEvent = (event: RunEvent) => dispatch({ type: 'run-progressed', event });
   const [step] = plan.steps;
   const meter = step?.kind === 'load-test' ? new LoadMeter(services) : undefined;
   await meter?.begin();
-  const result = await runPlan(plan, createPorts(services), either, reportEvent);
+  const result = await runWithOwnMembers(plan, services.ownMembers, stop, (onEvent) =>
+    runPlan(plan, createPorts(services), either, (event) => {
+      dispatch({ type: 'run-progressed', event });
+      onEvent(event);
+    }),
+  );
   const figures = result.outcome === 'done' ? result.steps[0]?.load : undefined;
   const load =
     figures === undefined || step?.kind !== 'load-test' ? undefined : await meter?.judge(step, figures);

@@ -34,7 +34,7 @@ export function dialogView(
     case 'snapshot':
       return snapshotView(dialog, columns);
     case 'member':
-      return memberView(dialog, columns);
+      return memberView(dialog, state.canGrow, columns);
     case 'load':
       return loadView(dialog, columns);
     case 'keys-form':

@@ -99,9 +99,18 @@ const memberTexts = {
   },
 } as const;
 
-export function memberView(dialog: MemberDialog, width: number): FieldView {
+const ownMemberText =
+  'Press ⏎ to start another member on this host, on a free port. You can also type its name and its peer URL.';
+
+export function memberView(dialog: MemberDialog, canGrow: boolean, width: number): FieldView {
   const { title, text, label } = memberTexts[dialog.change];
-  return fieldView(`${title} ${dialog.name}`.trim(), label, dialog, paragraph(text, width), width);
+  return fieldView(
+    `${title} ${dialog.name}`.trim(),
+    label,
+    dialog,
+    paragraph(canGrow && dialog.change === 'add' ? ownMemberText : text, width),
+    width,
+  );
 }
 
 /** How many nodes of Kubernetes each load stands for. */

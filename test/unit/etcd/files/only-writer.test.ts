@@ -17,7 +17,7 @@ const ownFiles = [
   'etcd/identity/rescue-record.ts',
   'inspector/config/settings-file.ts',
   'inspector/value/effects/editor.ts',
-  'local/cluster/start.ts',
+  'local/cluster/cluster.ts',
   'startup/program-files.ts',
   'triage/host-probes/membership/known-clusters.ts',
   'triage/host-probes/backups/stores/store-memory.ts',
