@@ -2,6 +2,7 @@ import { toBytes } from '../../../../base/bytes/byte-string.js';
 import { domainEvent } from '../../../state/app.js';
 import { explainNoPlan } from '../../../state/session.js';
 import { explainNoEdit } from '../../../value/edit.js';
+import { explainNoSave, requestSave } from '../../../value/save.js';
 import { type Selection, type SubjectAction, send } from './action.js';
 import { findObject, openValue } from './object.js';
 
@@ -44,6 +45,18 @@ export const keyActions: readonly SubjectAction[] = [
           : send({ type: 'notify', tone: 'warning', text })),
       ];
     },
+  },
+  {
+    keys: ['ctrl+s'],
+    action: 'selected.save',
+    changes: 'this-host',
+    description: 'save the stored bytes of the value as a file',
+    isOffered: ({ pane }) => pane === 'keys' || pane === 'objects',
+    disabled: ({ app, subject }) =>
+      app.value.key === subject.key && explainNoSave(app.value) === undefined
+        ? undefined
+        : 'Press y to read the value first, and save it there.',
+    run: ({ app }) => send(...requestSave(app.value)),
   },
   {
     keys: ['w'],
