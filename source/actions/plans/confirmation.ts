@@ -2,6 +2,7 @@ import { hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { findUrlHost, isLoopback } from '../../host/network/address-syntax.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import { findHostEtcd } from '../../triage/etcd/host.js';
 
 const hostAndPort = /^(?:\[[^\]]+\]|[^:/]+)(?::(?<port>\d+))?$/u;
 const usualPort = '2379';
@@ -25,4 +26,16 @@ export function confirmationFor(contextName: string, { clusterId, members }: Clu
   const name = first === undefined ? hexId(clusterId ?? 0n) : safeText(first.name);
   const port = loopback?.groups?.['port'] ?? usualPort;
   return port === usualPort ? name : `${name}:${port}`;
+}
+
+/** The inspector's header names a cluster at a loopback address after this host's member, so its dialogs accept that name too. */
+export function findHostAlias(
+  contextName: string,
+  evidence: ClusterEvidence | undefined,
+): string | undefined {
+  if (evidence === undefined || confirmationFor(contextName, evidence) === contextName) {
+    return undefined;
+  }
+  const name = findHostEtcd(evidence)?.name;
+  return name && name !== unnamed ? safeText(name) : undefined;
 }

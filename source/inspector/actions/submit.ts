@@ -1,4 +1,5 @@
 import { parseCompactTarget } from '../../actions/plans/compact-target.js';
+import { findHostAlias } from '../../actions/plans/confirmation.js';
 import { parseLoadOptions } from '../../actions/plans/load/load-options.js';
 import { parseNewMember, parsePeerUrls } from '../../actions/plans/new-member.js';
 import { canRun, changesCluster, type MaintenancePlan } from '../../actions/plans/plan.js';
@@ -93,9 +94,12 @@ function confirmPlan(state: ActionsState, dialog: Extract<ActionsDialog, { kind:
   if (dialog.isStale === true || !canRun(plan) || (isChange && (!state.isWritable || state.isPast))) {
     return step(state);
   }
-  return !isChange || typed.trim() === plan.confirmation
+  return !isChange ||
+    [plan.confirmation, findHostAlias(state.contextName, state.evidence)].includes(typed.trim())
     ? step({ ...state, dialog: { ...createRunningDialog(plan), request } }, [
-        plan.action === 'repair' ? { type: 'confirm-repair', typed } : { type: 'run-plan', plan },
+        plan.action === 'repair'
+          ? { type: 'confirm-repair', typed: plan.confirmation }
+          : { type: 'run-plan', plan },
       ])
     : step({ ...state, dialog: { ...dialog, isMistyped: true } });
 }

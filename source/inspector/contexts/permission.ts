@@ -28,7 +28,7 @@ export function askPermission(state: ContextsState, request: PermissionDialog['r
 export function submitPermission(state: ContextsState, dialog: PermissionDialog): ContextsStep {
   const { name, request } = dialog;
   const typed = dialog.typed.trim();
-  if (typed !== name) {
+  if (typed !== name && typed !== state.alias) {
     // In a plan, the colon of `:write` opens this dialog, and the rest of the command arrives here.
     return step({ ...state, dialog: { ...dialog, typed: '', isMistyped: typed !== 'write' } });
   }

@@ -1,6 +1,6 @@
 // The connection: the switch to another cluster, the login, and the permission to write.
 
-import { confirmationFor } from '../../actions/plans/confirmation.js';
+import { confirmationFor, findHostAlias } from '../../actions/plans/confirmation.js';
 import { clampIndex } from '../../base/text/list-window.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import type { Intent } from '../state/intent.js';
@@ -105,9 +105,13 @@ function leaveDialog(state: ContextsState): ContextsStep {
 }
 
 function nameCluster(state: ContextsState, evidence: ClusterEvidence): ContextsState {
-  const isIdentified = evidence.clusterId !== undefined || evidence.members.some(({ name }) => name !== '');
-  const confirmation = confirmationFor(state.facts?.contextName ?? '', evidence);
-  return isIdentified && confirmation !== state.confirmation ? { ...state, confirmation } : state;
+  const given = state.facts?.contextName ?? '';
+  const alias = findHostAlias(given, evidence);
+  const confirmation =
+    evidence.clusterId === undefined ? (alias ?? state.confirmation) : confirmationFor(given, evidence);
+  return confirmation === state.confirmation && alias === state.alias
+    ? state
+    : { ...state, confirmation, alias };
 }
 
 function askOtherUser(state: ContextsState): ContextsStep {

@@ -57,6 +57,8 @@ export interface ContextsState {
   readonly facts: SessionFacts | undefined;
   /** The name that confirmations ask for. */
   readonly confirmation: string;
+  /** Another name that they accept. */
+  readonly alias?: string | undefined;
   /** The last response to the probes' read. */
   readonly access: 'unknown' | 'granted' | 'refused';
   /** Names of the known clusters, for completion. */
