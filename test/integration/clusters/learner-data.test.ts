@@ -2,19 +2,21 @@ import assert from 'node:assert/strict';
 import { glob, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { chooseVersions, findEtcd, haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { findEtcd, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { spawnEtcd } from '../../support/etcd/etcd-process.js';
+import { type LoginRun, listLoginRuns } from '../../support/etcd/logins.js';
 import { eventuallySucceeds } from '../../support/eventually.js';
 import { freePorts } from '../../support/network/free-ports.js';
-import { everyKey, startHost } from './rescue-host.js';
+import { everyKey, startLoggedInHost } from './rescue-host.js';
 import { connect } from './stopped-member.js';
 
-for (const version of chooseVersions(['3.5', '3.6'])) {
-  test(`etcd ${version}: a learner that has the whole Raft log but not the keys is not promoted`, async (t) => {
+for (const setup of listLoginRuns(['3.5', '3.6'])) {
+  const { version, title } = setup;
+  test(`${title}: a learner that has the whole Raft log but not the keys is not promoted`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;
     }
-    const { etcd, host, client, data, peerUrl, run, powerOff, start } = await startHost(t, version, 1);
+    const { etcd, host, client, data, peerUrl, run, powerOff, start } = await startLoggedInHost(t, setup, 1);
     for (let key = 0; key < 200; key += 1) {
       await client.kv.put({ key: Buffer.from(`old/${key}`) });
     }
@@ -40,9 +42,13 @@ for (const version of chooseVersions(['3.5', '3.6'])) {
       ...[`--initial-cluster=m1=${peerUrl},m2=${newUrl}`, '--initial-cluster-state=existing'],
     ]);
     try {
-      const countKeys = async (url?: string) =>
-        (await connect(t, url).kv.range({ ...everyKey, serializable: true })).count;
-      assert.deepEqual([await countKeys(etcd.endpoints[0]), await countKeys(clientUrl)], [201, 1]);
+      const countKeys = async (url?: string, user?: LoginRun['user']) =>
+        (await connect(t, url, user).kv.range({ ...everyKey, serializable: true })).count;
+      // The learner lacks the users too.
+      assert.deepEqual(
+        [await countKeys(etcd.endpoints[0], setup.user), await countKeys(clientUrl)],
+        [201, 1],
+      );
       for (const flags of [[], ['--wait']]) {
         const { code, stdout, stderr } = await run('member', 'promote', 'm2', '--yes', ...flags);
         assert.equal(code, 1, stdout);

@@ -4,6 +4,7 @@ import type { TestContext } from 'node:test';
 import type { UserCredentials } from '../../../source/etcd/connect/options.js';
 import { type EtcdVersion, findEtcd } from '../../support/etcd/etcd-binaries.js';
 import { spawnEtcd } from '../../support/etcd/etcd-process.js';
+import { createLoginVariables, type LoginRun } from '../../support/etcd/logins.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { createHostTree } from '../../support/hosts/host-tree.js';
 import { runProgram } from '../../support/program/run-program.js';
@@ -75,6 +76,18 @@ export async function startHost(
       return running;
     },
   };
+}
+
+/** Starts the host for an operator who has exported the login. */
+export async function startLoggedInHost(
+  t: TestContext,
+  { version, user }: LoginRun,
+  members: number,
+  flags: readonly string[] = [],
+) {
+  const host = await startHost(t, version, members, flags, user);
+  const env = { ...host.env, ...createLoginVariables(user) };
+  return { ...host, env, run: (...words: readonly string[]) => runProgram(words, { env }) };
 }
 
 export const listKept = async (directory: string) =>
