@@ -22,6 +22,15 @@ export function cursorRow(state: KeysState): TreeRow | undefined {
   return index === undefined ? undefined : rowAt(state.tree, index);
 }
 
+export function findSelectedKey(state: KeysState): ByteString | undefined {
+  if (state.search !== undefined) {
+    const match = state.search.matches[state.search.selected];
+    return match?.isDirectory === false ? match.path : undefined;
+  }
+  const row = cursorRow(state);
+  return row?.kind === 'child' ? row.child.leaf?.key : undefined;
+}
+
 /** The open directory under the cursor, or else the directory that contains the cursor's row. */
 export function cursorDirectory(state: KeysState): ByteString {
   const row = cursorRow(state);
@@ -143,13 +152,19 @@ function continueVisibleListings(state: KeysState): KeysStep {
   return step(effects.length === 0 ? state : { ...state, tree }, effects);
 }
 
-/** Asks the value pane to show the key under the cursor. */
-function showCursorKey(state: KeysState): { readonly state: KeysState; readonly intents: readonly Intent[] } {
-  const row = cursorRow(state);
-  if (row === undefined) {
+/**
+ * Asks the value pane to show the selected key. A match is shown only in the preview, because a better match
+ * can arrive at any time, and must not replace a value that the user has opened.
+ */
+export function showCursorKey(state: KeysState): {
+  readonly state: KeysState;
+  readonly intents: readonly Intent[];
+} {
+  const { search } = state;
+  if (search === undefined ? cursorRow(state) === undefined : !state.isPreviewVisible) {
     return { state, intents: [] };
   }
-  const shown = row.kind === 'child' ? row.child.leaf?.key : undefined;
+  const shown = findSelectedKey(state);
   if (shown === state.shown) {
     return { state, intents: [] };
   }

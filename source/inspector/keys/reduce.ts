@@ -8,10 +8,12 @@ import { applyChanges } from './apply-changes.js';
 import {
   cursorDirectory,
   cursorRow,
+  findSelectedKey,
   type KeysStep,
   moveCursor,
   moveToEnd,
   settleCursor,
+  showCursorKey,
   stopReadingToEnd,
 } from './cursor.js';
 import {
@@ -28,15 +30,22 @@ import {
   type UnsettledStep,
 } from './directories.js';
 import { keepVisitedChildren, withEarlyChildren } from './early-children.js';
+import { followSelectedDirectory, readPreviewedDirectory } from './preview.js';
 import { findUsagePlace, reduceUsage } from './reduce-usage.js';
 import { findKindAt } from './registries.js';
 import { type ChildName, rowIndex, type TreeRow } from './rows.js';
-import { moveMatchSelection, withMatches } from './search.js';
+import { type KeysSearch, moveMatchSelection, newSearch, withMatches } from './search.js';
 import { applyGuessedSeparator, changeSeparator } from './separator.js';
 import { openSingleRoot } from './single-root.js';
 import type { KeysEffect, KeysEvent, KeysState, SoughtRow } from './state.js';
-import { directoryName, isSmall, withDirectory } from './tree.js';
-import { reduceWideSearch, resumeWideSearch, searchLoadedKeys } from './wide-search.js';
+import { directoryName, withDirectory } from './tree.js';
+import {
+  enterSearch,
+  reduceWideSearch,
+  resumeWideSearch,
+  searchLoadedKeys,
+  switchSearch,
+} from './wide-search.js';
 
 export { initialKeys, type KeysEffect, type KeysEvent, type KeysState } from './state.js';
 
@@ -194,26 +203,33 @@ function goToDirectory(state: KeysState, path: ByteString): KeysStep {
     : goToRow(state, { path, isDirectory: true });
 }
 
-/** Repeats a search that was typed before the keys were counted, because the keyspace may be small. */
-function repeatSearch(before: KeysState, next: KeysStep): KeysStep {
-  const { search, tree } = next.state;
-  if (search === undefined || search.wide !== undefined || isSmall(before.tree) || !isSmall(tree)) {
-    return next;
-  }
-  const { state, effects } = searchLoadedKeys(next.state, search.text, search.isTyping);
-  return step(state, [...next.effects, ...effects], next.intents);
+/** Ends every step: stops the reads of a search that was closed, and previews the selection. */
+function followSelection(before: KeysState, next: KeysStep): KeysStep {
+  const isClosed = before.search !== undefined && next.state.search === undefined;
+  const shown =
+    isClosed || next.state.search !== undefined
+      ? showCursorKey(next.state)
+      : { state: next.state, intents: [] };
+  const { state, effects } = followSelectedDirectory(shown.state);
+  return step(
+    state,
+    [...(isClosed ? [stopSearch] : []), ...next.effects, ...effects],
+    [...next.intents, ...shown.intents],
+  );
 }
 
-/** Goes to the selected match in the tree. */
-function goToMatch(state: KeysState): KeysStep {
-  const match = state.search?.matches[state.search.selected];
-  const stopping: readonly KeysEffect[] = state.search?.wide === undefined ? [] : [stopSearch];
+/** Goes to the selected match in the tree. A search without a match is closed once it has ended. */
+function goToMatch(state: KeysState, search: KeysSearch): KeysStep {
+  const match = search.matches[search.selected];
+  const closed = { ...state, search: undefined };
   if (match === undefined) {
-    return step({ ...state, search: undefined }, stopping);
+    return search.isInValues && search.wide === undefined
+      ? enterSearch(state, search)
+      : step(search.isDone ? closed : state);
   }
-  const above = directoriesAbove(match.path, state.tree.separator);
-  const shown = showRow(state, match, match.isDirectory ? above.slice(0, -1) : above);
-  return step(shown.state, [...stopping, ...shown.effects], shown.intents);
+  return match.isDirectory
+    ? showRow(state, match, directoriesAbove(match.path, state.tree.separator).slice(0, -1))
+    : goToRow(closed, match);
 }
 
 /** Goes to the directory or the key of the selected usage row in the tree. */
@@ -334,13 +350,14 @@ function reduceSearch(state: KeysState, event: KeysEvent): KeysStep | undefined 
       return step({ ...state, search: moveMatchSelection(search, search.matches.length) });
     case 'row-entered':
     case 'row-opened':
-      return goToMatch(state);
+      return goToMatch(state, search);
     case 'search-entered':
-      return search.text === ''
-        ? step({ ...state, search: undefined })
-        : step({ ...state, search: { ...search, isTyping: false } });
+      return enterSearch(state, search);
     case 'search-found':
-      return step({ ...state, search: withMatches(search, event) });
+      return step({
+        ...state,
+        search: { ...withMatches(search, event.progress.matches), ...event.progress },
+      });
     default:
       return undefined;
   }
@@ -390,12 +407,10 @@ function showMoment(state: KeysState, { moment }: EventOf<'moment-chosen'>): Key
   if (moment?.revision === state.moment) {
     return step(state);
   }
-  const {
-    state: next,
-    effects,
-    intents,
-  } = reloadTree({ ...state, moment: moment?.revision, isPreview: false, search: undefined });
-  return step(next, [...(state.search?.wide === undefined ? [] : [stopSearch]), ...effects], intents);
+  const next = { ...state, moment: moment?.revision, isPreview: false, search: undefined };
+  // Closing the search must not replace the value of a match that the user has opened.
+  const keepsValue = state.search !== undefined && !state.isPreviewVisible;
+  return reloadTree(keepsValue ? { ...next, shown: findSelectedKey(next) } : next);
 }
 
 /** Reads the tree again after a write from here if the user may not watch. Otherwise the feed reports it. */
@@ -415,16 +430,17 @@ const endsWaiting: ReadonlySet<KeysEvent['type']> = new Set<KeysEvent['type']>([
   'separator-chosen',
   'reveal-key',
   'search-begun',
+  'search-switched',
   'moment-chosen',
 ]);
 
 export const reduceKeys: Reduce<KeysState, KeysEvent, KeysEffect> = (state, event) => {
   if (state.toEnd === undefined || !endsWaiting.has(event.type)) {
-    return repeatSearch(state, openSingleRoot(event, checkSoughtRow(state, reduceTree(state, event))));
+    return followSelection(state, openSingleRoot(event, checkSoughtRow(state, reduceTree(state, event))));
   }
   const given = stopReadingToEnd(state);
   const next = checkSoughtRow(given.state, reduceTree(given.state, event));
-  return step(next.state, [...given.effects, ...next.effects], next.intents);
+  return followSelection(state, step(next.state, [...given.effects, ...next.effects], next.intents));
 };
 
 const reduceTree: Reduce<KeysState, KeysEvent, KeysEffect> = (state, event) => {
@@ -493,7 +509,13 @@ const reduceTree: Reduce<KeysState, KeysEvent, KeysEffect> = (state, event) => {
     case 'sort-chosen':
       return settleCursor(state, { ...state, tree: { ...state.tree, sortedBy: event.by } });
     case 'search-begun':
-      return searchLoadedKeys(state, '', true);
+      return step({ ...state, search: newSearch('', true, false) }, [stopSearch]);
+    case 'search-switched':
+      return switchSearch(state);
+    case 'preview-toggled':
+      return step({ ...state, isPreviewVisible: event.isVisible });
+    case 'cursor-rested':
+      return readPreviewedDirectory(state);
     case 'search-typed':
       return searchLoadedKeys(state, event.text, true);
     case 'search-left':

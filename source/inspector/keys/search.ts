@@ -1,4 +1,4 @@
-// The search for keys. In a large keyspace it covers the loaded keys, until the user agrees to the cost of more.
+// The search for keys. If reading all keys is expensive, it covers the loaded keys until the user agrees to the cost.
 
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { clampIndex } from '../../base/text/list-window.js';
@@ -10,6 +10,8 @@ export interface SearchMatch {
   readonly isDirectory: boolean;
   /** A better match has a greater score. */
   readonly score: number;
+  /** The text next to the name in the tree, if the name alone does not match. */
+  readonly detail?: string;
   /**
    * Damage in the value, if the search looks for that. The text comes from the cluster and may be hostile.
    */
@@ -64,8 +66,14 @@ export function requestOf(
   };
 }
 
+/** Whether a search without `wide` covers all keys, or why it covers only the loaded keys. */
+export type Coverage =
+  { readonly kind: 'whole' | 'reading' | 'expensive' } | { readonly kind: 'failed'; readonly reason: string };
+
 export interface KeysSearch {
   readonly text: string;
+  /** True if the text is searched in values, not in names. */
+  readonly isInValues: boolean;
   readonly isTyping: boolean;
   /** Best match first. */
   readonly matches: readonly SearchMatch[];
@@ -74,43 +82,40 @@ export interface KeysSearch {
   /** Number of keys searched so far. */
   readonly searched: number;
   readonly isDone: boolean;
-  /** True if all keys are searched without `wide`, because they are few or all loaded. */
-  readonly isWhole: boolean;
+  readonly coverage: Coverage;
   readonly selected: number;
-  /** Undefined while only loaded keys are searched. */
+  /** Undefined while names are searched in memory. */
   readonly wide: { readonly search: WideSearch; readonly phase: WidePhase } | undefined;
 }
 
-export function newSearch(text: string, isTyping: boolean, isWhole: boolean): KeysSearch {
+export function newSearch(text: string, isTyping: boolean, isInValues: boolean): KeysSearch {
   return {
     text,
     isTyping,
-    isWhole,
+    isInValues,
+    coverage: { kind: 'reading' },
     matches: [],
     matchCount: 0,
     searched: 0,
-    isDone: text === '',
+    isDone: text === '' || isInValues,
     selected: 0,
     wide: undefined,
   };
 }
 
-export interface SearchSlice extends Pick<KeysSearch, 'searched' | 'isDone' | 'isWhole'> {
-  readonly found: readonly SearchMatch[];
-}
+/** The best matches and the totals so far. */
+export type SearchProgress = Pick<KeysSearch, 'matches' | 'matchCount' | 'searched' | 'isDone' | 'coverage'>;
 
-export function withMatches(
-  search: KeysSearch,
-  { found, searched, isDone, isWhole }: SearchSlice,
-): KeysSearch {
-  const matches = [...search.matches, ...found].toSorted((one, other) => other.score - one.score);
+/** Replaces the matches. A selection that the user has moved stays on its key. */
+export function withMatches(search: KeysSearch, matches: readonly SearchMatch[]): KeysSearch {
+  const chosen = search.selected === 0 ? undefined : search.matches[search.selected]?.path;
   return {
     ...search,
-    matches: matches.slice(0, matchesMax),
-    matchCount: search.matchCount + found.length,
-    searched: search.searched + searched,
-    isDone,
-    isWhole,
+    matches,
+    selected: Math.max(
+      0,
+      matches.findIndex(({ path }) => path === chosen),
+    ),
   };
 }
 
@@ -137,8 +142,7 @@ export function withReport(
     report,
   } as const;
   return {
-    ...search,
-    matches,
+    ...withMatches(search, matches),
     matchCount: report.matchCount,
     searched: report.searched,
     isDone: phase.kind !== 'running',

@@ -10,7 +10,7 @@ import type { Intent } from '../state/intent.js';
 import type { SessionEvent } from '../state/session.js';
 import type { LargestKeys, LargestKeysStage } from './largest-keys.js';
 import type { RowName } from './rows.js';
-import type { KeysSearch, SearchMatch, SearchSlice, WideSearch } from './search.js';
+import type { KeysSearch, SearchMatch, SearchProgress, WideSearch } from './search.js';
 import type { SortOrder } from './sort.js';
 import type { DirectoryRead, KeyChange, KeyTree } from './tree.js';
 import type { KeysUsage } from './usage.js';
@@ -72,6 +72,10 @@ export interface KeysState {
   readonly nextListing: number;
   /** The key that the value pane was last asked to show. */
   readonly shown: ByteString | undefined;
+  /** True while the selection is previewed next to the tree. */
+  readonly isPreviewVisible: boolean;
+  /** The directory that is read for that preview. It has no listing until the cursor has rested on it. */
+  readonly previewRead: { readonly path: ByteString; readonly listing?: number | undefined } | undefined;
 }
 
 export type KeysEvent =
@@ -114,6 +118,8 @@ export type KeysEvent =
       readonly changedAt: number;
     }
   | { readonly type: 'keys-resized'; readonly rows: number }
+  | { readonly type: 'preview-toggled'; readonly isVisible: boolean }
+  | { readonly type: 'cursor-rested' }
   | { readonly type: 'cursor-moved'; readonly by: number }
   /** Moves to the last row, and reads everything before it. */
   | { readonly type: 'end-wanted' }
@@ -134,18 +140,20 @@ export type KeysEvent =
   | { readonly type: 'search-typed'; readonly text: string }
   | { readonly type: 'search-entered' }
   | { readonly type: 'search-left' }
-  | ({ readonly type: 'search-found' } & SearchSlice)
+  | { readonly type: 'search-found'; readonly progress: SearchProgress }
+  /** Switches between names and values. Without a search, it begins a search in values. */
+  | { readonly type: 'search-switched' }
   /** Searches on the server, below the directory of the cursor or everywhere. */
   | {
       readonly type: 'search-widened';
       readonly isEverywhere: boolean;
-      readonly value?: string;
       readonly findsDamage?: boolean;
     }
   | {
       readonly type: 'search-planned';
       readonly extent: SearchExtent;
       readonly cost: string;
+      readonly isCheap: boolean;
     }
   | { readonly type: 'search-agreed' }
   | {
@@ -218,7 +226,9 @@ export type KeysEffect =
       readonly changedAt: number;
       readonly revision: number | undefined;
     }
-  /** Replaces the previous search. */
+  /** Sends `cursor-rested` after a delay, which each call restarts. */
+  | { readonly type: 'schedule-preview' }
+  /** Replaces the previous search. An empty text only stops it, and keeps the names that were read. */
   | {
       readonly type: 'search-keys';
       readonly text: string;
@@ -266,4 +276,6 @@ export const initialKeys: KeysState = {
   oldest: undefined,
   nextListing: 1,
   shown: undefined,
+  isPreviewVisible: false,
+  previewRead: undefined,
 };

@@ -139,12 +139,6 @@ export function totalKeys(tree: KeyTree): number | undefined {
   return total;
 }
 
-/** A keyspace of at most this many keys is searched completely without asking. Its names take about 120 kB. */
-export const smallKeyspaceMax = 2_000;
-
-export const isSmall = (tree: KeyTree): boolean =>
-  (totalKeys(tree) ?? Number.POSITIVE_INFINITY) <= smallKeyspaceMax;
-
 /** Number of loaded keys, in open and in closed directories. */
 export function loadedKeys(tree: KeyTree): number {
   let loaded = 0;

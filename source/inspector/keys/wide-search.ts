@@ -4,7 +4,6 @@ import { step } from '../state/step.js';
 import { cursorDirectory, type KeysStep } from './cursor.js';
 import { extentOf, type KeysSearch, newSearch, reportOf, type WidePhase, withReport } from './search.js';
 import type { KeysEvent, KeysState } from './state.js';
-import { isSmall } from './tree.js';
 
 type EventOf<Type extends KeysEvent['type']> = Extract<KeysEvent, { type: Type }>;
 
@@ -26,7 +25,7 @@ export function reduceWideSearch(state: KeysState, event: WideEvent): KeysStep {
     case 'search-widened':
       return planWideSearch(state, search, event);
     case 'search-planned':
-      return withPhase(state, search, { kind: 'offered', extent: event.extent, cost: event.cost });
+      return offerWideSearch(state, search, event);
     case 'search-agreed':
       return startWideSearch(state, search);
     case 'search-progressed':
@@ -43,20 +42,63 @@ function withPhase(state: KeysState, search: KeysSearch, phase: WidePhase): Keys
   return step(wide === undefined ? state : { ...state, search: { ...search, wide: { ...wide, phase } } });
 }
 
-function planWideSearch(state: KeysState, search: KeysSearch, event: EventOf<'search-widened'>): KeysStep {
-  const prefix = event.isEverywhere ? '' : cursorDirectory(state);
-  const { value, findsDamage = false } = event;
-  if (search.text === '' && value === undefined && !findsDamage) {
+function planWideSearch(
+  state: KeysState,
+  search: KeysSearch,
+  event: Omit<EventOf<'search-widened'>, 'type'>,
+): KeysStep {
+  const { text, isTyping, isInValues } = search;
+  const { isEverywhere, findsDamage = search.wide?.search.findsDamage === true } = event;
+  if (text === '' && !findsDamage) {
     return step(state);
   }
-  const wide = { prefix, text: search.text, value, findsDamage, revision: state.moment };
+  const wide = {
+    prefix: isEverywhere ? '' : cursorDirectory(state),
+    text: isInValues ? '' : text,
+    value: isInValues ? text : undefined,
+    findsDamage,
+    revision: state.moment,
+  };
   const next: KeysSearch = {
-    ...search,
-    isTyping: false,
-    isDone: true,
+    ...newSearch(text, isTyping, isInValues),
+    isDone: false,
     wide: { search: wide, phase: { kind: 'planning' } },
   };
   return step({ ...state, search: next }, [{ type: 'plan-search', wide }]);
+}
+
+/** Runs a cheap search at once, and asks before any other. */
+function offerWideSearch(
+  state: KeysState,
+  search: KeysSearch,
+  { extent, cost, isCheap }: EventOf<'search-planned'>,
+): KeysStep {
+  const isTyping = search.isTyping && isCheap;
+  const offered = withPhase(state, { ...search, isTyping }, { kind: 'offered', extent, cost });
+  return isCheap ? reduceWideSearch(offered.state, { type: 'search-agreed' }) : offered;
+}
+
+/** Searches the same text in values instead of names, or the reverse. */
+export function switchSearch(state: KeysState): KeysStep {
+  const { text = '', isTyping = true, isInValues = false } = state.search ?? {};
+  const search = newSearch(text, isTyping || text === '', !isInValues);
+  return search.isInValues && text !== ''
+    ? planWideSearch(state, search, { isEverywhere: true })
+    : searchLoadedKeys({ ...state, search }, text, search.isTyping);
+}
+
+/** Leaves the text field. Values are read only now, not for each typed character. */
+export function enterSearch(state: KeysState, typed: KeysSearch): KeysStep {
+  const search = { ...typed, isTyping: false };
+  if (search.wide !== undefined) {
+    return step({ ...state, search });
+  }
+  if (search.text === '') {
+    return step({ ...state, search: undefined });
+  }
+  return search.isInValues
+    ? planWideSearch(state, search, { isEverywhere: true })
+    : step({ ...state, search });
 }
 
 /** Starts the search, or continues it where it stopped. */
@@ -68,9 +110,8 @@ function startWideSearch(state: KeysState, search: KeysSearch): KeysStep {
   }
   const report = reportOf(wide.phase);
   const goesOn = report !== undefined;
-  const fresh = goesOn ? {} : { matches: [], matchCount: 0, searched: 0, selected: 0 };
   const phase = { kind: 'running', extent, report } as const;
-  const next = { ...search, ...fresh, isDone: false, wide: { ...wide, phase } };
+  const next = { ...search, isDone: false, wide: { ...wide, phase } };
   return step({ ...state, search: next }, [{ type: 'search-all', wide: wide.search, extent, goesOn }]);
 }
 
@@ -114,12 +155,11 @@ function leaveWideSearch(state: KeysState, search: KeysSearch): KeysStep {
   }
 }
 
-/** Starts a search without a cost: in the loaded keys, or in all keys of a small keyspace. */
+/** Searches the names of the loaded keys, and of all keys if that is cheap. A search in values only takes the text. */
 export function searchLoadedKeys(state: KeysState, text: string, isTyping: boolean): KeysStep {
-  const search = text === '' && !isTyping ? undefined : newSearch(text, isTyping, isSmall(state.tree));
+  const isInValues = state.search?.isInValues === true;
+  const search = text === '' && !isTyping ? undefined : newSearch(text, isTyping, isInValues);
   return step({ ...state, search }, [
-    text === ''
-      ? { type: 'stop-search' }
-      : { type: 'search-keys', text, tree: state.tree, revision: state.moment },
+    { type: 'search-keys', text: isInValues ? '' : text, tree: state.tree, revision: state.moment },
   ]);
 }

@@ -11,6 +11,8 @@ import { mergeSorted } from './rows.js';
 export interface Arrangement extends RowFilter {
   /** Undefined: by namespace and name, as they are stored. */
   readonly sort: { readonly column: number; readonly isReversed: boolean } | undefined;
+  /** The time at which the filter compares ages, in wall milliseconds. Undefined: when each row was read. */
+  readonly agesAtMs?: number | undefined;
 }
 
 export const plainArrangement: Arrangement = { filter: '', onlyUnhealthy: false, sort: undefined };
@@ -75,13 +77,24 @@ function createCompare(table: ObjectTable, { sort }: Arrangement): Compare {
 export const firstSort = ({ columns }: ObjectTable): Arrangement['sort'] =>
   columns[0]?.name === 'Last Seen' ? { column: 0, isReversed: false } : undefined;
 
+/** Ages on the screen have grown since a row was read, so a filter that names an age needs new cells. */
+function createShownFilter(table: ObjectTable, arrangement: Arrangement): (row: ObjectRow) => boolean {
+  const matches = createFilter(arrangement);
+  const { filter, agesAtMs } = arrangement;
+  if (agesAtMs === undefined || !/\b(?:\d+[smhdy]){1,2}\b/u.test(filter)) {
+    return matches;
+  }
+  return (row) =>
+    matches(row.object ? { ...row, cells: table.cells(row.object, Math.max(agesAtMs, row.readMs)) } : row);
+}
+
 /** The rows to show, from all rows of the table. */
 export function arrangeRows(
   rows: readonly ObjectRow[],
   table: ObjectTable,
   arrangement: Arrangement,
 ): readonly ObjectRow[] {
-  const shown = rows.filter(createFilter(arrangement));
+  const shown = rows.filter(createShownFilter(table, arrangement));
   return arrangement.sort === undefined ? shown : shown.toSorted(createCompare(table, arrangement));
 }
 
@@ -94,6 +107,6 @@ export function rearrangeRows(
 ): readonly ObjectRow[] {
   const compare = createCompare(table, arrangement);
   const kept = shown.filter(({ key }) => !changes.touched.has(key));
-  const added = changes.written.filter(createFilter(arrangement)).toSorted(compare);
+  const added = changes.written.filter(createShownFilter(table, arrangement)).toSorted(compare);
   return mergeSorted(kept, added, compare);
 }

@@ -245,7 +245,8 @@ function judgeRows(state: ObjectsState, nowMs: number): ObjectsState {
 }
 
 function arrange(state: ObjectsState, open: OpenTable, change: Partial<Arrangement>): ObjectsState {
-  const arrangement = { ...open.arrangement, ...change };
+  const agesAtMs = state.moment === undefined ? open.judgedMs : undefined;
+  const arrangement = { ...open.arrangement, ...change, agesAtMs };
   const shown = arrangeRows(open.rows, open.table, arrangement);
   return placeCursor(state, { ...open, arrangement, shown });
 }

@@ -33,7 +33,10 @@ const texts = new WeakMap<ObjectRow, string>();
 
 function textOf(row: ObjectRow): string {
   const text =
-    texts.get(row) ?? [row.namespace, row.name, ...row.cells, row.problem ?? ''].join(' ').toLowerCase();
+    texts.get(row) ??
+    [row.namespace === '' ? row.name : `${row.namespace}/${row.name}`, ...row.cells, row.problem ?? '']
+      .join(' ')
+      .toLowerCase();
   texts.set(row, text);
   return text;
 }

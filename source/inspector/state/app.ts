@@ -49,6 +49,7 @@ import {
   type TriageState,
 } from '../triage/reduce.js';
 import { placeOf, recordJump } from '../ui/places.js';
+import { isPreviewVisible } from '../ui/preview.js';
 import { initialUi, reduceUi, resetUi, type UiEvent, type UiState } from '../ui/reduce.js';
 import {
   initialUndelete,
@@ -319,6 +320,14 @@ function reportMembersFocus({ ui, members }: AppState): readonly AppEvent[] {
   return hasFocus === members.hasFocus ? [] : [{ to: 'members', event: { type: 'focus-changed', hasFocus } }];
 }
 
+/** Keys reads a directory for the preview only while the preview is on the screen. */
+function reportPreview({ ui, keys }: AppState): readonly AppEvent[] {
+  const isVisible = isPreviewVisible(ui);
+  return isVisible === keys.isPreviewVisible
+    ? []
+    : [{ to: 'keys', event: { type: 'preview-toggled', isVisible } }];
+}
+
 function reduceDomain<Id extends DomainId>(state: AppState, id: Id, event: DomainEvents[Id]): AppStep {
   const reduce: Reducers[Id] = reducers[id];
   const next = reduce(state[id], event);
@@ -407,6 +416,7 @@ export const reduceApp: Reduce<AppState, AppEvent, AppEffect> = (state, event) =
       ...reportLog(next, current),
       ...followFocus(next, before),
       ...reportMembersFocus(current),
+      ...reportPreview(current),
     );
   }
 };

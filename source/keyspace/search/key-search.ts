@@ -46,7 +46,7 @@ export interface KeyMatch extends RankedKey {
 }
 
 /** Returns true when the search reads values, not only keys. */
-const readsValues = ({ value, damage }: SearchOptions): boolean =>
+export const readsValues = ({ value, damage }: SearchOptions): boolean =>
   value !== undefined || damage !== undefined;
 
 /** The amount that a search has to read. It is shown before the search begins. */
@@ -113,7 +113,7 @@ export async function measureExtent(
 }
 
 /** Estimates the bytes of all values. Samples each directory, because neighbours are alike. */
-async function estimateValueBytes(
+export async function estimateValueBytes(
   { prefix, revision }: SearchOptions,
   isPast: boolean,
   ports: UsagePorts,

@@ -11,8 +11,11 @@ import { type ListTerm, parseListFilter } from '../../kubernetes/objects/list-fi
  */
 export type MatchMode = 'fuzzy' | 'exact' | 'regex' | 'filter';
 
-/** Returns the score of a key, greater for a better match. undefined when it does not match. */
-export type KeyMatcher = (key: ByteString) => number | undefined;
+/**
+ * Returns the score of a key, greater for a better match. undefined when it does not match.
+ * @param getDetail the other text of the key's row. Only its whole words match, and they score nothing.
+ */
+export type KeyMatcher = (key: ByteString, getDetail?: () => string) => number | undefined;
 
 /** @throws PatternError when the regular expression is not valid */
 export function keyMatcher(mode: MatchMode, pattern: string): KeyMatcher {
@@ -20,10 +23,11 @@ export function keyMatcher(mode: MatchMode, pattern: string): KeyMatcher {
     case 'fuzzy':
       return fuzzyMatcher(
         (pattern.toLowerCase().match(/\S+/g) ?? []).map((word) => ({ isNegated: false, words: [word] })),
+        scoreFuzzily,
       );
     case 'filter': {
       const { terms } = parseListFilter(pattern, false);
-      return terms === undefined ? () => undefined : fuzzyMatcher(terms);
+      return terms === undefined ? () => undefined : fuzzyMatcher(terms, scoreSubstringFirst);
     }
     case 'exact': {
       const wanted = fromBytes(Buffer.from(pattern));
@@ -36,23 +40,42 @@ export function keyMatcher(mode: MatchMode, pattern: string): KeyMatcher {
   }
 }
 
+/** `folded` is the text in lower case. */
+type WordScorer = (word: string, text: string, folded: string) => number | undefined;
+
+const scoreFuzzily: WordScorer = (word, text, folded) =>
+  canMatch(word, folded) ? fuzzy.match(word, text)?.score : undefined;
+
+/** `fuzzy` takes the first fitting characters, so it can overlook the whole word. Its scores stay below 2^(n+1). */
+const scoreSubstringFirst: WordScorer = (word, text, folded) =>
+  folded !== word && folded.includes(word)
+    ? 2 ** (word.length + (folded.endsWith(word) || folded.endsWith(`${word}/`) ? 2 : 1))
+    : scoreFuzzily(word, text, folded);
+
 /** An excluded word must occur without gaps, because a fuzzy match would exclude most long keys. */
-function fuzzyMatcher(terms: readonly ListTerm[]): KeyMatcher {
-  return (key) => {
+function fuzzyMatcher(terms: readonly ListTerm[], scoreWord: WordScorer): KeyMatcher {
+  return (key, getDetail) => {
     const text = visiblePath(key);
     const folded = text.toLowerCase();
     let score = 0;
     for (const { isNegated, words } of terms) {
-      const scores = isNegated
-        ? []
-        : words.flatMap((word) => (canMatch(word, folded) ? (fuzzy.match(word, text)?.score ?? []) : []));
-      if (isNegated ? words.some((word) => folded.includes(word)) : scores.length === 0) {
+      const scores = isNegated ? [] : words.flatMap((word) => scoreWord(word, text, folded) ?? []);
+      const isMet = isNegated
+        ? !words.some((word) => folded.includes(word))
+        : scores.length > 0 || (getDetail !== undefined && hasWholeWord(getDetail(), words));
+      if (!isMet) {
         return undefined;
       }
       score += Math.max(0, ...scores);
     }
     return score;
   };
+}
+
+/** Ignores commas, so that `1234` finds `rev 1,234`. */
+function hasWholeWord(text: string, words: readonly string[]): boolean {
+  const padded = ` ${text.replaceAll(',', '').toLowerCase()} `;
+  return words.some((word) => padded.includes(` ${word.replaceAll(',', '')} `));
 }
 
 const printable = /^[\x20-\x5b\x5d-\x7e]*$/;

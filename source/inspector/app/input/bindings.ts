@@ -2,7 +2,7 @@ import type { Binding } from '../../keymap/binding.js';
 import { type AppEvent, type AppState, domainEvent } from '../../state/app.js';
 import { type PaneId, paneIds } from '../../state/intent.js';
 import { placeOf } from '../../ui/places.js';
-import { hasRoomForPreview } from '../layout/layout.js';
+import { hasRoomForPreview } from '../../ui/preview.js';
 import { type PaneOf, panes } from '../layout/panes.js';
 import { listTabbedPanes, paneKey } from '../layout/tabs.js';
 import { describeNoKubernetes } from '../registry-root.js';
@@ -111,9 +111,20 @@ export const copyBinding: AppBinding = {
   run: copySelection,
 };
 
-/** Shortcuts that work everywhere except in a text field or a dialog. Panes override only escape. */
+/** Shortcuts that work everywhere except in a text field or a dialog. Panes override only escape and /. */
 export const globalBindings: readonly AppBinding[] = [
   copyBinding,
+  {
+    keys: ['/'],
+    action: 'app.find-key',
+    description: 'find a key by its name or value, from a pane without its own filter',
+    hint: ({ ui }) => (ui.focus === 'overview' ? 'find key' : undefined),
+    disabled: ({ ui }) =>
+      panes[ui.focus].bindings.some(({ keys }) => keys.includes('/'))
+        ? 'This pane has its own search.'
+        : undefined,
+    run: () => [...focusPane('keys'), { to: 'keys', event: { type: 'search-begun' } }],
+  },
   {
     keys: ['tab'],
     action: 'app.next-pane',

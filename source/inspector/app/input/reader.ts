@@ -40,7 +40,9 @@ function drawPage(state: AppState, { page }: Reader, has: TextTest, columns: num
     case 'help':
       return { name: 'Shortcuts', rows: helpRows(findShortcuts(state, has), columns) };
     case 'notices': {
-      const found = state.ui.notices.filter(({ text }) => has(text)).toReversed();
+      const found = state.ui.notices
+        .filter(({ text, sinceMs }) => has(clockTime(sinceMs), text))
+        .toReversed();
       const rows = found.flatMap(({ tone, text, sinceMs }) =>
         pastRows({ tone, text: safeText(text), time: clockTime(sinceMs) }, columns),
       );

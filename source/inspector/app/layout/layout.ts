@@ -5,6 +5,7 @@
 
 import type { ScreenRoom } from '../../components/screen-room.js';
 import type { PaneId } from '../../state/intent.js';
+import { isPreviewVisible } from '../../ui/preview.js';
 import type { UiState } from '../../ui/reduce.js';
 import { listNoticeRows } from './notices.js';
 
@@ -21,11 +22,6 @@ export const usableMin: ScreenRoom = { columns: 40, rows: 10 };
 export const isTooSmall = ({ columns, rows }: ScreenRoom): boolean =>
   columns < usableMin.columns || rows < usableMin.rows;
 
-const previewColumnsMin = 120;
-
-export const hasRoomForPreview = ({ focus, columns }: UiState): boolean =>
-  focus === 'keys' && columns >= previewColumnsMin;
-
 /** The status line and the tabs. */
 const headRows = 2;
 const footerRows = 1;
@@ -38,7 +34,7 @@ export function placementsFor(ui: UiState): readonly Placement[] {
   }
   const rows = ui.rows - headRows - footerRows - listNoticeRows(ui).length;
   const whole = { pane: ui.focus, left: 0, top: headRows, columns: ui.columns, rows };
-  if (ui.isZoomed || !hasRoomForPreview(ui)) {
+  if (!isPreviewVisible(ui)) {
     return [whole];
   }
   const left = Math.floor((ui.columns * (ui.settings.split ?? halfPercent)) / 100);

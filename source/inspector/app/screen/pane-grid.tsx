@@ -4,6 +4,8 @@ import { areListsEqual } from '../../components/equality.js';
 import { Pane, type PaneSlotProps } from '../../components/pane.js';
 import { paneRoom } from '../../components/screen-room.js';
 import { useAppState } from '../../components/use-app-state.js';
+import { findPreviewedPath } from '../../keys/preview.js';
+import { previewName, viewPreview } from '../../keys/view/preview.js';
 import { Dashboard } from '../../overview/view/dashboard.js';
 import type { AppState } from '../../state/app.js';
 import type { PaneId } from '../../state/intent.js';
@@ -25,6 +27,12 @@ function DomainPane<Id extends PaneId>({ id, ...slot }: PaneSlotProps & { readon
 
 const MemoizedPane = memo(DomainPane);
 
+function DirectoryPreview(slot: PaneSlotProps): ReactNode {
+  const keys = useAppState((app) => app.keys);
+  const nowMs = useAppState(({ ui }) => ui.nowMs);
+  return <Pane name={previewName} {...slot} {...viewPreview(keys, paneRoom(slot), { nowMs })} />;
+}
+
 /** No pane has the focus while a dialog or the palette takes the keyboard input. */
 const selectFocusedPane = (state: AppState): PaneId | undefined =>
   findDialogHost(state) === undefined && state.ui.palette === undefined ? state.ui.focus : undefined;
@@ -32,12 +40,16 @@ const selectFocusedPane = (state: AppState): PaneId | undefined =>
 export function PaneGrid(): ReactNode {
   const placements = useAppState(({ ui }) => placementsFor(ui), areListsEqual);
   const focused = useAppState(selectFocusedPane);
+  const isOnDirectory = useAppState(({ keys }) => findPreviewedPath(keys) !== undefined);
   return (
     <Box>
       {placements.map(({ pane, columns, rows }) => {
         const slot = { columns, rows, isFocused: pane === focused };
         if (pane === 'overview') {
           return <Dashboard key={pane} selectHints={paneHints} {...slot} />;
+        }
+        if (pane === 'value' && isOnDirectory) {
+          return <DirectoryPreview key={pane} {...slot} />;
         }
         return pane === 'watch' ? (
           <WatchPane key={pane} {...slot} />

@@ -24,6 +24,9 @@ import { KeysUsageRun } from './usage.js';
 
 type Dispatch = (event: KeysEvent) => void;
 
+/** A directory that the cursor passes faster than this is not read. */
+const previewDelayMs = 120;
+
 /** Runs the effects of the Keys pane for one session. All reads of keys share one budget. */
 class KeysRuns {
   readonly #services: Services;
@@ -35,6 +38,7 @@ class KeysRuns {
   readonly #budget: Budget;
   #meter: BudgetMeter | undefined;
   #feed: KeysFeed | undefined;
+  #cancelPreview: (() => void) | undefined;
   readonly #search: KeysSearchRun;
   readonly #usage: KeysUsageRun;
 
@@ -96,6 +100,10 @@ class KeysRuns {
         return;
       case 'count-directory':
         void this.#dispatchResult(() => this.#count(effect), dispatch);
+        return;
+      case 'schedule-preview':
+        this.#cancelPreview?.();
+        this.#cancelPreview = this.#services.after(previewDelayMs, () => dispatch({ type: 'cursor-rested' }));
         return;
       case 'search-keys':
         void this.#search.start(effect, dispatch);

@@ -40,7 +40,9 @@ const nextOf = <Item extends string>(items: readonly [Item, ...Item[]], item: It
   items[items.indexOf(item) + 1] ?? items[0];
 
 const explainNoSearchText = ({ search }: KeysState): string | undefined =>
-  search === undefined || search.text === '' ? 'Press / and type a part of a key first.' : undefined;
+  search === undefined || (search.text === '' && search.wide === undefined)
+    ? 'Press / and type a part of a key first.'
+    : undefined;
 
 function createChangeBinding(key: string, action: 'new' | 'import', description: string): KeysBinding {
   return {
@@ -81,14 +83,21 @@ export const keysBindings: readonly KeysBinding[] = [
   {
     keys: ['/'],
     action: 'keys.search',
-    description: 'search key names: word, !exclude, this|that; in a large keyspace only the loaded keys',
+    description: 'search key names: word, !exclude, this|that',
     hint: 'filter',
     run: () => [{ type: 'search-begun' }],
   },
   {
+    keys: ['V'],
+    action: 'keys.search-switch',
+    description: 'search values, or names again; tab while you type',
+    hint: ({ search }) => search && (search.isInValues ? 'names' : 'values'),
+    run: () => [{ type: 'search-switched' }],
+  },
+  {
     keys: ['m'],
     action: 'keys.search-all',
-    description: 'search below this directory; shows the cost first',
+    description: 'search below this directory; asks first if that is expensive',
     hint: 'search below',
     disabled: explainNoSearchText,
     run: () => [{ type: 'search-widened', isEverywhere: false }],
@@ -96,7 +105,7 @@ export const keysBindings: readonly KeysBinding[] = [
   {
     keys: ['A'],
     action: 'keys.search-everywhere',
-    description: 'search all keys of the cluster; shows the cost first',
+    description: 'search all keys; ctrl+a while you type; asks first if that is expensive',
     hint: 'search all',
     disabled: explainNoSearchText,
     run: () => [{ type: 'search-widened', isEverywhere: true }],

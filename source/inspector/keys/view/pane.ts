@@ -5,7 +5,8 @@ import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { PaneContent, PaneLine, PaneModel, PaneSize, ViewContext } from '../../components/pane-model.js';
-import { createTypingHandler, filterField } from '../../components/text-field.js';
+import { createTypingHandler } from '../../components/text-field.js';
+import type { KeyPress } from '../../keymap/binding.js';
 import { cursorDirectory } from '../cursor.js';
 import type { KeysEvent, KeysState } from '../reduce.js';
 import { rowAt, rowIndex } from '../rows.js';
@@ -13,7 +14,7 @@ import { entryOf, loadedKeys, totalKeys } from '../tree.js';
 import { keysBindings } from './bindings.js';
 import { largestKeysDialog } from './largest-keys-dialog.js';
 import { type ReadingToEnd, treeRow } from './rows.js';
-import { matchLines, searchDialog, searchNote, searchTitle } from './search-view.js';
+import { matchLines, searchDialog, searchField, searchNote, searchTitle } from './search-view.js';
 import { findKeysSubject } from './subject.js';
 import { keysTitle } from './title.js';
 import { usageDialog } from './usage-dialog.js';
@@ -131,8 +132,28 @@ function view(state: KeysState, size: PaneSize, context: ViewContext): PaneConte
     title: searchTitle(search),
     note: noteRow(state, size.columns),
     lines: matchLines(search, size),
-    ...(search.isTyping ? { prompt: filterField(search.text, false) } : {}),
+    ...(search.isTyping ? { prompt: searchField(search) } : {}),
   };
+}
+
+/** In the text field, these keys stand for V and A. */
+const fieldShortcuts: ReadonlyMap<string, readonly KeysEvent[]> = new Map([
+  ['tab', [{ type: 'search-switched' }]],
+  ['ctrl+a', [{ type: 'search-widened', isEverywhere: true }]],
+]);
+
+function findTypingHandler({ search, rows }: KeysState) {
+  if (search?.isTyping !== true) {
+    return null;
+  }
+  const type = createTypingHandler<KeysEvent>(search.text, {
+    onText: (text) => [{ type: 'search-typed', text }],
+    onEnter: () => [{ type: 'search-entered' }],
+    onLeave: () => [{ type: 'search-left' }],
+    onMove: (by) => [{ type: 'cursor-moved', by }],
+    pageSize: rows,
+  });
+  return (press: KeyPress) => fieldShortcuts.get(press.name) ?? type(press);
 }
 
 export const keysPane: PaneModel<KeysState, KeysEvent> = {
@@ -140,19 +161,10 @@ export const keysPane: PaneModel<KeysState, KeysEvent> = {
   name: 'Keys',
   bindings: keysBindings,
   subject: findKeysSubject,
-  footer: ['return', '/', 'm', 'A', 'd', 'l', 'L', 'N', 'delete', 'H', 'w', 'c'],
+  footer: ['return', '/', 'V', 'A', 'm', 'd', 'l', 'L', 'N', 'delete', 'H', 'w', 'c'],
   view,
   dialog: (state, size) =>
     largestKeysDialog(state, size) ?? usageDialog(state, size) ?? searchDialog(state, size),
-  typing: ({ search, rows }) =>
-    search?.isTyping === true
-      ? createTypingHandler<KeysEvent>(search.text, {
-          onText: (text) => [{ type: 'search-typed', text }],
-          onEnter: () => [{ type: 'search-entered' }],
-          onLeave: () => [{ type: 'search-left' }],
-          onMove: (by) => [{ type: 'cursor-moved', by }],
-          pageSize: rows,
-        })
-      : null,
+  typing: findTypingHandler,
   createResizeEvent: ({ rows }) => ({ type: 'keys-resized', rows }),
 };

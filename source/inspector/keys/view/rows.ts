@@ -1,13 +1,13 @@
 import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
 import { cellWidth, cutMiddle } from '../../../base/text/cells.js';
-import { formatKnown, formatNumber } from '../../../base/text/quantities.js';
+import { formatNumber } from '../../../base/text/quantities.js';
 import type { Row, Span, Tone } from '../../../base/text/row.js';
 import { span, spreadRow } from '../../../base/text/rows.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
-import { type Candidate, describeCandidate } from '../../../keyspace/leases/locks.js';
 import type { ViewContext } from '../../components/pane-model.js';
-import type { Child, Leaf } from '../children.js';
+import type { Child } from '../children.js';
 import { findCandidate } from '../locks.js';
+import { describeChild } from '../row-detail.js';
 import type { TreeRow } from '../rows.js';
 import type { SearchMatch } from '../search.js';
 import type { SortOrder } from '../sort.js';
@@ -44,31 +44,6 @@ function nameText(parent: Directory, { name, leaf, directory }: Child): string {
   return path === parent.path ? '(the directory’s own key)' : bytesText(path.slice(parent.path.length));
 }
 
-function rightText({ leaf, directory }: Child, sortedBy: SortOrder): readonly [text: string, tone: Tone] {
-  if (directory !== undefined) {
-    const count = directory.count === undefined ? '…' : formatNumber(directory.count);
-    return [leaf === undefined ? count : `key · ${count}`, 'plain'];
-  }
-  return [leaf === undefined ? '' : leafText(leaf, sortedBy), 'dim'];
-}
-
-function lockText(candidate: Candidate): readonly [text: string, tone: Tone] {
-  return [describeCandidate(candidate), candidate.place === 0 && candidate.hasLease ? 'ok' : 'warning'];
-}
-
-/** The field by which the keys are sorted. */
-function leafText({ modRevision, version, lease }: Leaf, sortedBy: SortOrder): string {
-  switch (sortedBy) {
-    case 'name':
-    case 'revision':
-      return `rev ${formatKnown(modRevision)}`;
-    case 'version':
-      return `version ${formatKnown(version)}`;
-    case 'lease':
-      return lease === 0n ? 'no lease' : `lease ${BigInt.asUintN(64, lease).toString(16)}`;
-  }
-}
-
 export interface TreeStyle {
   /** In terminal cells. */
   readonly width: number;
@@ -80,7 +55,7 @@ export interface TreeStyle {
 function childRow(row: Extract<TreeRow, { kind: 'child' }>, { width, clock, sortedBy }: TreeStyle): Row {
   const { parent, child, isOpen, depth } = row;
   const candidate = findCandidate(parent, child.name);
-  const [right, tone] = candidate === undefined ? rightText(child, sortedBy) : lockText(candidate);
+  const [right, tone] = describeChild(child, candidate, sortedBy);
   const sign = child.directory === undefined ? '  ' : isOpen ? '▾ ' : '▸ ';
   const indent = indentation(depth, width);
   const changedMs = Math.max(child.leaf?.changedMs ?? 0, child.directory?.changedMs ?? 0);
@@ -169,6 +144,10 @@ function markedSpans(text: string, words: readonly string[]): Row {
 }
 
 /** One match of a search: its whole path, cut in the middle. */
-export function matchRow(match: SearchMatch, words: readonly string[], width: number): Row {
-  return markedSpans(cutMiddle(bytesText(match.path), width), words);
+export function matchRow({ path, detail }: SearchMatch, words: readonly string[], width: number): Row {
+  if (detail === undefined) {
+    return markedSpans(cutMiddle(bytesText(path), width), words);
+  }
+  const name = cutMiddle(bytesText(path), Math.max(4, width - cellWidth(detail) - 1));
+  return spreadRow([span(name)], [span(detail, 'accent')], width);
 }

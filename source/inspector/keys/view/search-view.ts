@@ -10,8 +10,9 @@ import {
 } from '../../../keyspace/search/describe-search.js';
 import { explainNoMatch, parseListFilter } from '../../../kubernetes/objects/list-filter.js';
 import { messageLines } from '../../components/message-lines.js';
-import type { DialogModel, PaneLine, PaneSize } from '../../components/pane-model.js';
+import type { DialogModel, PaneLine, PaneSize, TextField } from '../../components/pane-model.js';
 import { paragraph } from '../../components/plan-rows.js';
+import { filterField } from '../../components/text-field.js';
 import type { KeysEvent, KeysState } from '../reduce.js';
 import { type KeysSearch, reportOf, type SearchMatch, type WidePhase, type WideSearch } from '../search.js';
 import { bytesText, matchRow } from './rows.js';
@@ -21,9 +22,10 @@ type KeysDialog = DialogModel<KeysState, KeysEvent>;
 const placeText = ({ prefix }: WideSearch): string => (prefix === '' ? 'all keys' : bytesText(prefix));
 
 export function searchTitle(search: KeysSearch): Row {
-  const { wide, text, isTyping, isWhole } = search;
+  const { wide, text, isTyping, isInValues, coverage } = search;
   if (wide === undefined) {
-    const place = isWhole ? 'search in all keys' : 'search in loaded keys';
+    const keys = text === '' ? 'key names' : coverage.kind === 'whole' ? 'all keys' : 'loaded keys';
+    const place = `search in ${isInValues ? 'values' : keys}`;
     return [span(place, 'accent'), ...(isTyping ? [] : [span(` ─ ${safeText(text)}`)])];
   }
   const { value, findsDamage, revision } = wide.search;
@@ -31,8 +33,14 @@ export function searchTitle(search: KeysSearch): Row {
     revision === undefined ? [] : [span(`▲ as of rev ${formatNumber(revision)} ─ `, 'warning', true)];
   const byValue = value === undefined ? [] : [`stored value has ${safeText(value)}`];
   const byDamage = findsDamage ? ['damaged values'] : [];
-  const wanted = [...(text === '' ? [] : [safeText(text)]), ...byValue, ...byDamage].join(', ');
+  const byName = text === '' || isInValues ? [] : [safeText(text)];
+  const wanted = [...byName, ...byValue, ...byDamage].join(', ');
   return [...isPast, span(`search in ${placeText(wide.search)}`, 'accent'), span(` ─ ${wanted}`)];
+}
+
+export function searchField({ text, isInValues }: KeysSearch): TextField {
+  const field = filterField(text, false);
+  return { ...field, syntax: isInValues ? 'exact text  tab names' : `${field.syntax}  tab values` };
 }
 
 /** The number of matches, and how many of the keys were searched. */
@@ -40,8 +48,11 @@ export function searchNote(search: KeysSearch, ofLoaded: string): Row {
   const { wide, isDone, searched } = search;
   const found = formatCount(search.matchCount, 'match', 'matches');
   if (wide === undefined) {
+    if (search.text === '' || search.isInValues) {
+      return [];
+    }
     const keys =
-      search.isWhole && searched > 0
+      search.coverage.kind === 'whole' && isDone
         ? `all ${formatCount(searched, 'key')}`
         : `${formatNumber(searched)} of ${ofLoaded}`;
     return [span(`${found} · searched ${keys}${isDone ? '' : ' …'}`, 'dim')];
@@ -73,12 +84,13 @@ const beforeWords: Readonly<Record<WidePhase['kind'], string>> = {
 };
 
 export function matchLines(search: KeysSearch, size: PaneSize): readonly PaneLine[] {
-  const remarks = remarkLines(search, size);
-  const marked = parseListFilter(search.text, false).terms?.flatMap((term) =>
+  const advice = listAdvice(search).flatMap((text) => paragraph(text, size.columns, 'dim'));
+  const remarks = [...remarkLines(search, size), ...advice.map((row, at) => ({ key: `advice ${at}`, row }))];
+  const marked = parseListFilter(search.isInValues ? '' : search.text, false).terms?.flatMap((term) =>
     term.isNegated ? [] : term.words,
   );
   const rows = size.rows - remarks.length - (search.isTyping ? 1 : 0);
-  if (search.matches.length === 0 || isAwaitingConsent(search)) {
+  if (search.matches.length === 0) {
     return [...messageLines(noMatchText(search), 'dim', size.columns), ...remarks];
   }
   const { top, end } = listWindow(0, search.selected, search.matches.length, Math.max(1, rows));
@@ -90,24 +102,54 @@ export function matchLines(search: KeysSearch, size: PaneSize): readonly PaneLin
   return [...lines, ...remarks];
 }
 
-/**
- * True until the user agrees to the cost. The matches still belong to the search through the loaded keys.
- */
-const isAwaitingConsent = ({ wide }: Pick<KeysSearch, 'wide'>): boolean =>
-  wide?.phase.kind === 'planning' || wide?.phase.kind === 'offered';
-
-function noMatchText({ text, wide, isDone, isTyping, isWhole, searched }: KeysSearch): string {
-  if (wide === undefined) {
-    if (text === '' || !isDone) {
-      return text === '' ? 'Type a part of a key.' : '';
+/** Says what the search has left out, and which shortcut includes it. */
+function listAdvice({
+  text,
+  wide,
+  coverage,
+  isTyping,
+  isInValues,
+  isDone,
+  matchCount,
+}: KeysSearch): readonly string[] {
+  const widen = `Press ${isTyping ? 'ctrl+a' : 'A'} to search all keys.`;
+  if (wide === undefined && text !== '' && !isInValues) {
+    switch (coverage.kind) {
+      case 'reading':
+        return ['Reading the names of the other keys …'];
+      case 'expensive':
+        return [`Only the loaded keys were searched, to spare the member. ${widen}`];
+      case 'failed':
+        return [`✖ The other keys were not read: ${safeText(coverage.reason)}`, widen];
+      case 'whole':
+        break;
     }
-    const widen = `Press ${isTyping ? '⏎, then ' : ''}m to search all keys below this directory, or A to search all keys.`;
-    return isWhole
-      ? explainNoMatch(text, searched, 'key', false)
-      : `${explainNoMatch(text, searched, 'loaded key', false)} ${widen}`;
+  }
+  if (wide?.phase.kind === 'done' && wide.search.prefix !== '') {
+    return [`Only ${placeText(wide.search)} was searched. ${widen}`];
+  }
+  const hasNoName = isDone && matchCount === 0 && text !== '' && !isInValues;
+  return hasNoName ? [`Press ${isTyping ? 'tab' : 'V'} to search values.`] : [];
+}
+
+function explainNoName({ text, isDone, coverage, searched }: KeysSearch): string {
+  if (text === '' || !isDone) {
+    return text === '' ? 'Type a part of a key, or press tab to search values.' : '';
+  }
+  return coverage.kind === 'whole' || parseListFilter(text, false).problem !== undefined
+    ? explainNoMatch(text, searched, 'key', false)
+    : 'No match so far.';
+}
+
+function noMatchText(search: KeysSearch): string {
+  const { text, wide, isInValues, searched } = search;
+  if (wide === undefined) {
+    const prompt = text === '' ? 'Type a part of a value.' : 'Press ⏎ to search the values.';
+    return isInValues ? prompt : explainNoName(search);
   }
   switch (wide.phase.kind) {
     case 'planning':
+      return 'Counting the keys …';
     case 'offered':
     case 'running':
       return '';
@@ -119,7 +161,7 @@ function noMatchText({ text, wide, isDone, isTyping, isWhole, searched }: KeysSe
         return 'No value is damaged.';
       }
       return wide.search.value !== undefined
-        ? 'No key matches.'
+        ? 'No stored value contains this text. The search is case-sensitive.'
         : explainNoMatch(text, searched, 'key', false);
     case 'stopped':
     case 'failed':
@@ -132,7 +174,7 @@ function remarkLines(
   { wide, matches, matchCount, isTyping, selected }: KeysSearch,
   { columns }: PaneSize,
 ): readonly PaneLine[] {
-  if (wide === undefined || isTyping) {
+  if (wide === undefined) {
     return [];
   }
   const { phase } = wide;
@@ -140,7 +182,9 @@ function remarkLines(
   const texts = [
     ...(phase.kind === 'failed' ? [`✖ ${safeText(phase.reason)}`] : []),
     ...(report !== undefined && !report.isDone && phase.kind !== 'running'
-      ? [`${describeNotSearched(report)}. Press m or A to search again from the start.`]
+      ? [
+          `${describeNotSearched(report)}. Press ${isTyping ? 'ctrl+a' : 'm or A'} to search again from the start.`,
+        ]
       : []),
     ...(report?.unreadable === undefined ? [] : [`▲ ${safeText(report.unreadable.text)}.`]),
     ...(report !== undefined && report.shifts.length > 0 ? [`Searched ${describeRevision(report)}.`] : []),
@@ -148,9 +192,8 @@ function remarkLines(
       ? [`Only the best ${formatNumber(matches.length)} matches are listed.`]
       : []),
   ];
-  const about = isAwaitingConsent({ wide }) ? [] : damageRows(matches[selected], columns);
   return [
-    ...about,
+    ...damageRows(matches[selected], columns),
     ...texts.flatMap((text) => paragraph(text, columns, phase.kind === 'failed' ? 'warning' : 'dim')),
   ].map((row, index) => ({ key: `remark ${index}`, row }));
 }
@@ -177,22 +220,14 @@ export function searchDialog({ search }: KeysState, { columns }: PaneSize): Keys
     return undefined;
   }
   const { phase, search: wide } = search.wide;
-  if (phase.kind !== 'planning' && phase.kind !== 'offered') {
+  if (phase.kind !== 'offered') {
     return undefined;
   }
   const title: Row = [span('Search '), span(placeText(wide), 'key', true)];
-  if (phase.kind === 'planning') {
-    return {
-      title,
-      tone: 'plain',
-      lines: [[span('Counting the keys …')]],
-      bindings: [decline],
-    };
-  }
   const what = wide.findsDamage
     ? 'Reads all values to find damaged objects. If the API server cannot decode one object, kubectl fails for its whole kind.'
     : wide.value === undefined
-      ? `Reads all keys to find ${safeText(wide.text)}:`
+      ? `Reads all keys to find ${safeText(wide.text)}. The member may load their values, too:`
       : `Reads all keys and values to find ${safeText(wide.value)} in the stored bytes (Kubernetes: protobuf):`;
   return {
     title,

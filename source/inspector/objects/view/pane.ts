@@ -150,6 +150,11 @@ const besideNote = 2;
 const unreadText = ({ reading }: OpenTable): string =>
   reading.kind === 'paused' ? ` ${formatNumber(reading.left)} more are not read yet.` : '';
 
+const searchRestText = ({ reading, query, isTyping }: OpenTable): string =>
+  reading.kind === 'paused' && query.search === undefined
+    ? `${isTyping ? '⏎ and ' : ''}A to search them, or `
+    : '';
+
 /** Explains why there are no rows, and what to do. */
 function emptyLines(open: OpenTable, hasGaps: boolean, columns: number): readonly PaneLine[] {
   const { reading, rows, arrangement } = open;
@@ -194,7 +199,7 @@ function emptyLines(open: OpenTable, hasGaps: boolean, columns: number): readonl
             `All ${formatCount(rows.length, 'object')} are healthy.${unreadText(open)} Press esc to show them.`,
             'ok',
           )
-        : say(`${noMatch}${unreadText(open)} Press esc to clear the filter.`, 'dim');
+        : say(`${noMatch}${unreadText(open)} Press ${searchRestText(open)}esc to clear the filter.`, 'dim');
   }
 }
 

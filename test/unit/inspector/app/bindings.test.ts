@@ -67,7 +67,7 @@ describe('key bindings', () => {
     for (const id of paneIds) {
       const keys = panes[id].bindings.flatMap((binding) => binding.keys);
       assert.equal(new Set(keys).size, keys.length, `a key twice in ${id}: ${keys.join(' ')}`);
-      const taken = keys.filter((key) => globalKeys.includes(key) && key !== 'escape');
+      const taken = keys.filter((key) => globalKeys.includes(key) && key !== 'escape' && key !== '/');
       assert.deepEqual(taken, [], `${id} uses keys that mean something everywhere`);
     }
   });

@@ -10,7 +10,7 @@ import { VersionedCluster } from './versioned-cluster.js';
 
 async function browse(keys: Iterable<string>, rows = 10): Promise<KeysSession> {
   const cluster = new VersionedCluster();
-  cluster.load(keys);
+  cluster.up().load(keys);
   const session = new KeysSession(cluster, rows);
   await session.settle();
   return session;
@@ -286,12 +286,12 @@ describe('search', () => {
   });
 
   test('covers only the loaded keys of a large keyspace, and says how many were searched', async () => {
-    const many = Array.from({ length: 2_000 }, (_, index) => `/more/${index}`);
+    const many = Array.from({ length: 50_000 }, (_, index) => `/more/${index}`);
     const session = await browse([...keys, ...many], 12);
     session.send({ type: 'reveal-key', key: Buffer.from(keys[0] ?? '') });
     await session.settle();
     assert.deepEqual(await search(session, 'web'), ['/registry/pods/default/web-1']);
-    assert.equal(session.note(), '1 match · searched 2 of 2,004');
+    assert.equal(session.note(), '1 match · searched 2 of 50,004');
   });
 
   test('takes !word and a|b, and says that keys have no labels', async () => {

@@ -4,6 +4,7 @@ import { EtcdError } from '../../../../source/etcd/client/errors.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { assertGolden, type Screen, withScreen } from '../../../support/inspector/harness.js';
+import { createHeavyCluster } from './heavy-cluster.js';
 
 const sizes = [
   [80, 24],
@@ -38,6 +39,8 @@ function registry(): Record<string, Buffer> {
 
 const cluster = { ...demoCluster, keys: registry() };
 
+const heavy = createHeavyCluster(Object.keys(cluster.keys));
+
 /** Lets the server answer this many more requests for keys. */
 function answerOnly(client: FakeClient, most: number): void {
   const { range, txn } = client.kv;
@@ -53,9 +56,10 @@ function answerOnly(client: FakeClient, most: number): void {
 
 async function atEachSize(
   use: (screen: Screen, client: FakeClient, size: string) => Promise<void>,
+  shown = cluster,
 ): Promise<void> {
   for (const [columns, rows] of sizes) {
-    const client = new FakeClient(cluster).up();
+    const client = new FakeClient(shown).up();
     await withScreen({ client, columns, rows }, (screen) => use(screen, client, `${columns}x${rows}`));
   }
 }
@@ -82,14 +86,14 @@ describe('a search on the server', () => {
       await screen.press('escape');
       await waits(screen);
       assertGolden(screen, `search-stopped-${size}`);
-    });
+    }, heavy);
     await atEachSize(async (screen, _, size) => {
       await command(screen, 'search cart-09');
       await waits(screen);
       await screen.press('return');
       await waits(screen);
       assertGolden(screen, `search-results-${size}`);
-    });
+    }, heavy);
   });
 
   test('shows the cost of reading values', async () => {
@@ -97,12 +101,12 @@ describe('a search on the server', () => {
       await command(screen, 'search-value password');
       await waits(screen);
       assertGolden(screen, `search-value-cost-${size}`);
-    });
+    }, heavy);
   });
 });
 
 describe('a search for damaged values', () => {
-  test('shows its cost first, then each key with its damage and the way to repair it', async () => {
+  test('shows each key with its damage and the way to repair it', async () => {
     const object = (name: string): Buffer =>
       Buffer.from(`{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"${name}"}}`);
     const keys = {
@@ -114,9 +118,6 @@ describe('a search for damaged values', () => {
       const client = new FakeClient({ ...demoCluster, keys }).up();
       await withScreen({ client, columns, rows }, async (screen) => {
         await command(screen, 'damaged');
-        await waits(screen);
-        assert.match(screen.frame, /3 keys, about/u);
-        await screen.press('return');
         await waits(screen);
         assertGolden(screen, `damaged-${columns}x${rows}`);
       });

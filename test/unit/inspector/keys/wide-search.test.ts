@@ -46,7 +46,7 @@ function offered(): KeysState {
     begun.effects.map(({ type }) => type),
     ['plan-search'],
   );
-  return after(begun.state, { type: 'search-planned', extent, cost: 'little' }).state;
+  return after(begun.state, { type: 'search-planned', extent, cost: 'much', isCheap: false }).state;
 }
 
 test('nothing is read before the cost is agreed to', () => {

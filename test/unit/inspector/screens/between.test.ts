@@ -128,11 +128,11 @@ describe('while something is waited for', () => {
 
   test('a search fails half way', () =>
     atEachSize('search-failed', {}, async (screen, client) => {
-      await command(screen, 'search web');
-      await screen.advance(1_000);
+      const { range } = client.kv;
       const failing = () => Promise.reject(new EtcdError('unreachable', 'nobody responds', 'https://a:2379'));
-      Object.assign(client.kv, { range: failing, txn: failing });
-      await screen.press('return');
+      client.kv.range = (request, options) => (request.countOnly ? range(request, options) : failing());
+      client.kv.txn = failing;
+      await command(screen, 'search web');
       await screen.advance(60_000);
     }));
 

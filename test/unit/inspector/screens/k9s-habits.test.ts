@@ -62,6 +62,8 @@ describe('filters', () => {
       assert.deepEqual(await shownBy('! web -red'), ['x7k2p']);
       assert.deepEqual(await shownBy('!(web|red)'), ['x7k2p']);
       assert.deepEqual(await shownBy('batch | 2x9'), ['x7k2p', '2x9lq']);
+      const batch = stateOf(screen).objects.open?.shown[0];
+      assert.deepEqual(await shownBy(`${batch?.namespace}/batch`), ['x7k2p']);
       assert.deepEqual(await shownBy('-f batch'), ['x7k2p']);
       assert.deepEqual(await shownBy('!^web'), []);
       assert.match(screen.frame, /not a regular\W+expression/u);

@@ -47,7 +47,8 @@ describe('the mouse', () => {
       await screen.press('1');
       await screen.click(...cellOf(screen, '/registry/'));
       assert.match(screen.frame, /❯▸ \/registry\//);
-      await screen.click(...cellOf(screen, 'Select a key'));
+      await screen.click(...cellOf(screen, '/motd'));
+      await screen.click(...cellOf(screen, 'Value ─'));
       assert.equal(screen.inspector.runtime.getState().ui.focus, 'value');
     });
   });

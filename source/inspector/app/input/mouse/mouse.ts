@@ -4,6 +4,8 @@ import { rowText } from '../../../../base/text/rows.js';
 import type { PaneLine } from '../../../components/pane-model.js';
 import { paneRoom } from '../../../components/screen-room.js';
 import { findTabAt } from '../../../components/tabs.js';
+import { findPreviewedPath } from '../../../keys/preview.js';
+import { listPreviewedChildren } from '../../../keys/view/preview.js';
 import { findTitleDirectory } from '../../../keys/view/title.js';
 import { clickOverview } from '../../../overview/view/cursor.js';
 import type { AppEvent, AppState } from '../../../state/app.js';
@@ -129,6 +131,15 @@ function directoryAt({ keys }: AppState, placement: Placement, column: number): 
 /** The width of `╭ Keys ─ `, which comes before the title. */
 const titleStart = `╭ ${panes.keys.name} ─ `.length;
 
+function goToPreviewedChild(target: Target, placement: Placement, report: MouseReport): void {
+  const children = listPreviewedChildren(target.getState().keys, paneRoom(placement).rows);
+  const child = children[report.row - placement.top - 1];
+  if (child !== undefined) {
+    const row = { path: child.directory?.path ?? child.name, isDirectory: child.directory !== undefined };
+    target.dispatch({ to: 'keys', event: { type: 'row-wanted', row } });
+  }
+}
+
 const tabsRow = 1;
 
 function click(target: Target, report: MouseReport): void {
@@ -152,6 +163,10 @@ function click(target: Target, report: MouseReport): void {
   }
   const placement = placementAt(state, report);
   if (placement === undefined) {
+    return;
+  }
+  if (placement.pane === 'value' && findPreviewedPath(state.keys) !== undefined) {
+    goToPreviewedChild(target, placement, report);
     return;
   }
   focusPane(target, placement.pane);

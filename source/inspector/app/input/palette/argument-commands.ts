@@ -6,6 +6,7 @@ import { type ActionId, actionItems } from '../../../actions/list.js';
 import { explainNoPermission } from '../../../contexts/permission.js';
 import type { Binding } from '../../../keymap/binding.js';
 import { keyLabels } from '../../../keymap/labels.js';
+import type { KeysEvent } from '../../../keys/reduce.js';
 import { separatorText } from '../../../keys/separator.js';
 import { sortOrders } from '../../../keys/sort.js';
 import type { AppEvent, AppState } from '../../../state/app.js';
@@ -92,14 +93,13 @@ function sortKeys(wanted: string): readonly AppEvent[] {
   return [{ to: 'keys', event: { type: 'sort-chosen', by } }, focusPane('keys')];
 }
 
-function searchEverywhere(text: string): readonly AppEvent[] {
-  return [
-    focusPane('keys'),
-    { to: 'keys', event: { type: 'search-begun' } },
-    { to: 'keys', event: { type: 'search-typed', text } },
-    { to: 'keys', event: { type: 'search-widened', isEverywhere: true } },
-  ];
+function searchKeys(...events: readonly KeysEvent[]): readonly AppEvent[] {
+  const all: readonly KeysEvent[] = [{ type: 'search-begun' }, ...events, { type: 'search-entered' }];
+  return [focusPane('keys'), ...all.map((event) => ({ to: 'keys', event }) as const)];
 }
+
+/** The cursor's directory narrows a search only while the user can see it. */
+const isTreeHidden = ({ ui, keys }: AppState): boolean => ui.focus !== 'keys' || keys.search !== undefined;
 
 const showUsage = (argument: string): readonly AppEvent[] => [
   focusPane('keys'),
@@ -300,33 +300,32 @@ export const argumentCommands: readonly Command[] = [
   {
     name: 'search',
     argument: { label: 'TEXT', isRequired: true },
-    description: 'search all keys of the cluster; the cost is shown first',
+    description: 'search the names of all keys',
     keys: keysOf(panes.keys.bindings, 'keys.search-everywhere'),
-    run: (_, text) => searchEverywhere(text),
+    run: (_, text) =>
+      searchKeys({ type: 'search-typed', text }, { type: 'search-widened', isEverywhere: true }),
   },
   {
     name: 'search-value',
+    aliases: ['grep'],
     argument: { label: 'TEXT', isRequired: true },
-    description:
-      'find keys by text in their stored values; reads everything below this directory, the cost is shown first',
-    keys: '',
-    run: (_, value) => [
-      focusPane('keys'),
-      { to: 'keys', event: { type: 'search-begun' } },
-      { to: 'keys', event: { type: 'search-widened', isEverywhere: false, value } },
-    ],
+    description: 'find keys by text in their stored values; in Keys, below this directory',
+    keys: keysOf(panes.keys.bindings, 'keys.search-switch'),
+    run: (state, text) =>
+      searchKeys(
+        { type: 'search-switched' },
+        { type: 'search-typed', text },
+        { type: 'search-widened', isEverywhere: isTreeHidden(state) },
+      ),
   },
   {
     name: 'damaged',
     needs: 'registry',
     description:
-      'find values that an API server cannot read: one of them makes kubectl fail; reads everything below this directory, the cost is shown first',
+      'find values that an API server cannot read: one of them makes kubectl fail; in Keys, below this directory',
     keys: '',
-    run: () => [
-      focusPane('keys'),
-      { to: 'keys', event: { type: 'search-begun' } },
-      { to: 'keys', event: { type: 'search-widened', isEverywhere: false, findsDamage: true } },
-    ],
+    run: (state) =>
+      searchKeys({ type: 'search-widened', isEverywhere: isTreeHidden(state), findsDamage: true }),
   },
   {
     name: 'du',

@@ -1,0 +1,157 @@
+// The search that follows each typed character. It matches names in memory.
+
+import type { ByteString } from '../../../base/bytes/byte-string.js';
+import { explainError } from '../../../base/errors/explain-error.js';
+import { BestMatches } from '../../../keyspace/search/best-matches.js';
+import { KeyScan } from '../../../keyspace/search/key-scan.js';
+import { measureExtent } from '../../../keyspace/search/key-search.js';
+import { keyMatcher } from '../../../keyspace/search/matcher.js';
+import { type CostPorts, cheapKeysMax, isCheapSearch } from '../../../keyspace/search/search-cost.js';
+import type { FoundKey } from '../../../keyspace/tree/discovery.js';
+import { findCandidate } from '../locks.js';
+import { describeChild, leafText } from '../row-detail.js';
+import { type Coverage, matchesMax, type SearchMatch, type SearchProgress } from '../search.js';
+import type { KeysEffect } from '../state.js';
+import { type KeyTree, loadedKeys, totalKeys } from '../tree.js';
+
+type Request = Extract<KeysEffect, { type: 'search-keys' }>;
+type Report = (progress: SearchProgress) => void;
+
+/** Longest run before key presses and the screen have their turn, in milliseconds. */
+const sliceMs = 8;
+const keysPerClockCheck = 250;
+/** Each report draws a frame, which costs more than a slice. */
+const slicesPerReport = 10;
+
+/** The keys that were read for the search, in addition to the loaded keys. */
+interface Names {
+  readonly coverage: Coverage;
+  readonly keys?: readonly FoundKey[];
+}
+
+interface Candidate {
+  readonly path: ByteString;
+  readonly isDirectory: boolean;
+  readonly getDetail: () => string;
+}
+
+function* listCandidates({ directories, sortedBy }: KeyTree, { keys }: Names): Generator<Candidate> {
+  const loadedDetails = new Map<ByteString, () => string>();
+  for (const parent of directories.values()) {
+    for (const child of parent.children) {
+      const getDetail = () => describeChild(child, findCandidate(parent, child.name), sortedBy)[0];
+      if (child.leaf !== undefined && keys === undefined) {
+        yield { path: child.leaf.key, isDirectory: false, getDetail };
+      } else if (child.leaf !== undefined) {
+        loadedDetails.set(child.leaf.key, getDetail);
+      }
+      if (child.directory !== undefined) {
+        yield { path: child.directory.path, isDirectory: true, getDetail };
+      }
+    }
+  }
+  for (const found of keys ?? []) {
+    const getDetail = loadedDetails.get(found.key) ?? (() => leafText(found, sortedBy));
+    yield { path: found.key, isDirectory: false, getDetail };
+  }
+}
+
+/** Returns undefined if the tree does not tell, and the server must be asked. */
+function findCoverage(tree: KeyTree): Names | undefined {
+  const total = totalKeys(tree);
+  if (total === loadedKeys(tree)) {
+    return { coverage: { kind: 'whole' } };
+  }
+  return (total ?? 0) > cheapKeysMax ? { coverage: { kind: 'expensive' } } : undefined;
+}
+
+/** One search from `/` until it is closed. It reads the names at most once. */
+export class NameSearch {
+  readonly #ports: CostPorts;
+  readonly #stop = new AbortController();
+  readonly #signal: AbortSignal;
+  #reading: Promise<Names> | undefined;
+  #names: Names | undefined;
+
+  constructor(ports: CostPorts, sessionEnd: AbortSignal) {
+    this.#ports = ports;
+    this.#signal = AbortSignal.any([this.#stop.signal, sessionEnd]);
+  }
+
+  stop(): void {
+    this.#stop.abort();
+  }
+
+  /** Reports the matches among the loaded keys at once, and among all keys when their names have arrived. */
+  async find(request: Request, signal: AbortSignal, report: Report): Promise<void> {
+    let names = this.#names ?? findCoverage(request.tree);
+    if (names === undefined) {
+      this.#reading ??= this.#read(request.revision).catch((error) => ({
+        coverage: { kind: 'failed', reason: explainError(error) },
+      }));
+      await this.#match(request, { coverage: { kind: 'reading' } }, signal, report);
+      names = await this.#reading;
+      this.#names = names;
+    }
+    await this.#match(request, names, signal, report);
+  }
+
+  async #read(revision: number | undefined): Promise<Names> {
+    const all = { prefix: '', mode: 'exact', pattern: '', value: undefined, revision, kept: 1 } as const;
+    const extent = await measureExtent(all, this.#ports, this.#signal);
+    if (!(await isCheapSearch(all, extent, this.#ports, this.#signal))) {
+      return { coverage: { kind: 'expensive' } };
+    }
+    const start = {
+      prefix: '',
+      total: extent.keys,
+      revision: extent.revision,
+      isPast: revision !== undefined,
+    };
+    const scan = new KeyScan({ ...start, withValues: false }, this.#ports);
+    const pages: (readonly FoundKey[])[] = [];
+    while (!scan.done) {
+      this.#signal.throwIfAborted();
+      pages.push(await scan.next(this.#signal));
+    }
+    return scan.shifts.length === 0 && scan.scanned < extent.keys
+      ? { coverage: { kind: 'failed', reason: 'The member sent fewer keys than it counted.' } }
+      : { coverage: { kind: 'whole' }, keys: pages.flat() };
+  }
+
+  async #match({ text, tree }: Request, names: Names, signal: AbortSignal, report: Report): Promise<void> {
+    const { coverage } = names;
+    const matches = keyMatcher('filter', text);
+    const best = new BestMatches<SearchMatch>(matchesMax);
+    let searched = 0;
+    let slices = 0;
+    const send = (isDone: boolean) =>
+      report({ matches: best.listRanked(), matchCount: best.count, searched, isDone, coverage });
+    let untilMs = this.#ports.nowMs() + sliceMs;
+    for (const { path, isDirectory, getDetail } of listCandidates(tree, names)) {
+      if (signal.aborted) {
+        return;
+      }
+      searched += Number(!isDirectory);
+      const shown: { detail?: string } = {};
+      const score = matches(path, () => {
+        shown.detail ??= getDetail();
+        return shown.detail;
+      });
+      if (score !== undefined) {
+        best.add({ path, isDirectory, score, ...shown });
+      }
+      if (searched % keysPerClockCheck === 0 && this.#ports.nowMs() > untilMs) {
+        if (slices % slicesPerReport === 0) {
+          send(false);
+        }
+        slices += 1;
+        await this.#ports.pause?.();
+        untilMs = this.#ports.nowMs() + sliceMs;
+      }
+    }
+    if (!signal.aborted) {
+      send(coverage.kind !== 'reading');
+    }
+  }
+}
