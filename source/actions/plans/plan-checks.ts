@@ -5,6 +5,7 @@ import { byteSize } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { findDefects, findFixedVersion } from '../../triage/etcd/defects.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
+import { measureMargin } from '../../triage/etcd/margin.js';
 import { findFailure } from '../../triage/etcd/probe-result.js';
 import {
   describeRefusal,
@@ -18,7 +19,6 @@ import {
 import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
 import { judgeData } from '../../triage/etcd/rules/data.js';
 import { judgeApplyLag, judgeRaftLag } from '../../triage/etcd/rules/lag.js';
-import { measureMargin } from '../../triage/etcd/rules/quorum.js';
 import { reclaimableBytes } from '../../triage/etcd/rules/storage.js';
 import type { PlanCheck } from './plan.js';
 

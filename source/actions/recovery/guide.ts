@@ -22,6 +22,7 @@ import {
 } from '../../triage/etcd/down-member.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { commandsOf, findHostEtcd, findMemberOnHost, isManagedCluster } from '../../triage/etcd/host.js';
+import { measureMargin } from '../../triage/etcd/margin.js';
 import { findMountFault } from '../../triage/etcd/mount-fault.js';
 import { findFailure, findValue } from '../../triage/etcd/probe-result.js';
 import {
@@ -33,7 +34,7 @@ import {
   type RespondingMember,
 } from '../../triage/etcd/responding-members.js';
 import { judgePeerPaths } from '../../triage/etcd/rules/peer-paths.js';
-import { isLoginImpossible, isQuorumLost, measureMargin } from '../../triage/etcd/rules/quorum.js';
+import { isLoginImpossible, isQuorumLost } from '../../triage/etcd/rules/quorum.js';
 import { findSplitBrain } from '../../triage/etcd/split-brain.js';
 import { isMisdirected, isPending } from '../../triage/etcd/start/cause.js';
 import { explainAbsentMounts } from '../../triage/etcd/start/mount-cause.js';

@@ -3,6 +3,7 @@ import { formatAge, formatCount, formatNumber } from '../../../base/text/quantit
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { ClusterEvidence, ClusterHistory, LeaderChange } from '../evidence.js';
 import { commandsOf } from '../host.js';
+import { measureMargin } from '../margin.js';
 import { findMeasuredMembers } from '../measured-members.js';
 import {
   findLeader,
@@ -12,7 +13,7 @@ import {
   memberLabel,
 } from '../responding-members.js';
 import { diskCheck } from './lag.js';
-import { isQuorumLost, measureMargin } from './quorum.js';
+import { isQuorumLost } from './quorum.js';
 
 const codes = ['no-leader', 'leader-disagreement'] as const;
 type Code = (typeof codes)[number];

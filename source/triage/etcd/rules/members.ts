@@ -12,6 +12,7 @@ import type {
   UnlistedMember,
 } from '../evidence.js';
 import { commandsOf, describeFirstChecks, findHostEtcd } from '../host.js';
+import { measureMargin } from '../margin.js';
 import {
   advertisesLoopback,
   findRespondingMembers,
@@ -21,7 +22,7 @@ import {
 } from '../responding-members.js';
 import { judgeDownMember, judgeUnknownMembers, suggestWithoutQuorum } from './down-member.js';
 import { clusterCodes, judgeClusters } from './other-clusters.js';
-import { hasQuorum, isQuorumLost, measureMargin } from './quorum.js';
+import { hasQuorum, isQuorumLost } from './quorum.js';
 import {
   describeFailures,
   hasBadDates,

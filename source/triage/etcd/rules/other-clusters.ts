@@ -6,9 +6,9 @@ import { etcdscopeCommand, type TypedCommand } from '../../../etcd/distributions
 import { type Advice, type Verdict, wholeCluster } from '../../finding.js';
 import type { ClusterEvidence, MemberEvidence, OtherCluster } from '../evidence.js';
 import { findHostEtcd, findMemberOnHost } from '../host.js';
+import { measureMargin } from '../margin.js';
 import { findRespondingMembers, memberLabel, namesOf, newestRevision } from '../responding-members.js';
 import { describeReplacement, replacementCommand, suggestRecover } from './advised-commands.js';
-import { measureMargin } from './quorum.js';
 
 export const clusterCodes = [
   'member-runs-other-cluster',

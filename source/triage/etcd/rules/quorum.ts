@@ -7,14 +7,13 @@ import { type Advice, defineRule, reportOk, reportUnknown, type Verdict } from '
 import { findDownMember } from '../down-member.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
 import { commandsOf, describeFirstChecks, findHostEtcd } from '../host.js';
+import { type Margin, measureMargin } from '../margin.js';
 import { findFailure } from '../probe-result.js';
 import {
-  findCutOffVoters,
   findVoters,
   isRunning,
   isSilent,
   isUnstarted,
-  mayBeHealthy,
   memberLabel,
   namesOf,
   quorumSize,
@@ -22,27 +21,6 @@ import {
 import { promotionCommand } from './advised-commands.js';
 import { suggestWithoutQuorum } from './down-member.js';
 import { learnerProgress } from './learner-progress.js';
-
-interface Margin {
-  readonly voters: number;
-  /** Voters that respond, and are not cut off from the other voters. */
-  readonly responding: number;
-  readonly needed: number;
-  /** The number of voters that may still fail. Negative when fewer respond than a quorum needs. */
-  readonly spare: number;
-  /** Voters that could not be asked and may be healthy. */
-  readonly unprobed: number;
-}
-
-export function measureMargin(evidence: ClusterEvidence): Margin {
-  const all = findVoters(evidence);
-  const responding = all.filter(isRunning).length - findCutOffVoters(evidence).length;
-  const needed = quorumSize(all.length);
-  const unprobed = all.filter(
-    ({ status, contact }) => !status.known && mayBeHealthy(status.why) && contact === undefined,
-  ).length;
-  return { voters: all.length, responding, needed, spare: responding - needed, unprobed };
-}
 
 const codes = ['quorum-lost', 'linearizable-reads-fail'] as const;
 type Code = (typeof codes)[number];

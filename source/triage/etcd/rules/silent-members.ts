@@ -16,6 +16,7 @@ import {
 import { findDownMember, isDamaged, isListComplete } from '../down-member.js';
 import type { ClusterEvidence, MemberEvidence, ProbeFailureReason } from '../evidence.js';
 import { commandsOf, describeFirstChecks, findHostEtcd, findMemberOnHost } from '../host.js';
+import { measureMargin } from '../margin.js';
 import { findMeasuredMembers, findMembersInContact } from '../measured-members.js';
 import { findFailure, findValue } from '../probe-result.js';
 import {
@@ -35,7 +36,7 @@ import {
   replacementCommand,
   suggestRecover,
 } from './advised-commands.js';
-import { isLoginImpossible, isQuorumLost, measureMargin } from './quorum.js';
+import { isLoginImpossible, isQuorumLost } from './quorum.js';
 
 export const silentCodes = [
   'member-down',

@@ -11,6 +11,7 @@ import { findFailure } from '../probe-result.js';
 import { findRespondingMembers } from '../responding-members.js';
 import { lacksInodes, usableBytes } from '../rules/disk-space.js';
 import { describeFailures } from '../rules/silent-members.js';
+import { describeSqlSize } from './size.js';
 import { backlogRevisions, nameStore } from './store.js';
 
 const responseCodes = [
@@ -173,17 +174,6 @@ function judgeCompaction({ sqlStore, host }: ClusterEvidence): readonly Verdict<
 
 /** kine has no quota, so the warning begins at about etcd's default quota. */
 const usedBytesMax = 2_000_000_000;
-
-/** `4.1 MB in use; state.db 5.0 MB, its WAL 4.2 MB`. Undefined while the store does not respond. Safe text. */
-export function describeSqlSize(evidence: ClusterEvidence): string | undefined {
-  const [responding] = findRespondingMembers(evidence);
-  const { files, databaseFile = '' } = evidence.host?.sqlStore ?? {};
-  const onDisk =
-    files?.known === true
-      ? `; ${safeText(databaseFile.replace(/^.*\//su, ''))} ${byteSize(files.value.databaseBytes)}, its WAL ${byteSize(files.value.walBytes)}`
-      : '';
-  return responding && `${byteSize(responding.status.dbSize)} in use${onDisk}`;
-}
 
 function judgeSize(evidence: ClusterEvidence): Verdict<'sql-database-large'> | undefined {
   const usedBytes = findRespondingMembers(evidence)[0]?.status.dbSize ?? 0;

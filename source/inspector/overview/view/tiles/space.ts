@@ -7,7 +7,7 @@ import { findBytesInUse } from '../../../../etcd/client/capabilities.js';
 import type { RespondingMember } from '../../../../triage/etcd/responding-members.js';
 import { hasAlarm } from '../../../../triage/etcd/rules/alarms.js';
 import { fullRatio, measureQuotaUse, quotaWarning } from '../../../../triage/etcd/rules/storage.js';
-import { describeSqlSize } from '../../../../triage/etcd/sql-store/judge.js';
+import { describeSqlSize } from '../../../../triage/etcd/sql-store/size.js';
 import { findSign } from '../../../../triage/finding.js';
 import type { ScreenRoom } from '../../../components/screen-room.js';
 import { type Fullness, findFullest, notableBytes, readFullness } from '../../fullness.js';
