@@ -1,7 +1,7 @@
 /** Finds out who the members are: from any member that responds, else from what this host knows. */
 
 import type * as etcd from '../../../proto/generated/etcdserverpb.js';
-import { compareNaturally } from '../../base/text/natural-order.js';
+import { compareHostNames } from '../../base/text/natural-order.js';
 import type { KnownMembers } from '../../etcd/distributions/known-members.js';
 import type { ProbeFailureReason, ProbeResult } from '../etcd/evidence.js';
 import { requestMemberList } from './other-clusters.js';
@@ -95,7 +95,7 @@ function compareByName(one: ListedMember, other: ListedMember): number {
   if (one.name === '' || other.name === '') {
     return Number(one.name === '') - Number(other.name === '');
   }
-  return compareNaturally(one.name, other.name);
+  return compareHostNames(one.name, other.name);
 }
 
 /** A member list, and the cluster it belongs to. */
