@@ -23,6 +23,8 @@ type Copy = Pick<MovedManifest, 'path' | 'movedAtMs' | 'isOutdated'> & { readonl
 const upgradeBackups = '/etc/kubernetes/tmp';
 const outdated = /\/etc\/kubernetes\/tmp\/|\/kubeadm-backup-|\.copy(?:\.~\d+~)?$/u;
 const suggestsCopies = /manifest|backup|bak|old|stop|disabled|parked/iu;
+/** This program's temporary directories have `etcd` in their names. */
+const ownTemporary = /^etcdscope-[a-z-]+-\w{6}$/u;
 /** The limit for the homes, for the directories in one place, and for the result. */
 const countMax = 50;
 
@@ -70,6 +72,7 @@ async function readCopies(
         .filter(
           (name) => name.includes(program) || (place === parking.directory && name.endsWith(parking.suffix)),
         )
+        .filter((name) => !ownTemporary.test(name))
         .filter((name) => place !== directory || name.startsWith('.'))
         .map((name) => `${place}/${name}`);
     }),
@@ -109,6 +112,9 @@ const hasTrustedOwner = ({ uid }: Stats): boolean => uid === 0 || uid === proces
 /** Undefined if another user controls the content, because every user can write to /tmp and a static pod runs as root. */
 async function examineCopy(host: HostFiles, path: string): Promise<Copy | undefined> {
   const file = await statFile(host, path);
+  if (!file.isFile() || file.size > fileBytesMax || (file.mode & 0o022) !== 0) {
+    return undefined;
+  }
   const links: string[] = [];
   const realPath = await resolveBelow(await host.actualPath('/'), path, async (each) => {
     const target = await readlink(each).catch(() => undefined);
@@ -116,12 +122,7 @@ async function examineCopy(host: HostFiles, path: string): Promise<Copy | undefi
     return target;
   });
   const owned = [file, ...(await Promise.all(links.map((link) => lstat(link))))];
-  if (
-    !file.isFile() ||
-    file.size > fileBytesMax ||
-    (file.mode & 0o022) !== 0 ||
-    !owned.every(hasTrustedOwner)
-  ) {
+  if (!owned.every(hasTrustedOwner)) {
     return undefined;
   }
   const place = await host.actualPath(directoryOf(path));
