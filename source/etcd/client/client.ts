@@ -37,7 +37,7 @@ import { readMetricsPage } from './metrics-page.js';
 import { Pool } from './pool.js';
 import { type ProbeOptions, probe } from './probe.js';
 import { createSecureConnection, type SecureConnection } from './secure-connection.js';
-import { readServedCertificate } from './served-certificate.js';
+import { RecentHandshakes, readServedCertificate } from './served-certificate.js';
 import { WatchHub } from './watch-hub.js';
 
 /**
@@ -184,6 +184,7 @@ class Dialer {
   readonly #options: ConnectOptions;
   readonly #environment: ClientEnvironment;
   readonly #secure: SecureConnection;
+  readonly #handshakes = new RecentHandshakes(() => this.#environment.nowMs());
 
   constructor(options: ConnectOptions, environment: ClientEnvironment) {
     this.#options = options;
@@ -194,12 +195,14 @@ class Dialer {
   /** @throws EtcdError `invalid-argument` */
   createLink(endpoint: Endpoint, onChange: () => void): Link {
     const address = this.#addressOf(endpoint);
+    const createCredentials = () =>
+      channelCredentials(address, this.#secure, (shown) => this.#handshakes.add(endpoint, shown));
     return new Link({
       address,
       dialTimeoutMs: this.#options.dialTimeoutMs,
       environment: this.#environment,
       open: () =>
-        new GrpcClient(channelTarget(address), channelCredentials(address, this.#secure), {
+        new GrpcClient(channelTarget(address), createCredentials(), {
           ...this.#channelOptions(),
           ...(address.socketPath !== undefined &&
             address.port > 0 && { 'grpc.default_authority': `${address.host}:${address.port}` }),
@@ -219,7 +222,9 @@ class Dialer {
     if (!address.secure) {
       return undefined;
     }
-    const certificate = await readServedCertificate(this.#probeOptions(address), signal);
+    const certificate =
+      this.#handshakes.takeCertificate(endpoint) ??
+      (await readServedCertificate(this.#probeOptions(address), signal));
     if (certificate !== undefined) {
       return certificate;
     }

@@ -1,10 +1,35 @@
 import { connect as connectTcp } from 'node:net';
 import { connect as connectTls, type PeerCertificate } from 'node:tls';
-import type { ServedCertificate } from './api.js';
+import type { Endpoint, ServedCertificate } from './api.js';
 import { dialOptions } from './endpoint-address.js';
 import type { ProbeOptions } from './probe.js';
 import { sanitizeText } from './sanitize-text.js';
 import { handshakeOptions } from './secure-connection.js';
+
+/** etcd reads its certificate file for each handshake, so an older handshake may show a replaced certificate. */
+const handshakeAgeMaxMs = 1_000;
+
+/** Spares the first probe of a cluster a second handshake with each member. */
+export class RecentHandshakes {
+  readonly #latest = new Map<Endpoint, { readonly certificate: PeerCertificate; readonly atMs: number }>();
+  readonly #nowMs: () => number;
+
+  constructor(nowMs: () => number) {
+    this.#nowMs = nowMs;
+  }
+
+  add(endpoint: Endpoint, certificate: PeerCertificate): void {
+    this.#latest.set(endpoint, { certificate, atMs: this.#nowMs() });
+  }
+
+  /** Returns the certificate of a connection that has just been opened, once. */
+  takeCertificate(endpoint: Endpoint): ServedCertificate | undefined {
+    const latest = this.#latest.get(endpoint);
+    this.#latest.delete(endpoint);
+    const isRecent = latest !== undefined && Math.abs(this.#nowMs() - latest.atMs) < handshakeAgeMaxMs;
+    return isRecent ? toServedCertificate(latest.certificate) : undefined;
+  }
+}
 
 /** Connects and reads the server's certificate, valid or not. undefined when the handshake fails. */
 export function readServedCertificate(
