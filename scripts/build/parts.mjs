@@ -14,12 +14,18 @@ const firstFrameEntries = ['source/commands/inspect.ts', 'source/inspector/app/r
 /** The dynamic imports between that frame and the verdict about etcd. */
 const firstProbeEntries = [
   'source/inspector/members/effects/run.ts',
-  'source/inspector/keys/effects/run.ts',
   'source/etcd/client/client.ts',
   'source/actions/repair/unfinished.ts',
   'source/triage/host-probes/backups/backup-directories.ts',
+  'source/triage/host-probes/backups/last-snapshot.ts',
   'source/triage/host-probes/probes.ts',
+  'source/etcd/connect/discovery/endpoint-member.ts',
+  'source/host/disk-probe.ts',
+  'source/host/kubelet/settings.ts',
 ];
+
+/** The dynamic imports between that frame and the first key. */
+const firstKeyEntries = ['source/inspector/keys/effects/run.ts', 'source/etcd/client/client.ts'];
 
 /** Adds `chunk`, and all chunks that are evaluated with it, to `reached`. */
 function addReached(chunk, outputs, reached) {
@@ -56,15 +62,23 @@ function areaOf({ inputs, entryPoint = 'source/base/' }) {
 }
 
 /**
- * What every start needs is the part `cli`. Every other area has three parts at most: `first-AREA` with what the
- * first frame needs, `probe-AREA` with what the first probe adds, and `AREA` with the rest.
+ * What every start needs is the part `cli`. Every other area has five parts at most: `first-AREA` with what the
+ * first frame needs, `probe-AREA` and `keys-AREA` with what the first probe or the first key adds, `client-AREA` with
+ * what both add, and `AREA` with the rest.
  * @returns the part of each chunk
  */
 function assign(outputs) {
   const always = chunksNeededBy(['source/startup/cli.ts', 'source/startup/drop-in.ts'], outputs);
   const first = chunksNeededBy(firstFrameEntries, outputs);
   const probe = chunksNeededBy(firstProbeEntries, outputs);
-  const stageOf = (chunk) => (first.has(chunk) ? 'first-' : probe.has(chunk) ? 'probe-' : '');
+  const keys = chunksNeededBy(firstKeyEntries, outputs);
+  const stages = Object.entries({
+    'first-': first,
+    'client-': probe.intersection(keys),
+    'probe-': probe,
+    'keys-': keys,
+  });
+  const stageOf = (chunk) => stages.find(([, chunks]) => chunks.has(chunk))?.[0] ?? '';
   const partOf = (chunk) => (always.has(chunk) ? 'cli' : stageOf(chunk) + areaOf(outputs[chunk]));
   return new Map(Object.keys(outputs).map((chunk) => [chunk, partOf(chunk)]));
 }
