@@ -7,7 +7,7 @@ import { stringWidth } from './string-width.cjs';
  * Texts whose every UTF-16 unit takes exactly one cell: ASCII, borders, bars and the symbols of this program.
  * Nearly all texts are such, and need neither graphemes nor width tables. The patch of Ink has this list and the next.
  */
-const oneCellEach = /^[\x20-\x7e\u2500-\u25fc–−·×…←↑→↓⏎✔✖❯•]*$/;
+export const oneCellEach = /^[\x20-\x7e\u2500-\u25fc–−·×…←↑→↓⏎✔✖❯•]*$/;
 /** The common characters of Chinese, Japanese and Korean. Each takes two cells, and none joins its neighbour. */
 const twoCells = /[\u3001-\u3029\u3041-\u3096\u30a1-\u30ff\u4e00-\u9fff\uac00-\ud7a3\uff01-\uff60]/g;
 const ellipsis = '…';

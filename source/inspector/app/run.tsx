@@ -30,6 +30,7 @@ import { applySettings, reportSettingsProblems, type SettingsStore, saveSettings
 import { startEffects } from './start-effects.js';
 import { backgroundQuery } from './terminal/background.js';
 import { copyToClipboard } from './terminal/clipboard.js';
+import { sendChangesOnly } from './terminal/frame-output.js';
 import { TerminalLender } from './terminal/lender.js';
 import { followTerminalRequests } from './terminal/requests.js';
 import { keepTitleSequence, restoreTitleSequence } from './terminal/sequences.js';
@@ -308,24 +309,22 @@ function followWindow(runtime: Runtime, stdout: TerminalOutput, onResized: (repo
 const usesScreenReader = (environment: InspectorOptions['environment']): boolean =>
   environment['INK_SCREEN_READER'] === 'true';
 
-/**
- * Starts Ink on the alternate screen. It writes changed lines only, and frequent frames show each key at
- * once.
- */
+/** Starts Ink on the alternate screen. Frequent frames show each key at once. */
 function renderApp(app: ReactNode, options: InspectorOptions, stdin: TerminalInput): Instance {
   // The skin decides about colour. Chalk guesses from TERM and CI, and would also drop bold and inverse text.
   chalk.level = 1;
+  const isSpoken = usesScreenReader(options.environment);
   return render(app, {
     stdin,
-    stdout: options.stdout,
+    stdout: isSpoken ? options.stdout : sendChangesOnly(options.stdout),
     stderr: options.stderr,
     interactive: true,
     alternateScreen: true,
-    incrementalRendering: true,
+    incrementalRendering: isSpoken,
     maxFps: options.maxFps ?? 60,
     patchConsole: false,
     exitOnCtrlC: false,
-    isScreenReaderEnabled: usesScreenReader(options.environment),
+    isScreenReaderEnabled: isSpoken,
   });
 }
 
@@ -450,6 +449,13 @@ export function openInspector(
     report();
     instance.rerender(app);
   });
+  // The session begins before Ink does, so that one frame is enough for the start.
+  try {
+    sessions.begin(runtime);
+    reportSettingsProblems(runtime, options.settingsStore, options.environment);
+  } catch (error) {
+    end({ kind: 'fault', error });
+  }
   const mouse = followMouse(runtime, options);
   const setTitle = followTitle(runtime, stdout, lender);
   const setMouseAndTitle = (): void => {
@@ -481,12 +487,6 @@ export function openInspector(
   setMouseAndTitle();
   askForBackground(runtime, options);
   instance.waitUntilExit().catch((error: unknown) => end({ kind: 'fault', error }));
-  try {
-    sessions.begin(runtime);
-    reportSettingsProblems(runtime, options.settingsStore, options.environment);
-  } catch (error) {
-    end({ kind: 'fault', error });
-  }
   return {
     runtime,
     instance,

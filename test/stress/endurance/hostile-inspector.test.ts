@@ -12,7 +12,8 @@ import { openShell, type Shell } from '../../support/program/shell.js';
  */
 const ownSequences: readonly RegExp[] = [
   /\x1b\[\?(?:25|1002|1006|1049|2004|2026)[hl]|\x1b\[2[23];2t/gu,
-  /\x1b\[\d{0,3}[A-G]|\x1b\[(?:2?J|[02]?K|(?:1;1)?H)/gu,
+  /\x1b\[\d+;\d+r\x1b\[\d+H\x1b\[\d+[LM]\x1b\[r/gu,
+  /\x1b\[\d{0,3}[A-H]|\x1b\[(?:2?J|[02]?K|(?:1;1)?H)/gu,
   /\x1b\[(?:[12347]|2[23479]|3[0-79]|4[0-79]|9[0-7]|10[0-7]|0)?m/gu,
   /\x1b\]2;[^\x00-\x1f\x7f-\x9f]{0,200}\x07/gu,
   /\x1b\]52;c;[A-Za-z0-9+/=]*\x07/gu,
