@@ -8,9 +8,10 @@ import type { Bench, BenchRow, Goal } from './bench.js';
 import { buildProgram } from './support/build-program.js';
 import { threadSeconds } from './support/process-usage.js';
 import { startRealEtcd } from './support/real-etcd.js';
+import { chooseRounds } from './support/rounds.js';
 import { median } from './support/statistics.js';
 
-const rounds = 15;
+const rounds = chooseRounds(15);
 const size = { cols: 120, rows: 40 };
 
 /** A program to start, and its output when the first frame is complete. */

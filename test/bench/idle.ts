@@ -24,17 +24,18 @@ interface Rest {
 /** Compares the inspector on an idle cluster with an Ink program that shows a clock. */
 export const idle: Bench = {
   name: 'idle',
-  summary: 'CPU time on a quiet cluster at 120×40, compared with an Ink program that shows a clock',
+  summary:
+    'CPU time in Overview with three quiet members at 120×40, compared with an Ink program that shows a clock',
   async run(report) {
     const directory = await mkdtemp(path.join(tmpdir(), 'etcdscope-bench-'));
-    const etcd = await startRealEtcd('3.6');
+    const etcd = await startRealEtcd('3.6', [], 3);
     try {
       for (let index = 0; index < keys; index++) {
         await etcd.etcdctl('put', `/registry/pods/ns/pod-${index}`, 'value');
       }
       const clock = await buildProgram('clock-ink.tsx', directory);
       const [ours, peer] = await Promise.all([
-        atRest([bundle, '--endpoints', etcd.endpoints[0] ?? ''], /healthy.*registry/su),
+        atRest([bundle, '--endpoints', etcd.endpoints[0] ?? ''], /3 of 3 responding/u),
         atRest([clock], /\d:\d/u),
       ]);
       const both = { peerName: 'Ink with a clock', better: 'less' } as const;
@@ -50,7 +51,7 @@ export const idle: Bench = {
 };
 
 async function atRest(command: readonly string[], stands: RegExp): Promise<Rest> {
-  const screen = new WatchedScreen(command);
+  const screen = new WatchedScreen(command, { ETCDSCOPE_FIRST_PANE: 'overview' });
   try {
     await screen.until(`for ${stands}`, () => stands.test(screen.text()));
     await pause(settleMs);

@@ -4,19 +4,22 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { clientOf } from '../support/etcd/connect.js';
 import type { RunningEtcd } from '../support/etcd/start-etcd.js';
 import { bundle } from '../support/program/bundle.js';
 import type { Bench, BenchRow, Goal } from './bench.js';
 import { buildProgram } from './support/build-program.js';
 import { cpuSeconds, memoryUse } from './support/process-usage.js';
 import { startRealEtcd } from './support/real-etcd.js';
+import { chooseRounds } from './support/rounds.js';
+import { storeShop } from './support/shop.js';
 import { median, percentile } from './support/statistics.js';
 import { TurnProbe } from './support/turn-probe.js';
 import { WatchedScreen } from './support/watched-screen.js';
 
 const txnsPerSecond = 100;
 const eventsPerSecond = txnsPerSecond * 100;
-const rounds = 3;
+const rounds = chooseRounds(3);
 const pressesEach = 100;
 /** Pauses of random length, so that key presses do not follow the redraws of the log. */
 const pauseBetweenMs = { min: 40, max: 110 };
@@ -67,12 +70,81 @@ export const keyToScreen: Bench = {
         peer.push(await measure([rawWriter, endpoint], async () => undefined, etcd, writer, turns));
       }
       tell(ours, peer, report);
+      await comparePodViews(
+        etcd,
+        writer,
+        peer.flatMap((each) => each.latenciesMs),
+        report,
+      );
     } finally {
       await etcd.stop();
       await rm(directory, { recursive: true });
     }
   },
 };
+
+/** The same flood changes 5,000 pods here, so the inspector also decodes and judges them. */
+async function comparePodViews(
+  etcd: RunningEtcd,
+  writerProgram: string,
+  peerMs: readonly number[],
+  report: (row: BenchRow) => void,
+): Promise<void> {
+  await using cleanup = new AsyncDisposableStack();
+  const [endpoint = ''] = etcd.endpoints;
+  await etcd.etcdctl('del', '--prefix', '/registry/');
+  await storeShop(
+    cleanup.adopt(clientOf(endpoint), (made) => made.close()),
+    0,
+  );
+  const screen = cleanup.adopt(
+    new WatchedScreen([bundle, '--endpoints', endpoint], { ETCDSCOPE_FIRST_PANE: 'overview' }),
+    (made) => made.close(),
+  );
+  const writer = cleanup.adopt(startWriter(writerProgram, etcd, 'v1'), (made) => void made.kill('SIGKILL'));
+  for (const [view, key, shows] of [
+    ['Overview', '0', /Pods.* of 5,\d{3}/u],
+    ['the pod tail', 'p', /NAME +STATUS/u],
+  ] as const) {
+    screen.type(key);
+    await screen.until(`for ${view}`, () => shows.test(screen.text()));
+    await pause(warmUpMs);
+    const oursMs = await moveCursor(screen);
+    if (writer.exitCode !== null) {
+      throw new Error('the writer of the changes has ended early');
+    }
+    for (const percent of [50, 99]) {
+      report({
+        what: `key to screen in ${view}, p${percent}`,
+        unit: 'ms',
+        ours: percentile(oursMs, percent / 100),
+        peer: percentile(peerMs, percent / 100),
+        peerName: 'raw ANSI writer',
+        better: 'less',
+        ...(percent === 99 && { goal: { must: 6, aim: 3 } }),
+      });
+    }
+  }
+}
+
+/** Moves between the first two rows. */
+async function moveCursor(screen: WatchedScreen): Promise<readonly number[]> {
+  const findCursor = (): number =>
+    screen
+      .text()
+      .split('\n')
+      .findIndex((line) => line.includes('│❯'));
+  const latenciesMs: number[] = [];
+  for (let press = 0; press < rounds * pressesEach; press++) {
+    await pauseBetweenKeys();
+    const [before, pressedMs] = [findCursor(), performance.now()];
+    screen.type(press % 2 === 0 ? 'j' : 'g');
+    latenciesMs.push(
+      (await screen.until('for the cursor', () => ![before, -1].includes(findCursor()))) - pressedMs,
+    );
+  }
+  return latenciesMs;
+}
 
 /** Opens the first directory, whose keys do not change, and selects its first key. */
 async function openTree(screen: WatchedScreen): Promise<void> {
@@ -200,8 +272,8 @@ async function atRest(screen: WatchedScreen): Promise<Pick<Measured, 'restCpu' |
   return { restCpu, residentBytes: memoryUse(screen.pid).residentBytes };
 }
 
-function startWriter(program: string, etcd: RunningEtcd): ChildProcess {
-  return spawn(process.execPath, [program, etcd.endpoints[0] ?? '', `${txnsPerSecond}`], {
+function startWriter(program: string, etcd: RunningEtcd, ...args: readonly string[]): ChildProcess {
+  return spawn(process.execPath, [program, etcd.endpoints[0] ?? '', `${txnsPerSecond}`, ...args], {
     stdio: ['ignore', 'ignore', 'inherit'],
   });
 }

@@ -28,6 +28,7 @@ import { repair } from './repair.js';
 import { rescue } from './rescue.js';
 import { restore } from './restore.js';
 import { s3 } from './s3.js';
+import { slowLink } from './slow-link.js';
 import { treeLive } from './tree-live.js';
 import { treeMemory } from './tree-memory.js';
 import { treeOpenNode, treeOpenPlain, treeOpenRegistry } from './tree-open.js';
@@ -44,6 +45,7 @@ const inspector: readonly Bench[] = [
   triage,
   decoder,
   idle,
+  slowLink,
   graphs,
   keyToScreen,
   treeOpenRegistry,

@@ -11,10 +11,11 @@ import { bundle } from '../support/program/bundle.js';
 import type { Bench, BenchRow } from './bench.js';
 import { createNodes, createPods, put } from './kube-get.js';
 import { buildProgram } from './support/build-program.js';
+import { chooseRounds } from './support/rounds.js';
 import { median } from './support/statistics.js';
 import { WatchedScreen } from './support/watched-screen.js';
 
-const rounds = 11;
+const rounds = chooseRounds(11);
 const pods = 5_000;
 const nodes = 100;
 const screenRows = 40;

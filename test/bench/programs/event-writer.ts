@@ -1,8 +1,9 @@
 /**
  * Writes keys like those of pods at a constant rate, until SIGTERM.
  *
- *   event-writer ENDPOINT TXNS_PER_SECOND
+ *   event-writer ENDPOINT TXNS_PER_SECOND [API_VERSION]
  *
+ * With an API version, the values are Kubernetes objects.
  * It catches up after a delay, so that the rate is correct on a busy machine.
  */
 import { RequestOp } from '../../../proto/generated/etcdserverpb.js';
@@ -10,7 +11,7 @@ import { createEtcdClient } from '../../../source/etcd/client/client.js';
 import { systemEnvironment } from '../../../source/etcd/client/environment.js';
 import { localConnection } from '../../../source/etcd/connect/options.js';
 
-const [endpoint = '', pace = ''] = process.argv.slice(2);
+const [endpoint = '', pace = '', apiVersion] = process.argv.slice(2);
 const txnsPerSecond = Number(pace);
 /** etcd accepts at most 128 operations in a transaction (--max-txn-ops). */
 const putsInTxn = 100;
@@ -31,7 +32,12 @@ function podPut(index: number): RequestOp {
   const pod = index % podsMax;
   const namespace = `ns-${String(pod % 50).padStart(2, '0')}`;
   const phase = index % 3 === 0 ? 'Pending' : 'Running';
-  const value = { kind: 'Pod', metadata: { name: `web-${pod}`, namespace }, status: { phase, padding } };
+  const value = {
+    apiVersion,
+    kind: 'Pod',
+    metadata: { name: `web-${pod}`, namespace },
+    status: { phase, padding },
+  };
   return RequestOp.create({
     requestPut: {
       key: Buffer.from(`/registry/pods/${namespace}/web-${pod}`),
