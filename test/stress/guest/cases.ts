@@ -48,7 +48,8 @@ function checkEnds(guest: Guest): void {
     guest.runAsRoot('timeout --preserve-status 8 etcdscope triage || echo "code $?"'),
     /code 3$/mu,
   );
-  const inspector = `(sleep 25; printf '\\3'; sleep 1; printf '\\3') | script -qec 'stty cols 120 rows 30; TERM=xterm etcdscope' /dev/null`;
+  // Control-L makes the inspector write whole rows, and not only their changed cells.
+  const inspector = `(sleep 25; printf '\\14'; sleep 2; printf '\\3'; sleep 1; printf '\\3') | script -qec 'stty cols 120 rows 30; TERM=xterm etcdscope' /dev/null`;
   assert.match(guest.runAsRoot(`${inspector} || true`), /the disk of m1 does not respond/u);
 }
 

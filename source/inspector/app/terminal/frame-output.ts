@@ -7,8 +7,8 @@ const eraseLineSequence = `${csi}2K`;
 const erasedSequence = `${csi}G`;
 /** Ink writes this before a frame if it does not know what the screen shows. */
 const eraseScreenSequence = `${csi}1;1H${csi}J`;
-/** A flush, and the marks of a synchronized update. */
-const invisibleWrites = new Set(['', `${csi}?2026h`, `${csi}?2026l`]);
+/** A flush, the marks of a synchronized update, the hidden cursor and bracketed paste. */
+const invisibleWrites = new Set(['', `${csi}?2026h`, `${csi}?2026l`, `${csi}?25l`, `${csi}?2004h`]);
 
 /**
  * Returns an output for Ink that replaces each whole frame with its difference from the previous frame. Ink's own
