@@ -5,6 +5,7 @@ import { cutRow, span } from '../../base/text/rows.js';
 import { Line } from './line.js';
 import type { ScreenRoom } from './screen-room.js';
 import { SkinContext } from './skin-context.js';
+import { useSpelledRow } from './spelled-keys.js';
 
 /** `columns` and `rows` include the border, and are at least 6 and 2. */
 export interface FrameProps extends ScreenRoom {
@@ -24,6 +25,7 @@ const padRow = (row: Row): Row => [span(' '), ...row, span(' ')];
 export function Frame({ name, title = [], note = [], tone, columns, rows, children }: FrameProps): ReactNode {
   const skin = use(SkinContext);
   const { color, dimColor = false } = skin.tones[tone];
+  const spelledNote = useSpelledRow(note);
   const heading = [
     ...(name === undefined ? [] : [span(name, tone === 'dim' ? 'plain' : tone, true)]),
     ...(name === undefined || title.length === 0 ? [] : [span(' ─ ', tone)]),
@@ -44,7 +46,7 @@ export function Frame({ name, title = [], note = [], tone, columns, rows, childr
       {children}
       {note.length > 0 && (
         <Box position="absolute" bottom={-1} right={1}>
-          <Line row={padRow(cutRow(note, columns - 6))} />
+          <Line row={padRow(cutRow(spelledNote, columns - 6))} />
         </Box>
       )}
     </Box>

@@ -23,7 +23,7 @@ const places = [
   { place: 'Objects', lines: [':pods /8s7mn\r'], describe: 'd', history: 'h' },
   { place: 'Keys', lines: [':', `key ${key}`, '\r'], describe: 'd', history: 'H' },
   { place: 'the list of changes', lines: ['3'], describe: 'D', history: 'h' },
-  { place: 'the pod tail', lines: [':tail shop\r', '/8s7mn\r', 'j'], describe: 'd', history: 'h' },
+  { place: 'the pod tail', lines: [':tail shop\r', '/8s7mn\r', 'jj'], describe: 'd', history: 'h' },
 ];
 
 for (const { place, lines, describe, history } of places) {
@@ -111,7 +111,7 @@ test('80 columns have room for the main actions, and a console names Enter', asy
       await screen.press('q', 'return');
       await see(screen, /\/ search {2}c copy {2}e edit {2}h history/u);
       await screen.press('0');
-      await see(screen, /Enter \w.*\|\n/u);
+      await see(screen, /- Enter all checks -/u);
       assert.doesNotMatch(screen.frame, /< \w|[^ -~\n]/u);
     },
   );
