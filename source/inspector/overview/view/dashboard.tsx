@@ -10,6 +10,7 @@ import { hintsRow } from '../../components/hints.js';
 import { List } from '../../components/list.js';
 import type { PaneSlotProps } from '../../components/pane.js';
 import { paneRoom } from '../../components/screen-room.js';
+import { useSpelledHints } from '../../components/spelled-keys.js';
 import { useAppState } from '../../components/use-app-state.js';
 import { type Hint, keyLabel } from '../../keymap/labels.js';
 import type { AppState } from '../../state/app.js';
@@ -49,13 +50,14 @@ const TileBox = memo(function TileBox(
   props: PlacedTile & { readonly hints: readonly Hint[] | undefined },
 ): ReactNode {
   const { id, tile, selected, left, top, columns, rows } = props;
+  const hints = useSpelledHints(props.hints ?? []);
   const isFocused = props.hints !== undefined;
   const { severity = 'ok' } = tile.summary;
   const focusTone = id === 'findings' && isProblem(severity) ? severitySign(severity).tone : 'accent';
   const frame = {
     name: tile.name,
     title: titleRow(tile),
-    note: noteRow(props, props.hints ?? []),
+    note: noteRow(props, hints),
     columns,
     rows,
   };

@@ -3,8 +3,8 @@ import type { Row, Tone } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import type { ScreenRoom } from '../../components/screen-room.js';
 
-/** Keeps the highest bar apart from the graph above it. */
-const fullShare = 0.7;
+/** The share of a row that keeps the highest bar apart from the graph above it. */
+const headroom = 0.3;
 
 /**
  * Draws the newest values at the right, and dots where a value is NaN or missing.
@@ -16,7 +16,7 @@ export function graphRows(
   { columns, rows }: ScreenRoom,
 ): readonly Row[] {
   const shown = Array.from({ length: columns }, (_, index) => values.at(index - columns) ?? Number.NaN);
-  const scale = Math.max(scaleMin, ...shown.filter(Number.isFinite)) / fullShare;
+  const scale = Math.max(scaleMin, ...shown.filter(Number.isFinite)) / (1 - headroom / rows);
   return Array.from({ length: rows }, (_, line) => {
     const row = rows - 1 - line;
     const gap = row === 0 ? '·' : ' ';

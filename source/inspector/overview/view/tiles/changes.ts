@@ -10,6 +10,7 @@ import type { LoggedChange } from '../../../../keyspace/watch/log-entry.js';
 import { previewText } from '../../../../keyspace/watch/preview.js';
 import { nameStore } from '../../../../triage/etcd/sql-store/store.js';
 import { changeSigns } from '../../../components/change-signs.js';
+import { joinParts, partSpans } from '../../../components/change-words.js';
 import { keyName } from '../../../components/key-name.js';
 import type { ScreenRoom } from '../../../components/screen-room.js';
 import { isCutOff, type LatestChanges, type OverviewState } from '../../state.js';
@@ -119,7 +120,7 @@ function changeRow(change: LoggedChange, width: number): Row {
     span(`${sign} `, tone, true),
     span(kind, 'dim'),
     span(`${fitMiddle(name, nameWidth)}  `, 'key'),
-    span(words?.parts.join(' · ') ?? ''),
+    ...(words === undefined ? [] : joinParts(partSpans(words))),
     span(preview, 'dim'),
   ];
   const writer = words?.writer ? [span(` by ${words.writer}`, 'dim')] : [];

@@ -1,4 +1,4 @@
-import { cutMiddle } from '../../../../base/text/cells.js';
+import { cellWidth, cutMiddle } from '../../../../base/text/cells.js';
 import { formatCount } from '../../../../base/text/quantities.js';
 import type { Row } from '../../../../base/text/row.js';
 import { span } from '../../../../base/text/rows.js';
@@ -116,7 +116,7 @@ function entryRows(entry: Entry, state: OverviewState, room: ScreenRoom, isWorst
   if (finding === undefined || isStale || title.length >= rows) {
     return title;
   }
-  const seen = ' '.repeat(labelWidth + 2) + cutMiddle(finding.evidence || finding.why, columns - 2);
+  const seen = ' '.repeat(labelWidth + 2) + cutWords(finding.evidence || finding.why, columns - 2);
   return [
     ...title,
     ...(isExplained
@@ -124,6 +124,10 @@ function entryRows(entry: Entry, state: OverviewState, room: ScreenRoom, isWorst
       : [[span(seen, 'dim')]]),
   ];
 }
+
+/** Leaves out whole words in the middle, because the last facts are often the most specific. */
+const cutWords = (text: string, width: number): string =>
+  cellWidth(text) <= width ? text : cutMiddle(text, width).replace(/ \S*…\S* /u, ' … ');
 
 /** Has the lines of Triage. A step is shown whole or not at all, because half of a remedy is worse than none. */
 function explanationRows(finding: Finding, state: OverviewState, room: ScreenRoom): readonly Row[] {
