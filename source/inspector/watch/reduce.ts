@@ -334,7 +334,7 @@ const addSearchRequest = (next: WatchStep): WatchStep =>
 /** The list of changes keeps the scope of the tail. From all pods, it returns to what it has listed before. */
 function carryScope(state: WatchState, isNarrowed: boolean): WatchStep {
   const scope = findScopes(state)[isNarrowed ? 'selected' : 'whole'];
-  return scope.namespace === undefined
+  return (scope.namespace ?? scope.filter) === undefined
     ? step(state)
     : applyFilter({ ...state, pause: undefined }, { ...showAll, folds: state.filter.folds, scope });
 }

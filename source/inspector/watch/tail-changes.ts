@@ -26,13 +26,16 @@ interface TailPane {
   readonly columns: number;
 }
 
-/** Returns the scopes of the selected line and of the tail. An opened workload or a filter narrows the tail to one workload. */
+/**
+ * Returns the scopes of the selected line and of the tail. An opened workload or a filter narrows the tail to one
+ * workload. A filter that matches no workload, such as `kubelet`, applies to the changes.
+ */
 export function findScopes(state: TailPane): { readonly selected: PodScope; readonly whole: PodScope } {
   const { namespace, opened, filter } = state.tail;
   const { workload: view, objectKey } = selectedTailLine(state.tail, state) ?? {};
   const own: PodScope = view
     ? { namespace: view.namespace, workload: view.workload ?? 'none' }
-    : { namespace };
+    : { namespace, ...(filter !== '' && { filter }) };
   const isPod = objectKey !== undefined && objectKey !== view?.facts?.key;
   return {
     selected: isPod ? { namespace: own.namespace, podKey: objectKey } : own,

@@ -5,7 +5,7 @@ import { describeChange } from './describe-change.js';
 import { isFiltering, isFolded, judgeEntry, type WatchFilter } from './filter.js';
 import type { ChangeReader } from './filter-terms.js';
 import type { LoggedChange } from './log-entry.js';
-import { mayBeInScope } from './pod-scope.js';
+import { estimateCost, mayBeInScope } from './pod-scope.js';
 import { hasFigure, readVisibleWords } from './visible-words.js';
 import type { LogEntries } from './watch-log.js';
 
@@ -21,7 +21,6 @@ const passCostMax = 500_000;
 /** The cost of testing any entry, and the extra cost of reading an entry for the filter. */
 const entryCost = 20;
 const readCost = 100;
-const ownerCost = 1_000;
 
 /**
  * Returns who wrote a change; empty if that is not known. The writer is looked up once, when first needed.
@@ -184,9 +183,8 @@ export class IncrementalFilter {
       return 'shown';
     }
     const { scope } = this.#filter;
-    const readsOwner =
-      scope?.workload !== undefined && entry.kind === 'change' && mayBeInScope(entry.key, scope);
-    this.#cost += readsOwner ? ownerCost : readCost;
+    const isCandidate = scope !== undefined && entry.kind === 'change' && mayBeInScope(entry.key, scope);
+    this.#cost += isCandidate ? entryCost * estimateCost(scope) : readCost;
     return judgeEntry(entry, this.#filter, this.#read);
   }
 

@@ -1,5 +1,5 @@
 import type { LogEntry } from './log-entry.js';
-import { isInScope, mayBeInScope, type PodScope } from './pod-scope.js';
+import { estimateCost, isInScope, mayBeInScope, type PodScope } from './pod-scope.js';
 import type { WatchLogView } from './watch-log.js';
 
 /** The newest changes of a scope. They are copies, so they stay when a flood of other changes overwrites the log. */
@@ -22,8 +22,8 @@ export function beginExcerpt(at: number, scope: PodScope, except?: PodScope): Lo
 
 /** The limits of one search in keys: new entries may fill the log, and older entries can wait. */
 const costMax = { newer: 12_000, older: 4_000 };
-/** Reading a value takes as long as testing this many keys. */
-const valueCost = 40;
+/** Copying an entry takes as long as testing this many keys. */
+const copyCost = 20;
 
 /** Searches from `high` down to `low`, until it has `count` entries. Its result has the `low` that it has reached. */
 function search(log: WatchLogView, range: LogExcerpt, count: number, limit: number): LogExcerpt {
@@ -32,6 +32,7 @@ function search(log: WatchLogView, range: LogExcerpt, count: number, limit: numb
     entry.kind === 'change'
       ? isInScope(entry, scope) && !(except && isInScope(entry, except))
       : entry.kind !== 'started' && except === undefined;
+  const valueCost = copyCost + estimateCost(except ?? scope);
   const entries: LogEntry[] = [];
   const end = Math.max(range.low, log.first);
   let low = range.high;

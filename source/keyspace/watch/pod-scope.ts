@@ -1,12 +1,15 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
+import { clockTime } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { describeValue } from '../../kubernetes/codec/describe.js';
 import { selectFields } from '../../kubernetes/codec/field-selection.js';
 import type { KubeMap } from '../../kubernetes/codec/tree.js';
+import { createRowTest } from '../../kubernetes/objects/list-filter.js';
 import { readLabels } from '../../kubernetes/objects/selectors.js';
 import { type ObjectName, readOwner } from '../../kubernetes/tail/object-facts.js';
 import { findChangedObject } from './changed-object.js';
 import type { LoggedChange } from './log-entry.js';
+import { readVisibleWords } from './visible-words.js';
 
 /** Pods with their workloads: all of them, those of a namespace or of one workload, or one pod. */
 export interface PodScope {
@@ -14,10 +17,15 @@ export interface PodScope {
   /** `none` for the pods that have no workload. */
   readonly workload?: ObjectName | 'none';
   readonly podKey?: ByteString;
+  /** A filter for the words of the changes, in place of a workload. */
+  readonly filter?: string;
 }
 
 /** Returns safe text, such as `pods of shop` or `shop/web`. */
-export function nameScope({ namespace, workload, podKey }: PodScope): string {
+export function nameScope({ namespace, workload, podKey, filter }: PodScope): string {
+  if (filter !== undefined) {
+    return `${nameScope({ namespace })} /${safeText(filter)}`;
+  }
   if (podKey !== undefined) {
     return safeText(`pod ${podKey.slice(podKey.lastIndexOf('/') + 1)}`);
   }
@@ -50,12 +58,25 @@ export function mayBeInScope(key: ByteString, { namespace, workload, podKey }: P
 
 const ownerFields = selectFields(['metadata.ownerReferences', 'metadata.labels']);
 
+function hasWords(change: LoggedChange, filter: string): boolean {
+  const time = /\d:\d/u.test(filter) ? clockTime(change.atMs) : '';
+  return createRowTest(
+    filter,
+    true,
+  )(`${time} ${change.key} ${change.type} ${readVisibleWords(change)}`.toLowerCase());
+}
+
+/** Returns the cost of `isInScope` for a change that passes `mayBeInScope`, in calls of that quick test. */
+export function estimateCost({ workload, filter }: PodScope): number {
+  return filter === undefined ? (workload === undefined ? 5 : 40) : 400;
+}
+
 /** The owner decides, because `web-api-1` need not belong to `web`. An unreadable object is judged by its key. */
 export function isInScope(change: LoggedChange, scope: PodScope): boolean {
   const place = mayBeInScope(change.key, scope) ? findChangedObject(change) : undefined;
-  const { workload } = scope;
+  const { workload, filter } = scope;
   if (place === undefined || workload === undefined) {
-    return place !== undefined;
+    return place !== undefined && (filter === undefined || hasWords(change, filter));
   }
   const value = change.after ?? change.before;
   const object = value && describeValue(value, ownerFields);

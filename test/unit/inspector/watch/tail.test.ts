@@ -92,7 +92,10 @@ describe('the view by workload', () => {
       await screen.press('return');
       await see(screen, /Saved 2 changes/u);
       assert.match(await readFile(file, 'utf8'), /^(?!.*bank\/).*web-7d9f-new.*cart-a1-x/su);
-      await screen.press('p');
+      client.write('/registry/pods/shop/web-5c8b-aaaa', undefined, startMs);
+      await screen.press('/', ...'deleted');
+      await see(screen, /^(?!.*cart).*Changes ─ pods of shop \/deleted.*web-5c8b-aaaa +deleted/su);
+      await screen.press('escape', 'p');
       assert.match(screen.frame, /^(?!.*7d9f-far).*changes of pods of shop.*web-7d9f-new.*cart-a1-x/su);
       await screen.press('W');
       assert.match(screen.frame, /everything.*7d9f-far/su);
