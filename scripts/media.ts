@@ -74,7 +74,7 @@ async function showOverview(terminal: Terminal): Promise<void> {
 /** The second rollout is recorded, because the tail has then seen all of it. */
 async function awaitRollout(terminal: Terminal): Promise<void> {
   await awaitStart(terminal);
-  await resize(terminal, 100, 19);
+  await resize(terminal, 100, 30);
   terminal.type('p');
   await terminal.see('1.5.0 → 1.6.0');
 }

@@ -14,8 +14,12 @@ import { entryRows } from './entry-rows.js';
 
 function headingRow(title: Row, hint: Row, columns: number): Row {
   const right = rowWidth([...title, ...hint]) + 5 <= columns ? [span(' '), ...hint] : [];
-  const left = cutRow([span('─ ', 'dim'), ...title, span(' ')], columns);
-  return [...left, span('─'.repeat(Math.max(0, columns - rowWidth([...left, ...right]))), 'dim'), ...right];
+  const left = cutRow([span('─ ', 'accent'), ...title, span(' ')], columns);
+  return [
+    ...left,
+    span('─'.repeat(Math.max(0, columns - rowWidth([...left, ...right]))), 'accent'),
+    ...right,
+  ];
 }
 
 const hintRow = (key: string, text: string): Row => [span(key, 'accent'), span(` ${text}`, 'dim')];
@@ -52,6 +56,7 @@ export function explainNoChanges({ stream, file, tailChanges }: WatchState): Spa
 
 /** The other changes need a heading and two rows to be of use. */
 const otherRowsMin = 3;
+const spaciousRows = 8;
 
 /** Draws the changes of the selection. The other changes in the scope get the rows that are left. */
 export function tailChangeLines(state: WatchState, { rows, columns }: PaneSize): readonly PaneLine[] {
@@ -60,8 +65,8 @@ export function tailChangeLines(state: WatchState, { rows, columns }: PaneSize):
   }
   const { selected, others } = state.tailChanges;
   const title = (name: string, { scope }: LogExcerpt): Row => [
-    span(name, 'plain', true),
-    span(' ─ ', 'dim'),
+    span(name, 'accent', true),
+    span(' ─ ', 'accent'),
     span(nameScope(scope)),
   ];
   const limit = span(`▲ Only keys below ${keyText(toBytes(state.prefix))} are watched.  `, 'warning');
@@ -75,11 +80,13 @@ export function tailChangeLines(state: WatchState, { rows, columns }: PaneSize):
       ? [[explainNoChanges(state)]]
       : excerptRows(selected, rows - head.length, columns)),
   ];
-  const left = rows - own.length;
+  const gap = rows - own.length >= spaciousRows ? [[]] : [];
+  const left = rows - own.length - gap.length;
   const rest =
     others === undefined || others.entries.length === 0 || left < otherRowsMin
       ? []
       : [
+          ...gap,
           headingRow(title('Other changes', others), hintRow('p', 'open'), columns),
           ...excerptRows(others, left - 1, columns),
         ];
