@@ -1,3 +1,6 @@
+import { bufferOf } from './buffer-of.js';
+import { type ByteString, fromBytes } from './byte-string.js';
+
 /** A ring begins with this much memory. Most never need all of theirs, and taking it makes V8 collect its whole heap. */
 const firstBytes = 1 << 20;
 
@@ -8,11 +11,14 @@ const firstBytes = 1 << 20;
 export class ByteRing {
   readonly capacity: number;
   #bytes: Uint8Array;
+  /** The same memory. It decodes a part without an object for that part. */
+  #buffer: Buffer;
   #next = 0;
 
   constructor(capacity: number) {
     this.capacity = capacity;
     this.#bytes = new Uint8Array(Math.min(capacity, firstBytes));
+    this.#buffer = bufferOf(this.#bytes);
   }
 
   /** Returns where the next bytes will begin. */
@@ -26,6 +32,7 @@ export class ByteRing {
       const first = this.#bytes;
       this.#bytes = new Uint8Array(this.capacity);
       this.#bytes.set(first);
+      this.#buffer = bufferOf(this.#bytes);
     }
     const room = this.capacity - this.#next;
     if (bytes.length < room) {
@@ -51,5 +58,12 @@ export class ByteRing {
     joined.set(this.#bytes.subarray(start));
     joined.set(this.#bytes.subarray(0, end - this.capacity), this.capacity - start);
     return joined;
+  }
+
+  readString(start: number, length: number): ByteString {
+    const end = start + length;
+    return end <= this.capacity
+      ? this.#buffer.toString('latin1', start, end)
+      : fromBytes(this.read(start, length));
   }
 }

@@ -203,7 +203,7 @@ export class PackedChanges {
 
   keyAt(slot: number): ByteString | undefined {
     const packed = this.#slots[slot];
-    return packed && fromBytes(this.#ring.read(packed.start, packed.keyBytes));
+    return packed && this.#ring.readString(packed.start, packed.keyBytes);
   }
 
   /** Returns the noise rule that the change in a slot matches. */
