@@ -518,8 +518,14 @@ function reduceDialog(state: WatchState, event: DialogEvent): WatchStep {
       return step(updateTop(state, (top) => addLoadStep(top, event.step)));
     case 'watch-dialog-left':
       return step({ ...state, dialog: undefined });
-    case 'export-asked':
-      return exportLog(state, event.file);
+    case 'export-asked': {
+      const { effects } = exportLog(state, event.file);
+      return step(
+        state,
+        effects,
+        effects.length === 0 ? [] : [{ type: 'notify', tone: 'ok', text: 'Saving the changes…' }],
+      );
+    }
     case 'export-ended': {
       const tone = event.isDone ? 'ok' : 'warning';
       return step(state, [], [{ type: 'notify', tone, text: event.message }]);
