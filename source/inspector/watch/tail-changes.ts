@@ -94,6 +94,10 @@ export function searchChanges(state: TailPane, nowMs: number): TailChanges | und
   };
   const scopes = findScopes(state);
   const selected = update(known?.selected, scopes.selected);
+  if (selected.entries.length === entriesMax) {
+    // The other changes have no rows, and finding them among so many would take long.
+    return { log, selected, others: beginExcerpt(high, scopes.whole, scopes.selected), isSearching: false };
+  }
   const others = isSame(scopes.selected, scopes.whole)
     ? undefined
     : update(known?.others, scopes.whole, scopes.selected);
