@@ -211,16 +211,15 @@ for (const [name, recording] of recordings) {
       const pane = drawText(triagePane.view(state.triage, size, { nowMs: 0 }));
       const overview = drawText(overviewContent(state.overview, size));
       assert.equal(findFirstCode(state), headline?.code);
-      assert.ok(
-        pane.trimStart().startsWith(formatChain(late.chain, size.columns).map(rowText).join('\n')),
-        pane,
-      );
+      assert.ok(pane.includes(formatChain(late.chain, size.columns).map(rowText).join('\n')), pane);
       assert.ok(gaps.length === 0 || !pane.includes('host ✔'), pane);
       // A path that the finding has named is abbreviated in its steps.
       const steps = (advice === undefined ? [] : listRepairItems(advice, true)).flatMap(
-        ({ text, commands }) => [
-          ...text.slice(1).split(/\/\S+/u),
-          ...commands.map((each) => commandText(each, noCommandFlags)),
+        ({ text, remedy, commands }) => [
+          ...(remedy ?? text).slice(1).split(/\/\S+/u),
+          ...(remedy === undefined
+            ? commands.map((each) => commandText(each, noCommandFlags))
+            : ['R shows the plan']),
         ],
       );
       for (const text of [headline?.title ?? [], steps].flat()) {
