@@ -66,7 +66,7 @@ const paneLists: Readonly<Record<PaneId, ListCase>> = {
   watch: { open: fillLog },
   members: { open: pressing('4') },
   triage: { options: () => ({ client: new FakeClient(troubledCluster(startMs)).up() }), open: pressing('5') },
-  actions: { open: pressing('6') },
+  actions: { open: pressing('6', 'up') },
   objects: {
     options: () => ({ client: new FakeClient(objectsCluster).up() }),
     open: pressing(':pods', 'return'),
