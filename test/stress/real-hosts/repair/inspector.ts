@@ -9,7 +9,7 @@ import { onMaster, type RepairCase } from './case.js';
 
 const manifests = '/etc/kubernetes/manifests';
 /** The machine of the lab may cause a warning about etcd. */
-const recovered = /^[^✖\n]*[●▲] etcd[^✖\n]*● Kubernetes/u;
+const recovered = /^[^✖\n]*[●▲] etcd[^✖\n]*● K(?:ubernete|8)s/u;
 
 function logIn(t: TestContext, host: RealHost) {
   const terminal = openCommand(...host.loginCommand(), { columns: 80, rows: 24 });
@@ -40,7 +40,7 @@ export const inspectorCases: readonly RepairCase[] = [
       const { press, confirm } = logIn(t, host);
       await press('sudo etcdscope\r', recovered);
       await host.runAsRoot(`sed -i s/--allow-privileged/--allow-priviledged/ ${manifest}`);
-      await press('', /✖ Kubernetes/u);
+      await press('', /✖ K(?:ubernete|8)s/u);
       await press('5', /allow-priviledged.*R shows the plan/su);
       await press('l', /log of kube-apiserver.*unknown flag: --allow-priviledged/su);
       await press('q', /╭ Triage/u);
