@@ -126,7 +126,7 @@ describe('the view by workload', () => {
       await screen.press(':', ...'tail', '\r');
       assert.doesNotMatch(screen.frame, /╭ Keys/u);
       await screen.press('1');
-      assert.match(screen.frame, /╭ Keys.*╭ Value/su);
+      assert.match(screen.frame, /╭ Keys.*╭ Directory/su);
     });
   });
 
