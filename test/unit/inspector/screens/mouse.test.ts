@@ -47,7 +47,7 @@ describe('the mouse', () => {
       await screen.press('1');
       await screen.click(...cellOf(screen, '/registry/'));
       assert.match(screen.frame, /❯▸ \/registry\//);
-      await screen.click(...cellOf(screen, '/motd'));
+      await screen.click(...cellOf(screen, 'weird'));
       await screen.click(...cellOf(screen, 'Value ─'));
       assert.equal(screen.inspector.runtime.getState().ui.focus, 'value');
     });
@@ -80,11 +80,11 @@ describe('the mouse', () => {
 
   test('turns what is under the pointer, whoever has the keys', async () => {
     await withScreen(open(120, 40), async (screen) => {
-      await screen.wheel(...cellOf(screen, '/config/'), 1);
+      await screen.wheel(...cellOf(screen, '▸ /config/'), 1);
       assert.match(screen.frame, /❯ {2}weird/);
       await screen.wheel(90, 5, -1);
       assert.match(screen.frame, /❯ {2}weird/, 'the wheel was over the preview');
-      await screen.wheel(...cellOf(screen, '/config/'), -1);
+      await screen.wheel(...cellOf(screen, '▸ /config/'), -1);
       assert.match(screen.frame, /❯▸ \/config\//);
       assert.equal(screen.inspector.runtime.getState().ui.focus, 'keys');
     });

@@ -35,7 +35,7 @@ describe('the command palette', () => {
   test('says what is missing after a name, and all that a command does where its line is cut', async () => {
     await withScreen(open(), async (screen) => {
       await screen.type(':search-value');
-      assert.match(screen.frame, /││ find keys by text in their stored values; reads everything below/);
+      assert.match(screen.frame, /││ find keys by text in their stored values; in Keys, below/);
       await screen.press('return');
       assert.match(screen.frame, /Command ─ search-value needs TEXT after its name\./);
       assert.match(screen.frame, /: search-value ▏/);

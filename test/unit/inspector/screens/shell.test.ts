@@ -112,9 +112,9 @@ describe('the screen', () => {
   test('hides the preview next to Keys on z, and shows it again', async () => {
     await withScreen(open(120, 40), async (screen) => {
       const before = screen.frame;
-      assert.match(before, /╭ Value/);
+      assert.match(before, /╭ Directory/);
       await screen.press('z');
-      assert.doesNotMatch(screen.frame, /╭ Value/);
+      assert.doesNotMatch(screen.frame, /╭ Directory/);
       await screen.press('z');
       assert.equal(screen.frame, before);
     });
