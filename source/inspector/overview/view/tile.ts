@@ -49,7 +49,7 @@ export function statementRow({ severity, text }: Statement, sign = severity && s
 }
 
 /** Wraps a text, and cuts the last row that has room. */
-export function wrapInto(text: string, { columns, rows }: ScreenRoom): readonly string[] {
+function wrapInto(text: string, { columns, rows }: ScreenRoom): readonly string[] {
   const lines = wrap(text, columns);
   return lines.length <= rows
     ? lines
