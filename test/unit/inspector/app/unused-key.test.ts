@@ -58,7 +58,9 @@ describe('a key that does nothing', () => {
       const state = focusOn(readOnly, id);
       const bound = listPaneShortcuts(state).flatMap(({ keys }) => keys);
       for (const key of paneKeys.filter((each) => !isHandled(id, each) && !bound.includes(each))) {
-        const others = paneIds.filter((other) => keysOf(other).includes(key));
+        const others = paneIds.filter((other) =>
+          panes[other].bindings.some(({ keys }) => keys.includes(key)),
+        );
         const text = pressKeys(state, key).state.ui.keyAdvice?.text ?? '';
         assert.ok(text.startsWith(`${keyLabel(key)} does nothing in ${panes[id].name}.`), `${key} in ${id}`);
         for (const [, name, number] of text.matchAll(/(\w+) \((\d)\)/gu)) {

@@ -131,8 +131,8 @@ describe('shortcuts', () => {
       await screen.press('1', 'y');
       await see(screen, /╭ Value.*hello/su);
       await screen.press('1', 'e');
-      assert.match(screen.frame, /╭ Value.*--write/su);
-      await screen.press('1', 'd');
+      assert.match(screen.frame, /╭ Value.*Allow changes/su);
+      await screen.press('escape', '1', 'd');
       assert.match(screen.frame, /Press Del to delete/u);
       await run(screen, 'pods shop');
       await screen.press('ctrl+d');
