@@ -151,7 +151,8 @@ export function handleKey(state: AppState, typedPress: KeyPress): readonly AppEv
   }
   const cancel = findPendingView(state)?.cancel;
   if (cancel !== undefined && findListStep(press) === undefined) {
-    return [cancel, ...(press.name === 'escape' ? [] : handleKey(reduceApp(state, cancel).state, press))];
+    const isClosing = press.name === 'escape' || (press.name === 'q' && !isTyping(state));
+    return [cancel, ...(isClosing ? [] : handleKey(reduceApp(state, cancel).state, press))];
   }
   if (state.ui.leaving === 'asked') {
     return handleQuestionKey(press);

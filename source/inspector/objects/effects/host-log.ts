@@ -1,7 +1,5 @@
 /** Follows the log of a unit or a static pod of this host. It needs no etcd. */
 
-import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
-import { safeText } from '../../../base/text/safe-text.js';
 import { openHost } from '../../../host/host-files.js';
 import { parseEntry } from '../../../host/logs/entry.js';
 import type { Log, LogLine } from '../../../host/logs/log.js';
@@ -30,7 +28,7 @@ function showLine(line: Line): ShownLogLine {
   return { source: '', text: formatLogText(line.text), atMs, sortMs: 0, isRemark: line.isRemark === true };
 }
 
-/** Ends with the signal. @throws ExpectedError if the log cannot be read at first */
+/** Ends with the signal. The page also opens without a log, because an edited static pod has none for some seconds. */
 export async function followHostLog(
   services: Services,
   { name, source }: HostLog,
@@ -40,10 +38,9 @@ export async function followHostLog(
   let shown: string | undefined;
   while (!signal.aborted) {
     const log = await readLogSource(openHost(services.environment), source);
-    const lines = listLines(log);
-    if (shown === undefined && lines.length === 0 && log.problem !== undefined) {
-      throw new ExpectedError(safeText(`The log of ${name} cannot be shown: ${log.problem}.`));
-    }
+    const read = listLines(log);
+    const remark: Line = { text: log.problem ?? 'the log is empty', atMs: undefined, isRemark: true };
+    const lines = shown === undefined && read.length === 0 ? [remark] : read;
     const title = `log of ${name} on this host${log.problem === undefined ? '' : ` (${log.problem})`}`;
     const end = JSON.stringify([title, lines.length, lines[0], lines.at(-1)]);
     if (end !== shown) {

@@ -4,6 +4,7 @@ import { type TestContext, test } from 'node:test';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { PodFollower } from '../../../../source/host/logs/follow/pod-follower.js';
 import type { LoggedPod } from '../../../../source/host/logs/pod-log.js';
+import { handleKey } from '../../../../source/inspector/app/input/keyboard.js';
 import { eventually } from '../../../support/eventually.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
@@ -210,6 +211,30 @@ test('the log of a static pod is followed across a restart, without etcd', async
       await appendFile(`${root}/var/log/pods/${directory}/1.log`, line('serving', 'stderr F', 20));
       await see(/flag.*next run.*serving/su);
       assert.equal(screen.frame.match(/2Jflag/gu)?.length, 1);
+    },
+  );
+});
+
+test('the page of a host log waits for a log that does not exist yet', async (t) => {
+  const directory = `kube-system_kube-scheduler-m1_${'a'.repeat(32)}/kube-scheduler`;
+  const root = await createRoot(t, { [`${directory}/other`]: '' });
+  await withScreen(
+    { client: new FakeClient(objectsCluster), environment: { ETCDSCOPE_ROOT: root } },
+    async (screen) => {
+      const see = (pattern: RegExp) =>
+        eventually(String(pattern), () => screen.advance(500).then(() => pattern.test(screen.frame)));
+      const log = { name: 'scheduler', source: { kind: 'component', program: 'kube-scheduler' } } as const;
+      const { runtime } = screen.inspector;
+      runtime.dispatch({ to: 'objects', event: { type: 'host-log-wanted', log } });
+      assert.deepEqual(
+        handleKey(runtime.getState(), { name: 'q', text: 'q' }),
+        [{ to: 'objects', event: { type: 'page-left' } }],
+        'q would cancel the read, and not quit',
+      );
+      await see(/▲ .*has no log of kube-scheduler/u);
+      await appendFile(`${root}/var/log/pods/${directory}/0.log`, line('serving'));
+      await see(/serving/u);
+      assert.doesNotMatch(screen.frame, /has no log/u);
     },
   );
 });
