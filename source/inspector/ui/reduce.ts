@@ -83,8 +83,8 @@ export type UiEvent =
   | { readonly type: 'intents-sent'; readonly intents: readonly Intent[] }
   /** The user went back (-1) or forward (1) from a place. */
   | { readonly type: 'went'; readonly by: -1 | 1; readonly from: VisitedPlace }
-  /** Unlike `focus`, it leaves no place to go back to. */
   | { readonly type: 'light-background-found' }
+  /** Unlike `focus`, it leaves no place to go back to. */
   | { readonly type: 'first-pane-chosen'; readonly pane: PaneId }
   | { readonly type: 'zoom-toggled' }
   | { readonly type: 'input-began' }
