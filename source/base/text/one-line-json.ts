@@ -42,7 +42,7 @@ export interface LaidOutJson {
  * format.
  */
 export function layOutJson(text: string): LaidOutJson | undefined {
-  const line = text.replace(/\n$/, '');
+  const line = text.trimEnd();
   if (line.includes('\n') || !/^\s*[{[]/.test(line)) {
     return undefined;
   }

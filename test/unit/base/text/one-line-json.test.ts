@@ -19,6 +19,7 @@ describe('JSON on one line', () => {
       const laidOut = layOutJson(text);
       return laidOut?.restore(laidOut.text.replace('200', '300'));
     };
+    assert.equal(change('{"rate": 200}\r\n'), '{"rate": 300}\r\n');
     assert.equal(change('{"rate":200,"note":"a, b"}'), '{"rate":300,"note":"a, b"}');
     assert.equal(change('{"rate": 200, "note": "a, b"}\n'), '{"rate": 300, "note": "a, b"}\n');
   });
