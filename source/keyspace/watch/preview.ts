@@ -1,5 +1,6 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
-import { isPlainText, safeText } from '../../base/text/safe-text.js';
+import { plainText } from '../../base/text/plain-text.js';
+import { safeText } from '../../base/text/safe-text.js';
 import { isCbor } from '../../kubernetes/codec/cbor.js';
 import { isKubernetesProtobuf, readEncryption, readTypeMeta } from '../../kubernetes/codec/envelope.js';
 import { estimateContentBytes, isGzip, recognizeValue } from '../../kubernetes/codec/formats/recognize.js';
@@ -51,11 +52,11 @@ export function previewText(key: ByteString, head: Uint8Array, size: number, who
   if (encryption !== undefined) {
     return safeText(`encrypted with ${encryption.provider} ${encryption.keyName}`);
   }
-  const text = head.length < size ? wholeCharacters(head) : head;
-  if (!isPlainText(text)) {
+  const text = plainText(head.length < size ? wholeCharacters(head) : head);
+  if (text === undefined) {
     return previewFormat(key, whole ?? head, whole !== undefined || head.length === size);
   }
-  return toOneLine(new TextDecoder().decode(text));
+  return toOneLine(text);
 }
 
 const toOneLine = (text: string): string => safeText(text.replaceAll(/\s+/g, ' ').trim());

@@ -108,6 +108,10 @@ describe('the preview of a value', () => {
     assert.equal(previewText('k', bytes('a\n  b'), 5), 'a b');
   });
 
+  test('is text also with the joiner of an emoji', () => {
+    assert.equal(previewText('k', bytes('🧑\u200d💻'), 11), '🧑\\u{200d}💻');
+  });
+
   test('hides Secrets', () => {
     assert.doesNotMatch(previewText('/registry/secrets/default/token', bytes('hunter2'), 7), /hunter/);
   });
