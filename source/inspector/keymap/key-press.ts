@@ -19,6 +19,9 @@ const controlNames: Readonly<Record<string, string>> = {
  */
 const printableAscii = /^[ -~]*$/u;
 
+/** Invisible parts of ordinary text, such as emoji and Persian words. */
+const spellingMarks = /\p{Join_Control}|\p{Variation_Selector}|\p{Emoji_Modifier}|\p{Regional_Indicator}/gu;
+
 function pressOf(character: string): KeyPress | undefined {
   const name = controlNames[character[0] ?? ''];
   if (name !== undefined) {
@@ -27,12 +30,22 @@ function pressOf(character: string): KeyPress | undefined {
   if (character === ' ') {
     return { name: 'space', text: ' ' };
   }
-  return safeText(character) === character ? { name: character, text: character } : undefined;
+  const [text, visible] = [safeText(character), character.replaceAll(spellingMarks, '')];
+  if (text === character) {
+    return { name: text, text };
+  }
+  return safeText(visible) === visible ? { name: text, text, unescaped: character } : undefined;
 }
+
+/** For a field that needs the exact characters, and escapes them itself before it draws them. */
+export const unescapePress = (press: KeyPress): KeyPress => ({
+  ...press,
+  text: press.unescaped ?? press.text,
+});
 
 /**
  * Splits a chunk of input into key presses: `jjj` is three. Control and invisible characters, which a
- * paste may bring, are dropped, because typed text is drawn and quoted in messages.
+ * paste may bring, are dropped or escaped, because typed text is drawn and quoted in messages.
  */
 export function pressesOf(chunk: string): readonly KeyPress[] {
   const characters = printableAscii.test(chunk)
@@ -50,9 +63,14 @@ const pastedMax = 4_096;
  */
 export function pastedPress(text: string): KeyPress {
   const line = text.slice(0, pastedMax).replaceAll(/[\r\n\t]+/g, ' ');
-  const typed = pressesOf(line).map((press) => press.text);
-  // Terminals send a pasted line end as a carriage return.
-  return { name: 'paste', text: typed.join(''), pasted: text.replaceAll(/\r\n?/g, '\n') };
+  const typed = pressesOf(line);
+  return {
+    name: 'paste',
+    text: typed.map((press) => press.text).join(''),
+    unescaped: typed.map((press) => unescapePress(press).text).join(''),
+    // Terminals send a pasted line end as a carriage return.
+    pasted: text.replaceAll(/\r\n?/g, '\n'),
+  };
 }
 
 /** Returns the binding of a key. Bindings of one list never share a key. */

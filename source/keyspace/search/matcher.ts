@@ -1,7 +1,7 @@
 import fuzzy from 'fuzzy';
 import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { KeyPattern } from '../../base/bytes/key-pattern.js';
-import { keyLine } from '../../base/text/safe-text.js';
+import { keyLine, safeText } from '../../base/text/safe-text.js';
 import { type ListTerm, parseListFilter } from '../../kubernetes/objects/list-filter.js';
 
 /**
@@ -26,7 +26,7 @@ export function keyMatcher(mode: MatchMode, pattern: string): KeyMatcher {
         scoreFuzzily,
       );
     case 'filter': {
-      const { terms } = parseListFilter(pattern, false);
+      const { terms } = parseListFilter(safeText(pattern), false);
       return terms === undefined ? () => undefined : fuzzyMatcher(terms, scoreSubstringFirst);
     }
     case 'exact': {

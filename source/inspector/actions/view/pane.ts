@@ -188,7 +188,7 @@ function findTypingHandler(state: ActionsState): ((key: KeyPress) => readonly Ac
       return handleTyping(dialog.text);
     case 'keys-form':
       if (dialog.field === 'value') {
-        return (key) => handleTyping(dialog.text)({ ...key, text: key.pasted ?? key.text });
+        return (key) => handleTyping(dialog.text)({ ...key, text: key.pasted ?? key.unescaped ?? key.text });
       }
       return dialog.field === undefined || dialog.progress !== undefined ? null : handleTyping(dialog.text);
     case 'confirm':

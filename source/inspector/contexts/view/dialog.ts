@@ -7,6 +7,7 @@ import type { DialogModel, PaneSize } from '../../components/pane-model.js';
 import { paragraph } from '../../components/plan-rows.js';
 import { createTypingHandler } from '../../components/text-field.js';
 import type { Binding, KeyPress } from '../../keymap/binding.js';
+import { unescapePress } from '../../keymap/key-press.js';
 import { listBindings } from '../../keymap/list-bindings.js';
 import {
   type ClusterChoice,
@@ -237,5 +238,8 @@ export function findContextsTypingHandler({
     onLeave: () => [{ type: 'dialog-left' }],
   });
   // Backspace does not close the empty field: the user cannot see how many characters are left.
-  return (key) => (key.name === 'tab' || (key.name === 'backspace' && typed === '') ? undefined : field(key));
+  return (key) =>
+    key.name === 'tab' || (key.name === 'backspace' && typed === '')
+      ? undefined
+      : field(dialog.kind === 'password' ? unescapePress(key) : key);
 }

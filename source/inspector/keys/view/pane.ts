@@ -7,6 +7,7 @@ import { safeText } from '../../../base/text/safe-text.js';
 import type { PaneContent, PaneLine, PaneModel, PaneSize, ViewContext } from '../../components/pane-model.js';
 import { createTypingHandler } from '../../components/text-field.js';
 import type { KeyPress } from '../../keymap/binding.js';
+import { unescapePress } from '../../keymap/key-press.js';
 import { cursorDirectory } from '../cursor.js';
 import type { KeysEvent, KeysState } from '../reduce.js';
 import { rowAt, rowIndex } from '../rows.js';
@@ -153,7 +154,7 @@ function findTypingHandler({ search, rows }: KeysState) {
     onMove: (by) => [{ type: 'cursor-moved', by }],
     pageSize: rows,
   });
-  return (press: KeyPress) => fieldShortcuts.get(press.name) ?? type(press);
+  return (press: KeyPress) => fieldShortcuts.get(press.name) ?? type(unescapePress(press));
 }
 
 export const keysPane: PaneModel<KeysState, KeysEvent> = {

@@ -3,6 +3,7 @@ import { describe, test } from 'node:test';
 import type { Binding } from '../../../../source/inspector/keymap/binding.js';
 import { findBinding, pastedPress, pressesOf } from '../../../../source/inspector/keymap/key-press.js';
 import { hintsOf, keyLabels } from '../../../../source/inspector/keymap/labels.js';
+import { keyMatcher } from '../../../../source/keyspace/search/matcher.js';
 
 const names = (chunk: string): readonly string[] => pressesOf(chunk).map(({ name }) => name);
 
@@ -23,6 +24,15 @@ describe('presses', () => {
 
   test('drops what a paste brings that would not be seen, turn a line round, or tower over it', () => {
     assert.deepEqual(names(`a\u202eb\u2066\u200b\ufeffc${'\u0301'.repeat(50)}d`), ['a', 'b', 'd']);
+  });
+
+  test('keeps an emoji with a joiner, so that a search finds its key', () => {
+    const emoji = '🧑\u200d💻';
+    const { text, unescaped = '' } = pastedPress(emoji);
+    assert.deepEqual([text, unescaped], ['🧑\\u{200d}💻', emoji]);
+    const matches = keyMatcher('filter', unescaped);
+    assert.notEqual(matches(Buffer.from(`/team/${emoji}`).toString('latin1')), undefined);
+    assert.equal(matches('/team/a'), undefined);
   });
 
   test('lets a paste only type', () => {
