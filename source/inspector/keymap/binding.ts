@@ -40,6 +40,8 @@ export interface Binding<State, Event> {
   readonly needs?: 'registry' | 'object';
   /** Returns why the shortcut does nothing now, or undefined if it works. */
   readonly disabled?: (state: State) => string | undefined;
+  /** True where the shortcut has nothing to do, and leaves its keys to a later binding without a warning. */
+  readonly yields?: (state: State) => boolean;
   readonly run: (state: State) => readonly Event[];
 }
 
@@ -58,9 +60,9 @@ export function chooseBinding<State, Event>(
   key: string,
 ): Binding<State, Event> | undefined {
   const bound = bindings.filter(({ keys }) => keys.includes(key));
-  return (
-    (bound.length > 1 ? bound.find(({ disabled }) => disabled?.(state) === undefined) : undefined) ?? bound[0]
-  );
+  const works = ({ disabled, yields }: Binding<State, Event>): boolean =>
+    yields?.(state) !== true && disabled?.(state) === undefined;
+  return (bound.length > 1 ? bound.find(works) : undefined) ?? bound[0];
 }
 
 /** Makes a binding work on a state that contains its own. */
@@ -69,12 +71,13 @@ export function adaptBinding<Inner, InnerEvent, State, Event>(
   select: (state: State) => Inner,
   address: (events: readonly InnerEvent[], state: State) => readonly Event[],
 ): Binding<State, Event> {
-  const { hint, isOffered, disabled, run } = binding;
+  const { hint, isOffered, disabled, yields, run } = binding;
   return {
     ...binding,
     hint: (state) => (typeof hint === 'function' ? hint(select(state)) : hint),
     isOffered: (state) => isOffered?.(select(state)) !== false,
     disabled: (state) => disabled?.(select(state)),
+    yields: (state) => yields?.(select(state)) === true,
     run: (state) => address(run(select(state)), state),
   };
 }

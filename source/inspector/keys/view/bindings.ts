@@ -15,12 +15,10 @@ const explainNoDirectory = (state: KeysState): string | undefined => {
 };
 
 /** Leaves `l` to the logs of a pod. */
-function explainPod(state: KeysState): string | undefined {
+function isOnPod(state: KeysState): boolean {
   const row = state.search === undefined ? cursorRow(state) : undefined;
   const key = row?.kind === 'child' && row.child.directory === undefined ? row.child.leaf?.key : undefined;
-  return key !== undefined && likelyRegistryKey(key)?.resource === 'pods'
-    ? 'This is not a directory. Press ⏎ for its value.'
-    : undefined;
+  return key !== undefined && likelyRegistryKey(key)?.resource === 'pods';
 }
 
 /** A search has rows of its own, and ⏎ on the row of a failed read tries again. */
@@ -71,7 +69,7 @@ export const keysBindings: readonly KeysBinding[] = [
     keys: ['right', 'l'],
     action: 'keys.expand',
     description: 'open a directory, or go into it',
-    disabled: explainPod,
+    yields: isOnPod,
     run: () => [{ type: 'row-opened' }],
   },
   {
