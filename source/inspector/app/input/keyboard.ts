@@ -106,8 +106,12 @@ function explainKey(state: AppState, press: KeyPress): AppEvent {
 }
 
 /** In k9s, ctrl+d deletes. The advice is shown once, because other users page with this shortcut. */
-function adviseOnPageDown(state: AppState, press: KeyPress): readonly AppEvent[] {
-  const text = press.name === 'ctrl+d' && !isTyping(state) ? findWorkingAdvice(state, press) : undefined;
+function adviseOnPageDown(state: AppState, press: KeyPress, move: readonly AppEvent[]): readonly AppEvent[] {
+  if (press.name !== 'ctrl+d' || isTyping(state)) {
+    return [];
+  }
+  const moved = move.reduce((before, event) => reduceApp(before, event).state, state);
+  const text = findWorkingAdvice(moved, press);
   return text === undefined || state.ui.notices.some((notice) => notice.text === text)
     ? []
     : [createWarning(text)];
@@ -171,5 +175,8 @@ export function handleKey(state: AppState, typedPress: KeyPress): readonly AppEv
   }
   const events = typeIntoField(state, state.ui.focus, press) ??
     runShortcut(state, listPaneShortcuts(state), press) ?? [explainKey(state, press)];
-  return [...events, ...(press.name === 'escape' ? dismissNotice(state) : adviseOnPageDown(state, press))];
+  return [
+    ...events,
+    ...(press.name === 'escape' ? dismissNotice(state) : adviseOnPageDown(state, press, events)),
+  ];
 }
