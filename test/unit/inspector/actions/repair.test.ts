@@ -5,7 +5,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { PassThrough } from 'node:stream';
 import { type TestContext, test } from 'node:test';
 import { auditPath } from '../../../../source/actions/plans/audit-file.js';
-import type { MaintenancePlan, PlanCheck } from '../../../../source/actions/plans/plan.js';
+import type { PlanCheck } from '../../../../source/actions/plans/plan.js';
 import { failCheck } from '../../../../source/actions/plans/plan-checks.js';
 import type { RunResult } from '../../../../source/actions/plans/run.js';
 import { ScreenRepairs } from '../../../../source/commands/change/repair/on-screen.js';
@@ -19,28 +19,8 @@ import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { assertGolden, Screen } from '../../../support/inspector/harness.js';
 import { hostOf } from '../../../support/triage/cluster-evidence.js';
-
-function createPlan(checks: readonly PlanCheck[], perform: (text: string) => Promise<void>): MaintenancePlan {
-  return {
-    action: 'repair',
-    title: 'Put the manifest back',
-    happens: ['Two steps.'],
-    edits: [{ path: '/etc/etcd.yaml', lines: [], hunks: ['-    - --nmae=m1', '+    - --name=m1'] }],
-    sameAs: [],
-    checks,
-    undo: 'None.',
-    confirmation: 'm1',
-    clusterId: 0n,
-    evidence: undefined,
-    steps: ['Stop etcd', 'Start etcd'].map((text) => ({
-      kind: 'host-command',
-      effects: [{ kind: 'changes-host' }],
-      text,
-      command: text,
-      perform: () => perform(text).then(() => ({ outcome: 'done', message: 'done' })),
-    })),
-  };
-}
+import { showHost } from '../app/sessions.js';
+import { createPlan } from './repair-plan.js';
 
 async function openRepair(
   t: TestContext,
@@ -94,12 +74,7 @@ async function openRepair(
     eventually(`the screen has ${pattern}`, () => screen.settle().then(() => pattern.test(screen.frame)));
   await screen.press('5');
   await see(/Triage ─ \d+ checks/u);
-  const { runtime } = screen.inspector;
-  const { evidence, findings, chain, gaps } = runtime.getState().triage;
-  assert.ok(evidence !== undefined);
-  const host = { ...hostOf(), etcd: undefined, isSource };
-  const judged = { type: 'cluster-judged', evidence: { ...evidence, host }, findings, chain, gaps } as const;
-  runtime.dispatch({ to: 'ui', event: { type: 'intents-sent', intents: [judged] } });
+  showHost(screen, { ...hostOf(), etcd: undefined, isSource });
   await screen.press(...(isSource ? ['R'] : ['6', 'home', 'return']));
   const confirm = async () => {
     await see(/Type m1 to confirm/u);

@@ -1,5 +1,7 @@
+import assert from 'node:assert/strict';
 import { handleKey } from '../../../../source/inspector/app/input/keyboard.js';
 import { type AppEffect, type AppState, reduceApp } from '../../../../source/inspector/state/app.js';
+import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { Screen, type ScreenOptions } from '../../../support/inspector/harness.js';
@@ -24,6 +26,17 @@ export async function captureState(
   } finally {
     await screen.close();
   }
+}
+
+/** Repeats the last diagnosis with what a member's host adds to it, which no fake client can give. */
+export function showHost(
+  { inspector: { runtime } }: Screen,
+  host: NonNullable<ClusterEvidence['host']>,
+): void {
+  const { evidence, findings, chain, gaps } = runtime.getState().triage;
+  assert.ok(evidence !== undefined);
+  const judged = { type: 'cluster-judged', evidence: { ...evidence, host }, findings, chain, gaps } as const;
+  runtime.dispatch({ to: 'ui', event: { type: 'intents-sent', intents: [judged] } });
 }
 
 /** Presses keys without a screen. No effect is run. */

@@ -20,13 +20,14 @@ async function see(screen: Screen, pattern: RegExp): Promise<void> {
 }
 
 const places = [
+  { place: 'Overview', lines: ['0'], row: /8s7mn +ImagePull/u, describe: 'd', history: 'h' },
   { place: 'Objects', lines: [':pods /8s7mn\r'], describe: 'd', history: 'h' },
   { place: 'Keys', lines: [':', `key ${key}`, '\r'], describe: 'd', history: 'H' },
   { place: 'the list of changes', lines: ['3'], describe: 'D', history: 'h' },
   { place: 'the pod tail', lines: [':tail shop\r', '/8s7mn\r', 'jj'], describe: 'd', history: 'h' },
 ];
 
-for (const { place, lines, describe, history } of places) {
+for (const { place, lines, row, describe, history } of places) {
   test(`a pod in ${place} has its YAML, description, history and logs, and q returns`, async () => {
     const client = new FakeClient(objectsCluster).up();
     await withScreen({ client }, async (screen) => {
@@ -35,6 +36,12 @@ for (const { place, lines, describe, history } of places) {
       for (const line of ['2', ...lines]) {
         await screen.type(line);
         await screen.advance(500);
+      }
+      if (row !== undefined) {
+        await see(screen, row);
+        const at = screen.lines.findIndex((line) => row.test(line));
+        await screen.click(screen.lines[at]?.search(row) ?? 0, at);
+        assert.equal(stateOf(screen).ui.focus, 'overview');
       }
       const { focus } = stateOf(screen).ui;
       for (const [shortcut, view] of [
