@@ -9,12 +9,22 @@ import { contentOf, dialogOf } from '../../../../source/inspector/app/layout/pan
 import { dialogRoom } from '../../../../source/inspector/components/dialog.js';
 import { keyOfLabel } from '../../../../source/inspector/keymap/labels.js';
 import { type AppState, reduceApp } from '../../../../source/inspector/state/app.js';
+// Loaded here, the code of the drills is there at once, as `settle` expects.
+import '../../../../source/inspector/members/effects/own-cluster.js';
+import type { RunRepair } from '../../../../source/actions/repair/screen.js';
+import { etcdscopeCommand } from '../../../../source/etcd/distributions/typed-command.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
-import { withScreen } from '../../../support/inspector/harness.js';
-import { seededRandom } from '../../../support/seeded-random.js';
+import type { FakeCluster } from '../../../support/inspector/fake-cluster.js';
+import { type Screen, type ScreenOptions, startMs, withScreen } from '../../../support/inspector/harness.js';
+import { troubledCluster } from '../../../support/inspector/troubled-cluster.js';
+import { seededRandom, testSeed } from '../../../support/seeded-random.js';
+import { hostOf } from '../../../support/triage/cluster-evidence.js';
+import { createPlan } from '../actions/repair-plan.js';
+import { OwnCluster } from '../members/own-cluster.js';
 import { objectsCluster, pod } from '../objects/objects-cluster.js';
-import { pressKeys } from './sessions.js';
+import { beginReading } from '../screens/opened-file.js';
+import { pressKeys, showHost } from './sessions.js';
 
 const allKeys = [
   ...'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ01234567/*#-+_=|[]',
@@ -77,57 +87,105 @@ function findDeadEnds(state: AppState, tried: readonly string[]): readonly strin
 
 const secret = '{"apiVersion":"v1","kind":"Secret","metadata":{"name":"db"},"data":{"a":"Yg=="}}';
 const kubernetes = { ...objectsCluster.keys, '/registry/secrets/shop/db': secret };
-const kubernetesTour = [
-  '7',
-  'd',
-  'y',
-  'h',
-  ':secrets\r',
-  'y',
-  ':deploy\r',
-  'T',
-  '3',
-  '\r',
-  'q',
-  ':tail\r',
-  'j',
-];
 
-/** The tours load what needs reads. The random walks then begin at each of their stops. */
-const sessions = [
-  { name: 'an empty cluster', keys: {}, writable: false, columns: 80, tour: ['1'] },
-  {
-    name: 'plain keys',
-    keys: demoCluster.keys,
+/** A line to type, or something that happens. */
+type Stop = string | ((screen: Screen) => void);
+
+/** The tour loads what needs reads. The random walks then begin at each of its stops. */
+interface Session extends ScreenOptions {
+  readonly tour: readonly Stop[];
+}
+
+function connect(keys: FakeCluster['keys'], ...tour: readonly Stop[]) {
+  const client = new FakeClient({ ...demoCluster, keys }).up();
+  const outage: Stop = ({ clock }) => client.down(clock.nowMs());
+  return { client, tour: [...tour, ...'0456', `:at ${demoCluster.revision - 1}\r`, ':at now\r0', outage] };
+}
+
+const sessions: Readonly<Record<string, () => Session>> = {
+  'an empty cluster': () => connect({}, '1'),
+  'plain keys': () => ({
+    ...connect(demoCluster.keys, ':key /config/limits\r', ...'yh1', '/lim\r'),
     writable: true,
     columns: 120,
-    tour: [':key /config/limits\r', 'y', 'h', '1', '/lim\r'],
+  }),
+  Kubernetes() {
+    const { client, tour } = connect(
+      kubernetes,
+      ...'7dyh',
+      ':secrets\r',
+      'y',
+      ':deploy\r',
+      ...'T3\rq',
+      ':tail\r',
+      'j',
+    );
+    const deletion: Stop = ({ clock }) => {
+      client.write('/registry/pods/shop/new', pod('shop', 'new'), clock.nowMs());
+      client.write('/registry/pods/shop/new', undefined, clock.nowMs());
+    };
+    return { client, tour: [deletion, ...tour], columns: 120 };
   },
-  { name: 'Kubernetes', keys: kubernetes, writable: false, columns: 120, tour: kubernetesTour },
-];
+  'a file'() {
+    const { options, finish } = beginReading();
+    const opened: Stop = () => finish(1_200);
+    return { ...options, tour: ['1', opened, ':key /app/one\r', ...'yh03456'] };
+  },
+  'an own cluster'() {
+    const ownMembers = new OwnCluster();
+    return { client: ownMembers.client, ownMembers, writable: true, tour: [...'4K054j D\r'] };
+  },
+  'a repair of this host'() {
+    const plan = createPlan([], async () => {});
+    const stopped = Promise.withResolvers<void>();
+    const runRepair: RunRepair = async (flags, view) => {
+      view.showPlan(plan);
+      if (!flags.includes('--dry-run')) {
+        await view.askName();
+        await stopped.promise;
+        const again = {
+          text: 'To continue it',
+          commands: [etcdscopeCommand('repair')],
+          runsHere: 'repair',
+        } as const;
+        view.showOutcome({ outcome: 'incomplete', message: 'etcd has not started', next: [again] });
+      }
+    };
+    const onHost: Stop = (screen) => showHost(screen, hostOf());
+    const stop: Stop = () => stopped.resolve();
+    const ended: Stop = ({ frame }) => assert.match(frame, /To continue it, press R/u);
+    const client = new FakeClient(troubledCluster(startMs)).up();
+    return {
+      client,
+      runRepair,
+      rows: 40,
+      tour: ['0', onHost, '5', onHost, 'R', 'w', onHost, 'prod-a\r', 'm1\r', stop, ended],
+    };
+  },
+};
 
-const seed = 1;
+const seed = testSeed();
 const steps = 12;
 
-for (const { name, keys, tour, ...options } of sessions) {
+for (const [name, createSession] of Object.entries(sessions)) {
   test(`no hint and no refusal names a shortcut that is refused, with ${name}`, async () => {
-    const client = new FakeClient({ ...demoCluster, keys }).up();
+    const { tour, ...options } = createSession();
     const starts: [string, AppState][] = [];
-    await withScreen({ client, ...options }, async (screen) => {
+    await withScreen(options, async (screen) => {
       await screen.advance(1_000);
-      if (keys === kubernetes) {
-        client.write('/registry/pods/shop/new', pod('shop', 'new'), screen.clock.nowMs());
-        client.write('/registry/pods/shop/new', undefined, screen.clock.nowMs());
+      for (const stop of tour) {
+        if (typeof stop === 'string') {
+          await screen.type(stop);
+          await screen.advance(300);
+        } else {
+          stop(screen);
+          await screen.settle();
+        }
+        starts.push([
+          typeof stop === 'string' ? stop.trim() : stop.name,
+          screen.inspector.runtime.getState(),
+        ]);
       }
-      for (const line of [...tour, '0', '4', '5', '6', `:at ${demoCluster.revision - 1}\r`]) {
-        await screen.type(line);
-        await screen.advance(300);
-        starts.push([line.trim(), screen.inspector.runtime.getState()]);
-      }
-      await screen.type(':at now\r0');
-      client.down(screen.clock.nowMs());
-      await screen.advance(300);
-      starts.push(['outage', screen.inspector.runtime.getState()]);
     });
     const random = seededRandom(seed);
     const deadEnds = new Map<string, string>();
@@ -149,6 +207,6 @@ for (const { name, keys, tour, ...options } of sessions) {
         ({ state } = pressKeys(state, key));
       }
     }
-    assert.equal(deadEnds.size, 0, [...deadEnds].join('\n'));
+    assert.equal(deadEnds.size, 0, [`TEST_SEED=${seed}`, ...deadEnds].join('\n'));
   });
 }
