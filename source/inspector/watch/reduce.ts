@@ -209,7 +209,7 @@ function moveDetail(state: WatchState, by: 1 | -1): WatchState {
   const end = state.pause?.at ?? log.next;
   for (let number = dialog.number + by; ; number += by) {
     const next = findNextShown(incrementalFilter, Math.max(number, log.first), by);
-    if (next === undefined || next >= end) {
+    if (next === undefined || next >= end || (by < 0 && number < log.first)) {
       return state;
     }
     const entry = log.at(next);

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { reduceApp } from '../../../../source/inspector/state/app.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { type Screen, withScreen } from '../../../support/inspector/harness.js';
@@ -103,6 +104,21 @@ test('a change is copied with its diff, and a Secret only as it is shown', async
       secrets.map((text) => text.includes('hunter2') || text.includes(btoa('hunter2'))),
       [false, false, true],
     );
+  });
+});
+
+test('the details of the oldest change stay when there is no previous one', async () => {
+  const client = new FakeClient(demoCluster).up();
+  await withScreen({ client }, async (screen) => {
+    await screen.press('3');
+    client.write('/a', 'oldest', screen.clock.nowMs());
+    await see(screen, /oldest/u);
+    await screen.press('return');
+    const { dialog, log } = stateOf(screen).watch;
+    assert.equal(dialog?.kind, 'change');
+    assert.notEqual(log?.at(log.first)?.kind, 'change');
+    const { state } = reduceApp(stateOf(screen), { to: 'watch', event: { type: 'detail-moved', by: -1 } });
+    assert.equal(state.watch.dialog, dialog);
   });
 });
 
