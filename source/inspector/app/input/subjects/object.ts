@@ -86,7 +86,7 @@ export const objectActions: readonly SubjectAction[] = [
   {
     keys: ['l', 'L'],
     action: 'selected.logs',
-    aliases: ['objects.logs', 'watch.pod-logs'],
+    aliases: ['watch.pod-logs', 'objects.logs'],
     needs: 'registry',
     description: 'follow the logs of a pod, or of the pods of a workload or service, on this host',
     hint: 'logs',
