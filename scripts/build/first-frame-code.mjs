@@ -18,6 +18,11 @@ const terminal = `
   Object.assign(process.stdout, { isTTY: true, columns: 120, rows: 40 });
   process.stdout.write = (text) => !text.includes('\\n') || process.exit(0);`;
 
+/** The program saves its code after a second. On a busy machine, that is before it has loaded all parts. */
+const saveOnlyAtExit = `
+  const startTimer = setTimeout;
+  globalThis.setTimeout = (run, ms, ...rest) => startTimer(run, ms >= 1000 ? 600000 : ms, ...rest);`;
+
 /** Starts the built inspector in an empty home and on an empty host, and copies the code that it saves to `folder`. */
 export async function writeFirstFrameCode(program, folder) {
   const home = mkdtempSync(path.join(tmpdir(), 'etcdscope-build-'));
@@ -27,7 +32,7 @@ export async function writeFirstFrameCode(program, folder) {
     await promisify(execFile)(
       process.execPath,
       [
-        `--import=data:text/javascript,${encodeURIComponent(terminal)}`,
+        `--import=data:text/javascript,${encodeURIComponent(terminal + saveOnlyAtExit)}`,
         program,
         '--endpoints=etcd.invalid:2379',
       ],
