@@ -75,6 +75,16 @@ export function boundBusyHeap(): void {
   tuneHeap(`--heap-growing-percent=${oldGrowthPercent}`);
 }
 
+/**
+ * Makes the main thread move objects alone. Otherwise each collection waits for V8's workers, which get no core on a
+ * busy host. V8 reads these flags only to count the tasks of a pause, so they can change at any time.
+ */
+export function collectOnMainThread(): void {
+  for (const phase of ['scavenge', 'compaction', 'pointer-update']) {
+    tuneHeap(`--no-parallel-${phase}`);
+  }
+}
+
 const sweepEveryBytes = 8 << 20;
 let unsweptBytes = 0;
 let collectGarbage: ((options: { readonly type: 'minor' }) => void) | undefined;
