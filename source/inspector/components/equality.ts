@@ -9,11 +9,12 @@ export function areShallowEqual<Value extends object>(one: Value, other: Value):
 
 export function areListsEqual<Item extends object>(some: readonly Item[], others: readonly Item[]): boolean {
   return (
-    some.length === others.length &&
-    some.every((item, index) => {
-      const other = others[index];
-      return other !== undefined && areShallowEqual(item, other);
-    })
+    some === others ||
+    (some.length === others.length &&
+      some.every((item, index) => {
+        const other = others[index];
+        return other !== undefined && areShallowEqual(item, other);
+      }))
   );
 }
 

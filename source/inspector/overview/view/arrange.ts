@@ -5,7 +5,7 @@ import { isCutOff, type OverviewRoom, type OverviewState } from '../state.js';
 import { type Place, placeTiles, type TileId } from './layout.js';
 import { type Item, labelWidth, statementRow, type Tile } from './tile.js';
 import { busiestTile } from './tiles/busiest.js';
-import { changesTile } from './tiles/changes.js';
+import { changesTile, findHeldChange } from './tiles/changes.js';
 import { findingsTile } from './tiles/findings.js';
 import { keysTile } from './tiles/keys.js';
 import { loadTile } from './tiles/load.js';
@@ -38,8 +38,16 @@ function getTile(state: OverviewState, id: TileId, room: ScreenRoom): Tile {
     field === 'changes' || field === 'selected' || state[field] === known?.state[field];
   const fields = Object.keys(state) as (keyof OverviewState)[];
   const tiles = known !== undefined && fields.every(isSame) ? known.tiles : new Map<string, Tile>();
+  if (
+    known?.state.changes !== state.changes ||
+    findHeldChange(state) !== (known && findHeldChange(known.state))
+  ) {
+    for (const outdated of tiles.keys().filter((each) => each.startsWith('changes '))) {
+      tiles.delete(outdated);
+    }
+  }
   const key = `${id} ${room.columns} ${room.rows}`;
-  const tile = (id !== 'changes' && tiles.get(key)) || fillEmpty(makers[id](state, room));
+  const tile = tiles.get(key) ?? fillEmpty(makers[id](state, room));
   made.set(state.findings, { state, tiles: tiles.set(key, tile) });
   return tile;
 }

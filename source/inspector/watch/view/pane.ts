@@ -5,7 +5,9 @@ import type { Row, Span } from '../../../base/text/row.js';
 import { cutRow, rowWidth, span } from '../../../base/text/rows.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
 import { describeChange } from '../../../keyspace/watch/describe-change.js';
+import type { LogEntry } from '../../../keyspace/watch/log-entry.js';
 import { nameScope } from '../../../keyspace/watch/pod-scope.js';
+import type { LogEntries } from '../../../keyspace/watch/watch-log.js';
 import { explainNoMatch } from '../../../kubernetes/objects/list-filter.js';
 import { messageLines } from '../../components/message-lines.js';
 import type { DialogModel, PaneContent, PaneLine, PaneModel, PaneSize } from '../../components/pane-model.js';
@@ -187,24 +189,51 @@ function fitLines(lines: readonly PaneLine[], rows: number): readonly PaneLine[]
  */
 const keepSignColour = ({ text, tone, bold }: Span): Span => span(text, bold === true ? tone : undefined);
 
+/** The rows of the last frame by entry, because a move of the cursor or a tick leaves most of them as they are. */
+const drawn = new WeakMap<LogEntries, { columns: number; changes: ReadonlyMap<number, readonly Row[]> }>();
+
+function createEntryDrawer(
+  log: LogEntries,
+  columns: number,
+  isLegible: boolean,
+): (number: number, entry: LogEntry) => readonly Row[] {
+  const last = drawn.get(log);
+  const changes = new Map<number, readonly Row[]>();
+  drawn.set(log, { columns, changes });
+  return (number, entry) => {
+    if (entry.kind !== 'change') {
+      return entryRows(entry, columns, describeChange);
+    }
+    if (!isLegible) {
+      return entryRows(entry, columns, () => undefined).map((row) => row.map(keepSignColour));
+    }
+    const rows =
+      (last?.columns === columns && last.changes.get(number)) || entryRows(entry, columns, describeChange);
+    changes.set(number, rows);
+    return rows;
+  };
+}
+
 function logLines(state: WatchState, size: PaneSize): readonly PaneLine[] {
   const shown = shownEntries(state);
   const { log } = listedLog(state);
-  const isLegible = isReadable(state, shown);
+  if (log === undefined) {
+    return [];
+  }
+  const drawEntry = createEntryDrawer(log, size.columns, isReadable(state, shown));
   const lines = shown.flatMap((number): readonly PaneLine[] => {
-    const entry = log?.peek(number);
+    const entry = log.peek(number);
     if (entry === undefined) {
       return [];
     }
     const isSelected = state.pause?.selected === number;
-    const rows = entryRows(entry, size.columns, (change) => (isLegible ? describeChange(change) : undefined));
-    return rows.map((row, index) => ({
+    return drawEntry(number, entry).map((row, index) => ({
       key: `${number} ${entry.kind} ${index}`,
-      row: isLegible || entry.kind !== 'change' ? row : row.map(keepSignColour),
+      row,
       selected: isSelected && index === 0,
     }));
   });
-  const hasChange = shown.some((number) => log?.peek(number)?.kind === 'change');
+  const hasChange = shown.some((number) => log.peek(number)?.kind === 'change');
   // A paused or short window can lack changes that the log has.
   const isEmpty = !hasChange && state.pause === undefined && shown.length < size.rows;
   const rows = size.rows - (state.typed === undefined ? 0 : 1);

@@ -22,11 +22,13 @@ const keyPrefix = 'change ';
 /** The items of the last frame, because reading and describing a change is costly. */
 const drawn = new WeakMap<LatestChanges['log'], { width: number; items: ReadonlyMap<number, Item> }>();
 
+export const findHeldChange = ({ selected }: OverviewState): number | undefined =>
+  selected?.key.startsWith(keyPrefix) ? Number(selected.key.slice(keyPrefix.length)) : undefined;
+
 /** The newest change comes first. The selected change stays, however many come after it. */
 export function changesTile(state: OverviewState, room: ScreenRoom): Tile {
-  const { changes, selected, kubernetes } = state;
-  const held = selected?.key.startsWith(keyPrefix) ? Number(selected.key.slice(keyPrefix.length)) : undefined;
-  const items = changes === undefined ? [] : listChanges(changes, held, room);
+  const { changes, kubernetes } = state;
+  const items = changes === undefined ? [] : listChanges(changes, findHeldChange(state), room);
   return {
     name: 'Changes',
     summary: describeStream(state, items.length > 0),
