@@ -3,7 +3,10 @@ import type { Row, Span, Tone } from './row.js';
 
 /** Creates a span. The text must be safe. */
 export function span(text: string, tone?: Tone, bold?: boolean): Span {
-  return { text, ...(tone === undefined ? {} : { tone }), ...(bold === undefined ? {} : { bold }) };
+  if (bold === undefined) {
+    return tone === undefined ? { text } : { text, tone };
+  }
+  return tone === undefined ? { text, bold } : { text, tone, bold };
 }
 
 export function rowText(row: Row): string {
