@@ -1,7 +1,7 @@
 import { type SuspendTerminal, Text, useApp, useInput, useIsScreenReaderEnabled, usePaste } from 'ink';
-import { type ReactNode, useEffect } from 'react';
+import { type ReactNode, useEffect, useMemo } from 'react';
 import { SkinContext } from '../components/skin-context.js';
-import { StoreContext, useAppState } from '../components/use-app-state.js';
+import { batchUpdates, StoreContext, useAppState } from '../components/use-app-state.js';
 import type { AppEvent } from '../state/app.js';
 import { type Input, parseInput, parsePaste } from './input/input.js';
 import { handleKey, isTyping, separateEscape } from './input/keyboard.js';
@@ -69,6 +69,7 @@ export function App({ runtime, environment, onSuspender }: AppProps): ReactNode 
   const isScreenReaderEnabled = useIsScreenReaderEnabled();
   const { waitUntilRenderFlush, suspendTerminal } = useApp();
   useEffect(() => onSuspender(suspendTerminal), [onSuspender, suspendTerminal]);
+  const store = useMemo(() => batchUpdates(runtime), [runtime]);
   const handleInput = (input: Input): void => {
     dispatchInput(runtime, input);
     // The result of a key press is drawn at once, however recent the last frame is. `run.tsx` reports an
@@ -78,7 +79,7 @@ export function App({ runtime, environment, onSuspender }: AppProps): ReactNode 
   useInput((input, key) => handleInput(parseInput(input, key)));
   usePaste((text) => handleInput(parsePaste(text)));
   return (
-    <StoreContext value={runtime}>
+    <StoreContext value={store}>
       {isScreenReaderEnabled ? <SpokenScreen /> : <SkinnedScreen environment={environment} />}
     </StoreContext>
   );

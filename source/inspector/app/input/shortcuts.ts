@@ -1,5 +1,6 @@
 /** The shortcuts that exist now, in order of precedence. The keyboard and all hints use these lists. */
 
+import { cacheLast } from '../../components/cache-last.js';
 import { dialogRoom } from '../../components/dialog.js';
 import { adaptBinding, type Binding, offeredBindings } from '../../keymap/binding.js';
 import { type Hint, hintsOf, keyLabel } from '../../keymap/labels.js';
@@ -57,11 +58,11 @@ function listSubjectShortcuts(
     );
 }
 
-export const listPaneShortcuts = (state: AppState): readonly AppBinding[] => [
+export const listPaneShortcuts = cacheLast((state: AppState): readonly AppBinding[] => [
   ...offeredBindings(listPaneBindings(state.ui.focus), state),
   ...listSubjectShortcuts(selectionOf(state, state.ui.focus)),
   ...globalBindings,
-];
+]);
 
 export function listDialogShortcuts<Id extends DialogHostId>(state: AppState, id: Id): readonly AppBinding[] {
   const { bindings = [], closeForAction } = dialogOf(state, id, dialogRoom(state.ui)) ?? {};
@@ -98,8 +99,10 @@ function rankHints(hints: readonly Hint[], keys: readonly string[]): readonly Hi
   );
 }
 
-export const paneHints = (state: AppState): readonly Hint[] =>
-  rankHints(hintsOf(listPaneShortcuts(state), state), panes[state.ui.focus].footer ?? []);
+/** Cached, because React asks several times for each frame. */
+export const paneHints = cacheLast((state: AppState): readonly Hint[] =>
+  rankHints(hintsOf(listPaneShortcuts(state), state), panes[state.ui.focus].footer ?? []),
+);
 
 /** Return scrolls while the dialog has unread lines, and its hint says so. */
 export function dialogHints(state: AppState): readonly Hint[] {
