@@ -63,6 +63,7 @@ function createSubjectCommand(
   const select = (state: AppState) => selectionOf(state, pane ?? state.ui.focus);
   return {
     name,
+    aliases: action.words ?? [],
     description: action.description,
     keys: keyLabels(action),
     isChange: action.changes !== undefined,

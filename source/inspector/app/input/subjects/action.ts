@@ -16,6 +16,8 @@ export interface Selection {
  */
 export interface SubjectAction extends Binding<Selection, AppEvent> {
   readonly aliases?: readonly `${PaneId}.${string}`[];
+  /** Words that choose it in the palette, although other names contain them too. */
+  readonly words?: readonly string[];
 }
 
 export const send = (...intents: readonly Intent[]): readonly AppEvent[] => [

@@ -87,6 +87,7 @@ export const objectActions: readonly SubjectAction[] = [
     keys: ['l', 'L'],
     action: 'selected.logs',
     aliases: ['watch.pod-logs', 'objects.logs'],
+    words: ['log', 'logs'],
     needs: 'registry',
     description: 'follow the logs of a pod, or of the pods of a workload or service, on this host',
     hint: 'logs',
