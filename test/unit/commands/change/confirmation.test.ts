@@ -3,6 +3,7 @@ import { PassThrough } from 'node:stream';
 import type { TestContext } from 'node:test';
 import type { MaintenancePlan } from '../../../../source/actions/plans/plan.js';
 import { cautionCheck, doubtCheck } from '../../../../source/actions/plans/plan-checks.js';
+import type { RepairScreen } from '../../../../source/actions/repair/screen.js';
 import { confirmAndRunPlan } from '../../../../source/commands/change/run-maintenance.js';
 import type { Invocation } from '../../../../source/commands/shared/command.js';
 import { emptyFolder } from '../../../support/empty-folder.js';
@@ -14,10 +15,25 @@ interface Answer {
   readonly confirm?: string;
   /** The line that is typed at the prompt. Without it, there is no terminal. */
   readonly typed?: string;
+  /** The name that is typed into the inspector's dialog. */
+  readonly onScreen?: string;
 }
 
+const createScreen = (name: string): RepairScreen => ({
+  askName: async () => name,
+  askPassword: async () => '',
+  showPlan() {},
+  showProgress() {},
+  showNote() {},
+  showOutcome() {},
+});
+
 /** Returns `ran` if the step of a plan for m1 has run, and otherwise the error. */
-async function runWith(t: TestContext, doubts: number, { typed, ...flags }: Answer): Promise<string> {
+async function runWith(
+  t: TestContext,
+  doubts: number,
+  { typed, onScreen, ...flags }: Answer,
+): Promise<string> {
   const { client, environment: env, commandFlags, signal } = createPorts(await emptyFolder(t));
   const perform = t.mock.fn(async () => ({ outcome: 'done', message: 'done' }) as const);
   const plan: MaintenancePlan = {
@@ -52,6 +68,7 @@ async function runWith(t: TestContext, doubts: number, { typed, ...flags }: Answ
         env,
         signal,
         now: Date.now,
+        ...(onScreen !== undefined && { screen: createScreen(onScreen) }),
       },
     },
   ).then(String, String);
@@ -77,6 +94,11 @@ test('only the right name passes a doubt', async (t) => {
     assert.match(await runWith(t, 0, answer), /not confirmed/u);
     assert.match(await runWith(t, 1, answer), /not confirmed/u);
   }
+});
+
+test('the inspector needs the right name too, and its terminal is not read', async (t) => {
+  assert.equal(await runWith(t, 1, { onScreen: 'm1' }), 'ran');
+  assert.match(await runWith(t, 0, { onScreen: 'm2', typed: 'm1' }), /not confirmed/u);
 });
 
 test('a pipe cannot confirm, and the error names the flag that can', async (t) => {
