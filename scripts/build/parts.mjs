@@ -83,7 +83,8 @@ function assign(outputs) {
   return new Map(Object.keys(outputs).map((chunk) => [chunk, partOf(chunk)]));
 }
 
-export const isFirstFramePart = (part) => part === 'cli' || part.startsWith('first-');
+/** True for the parts that the inspector loads before its first verdict. */
+export const isStartPart = (part) => /^(?:cli$|first-|client-|probe-)/u.test(part);
 
 /** Replaces imports from other parts by the name of the part and the chunk. */
 const linkParts = (part, chunks, partOfChunk) => ({
@@ -111,6 +112,18 @@ const linkParts = (part, chunks, partOfChunk) => ({
 const asAscii = (text) =>
   text.replaceAll(/[^\0-\x7f]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
+/**
+ * esbuild's `__toCommonJS` copies the getters of a chunk's exports into a second layer of getters. A start evaluates
+ * hundreds of chunks, so this replacement returns the first layer.
+ */
+function shareExports(text) {
+  const helper = /([\w$]+)=>[\w$]+\(([\w$]+)\(\{\},("__esModule",\{value:!0\})\),\1\)/u;
+  if (text.includes('"__esModule"') && !helper.test(text)) {
+    throw new Error("esbuild's __toCommonJS has changed: update scripts/build/parts.mjs");
+  }
+  return text.replace(helper, '$1=>$2($1,$3)');
+}
+
 /** Returns the text of one part: a function whose result has one function for each chunk. */
 async function writePart(part, chunks, partOfChunk) {
   const own = [...chunks.keys()].filter((chunk) => partOfChunk.get(chunk) === part).sort();
@@ -130,7 +143,7 @@ async function writePart(part, chunks, partOfChunk) {
     plugins: [linkParts(part, chunks, partOfChunk)],
     logLevel: 'warning',
   });
-  return asAscii(`(function(require,exports,__meta){${outputFiles[0].text}})`);
+  return asAscii(`(function(require,exports,__meta){${shareExports(outputFiles[0].text)}})`);
 }
 
 /**

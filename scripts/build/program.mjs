@@ -4,18 +4,18 @@
  */
 
 import { createHash } from 'node:crypto';
-import { chmodSync, copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { cachedDataVersionTag, setFlagsFromString } from 'node:v8';
 import { Script } from 'node:vm';
 import { build } from 'esbuild';
-import { writeFirstFrameCode } from './first-frame-code.mjs';
 import { nativeModules } from './native-modules.mjs';
 import { listBundled, thirdPartyNotices } from './notices.mjs';
 import { editPackages, inkEdits, packageEdits } from './package-edits.mjs';
-import { isFirstFramePart, makeParts } from './parts.mjs';
+import { isStartPart, makeParts } from './parts.mjs';
 import { writeShellFiles } from './shell-files.mjs';
+import { writeStartCode } from './start-code.mjs';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const { version, engines } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
@@ -159,13 +159,16 @@ export async function buildProgram() {
   mkdirSync(path.join(folder, 'parts'), { recursive: true });
   const id = identify(parts);
   const machine = `${process.platform}-${process.arch}-${cachedDataVersionTag().toString(16)}`;
-  for (const [name, text] of parts) {
-    const file = path.join(folder, 'parts', `${name}-${id}`);
-    writeFileSync(`${file}.cjs`, text);
-    if (!isFirstFramePart(name)) {
-      writeFileSync(`${file}-${machine}.code`, compile(text));
+  const pathOf = (name) => path.join(folder, 'parts', `${name}-${id}`);
+  const writeMissingCode = (names) => {
+    for (const name of names.filter((each) => !existsSync(`${pathOf(each)}-${machine}.code`))) {
+      writeFileSync(`${pathOf(name)}-${machine}.code`, compile(parts.get(name)));
     }
+  };
+  for (const [name, text] of parts) {
+    writeFileSync(`${pathOf(name)}.cjs`, text);
   }
+  writeMissingCode(parts.keys().filter((name) => !isStartPart(name)));
   mkdirSync(path.join(folder, 'native'));
   for (const { name, file } of nativeModules()) {
     copyFileSync(file, path.join(folder, 'native', name));
@@ -173,7 +176,8 @@ export async function buildProgram() {
   const outfile = path.join(folder, 'etcdscope.mjs');
   const { metafile } = await buildEntry(id, { outfile, banner });
   chmodSync(outfile, 0o755);
-  await writeFirstFrameCode(outfile, path.join(folder, 'parts'));
+  await writeStartCode(outfile, path.join(folder, 'parts'));
+  writeMissingCode(parts.keys());
   await writeShellFiles(outfile, path.join(folder, 'share'));
   const bundled = listBundled([...metafiles, metafile]);
   writeFileSync(path.join(folder, 'THIRD-PARTY-NOTICES'), thirdPartyNotices(bundled));

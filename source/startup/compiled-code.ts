@@ -112,7 +112,8 @@ export class CompiledCode {
   }
 
   #findKept(file: string): Buffer | undefined {
-    const kept = read(file);
+    // Usually there is no such file, and the error of a read takes longer than this check.
+    const kept = fs.existsSync(file) ? read(file) : undefined;
     if (kept === undefined || kept.length < sumBytes || !isOwn(this.#kept)) {
       return undefined;
     }

@@ -1,0 +1,109 @@
+/**
+ * V8 takes about 10 ms a megabyte to load compiled code, and a start calls only half of the functions in the parts that
+ * it loads. So those parts get the code of a real start, up to its verdict about a healthy member. Their other
+ * functions are compiled when called.
+ */
+
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import { promisify } from 'node:util';
+
+/** Length of the checksum that `source/startup/compiled-code.ts` puts before the code that it saves. */
+const sumBytes = 4;
+const timeoutMs = 300_000;
+
+/** The paths are relative, because the path of a socket must be short. */
+const clientSocket = 'client:0';
+const clientUrl = `unix://${clientSocket}`;
+const peerUrl = 'unix://peer:0';
+
+/** The inspector asks for the terminal's background when it has its first verdict. */
+const verdictMark = '\x1b]11;?';
+const firstFrameMark = '\n';
+
+/**
+ * Stands in for a terminal, and ends the program after the frame that comes with `mark`. Long timers and V8's flags
+ * are held, because on a slow machine the program would save its code too early, or not at all.
+ */
+const simulateTerminal = (mark) => `
+  const { setTimeout } = globalThis;
+  globalThis.setTimeout = (call, ms, ...rest) => setTimeout(call, ms >= 1000 ? ${timeoutMs} : ms, ...rest);
+  process.getBuiltinModule('node:v8').setFlagsFromString = () => {};
+  Object.assign(process.stdin, { isTTY: true, setRawMode: () => process.stdin });
+  Object.assign(process.stdout, { isTTY: true, columns: 120, rows: 40 });
+  process.stdout.write = (text) => {
+    if (text.includes(${JSON.stringify(mark)})) setImmediate(() => process.exit(0));
+    return true;
+  };`;
+
+/** Starts the bundled server, which does not run on every platform that can build it. */
+async function startMember(program, home) {
+  const flags = [
+    '--data-dir=data',
+    `--listen-client-urls=${clientUrl}`,
+    `--advertise-client-urls=${clientUrl}`,
+    `--listen-peer-urls=${peerUrl}`,
+    `--initial-advertise-peer-urls=${peerUrl}`,
+  ];
+  const server = spawn(process.execPath, [program, 'node', ...flags], {
+    cwd: home,
+    env: { HOME: home, NODE_DISABLE_COMPILE_CACHE: '1' },
+    stdio: 'ignore',
+    timeout: timeoutMs,
+  });
+  let isRunning = true;
+  const ended = once(server, 'exit').then(() => {
+    isRunning = false;
+  });
+  while (isRunning && !existsSync(path.join(home, clientSocket))) {
+    await setTimeout(20);
+  }
+  return {
+    isRunning,
+    stop() {
+      server.kill('SIGKILL');
+      return ended;
+    },
+  };
+}
+
+/** Starts the built inspector in an empty home and on an empty host, and adds the code that `folder` lacks. */
+export async function writeStartCode(program, folder) {
+  const home = mkdtempSync(path.join(tmpdir(), 'etcdscope-build-'));
+  // Compiled code fits only the V8 flags that it was made with.
+  const { NODE_OPTIONS } = process.env;
+  const member = await startMember(program, home);
+  try {
+    if (!member.isRunning) {
+      process.stderr.write('build: the bundled server does not run here: the first verdict will be slower\n');
+    }
+    const terminal = simulateTerminal(member.isRunning ? verdictMark : firstFrameMark);
+    await promisify(execFile)(
+      process.execPath,
+      [`--import=data:text/javascript,${encodeURIComponent(terminal)}`, program, `--endpoints=${clientUrl}`],
+      {
+        cwd: home,
+        timeout: timeoutMs,
+        env: {
+          HOME: home,
+          XDG_CACHE_HOME: home,
+          ETCDSCOPE_ROOT: home,
+          TERM: 'xterm-256color',
+          LANG: 'C.UTF-8',
+          NODE_OPTIONS,
+        },
+      },
+    );
+    const saved = path.join(home, 'etcdscope', 'code');
+    for (const file of readdirSync(saved).filter((each) => !existsSync(path.join(folder, each)))) {
+      writeFileSync(path.join(folder, file), readFileSync(path.join(saved, file)).subarray(sumBytes));
+    }
+  } finally {
+    await member.stop();
+    rmSync(home, { recursive: true });
+  }
+}
