@@ -316,20 +316,25 @@ function createHostReaders(
 ): Pick<Resolved, 'readHost' | 'findOwnMember'> {
   const readFlag = (name: ConnectionFlagName) =>
     findSetting(name, inputs.flags, env)?.value ?? defaults?.values.get(name);
-  const find = async (host: HostFiles) =>
-    (await import('./discovery/endpoint-member.js')).findEndpointMember(host, { ...inputs, readFlag });
+  const find = async (host: HostFiles) => {
+    const { findEndpointMember } = await import('./discovery/endpoint-member.js');
+    const ofFiles = await findMember(host);
+    return { ofFiles, named: await findEndpointMember(host, ofFiles, { ...inputs, readFlag }) };
+  };
   return {
-    readHost: async (host = inputs.openHost()) => (await find(host)) ?? readUnusedHost(host),
-    findOwnMember: async () => (await find(inputs.openHost()))?.etcd,
+    async readHost(host = inputs.openHost()) {
+      const { ofFiles, named } = await find(host);
+      return named ?? describeUnusedHost(ofFiles);
+    },
+    findOwnMember: async () => (await find(inputs.openHost())).named?.etcd,
   };
 }
 
 /**
- * Reads the member on this host when the connection does not come from this host's files. It may belong to
+ * Describes the member on this host when the connection does not come from this host's files. It may belong to
  * another cluster, so its name and loopback URLs are left out: they could match a member there.
  */
-async function readUnusedHost(host: HostFiles): Promise<DiscoveredHost> {
-  const etcd = await findMember(host);
+function describeUnusedHost(etcd: HostEtcd | undefined): DiscoveredHost {
   return {
     certificateFiles: undefined,
     etcd: etcd && {

@@ -26,8 +26,9 @@ export async function listUnitFiles(
   directories = unitDirectories,
 ): Promise<ReadonlyMap<string, string>> {
   const paths = new Map<string, string>();
-  for (const directory of directories.toReversed()) {
-    for (const name of await listNames(host, directory + below)) {
+  const list = async (directory: string) => ({ directory, names: await listNames(host, directory + below) });
+  for (const { directory, names } of await Promise.all(directories.toReversed().map(list))) {
+    for (const name of names) {
       paths.set(name, `${directory}${below}/${name}`);
     }
   }

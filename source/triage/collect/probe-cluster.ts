@@ -28,9 +28,12 @@ export async function probeCluster(
   { start, split, isFresh = false, onProgress }: ProbeOptions = {},
 ): Promise<ClusterEvidence> {
   const { client, readHost, signal = new AbortController().signal } = ports;
+  // The first probe always needs this host's files, so it reads them while it waits for the cluster.
+  const report = previous === undefined ? readHost?.() : undefined;
+  report?.catch(() => undefined);
   const probed = await collectEvidence(client, previous, () => ports.nowMs(), ports.signal, isFresh);
   const kept = isFresh ? undefined : previous;
-  const withHost = await addHostReport(probed, kept, readHost);
+  const withHost = await addHostReport(probed, kept, report === undefined ? readHost : () => report);
   const task = { isThorough: start === 'thorough', signal, onProgress };
   const examined = start === undefined ? withHost : await addStartEvidence(withHost, kept, readHost, task);
   const isSearched =

@@ -8,7 +8,7 @@ import { distributionOf } from '../../distributions/registry.js';
 import { formatEndpointUrl, parseEndpointUrl } from '../endpoint.js';
 import type { ConnectionFlagName } from '../flags.js';
 import { parseEndpoint } from '../parse-connection.js';
-import { findMember, formatFlags } from './discover.js';
+import { formatFlags } from './discover.js';
 import type { CertificateFiles } from './disk-certificates.js';
 import { splitUrls } from './etcd-server.js';
 import { listManagers } from './kops/managers.js';
@@ -29,15 +29,18 @@ interface EndpointMember {
   readonly certificateFiles: CertificateFiles | undefined;
 }
 
-/** The member only describes the cluster: its credentials are never used for the connection. */
+/**
+ * The member only describes the cluster: its credentials are never used for the connection.
+ * @param ofFiles the result of `findMember`
+ */
 export async function findEndpointMember(
   host: HostFiles,
+  ofFiles: HostEtcd | undefined,
   given: GivenConnection,
 ): Promise<EndpointMember | undefined> {
   const endpoints = (given.readFlag('endpoints') ?? '')
     .split(',')
     .flatMap((text) => (text.trim() === '' ? [] : parseEndpoint(text.trim(), '--endpoints', false)));
-  const ofFiles = await findMember(host);
   const found =
     ofFiles === undefined
       ? await findContainer(host, endpoints, given)

@@ -133,7 +133,7 @@ test('the port of events chooses its member, and no step for it touches main', a
   const find = async (endpoints: string) => {
     const readFlag = (name: string) => ({ endpoints, cacert: '/my ca' })[name];
     return (
-      await findEndpointMember(machineHostFiles(root), {
+      await findEndpointMember(machineHostFiles(root), await findMember(machineHostFiles(root)), {
         nowMs: 0,
         readFlag,
         acceptsConnections: assert.fail,
