@@ -1,7 +1,7 @@
 import type { EtcdClient } from '../etcd/client/api.js';
 import { createLazyClient } from '../etcd/client/lazy-client.js';
 import { inspectFlags } from './inspect-flags.js';
-import { canDraw, isTerminal, runOnTerminal } from './run-on-terminal.js';
+import { canDraw, isTerminal, loadInspector, runOnTerminal } from './run-on-terminal.js';
 import type { Command, Invocation } from './shared/command.js';
 import {
   type ConnectionTarget,
@@ -30,9 +30,12 @@ export const inspectCommand: Command = {
 
 async function findAndInspect(invocation: Invocation): Promise<number> {
   const file = findGivenFile(invocation);
-  return file === undefined
-    ? inspectTarget(await findCluster({ ...invocation, isDiagnosis: canDraw(invocation.io) }), invocation)
-    : inspectPath(file, invocation);
+  if (file !== undefined) {
+    return inspectPath(file, invocation);
+  }
+  const isDiagnosis = canDraw(invocation.io);
+  const target = await findCluster({ ...invocation, isDiagnosis }, isDiagnosis ? loadInspector : undefined);
+  return inspectTarget(target, invocation);
 }
 
 /** Opens the inspector on a snapshot or a data directory. Without a terminal that can draw, it prints the contents. */

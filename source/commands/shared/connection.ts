@@ -1,5 +1,6 @@
 import type { FileContents } from '../../../node-core/offline/open/file-contents.js';
 import { readBoundedFile, smallFileBytesMax } from '../../../node-core/shared/bounded-read.js';
+import { loadTls } from '../../../node-core/shared/lazy-builtins.js';
 import { shellWord } from '../../../node-core/shared/shell-word.js';
 import { debugLog } from '../../base/debug/debug-log.js';
 import { userHome } from '../../base/files/user-home.js';
@@ -153,15 +154,24 @@ async function warnOfStaleReads(client: EtcdClient, { io }: Invocation): Promise
 
 /**
  * Finds the cluster, or opens the file of `--file`.
+ * @param preload loads code that the caller needs next, if the check of the certificates would have to wait
  * @throws ConnectionError or EtcdError with a sentence that says why no connection is possible
  */
-export async function findCluster(invocation: ConnectionRequest): Promise<ConnectionTarget> {
+export async function findCluster(
+  invocation: ConnectionRequest,
+  preload?: () => Promise<unknown>,
+): Promise<ConnectionTarget> {
   const file = findGivenFile(invocation);
   if (file !== undefined) {
     return openFile(file, invocation);
   }
   await readKeyringFlags(invocation);
   const target = await resolveTarget(invocation).catch(rethrowSafely);
+  if (target.options.tls !== undefined) {
+    // Node now parses its root certificates on another thread, and the first TLS context waits for them.
+    loadTls();
+    await preload?.();
+  }
   checkOptions(target.options);
   return target;
 }

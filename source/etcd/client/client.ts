@@ -66,7 +66,8 @@ const idleTimeoutMs = 2 ** 31 - 1;
  * @throws EtcdError `invalid-argument` for a missing or malformed endpoint, `tls` for unusable certificates.
  */
 export function createEtcdClient(options: ConnectOptions, environment: ClientEnvironment): EtcdClient {
-  checkOptions(options);
+  // The certificates are checked below, when their context is created.
+  checkOptions({ ...options, tls: undefined });
   setLogVerbosity(logVerbosity.NONE);
   debugLog?.event('client', {
     endpoints: options.endpoints.join(),

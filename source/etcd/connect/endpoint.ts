@@ -1,4 +1,4 @@
-import { isIP } from 'node:net';
+import { isIpv6 } from '../../host/network/address-syntax.js';
 
 /** The address of a member. */
 export interface HostAndPort {
@@ -21,7 +21,7 @@ export function parseEndpointUrl(text: string): HostAndPort | undefined {
   const [, scheme, hostText = '', portText] = match;
   const host = hostText.startsWith('[') ? hostText.slice(1, -1) : hostText;
   const port = portText === undefined ? defaultPort : Number(portText);
-  const bracketsFit = hostText.startsWith('[') === (isIP(host) === 6);
+  const bracketsFit = hostText.startsWith('[') === isIpv6(host);
   return bracketsFit && port > 0 ? { host, port, secure: scheme === 'https' } : undefined;
 }
 
@@ -39,5 +39,5 @@ export function parseSocketUrl(text: string): (HostAndPort & { readonly socketPa
 /** Formats an address in the one form that is used everywhere: `https://10.0.0.1:2379`. */
 export function formatEndpointUrl({ host, port, secure }: HostAndPort): string {
   const scheme = secure ? 'https' : 'http';
-  return `${scheme}://${isIP(host) === 6 ? `[${host}]` : host}:${port}`;
+  return `${scheme}://${isIpv6(host) ? `[${host}]` : host}:${port}`;
 }

@@ -5,9 +5,12 @@
 
 import { isIP, SocketAddress } from 'node:net';
 
+/** Looks for a colon first, because Node's pattern takes 7 ms to compile. */
+export const isIpv6 = (host: string): boolean => host.includes(':') && isIP(host) === 6;
+
 /** Gives all spellings of an IPv6 address one form. An IPv4-mapped address becomes its IPv4 address. */
 export function canonicalHost(host: string): string {
-  return isIP(host) === 6 && !host.includes('%')
+  return isIpv6(host) && !host.includes('%')
     ? new SocketAddress({ address: host, family: 'ipv6' }).address.replace(/^::ffff:(?=.*\.)/u, '')
     : host;
 }

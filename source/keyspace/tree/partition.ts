@@ -50,9 +50,16 @@ function bytesFollowing(byte: number): readonly string[] {
 }
 
 const firstBytes = bytesFollowing(-1);
-const followingBytes = Array.from({ length: 256 }, (_, byte) => bytesFollowing(byte));
+const followingBytes: (readonly string[] | undefined)[] = [];
 
-const bytesAfter = (byte: number): readonly string[] => followingBytes[byte] ?? firstBytes;
+/** @param byte NaN after the end of a path */
+function bytesAfter(byte: number): readonly string[] {
+  if (Number.isNaN(byte)) {
+    return firstBytes;
+  }
+  followingBytes[byte] ??= bytesFollowing(byte);
+  return followingBytes[byte];
+}
 
 /**
  * Divides a directory of unknown names: one span for each digit and letter, and one for each kind of other

@@ -51,13 +51,14 @@ function createKind(preferred: Lifetime): ObjectKind {
   const { apiVersion, kind, first } = preferred;
   const group = groupOf(apiVersion);
   const plural = pluralOf(kind);
-  const earlier = lifetimes.filter(
-    (each) => each.kind === kind && groupOf(each.apiVersion) === group && each.apiVersion !== apiVersion,
-  );
+  const listEarlier = () =>
+    lifetimes.filter(
+      (each) => each.kind === kind && groupOf(each.apiVersion) === group && each.apiVersion !== apiVersion,
+    );
   return {
     group,
     version: versionOf(preferred),
-    ...(first > oldestUsualMinor && { earlierVersions: earlier.map(versionOf) }),
+    ...(first > oldestUsualMinor && { earlierVersions: listEarlier().map(versionOf) }),
     kind,
     plural,
     singular: kind.toLowerCase(),
