@@ -269,9 +269,8 @@ export function describeCluster(state: StatusState): string {
     [span(nameCluster(state))],
     pastRow(state, true),
     ...(state.ui.facts?.file === undefined
-      ? [healthRow(state, summary)]
+      ? [healthRow(state, summary), ...memberFacts(summary).flat()]
       : [fileRow(state.ui.facts.file, state.ui.nowMs, true)]),
-    ...memberFacts(summary).flat(),
   ];
   return rows
     .map((row) => rowText(row).trim())

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
+import { describeCluster, selectStatus } from '../../../../source/inspector/app/screen/status-rows.js';
 import { assertGolden, withScreen } from '../../../support/inspector/harness.js';
 import { exampleSalvage } from '../../../support/node-core/example-salvage.js';
 import { beginReading } from './opened-file.js';
@@ -26,6 +27,18 @@ for (const size of [
     });
   });
 }
+
+test('a screen reader hears of no leader or responding members in a file', async () => {
+  const { options, finish } = beginReading();
+  await withScreen(options, async (screen) => {
+    finish(1_200);
+    await screen.settle();
+    await screen.advance(1_000);
+    const spoken = describeCluster(selectStatus(screen.inspector.runtime.getState()));
+    assert.match(spoken, /FILE: rev 1,200/u);
+    assert.doesNotMatch(spoken, /member|leader/u);
+  });
+});
 
 test('a salvage is marked, corrects the revision that was shown, and has its details in triage', async () => {
   const { options, finish } = beginReading();
