@@ -98,6 +98,11 @@ describe('the palette', () => {
     assert.equal(findRun(readOnly, 'po', 'return'), 'pods');
   });
 
+  test("takes :leases for etcd's leases only where there is no Kubernetes", () => {
+    assert.equal(findRun(plain, 'leases', 'return'), 'etcd-leases');
+    assert.equal(findRun(readOnly, 'leases', 'return'), 'leases');
+  });
+
   test("does not take another program's /registry/ for Kubernetes", async () => {
     const other = await captureState({ '/registry/services/web': '10.0.0.1:80', '/registry/zones/a': '1' });
     assert.equal(paletteContent(typeLine(other, 'deploym'))?.lines.length, 0);

@@ -51,6 +51,8 @@ const createKindCommand = ({ name, shortNames, isNamespaced, directory }: NamedK
   description: `go to the ${name}`,
   keys: shortNames.length === 0 ? '' : `:${shortNames.join(' :')}`,
   needs: 'registry',
+  // Without Kubernetes, `:leases` finds etcd's own leases.
+  isOffered: (state) => name !== 'leases' || explainNoRegistry(state, directory) === undefined,
   disabled: (state) => explainNoRegistry(state, directory),
   run: (state, argument) => showKind(state, name, argument),
 });
