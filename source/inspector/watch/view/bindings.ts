@@ -103,9 +103,9 @@ export const watchBindings: readonly Binding<WatchState, WatchEvent>[] = [
     keys: ['B'],
     action: 'watch.top',
     description: 'show what changes most, and which requests and clients load etcd',
-    hint: 'busiest',
-    disabled: explainNoList,
-    run: () => [{ type: 'top-opened' }],
+    hint: ({ tail }) => (tail.isShown ? undefined : 'busiest'),
+    // A row of the table can filter the list, so the list must be behind it.
+    run: ({ tail }) => [...(tail.isShown ? [{ type: 'tail-toggled' } as const] : []), { type: 'top-opened' }],
   },
   {
     keys: ['*'],
