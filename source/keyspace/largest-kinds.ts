@@ -74,8 +74,9 @@ function describeRows(rows: readonly UsageRow[]): readonly string[] {
       const name = group.name === '' ? 'others' : keyText(toBytes(group.path ?? group.name));
       return `${name} ${byteSize(estimate?.bytes ?? 0)}`;
     });
+  const where = rows.every(({ group }) => group.name === '') ? '' : `, most in ${largest.join(', ')}`;
   const about = sampled < keys ? 'about ' : '';
   return [
-    `Current values: ${about}${byteSize(bytes)} in ${formatCount(keys, 'key')}, most in ${largest.join(', ')}. The rest is history and overhead.`,
+    `Current values: ${about}${byteSize(bytes)} in ${formatCount(keys, 'key')}${where}. The rest is history and overhead.`,
   ];
 }
