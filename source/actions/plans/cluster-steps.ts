@@ -149,9 +149,10 @@ async function changeOnce(step: MembershipStep, ports: MembershipPorts): Promise
       const { name, peerUrls } = step.member;
       const { member } = await cluster.memberAdd({ peerURLs: [...peerUrls], isLearner: true });
       const id = hexId(member?.id ?? 0n);
+      const advice = step.isStartedByPlan ? '' : ': start it on its host';
       return {
         outcome: 'done',
-        message: safeText(`${name} is added as learner ${id}: start it on its host`),
+        message: safeText(`${name} is added as learner ${id}${advice}`),
       };
     }
     case 'update-member':

@@ -170,7 +170,7 @@ export type PlanStep =
   /** Changes the URL at which the other members reach this one. */
   | { readonly kind: 'update-member'; readonly member: PlanMember; readonly peerUrls: readonly string[] }
   /** Adds a learner. */
-  | { readonly kind: 'add-member'; readonly member: NewMember }
+  | { readonly kind: 'add-member'; readonly member: NewMember; readonly isStartedByPlan?: true }
   /** Waits until the new member runs and has caught up. The operator starts it meanwhile. */
   | {
       readonly kind: 'await-member';

@@ -7,7 +7,9 @@ import { childrenOf, openShell, type Shell, temporaryDataGone } from '../../supp
 async function confirmPlan(shell: Shell): Promise<void> {
   await shell.see('Type local to confirm');
   shell.type('local\r');
-  assert.match(await shell.see(/─ (done|failed)/u), /─ done/u);
+  const result = await shell.see(/─ (done|failed)/u);
+  assert.match(result, /─ done/u);
+  assert.doesNotMatch(result, /start it on/u);
   shell.type('\x1b');
   await shell.unsee('─ done');
 }

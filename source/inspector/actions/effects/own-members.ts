@@ -67,7 +67,13 @@ export function describeOwnStart(planned: PlanResult, own: OwnMembers | undefine
     ? { ...planned, plan: { ...planned.plan, happens } }
     : {
         ...planned,
-        plan: { ...plan, happens: happens.map((text) => (text === manualStartText ? ownText : text)) },
+        plan: {
+          ...plan,
+          steps: plan.steps.map((step) =>
+            step.kind === 'add-member' ? { ...step, isStartedByPlan: true } : step,
+          ),
+          happens: happens.map((text) => (text === manualStartText ? ownText : text)),
+        },
       };
 }
 
