@@ -72,7 +72,7 @@ const reclaimTexts = [
 
 const snapshotTexts = [
   'Saves all data of the cluster, including secrets, in a file that only you can read. The cluster is not changed.',
-  'Type a new file on this host. The Backups row of the overview then shows the newest backup in its directory.',
+  'Type a new file on this host. The overview then shows the newest backup in its directory.',
 ];
 
 export function snapshotView(dialog: Extract<ActionsDialog, { kind: 'snapshot' }>, width: number): FieldView {
