@@ -4,6 +4,7 @@ import { parseTtl, ttlForms } from '../../actions/edit/parse-ttl.js';
 import { nameKey } from '../../actions/keys/selection.js';
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { parseKeyText } from '../../base/text/parse-key-text.js';
+import { isKubernetesProtobuf } from '../../kubernetes/codec/envelope.js';
 import type { Intent } from '../state/intent.js';
 
 export type KeysRequest = Extract<Intent, { type: 'change-keys' }>;
@@ -37,14 +38,20 @@ export const keysFields: Readonly<Record<KeysRequest['action'], readonly KeysFie
 
 export const writesOnlyFile = ({ action }: KeysRequest): boolean => action === 'export' || action === 'save';
 
+/** An encrypted object has no such envelope, so its plaintext is never saved. */
+export const canSaveYaml = ({ value }: KeysRequest): boolean =>
+  value !== undefined && isKubernetesProtobuf(value);
+
 export function createKeysForm(request: KeysRequest): KeysForm {
   const [field] = keysFields[request.action];
   return { kind: 'keys-form', request, answers: {}, field, text: suggestText(request) };
 }
 
-function suggestText({ action, key }: KeysRequest): string {
+function suggestText(request: KeysRequest): string {
+  const { action, key } = request;
   if (action === 'save') {
-    return key.match(/\w[\w.-]*/gu)?.at(-1) ?? 'value';
+    const name = key.match(/\w[\w.-]*/gu)?.at(-1) ?? 'value';
+    return canSaveYaml(request) ? `${name}.yaml` : name;
   }
   if (action === 'export') {
     return `${key.match(/\w[\w.-]*/gu)?.join('-') ?? 'keys'}.json`;

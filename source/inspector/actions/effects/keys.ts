@@ -20,13 +20,15 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { writeUserFile } from '../../../etcd/files/user-file.js';
 import { reasonOf } from '../../../etcd/snapshots/snapshot-file.js';
 import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
+import { describeValue } from '../../../kubernetes/codec/describe.js';
+import { objectYaml } from '../../../kubernetes/codec/object-text.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import { checkPlanned } from '../../effects/check-planned.js';
 import type { Services } from '../../effects/services.js';
 import { resolveSnapshotPath, resolveUserPath } from '../../effects/user-path.js';
 import { getListingPorts } from '../../keys/effects/run.js';
 import { noSnapshot } from '../choose.js';
-import { type KeysRequest, readKeyAnswer } from '../keys-form.js';
+import { canSaveYaml, type KeysRequest, readKeyAnswer } from '../keys-form.js';
 import type { ActionsEffect, ActionsEvent } from '../state.js';
 import { findAuditLog } from './find-audit-log.js';
 
@@ -128,7 +130,8 @@ async function perform(
       return { type: 'keys-finished', text: message };
     }
     case 'save': {
-      const { value = new Uint8Array() } = form.request;
+      const { value: stored = new Uint8Array() } = form.request;
+      const value = canSaveYaml(form.request) && /\.ya?ml$/iu.test(path) ? convertToYaml(stored) : stored;
       await writeUserFile(path, 'new', (file) => file.append(value));
       return { type: 'keys-finished', text: `Saved ${byteSize(value.length)} to ${safeText(path)}.` };
     }
@@ -141,6 +144,14 @@ async function perform(
       return prepareImport(ports, { file, name: path, dropsLeases: false, bypasses: false }, contextName);
     }
   }
+}
+
+function convertToYaml(stored: Uint8Array): Uint8Array {
+  const object = describeValue(stored);
+  if (object.kind !== 'object') {
+    throw new ExpectedError('the object cannot be decoded; leave out .yaml to save its stored bytes');
+  }
+  return Buffer.from(objectYaml(object));
 }
 
 async function planNewKey({ form, contextName }: PlanKeys, ports: KeysPorts): Promise<PlanResult> {

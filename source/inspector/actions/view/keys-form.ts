@@ -4,7 +4,14 @@ import { safeText } from '../../../base/text/safe-text.js';
 import type { DialogModel } from '../../components/pane-model.js';
 import { labelledRows, paragraph } from '../../components/plan-rows.js';
 import { noSnapshot } from '../choose.js';
-import { type KeysField, type KeysForm, type KeysRequest, keysFields, writesOnlyFile } from '../keys-form.js';
+import {
+  canSaveYaml,
+  type KeysField,
+  type KeysForm,
+  type KeysRequest,
+  keysFields,
+  writesOnlyFile,
+} from '../keys-form.js';
 import type { ActionsEvent, ActionsState } from '../state.js';
 import { cancel, close, createEnterBinding } from './bindings.js';
 import { fieldView } from './fields.js';
@@ -32,7 +39,8 @@ function describeTitle({ action, key, isPrefix }: KeysRequest): string {
   return titles[action];
 }
 
-function describeField(field: KeysField, { action, isPrefix }: KeysRequest): string {
+function describeField(field: KeysField, request: KeysRequest): string {
+  const { action, isPrefix } = request;
   switch (field) {
     case 'key':
       return 'Type the whole name of the key.';
@@ -46,7 +54,9 @@ function describeField(field: KeysField, { action, isPrefix }: KeysRequest): str
       return `Type a file on this host to save a snapshot first, or ${noSnapshot} to skip the snapshot.`;
     case 'file':
       if (action === 'save') {
-        return 'Type a new file on this host. It gets the bytes that etcd stores, neither decoded nor decrypted, and only you can read it.';
+        return canSaveYaml(request)
+          ? 'Type a new file on this host, which only you can read. A .yaml file gets the object as YAML, and any other file gets the stored bytes.'
+          : 'Type a new file on this host. It gets the bytes that etcd stores, neither decoded nor decrypted, and only you can read it.';
       }
       return action === 'export'
         ? 'Type a new file on this host. It gets the stored values of one revision, secrets too, and only you can read it.'

@@ -262,7 +262,7 @@ const changeBindings: readonly ValueBinding[] = [
     keys: ['ctrl+s'],
     action: 'value.save',
     changes: 'this-host',
-    description: 'save the stored bytes of the value as a file',
+    description: 'save the value as a file; an object as YAML',
     disabled: explainNoSave,
     run: () => [{ type: 'save-wanted' }],
   },
