@@ -46,8 +46,11 @@ export type Intent =
       readonly key: Uint8Array | undefined;
       /** The format for this value, unless the user chose another format. */
       readonly format?: 'yaml' | 'helm' | 'decoded';
-      /** The current value, the changes of an object, the older values of a key, or a secret without its mask. */
-      readonly opens?: 'value' | 'history' | 'versions' | 'secret' | undefined;
+      /**
+       * The current value, the changes of an object, the older values of a key, or a secret without its mask.
+       * `edit` and `save` begin when the value has been read.
+       */
+      readonly opens?: 'value' | 'history' | 'versions' | 'secret' | 'edit' | 'save' | undefined;
     }
   /** Select a key in the tree, and open the directories above it. */
   | { readonly type: 'reveal-key'; readonly key: Uint8Array }

@@ -50,6 +50,7 @@ function readKey(
     moment,
     live: initialLive,
     past: undefined,
+    pendingAction: undefined,
     view: resetView(view, offered),
     search: undefined,
     owners: undefined,
@@ -64,6 +65,10 @@ function readKey(
 
 function showKey(state: ValueState, { key: bytes, format, opens }: EventOf<'show-key'>): ValueStep {
   const key = bytes === undefined ? undefined : fromBytes(bytes);
+  if (opens === 'edit' || opens === 'save') {
+    const shown = showKey(state, { type: 'show-key', key: bytes, opens: 'value', ...(format && { format }) });
+    return step({ ...shown.state, pendingAction: opens }, shown.effects);
+  }
   const isShown =
     opens === undefined ||
     (opens === 'value' &&
@@ -120,8 +125,20 @@ function followContent(before: ValueState, next: ValueStep): ValueStep {
   return step(found.state, [...started, ...found.effects], next.intents);
 }
 
+function runPendingAction(next: ValueStep): ValueStep {
+  const { pendingAction, live } = next.state;
+  if (pendingAction === undefined || live.content.kind === 'reading' || live.content.kind === 'preparing') {
+    return next;
+  }
+  const { state, effects, intents } = reduceParts(
+    { ...next.state, pendingAction: undefined },
+    pendingAction === 'edit' ? { type: 'edit-wanted', bypasses: false } : { type: 'save-wanted' },
+  );
+  return step(state, [...next.effects, ...effects], [...next.intents, ...intents]);
+}
+
 export const reduceValue: Reduce<ValueState, ValueEvent, ValueEffect> = (state, event) =>
-  followContent(state, reduceParts(state, event));
+  runPendingAction(followContent(state, reduceParts(state, event)));
 
 const reduceParts: Reduce<ValueState, ValueEvent, ValueEffect> = (state, event) => {
   switch (event.type) {

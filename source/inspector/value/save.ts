@@ -12,7 +12,11 @@ export function explainNoSave(state: ValueState): string | undefined {
 /** Asks for a file for the version on the screen. Like an export, it never has decrypted bytes. */
 export function requestSave(state: ValueState): readonly Intent[] {
   const [{ key }, shown] = [state, storedValue(state)];
-  return key === undefined || shown === undefined || isMasked(state)
+  const text = explainNoSave(state);
+  if (text !== undefined) {
+    return [{ type: 'notify', tone: 'warning', text }];
+  }
+  return key === undefined || shown === undefined
     ? []
     : [{ type: 'change-keys', action: 'save', key, isPrefix: false, value: storedBytesOf(shown) }];
 }

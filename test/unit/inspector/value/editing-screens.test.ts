@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { chmod, readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
+import { parse } from 'yaml';
 import { emptyFolder } from '../../../support/empty-folder.js';
 import { eventually } from '../../../support/eventually.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
@@ -292,6 +293,52 @@ test('ctrl+s saves the stored bytes in a private file, and replaces no file', as
     await settleUntil(screen, 'Saved 5 B');
     const file = path.join(place.directory, 'blob');
     assert.deepEqual([await readFile(file), (await stat(file)).mode & 0o777], [bytes, 0o600]);
+  });
+});
+
+async function saveValue(screen: Screen, file: string): Promise<Buffer> {
+  await screen.press('ctrl+s');
+  await screen.advance(200);
+  await settleUntil(screen, 'Save the value');
+  await screen.press('ctrl+u');
+  await screen.paste(file);
+  await screen.press('return');
+  await eventually('the dialog has closed', async () => {
+    await screen.settle();
+    return !screen.frame.includes('Save the value');
+  });
+  return readFile(file);
+}
+
+test('ctrl+s saves an object as YAML or as its stored bytes, by the name of the file', async (t) => {
+  const place = await placeWith(t, 'true');
+  const text = 'all:\n\tcc\n';
+  const map = stored('v1', 'ConfigMap', field(1, field(1, 'a')), field(2, field(1, 'make'), field(2, text)));
+  await withKey(place, sizes[1], ['/registry/configmaps/default/a', map], async (screen) => {
+    const { kind, data } = parse(String(await saveValue(screen, path.join(place.directory, 'a.yaml'))));
+    assert.deepEqual([kind, data], ['ConfigMap', { make: text }]);
+    assert.deepEqual(await saveValue(screen, path.join(place.directory, 'a')), Buffer.from(map));
+  });
+});
+
+test('ctrl+s and e act on a match of a search, whose value has not been read', async (t) => {
+  const place = await placeWith(t, 'printf edited > "$1"');
+  await withKey(place, sizes[0], limits, async (screen, client) => {
+    const find = async (key: string) => {
+      client.write(key, `value of ${key}`, screen.clock.nowMs());
+      await screen.advance(1_000);
+      await screen.press('1', '/', 'ctrl+u');
+      await screen.type(`${key}\r`);
+      await screen.advance(1_000);
+      await settleUntil(screen, `❯${key}`);
+    };
+    await find('/other/one');
+    assert.equal(String(await saveValue(screen, path.join(place.directory, 'one'))), 'value of /other/one');
+    await find('/other/two');
+    await screen.press('e');
+    await screen.advance(200);
+    await confirmWrite(screen);
+    assert.equal(storedText(client, '/other/two'), 'edited');
   });
 });
 

@@ -1,7 +1,5 @@
 import { toBytes } from '../../../../base/bytes/byte-string.js';
-import { domainEvent } from '../../../state/app.js';
 import { explainNoPlan } from '../../../state/session.js';
-import { explainNoEdit } from '../../../value/edit.js';
 import { explainNoSave, requestSave } from '../../../value/save.js';
 import { type Selection, type SubjectAction, send } from './action.js';
 import { findObject, openValue } from './object.js';
@@ -34,29 +32,21 @@ export const keyActions: readonly SubjectAction[] = [
     changes: 'cluster',
     description: 'edit the value in $EDITOR; shows a plan before it writes',
     isOffered: isInList,
-    disabled: ({ app, subject }) =>
-      app.value.key === subject.key ? undefined : 'Press y to read the value first, and edit it there.',
-    run(selection) {
-      const text = explainNoEdit(selection.app.value);
-      return [
-        ...send({ type: 'focus', pane: 'value' }),
-        ...(text === undefined
-          ? [domainEvent('value', { type: 'edit-wanted', bypasses: false })]
-          : send({ type: 'notify', tone: 'warning', text })),
-      ];
-    },
+    run: (selection) => openValue(selection, 'edit'),
   },
   {
     keys: ['ctrl+s'],
     action: 'selected.save',
     changes: 'this-host',
-    description: 'save the stored bytes of the value as a file',
+    description: 'save the value as a file; an object as YAML',
     isOffered: ({ pane }) => pane === 'keys' || pane === 'objects',
-    disabled: ({ app, subject }) =>
-      app.value.key === subject.key && explainNoSave(app.value) === undefined
-        ? undefined
-        : 'Press y to read the value first, and save it there.',
-    run: ({ app }) => send(...requestSave(app.value)),
+    run(selection) {
+      const { value } = selection.app;
+      const isShown = value.key === selection.subject.key && value.past === undefined;
+      return isShown && explainNoSave(value) === undefined
+        ? send(...requestSave(value))
+        : openValue(selection, 'save');
+    },
   },
   {
     keys: ['w'],
