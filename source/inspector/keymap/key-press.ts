@@ -27,6 +27,10 @@ function pressOf(character: string): KeyPress | undefined {
   if (name !== undefined) {
     return { name, text: '' };
   }
+  const code = character.charCodeAt(0);
+  if (code >= 1 && code <= 26) {
+    return { name: `ctrl+${String.fromCharCode(0x60 + code)}`, text: '' };
+  }
   if (character === ' ') {
     return { name: 'space', text: ' ' };
   }
@@ -44,7 +48,7 @@ export const unescapePress = (press: KeyPress): KeyPress => ({
 });
 
 /**
- * Splits a chunk of input into key presses: `jjj` is three. Control and invisible characters, which a
+ * Splits a chunk of input into key presses: `jjj` is three. Invisible characters that are no key, which a
  * paste may bring, are dropped or escaped, because typed text is drawn and quoted in messages.
  */
 export function pressesOf(chunk: string): readonly KeyPress[] {

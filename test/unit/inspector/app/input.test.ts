@@ -41,6 +41,7 @@ describe('input', () => {
 
   test('takes apart what a slow line delivers at once', () => {
     assert.deepEqual(names('jjj'), ['j', 'j', 'j']);
+    assert.deepEqual(names('q\x13\x15a\r\x03'), ['q', 'ctrl+s', 'ctrl+u', 'a', 'return', 'ctrl+c']);
     assert.equal(parseInput('jjj', noKey).isPaste, false);
   });
 
