@@ -134,6 +134,9 @@ const wordKeys = ['b', 'd', 'f', 'backspace'];
  * with alt stays as it is.
  */
 export function separateEscape(state: AppState, press: KeyPress): readonly KeyPress[] {
+  if (/^ctrl\+alt\+[a-z]$/u.test(press.name)) {
+    return [escapePress, { name: press.name.replace('alt+', ''), text: '' }];
+  }
   const [, name] = /^alt\+(.[^+]*)$/su.exec(press.name) ?? [];
   if (name === undefined || findBinding(globalBindings, press) !== undefined) {
     return [press];

@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { Key } from 'ink';
 import { parseInput, parsePaste } from '../../../../source/inspector/app/input/input.js';
+import { separateEscape } from '../../../../source/inspector/app/input/keyboard.js';
+import { initialApp } from '../../../../source/inspector/state/app.js';
 
 const noKey: Key = {
   upArrow: false,
@@ -43,6 +45,15 @@ describe('input', () => {
     assert.deepEqual(names('jjj'), ['j', 'j', 'j']);
     assert.deepEqual(names('q\x13\x15a\r\x03'), ['q', 'ctrl+s', 'ctrl+u', 'a', 'return', 'ctrl+c']);
     assert.equal(parseInput('jjj', noKey).isPaste, false);
+  });
+
+  test('keeps ctrl+c that arrives together with escape', () => {
+    const { presses } = parseInput('c', { ...noKey, ctrl: true, meta: true });
+    const separated = presses.flatMap((press) => separateEscape(initialApp, press));
+    assert.deepEqual(
+      separated.map(({ name }) => name),
+      ['escape', 'ctrl+c'],
+    );
   });
 
   test('takes more than anyone types at once for a paste', () => {
