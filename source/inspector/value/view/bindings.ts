@@ -262,7 +262,7 @@ const changeBindings: readonly ValueBinding[] = [
     keys: ['ctrl+s'],
     action: 'value.save',
     changes: 'this-host',
-    description: 'save the value as a file; an object as YAML',
+    description: 'save the value as a file; protobuf as YAML',
     disabled: explainNoSave,
     run: () => [{ type: 'save-wanted' }],
   },

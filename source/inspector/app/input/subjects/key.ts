@@ -38,7 +38,7 @@ export const keyActions: readonly SubjectAction[] = [
     keys: ['ctrl+s'],
     action: 'selected.save',
     changes: 'this-host',
-    description: 'save the value as a file; an object as YAML',
+    description: 'save the value as a file; protobuf as YAML',
     isOffered: ({ pane }) => pane === 'keys' || pane === 'objects',
     run(selection) {
       const { value } = selection.app;
