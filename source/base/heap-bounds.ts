@@ -1,6 +1,6 @@
 /** Tunes V8's heap for long reads. */
 
-import { PerformanceObserver } from 'node:perf_hooks';
+import { constants, type PerformanceEntry, PerformanceObserver } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { isWholeProcess } from './current-run.js';
@@ -22,6 +22,8 @@ const oldGrowthPercent = 40;
 const transferGrowthPercent = 200;
 
 let isBounded = false;
+/** True from the start of V8's incremental marking until the next collection. */
+let isMarking = false;
 
 /** V8's flags outlast a run, and would slow down the other work of a shared process. */
 function tuneHeap(flag: string): void {
@@ -32,6 +34,11 @@ function tuneHeap(flag: string): void {
 
 const findYoungSpace = () => getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space');
 
+function startsMarking(entry: PerformanceEntry | undefined): boolean {
+  const { detail } = (entry ?? {}) as { readonly detail?: { readonly kind: number } };
+  return detail?.kind === constants.NODE_PERFORMANCE_GC_INCREMENTAL;
+}
+
 /**
  * Keeps V8's young generation small. Its limit can be set only when a process starts, but its growth
  * factor can change at any time. So this stops the growth once the space is large enough, and allows it again
@@ -39,7 +46,8 @@ const findYoungSpace = () => getHeapSpaceStatistics().find(({ space_name }) => s
  */
 function boundYoungHeap(): void {
   let grows = true;
-  const observer = new PerformanceObserver(() => {
+  const observer = new PerformanceObserver((list) => {
+    isMarking = startsMarking(list.getEntries().at(-1));
     const mayGrow = (findYoungSpace()?.space_size ?? 0) < youngBytesMax;
     if (mayGrow === grows) {
       return;
@@ -102,9 +110,12 @@ export function sweepBuffers(bytes: number): void {
   collectYoung();
 }
 
-/** Collects the young generation now if it is half full, so that the collection interrupts nothing that the user waits for. */
+/**
+ * Collects the young generation now if it is half full, so that the collection interrupts nothing that the user waits
+ * for. While V8 marks the old generation, it would answer this request by marking all the rest in one pause.
+ */
 export function collectWhileIdle(): void {
-  const young = isBounded ? findYoungSpace() : undefined;
+  const young = isBounded && !isMarking ? findYoungSpace() : undefined;
   if (young !== undefined && young.space_used_size > young.space_available_size) {
     collectYoung();
   }
