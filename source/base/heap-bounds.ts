@@ -93,6 +93,21 @@ export function collectOnMainThread(): void {
   }
 }
 
+const floodGrowthPercent = 150;
+let isRelaxed = false;
+
+/**
+ * A flood of pod changes would cause a full collection every second, which key presses wait for. While it lasts, about
+ * 50 MB more make them rare and short.
+ */
+export function relaxHeap(isFlood: boolean): void {
+  if (isBounded && isFlood !== isRelaxed) {
+    isRelaxed = isFlood;
+    tuneHeap(`--heap-growing-percent=${isFlood ? floodGrowthPercent : oldGrowthPercent}`);
+    tuneHeap(isFlood ? '--no-compact' : '--compact');
+  }
+}
+
 const sweepEveryBytes = 8 << 20;
 let unsweptBytes = 0;
 let collectGarbage: ((options: { readonly type: 'minor' }) => void) | undefined;

@@ -1,6 +1,6 @@
 /** Lets the inspector's timers share their ticks. */
 
-import { collectWhileIdle } from '../../base/heap-bounds.js';
+import { collectWhileIdle, relaxHeap } from '../../base/heap-bounds.js';
 import { perSession } from './per-session.js';
 import type { Services } from './services.js';
 import { Ticker } from './ticker.js';
@@ -40,6 +40,7 @@ class SharedTicks {
   /** Sets the time until the next tick by the number of changes that this tick has brought. */
   pace(changes: number): void {
     this.#ticker.intervalMs = changes < floodChanges ? tickMs : floodTickMs;
+    relaxHeap(changes >= floodChanges);
   }
 
   /**
