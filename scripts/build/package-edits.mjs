@@ -81,39 +81,6 @@ const editOfMeow = deferTables('meow/build/dependencies.js', [
   'var normalizeExports = (...args) => requireNormalize()(...args);',
 ]);
 
-/** Node's pattern for IPv6 addresses takes 7 ms to compile. @returns {PackageEdit} */
-const deferIpv6Pattern = (file) => ({
-  file: `@grpc/grpc-js/build/src/${file}.js`,
-  change: 'looks for a colon before it matches an IPv6 address',
-  apply: replacing([/\(0, net_1\.isIPv6\)\(([^()]+)\)/gu, '($1.includes(":") && $&)']),
-});
-
-/**
- * The program uses only grpc-js's client, with the default load balancer. The rest is CommonJS, which esbuild cannot
- * leave out, and every connection would wait for it to load.
- * @type {readonly PackageEdit[]}
- */
-const editsOfGrpc = [
-  {
-    file: '@grpc/grpc-js/build/src/index.js',
-    change: 'leaves out the server, the experimental API, and all load balancers except pick_first',
-    apply: replacing(
-      [/^.*\b(?:server\w*_1|orca_1)\b.*\n/gmu, ''],
-      [/^(?:const experimental = .*|exports\.experimental = experimental;)\n/gmu, ''],
-      [/^.*\bload_balancer_(?!pick_first).*\n/gmu, ''],
-    ),
-  },
-  {
-    file: '@grpc/grpc-js/build/src/channelz.js',
-    change: "leaves out the definition of the server's channelz service",
-    apply: replacing([
-      /^(function getChannelzServiceDefinition\(\) \{)[\s\S]*?^\}/mu,
-      '$1 throw new Error("the channelz service is not bundled"); }',
-    ]),
-  },
-  ...['subchannel-address', 'load-balancer-pick-first'].map(deferIpv6Pattern),
-];
-
 /**
  * The patches for speed that `bundlePatches` in package.json names. Each file says why it exists.
  * @type {readonly PackageEdit[]}
@@ -130,7 +97,7 @@ export const patches = Object.entries(JSON.parse(readProjectFile('package.json')
 /** The edits of Ink and of the packages that it imports. */
 export const inkEdits = [...editsForBundling, ...editsForUnicode, ...patches];
 
-export const packageEdits = [...inkEdits, editOfMeow, ...editsOfGrpc];
+export const packageEdits = [...inkEdits, editOfMeow];
 
 const advice = 'review its edit or patch (see scripts/build/package-edits.mjs)';
 
