@@ -8,6 +8,7 @@ import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { promisify } from 'node:util';
 import { findEtcd } from '../../support/etcd/etcd-binaries.js';
+import { createLoginVariables, type LoginRun } from '../../support/etcd/logins.js';
 import { goVariables } from '../../support/go-variables.js';
 import { kubernetesBinary } from '../../support/kubernetes/api-server.js';
 import { bundle } from '../../support/program/bundle.js';
@@ -31,7 +32,12 @@ export interface NamespaceHost {
   run(lines: string): Promise<string>;
 }
 
-export async function createHosts(t: TestContext, count: number): Promise<readonly NamespaceHost[]> {
+/** Each shell has the etcd version of `setup`, and exports its login. */
+export async function createHosts(
+  t: TestContext,
+  count: number,
+  setup?: LoginRun,
+): Promise<readonly NamespaceHost[]> {
   const directory = await mkdtemp(join(tmpdir(), 'etcdscope-hosts-'));
   const children: ChildProcess[] = [];
   t.after(async () => {
@@ -49,7 +55,11 @@ export async function createHosts(t: TestContext, count: number): Promise<readon
   };
   const program = `#!/bin/sh\nexec '${process.execPath}' '${bundle}' "$@"\n`;
   await writeFile(join(directory, 'etcdscope'), program, { mode: 0o755 });
-  const tools = [directory, dirname(findEtcd('3.6')?.etcd ?? ''), dirname(kubernetesBinary('kubeadm'))];
+  const tools = [
+    directory,
+    dirname(findEtcd(setup?.version ?? '3.6')?.etcd ?? ''),
+    dirname(kubernetesBinary('kubeadm')),
+  ];
   const bridge = await unshare('ip link add br0 up type bridge');
   const createHost = async (n: number): Promise<NamespaceHost> => {
     const root = join(directory, `host-${n}`);
@@ -80,6 +90,7 @@ export async function createHosts(t: TestContext, count: number): Promise<readon
       HOME: root,
       ...longTimeoutVariables,
       ...goVariables,
+      ...createLoginVariables(setup?.user),
     };
     const start = (lines: string): Typed => {
       const child = spawn('nsenter', ['-t', pid, '-n', '-m', 'bash', '-c', `cd ${root}\n${lines}`], { env });
@@ -93,6 +104,13 @@ export async function createHosts(t: TestContext, count: number): Promise<readon
     return { address: `10.9.0.${n}`, root, start, run };
   };
   return Promise.all(Array.from({ length: count }, (_, index) => createHost(index + 1)));
+}
+
+/** Turns authentication on, if the run has a user. */
+export async function setUpLogin(host: NamespaceHost, { user }: LoginRun): Promise<void> {
+  if (user !== undefined) {
+    await host.run('etcdctl user add "$ETCDCTL_USER" && etcdctl auth enable');
+  }
 }
 
 function watch(child: ChildProcess): Typed {

@@ -4,10 +4,10 @@ import assert from 'node:assert/strict';
 import { existsSync, rmSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
-import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import type { TestContext } from 'node:test';
+import { type LoginRun, testWithLogins } from '../../support/etcd/logins.js';
 import { eventually, eventuallySucceeds } from '../../support/eventually.js';
-import { createHosts, type NamespaceHost } from './namespace-hosts.js';
+import { createHosts, type NamespaceHost, setUpLogin } from './namespace-hosts.js';
 
 const systemctl = `#!/bin/sh
 case $1 in start | restart) touch "$HOME/start-requested" ;; esac\n`;
@@ -23,8 +23,8 @@ const listFlags = (n: number): string =>
 const startEtcd = (host: NamespaceHost) => host.start(`exec etcd ${listFlags(Number(host.address.at(-1)))}`);
 
 /** Returns m2 and m3, whose etcd is stopped. m1 cannot be reached. */
-async function loseQuorum(t: TestContext): Promise<readonly [NamespaceHost, NamespaceHost]> {
-  const [, second, third] = await createHosts(t, 3);
+async function loseQuorum(t: TestContext, setup: LoginRun): Promise<readonly [NamespaceHost, NamespaceHost]> {
+  const [, second, third] = await createHosts(t, 3, setup);
   assert.ok(second && third);
   for (const [index, host] of [second, third].entries()) {
     await mkdir(join(host.root, 'bin'));
@@ -38,6 +38,7 @@ async function loseQuorum(t: TestContext): Promise<readonly [NamespaceHost, Name
   }
   const members = [second, third].map(startEtcd);
   await eventuallySucceeds('the cluster takes a write', () => second.run('etcdctl put kept yes'));
+  await setUpLogin(third, setup);
   await third.run('etcdctl get kept && etcdctl snapshot save night.db');
   await Promise.all(members.map((member) => member.kill()));
   return [second, third];
@@ -66,32 +67,30 @@ async function assertGivesWay(host: NamespaceHost, reason: RegExp, flags?: strin
   assert.match(run.output(), reason);
 }
 
-test('of two repairs that begin together, at most one creates a cluster', async (t) => {
-  if (haveEtcd(t, '3.6')) {
-    const runs = await Promise.all((await loseQuorum(t)).map((host) => repair(host)));
-    const output = runs.map((run) => run.output()).join('\n');
-    assert.ok(runs.filter(({ startsEtcd }) => startsEtcd).length <= 1, output);
-    assert.match(output, /is creating a new cluster on m[23]/u);
-  }
+testWithLogins('of two repairs that begin together, at most one creates a cluster', async (t, setup) => {
+  const runs = await Promise.all((await loseQuorum(t, setup)).map((host) => repair(host)));
+  const output = runs.map((run) => run.output()).join('\n');
+  assert.ok(runs.filter(({ startsEtcd }) => startsEtcd).length <= 1, output);
+  assert.match(output, /is creating a new cluster on m[23]/u);
 });
 
-test('a repair gives way until and after the etcd of another repair starts, but not to a killed repair', async (t) => {
-  if (!haveEtcd(t, '3.6')) {
-    return;
-  }
-  const [second, third] = await loseQuorum(t);
-  const killed = await repair(second);
-  assert.ok(killed.startsEtcd, killed.output());
-  await assertGivesWay(third, /is creating a new cluster on m2/u, '--from night.db');
+testWithLogins(
+  'a repair gives way until and after the etcd of another repair starts, but not to a killed repair',
+  async (t, setup) => {
+    const [second, third] = await loseQuorum(t, setup);
+    const killed = await repair(second);
+    assert.ok(killed.startsEtcd, killed.output());
+    await assertGivesWay(third, /is creating a new cluster on m2/u, '--from night.db');
 
-  await killed.kill();
-  const restore = await repair(third, '--from night.db');
-  assert.ok(restore.startsEtcd, restore.output());
-  // The data of m2 is a new cluster already, and only its start is left.
-  await assertGivesWay(second, /is creating a new cluster on m3/u);
+    await killed.kill();
+    const restore = await repair(third, '--from night.db');
+    assert.ok(restore.startsEtcd, restore.output());
+    // The data of m2 is a new cluster already, and only its start is left.
+    await assertGivesWay(second, /is creating a new cluster on m3/u);
 
-  startEtcd(third);
-  assert.equal((await restore.ended).code, 0, restore.output());
-  assert.match(await third.run('etcdctl get kept'), /yes/u);
-  await assertGivesWay(second, /cluster/u);
-});
+    startEtcd(third);
+    assert.equal((await restore.ended).code, 0, restore.output());
+    assert.match(await third.run('etcdctl get kept'), /yes/u);
+    await assertGivesWay(second, /cluster/u);
+  },
+);
