@@ -6,9 +6,11 @@ import { hasChoice } from '../../../actions/repair/choices.js';
 import { chooseRemedy } from '../../../actions/repair/choose-remedy.js';
 import { takeClusterLock } from '../../../actions/repair/cluster-lock.js';
 import { explainGaps } from '../../../actions/repair/gaps.js';
+import type { Choices } from '../../../actions/repair/remedy.js';
 import type { Repair } from '../../../actions/repair/repair-plan.js';
 import { hasRivalQuorum } from '../../../actions/repair/resume.js';
 import { createClaim, isClusterVisible } from '../../../actions/rescue/cluster-claim.js';
+import { findOtherQuorum } from '../../../actions/rescue/other-quorum.js';
 import { listHostMembers, locateMember } from '../../../actions/rescue/situation.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { duration, minuteMs } from '../../../base/text/quantities.js';
@@ -53,7 +55,7 @@ export async function waitForClusterLock(
 }
 
 /** The claim of the new cluster has ended with the interrupted run. @throws ExpectedError if there is another cluster */
-export async function claimAgain(session: RepairSession): Promise<void> {
+export async function claimAgain(session: RepairSession, choices: Choices): Promise<void> {
   const { env: environment, signal } = session.invocation.io;
   const member = await locateMember({ environment }, {});
   const claim = createClaim(member, await listHostMembers(member, { environment }));
@@ -67,6 +69,13 @@ export async function claimAgain(session: RepairSession): Promise<void> {
   if (hasRivalQuorum((await session.diagnose()).etcd)) {
     throw new ExpectedError(
       'nothing was done, because another cluster has started since the plan was made; run the command again',
+    );
+  }
+  // Triage misses a cluster that refuses the login, or whose client URL must not get the password.
+  const rival = await findOtherQuorum(member, choices.allowsOtherCluster === true, { environment, signal });
+  if (rival !== undefined) {
+    throw new ExpectedError(
+      `nothing was done, because ${safeText(rival)} runs in another cluster, and there must never be two; join that cluster with etcdscope rejoin, or stop it and run the command again`,
     );
   }
 }

@@ -151,7 +151,7 @@ async function confirmAndRun(
           await checkAgain(session, repair, plan);
         }
         if (isNewClusterPending(journal, steps)) {
-          await claimAgain(session);
+          await claimAgain(session, journal.choices);
         }
         await (isResumed || keepFiles(journal));
         await session.createPorts().record({ ...journal, hasFailed: false, updatedAtMs: io.now() });
