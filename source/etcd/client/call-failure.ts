@@ -1,7 +1,7 @@
 import { status as grpcStatus, type ServiceError, type StatusObject } from '@grpc/grpc-js';
 import { errorMessage } from '../../../node-core/shared/error-message.js';
 import { debugLog } from '../../base/debug/debug-log.js';
-import type { CallPolicy } from './call-policy.js';
+import { type CallPolicy, localReadPolicy } from './call-policy.js';
 import { EtcdError, type EtcdErrorKind, UnknownOutcomeError } from './errors.js';
 import { sanitizeText } from './sanitize-text.js';
 
@@ -156,6 +156,11 @@ function retryElsewhereRule(kind: EtcdErrorKind, text: string): Rule {
 function retryIfIdempotentRule(kind: EtcdErrorKind, text: string): Rule {
   return { kind, remedy: 'elsewhere-if-idempotent', text };
 }
+/** True if a member has refused a read because its token is missing or invalid. */
+export const isLoginWanted = (error: unknown, endpoint: string): boolean =>
+  isServiceError(error) &&
+  classifyCallFailure(error, localReadPolicy('status'), endpoint).remedy === 'renew-token';
+
 function renewTokenRule(text: string): Rule {
   return { kind: 'unauthenticated', remedy: 'renew-token', text };
 }

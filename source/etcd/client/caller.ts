@@ -27,6 +27,7 @@ import type { ReadyEndpoint } from './link.js';
 import type { Pool } from './pool.js';
 import { sanitizeText } from './sanitize-text.js';
 import { LoginFailed, TokenSource } from './token-source.js';
+import { unlessAborted } from './unless-aborted.js';
 
 export interface CallerParts {
   readonly pool: Pool;
@@ -292,12 +293,12 @@ export class Caller {
       }
       policy = state.policy;
       await this.#check.checkBeforeCall(at, state);
-      const response = await send({
-        ...at,
-        metadata: callMetadata(policy, token),
-        deadlineMs: state.deadlineMs + serverSlackMs,
-        signal: state.signal,
-      });
+      const deadlineMs = state.deadlineMs + serverSlackMs;
+      const sendWith = (sent: string | undefined, signal: AbortSignal) =>
+        send({ ...at, metadata: callMetadata(state.policy, sent), deadlineMs, signal });
+      const response = await (policy.mayWorkWithoutLogin === true
+        ? this.tokens.sendProbe(at, token, state.signal, sendWith)
+        : sendWith(token, state.signal));
       this.#check.checkResponse(at, response, state.options);
       return { response };
     } catch (error) {
@@ -515,18 +516,4 @@ export class Caller {
       throw new LoginFailed(classifyCallFailure(error, loginPolicy, at.endpoint));
     }
   }
-}
-
-/**
- * Stops waiting for a promise when `signal` aborts. The work continues, because other calls may wait for it.
- */
-function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const abort = () => reject(signal.reason);
-    signal.addEventListener('abort', abort, { once: true });
-    promise.then(resolve, reject).finally(() => signal.removeEventListener('abort', abort));
-    if (signal.aborted) {
-      abort();
-    }
-  });
 }

@@ -51,7 +51,7 @@ export class CapabilityProbe {
 
   async #probe(at: ReadyEndpoint): Promise<Capabilities> {
     const { environment, timeoutMs, closed, tokens } = this.#parts;
-    const metadata = callMetadata(policy, tokens()?.latest);
+    const metadata = callMetadata(policy, tokens()?.findToken(at));
     const attempt = { ...at, metadata, deadlineMs: environment.nowMs() + timeoutMs, signal: closed };
     const { header, members } = await attemptUnaryCall(ClusterService.memberList, {}, attempt);
     if (!members.some(({ id }) => id === 0n)) {

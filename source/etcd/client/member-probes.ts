@@ -2,7 +2,7 @@
 
 import { ClusterService, MaintenanceService } from '../../../proto/generated/etcdserverpb.js';
 import { type Attempt, attemptUnaryCall, callMetadata } from './attempt.js';
-import { classifyCallFailure, isServiceError } from './call-failure.js';
+import { isLoginWanted } from './call-failure.js';
 import { localReadPolicy } from './call-policy.js';
 import type { ListedMember } from './cluster-vote.js';
 import type { ClientEnvironment } from './environment.js';
@@ -73,16 +73,16 @@ export class MemberProbes {
   ): Promise<Response | undefined> {
     const { environment, timeoutMs, closed } = this.#parts;
     const deadlineMs = environment.nowMs() + timeoutMs;
-    const sendWith = (token: string | undefined) =>
-      send({ ...at, metadata: callMetadata(policy, token), deadlineMs, signal: closed });
+    const sendOnce = (token: string | undefined, signal: AbortSignal) =>
+      send({ ...at, metadata: callMetadata(policy, token), deadlineMs, signal });
     const tokens = this.#parts.tokens();
-    const token = tokens?.latest;
+    const sendWith = (token: string | undefined) =>
+      tokens?.sendProbe(at, token, closed, sendOnce) ?? sendOnce(token, closed);
+    const token = tokens?.findToken(at);
     try {
       return await sendWith(token);
     } catch (error) {
-      const isLoginWanted =
-        isServiceError(error) && classifyCallFailure(error, policy, at.endpoint).remedy === 'renew-token';
-      if (!isLoginWanted || tokens === undefined) {
+      if (!isLoginWanted(error, at.endpoint) || tokens === undefined) {
         return undefined;
       }
     }

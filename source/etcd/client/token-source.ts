@@ -1,8 +1,9 @@
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
-import type { CallFailure } from './call-failure.js';
+import { type CallFailure, isLoginWanted } from './call-failure.js';
 import type { ClientEnvironment } from './environment.js';
 import { isQuorumRefusal } from './errors.js';
 import type { ReadyEndpoint } from './link.js';
+import { unlessAborted } from './unless-aborted.js';
 
 type LogIn = (at: ReadyEndpoint) => Promise<string | undefined>;
 
@@ -12,6 +13,8 @@ type LogIn = (at: ReadyEndpoint) => Promise<string | undefined>;
  */
 const refusalLastsMs = 5_000;
 const refusalLastsMsMax = 30_000;
+/** How long a member may be silent about the token of another member, before it is also asked without that token. */
+const hedgeAfterMs = 500;
 
 /**
  * The login failed, so the call itself was never sent. It may go to another member even if it is not
@@ -31,7 +34,9 @@ export class LoginFailed extends ExpectedError {
 export class TokenSource {
   readonly #logIn: LogIn;
   readonly #environment: ClientEnvironment;
-  #login: { readonly token: string | undefined } | undefined;
+  /** The logins of connections that did not accept the shared token, and so may lead to another cluster. */
+  readonly #separate = new WeakMap<ReadyEndpoint['client'], TokenSource>();
+  #login: { readonly token: string | undefined; readonly at: ReadyEndpoint } | undefined;
   #pending: Promise<string | undefined> | undefined;
   #refusal: { readonly error: unknown; readonly untilMs: number; readonly lastsMs: number } | undefined;
 
@@ -42,21 +47,68 @@ export class TokenSource {
   }
 
   /** The current token. undefined before the first login, and when none is required. */
-  get latest(): string | undefined {
-    return this.#login?.token;
+  findToken(at: ReadyEndpoint): string | undefined {
+    return this.#separate.get(at.client)?.findToken(at) ?? this.#login?.token;
   }
 
   /** Returns the token to send. The first caller logs in, at the endpoint of its call. */
   getToken(at: ReadyEndpoint): Promise<string | undefined> {
-    return this.#login === undefined ? this.#startLogin(at) : Promise.resolve(this.#login.token);
+    return this.#login === undefined ? this.#startLogin(at) : Promise.resolve(this.findToken(at));
   }
 
   /**
    * Returns a token other than the refused one. Callers that are refused at the same time share one login.
    */
   renewToken(refused: string | undefined, at: ReadyEndpoint): Promise<string | undefined> {
+    const separate = this.#separate.get(at.client);
+    if (refused !== undefined && separate?.findToken(at) === refused) {
+      return separate.renewToken(refused, at);
+    }
     const haveAnother = this.#login !== undefined && this.#login.token !== refused;
     return haveAnother ? this.getToken(at) : this.#startLogin(at);
+  }
+
+  /**
+   * Sends a read to a member that may run in another cluster. etcd checks a simple token only after it has applied the
+   * Raft index in that token, so such a member either refuses the shared token or stays silent. If it asks for a
+   * login, it gets a separate one, because its token would stall the other members in turn.
+   * @throws the error of the request with `token`
+   */
+  async sendProbe<Response>(
+    at: ReadyEndpoint,
+    token: string | undefined,
+    signal: AbortSignal,
+    send: (token: string | undefined, signal: AbortSignal) => Promise<Response>,
+  ): Promise<Response> {
+    if (token === undefined || token !== this.#login?.token || at.endpoint === this.#login.at.endpoint) {
+      return send(token, signal);
+    }
+    const ending = new AbortController();
+    const ended = AbortSignal.any([signal, ending.signal]);
+    const retryWithLogin = async (error: unknown): Promise<Response> => {
+      if (!isLoginWanted(error, at.endpoint)) {
+        throw error;
+      }
+      const separate = this.#separate.get(at.client) ?? new TokenSource(this.#logIn, this.#environment);
+      this.#separate.set(at.client, separate);
+      return send(
+        await unlessAborted(separate.getToken(at), ended).catch(() => Promise.reject(error)),
+        ended,
+      );
+    };
+    const { promise, resolve, reject } = Promise.withResolvers<Response>();
+    send(token, ended).catch(retryWithLogin).then(resolve, reject);
+    const stopTimer = this.#environment.after(hedgeAfterMs, () => {
+      send(undefined, ended)
+        .catch(retryWithLogin)
+        .then(resolve, () => undefined);
+    });
+    try {
+      return await promise;
+    } finally {
+      stopTimer();
+      ending.abort();
+    }
   }
 
   #startLogin(at: ReadyEndpoint): Promise<string | undefined> {
@@ -77,7 +129,7 @@ export class TokenSource {
   async #logInOnce(at: ReadyEndpoint): Promise<string | undefined> {
     try {
       const token = await this.#logIn(at);
-      this.#login = { token };
+      this.#login = { token, at };
       this.#refusal = undefined;
       return token;
     } catch (error) {

@@ -414,7 +414,7 @@ export class WatchHub {
       this.#watches.add(watch);
     }
     const stream = this.#stream;
-    if (stream !== undefined && stream.token === this.#parts.caller.tokens.latest) {
+    if (stream !== undefined && stream.token === this.#parts.caller.tokens.findToken(stream.at)) {
       for (const watch of refused) {
         stream.add(watch);
       }
