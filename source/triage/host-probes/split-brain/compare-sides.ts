@@ -80,7 +80,11 @@ function buildGroup(first: MemberResponse, all: readonly MemberResponse[]): Grou
     .sort((a, b) => compareNaturally(a.itself.name, b.itself.name));
   const voters = responses.filter(({ itself }) => !itself.isLearner);
   const led = voters.find((each) => statusOf(each)?.leader !== undefined);
-  const best = led ?? voters.find(({ served }) => served.known) ?? first;
+  const best =
+    led ??
+    voters.find(({ served }) => served.known) ??
+    voters.find(({ endpoint }) => endpoint !== undefined) ??
+    first;
   const isSilent = ({ id, peerUrls }: KnownMember): boolean =>
     !all.some(({ asked, itself }) => itself.id === id || sharesUrl(asked.peerUrls, peerUrls));
   const side = {
