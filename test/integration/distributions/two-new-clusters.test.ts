@@ -88,9 +88,13 @@ testWithLogins(
     // The data of m2 is a new cluster already, and only its start is left.
     await assertGivesWay(second, /is creating a new cluster on m3/u);
 
-    startEtcd(third);
+    const rival = startEtcd(third);
     assert.equal((await restore.ended).code, 0, restore.output());
     assert.match(await third.run('etcdctl get kept'), /yes/u);
     await assertGivesWay(second, /cluster/u);
+
+    await rival.kill();
+    const resumed = await repair(second);
+    assert.ok(resumed.startsEtcd, resumed.output());
   },
 );
