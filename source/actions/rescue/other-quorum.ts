@@ -1,6 +1,7 @@
 /** Finds a cluster that the other members run. It asks their peer ports, which need no login. */
 
 import { filterAsync } from '../../base/collections.js';
+import { safeText } from '../../base/text/safe-text.js';
 import { openHost } from '../../host/host-files.js';
 import { scaleTimeout } from '../../host/probe-budget.js';
 import { sharesUrl } from '../../triage/etcd/host.js';
@@ -12,6 +13,9 @@ import { listHostMembers, type RescuePorts } from './situation.js';
 
 const timeoutMs = 3_000;
 
+export const describeOtherQuorum = (rival: string): string =>
+  `${safeText(rival)} runs in another cluster, and there must never be two; join that cluster with etcdscope rejoin, or stop it and run the command again`;
+
 /**
  * Returns the name of a former member whose cluster has enough running voters for a quorum. The name is hostile text.
  * @param allowsOtherCluster true to ask only the members that the replaced data lists, as the rescue did
@@ -21,11 +25,22 @@ export async function findOtherQuorum(
   allowsOtherCluster: boolean,
   { environment, signal }: Pick<RescuePorts, 'environment' | 'signal'>,
 ): Promise<string | undefined> {
-  const { etcd, stored } = member;
+  const { etcd } = member;
   const host = openHost(environment);
   const known = allowsOtherCluster
     ? ((etcd && (await readClusterBeforeRescue(host, etcd)))?.members ?? [])
     : await listHostMembers(member, { environment });
+  return findQuorumAmong(known, member, { environment, signal });
+}
+
+/** Like `findOtherQuorum`, but asks only the given members. */
+export async function findQuorumAmong(
+  known: readonly Pick<LocalMember, 'name' | 'peerUrls'>[],
+  member: Pick<LocalMember, 'etcd' | 'stored' | 'peerUrls'>,
+  { environment, signal }: Pick<RescuePorts, 'environment' | 'signal'>,
+): Promise<string | undefined> {
+  const { etcd, stored } = member;
+  const host = openHost(environment);
   const options = { tls: await readPeerTls(host, etcd), timeoutMs: scaleTimeout(timeoutMs), signal };
   const readCluster = async (urls: readonly string[]) =>
     (await Promise.all(urls.map((url) => readPeerCluster(url, options)))).find(Boolean);

@@ -98,3 +98,17 @@ testWithLogins(
     assert.ok(resumed.startsEtcd, resumed.output());
   },
 );
+
+testWithLogins('a repair does not start rescued data while another new cluster runs', async (t, setup) => {
+  const [second, third] = await loseQuorum(t, setup);
+  for (const host of [second, third]) {
+    await host.run('unshare --pid --fork --kill-child --mount-proc etcdscope rescue --yes');
+  }
+  const rival = startEtcd(third);
+  await eventuallySucceeds('the new cluster takes a write', () => third.run('etcdctl put later yes'));
+  await assertGivesWay(second, /m3 (has a quorum|runs in another cluster)/u, '');
+
+  await rival.kill();
+  const alone = await repair(second, '');
+  assert.ok(alone.startsEtcd, alone.output());
+});

@@ -10,7 +10,7 @@ import type { Choices } from '../../../actions/repair/remedy.js';
 import type { Repair } from '../../../actions/repair/repair-plan.js';
 import { hasRivalQuorum } from '../../../actions/repair/resume.js';
 import { createClaim, isClusterVisible } from '../../../actions/rescue/cluster-claim.js';
-import { findOtherQuorum } from '../../../actions/rescue/other-quorum.js';
+import { describeOtherQuorum, findOtherQuorum } from '../../../actions/rescue/other-quorum.js';
 import { listHostMembers, locateMember } from '../../../actions/rescue/situation.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { duration, minuteMs } from '../../../base/text/quantities.js';
@@ -74,9 +74,7 @@ export async function claimAgain(session: RepairSession, choices: Choices): Prom
   // Triage misses a cluster that refuses the login, or whose client URL must not get the password.
   const rival = await findOtherQuorum(member, choices.allowsOtherCluster === true, { environment, signal });
   if (rival !== undefined) {
-    throw new ExpectedError(
-      `nothing was done, because ${safeText(rival)} runs in another cluster, and there must never be two; join that cluster with etcdscope rejoin, or stop it and run the command again`,
-    );
+    throw new ExpectedError(`nothing was done, because ${describeOtherQuorum(rival)}`);
   }
 }
 

@@ -16,6 +16,7 @@ import type {
   RepairContext,
 } from '../../../actions/repair/remedy.js';
 import { findPreviewedStep, planRepair, type Repair } from '../../../actions/repair/repair-plan.js';
+import { checkRescuedStart } from '../../../actions/repair/rescued-start.js';
 import type { RepairPorts } from '../../../actions/repair/run-step.js';
 import { findWaitObstacle } from '../../../actions/repair/wait-obstacle.js';
 import { openHost } from '../../../host/host-files.js';
@@ -99,9 +100,14 @@ export class RepairSession {
   }
 
   /** Returns the plan with the checks of its steps. */
-  plan(repair: Repair, diagnosis: RemedyContext, checks: readonly PlanCheck[]): Promise<MaintenancePlan> {
+  async plan(
+    repair: Repair,
+    diagnosis: RemedyContext,
+    checks: readonly PlanCheck[],
+  ): Promise<MaintenancePlan> {
     const { signal, now: nowMs } = this.invocation.io;
-    return checkHostSteps(planRepair(repair, diagnosis, checks, this.createPorts(repair.preview)), {
+    const all = [...checks, ...(await checkRescuedStart(repair, diagnosis, signal))];
+    return checkHostSteps(planRepair(repair, diagnosis, all, this.createPorts(repair.preview)), {
       signal,
       nowMs,
     });
