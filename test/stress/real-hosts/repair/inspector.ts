@@ -56,4 +56,28 @@ export const inspectorCases: readonly RepairCase[] = [
       assert.equal(await host.runAsRoot(`cat ${manifest}`), before);
     },
   ),
+
+  onMaster(
+    'inspector-interrupted',
+    'the inspector shows the log of a dead etcd, and continues a repair that SIGTERM has ended',
+    async ({ t, judge, host }) => {
+      const { press, confirm } = logIn(t, host);
+      await press('sudo etcdscope --write\r', recovered);
+      await host.runAsRoot(`sed -i s/--snapshot-count/--snapshot-cuont/ ${manifests}/etcd.yaml`);
+      await press('5', /snapshot-cuont.*R shows the plan/su);
+      await press('l', /log of etcd on this host/u);
+      await press('/cuont\r', /not defined: -snapshot-cuont/u);
+      await press('q', /╭ Triage/u);
+      await press('R', /Type m1 to confirm/u);
+      assert.match(await host.run('sudo etcdscope repair --yes 2>&1 || true'), /another repair runs/u);
+      await confirm();
+      await press('', /│ ✔ /u);
+      await host.runAsRoot('kill $(cat /run/etcdscope-repair.lock)');
+      await press('', /sudo etcdscope repair.*because of SIGTERM/su);
+      await press('clear; sudo etcdscope --write\r', /repair is unfinished/u);
+      await press(':repair\r', /Type m1 to confirm|Repair ─ (?:done|not needed)/u);
+      await press('\x1b[Fm1\r', recovered);
+      await judge.waitUntilWorking(host);
+    },
+  ),
 ];
