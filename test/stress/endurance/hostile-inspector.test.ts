@@ -7,8 +7,8 @@ import { eventually } from '../../support/eventually.js';
 import { openShell, type Shell } from '../../support/program/shell.js';
 
 /**
- * Sequences that the program sends on purpose: terminal modes, the cursor, colours, the window's title, and
- * copied text.
+ * Sequences that the program sends on purpose: terminal modes, the cursor, colours, the window's title,
+ * the query for the background, and copied text.
  */
 const ownSequences: readonly RegExp[] = [
   /\x1b\[\?(?:25|1002|1006|1049|2004|2026)[hl]|\x1b\[2[23];2t/gu,
@@ -16,6 +16,7 @@ const ownSequences: readonly RegExp[] = [
   /\x1b\[\d{0,3}[A-H]|\x1b\[(?:2?J|[02]?K|(?:1;1)?H)/gu,
   /\x1b\[(?:[12347]|2[23479]|3[0-79]|4[0-79]|9[0-7]|10[0-7]|0)?m/gu,
   /\x1b\]2;[^\x00-\x1f\x7f-\x9f]{0,200}\x07/gu,
+  /\x1b\]11;\?\x07/gu,
   /\x1b\]52;c;[A-Za-z0-9+/=]*\x07/gu,
 ];
 
