@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { findEtcd, haveEtcd, skip } from '../../support/etcd/etcd-binaries.js';
-import { createLoginFlags, listLoginRuns } from '../../support/etcd/logins.js';
+import { createLoginFlags, listLoginRuns, testWithLogins } from '../../support/etcd/logins.js';
 import { eventually } from '../../support/eventually.js';
 import { startProgram } from '../../support/program/run-program.js';
-import { everyKey, listKept, startHost } from './rescue-host.js';
+import { everyKey, listKept, startHost, startLoggedInHost } from './rescue-host.js';
 import { connect, writeLate } from './stopped-member.js';
 
 for (const { version, title, user } of listLoginRuns(['3.4', '3.5', '3.6', '3.7'])) {
@@ -79,64 +79,64 @@ for (const { version, title, user } of listLoginRuns(['3.4', '3.5', '3.6', '3.7'
   });
 }
 
-test('a member that has restarted on a wiped disk joins again, although it has its old ids', async (t) => {
-  if (!haveEtcd(t, '3.6')) {
-    return;
-  }
-  const { etcd, client, data, words, run, configure, powerOff } = await startHost(t, '3.6', 3);
-  const { members } = await client.cluster.memberList();
-  const other = connect(t, etcd.endpoints[1]);
-  // Only a leader that stays remembers which entries the member has confirmed.
-  const own = await client.maintenance.status();
-  if (own.leader === own.header?.memberId) {
-    await client.maintenance.moveLeader((await other.maintenance.status()).header?.memberId ?? 0n);
-  }
-  await client.kv.put({ key: Buffer.from('confirmed'), value: Buffer.from('by m1') });
-  await powerOff();
-  await rm(join(data, 'member'), { recursive: true });
-  const peers = members.map(({ name, peerURLs }) => `${name}=${peerURLs[0]}`).join();
-  const flags = ['--initial-cluster-state=existing', `--initial-cluster=${peers}`];
-  await configure('', ...flags);
-  await assert.rejects(
-    promisify(execFile)(findEtcd('3.6')?.etcd ?? '', [...words, ...flags], { signal: t.signal }),
-    /tocommit\(\d+\) is out of range/u,
-  );
-  const joined = await run('rejoin', '--dry-run');
-  assert.equal(joined.code, 0, joined.stderr);
-});
+testWithLogins(
+  'a member that has restarted on a wiped disk joins again, although it has its old ids',
+  async (t, setup) => {
+    const { etcd, client, data, words, run, configure, powerOff } = await startLoggedInHost(t, setup, 3);
+    const { members } = await client.cluster.memberList();
+    const other = connect(t, etcd.endpoints[1], setup.user);
+    // Only a leader that stays remembers which entries the member has confirmed.
+    const own = await client.maintenance.status();
+    if (own.leader === own.header?.memberId) {
+      await client.maintenance.moveLeader((await other.maintenance.status()).header?.memberId ?? 0n);
+    }
+    await client.kv.put({ key: Buffer.from('confirmed'), value: Buffer.from('by m1') });
+    await powerOff();
+    await rm(join(data, 'member'), { recursive: true });
+    const peers = members.map(({ name, peerURLs }) => `${name}=${peerURLs[0]}`).join();
+    const flags = ['--initial-cluster-state=existing', `--initial-cluster=${peers}`];
+    await configure('', ...flags);
+    await assert.rejects(
+      promisify(execFile)(findEtcd(setup.version)?.etcd ?? '', [...words, ...flags], { signal: t.signal }),
+      /tocommit\(\d+\) is out of range/u,
+    );
+    const joined = await run('rejoin', '--dry-run');
+    assert.equal(joined.code, 0, joined.stderr);
+  },
+);
 
-test('nothing makes a new cluster while the others work, whatever this host has left', async (t) => {
-  if (!haveEtcd(t, '3.6')) {
-    return;
-  }
-  const { etcd, host, data, run, powerOff } = await startHost(t, '3.6', 3);
-  const backup = join(host.root, 'backup.db');
-  assert.equal((await run('snapshot', 'save', backup)).code, 0);
-  await powerOff();
-  await eventually('the others have a leader', () =>
-    connect(t, etcd.endpoints[1])
-      .kv.range(everyKey)
-      .catch(() => false),
-  );
-  const assertRefused = async (reason: RegExp, ...words: readonly string[]) => {
-    const { code, stderr } = await run(...words);
-    assert.equal(code, 1, stderr);
-    assert.match(stderr, reason);
-  };
-  await assertRefused(/the cluster works: m2 and m3 have a leader/u, 'rescue', '--yes');
-  await assertRefused(/the cluster works/u, 'rescue', '--dry-run');
-  await assertRefused(/needs no rejoin/u, 'rejoin', '--dry-run');
-  assert.equal((await run('rejoin', '--dry-run', '--allow-intact-data')).code, 0);
-  const frozen = etcd.pids()[1] ?? assert.fail();
-  process.kill(frozen, 'SIGSTOP');
-  await assertRefused(/the cluster works|m2 and m3 run/u, 'rescue', '--yes', '--command-timeout=5s');
-  process.kill(frozen, 'SIGCONT');
-  assert.deepEqual(await readdir(data), ['member']);
-  await rm(join(data, 'member'), { recursive: true });
-  await assertRefused(/the cluster works|m2 still runs/u, 'rescue', backup, '--yes');
-  await assertRefused(/would begin a second cluster/u, 'snapshot', 'restore', backup, '--data-dir', data);
-  assert.deepEqual(await readdir(data), []);
-});
+testWithLogins(
+  'nothing makes a new cluster while the others work, whatever this host has left',
+  async (t, setup) => {
+    const { etcd, host, data, run, powerOff } = await startLoggedInHost(t, setup, 3);
+    const backup = join(host.root, 'backup.db');
+    assert.equal((await run('snapshot', 'save', backup)).code, 0);
+    await powerOff();
+    await eventually('the others have a leader', () =>
+      connect(t, etcd.endpoints[1], setup.user)
+        .kv.range(everyKey)
+        .catch(() => false),
+    );
+    const assertRefused = async (reason: RegExp, ...words: readonly string[]) => {
+      const { code, stderr } = await run(...words);
+      assert.equal(code, 1, stderr);
+      assert.match(stderr, reason);
+    };
+    await assertRefused(/the cluster works: m2 and m3 have a leader/u, 'rescue', '--yes');
+    await assertRefused(/the cluster works/u, 'rescue', '--dry-run');
+    await assertRefused(/needs no rejoin/u, 'rejoin', '--dry-run');
+    assert.equal((await run('rejoin', '--dry-run', '--allow-intact-data')).code, 0);
+    const frozen = etcd.pids()[1] ?? assert.fail();
+    process.kill(frozen, 'SIGSTOP');
+    await assertRefused(/the cluster works|m2 and m3 run/u, 'rescue', '--yes', '--command-timeout=5s');
+    process.kill(frozen, 'SIGCONT');
+    assert.deepEqual(await readdir(data), ['member']);
+    await rm(join(data, 'member'), { recursive: true });
+    await assertRefused(/the cluster works|m2 still runs/u, 'rescue', backup, '--yes');
+    await assertRefused(/would begin a second cluster/u, 'snapshot', 'restore', backup, '--data-dir', data);
+    assert.deepEqual(await readdir(data), []);
+  },
+);
 
 test('a snapshot of Kubernetes gets a higher revision than any before, and the owner that the unit names', async (t) => {
   if (!haveEtcd(t, '3.6') || (process.getuid?.() !== 0 && !skip(t, 'only root can give files away'))) {
@@ -217,66 +217,70 @@ test('a rescue that is killed, interrupted or given bad data leaves the old data
   assert.deepEqual((await connect(t, etcd.endpoints[0]).kv.range(everyKey)).kvs, before.kvs);
 });
 
-test('a member with the only real data does not join a cluster that was bootstrapped by accident', async (t) => {
-  if (!haveEtcd(t, '3.6')) {
-    return;
-  }
-  const { etcd, client, data, run, powerOff } = await startHost(t, '3.6', 2);
-  await writeLate(client);
-  await powerOff();
-  await etcd.secede(1);
-  await eventually('the accident has a leader', () =>
-    connect(t, etcd.endpoints[1])
-      .kv.range(everyKey)
-      .catch(() => false),
-  );
-  const refused = await run('rejoin', '--yes');
-  assert.equal(refused.code, 1);
-  assert.match(
-    refused.stderr,
-    /more than the cluster, so that cluster may have been bootstrapped by accident/u,
-  );
-  assert.deepEqual(await readdir(data), ['member']);
-  assert.equal((await run('rejoin', '--yes', '--accept-loss')).code, 0);
-  assert.equal((await listKept(data)).length, 1);
-});
+testWithLogins(
+  'a member with the only real data does not join a cluster that was bootstrapped by accident',
+  async (t, setup) => {
+    const { etcd, client, data, run, powerOff } = await startLoggedInHost(t, setup, 2);
+    await writeLate(client);
+    await powerOff();
+    await etcd.secede(1);
+    await eventually('the accident has a leader', () =>
+      connect(t, etcd.endpoints[1], setup.user)
+        .kv.range(everyKey)
+        .catch(() => false),
+    );
+    const refused = await run('rejoin', '--yes');
+    assert.equal(refused.code, 1);
+    assert.match(
+      refused.stderr,
+      /more than the cluster, so that cluster may have been bootstrapped by accident/u,
+    );
+    assert.deepEqual(await readdir(data), ['member']);
+    assert.equal((await run('rejoin', '--yes', '--accept-loss')).code, 0);
+    assert.equal((await listKept(data)).length, 1);
+  },
+);
 
-test('a raised revision hides no later writes from a rejoin, and triage names a second cluster', async (t) => {
-  if (!haveEtcd(t, '3.6')) {
-    return;
-  }
-  const { etcd, host, client, peerUrl, run, configure, powerOff, start } = await startHost(t, '3.6', 2);
-  const { members } = await client.cluster.memberList();
-  const backup = join(host.root, 'backup.db');
-  await run('snapshot', 'save', backup);
-  await writeLate(client);
-  await Promise.all([powerOff(), etcd.kill(1)]);
-  assert.equal((await run('rescue', backup, '--bump-revision=1000', '--yes')).code, 0);
-  await start();
-  const { stderr } = await run('rejoin', '--data-dir', join(etcd.directory, 'm2'), '--yes');
-  assert.match(stderr, /rescued from data up to revision 1, and this member has later writes/u);
+testWithLogins(
+  'a raised revision hides no later writes from a rejoin, and triage names a second cluster',
+  async (t, setup) => {
+    const { etcd, host, client, peerUrl, run, configure, powerOff, start } = await startLoggedInHost(
+      t,
+      setup,
+      2,
+    );
+    const { members } = await client.cluster.memberList();
+    const backup = join(host.root, 'backup.db');
+    await run('snapshot', 'save', backup);
+    await writeLate(client);
+    await Promise.all([powerOff(), etcd.kill(1)]);
+    assert.equal((await run('rescue', backup, '--bump-revision=1000', '--yes')).code, 0);
+    await start();
+    const { stderr } = await run('rejoin', '--data-dir', join(etcd.directory, 'm2'), '--yes');
+    assert.match(stderr, /rescued from data up to revision 1, and this member has later writes/u);
 
-  await configure(
-    '',
-    `--initial-cluster=m1=${peerUrl},m2=${members.find(({ name }) => name === 'm2')?.peerURLs}`,
-  );
-  assert.equal((await run('triage')).code, 0, 'a host that is gone is no finding');
-  await etcd.secede(1);
-  const triage = await run('triage');
-  assert.equal(triage.code, 2);
-  assert.match(triage.stdout, /split brain: m2 runs as a second cluster/u);
-});
+    await configure(
+      '',
+      `--initial-cluster=m1=${peerUrl},m2=${members.find(({ name }) => name === 'm2')?.peerURLs}`,
+    );
+    assert.equal((await run('triage')).code, 0, 'a host that is gone is no finding');
+    await etcd.secede(1);
+    const triage = await run('triage');
+    assert.equal(triage.code, 2);
+    assert.match(triage.stdout, /split brain: m2 runs as a second cluster/u);
+  },
+);
 
-test('the rejoin that a rescue to a past revision prints accepts the loss of the later writes', async (t) => {
-  if (!haveEtcd(t, '3.6')) {
-    return;
-  }
-  const { etcd, client, run, powerOff, start } = await startHost(t, '3.6', 2);
-  await writeLate(client);
-  await Promise.all([powerOff(), etcd.kill(1)]);
-  const { stdout } = await run('rescue', '--rev=2', '--yes');
-  const printed = /^etcdscope (rejoin .*)$/mu.exec(stdout)?.[1]?.split(' ') ?? [];
-  await start();
-  const { code, stderr } = await run(...printed, '--data-dir', join(etcd.directory, 'm2'), '--yes');
-  assert.equal(code, 0, stderr);
-});
+testWithLogins(
+  'the rejoin that a rescue to a past revision prints accepts the loss of the later writes',
+  async (t, setup) => {
+    const { etcd, client, run, powerOff, start } = await startLoggedInHost(t, setup, 2);
+    await writeLate(client);
+    await Promise.all([powerOff(), etcd.kill(1)]);
+    const { stdout } = await run('rescue', '--rev=2', '--yes');
+    const printed = /^etcdscope (rejoin .*)$/mu.exec(stdout)?.[1]?.split(' ') ?? [];
+    await start();
+    const { code, stderr } = await run(...printed, '--data-dir', join(etcd.directory, 'm2'), '--yes');
+    assert.equal(code, 0, stderr);
+  },
+);
