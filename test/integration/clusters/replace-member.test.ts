@@ -1,10 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { chooseVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
-import { createLoginFlags, listLoginRuns } from '../../support/etcd/logins.js';
+import { createLoginFlags, listLoginRuns, testWithLogins } from '../../support/etcd/logins.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { eventually } from '../../support/eventually.js';
-import { type MemberHosts, startMemberHosts, startNewHost } from '../../support/hosts/member-hosts.js';
+import {
+  type MemberHosts,
+  startLoggedInHosts,
+  startMemberHosts,
+  startNewHost,
+} from '../../support/hosts/member-hosts.js';
 import { runProgram, startProgram } from '../../support/program/run-program.js';
 import { openShell } from '../../support/program/shell.js';
 import { problemsIn, triage, triageOnHost } from '../../support/triage/run-triage.js';
@@ -63,11 +68,8 @@ for (const version of chooseVersions(['3.4', '3.6'])) {
 }
 
 for (const action of ['confirm', 'remove-member', 'add-member'] as const) {
-  test(`killed after ${action}, the same command continues`, async (t) => {
-    if (!haveEtcd(t, '3.6')) {
-      return;
-    }
-    const hosts = await startMemberHosts(t, '3.6');
+  testWithLogins(`killed after ${action}, the same command continues`, async (t, setup) => {
+    const hosts = await startLoggedInHosts(t, setup);
     await hosts.etcd.etcdctl('put', 'k', 'v');
     await loseHost(hosts, 2);
     const args = ['member', 'replace', 'm3', '--yes'];
