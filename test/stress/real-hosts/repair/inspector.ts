@@ -9,7 +9,7 @@ import { onMaster, type RepairCase } from './case.js';
 
 const manifests = '/etc/kubernetes/manifests';
 /** The machine of the lab may cause a warning about etcd. */
-const recovered = /^[^✖\n]*[●▲] etcd[^✖\n]*● K(?:ubernete|8)s/u;
+const recovered = /^(?!.*repair)[^✖\n]*[●▲] etcd[^✖\n]*● K(?:ubernete|8)s/u;
 
 function logIn(t: TestContext, host: RealHost) {
   const terminal = openCommand(...host.loginCommand(), { columns: 80, rows: 24 });
