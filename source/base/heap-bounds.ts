@@ -34,10 +34,12 @@ function tuneHeap(flag: string): void {
 
 const findYoungSpace = () => getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space');
 
-function startsMarking(entry: PerformanceEntry | undefined): boolean {
-  const { detail } = (entry ?? {}) as { readonly detail?: { readonly kind: number } };
-  return detail?.kind === constants.NODE_PERFORMANCE_GC_INCREMENTAL;
+function noteCollections(entries: readonly PerformanceEntry[]): void {
+  const { detail } = (entries.at(-1) ?? {}) as { readonly detail?: { readonly kind: number } };
+  isMarking = detail === undefined ? isMarking : detail.kind === constants.NODE_PERFORMANCE_GC_INCREMENTAL;
 }
+
+const markingObserver = new PerformanceObserver((list) => noteCollections(list.getEntries()));
 
 /**
  * Keeps V8's young generation small. Its limit can be set only when a process starts, but its growth
@@ -46,8 +48,7 @@ function startsMarking(entry: PerformanceEntry | undefined): boolean {
  */
 function boundYoungHeap(): void {
   let grows = true;
-  const observer = new PerformanceObserver((list) => {
-    isMarking = startsMarking(list.getEntries().at(-1));
+  const observer = new PerformanceObserver(() => {
     const mayGrow = (findYoungSpace()?.space_size ?? 0) < youngBytesMax;
     if (mayGrow === grows) {
       return;
@@ -72,6 +73,7 @@ export function boundTransferHeap(): void {
   if (!isBounded && isWholeProcess()) {
     isBounded = true;
     boundYoungHeap();
+    markingObserver.observe({ entryTypes: ['gc'] });
     tuneHeap(`--heap-growing-percent=${transferGrowthPercent}`);
   }
 }
@@ -130,6 +132,7 @@ export function sweepBuffers(bytes: number): void {
  * for. While V8 marks the old generation, it would answer this request by marking all the rest in one pause.
  */
 export function collectWhileIdle(): void {
+  noteCollections(markingObserver.takeRecords());
   const young = isBounded && !isMarking ? findYoungSpace() : undefined;
   if (young !== undefined && young.space_used_size > young.space_available_size) {
     collectYoung();
