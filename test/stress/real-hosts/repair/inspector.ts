@@ -73,7 +73,8 @@ export const inspectorCases: readonly RepairCase[] = [
       await confirm();
       await press('', /│ ✔ /u);
       await host.runAsRoot('kill $(cat /run/etcdscope-repair.lock)');
-      await press('', /sudo etcdscope repair.*because of SIGTERM/su);
+      // sudo takes all input until the prompt is back.
+      await press('', /sudo etcdscope repair.*because of SIGTERM.*\$\s*$/su);
       await press('clear; sudo etcdscope --write\r', /repair is unfinished/u);
       await press(':repair\r', /Type m1 to confirm|Repair ─ (?:done|not needed)/u);
       await press('\x1b[Fm1\r', recovered);
