@@ -313,7 +313,7 @@ test('read-only ports refuse every kind of step but a snapshot, before any reque
     const ports = fakePorts({ probes: [three(1)] });
     const plan = { ...defragmentPlan(three(1)), action: 'snapshot', steps } as const;
     const result = await runPlan(plan, { ...ports, isReadOnly: true }, never, ignore);
-    assert.match(result.message, /read-only.*--write/u, kind);
+    assert.match(result.message, /read-only.*:write/u, kind);
     assert.deepEqual([result.outcome, result.steps, ports.calls], ['failed', [], []], kind);
   }
 });

@@ -45,9 +45,9 @@ describe('the palette', () => {
     changes = commands.filter(({ isChange }) => isChange).map(({ name }) => name);
   });
 
-  test('knows as a change all that needs --write, or a cluster that this program has started', () => {
+  test('knows as a change all that needs :write, or a cluster that this program has started', () => {
     for (const { name, disabled, description } of commands) {
-      if (/--write|local clusters only/u.test(`${disabled?.(readOnly)} ${description}`)) {
+      if (/:write|local clusters only/u.test(`${disabled?.(readOnly)} ${description}`)) {
         assert.ok(changes.includes(name), name);
       }
     }
