@@ -66,7 +66,7 @@ export const guesses: ReadonlyMap<string, Guess> = new Map<string, Guess>([
   ['rollout', rollbackAdvice],
   ['revert', rollbackAdvice],
   ['get --snapshot', 'to read a key in a snapshot, use etcdscope get KEY --file FILE'],
-  ['edit', 'to edit a value, run etcdscope and press e in the Value pane'],
+  ['edit', 'to edit a value, open the inspector and press e in the Value pane'],
   ['set', 'use etcdscope put KEY VALUE'],
   ['update', 'use etcdscope put KEY VALUE'],
   ['mk', 'use etcdscope put KEY VALUE --if-revision 0'],
