@@ -5,6 +5,7 @@ import type { TestContext } from 'node:test';
 import { eventually } from '../../../support/eventually.js';
 import { openCommand } from '../../../support/program/terminal.js';
 import { hostTimeoutScale, type RealHost } from '../../../support/real-hosts/lab.js';
+import { runRepair } from '../../../support/real-hosts/repair.js';
 import { onMaster, type RepairCase } from './case.js';
 
 const manifests = '/etc/kubernetes/manifests';
@@ -59,7 +60,7 @@ export const inspectorCases: readonly RepairCase[] = [
 
   onMaster(
     'inspector-interrupted',
-    'the inspector shows the log of a dead etcd, and continues a repair that SIGTERM has ended',
+    'the inspector shows the log of a dead etcd, and the printed command continues its repair after SIGTERM',
     async ({ t, judge, host }) => {
       const { press, confirm } = logIn(t, host);
       await press('sudo etcdscope --write\r', recovered);
@@ -73,11 +74,8 @@ export const inspectorCases: readonly RepairCase[] = [
       await confirm();
       await press('', /│ ✔ /u);
       await host.runAsRoot('kill $(cat /run/etcdscope-repair.lock)');
-      // sudo takes all input until the prompt is back.
       await press('', /sudo etcdscope repair.*because of SIGTERM.*\$\s*$/su);
-      await press('clear; sudo etcdscope --write\r', /repair is unfinished/u);
-      await press(':repair\r', /Type m1 to confirm|Repair ─ (?:done|not needed)/u);
-      await press('\x1b[Fm1\r', recovered);
+      await runRepair(host);
       await judge.waitUntilWorking(host);
     },
   ),
