@@ -119,7 +119,10 @@ testWithLogins('a learner waits, and the only voting member stays', async (t, se
     { command: 'member add m3 http://127.0.0.1:2', why: /is being added: start or remove it first/u },
     { command: `member promote ${id}`, why: /the progress of \S+ is not known/u },
     { command: `move-leader ${id}`, why: /does not respond/u },
-    { command: `member add m2 ${free}`, why: new RegExp(`member promote ${id} --wait`, 'u') },
+    {
+      command: `member add m2 ${free}`,
+      why: new RegExp(`member promote ${setup.user ? '--user=root ' : ''}${id} --wait`, 'u'),
+    },
   ]);
   assert.equal(await list(etcd), before);
 });
