@@ -129,7 +129,11 @@ const recoverOnceLost = (hosts: MemberHosts): Promise<Guide> =>
 testWithLogins('the last member continues alone although its cluster was out of space', async (t, setup) => {
   const hosts = await startLoggedInHosts(t, setup, ['--quota-backend-bytes=1']);
   const { etcd } = hosts;
-  await assert.rejects(etcd.etcdctl('put', 'k', 'v'), /database space exceeded/u);
+  // etcd refuses the put also if its proposal of the alarm fails.
+  await eventually('etcd raises the alarm', async () => {
+    await assert.rejects(etcd.etcdctl('put', 'k', 'v'), /database space exceeded/u);
+    return (await etcd.etcdctl('alarm', 'list')).includes('NOSPACE');
+  });
   const [first = ''] = etcd.endpoints;
   const hasAlarm = async () =>
     (await runProgram(['health', '--endpoints', first, ...hosts.certificates])).stdout.includes('NOSPACE');
