@@ -36,6 +36,11 @@ export function findHostAlias(
   if (evidence === undefined || confirmationFor(contextName, evidence) === contextName) {
     return undefined;
   }
+  return findHostMemberName(evidence);
+}
+
+/** Safe text. Undefined if this host has no member, or if the member has etcd's default name. */
+export function findHostMemberName(evidence: ClusterEvidence): string | undefined {
   const name = findHostEtcd(evidence)?.name;
   return name && name !== unnamed ? safeText(name) : undefined;
 }

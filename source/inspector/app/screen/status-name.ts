@@ -1,6 +1,5 @@
-import { confirmationFor } from '../../../actions/plans/confirmation.js';
+import { confirmationFor, findHostMemberName } from '../../../actions/plans/confirmation.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { findHostEtcd } from '../../../triage/etcd/host.js';
 import type { AppState } from '../../state/app.js';
 
 /**
@@ -15,8 +14,7 @@ export function nameCluster({
   if (evidence === undefined || facts?.file !== undefined) {
     return safeText(given);
   }
-  const member = findHostEtcd(evidence)?.name;
-  const host = member === 'default' ? undefined : member;
+  const host = findHostMemberName(evidence);
   const cluster = confirmationFor(given, evidence);
   if (cluster === given) {
     return safeText(host && host !== given ? `${given} (${host})` : given);
