@@ -11,7 +11,7 @@ import { findChangedObject } from './changed-object.js';
 import type { LoggedChange } from './log-entry.js';
 import { readVisibleWords } from './visible-words.js';
 
-/** Pods with their workloads: all of them, those of a namespace or of one workload, or one pod. */
+/** Pods with their workloads: all pods, the pods of one namespace or workload, or one pod. */
 export interface PodScope {
   readonly namespace?: string | undefined;
   /** `none` for the pods that have no workload. */

@@ -175,7 +175,7 @@ testWithLogins(
     const { etcd, client, data, run, powerOff, start } = await startLoggedInHost(t, setup, 3, flags);
     await fill(client, 1, 30);
     await powerOff();
-    // The salvage is partial, and must not pass for data that is newer than that of the idle cluster.
+    // The salvage is partial, and must not pass for newer than the idle cluster's data.
     await zeroPagesWith(databaseOf(data), '/app/k15');
     await zeroPagesWith(logOf(data), '/app/k15');
     await eventually('the others have a leader', () =>

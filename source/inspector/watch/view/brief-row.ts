@@ -53,7 +53,7 @@ function wordsRow(change: LoggedChange, room: number): Row {
   return words.writer !== '' && rowWidth(signed) <= room ? signed : row;
 }
 
-/** Draws a change in one line, for the pod tail. The sign of an update is dim, because its usual colour is also that of a warning. */
+/** Draws a change in one line, for the pod tail. The sign of an update is dim, because its usual colour looks like a warning. */
 export function briefRow(change: LoggedChange, scope: PodScope, columns: number): Row {
   const [sign, tone] = changeSigns[change.type];
   const lead = [
