@@ -1,6 +1,7 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { visitInTurns } from '../../base/steps.js';
 import type { StoredObject } from '../../kubernetes/objects/object-source.js';
+import { PendingObject } from '../../kubernetes/objects/pending-object.js';
 import type { ReadObjects } from './evidence.js';
 
 /** The evidence that is extracted from one object. */
@@ -45,7 +46,7 @@ export class RangeContents<T> {
    * Changed objects are decoded only in `getReading`, so that an object which changes often is decoded once. The value
    * is undefined for a deleted object.
    */
-  #changed = new Map<ByteString, StoredObject | undefined>();
+  #changed = new Map<ByteString, PendingObject | undefined>();
   /** The changes that `getReading` is decoding now. */
   #decoding: ReadonlyMap<ByteString, unknown> | undefined;
   /** Watch events that arrived before the first read had finished. */
@@ -127,7 +128,7 @@ export class RangeContents<T> {
       }
     } else if (this.#keys.has(key) || (isCreated && this.#keys.size < this.#limit)) {
       this.#keys.add(key);
-      this.#changed.set(key, object);
+      this.#changed.set(key, this.#changed.get(key)?.overwrite(object) ?? new PendingObject(object));
     } else if (isCreated) {
       this.#unread += 1;
     }
@@ -152,7 +153,7 @@ export class RangeContents<T> {
     const total = read + this.#unread;
     if (changed.size > 0) {
       [this.#changed, this.#decoding] = [new Map(), changed];
-      await visitInTurns(changed, ([key, stored]) => this.#store(key, stored), decodedAtOnce);
+      await visitInTurns(changed, ([key, pending]) => this.#store(key, pending?.read()), decodedAtOnce);
       this.#decoding = undefined;
     }
     const items: T[] = [];

@@ -133,10 +133,13 @@ export class ObjectReader {
       return;
     }
     const { value, modRevision: revision, version } = kv;
+    // One character rules out most ranges, and is much faster to compare.
+    const initial = key[this.root.length];
     for (const { from, to, kind, contents } of this.#ranges.values()) {
-      if (key >= from && key < to) {
+      if (initial === kind.directory[0] && key >= from && key < to) {
         const isDeleted = type === Event_EventType.DELETE;
-        const object = isDeleted ? undefined : { key, ...placeOf(key, this.root, kind), revision, value };
+        const { namespace, name } = placeOf(key, this.root, kind);
+        const object = isDeleted ? undefined : { key, namespace, name, revision, value };
         contents.apply({ key, revision, isCreated: version === 1, object });
       }
     }
@@ -177,7 +180,7 @@ export class ObjectReader {
       const contents = new RangeContents(createDigester(range, convert), range.limit);
       const { promise: hasFirstPart, resolve } = Promise.withResolvers<void>();
       const isRead = this.#readInTurn(() => this.#readRange(range, contents, resolve));
-      known = { ...keys, kind: range.kind, contents, isRead, hasFirstPart };
+      known = { from: keys.from, to: keys.to, kind: range.kind, contents, isRead, hasFirstPart };
       this.#ranges.set(id, known);
     }
     return known;
