@@ -1,6 +1,7 @@
 import { explainError } from '../../base/errors/explain-error.js';
 import type { ObjectKind } from '../objects/kind.js';
 import type { ObjectPage, ObjectSource, ObjectWatchMessage } from '../objects/object-source.js';
+import { type BatchedChange, FloodBatches } from './flood-batches.js';
 import { limitOf, TailModel, type TailSelectors, tailedKinds } from './tail-model.js';
 
 export interface ReadCost {
@@ -57,7 +58,7 @@ export class TailFollower {
   readonly #cutKinds = new Set<ObjectKind>();
   /** Ends when the models may change again. */
   #hold: Promise<void> | undefined;
-  /** The changes that have arrived during a hold, from `#nextChange` on. */
+  /** The changes that have arrived during a hold or in a batch, from `#nextChange` on. */
   #changes: (() => void)[] = [];
   #nextChange = 0;
 
@@ -173,7 +174,7 @@ export class TailFollower {
 
   /** Resolves when changes were lost, or the signal is aborted. */
   async #watch(model: TailModel, revision: number): Promise<void> {
-    const { source, namespace, signal } = this.#options;
+    const { source, namespace, signal, sleep } = this.#options;
     if (signal.aborted) {
       return;
     }
@@ -182,8 +183,15 @@ export class TailFollower {
     signal.addEventListener('abort', () => resolve(), { signal: ending.signal });
     this.#cutKinds.clear();
     for (const kind of tailedKinds) {
+      const batches = new FloodBatches({
+        sleep,
+        onBatch: (changes, receivedMs) => this.#takeBatch(model, kind, changes, receivedMs),
+      });
+      ending.signal.addEventListener('abort', () => batches.flush());
       const listener = (message: ObjectWatchMessage): void => {
-        this.#take(model, kind, message);
+        if (message.kind !== 'changes' || !batches.take(message.changes, message.receivedMs)) {
+          this.#take(model, kind, message);
+        }
         if (message.kind === 'lost') {
           ending.abort();
           resolve();
@@ -194,6 +202,22 @@ export class TailFollower {
       source.watch({ kind, namespace }, revision, listener, ending.signal);
     }
     await promise.finally(() => ending.abort());
+  }
+
+  #takeBatch(
+    model: TailModel,
+    kind: ObjectKind,
+    changes: readonly BatchedChange[],
+    receivedMs: number,
+  ): void {
+    for (const change of changes) {
+      this.#changes.push(() =>
+        typeof change === 'string'
+          ? model.delete(kind, change, receivedMs)
+          : model.put(kind, change.read(), receivedMs, true),
+      );
+    }
+    void this.#catchUp();
   }
 
   #take(model: TailModel, kind: ObjectKind, message: ObjectWatchMessage): void {

@@ -153,7 +153,7 @@ export class TailModel {
 
   /**
    * @param receivedMs when the change arrived; undefined for an object that was read
-   * @param isEstimated true for a past change, whose time is too coarse to measure a pod's start
+   * @param isEstimated true for a past or batched change, whose time is too coarse to measure a pod's start
    */
   put(kind: ObjectKind, stored: StoredObject, receivedMs?: number, isEstimated = false): void {
     const { key, namespace, name } = stored;

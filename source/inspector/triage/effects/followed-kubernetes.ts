@@ -60,6 +60,8 @@ const retryMs = 30_000;
 const reportAgeMaxMs = 30_000;
 /** The pause between two verdicts, for each node: 10 s for 5,000 nodes, whose leases all rules go through. */
 const pauseForNodeMs = 2;
+/** Each verdict decodes the objects that have changed, so verdicts are rarer in a flood. */
+const floodPause = { forChangeMs: 0.5, maxMs: 5_000 } as const;
 
 /**
  * Keeps the verdict about one Kubernetes up to date. It reads the objects once, and then takes their changes from the
@@ -83,6 +85,7 @@ export class FollowedKubernetes {
   #isCritical = false;
   #hostAskedMs = 0;
   #judgedMs = 0;
+  #unjudgedChanges = 0;
   #retriedMs: number;
   #latestRun = 0;
   #reportedRun = 0;
@@ -102,6 +105,7 @@ export class FollowedKubernetes {
       : new RegistryFeed(services, root, {
           signal,
           onEvent: (event) => {
+            this.#unjudgedChanges += 1;
             this.#reader.apply(event);
             surveys.noteEvent(event, root);
           },
@@ -136,7 +140,8 @@ export class FollowedKubernetes {
     if (this.#stage === 'following' && getStorageSurveys(this.#services).isDue(this.#hostObservations)) {
       this.#survey().catch(this.#owner.fail);
     }
-    if (wasSilent || nowMs - this.#judgedMs >= pauseForNodeMs * evidence.nodeLeases.read) {
+    const floodMs = Math.min(floodPause.maxMs, floodPause.forChangeMs * this.#unjudgedChanges);
+    if (wasSilent || nowMs - this.#judgedMs >= Math.max(floodMs, pauseForNodeMs * evidence.nodeLeases.read)) {
       this.#judge().catch(this.#owner.fail);
     }
   }
@@ -191,6 +196,7 @@ export class FollowedKubernetes {
   /** Asks etcd only for what it has not read before. A run takes many turns, and reports unless a later run has. */
   async #judge(): Promise<KubernetesEvidence> {
     this.#latestRun += 1;
+    this.#unjudgedChanges = 0;
     const [run, stage, services] = [this.#latestRun, this.#stage, this.#services];
     const { objects, pods } = await this.#readObjects(stage !== 'judging');
     const [hostObservations, gaps] = [this.#hostObservations, this.#gaps];

@@ -204,6 +204,50 @@ describe('the follower of pods', () => {
     assert.equal(follower.model?.pods.size, 0);
   });
 
+  test('after a flood, has the model of the final objects, and is live again', async (t) => {
+    const seed = testSeed();
+    t.diagnostic(`TEST_SEED=${seed}`);
+    const random = seededRandom(seed);
+    const source = new FakeObjects([], nowMs);
+    const periodEnds: (() => void)[] = [];
+    const follower = await follow(source, periodEnds);
+    const evicted = replica('web-a1-evicted', 0, {
+      conditions: [condition('DisruptionTarget', 'True', nowMs, { reason: 'EvictionByEvictionAPI' })],
+    });
+    const busy = replica('web-a1-evicted', 0, {});
+    const flood = (): void => {
+      for (let index = 0; index < 3_000; index += 1) {
+        source.write(busy);
+      }
+      source.deliver();
+    };
+    const put = t.mock.method(TailModel.prototype, 'put');
+    flood();
+    for (let period = 0; period < 5; period += 1) {
+      flood();
+      periodEnds.pop()?.();
+      await settle();
+    }
+    assert.equal(put.mock.callCount(), 1, 'a flood that lasts is shown, and its pod is decoded once');
+    source.write(evicted);
+    source.delete(evicted.key);
+    source.write(busy);
+    source.deliver();
+    await changeRandomly(source, random);
+    source.deliver();
+    periodEnds.pop()?.();
+    await settle();
+    source.write(replica('web-a1-later', 0, {}));
+    source.deliver();
+    const fresh = await follow(new FakeObjects(source.list(), nowMs));
+    assert.deepEqual(follower.model?.pods, fresh.model?.pods);
+    assert.deepEqual(
+      follower.model?.gonePods.map(({ name }) => name),
+      ['web-a1-evicted'],
+    );
+    assert.deepEqual(periodEnds, []);
+  });
+
   test('keeps a bounded number of objects, and says so', () => {
     const [kind] = tailedKinds;
     assert.ok(kind);
