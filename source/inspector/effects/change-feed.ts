@@ -26,6 +26,11 @@ export class ChangeFeed {
     services.signal.addEventListener('abort', () => this.#close(), { once: true });
   }
 
+  /** A new listener gets all changes after this revision. Undefined unless the watch is running. */
+  get revision(): number | undefined {
+    return this.#state?.kind === 'created' ? this.#state.revision : undefined;
+  }
+
   /** @returns a function that removes the listener. */
   listen(listener: Listener): () => void {
     this.#listeners.add(listener);

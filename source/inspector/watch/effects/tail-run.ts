@@ -7,7 +7,9 @@ import { TailFollower } from '../../../kubernetes/tail/follow.js';
 import { TailSelection } from '../../../kubernetes/tail/selection.js';
 import { pacePictures, surveyModel, TailPicture } from '../../../kubernetes/tail/tail-picture.js';
 import type { TailLayout } from '../../../kubernetes/tail/workload-lines.js';
+import { changeFeed } from '../../effects/change-feed.js';
 import { getDecryptingClient } from '../../effects/decrypting-client.js';
+import { joinFeed } from '../../effects/join-feed.js';
 import { runInTurns } from '../../effects/run-in-turns.js';
 import type { Services } from '../../effects/services.js';
 import { createSleep } from '../../effects/sleep.js';
@@ -89,8 +91,9 @@ export class TailRun {
         'No Kubernetes objects were found in this etcd. Press w for the list of changes.',
       );
     }
+    const client = getDecryptingClient(services);
     this.#follower = new TailFollower({
-      source: new EtcdObjects(getDecryptingClient(services), root),
+      source: new EtcdObjects({ kv: client.kv, watch: joinFeed(client, changeFeed(services)) }, root),
       namespace: this.namespace,
       signal,
       nowMs: () => services.nowMs(),
