@@ -49,7 +49,7 @@ const markingObserver = new PerformanceObserver((list) => noteCollections(list.g
 function boundYoungHeap(): void {
   let grows = true;
   const observer = new PerformanceObserver(() => {
-    const mayGrow = (findYoungSpace()?.space_size ?? 0) < youngBytesMax;
+    const mayGrow = (findYoungSpace()?.space_size ?? 0) < (isRelaxed ? floodYoungBytesMax : youngBytesMax);
     if (mayGrow === grows) {
       return;
     }
@@ -95,12 +95,22 @@ export function collectOnMainThread(): void {
   }
 }
 
+/**
+ * After a long read, V8 would allocate the objects of the same code in the old generation for good. Each later change
+ * would then stay in memory, with its response, until a full collection.
+ */
+export function allocateYoung(): void {
+  tuneHeap('--no-allocation-site-pretenuring');
+}
+
 const floodGrowthPercent = 150;
+/** The changes that wait for a tick are garbage before they have survived two collections. */
+const floodYoungBytesMax = 32_000_000;
 let isRelaxed = false;
 
 /**
  * A flood of pod changes would cause a full collection every second, which key presses wait for. While it lasts, about
- * 50 MB more make them rare and short.
+ * 100 MB more make them rare and short.
  */
 export function relaxHeap(isFlood: boolean): void {
   if (isBounded && isFlood !== isRelaxed) {
