@@ -10,6 +10,8 @@ import { KindCatalog } from '../../source/kubernetes/objects/catalog.js';
 import { EtcdObjects } from '../../source/kubernetes/objects/etcd-objects.js';
 import type { ObjectKind } from '../../source/kubernetes/objects/kind.js';
 import { tableOf } from '../../source/kubernetes/objects/tables/table.js';
+import { readNodes } from '../../source/triage/kubernetes/collect.js';
+import { ObjectReader } from '../../source/triage/kubernetes/read-objects.js';
 import { findEtcd } from '../support/etcd/etcd-binaries.js';
 import { encodeNode, nodeNameOf } from '../support/kubernetes/stored-nodes.js';
 import { encodePod, podNameOf, podNamespaceOf } from '../support/kubernetes/stored-pods.js';
@@ -50,6 +52,8 @@ export const kubeGet: Bench = {
         report(all);
       }
       await compareCommands(endpoint, report);
+      await put(client, createNodes(5_000));
+      report(await compareReadiness(client, endpoint));
       await put(client, createPods(5_000, manyPods));
       report({
         what: `memory of kube get with ${manyPods} pods`,
@@ -180,6 +184,34 @@ async function compareCommands(endpoint: string, report: Report): Promise<void> 
   } as const;
   report({ ...row, peer: median(plainMs), peerName: 'etcdscope get --prefix' });
   report({ ...row, peer: median(etcdctlMs), peerName: 'etcdctl get --prefix' });
+}
+
+/** Times triage's read of the nodes in this process, without the start of the program and its other probes. */
+async function compareReadiness(client: EtcdClient, endpoint: string): Promise<BenchRow> {
+  const { etcdctl = '' } = findEtcd('3.6') ?? {};
+  const [ours, peer]: [number[], number[]] = [[], []];
+  for (let round = 0; round < rounds; round += 1) {
+    peer.push(
+      await measureRun(etcdctl, ['get', '--prefix', '/registry/minions/', `--endpoints=${endpoint}`]),
+    );
+    const start = performance.now();
+    const reader = new ObjectReader(new EtcdObjects(client, '/registry/'), new AbortController().signal);
+    const { items } = await readNodes(reader);
+    ours.push(performance.now() - start);
+    if (items.length !== 5_000) {
+      throw new Error(`only ${items.length} nodes`);
+    }
+  }
+  return {
+    what: 'triage reads 5,000 nodes',
+    ours: median(ours),
+    peer: median(peer),
+    peerName: 'etcdctl get --prefix',
+    unit: 'ms',
+    better: 'less',
+    goal: { must: 3, aim: 3 },
+    note: `the first read took ${Math.round(ours[0] ?? 0)} ms`,
+  };
 }
 
 function measureRun(program: string, args: readonly string[]): Promise<number> {

@@ -4,21 +4,16 @@ import { compareTexts } from '../../base/collections.js';
 import { visitInTurns } from '../../base/steps.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
-import type { KubeMap } from '../../kubernetes/codec/tree.js';
-import type { StoredObject } from '../../kubernetes/objects/object-source.js';
 import { ratePod } from '../../kubernetes/objects/tables/pods.js';
 import type { Census, ShortWorkload, UnhealthyNode, UnhealthyPod } from './check.js';
 import { findClusterTime } from './cluster-time.js';
 import { readShortWorkloads } from './collect.js';
-import { type KubernetesEvidence, type NodeEvidence, nodesMax, type ReadObjects } from './evidence.js';
+import type { KubernetesEvidence, NodeEvidence, ReadObjects } from './evidence.js';
 import { findSuperseded, type NotReadyPod } from './not-ready-pods.js';
-import { nodeFields, readNode } from './object-evidence.js';
 import { Ranking } from './ranking.js';
-import { type ObjectReader, rangeOf } from './read-objects.js';
+import type { ObjectReader } from './read-objects.js';
 import { findSilentNodes } from './rules/nodes.js';
 
-/** Kubernetes supports 5,000. */
-const countedNodesMax = 10_000;
 const worstMax = 20;
 
 function createCensus<Item>(
@@ -120,21 +115,9 @@ function findNodeFault({ conditions }: NodeEvidence): string | undefined {
   return holding.includes('Ready') ? faultConditions.find((type) => holding.includes(type)) : 'NotReady';
 }
 
-function readFaultyNode(object: KubeMap, stored: StoredObject): readonly NodeEvidence[] {
-  const node = readNode(object, stored);
-  return findNodeFault(node) === undefined ? [] : [node];
-}
-
 /** Also counts nodes with an old lease, because a Node stays Ready while no controller manager works. */
-export async function countNodes(
-  reader: ObjectReader,
-  evidence: KubernetesEvidence,
-): Promise<Census<UnhealthyNode>> {
-  const { nodes, nodeLeases } = evidence;
-  const reading =
-    nodeLeases.total <= nodesMax && nodes.read === nodes.total
-      ? nodes
-      : await reader.read(rangeOf('nodes', nodeFields, countedNodesMax), readFaultyNode);
+export async function countNodes(evidence: KubernetesEvidence): Promise<Census<UnhealthyNode>> {
+  const reading = evidence.nodes;
   const faults = new Map(reading.items.map((node) => [node.name, findNodeFault(node)]));
   for (const { name } of findSilentNodes(evidence)) {
     faults.set(name, faults.get(name) === 'NotReady' ? 'NotReady' : 'silent');

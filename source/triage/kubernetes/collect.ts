@@ -9,14 +9,12 @@ import { observe } from '../collect/observe.js';
 import { findValue } from '../etcd/probe-result.js';
 import { examineServices } from '../host-probes/start/supervisor/kubelet.js';
 import { readBackends } from './backends.js';
-import { findClusterTime, findOldLeases } from './cluster-time.js';
+import { findClusterTime } from './cluster-time.js';
 import { selectEndpoint } from './endpoint/select.js';
 import { readEssentials } from './essentials.js';
 import {
   isComplete,
   type KubernetesEvidence,
-  type NodeEvidence,
-  nodesMax,
   type ReadObjects,
   type StorageEvidence,
   type WebhookEvidence,
@@ -64,6 +62,8 @@ import {
 
 /** Objects of each kind that one probe reads at most. */
 export const readMax = {
+  /** Kubernetes supports 5,000. */
+  nodes: 10_000,
   leases: 10_000,
   configurations: 500,
   namespaces: 5_000,
@@ -256,14 +256,13 @@ export async function readObjectEvidence(reader: ObjectReader, podsMax: number, 
 }
 
 async function readHeartbeats(reader: ObjectReader, occasion: ProbeFacts) {
-  const [aliveApiServers, systemLeases, nodeLeases] = await Promise.all([
+  const [aliveApiServers, systemLeases, nodeLeases, nodes] = await Promise.all([
     reader.read({ kind: masterLeases, fields: [], limit: readMax.configurations }, (_, { name }) => [name]),
     readSystemLeases(reader),
     readLeases(reader, 'kube-node-lease'),
+    readNodes(reader),
   ]);
-  const heartbeats = { ...occasion, aliveApiServers, systemLeases, nodeLeases };
-  const silent = findOldLeases(nodeLeases.items, heartbeats).map(({ name }) => name);
-  return { ...heartbeats, nodes: await readNodes(reader, nodeLeases.total, silent) };
+  return { ...occasion, aliveApiServers, systemLeases, nodeLeases, nodes };
 }
 
 /** Reads what extends the API server, and the services behind that. */
@@ -349,6 +348,9 @@ async function readOwnHost(
   return items.some((fingerprint) => found.authorities.includes(fingerprint)) ? found : undefined;
 }
 
+export const readNodes = (reader: ObjectReader) =>
+  reader.read(rangeOf('nodes', nodeFields, readMax.nodes), readNode);
+
 const readLeases = (reader: ObjectReader, namespace: string) =>
   reader.read(rangeOf('leases', leaseFields, readMax.leases, namespace), readLease);
 
@@ -364,17 +366,6 @@ const readSystemLeases = (reader: ObjectReader) =>
   readEach(['kube-system', ...(isOpenShift(reader.root) ? ['openshift-kube-scheduler'] : [])], (namespace) =>
     readLeases(reader, namespace),
   );
-
-/** Nodes are large, so in a large cluster only the nodes with an old lease are read. */
-function readNodes(
-  reader: ObjectReader,
-  count: number,
-  silent: readonly string[],
-): Promise<ReadObjects<NodeEvidence>> {
-  const range = rangeOf('nodes', nodeFields, nodesMax);
-  const read = (name?: string) => reader.read({ ...range, name }, readNode);
-  return count <= nodesMax ? read() : readEach(silent.length <= nodesMax ? silent : [], read);
-}
 
 /**
  * Reads the system pods. It keeps the mirror pods of the control plane, and the pods that are unhealthy or will be if

@@ -37,10 +37,6 @@ export interface KubernetesEvidence {
   readonly systemLeases: ReadObjects<LeaseEvidence>;
   /** One for each node. */
   readonly nodeLeases: ReadObjects<LeaseEvidence>;
-  /**
-   * In a cluster of more than `nodesMax` nodes, only the nodes whose lease is old. Empty if more than
-   * `nodesMax` leases are old.
-   */
   readonly nodes: ReadObjects<NodeEvidence>;
   /** Pods of `kube-system` and of the namespaces of network plugins that are unhealthy. */
   readonly pods: ReadObjects<PodEvidence>;
@@ -370,9 +366,6 @@ export interface LoggedFault {
   /** A Unix socket that the line calls missing. */
   readonly socket: string | undefined;
 }
-
-/** Nodes are large objects, so no more of them are read. */
-export const nodesMax = 200;
 
 /** Objects of one kind, as far as they were read. */
 export interface ReadObjects<T> {

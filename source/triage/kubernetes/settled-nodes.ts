@@ -22,7 +22,7 @@ function listRenewedLeases(evidence: KubernetesEvidence): readonly LeaseEvidence
   );
 }
 
-/** Leaves out nodes that are silent, not ready, cordoned or new. A large cluster has only the leases to go by. */
+/** Leaves out nodes that are silent, not ready, cordoned or new. For an unread Node, its lease decides. */
 export function listSettledNodes(evidence: KubernetesEvidence): readonly string[] {
   const { judgedAtMs } = findClusterTime(evidence);
   const nodes = new Map(evidence.nodes.items.map((node) => [node.name, node]));

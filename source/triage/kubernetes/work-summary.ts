@@ -3,7 +3,7 @@
 import { formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { findClusterTime } from './cluster-time.js';
-import { isComplete, type KubernetesEvidence, nodesMax, type PodTally } from './evidence.js';
+import { isComplete, type KubernetesEvidence, type PodTally } from './evidence.js';
 import { formatNames } from './finding.js';
 
 /** `nodes 3 of 3 ready · pods 9 of 17 not ready`. Undefined without nodes and pods, or if their status is stale. */
@@ -26,8 +26,8 @@ function describeShare(notReady: number, all: number): string {
   return all === 0 ? 'none' : `${share} ${notReady === 0 ? 'ready' : 'not ready'}`;
 }
 
-function describeNodes({ nodes, nodeLeases }: KubernetesEvidence): string {
-  if (nodeLeases.total > nodesMax || !isComplete(nodes)) {
+function describeNodes({ nodes }: KubernetesEvidence): string {
+  if (!isComplete(nodes)) {
     return 'not counted';
   }
   const notReady = nodes.items.filter(

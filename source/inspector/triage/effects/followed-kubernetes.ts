@@ -152,7 +152,7 @@ export class FollowedKubernetes {
 
   async #begin(): Promise<void> {
     const asking = this.#askHost();
-    const judging = this.#judge().then((evidence) => countNodes(this.#reader, evidence));
+    const judging = this.#judge();
     // The reader takes ranges in order, so the pods wait for the small kinds, and not for the frame with the verdict.
     const reads = [readPodsSoFar(this.#reader, podsMax), readShortWorkloads(this.#reader)] as const;
     const counting = Promise.all([judging, ...reads]).then(async () => {
@@ -194,7 +194,7 @@ export class FollowedKubernetes {
   }
 
   /** Asks etcd only for what it has not read before. A run takes many turns, and reports unless a later run has. */
-  async #judge(): Promise<KubernetesEvidence> {
+  async #judge(): Promise<void> {
     this.#latestRun += 1;
     this.#unjudgedChanges = 0;
     const [run, stage, services] = [this.#latestRun, this.#stage, this.#services];
@@ -210,7 +210,7 @@ export class FollowedKubernetes {
       ...sumUpReads(this.#reader, getStorageSurveys(services).getEvidence(hostObservations)),
     };
     const counts = {
-      nodes: pods && (await countNodes(this.#reader, evidence)),
+      nodes: pods && (await countNodes(evidence)),
       pods: pods && (await countPods(pods.reading, pods.atMs)),
       workloads: pods && (await countWorkloads(this.#reader, evidence)),
     };
@@ -238,7 +238,6 @@ export class FollowedKubernetes {
         isReading: stage !== 'following' || pods?.reading.isUnfinished === true,
       });
     }
-    return evidence;
   }
 
   async #readObjects(withWorkloads: boolean) {

@@ -4,7 +4,12 @@ import { etcdscopeCommand, hostCommand } from '../../../etcd/distributions/typed
 import { listJoining } from '../../etcd/joining.js';
 import { buildStep, defineRule, joinAdvice, reportOk, type Verdict } from '../../finding.js';
 import { findClusterTime } from '../cluster-time.js';
-import { type AddonProof, type EssentialsEvidence, type KubernetesEvidence, nodesMax } from '../evidence.js';
+import {
+  type AddonProof,
+  type EssentialsEvidence,
+  isComplete,
+  type KubernetesEvidence,
+} from '../evidence.js';
 import { formatNames, type KubernetesVerdict, thisHost } from '../finding.js';
 import { showProgram } from '../host-commands.js';
 import { findRecentStart, hasJustStarted } from '../host-state.js';
@@ -45,10 +50,6 @@ function judgeEssentials(evidence: KubernetesEvidence): readonly KubernetesVerdi
     : verdicts;
 }
 
-/** In a large cluster, only some nodes are read. */
-const hasAllNodes = ({ nodes, nodeLeases }: KubernetesEvidence): boolean =>
-  nodes.problem === undefined && nodes.items.length === nodes.total && nodeLeases.total <= nodesMax;
-
 function judgeOwnNode(evidence: KubernetesEvidence): KubernetesVerdict<Code> | undefined {
   const name = evidence.host?.node?.name;
   // The files of this host say nothing about the past.
@@ -57,7 +58,7 @@ function judgeOwnNode(evidence: KubernetesEvidence): KubernetesVerdict<Code> | u
   if (
     name === undefined ||
     !isExpected ||
-    !hasAllNodes(evidence) ||
+    !isComplete(evidence.nodes) ||
     evidence.nodes.items.some((node) => node.name === name)
   ) {
     return undefined;
@@ -84,7 +85,7 @@ function judgeOwnNode(evidence: KubernetesEvidence): KubernetesVerdict<Code> | u
 function judgeMembers(evidence: KubernetesEvidence): Verdict<Code> | undefined {
   const { etcd, nodes, systemLeases, probedAtMs } = evidence;
   const hasNode = (name: string): boolean => nodes.items.some((node) => node.name === name);
-  if (!etcd?.membership.known || !hasAllNodes(evidence) || !etcd.members.some(({ name }) => hasNode(name))) {
+  if (!etcd?.membership.known || !isComplete(nodes) || !etcd.members.some(({ name }) => hasNode(name))) {
     return undefined;
   }
   const isEstablished = (name: string): boolean =>

@@ -11,10 +11,10 @@ import { buildStep, defineRule, joinAdvice, reportInGrace, reportOk, type Verdic
 import { findClusterTime, findOldLeases } from '../cluster-time.js';
 import {
   type DiskShortage,
+  isComplete,
   type KubernetesEvidence,
   type LeaseEvidence,
   type NodeEvidence,
-  nodesMax,
 } from '../evidence.js';
 import { formatNames, thisHost } from '../finding.js';
 import { showKubelet } from '../host-commands.js';
@@ -62,8 +62,7 @@ export function findSilentNodes(evidence: KubernetesEvidence): readonly LeaseEvi
     : undefined;
   const silent = findOldLeases(evidence.nodeLeases.items, evidence).filter(({ name }) => name !== starting);
   const names = new Set(evidence.nodes.items.map(({ name }) => name));
-  const isUnread = silent.length > nodesMax || evidence.nodes.problem !== undefined;
-  return isUnread ? silent : silent.filter(({ name }) => names.has(name));
+  return isComplete(evidence.nodes) ? silent.filter(({ name }) => names.has(name)) : silent;
 }
 
 /**

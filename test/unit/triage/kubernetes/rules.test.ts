@@ -208,6 +208,15 @@ test('silent nodes of a large cluster are counted, however many they are', async
   assert.deepEqual(await cluster(300), ['node-not-reporting, 300, 502, 12m']);
 });
 
+test('the readiness of each node of the largest supported cluster is judged', async () => {
+  const down = { status: 'False', message: 'container runtime is down' };
+  const objects = Array.from({ length: 4_998 }, (_, index) => [
+    node(`x${index}`, index % 2 === 0 ? {} : down),
+    lease('kube-node-lease', `x${index}`),
+  ]);
+  assert.deepEqual(await figuresOf(kubernetesWith(objects.flat())), ['node-not-ready, 2499']);
+});
+
 test('a node that is lost together with its lease is not ready', async () => {
   const lost = node('worker-9', { status: 'Unknown', message: 'Kubelet stopped posting node status.' });
   assert.deepEqual(await codesOf(kubernetesWith([lost])), ['node-not-ready']);
