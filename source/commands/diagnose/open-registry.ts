@@ -14,11 +14,11 @@ import type { Invocation } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';
 import { ProgressLine } from '../shared/progress.js';
 
-/** `brief` reads few pods and Deployments, and surveys the stored values only if the API server fails. */
+/** `brief` reads fewer pods and workloads, and surveys the stored values only if the API server fails. */
 export type Depth = 'brief' | 'full';
 
 const podsMax = 10_000;
-const briefWorkMax = 300;
+const briefWorkMax = 3_000;
 
 /** Undefined if etcd has no objects of Kubernetes. */
 export async function openRegistry(

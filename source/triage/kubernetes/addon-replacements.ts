@@ -6,16 +6,16 @@
 import { filterAsync } from '../../base/collections.js';
 import { type KubeMap, listAt, textAt, textsAt, valueAt } from '../../kubernetes/codec/tree.js';
 import { isComplete, type ObjectName } from './evidence.js';
-import { type ObjectReader, rangeOf } from './read-objects.js';
+import { type RangeReader, rangeOf } from './read-objects.js';
 
 const system = 'kube-system';
-const listedMax = 1_000;
+const listedMax = 10_000;
 
 const dnsServers = /(?:core|kube-)dns(?!.*autoscaler)/u;
 /** Network plugins that can do the work of kube-proxy. */
 const proxies = /kube-proxy|cilium|calico-node|kube-router|antrea|ovn|loxilb/u;
 
-async function listByName(reader: ObjectReader, kinds: readonly string[], pattern: RegExp) {
+async function listByName(reader: RangeReader, kinds: readonly string[], pattern: RegExp) {
   const lists = await Promise.all(
     kinds.map((kind) =>
       reader.read(rangeOf(kind, [], listedMax), (_, { namespace, name }) => [{ namespace, name }]),
@@ -26,7 +26,7 @@ async function listByName(reader: ObjectReader, kinds: readonly string[], patter
     : undefined;
 }
 
-export const listDnsServers = (reader: ObjectReader): Promise<readonly ObjectName[] | undefined> =>
+export const listDnsServers = (reader: RangeReader): Promise<readonly ObjectName[] | undefined> =>
   listByName(reader, ['Deployment', 'DaemonSet'], dnsServers);
 
 export const isKnownDnsServer = ({ name }: ObjectName): boolean => dnsServers.test(name);
@@ -37,7 +37,7 @@ export const isKnownDnsServer = ({ name }: ObjectName): boolean => dnsServers.te
  * @param kubeletConfiguration as kubeadm stores it; empty if it is unknown
  */
 export async function listDnsServices(
-  reader: ObjectReader,
+  reader: RangeReader,
   kubeletConfiguration: string,
 ): Promise<readonly ObjectName[] | undefined> {
   const listed = /^clusterDNS:\n(?: *- .*\n?)+/mu.exec(kubeletConfiguration)?.[0] ?? '';
@@ -69,14 +69,14 @@ export async function listDnsServices(
  * Lists the DaemonSets that may replace kube-proxy. A plugin is left out only if its configuration shows that it relies
  * on kube-proxy.
  */
-export async function listProxies(reader: ObjectReader): Promise<readonly ObjectName[] | undefined> {
+export async function listProxies(reader: RangeReader): Promise<readonly ObjectName[] | undefined> {
   const plugins = await listByName(reader, ['DaemonSet'], proxies);
   return plugins && filterAsync(plugins, async (plugin) => !(await needsKubeProxy(reader, plugin)));
 }
 
 const containers = 'spec.template.spec.containers';
 
-async function needsKubeProxy(reader: ObjectReader, { namespace, name }: ObjectName): Promise<boolean> {
+async function needsKubeProxy(reader: RangeReader, { namespace, name }: ObjectName): Promise<boolean> {
   const read = async (kind: string, field: string, named: string): Promise<KubeMap | undefined> =>
     (await reader.read({ ...rangeOf(kind, [field], 1, namespace), name: named }, (object) => [object]))
       .items[0];
@@ -113,7 +113,7 @@ async function needsKubeProxy(reader: ObjectReader, { namespace, name }: ObjectN
   }
 }
 
-async function isFelixWithoutBpf(reader: ObjectReader): Promise<boolean> {
+async function isFelixWithoutBpf(reader: RangeReader): Promise<boolean> {
   const range = rangeOf('Node', ['spec.bpfEnabled'], listedMax);
   const kind = { ...range.kind, directory: 'crd.projectcalico.org/felixconfigurations/' };
   const list = await reader.read({ ...range, kind }, (felix) => [

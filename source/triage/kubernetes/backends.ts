@@ -5,7 +5,7 @@ import type { BackendEvidence, ReadObjects, ServiceName } from './evidence.js';
 import { type ObjectReader, rangeOf } from './read-objects.js';
 
 /** More services than this are not looked up. */
-const servicesMax = 100;
+const servicesMax = 500;
 const slicesMax = 1_000;
 /** The most Services that are read to find the name of a missing Service in another namespace. */
 const searchedMax = 5_000;
@@ -31,7 +31,16 @@ export async function readBackends(
       return Promise.all(group.map((service) => judgeService(reader, service, slices)));
     }),
   );
-  return addOtherNamespaces(reader, found.flat());
+  const unread = unique.slice(servicesMax).map(
+    (service): BackendEvidence => ({
+      service,
+      state: 'unknown',
+      waiting: 0,
+      ports: [],
+      otherNamespaces: [],
+    }),
+  );
+  return addOtherNamespaces(reader, [...found.flat(), ...unread]);
 }
 
 async function addOtherNamespaces(

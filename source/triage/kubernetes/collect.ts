@@ -65,9 +65,9 @@ export const readMax = {
   /** Kubernetes supports 5,000. */
   nodes: 10_000,
   leases: 10_000,
-  configurations: 500,
-  namespaces: 5_000,
-  certificateRequests: 1_000,
+  configurations: 5_000,
+  namespaces: 10_000,
+  certificateRequests: 10_000,
   events: 2_000,
   /** A command prints nothing until it has read them. The inspector reads more, while it shows the rest. */
   pods: 10_000,

@@ -3,7 +3,7 @@
 import { type KubeMap, listAt, mapAt, textAt } from '../../kubernetes/codec/tree.js';
 import type { AddonProof, EssentialsEvidence } from './evidence.js';
 import { timeAt } from './object-evidence.js';
-import { type ObjectReader, rangeOf } from './read-objects.js';
+import { type RangeReader, rangeOf } from './read-objects.js';
 import { readClusterConfiguration } from './upgrade/read-objects.js';
 
 type Reference = readonly [kind: string, name: string, namespace?: string];
@@ -47,7 +47,7 @@ const contentFields: Readonly<Record<string, readonly string[]>> = {
 const hasContent = (object: KubeMap, field: string): boolean =>
   listAt(object, field).length + mapAt(object, field).size > 0;
 
-async function readObject(reader: ObjectReader, [kind, name, namespace]: Reference) {
+async function readObject(reader: RangeReader, [kind, name, namespace]: Reference) {
   const fields = contentFields[kind] ?? [];
   const range = { ...rangeOf(kind, fields, 1, namespace), name };
   const { items, read, problem } = await reader.read(range, (object) => [object]);
@@ -58,7 +58,23 @@ async function readObject(reader: ObjectReader, [kind, name, namespace]: Referen
   return { state: fields.every((field) => hasContent(object, field)) ? 'there' : 'empty', object } as const;
 }
 
-export async function readEssentials(reader: ObjectReader): Promise<EssentialsEvidence> {
+export async function readEssentials(reader: RangeReader): Promise<EssentialsEvidence> {
+  let unread: EssentialsEvidence['unread'];
+  const found = await findEssentials({
+    async read(range, convert) {
+      const reading = await reader.read(range, convert);
+      const { read, total, problem, isEncrypted } = reading;
+      // An encrypted object is known to exist.
+      if (read < total || (problem !== undefined && !isEncrypted)) {
+        unread ??= { read, total, problem };
+      }
+      return reading;
+    },
+  });
+  return { ...found, unread };
+}
+
+async function findEssentials(reader: RangeReader): Promise<EssentialsEvidence> {
   const [{ object }, info] = await Promise.all([
     readObject(reader, kubeadmConfig),
     readObject(reader, clusterInfo),
@@ -112,7 +128,7 @@ function listEndpoints(kubeconfig: string, configuration: string): readonly stri
 }
 
 /** Returns the objects that are missing or empty. Undefined if the group has no object. */
-async function readGroup(reader: ObjectReader, group: readonly Reference[]) {
+async function readGroup(reader: RangeReader, group: readonly Reference[]) {
   const found = await Promise.all(
     group.map(async (reference) => ({ reference, ...(await readObject(reader, reference)) })),
   );
@@ -124,12 +140,12 @@ async function readGroup(reader: ObjectReader, group: readonly Reference[]) {
 }
 
 /** Loads the search for replacements, which most clusters do not need. */
-const loadIfMissing = async (reader: ObjectReader, kind: string, name: string) =>
+const loadIfMissing = async (reader: RangeReader, kind: string, name: string) =>
   (await readObject(reader, [kind, name, system])).state === 'missing'
     ? import('./addon-replacements.js')
     : undefined;
 
-async function listMissingDns(reader: ObjectReader, serviceName: string): Promise<readonly string[]> {
+async function listMissingDns(reader: RangeReader, serviceName: string): Promise<readonly string[]> {
   const [forServer, forService, { object }] = await Promise.all([
     loadIfMissing(reader, 'Deployment', 'coredns'),
     loadIfMissing(reader, 'Service', 'kube-dns'),
@@ -147,11 +163,11 @@ async function listMissingDns(reader: ObjectReader, serviceName: string): Promis
   ];
 }
 
-const tokensMax = 100;
+const tokensMax = 5_000;
 
 /** Lists the tokens for which `cluster-info` has no signature. It keeps only their times, and reads no other Secret. */
 async function listUnsignedTokens(
-  reader: ObjectReader,
+  reader: RangeReader,
   clusterInfo: KubeMap | undefined,
 ): Promise<EssentialsEvidence['unsignedTokens']> {
   const signatures = mapAt(clusterInfo, 'data');

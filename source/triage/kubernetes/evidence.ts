@@ -266,6 +266,8 @@ export type AddonProof = 'binding' | 'configuration';
 export interface EssentialsEvidence {
   /** False if no object shows what an installer has created. */
   readonly isKnown: boolean;
+  /** A read that has failed or reached its limit. A missing object may then go unnoticed. */
+  readonly unread?: Omit<ReadObjects<unknown>, 'items'> | undefined;
   readonly isKubeadm: boolean;
   /** True if kubeadm runs an etcd member on each master. */
   readonly isStacked: boolean;

@@ -261,6 +261,8 @@ export class ObjectReader {
   }
 }
 
+export type RangeReader = Pick<ObjectReader, 'read'>;
+
 function createDigester<T>(range: ReadRange, convert: Convert<T>): (stored: StoredObject) => Digest<T> {
   const { fields, word } = range;
   const selection = range.selection ?? { ...selectFields(['metadata.name', ...fields]), checksRest: true };

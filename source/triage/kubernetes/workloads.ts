@@ -19,7 +19,7 @@ const workloadFields = [
   'status',
 ];
 
-const workloadsMax = 2_000;
+const workloadsMax = 10_000;
 
 export const readWorkloads = (
   reader: ObjectReader,

@@ -2,6 +2,7 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { type Proof, proven, unchecked } from '../../chain/chain.js';
 import type { Rule } from '../../finding.js';
 import type { RuleId } from '../../rule-id.js';
+import { serviceText } from '../backends.js';
 import type { KubernetesEvidence } from '../evidence.js';
 import { apiServerRule } from '../rules/api-server.js';
 import { credentialsRule } from '../rules/credentials.js';
@@ -48,9 +49,16 @@ export const apiServerLink = {
   prove: proveApiServer,
 } as const;
 
+function explainUnreadBackend({ backends }: KubernetesEvidence): Proof | undefined {
+  const unread = backends.find(({ state }) => state === 'unknown');
+  return unread && unchecked(`the endpoints of ${safeText(serviceText(unread.service))} were not read`);
+}
+
 function proveApiServer(evidence: KubernetesEvidence): Proof {
-  const { etcd, host, hostApiServer, aliveApiServers, systemLeases, webhooks } = evidence;
-  const unread = explainUnread(aliveApiServers, systemLeases, webhooks);
+  const { etcd, host, hostApiServer, aliveApiServers, systemLeases, webhooks, conversions } = evidence;
+  const unread =
+    explainUnread({ 'master leases': aliveApiServers, leases: systemLeases, webhooks, CRDs: conversions }) ??
+    explainUnreadBackend(evidence);
   if (unread !== undefined) {
     return unread;
   }

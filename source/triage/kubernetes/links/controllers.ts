@@ -18,7 +18,12 @@ function proveControllers(evidence: KubernetesEvidence): Proof {
   const isOnMaster = etcd !== undefined && host?.node !== undefined && host.isMaster;
   const hasSigns = systemLeases.items.some(({ isApiServer }) => !isApiServer) || (work?.total ?? 0) > 0;
   return (
-    explainUnread(systemLeases, work, namespaces, certificateRequests) ??
+    explainUnread({
+      leases: systemLeases,
+      'pods and Deployments': work,
+      namespaces,
+      CSRs: certificateRequests,
+    }) ??
     explainStale(evidence) ??
     (isOnMaster && evidence.components === undefined ? unchecked('their health was not asked') : undefined) ??
     (hasSigns

@@ -15,9 +15,17 @@ export const essentialsLink = {
 } as const;
 
 function proveEssentials(evidence: KubernetesEvidence): Proof {
-  const { nodeLeases, nodes, pods, workloads, apiServices, essentials } = evidence;
+  const { nodeLeases, nodes, pods, workloads, apiServices, essentials, work } = evidence;
   return (
-    explainUnread(nodeLeases, nodes, pods, workloads, apiServices) ??
+    explainUnread({
+      'node leases': nodeLeases,
+      nodes,
+      'system pods': pods,
+      'system workloads': workloads,
+      APIServices: apiServices,
+      'pods and Deployments': work,
+      ...(essentials?.unread && { 'installed objects': essentials.unread }),
+    }) ??
     explainStale(evidence) ??
     (essentials?.isKnown === true
       ? proven('the nodes report, the system pods run, and no installed object is missing')

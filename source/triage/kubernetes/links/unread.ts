@@ -1,3 +1,4 @@
+import { formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { type Proof, unchecked } from '../../chain/chain.js';
 import { findClusterTime } from '../cluster-time.js';
@@ -5,12 +6,25 @@ import type { KubernetesEvidence, ReadObjects } from '../evidence.js';
 import { isEtcdOut } from '../rules/etcd.js';
 import { hasOtherApiServer, isHostApiServerDown } from '../rules/host-api-server.js';
 
-/** Undefined if all these objects were read. */
-export function explainUnread(...readings: readonly (ReadObjects<unknown> | undefined)[]): Proof | undefined {
-  const problem = readings
-    .map((reading) => (reading === undefined ? 'the objects were not read yet' : reading.problem))
+type Reading = Omit<ReadObjects<unknown>, 'items'>;
+
+/**
+ * Undefined if all these objects were read and decoded. Any other object may have a fault.
+ * @param readings by the plural name of their objects
+ */
+export function explainUnread(readings: Readonly<Record<string, Reading | undefined>>): Proof | undefined {
+  const problem = Object.entries(readings)
+    .map(([what, reading]) => (reading ? describeUnread(what, reading) : 'the objects were not read yet'))
     .find((each) => each !== undefined);
   return problem === undefined ? undefined : unchecked(safeText(problem));
+}
+
+function describeUnread(what: string, { read, total, undecoded = 0, problem }: Reading): string | undefined {
+  const known = read - undecoded;
+  return (
+    problem ??
+    (known < total ? `only ${formatNumber(known)} of ${formatNumber(total)} ${what} were read` : undefined)
+  );
 }
 
 /** Without an API server, the objects show only the past. */

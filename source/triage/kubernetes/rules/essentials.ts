@@ -43,9 +43,9 @@ function judgeEssentials(evidence: KubernetesEvidence): readonly KubernetesVerdi
     judgeKubeadmObjects(essentials),
     judgeTokens(essentials, evidence),
   ].filter((verdict) => verdict !== undefined);
-  const { isKnown, proxyReplacement } = essentials;
+  const { isKnown, proxyReplacement, unread } = essentials;
   const exception = proxyReplacement && ` but kube-proxy, which ${safeText(proxyReplacement)} can replace`;
-  return verdicts.length === 0 && isKnown
+  return verdicts.length === 0 && isKnown && unread === undefined
     ? [reportOk(`no installed object is missing${exception ?? ''}`)]
     : verdicts;
 }
