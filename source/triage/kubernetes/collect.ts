@@ -92,7 +92,7 @@ const openShiftNamespaces = [
 export interface ObjectPorts {
   /** Pods that are read at most of each namespace of Kubernetes itself. Large clusters have thousands. */
   readonly podsMax: number;
-  /** Lowers the number of pods and Deployments of all namespaces that are read. */
+  /** Lowers the number of pods and workloads of all namespaces that are read. */
   readonly workMax?: number;
   /** Decrypts the objects that it reads. */
   readonly source: ObjectSource;
@@ -397,8 +397,8 @@ function readPods(reader: ObjectReader, podsMax: number) {
   );
 }
 
-export async function readShortWorkloads(reader: ObjectReader, namespace?: string) {
-  const reading = await readEach(workloadKinds, (kind) => readWorkloads(reader, kind, namespace));
+export async function readShortWorkloads(reader: ObjectReader, namespace?: string, limit?: number) {
+  const reading = await readEach(workloadKinds, (kind) => readWorkloads(reader, kind, namespace, limit));
   return { ...reading, items: reading.items.filter(({ isUnobserved }) => !isUnobserved) };
 }
 
@@ -413,17 +413,18 @@ export async function readLaterEvidence(reader: ObjectReader, objects: ObjectEvi
   return { workloads, essentials, upgradeCheckedAtMs };
 }
 
-/** Collects the evidence that is in the pods of all namespaces. */
+/** Collects the evidence that is in the pods and workloads of all namespaces. */
 export async function readWorkEvidence(
   reader: ObjectReader,
   objects: ObjectEvidence,
   pods: ReadObjects<NotReadyPod>,
-  deploymentsMax?: number,
+  workloadsMax?: number,
 ) {
-  return {
-    work: await readPendingWork(reader, pods, objects, deploymentsMax),
-    podTally: await tallyPods(pods, findClusterTime(objects).judgedAtMs),
-  };
+  const [work, short] = await Promise.all([
+    readPendingWork(reader, pods, objects, workloadsMax),
+    readShortWorkloads(reader, undefined, workloadsMax),
+  ]);
+  return { work, podTally: await tallyPods(pods, short.items, findClusterTime(objects).judgedAtMs) };
 }
 
 /** The time that a pod may take to start. */

@@ -218,9 +218,14 @@ export const stepMaxMs = { first: 15_000, each: 200 } as const;
 
 /** The pods of all namespaces, as far as they were read. */
 export interface PodTally extends ReadObjects<BlockedGroup> {
-  /** The pods that were read and should run: they have not succeeded, and are neither replaced nor being deleted. */
+  /**
+   * The pods that should run. These are the pods that workloads lack, and the pods that have not succeeded and are
+   * neither replaced nor being deleted.
+   */
   readonly wanted: number;
   readonly notReady: number;
+  /** The Deployments that lack pods because the API server rejects them. */
+  readonly rejected?: readonly WorkloadEvidence[];
   /** The schedulers, apart from the default, that have not acted on a pod which names them. */
   readonly awaitedSchedulers?: readonly string[];
 }

@@ -1,3 +1,4 @@
+import { sumOf } from '../../base/collections.js';
 import { visitInTurns } from '../../base/steps.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { isBeingDeleted } from '../../kubernetes/codec/deletion.js';
@@ -15,7 +16,7 @@ import {
 import { guessWorkloadOfObject } from '../../kubernetes/tail/pod-facts.js';
 import { groupBlockedPods, readBlockedPod } from './blocked-pods.js';
 import type { UnhealthyPod } from './check.js';
-import type { BlockedPod, PodTally, ReadObjects } from './evidence.js';
+import type { BlockedPod, PodTally, ReadObjects, WorkloadEvidence } from './evidence.js';
 import { timeAt } from './object-evidence.js';
 import { readPodWork, type WaitingObject } from './pending-work.js';
 import { type ObjectReader, rangeOf } from './read-objects.js';
@@ -135,11 +136,16 @@ export async function findSuperseded(pods: readonly NotReadyPod[]): Promise<(pod
     phase === 'Failed' && !isDeleted && (hasReplicaSet || (succeededMs.get(job) ?? 0) > createdMs);
 }
 
-export async function tallyPods(pods: ReadObjects<NotReadyPod>, nowMs: number): Promise<PodTally> {
+/** @param short the workloads that lack pods */
+export async function tallyPods(
+  pods: ReadObjects<NotReadyPod>,
+  short: readonly WorkloadEvidence[],
+  nowMs: number,
+): Promise<PodTally> {
   const isSuperseded = await findSuperseded(pods.items);
   const blocked: BlockedPod[] = [];
   const schedulers = new Set<string>();
-  let notReady = 0;
+  let notReady = sumOf(short, ({ desired, existing }) => desired - existing);
   await visitInTurns(pods.items, (pod) => {
     notReady += Number(pod.phase !== 'Succeeded' && !pod.isDeleted && !isSuperseded(pod));
     if (pod.awaitedScheduler !== undefined) {
@@ -155,6 +161,7 @@ export async function tallyPods(pods: ReadObjects<NotReadyPod>, nowMs: number): 
     items: await groupBlockedPods(blocked, nowMs),
     wanted: ready + notReady,
     notReady,
+    rejected: short.filter(({ failure }) => failure !== undefined),
     ...(schedulers.size > 0 && { awaitedSchedulers: [...schedulers].sort() }),
   };
 }

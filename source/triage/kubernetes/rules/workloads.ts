@@ -14,13 +14,23 @@ import type { BlockedGroup, BlockedPod, KubernetesEvidence, PodCount } from '../
 import { formatNames } from '../finding.js';
 import { isEtcdOut } from './etcd.js';
 import { judgeNodes } from './nodes.js';
+import { judgeRejectedPods } from './rejected-pods.js';
 
 const code = 'workloads-blocked';
 type Blockage = Verdict<typeof code>;
 
-export const workloadsRule = defineRule('workloads', 'nodes', [code], judgeWorkloads, {
-  all: ['blames-no-file'],
-});
+export const workloadsRule = defineRule(
+  'workloads',
+  'nodes',
+  [code],
+  (evidence: KubernetesEvidence): readonly Blockage[] => [
+    ...judgeRejectedPods(evidence, many),
+    ...judgeWorkloads(evidence),
+  ],
+  {
+    all: ['blames-no-file'],
+  },
+);
 
 /** Any large cluster has a few workloads with the same mistake, so the share of all pods counts too. */
 const many = { workloads: 3, share: 0.25 } as const;
