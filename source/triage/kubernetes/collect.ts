@@ -51,6 +51,7 @@ import type { ProbeStorage } from './probe-storage.js';
 import { ObjectReader, rangeOf } from './read-objects.js';
 import { isEtcdOut } from './rules/etcd.js';
 import { findKubeletFault } from './rules/host-services.js';
+import { identifyWorkload } from './rules/system-pods.js';
 import { readControlPlanePod, readUpgradeCheck } from './upgrade/read-objects.js';
 import {
   addFailure,
@@ -241,9 +242,12 @@ export async function readObjectEvidence(reader: ObjectReader, podsMax: number, 
     ),
   ]);
   const { judgedAtMs } = findClusterTime(heartbeats);
-  const items = pods.items.flatMap(({ unhealthy }) =>
-    unhealthy === undefined || podTable.isHealthy(unhealthy.object, judgedAtMs) ? [] : [unhealthy.pod],
-  );
+  const healthy = Map.groupBy(pods.items, ({ healthyWorkload }) => healthyWorkload);
+  const items = pods.items
+    .flatMap(({ unhealthy }) =>
+      unhealthy === undefined || podTable.isHealthy(unhealthy.object, judgedAtMs) ? [] : [unhealthy.pod],
+    )
+    .map((pod) => ({ ...pod, healthyReplicas: healthy.get(identifyWorkload(pod))?.length ?? 0 }));
   const controlPlanePods = pods.items.flatMap(({ mirror }) => mirror ?? []);
   return {
     ...heartbeats,
@@ -369,12 +373,13 @@ const readSystemLeases = (reader: ObjectReader) =>
 
 /**
  * Reads the system pods. It keeps the mirror pods of the control plane, and the pods that are unhealthy or will be if
- * they stay as they are.
+ * they stay as they are. For a healthy pod, it keeps only the name of the workload.
  */
 function readPods(reader: ObjectReader, podsMax: number) {
   const fields = [
     'metadata.creationTimestamp',
     'metadata.deletionTimestamp',
+    'metadata.ownerReferences.kind',
     'spec.containers.name',
     'spec.containers.image',
     'spec.initContainers.name',
@@ -387,12 +392,13 @@ function readPods(reader: ObjectReader, podsMax: number) {
   return readEach(listSystemNamespaces(reader), (namespace) =>
     reader.read(rangeOf('pods', fields, podsMax, namespace), (object, stored) => {
       // A pod in the phase Failed has been replaced, and only its record is left.
-      const isSettled =
-        textAt(object, 'status', 'phase') === 'Failed' ||
-        podTable.isHealthy(object, Number.POSITIVE_INFINITY);
-      const unhealthy = isSettled ? undefined : { object, pod: readPod(object, stored) };
-      const mirror = readControlPlanePod(object, stored);
-      return (unhealthy ?? mirror) ? [{ unhealthy, mirror }] : [];
+      const isOver = textAt(object, 'status', 'phase') === 'Failed';
+      const isHealthy = podTable.isHealthy(object, Number.POSITIVE_INFINITY);
+      return {
+        unhealthy: isOver || isHealthy ? undefined : { object, pod: readPod(object, stored) },
+        healthyWorkload: isHealthy ? identifyWorkload(stored) : undefined,
+        mirror: readControlPlanePod(object, stored),
+      };
     }),
   );
 }

@@ -442,6 +442,12 @@ export interface PodEvidence extends ObjectName {
   readonly message: string;
   /** How the container ended the last time, such as `Error, exit code 1`. */
   readonly lastEnd: string;
+  /** The last transition of its Ready condition, and the last restart of a container. */
+  readonly unreadySinceMs?: number | undefined;
+  readonly restartedAtMs?: number | undefined;
+  readonly isOfDaemonSet?: boolean;
+  /** The number of healthy pods of its workload. */
+  readonly healthyReplicas?: number;
 }
 
 export type CreateFailure = Pick<ConditionEvidence, 'reason' | 'message'>;

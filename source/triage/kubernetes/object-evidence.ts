@@ -115,6 +115,13 @@ export function readPod(object: KubeMap, { namespace, name }: StoredObject): Pod
       textAt(object, 'status', 'message') ||
       (unmet?.message ?? ''),
     lastEnd: describeEnd(container),
+    unreadySinceMs:
+      readConditions(object).find(({ type, status }) => type === 'Ready' && status !== 'True')?.sinceMs ||
+      undefined,
+    restartedAtMs: Date.parse(summarizePod(object).lastRestart) || undefined,
+    isOfDaemonSet: listAt(object, 'metadata', 'ownerReferences').some(
+      (owner) => textAt(owner, 'kind') === 'DaemonSet',
+    ),
   };
 }
 

@@ -1,14 +1,14 @@
 import { type Group, listGroups } from '../../../base/collections.js';
-import { formatAge, formatCount, formatNumber } from '../../../base/text/quantities.js';
+import { formatAge, formatCount, formatNumber, hourMs, minuteMs } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { etcdscopeCommand, hostCommand } from '../../../etcd/distributions/typed-command.js';
 import { type Advice, defineRule, reportOk, type Verdict } from '../../finding.js';
 import { isProblem } from '../../severity.js';
 import { findClusterTime } from '../cluster-time.js';
-import type { KubernetesEvidence, PodEvidence, WorkloadEvidence } from '../evidence.js';
+import type { KubernetesEvidence, ObjectName, PodEvidence, WorkloadEvidence } from '../evidence.js';
 import { formatNames } from '../finding.js';
 import { isThisNode } from '../host-commands.js';
-import { findOwnNodeName, hasJustStarted } from '../host-state.js';
+import { findComponent, findOwnNodeName, hasJustStarted } from '../host-state.js';
 import { explainLostLease, isControllerSilent } from './controllers.js';
 import { blameNetworkPods, isFailingNetworkPod, startingStatus } from './network-pods.js';
 import { findSilentNodes, judgeNodes } from './nodes.js';
@@ -28,7 +28,14 @@ export const systemPodsRule = defineRule('system-pods', 'nodes', codes, judgeSys
 /** Reports pods of Kubernetes itself that crash, wait or are missing. Pods on a silent node are reported with their node. */
 function judgeSystemPods(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
   const silent = new Set(findSilentNodes(evidence).map(({ name }) => name));
-  const pods = evidence.pods.items.filter((pod) => !silent.has(pod.node) && !isRestarting(pod, evidence));
+  const unhealthy = evidence.pods.items.filter(
+    (pod) => !silent.has(pod.node) && !isRestarting(pod, evidence),
+  );
+  const settled = omitChangingNodes(unhealthy, evidence);
+  const recent = new Set(
+    listGroups(settled, identifyWorkload).flatMap((group) => listRecent(group, evidence)),
+  );
+  const pods = settled.filter((pod) => !recent.has(pod));
   const missing = judgeSystemWorkloads(evidence);
   if (pods.length === 0 && missing.length === 0) {
     const { read, undecoded = 0, items } = evidence.pods;
@@ -36,7 +43,7 @@ function judgeSystemPods(evidence: KubernetesEvidence): readonly Verdict<Code>[]
     return healthy === 0 ? [] : [reportOk(`${formatCount(healthy, 'system pod')} healthy`)];
   }
   // Pods of one workload have the same problem. A message may name the pod, and so differ.
-  const groups = listGroups(pods, (pod) => `${pod.namespace}/${workloadOf(pod.name)} ${pod.status}`);
+  const groups = listGroups(pods, (pod) => `${identifyWorkload(pod)} ${pod.status}`);
   return [
     ...missing,
     ...groups.map((group) => {
@@ -60,19 +67,62 @@ const findOwnProgram = (group: Group<PodEvidence>, evidence: KubernetesEvidence)
     group.some(({ name }) => name === `${program}-${findOwnNodeName(evidence)}`),
   )?.program;
 
+/** A new node pulls all its images, and may install drivers. */
+const joinMs = 10 * minuteMs;
+
+const isWaiting = ({ status }: PodEvidence): boolean =>
+  startingStatus.test(status) || status === 'Running' || status === 'Unknown';
+
+/** Leaves out the pods of DaemonSets that still start on a node which joins an older cluster. */
+function omitChangingNodes(
+  pods: readonly PodEvidence[],
+  evidence: KubernetesEvidence,
+): readonly PodEvidence[] {
+  const { judgedAtMs } = findClusterTime(evidence);
+  const nodes = evidence.nodes.items;
+  const young = nodes.filter(({ createdAtMs }) => judgedAtMs - createdAtMs < joinMs);
+  const joining = new Set(young.length < nodes.length ? young.map(({ name }) => name) : []);
+  return pods.filter((pod) => !(joining.has(pod.node) && pod.isOfDaemonSet && isWaiting(pod)));
+}
+
+/**
+ * Lists the pods of one workload that were ready a moment ago. A workload that has lost most of several replicas gets no
+ * grace period, and neither does a controller that has lost its lease.
+ */
+function listRecent(group: Group<PodEvidence>, evidence: KubernetesEvidence): readonly PodEvidence[] {
+  const { judgedAtMs } = findClusterTime(evidence);
+  const isMostlyDown = group.length > Math.max(1, group[0].healthyReplicas ?? 0);
+  const hasLostLease =
+    findComponent(evidence, findOwnProgram(group, evidence) ?? '')?.lostLeaseAtMs !== undefined;
+  return isMostlyDown || hasLostLease
+    ? []
+    : group.filter((pod) => isWaiting(pod) && judgedAtMs - (pod.unreadySinceMs ?? 0) < restartMs);
+}
+
 const restartMs = 120_000;
 
 /** After a reboot, the pods of this host are old but start again. A pod that crashes has another status. */
-const isRestarting = ({ node, status }: PodEvidence, evidence: KubernetesEvidence): boolean =>
-  node === findOwnNodeName(evidence) &&
-  (startingStatus.test(status) || ['Running', 'Unknown', 'Completed'].includes(status)) &&
+const isRestarting = (pod: PodEvidence, evidence: KubernetesEvidence): boolean =>
+  pod.node === findOwnNodeName(evidence) &&
+  (isWaiting(pod) || pod.status === 'Completed') &&
   hasJustStarted(evidence, 'kubelet', restartMs);
 
 /** `coredns-7d4b9c8f5b-x2x7k` → `coredns`, `kube-proxy-x2x7k` → `kube-proxy`. */
-export const workloadOf = (name: string): string => name.replace(/(?:-[a-f0-9]{6,10})?-[a-z0-9]{5}$/u, '');
+const workloadOf = (name: string): string => name.replace(/(?:-[a-f0-9]{6,10})?-[a-z0-9]{5}$/u, '');
+
+export const identifyWorkload = ({ namespace, name }: ObjectName): string =>
+  `${namespace}/${workloadOf(name)}`;
+
+/** Restarts from long before the pod became unready do not explain its state. */
+function omitOldRestarts(pod: PodEvidence): PodEvidence {
+  const { unreadySinceMs = 0, restartedAtMs = Infinity } = pod;
+  return isWaiting(pod) && unreadySinceMs - restartedAtMs > hourMs
+    ? { ...pod, restarts: 0, lastEnd: '' }
+    : pod;
+}
 
 function reportPods(group: Group<PodEvidence>, evidence: KubernetesEvidence): Verdict<Code> {
-  const [first] = group;
+  const first = omitOldRestarts(group[0]);
   const { namespace, name, status, restarts, container, message, lastEnd } = first;
   const names = group.map((pod) => safeText(pod.name));
   const state = safeText(status);

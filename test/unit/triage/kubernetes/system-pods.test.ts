@@ -1,0 +1,74 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { dayMs } from '../../../../source/base/text/quantities.js';
+import { isProblem } from '../../../../source/triage/severity.js';
+import { type FakeObject, judgeFake } from '../../../support/kubernetes/fake-kubernetes.js';
+import {
+  crashing,
+  kubernetesWith,
+  minuteMs,
+  neverStarted,
+  node,
+  nowMs,
+  pod,
+  timeBefore,
+} from '../../../support/kubernetes/objects.js';
+
+const findProblems = async (...objects: readonly FakeObject[]) =>
+  (await judgeFake(kubernetesWith(objects), nowMs)).filter(({ severity }) => isProblem(severity));
+
+const listCodes = async (...objects: readonly FakeObject[]) =>
+  (await findProblems(...objects)).map(({ code }) => code);
+
+const amend = (object: FakeObject, metadata: object): FakeObject => ({
+  ...object,
+  metadata: { ...object.metadata, ...metadata },
+});
+
+const unreadyFor = (ageMs: number) => ({
+  conditions: [{ type: 'Ready', status: 'False', lastTransitionTime: timeBefore(ageMs) }],
+});
+
+const daemon = (status: object, number = 0) =>
+  amend(pod(`agent-0000${number}`, status, 'worker-1'), {
+    ownerReferences: [{ kind: 'DaemonSet', name: 'agent' }],
+  });
+
+test('the grace period of an old pod begins when it becomes unready, and covers no crash loop', async () => {
+  assert.deepEqual(await listCodes(daemon(unreadyFor(5_000))), []);
+  assert.deepEqual(await listCodes(daemon(unreadyFor(3 * minuteMs))), ['system-pod-not-ready']);
+  assert.deepEqual(await listCodes(daemon({ ...unreadyFor(5_000), ...crashing('agent') })), [
+    'system-pod-failing',
+  ]);
+});
+
+test('a workload that loses most of its replicas is reported at once', async () => {
+  const unready = [0, 1].map((number) => daemon(unreadyFor(5_000), number));
+  assert.deepEqual(await listCodes(...unready, daemon({}, 2)), ['system-pod-not-ready']);
+  assert.deepEqual(await listCodes(...unready, daemon({}, 2), daemon({}, 3)), []);
+});
+
+test('a restart is evidence only if it is close to the fault', async () => {
+  const describe = async (ageMs: number) => {
+    const lastState = { terminated: { exitCode: 137, reason: 'OOMKilled', finishedAt: timeBefore(ageMs) } };
+    const containerStatuses = [{ name: 'agent', restartCount: 12, state: { running: {} }, lastState }];
+    const [finding = assert.fail()] = await findProblems(
+      daemon({ ...unreadyFor(5 * minuteMs), containerStatuses }),
+    );
+    return finding.evidence;
+  };
+  assert.match(await describe(5 * minuteMs), /OOMKilled.*12 restarts/u);
+  assert.doesNotMatch(await describe(200 * dayMs), /OOMKilled|restarts/u);
+});
+
+test('a DaemonSet may start slowly on a joining node, but not forever, and not in a new cluster', async () => {
+  const join = (name: string, minutes: number) =>
+    amend(node(name), { creationTimestamp: timeBefore(minutes * minuteMs) });
+  const starting = daemon(neverStarted('ContainerCreating', ''));
+  assert.deepEqual(await listCodes(join('worker-1', 4), starting), []);
+  assert.deepEqual(await listCodes(join('worker-1', 11), starting), ['system-pod-pending']);
+  assert.deepEqual(await listCodes(join('master-1', 5), join('worker-1', 4), starting), [
+    'system-pod-pending',
+  ]);
+  assert.deepEqual(await listCodes(join('worker-1', 4), daemon(crashing('agent'))), ['system-pod-failing']);
+});
