@@ -7,8 +7,8 @@ import { median } from './support/statistics.js';
 
 const rounds = 9;
 const masters = Number(process.env['ETCDSCOPE_MASTERS'] ?? 1);
-/** The aims are ratios to release a45f4baf. */
-const aims = { triage: 0.6, 'triage --kubernetes': 0.6, 'triage -w json': 0.6, 'kube triage': 0.5 };
+/** The aims are ratios to release 23c60e38. */
+const aims = { triage: 0.6, 'triage --kubernetes': 0.6, 'triage -w json': 0.6, 'kube triage': 0.6 };
 const baseline = '/usr/local/bin/etcdscope-baseline';
 
 export const triage: Bench = {
@@ -39,7 +39,7 @@ export const triage: Bench = {
         peerName: 'baseline',
         unit: 'ms',
         better: 'less',
-        goal: { must: 1.25, aim },
+        goal: { must: 1.1, aim },
       });
     }
   },

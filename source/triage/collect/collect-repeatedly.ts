@@ -26,7 +26,8 @@ export interface RepeatPorts extends WritePorts {
 }
 
 const probeCount = 3;
-const pauseMs = 200;
+/** The time from the start of one repeated probe to the start of the next. */
+const intervalMs = 200;
 /**
  * Latency is always measured for a second, because a member that stalls once a second is fast in between, and its
  * metrics may not show the stalls. After one stall, the measurement continues for `stallFollowUpMs`.
@@ -100,9 +101,12 @@ async function sampleCluster(
   await readingMetrics;
   const leftMs = latencyWindowMs - early.length * roundIntervalMs;
   const measuring = mayContinue() ? probeLatency(ports, evidence, leftMs) : [];
+  let pauseMs = intervalMs;
   while (mayContinue() && evidence.history.probes < probeCount) {
     await ports.pause(pauseMs);
     evidence = await probeOnce(ports, evidence);
+    // Two samples in the same moment would show a short fault twice.
+    pauseMs = Math.max(intervalMs / 2, intervalMs - Math.max(0, evidence.durationMs));
   }
   let latencyRounds = [...early, ...(await measuring)];
   if (mayContinue() && hasStall(latencyRounds)) {

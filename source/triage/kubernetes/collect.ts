@@ -137,17 +137,14 @@ export async function collectKubernetesEvidence(ports: ProbePorts): Promise<Kube
   const probedAtMs = nowMs();
   const reader = new ObjectReader(source, signal);
   const [objects, hostObservations] = await Promise.all([
-    readObjectEvidence(reader, ports.podsMax, { probedAtMs }).then(async (first) => ({
-      ...first,
-      ...(await readLaterEvidence(reader, first)),
-      // The survey reuses the last read of a kind, so the read of all namespaces comes last.
-      ...(await readWorkEvidence(
-        reader,
-        first,
-        await readAllPods(reader, ports.workMax ?? readMax.pods),
-        ports.workMax,
-      )),
-    })),
+    readObjectEvidence(reader, ports.podsMax, { probedAtMs }).then(async (first) => {
+      // The survey reuses the last read of a kind, so each kind is read in the system namespaces first.
+      const [later, pods] = await Promise.all([
+        readLaterEvidence(reader, first),
+        readAllPods(reader, ports.workMax ?? readMax.pods),
+      ]);
+      return { ...first, ...later, ...(await readWorkEvidence(reader, first, pods, ports.workMax)) };
+    }),
     ports.hostObservations ?? probeKubernetesHost(reader, ports),
   ]);
   const { readiness, log } = hostObservations.hostApiServer ?? {};
