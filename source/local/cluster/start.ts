@@ -1,6 +1,8 @@
 import { readdir } from 'node:fs/promises';
 import path from 'node:path';
 import { readBoundedFile, smallFileBytesMax } from '../../../node-core/shared/bounded-read.js';
+import { errorCode } from '../../../node-core/shared/disk-error.js';
+import { errorMessage } from '../../../node-core/shared/error-message.js';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { findFreePorts } from '../free-port.js';
 import { makeTemporaryData } from '../temporary-data.js';
@@ -59,8 +61,14 @@ async function readPlaces(directory: string): Promise<readonly MemberPorts[] | u
   let text: string;
   try {
     text = String(await readBoundedFile(file, smallFileBytesMax));
-  } catch {
-    return undefined;
+  } catch (error) {
+    if (errorCode(error) === 'ENOENT') {
+      return undefined;
+    }
+    throw new ExpectedError(
+      `Cannot read ${file} (${errorCode(error) ?? errorMessage(error)}): make it readable, or choose another --data-dir`,
+      { cause: error },
+    );
   }
   try {
     const places: readonly MemberPorts[] = JSON.parse(text);
