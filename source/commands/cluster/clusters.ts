@@ -29,7 +29,7 @@ import type { CommandIo, FlagValues } from '../shared/command.js';
 import { fullCommandFlags, replaceUser } from '../shared/command-flags.js';
 import { openClient } from '../shared/connection.js';
 import { createHistoryOpener } from '../shared/history/opener.js';
-import { addHostKnowledge, addLogin } from '../shared/host-knowledge.js';
+import { addHostKnowledge, withUser } from '../shared/host-knowledge.js';
 import { createKeyringOpener } from '../shared/keyring.js';
 import { acceptsConnections, probeLoopback } from '../shared/reachability.js';
 
@@ -198,7 +198,7 @@ async function openCluster(
   signal: AbortSignal,
 ): Promise<OpenedCluster> {
   signal.throwIfAborted();
-  const client = await openClient(login ? addLogin(options, login) : options);
+  const client = await openClient(login ? withUser(options, login) : options);
   try {
     await probeCluster(client, signal);
     return {

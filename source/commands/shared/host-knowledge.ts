@@ -63,7 +63,7 @@ const canGuessMembers = ({ user, endpoints }: ConnectOptions): boolean =>
   user === undefined || endpoints.every((url) => url.startsWith('https:'));
 
 /** Sets the user of options that `addHostKnowledge` has returned. */
-export function addLogin(options: ConnectOptions, user: UserCredentials): ConnectOptions {
+export function withUser(options: ConnectOptions, user: UserCredentials): ConnectOptions {
   const next = { ...options, user };
   return canGuessMembers(next) === canGuessMembers(options) ? next : { ...next, readKnownMembers: undefined };
 }

@@ -20,7 +20,7 @@ const clauseEnd = /[,;.] |(?<!\\)\n|(?<![\w/.-])etcdscope /u;
 const quotedWord = /(?<!\S)'[^'\n]*'(?:\\''[^'\n]*')*/gu;
 
 /** Leaves out a flag that the command has, such as the password file of a user from a variable. */
-const formatLogin = (login: readonly string[], command: string): string =>
+const formatLoginFor = (login: readonly string[], command: string): string =>
   login
     .filter((word) => !command.includes(word.replace(/=.*/su, '=')))
     .map((word) => ` ${shellWord(safeText(word))}`)
@@ -32,7 +32,7 @@ export const addLogin = (line: string, login: readonly string[] = []): string =>
     const end = index + length;
     return ownLogin.test(text.slice(index, end))
       ? text
-      : text.slice(0, end) + formatLogin(login, text.slice(index, end)) + text.slice(end);
+      : text.slice(0, end) + formatLoginFor(login, text.slice(index, end)) + text.slice(end);
   }, line);
 
 /** A sentence does not show where its command ends, so the flags follow the command's name. */
@@ -43,6 +43,6 @@ export function addLoginInText(text: string, login: readonly string[] = []): str
     const [rest = ''] = mask.slice(end).split(clauseEnd, 1);
     return ownLogin.test(command + rest)
       ? result
-      : result.slice(0, end) + formatLogin(login, rest) + result.slice(end);
+      : result.slice(0, end) + formatLoginFor(login, rest) + result.slice(end);
   }, text);
 }

@@ -104,7 +104,7 @@ function leaveDialog(state: ContextsState): ContextsStep {
   return step(relisted.state, [{ type: 'stop-connecting' }, ...relisted.effects]);
 }
 
-function nameCluster(state: ContextsState, evidence: ClusterEvidence): ContextsState {
+function noteClusterName(state: ContextsState, evidence: ClusterEvidence): ContextsState {
   const given = state.facts?.contextName ?? '';
   const alias = findHostAlias(given, evidence);
   const confirmation =
@@ -142,7 +142,7 @@ export const reduceContexts: Reduce<ContextsState, ContextsEvent, ContextsEffect
     case 'session-started':
       return step({ ...state, facts: event.facts, confirmation: event.facts.contextName });
     case 'cluster-judged':
-      return followAccess(nameCluster(state, event.evidence), event.evidence);
+      return followAccess(noteClusterName(state, event.evidence), event.evidence);
     case 'write-wanted':
       return askPermission(state, event);
     case 'login-wanted':
