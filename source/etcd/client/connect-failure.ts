@@ -74,7 +74,7 @@ function describeFailure(address: EndpointAddress, failure: ConnectFailure): Fai
       );
     case 'silent':
       return unreachableFailure(
-        `accepts connections but stays silent for ${formatSeconds(failure.boundMs)}: the process there may be stuck, or is not etcd.`,
+        `accepts connections but stays silent for ${formatSeconds(failure.boundMs)}: the process there may be stuck or at its limit on connections, or is not etcd.`,
       );
     case 'closed':
       return unreachableFailure('closes connections at once: check that it is etcd, and read its log.');

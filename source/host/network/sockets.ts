@@ -3,9 +3,9 @@
 import { readdir, readFile, readlink } from 'node:fs/promises';
 import { endianness } from 'node:os';
 import { noteFailedRead, tryRead } from '../failed-reads.js';
-import { listPids, readKernelFile } from '../kernel-files.js';
+import { findCounter, listPids, readKernelFile } from '../kernel-files.js';
 import { findInconclusiveCode } from '../probe-budget.js';
-import { canonicalHost } from './address-syntax.js';
+import { canonicalHost, isWildcard } from './address-syntax.js';
 
 export interface ListeningSocket {
   readonly host: string;
@@ -62,9 +62,38 @@ export async function listHostsAtPort(wanted: number): Promise<readonly string[]
   const addresses = (await listSockets())
     .filter(({ port, state }) => port === wanted && state !== listenState)
     .flatMap(({ local, remote }) => [local, remote])
-    // A wildcard listener shows IPv4 clients as ::ffff:ADDRESS.
-    .map((hex) => hex.replace(/^0{16}(?:FFFF0000|0000FFFF)/u, ''));
+    .map(unmapAddress);
   return [...new Set(addresses)].map(parseAddress);
+}
+
+/** A wildcard listener shows IPv4 clients as ::ffff:ADDRESS. */
+const unmapAddress = (hex: string): string => hex.replace(/^0{16}(?:FFFF0000|0000FFFF)/u, '');
+
+/** The connections from one address to a listener. */
+export interface ClientConnections {
+  readonly host: string;
+  /** Includes the connections that wait in the backlog. */
+  readonly count: number;
+  readonly accepted: number;
+}
+
+/** Counts the connections of a listener by the client's address, the largest count first. */
+export async function countConnections(listener: ListeningSocket): Promise<readonly ClientConnections[]> {
+  // A socket has an inode only while a process has it open.
+  const isAccepted = ({ inode }: { readonly inode: string | undefined }): boolean => inode !== '0';
+  const atPort = (await listSockets())
+    .filter(({ port, state }) => port === listener.port && state !== listenState)
+    .filter((socket) => socket.state === establishedState || isAccepted(socket));
+  const own = [...Map.groupBy(atPort, ({ local }) => local)].flatMap(([local, sockets]) =>
+    isWildcard(listener.host) || parseAddress(local) === listener.host ? sockets : [],
+  );
+  return [...Map.groupBy(own, ({ remote }) => unmapAddress(remote))]
+    .map(([remote, all]) => ({
+      host: parseAddress(remote),
+      count: all.length,
+      accepted: all.filter(isAccepted).length,
+    }))
+    .toSorted((one, other) => other.count - one.count);
 }
 
 /** True when a connection to a local port is established. */
@@ -104,6 +133,15 @@ export async function readProcess(pid: number): Promise<HostProcess> {
   // Read last, so that the other fields are complete if the process is not exiting.
   const line = await readKernelFile(`/proc/${pid}/cmdline`);
   return { pid, name, args: line.split('\0').slice(1, -1), isExiting: line === '', cgroup, openFiles };
+}
+
+/** Counts the open files of a process, and reads its soft limit on them. Undefined if either cannot be read. */
+export async function readFileUse(
+  pid: number,
+): Promise<{ readonly open: number; readonly limit: number } | undefined> {
+  const limit = findCounter(await readKernelFile(`/proc/${pid}/limits`), 'Max open files');
+  const names = await tryRead(`/proc/${pid}/fd`, (path) => readdir(path));
+  return limit === 0 || names === undefined ? undefined : { open: names.length, limit };
 }
 
 /** A server opens its listeners and its database early, so they have low numbers. */

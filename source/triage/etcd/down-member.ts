@@ -14,6 +14,7 @@ import type { BrokenPath } from './path-evidence.js';
 import { findFailure, findValue } from './probe-result.js';
 import { findVoters, mayBeHealthy, newestRevision } from './responding-members.js';
 import type { StartCause } from './start/cause.js';
+import { isOutOfConnections } from './start/cause.js';
 import { type DataState, selectCauses } from './start/select-causes.js';
 
 export interface DownMember {
@@ -49,7 +50,9 @@ export function findDownMember(evidence: ClusterEvidence): DownMember | undefine
     return undefined;
   }
   const causes = selectCauses(evidence, data, () => describeData(evidence, { etcd, data }));
-  return { etcd, member, data, causes, isRunning: isListening, manifestProof: evidence.start?.manifestProof };
+  // The kernel drops new connections once the backlog is full.
+  const isRunning = isListening || causes.some(isOutOfConnections);
+  return { etcd, member, data, causes, isRunning, manifestProof: evidence.start?.manifestProof };
 }
 
 /** The commands that stop etcd, and move a misplaced WAL to where etcd looks for it. Empty for any other fault. */

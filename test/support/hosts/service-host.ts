@@ -24,6 +24,7 @@ interface Setup {
   /** Writes the flags into a `--config-file`. */
   readonly isInFile?: boolean;
   readonly uid?: number;
+  readonly openFilesMax?: number;
 }
 
 interface Run {
@@ -148,9 +149,11 @@ function formatFiles(root: string, program: string, setup: Setup): Readonly<Reco
 async function startProgram(
   program: string,
   args: readonly string[],
-  { variables = {}, uid }: Setup,
+  { variables = {}, uid, openFilesMax }: Setup,
 ): Promise<Run> {
-  const child = spawn(program, args, {
+  const limiter = openFilesMax ? ['/bin/sh', '-c', `ulimit -n ${openFilesMax} && exec "$0" "$@"`] : [];
+  const [file = '', ...words] = [...limiter, program, ...args];
+  const child = spawn(file, words, {
     env: variables,
     uid,
     gid: uid,

@@ -6,7 +6,7 @@ import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
 import { findHostEtcd, findServingOnHost, isSilentAtAdvertisedUrl, listOutdatedPeerUrls } from '../host.js';
 import { memberLabel } from '../responding-members.js';
-import { isOfCertificate, type StartCause } from '../start/cause.js';
+import { isOfCertificate, isOutOfConnections, type StartCause } from '../start/cause.js';
 
 const consequences = {
   'member-address-unusable': 'etcd runs, but whatever uses that address cannot reach it',
@@ -59,9 +59,10 @@ function judgeMemberSetup(evidence: ClusterEvidence): readonly Verdict<Code>[] {
     : [reportAdvertised(member)];
 }
 
-/** Other rules report dates, files that cannot be loaded, and the configuration of a member without a leader. */
+/** Other rules report a full port, dates, unusable files, and the configuration of a member without a leader. */
 function isReported({ start, certificateFiles }: ClusterEvidence, cause: StartCause): boolean {
   return (
+    isOutOfConnections(cause) ||
     (cause.concerns === 'configuration' && start?.causes.some(({ id }) => id === cause.id) === true) ||
     (cause.id === 'certificate-expired' && certificateFiles !== undefined) ||
     (cause.id === 'certificate-file' &&

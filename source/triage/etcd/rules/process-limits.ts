@@ -2,16 +2,47 @@ import { formatList } from '../../../base/text/format-list.js';
 import { byteSize, formatNumber, percent } from '../../../base/text/quantities.js';
 import { buildSubject, defineRule, reportOk, type Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
-import { findMemberOnHost } from '../host.js';
-import { findMeasuredMembers } from '../measured-members.js';
+import { findMemberOnHost, findServingOnHost } from '../host.js';
+import { findMeasuredMembers, type MeasuredMember } from '../measured-members.js';
+import { memberLabel } from '../responding-members.js';
+import { isOutOfConnections } from '../start/cause.js';
 
 const filesWarning = 0.8;
 const filesCritical = 0.95;
+/** Each client listener accepts this many connections fewer than the limit (etcd: embed/etcd.go, reservedInternalFDNum). */
+export const reservedFiles = 150;
 
 export const openFilesRule = defineRule('open-files', 'processes', ['open-files-near-limit'], judgeOpenFiles);
 
 function judgeOpenFiles(evidence: ClusterEvidence): readonly Verdict<'open-files-near-limit'>[] {
-  const used = findMeasuredMembers(evidence).flatMap(({ name, metrics: { openFiles, openFilesMax } }) =>
+  const measured = findMeasuredMembers(evidence);
+  const [own, cause] = [
+    findServingOnHost(evidence),
+    evidence.hostChecks?.setup?.causes.find(isOutOfConnections),
+  ];
+  if (own === undefined || cause === undefined) {
+    return judgeFileMetrics(measured);
+  }
+  return [
+    {
+      severity: 'critical',
+      code: 'open-files-near-limit',
+      link: 'member',
+      traits: ['blames-no-file'],
+      subject: memberLabel(own),
+      title: `${memberLabel(own)}: ${cause.title}`,
+      why: 'existing connections continue, but new clients at that address get no response',
+      evidence: cause.evidence,
+      next: cause.next,
+    },
+    ...judgeFileMetrics(measured.filter(({ member }) => member !== own)).filter(
+      ({ severity }) => severity !== 'ok',
+    ),
+  ];
+}
+
+function judgeFileMetrics(measured: readonly MeasuredMember[]): readonly Verdict<'open-files-near-limit'>[] {
+  const used = measured.flatMap(({ name, metrics: { openFiles, openFilesMax } }) =>
     openFiles === undefined || !openFilesMax
       ? []
       : [{ name, openFiles, openFilesMax, ratio: openFiles / openFilesMax }],
@@ -20,7 +51,9 @@ function judgeOpenFiles(evidence: ClusterEvidence): readonly Verdict<'open-files
   if (fullest === undefined) {
     return [];
   }
-  const scarce = used.filter(({ ratio }) => ratio >= filesWarning);
+  const scarce = used.filter(
+    (each) => each.ratio >= filesWarning || each.openFiles >= each.openFilesMax - reservedFiles,
+  );
   if (scarce.length === 0) {
     return [
       reportOk(`${formatNumber(fullest.openFiles)} of ${formatNumber(fullest.openFilesMax)} files open`),
@@ -33,11 +66,11 @@ function judgeOpenFiles(evidence: ClusterEvidence): readonly Verdict<'open-files
       code: 'open-files-near-limit',
       ...buildSubject(names),
       title: `${formatList(names)} ${names.length === 1 ? 'has' : 'have'} used ${percent(fullest.ratio)} of the limit on open files`,
-      why: 'each connection needs a file descriptor. At the limit a member accepts no clients, and cannot reach the others',
+      why: `each connection needs a file descriptor, and a member stops accepting clients about ${reservedFiles} files below the limit`,
       evidence: scarce
         .map((each) => `${each.name} ${formatNumber(each.openFiles)} of ${formatNumber(each.openFilesMax)}`)
         .join(', '),
-      next: 'find out which clients open so many connections (ss -tnp, on the host), and raise the limit of the service (LimitNOFILE)',
+      next: 'find out which clients open so many connections (etcdscope top --by client, on the host). If they need them, raise the limit of the service (LimitNOFILE)',
     },
   ];
 }

@@ -160,7 +160,7 @@ function reportUnreachableVoters(
       ? `clients on this host cannot fail over to ${object}, and etcdscope cannot judge ${object}`
       : `this host cannot reach ${object}, so etcdscope cannot judge ${object}`,
     evidence: describeFailures(hidden),
-    next: `${isOnMember ? `check the firewall and the route to ${formatAddresses(hidden)}` : `run etcdscope on a host that reaches ${formatAddresses(hidden)}, or name more endpoints with --endpoints`}. If that does not help, check etcd on ${host}: ${status}; read its log: ${log}`,
+    next: `${isOnMember ? `run etcdscope triage on ${host}, which shows whether etcd still accepts connections. If it does, check the firewall and the route to ${formatAddresses(hidden)}` : `run etcdscope on a host that reaches ${formatAddresses(hidden)}, or name more endpoints with --endpoints`}. If that does not help, check etcd on ${host}: ${status}; read its log: ${log}`,
   };
 }
 

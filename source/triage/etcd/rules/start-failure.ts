@@ -46,6 +46,7 @@ import {
   isFrozenOrBlocked,
   isMisdirected,
   isOfCertificate,
+  isOutOfConnections,
   isPending,
   needsReplacementData,
   type StartCause,
@@ -111,6 +112,7 @@ function judgeStartFailure(evidence: ClusterEvidence): readonly Verdict<CauseId>
     const steps = addNote(next, remedy?.note ?? '');
     return {
       ...describeCause(cause.id, name),
+      ...(isOutOfConnections(cause) && { traits: ['blames-no-file'] }),
       link: findCauseLink(cause),
       title: `${name} ${describeFailure(down, cause)}: ${cause.title}`,
       why: index === 0 ? describeConsequence(evidence, down, start) : '',

@@ -132,6 +132,8 @@ export type StartCause = {
       readonly steps?: readonly RemedyStep[];
       /** Set if the correction also starts the member. */
       readonly isLastStep?: true;
+      /** Set if etcd runs, and has as many connections as it accepts. */
+      readonly isOutOfConnections?: true;
       /** Set if etcd finds existing data after the correction, although its present directory has none. */
       readonly leadsToData?: true;
       /** Set for an ignored key. It is a cause only if a failure follows from the flag that it leaves unset. */
@@ -250,6 +252,9 @@ export const isPending = ({ id }: StartCause): boolean => id === 'start-pending'
 /** True if the member's process runs, but is frozen or cannot be reached. The member needs no restart. */
 export const isFrozenOrBlocked = ({ id }: StartCause): boolean =>
   id === 'port-blocked' || id === 'process-frozen' || id === 'cgroup-frozen';
+
+export const isOutOfConnections = (cause: StartCause): cause is Correction & { isOutOfConnections: true } =>
+  'isOutOfConnections' in cause;
 
 /** True for the causes that make reads of the disk fail. */
 export const isFailingDisk = (id: FindingCode | undefined): boolean =>

@@ -11,11 +11,12 @@ import { describeSetting } from '../../../../host/setting-sources.js';
 import { adviseFirewall, type Firewall, listFirewalls } from '../../network/firewall.js';
 import { listListeners, listUrls, type Member } from '../member.js';
 import { configurationCause, hostCause, type Result, type Results } from '../result.js';
+import { checkConnectionLimit } from './connection-limit.js';
 
 const timeoutMs = 1_000;
 
 /**
- * Checks the ports for clients and metrics. A port that listens and cannot be reached is behind a firewall.
+ * Checks the ports for clients and metrics. A port that listens and cannot be reached is full, or behind a firewall.
  * @param provenUrls respond already. They are left alone, because etcd logs each bare connection to a TLS port
  */
 export async function checkOwnPorts(member: Member, provenUrls: readonly string[] = []): Promise<Results> {
@@ -34,6 +35,7 @@ export async function checkOwnPorts(member: Member, provenUrls: readonly string[
   const blocked = failed.filter(({ isBlocked }) => isBlocked);
   const unserved = failed.find(({ url }) => !isListening(url));
   return [
+    await checkConnectionLimit(member, sockets),
     blocked.length === 0 ? undefined : reportBlocked(blocked, await listFirewalls(member.host)),
     unserved && reportUnserved(member, unserved.url),
   ];
