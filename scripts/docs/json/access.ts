@@ -85,7 +85,7 @@ export const accessShapes: readonly Shape[] = [
 
 /** The `action` of their plans, and of their lines in the audit log. */
 export const accessActions: readonly string[] = [
-  ...['grant-lease', 'renew-lease', 'revoke-lease', 'enable-auth', 'disable-auth'],
+  ...['grant-lease', 'renew-lease', 'revoke-lease', 'revoke-leases', 'enable-auth', 'disable-auth'],
   ...['add-user', 'delete-user', 'change-password', 'grant-role', 'revoke-role'],
   ...['add-role', 'delete-role', 'grant-permission', 'revoke-permission'],
 ];

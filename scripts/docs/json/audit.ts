@@ -114,8 +114,8 @@ export const auditShape: Shape = {
     [
       'count',
       'number',
-      'number of keys that the step covers or has changed',
-      '`revoke-lease`, `restore-keys`, `change-keys`',
+      'number of keys that the step covers or has changed; for `revoke-leases`, of planned leases',
+      '`revoke-lease`, `revoke-leases`, `restore-keys`, `change-keys`',
     ],
     [
       'keys',

@@ -6,7 +6,9 @@ export type LeaseChange =
   /** `isRepeated`: the command continues to renew the lease after the plan. */
   | { readonly kind: 'renew-lease'; readonly id: bigint; readonly isRepeated: boolean }
   /** `bypasses`: the lease may have keys that Kubernetes keeps. */
-  | { readonly kind: 'revoke-lease'; readonly id: bigint; readonly bypasses: boolean };
+  | { readonly kind: 'revoke-lease'; readonly id: bigint; readonly bypasses: boolean }
+  /** All leases without keys. */
+  | { readonly kind: 'revoke-leases' };
 
 export type UserChange =
   /** A user without a password logs in with a certificate. */

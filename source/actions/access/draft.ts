@@ -2,7 +2,7 @@ import { maskPassword } from '../../base/text/mask-password.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { type CommandFlags, etcdscopeCommand } from '../../etcd/distributions/typed-command.js';
-import type { AccessStep } from '../plans/access-step.js';
+import type { AccessStep, LeasesStep } from '../plans/access-step.js';
 import { type MaintenancePlan, type PlanResult, type RefusedPlan, refusePlan } from '../plans/plan.js';
 import type { AccountReader, AuthState } from './accounts.js';
 
@@ -14,7 +14,7 @@ export interface Draft extends Pick<MaintenancePlan, 'title' | 'happens' | 'undo
   /** The arguments of the same change in etcdctl, without a password. Undefined if they cannot be typed. */
   readonly words: readonly string[] | undefined;
   /** The last step is the wanted change. */
-  readonly steps: readonly AccessStep[];
+  readonly steps: readonly (AccessStep | LeasesStep)[];
 }
 
 export type Drafted = Draft | Exclude<PlanResult, { kind: 'plan' }>;
@@ -25,6 +25,8 @@ export interface DraftContext {
   readonly commandFlags: CommandFlags;
   /** The roots below which an API server may keep its objects. */
   readonly registryRoots: readonly string[];
+  /** Receives the progress of a plan that needs many reads. */
+  readonly onProgress?: (text: string) => void;
 }
 
 export interface AccountContext extends DraftContext, AuthState {

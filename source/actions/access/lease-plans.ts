@@ -12,10 +12,14 @@ import { refusePlan } from '../plans/plan.js';
 import { cautionCheck } from '../plans/plan-checks.js';
 import type { LeaseChange } from './change.js';
 import type { DraftContext, Drafted } from './draft.js';
+import { draftKeylessRevocation } from './keyless-leases.js';
 
 export async function draftLeaseChange(change: LeaseChange, context: DraftContext): Promise<Drafted> {
   if (change.kind === 'grant-lease') {
     return draftGrant(change.ttlSeconds, context);
+  }
+  if (change.kind === 'revoke-leases') {
+    return draftKeylessRevocation(context);
   }
   const lease = await readLease(context.client.lease, change.id, Number.POSITIVE_INFINITY, context.signal);
   if (lease === undefined) {

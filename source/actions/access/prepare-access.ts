@@ -14,7 +14,7 @@ import { draftLeaseChange } from './lease-plans.js';
 import { draftRoleChange } from './role-plans.js';
 import { draftUserChange } from './user-plans.js';
 
-type AccessPorts = ObservePorts & Pick<DraftContext, 'commandFlags' | 'registryRoots'>;
+type AccessPorts = ObservePorts & Pick<DraftContext, 'commandFlags' | 'registryRoots' | 'onProgress'>;
 
 /** Probes the cluster, reads what the change touches, and plans it. */
 export async function prepareAccessChange(
@@ -48,7 +48,7 @@ export async function prepareAccessChange(
   };
 }
 
-const isLeaseChange = (change: AccessChange): change is LeaseChange => change.kind.endsWith('-lease');
+const isLeaseChange = (change: AccessChange): change is LeaseChange => change.kind.includes('-lease');
 
 async function draftChange(change: AccessChange, ports: DraftContext): Promise<Drafted> {
   if (isLeaseChange(change)) {

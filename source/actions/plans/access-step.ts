@@ -1,10 +1,11 @@
 import type { ResponseHeader } from '../../../proto/generated/etcdserverpb.js';
-import type { Effects } from './effects/effect.js';
+import type { CheckBatch, Effects } from './effects/effect.js';
 
 export type AccessAction =
   | 'grant-lease'
   | 'renew-lease'
   | 'revoke-lease'
+  | 'revoke-leases'
   | 'add-user'
   | 'delete-user'
   | 'change-password'
@@ -39,6 +40,23 @@ export interface AccessStep {
     readonly outcome: 'done' | 'failed';
     readonly message: string;
     readonly response?: AccessResponse;
+  }>;
+}
+
+/** Revokes many leases in batches. */
+export interface LeasesStep {
+  readonly kind: 'revoke-leases';
+  readonly count: number;
+  readonly effects: Effects;
+  /** `stop` ends the step after the current batch. */
+  readonly perform: (run: {
+    readonly stop: AbortSignal;
+    readonly onProgress: (text: string) => void;
+    readonly checkBatch: CheckBatch;
+  }) => Promise<{
+    readonly outcome: 'done' | 'failed';
+    readonly mayBeApplied?: boolean;
+    readonly message: string;
   }>;
 }
 

@@ -4,6 +4,7 @@ import type { MaintenancePlan } from './plan.js';
 export function canResume({ action, steps }: MaintenancePlan): boolean {
   return (
     action === 'reclaim' ||
+    action === 'revoke-leases' ||
     action === 'replace-member' ||
     steps.some(({ kind }) => kind === 'await-member' || kind === 'change-keys')
   );

@@ -5,7 +5,7 @@ import type { TypedCommand } from '../../etcd/distributions/typed-command.js';
 import type { ClusterIdentity } from '../../etcd/identity/compare-clusters.js';
 import type { SalvageSection } from '../../local/salvage/text.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import type { AccessAction, AccessStep } from './access-step.js';
+import type { AccessAction, AccessStep, LeasesStep } from './access-step.js';
 import type { CheckBatch, Effects, KeysEffect, PromisedSnapshot } from './effects/effect.js';
 import type { PlanHost } from './effects/host/context.js';
 import type { FileEdit } from './file-edit.js';
@@ -179,6 +179,7 @@ export type PlanStep =
       readonly isAdded: boolean;
     }
   | AccessStep
+  | LeasesStep
   | CopyStep
   | DataStep
   | HostStep

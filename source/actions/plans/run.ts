@@ -136,8 +136,8 @@ function doneText({ action, title }: MaintenancePlan, steps: readonly StepResult
   if (action === 'reclaim') {
     return freedText(steps);
   }
-  // Only the step knows the id of a new lease.
-  return `done: ${(action === 'grant-lease' ? steps[0]?.message : undefined) ?? title}`;
+  // Only the step knows the id of a new lease, and which leases it has kept.
+  return `done: ${(action === 'grant-lease' || action === 'revoke-leases' ? steps[0]?.message : undefined) ?? title}`;
 }
 
 const progressPauseMs = 250;

@@ -160,6 +160,14 @@ const stepKinds: { readonly [Kind in PlanStep['kind']]: StepKind<StepOf<Kind>> }
     auditAction: ({ action }) => action,
     auditDetails: ({ details }) => details,
   },
+  'revoke-leases': {
+    name: () => 'revoke leases',
+    effects: ({ effects }) => effects,
+    perform: (step, run) => step.perform({ ...run, onProgress: reportWords(run) }),
+    auditDetails: ({ count }) => ({ count }),
+    stops: 'in-part',
+    worker: 'program',
+  },
   request: {
     ...oneRequest,
     name: ({ action }) => action.replace('-', ' '),

@@ -60,6 +60,12 @@ export const leaseCommand = createActionCommand(
         description: 'renew the lease once, and exit',
       },
       {
+        name: 'without-keys',
+        type: 'boolean',
+        actions: ['revoke'],
+        description: 'revoke all leases that have no keys, in place of LEASE',
+      },
+      {
         name: 'bypass-kubernetes',
         type: 'boolean',
         actions: ['revoke'],
@@ -72,6 +78,7 @@ export const leaseCommand = createActionCommand(
       'etcdscope lease timetolive 694d8e1f2a3b4c05 --keys': 'show a lease and all its keys',
       'etcdscope lease keep-alive 694d8e1f2a3b4c05 --once': "reset the lease's remaining time to its TTL",
       'etcdscope lease revoke 694d8e1f2a3b4c05 --dry-run': 'show which keys would be deleted with the lease',
+      'etcdscope lease revoke --without-keys --dry-run': 'count the leases that have no keys',
     },
   },
   {
@@ -95,7 +102,7 @@ export const leaseCommand = createActionCommand(
       run: keepAlive,
     },
     revoke: {
-      operands: 'LEASE',
+      operands: '[LEASE]',
       summary: 'revoke a lease, which deletes its keys',
       isChange: true,
       run: revoke,
@@ -182,6 +189,13 @@ function grant(invocation: Invocation): Promise<number> {
 }
 
 function revoke(invocation: Invocation): Promise<number> {
+  const hasLease = invocation.operands.length > 0;
+  if (hasLease === invocation.flags.has('without-keys')) {
+    throw new UsageError('usage: etcdscope lease revoke LEASE, or etcdscope lease revoke --without-keys');
+  }
+  if (!hasLease) {
+    return runChange({ kind: 'revoke-leases' }, invocation);
+  }
   const bypasses = invocation.flags.has('bypass-kubernetes');
   return runChange({ kind: 'revoke-lease', id: parseLease(invocation), bypasses }, invocation);
 }

@@ -16,6 +16,7 @@ import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { findAction } from '../shared/find-action.js';
 import { etcdctlFormats, formatFlag } from '../shared/output/format.js';
 import { createPrinter, type Result } from '../shared/output/printer.js';
+import { withProgress } from '../shared/progress.js';
 
 export interface Action {
   /** As the help shows them: `ROLE KEY [RANGE_END]`. */
@@ -105,12 +106,13 @@ export async function planAndRunChange(
   const { commandFlags, contextName, registryRoot } = target;
   const ports = {
     client,
-    signal: io.signal,
     nowMs: io.now,
     commandFlags,
     registryRoots: likelyRoots(registryRoot),
   };
-  const planned = await prepareAccessChange(ports, change, contextName);
+  const planned = await withProgress(io, (task) =>
+    prepareAccessChange({ ...ports, ...task }, change, contextName),
+  );
   const printer = await loadEtcdctlPrinter(invocation);
   const show =
     showResponse ??

@@ -150,6 +150,7 @@ export type FlagName =
   | 'wait'
   | 'wal-dir'
   | 'watch'
+  | 'without-keys'
   | 'write'
   | 'write-out'
   | 'yes';

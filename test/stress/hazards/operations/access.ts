@@ -8,6 +8,8 @@ import type { Operation } from './operation.js';
 /** It is the same in decimal and hexadecimal. */
 const lease = '7';
 const leaseSeconds = 3_600;
+/** More than one batch. */
+const keylessLeases = Array.from({ length: 40 }, (_, index) => 1_000 + index);
 const newPassword = `${secret}-new`;
 const login = `--user root:${rootPassword}`;
 
@@ -118,6 +120,17 @@ export const accessOperations: readonly Operation[] = [
     key: '/app/session',
     prepare: grantLease,
     expect: () => ({ [`lease ${lease}`]: undefined, 'key /app/session': undefined }),
+  },
+  {
+    name: 'lease revoke --without-keys',
+    line: 'lease revoke --without-keys',
+    async prepare(cell) {
+      await grantLease(cell);
+      for (const id of keylessLeases) {
+        await cell.site.client.call('lease/grant', { ID: id, TTL: leaseSeconds });
+      }
+    },
+    expect: () => Object.fromEntries(keylessLeases.map((id) => [`lease ${id}`, undefined])),
   },
   ...accountOperations.map((operation) => ({ prepare: addAccounts, ...operation })),
 ];

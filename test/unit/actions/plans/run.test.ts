@@ -299,6 +299,7 @@ test('read-only ports refuse every kind of step but a snapshot, before any reque
     'update-member': true,
     'await-member': true,
     'change-access': true,
+    'revoke-leases': true,
     request: true,
     write: true,
     'restore-keys': true,

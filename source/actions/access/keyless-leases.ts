@@ -1,0 +1,124 @@
+/** Plans and runs the revocation of all leases without keys. */
+
+import { explainError } from '../../base/errors/explain-error.js';
+import { formatCount, formatNumber } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import type { LeaseApi } from '../../etcd/client/api.js';
+import { EtcdError, UnknownOutcomeError } from '../../etcd/client/errors.js';
+import { formatSeconds, listLeaseIds, readLease, readLeases } from '../../keyspace/leases/read-lease.js';
+import type { LeasesStep } from '../plans/access-step.js';
+import { noWrites, type WriteVolume } from '../plans/effects/write-volume.js';
+import { cautionCheck } from '../plans/plan-checks.js';
+import { type DraftContext, type Drafted, skipPlan } from './draft.js';
+
+/** The requests of a batch share the syncs of the WAL. A larger batch would delay each revocation after its check. */
+const batchSize = 32;
+const namedTtlsMax = 3;
+
+/** A revocation stores nothing in the database, but it is an entry in the WAL. */
+const measureRevocations = (count: number): WriteVolume => ({ ...noWrites, requestBytes: count * 100 });
+
+export async function draftKeylessRevocation(context: DraftContext): Promise<Drafted> {
+  const { ids, countByTtl, withKeys, unread } = await findKeylessLeases(context);
+  const others = `${formatCount(withKeys, 'lease')} with keys${unread === 0 ? '' : `, and ${formatNumber(unread)} whose keys this user may not read`}`;
+  if (ids.length === 0) {
+    return skipPlan(`there is no lease without keys: etcd has ${others}`);
+  }
+  const ttls = [...countByTtl]
+    .toSorted(([, one], [, other]) => other - one)
+    .slice(0, namedTtlsMax)
+    .map(([ttl, count]) => `${formatSeconds(ttl)} (${formatCount(count, 'lease')})`);
+  return {
+    kind: 'draft',
+    title: `Revoke ${formatCount(ids.length, 'lease')} without keys`,
+    happens: [
+      `Revokes these leases, ${batchSize} at a time. Their most common TTLs: ${ttls.join(', ')}.`,
+      `Keeps ${others}.`,
+      'Reads each lease again right before its revocation, and keeps it if it has got a key.',
+    ],
+    checks: [
+      cautionCheck(
+        'a live client may still hold such a lease: its session ends, and its next put with that lease fails',
+      ),
+      cautionCheck(
+        'etcd cannot revoke on a condition: a key that is put between the last read of its lease and the revocation is deleted',
+      ),
+    ],
+    undo: 'The leases cannot be restored.',
+    words: undefined,
+    steps: [
+      {
+        kind: 'revoke-leases',
+        count: ids.length,
+        effects: [
+          { kind: 'deletes-keys', volume: measureRevocations(ids.length), leases: [], wayBack: 'none' },
+        ],
+        perform: (run) => revokeAll(context.client.lease, ids, run),
+      },
+    ],
+  };
+}
+
+async function findKeylessLeases({ client, signal, onProgress }: DraftContext) {
+  const all = await listLeaseIds(client.lease, signal);
+  const found = { ids: [] as bigint[], countByTtl: new Map<number, number>(), withKeys: 0, unread: 0 };
+  for (let from = 0; from < all.length; from += batchSize) {
+    onProgress?.(`read ${formatNumber(from)} of ${formatCount(all.length, 'lease')}`);
+    const leases = await readLeases(client.lease, all.slice(from, from + batchSize), 0, signal);
+    for (const { id, ttlSeconds, keyCount } of leases) {
+      if (keyCount === 0) {
+        found.ids.push(id);
+        found.countByTtl.set(ttlSeconds, (found.countByTtl.get(ttlSeconds) ?? 0) + 1);
+      } else {
+        found[keyCount === undefined ? 'unread' : 'withKeys'] += 1;
+      }
+    }
+  }
+  return found;
+}
+
+async function revokeAll(
+  api: LeaseApi,
+  ids: readonly bigint[],
+  { stop, onProgress, checkBatch }: Parameters<LeasesStep['perform']>[0],
+): ReturnType<LeasesStep['perform']> {
+  const counts = { revoked: 0, kept: 0, ended: 0 };
+  const errors: unknown[] = [];
+  const describe = (): string =>
+    [
+      `revoked ${formatNumber(counts.revoked)} of ${formatCount(ids.length, 'lease')}`,
+      ...(counts.kept === 0 ? [] : [`kept ${formatNumber(counts.kept)} with new or unreadable keys`]),
+      ...(counts.ended === 0 ? [] : [`${formatNumber(counts.ended)} had ended already`]),
+    ].join('; ');
+  const noteError = (error: unknown) => errors.push(error);
+  const revoke = (id: bigint) => revokeIfKeyless(api, id).then((result) => counts[result]++, noteError);
+  for (let from = 0; from < ids.length; from += batchSize) {
+    if (stop.aborted) {
+      return { outcome: 'failed', message: `stopped as asked: ${describe()}` };
+    }
+    const batch = ids.slice(from, from + batchSize);
+    // All requests of a batch end before its first error counts, so that the audit log has their results.
+    await checkBatch(measureRevocations(batch.length)).then(() => Promise.all(batch.map(revoke)), noteError);
+    if (errors.length > 0) {
+      return {
+        outcome: 'failed',
+        mayBeApplied: errors.some((error) => error instanceof UnknownOutcomeError),
+        message: `${describe()}, then failed: ${safeText(explainError(errors[0]))}`,
+      };
+    }
+    onProgress(describe());
+  }
+  return { outcome: 'done', message: describe() };
+}
+
+async function revokeIfKeyless(api: LeaseApi, id: bigint): Promise<'revoked' | 'kept' | 'ended'> {
+  const lease = await readLease(api, id, 0, undefined);
+  if (lease?.keyCount !== 0) {
+    return lease === undefined ? 'ended' : 'kept';
+  }
+  return api.revoke(id).then(
+    () => 'revoked' as const,
+    (error: unknown) =>
+      error instanceof EtcdError && error.kind === 'not-found' ? 'ended' : Promise.reject(error),
+  );
+}

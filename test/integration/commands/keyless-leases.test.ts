@@ -1,0 +1,116 @@
+/** `lease revoke --without-keys` on a real etcd. */
+
+import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
+import { type TestContext, test } from 'node:test';
+import { prepareAccessChange } from '../../../source/actions/access/prepare-access.js';
+import type { EtcdClient } from '../../../source/etcd/client/api.js';
+import { noCommandFlags } from '../../../source/etcd/distributions/typed-command.js';
+import { bytes, connect } from '../../support/etcd/connect.js';
+import { chooseVersions, type EtcdVersion, haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { startEtcd } from '../../support/etcd/start-etcd.js';
+import { JsonReference } from '../../support/program/json-reference.js';
+import { runProgram } from '../../support/program/run-program.js';
+
+/** Grants the leases 1 to 100. Only the first has a key. */
+async function startWithLeases(t: TestContext, version: EtcdVersion) {
+  const etcd = await startEtcd({ version, flags: ['--bcrypt-cost=4'] });
+  t.after(etcd.stop);
+  const client = connect(t, { endpoints: etcd.endpoints });
+  await Promise.all(
+    Array.from({ length: 100 }, (_, index) => client.lease.grant({ id: BigInt(index + 1), ttl: 3_600 })),
+  );
+  await client.kv.put({ key: bytes('/held'), lease: 1n });
+  const listIds = async () =>
+    (await client.lease.list()).leases.map(({ id }) => Number(id)).sort((a, b) => a - b);
+  return { etcd, client, listIds };
+}
+
+/** Returns the function that runs the plan's step. */
+async function plan(client: EtcdClient) {
+  const ports = { client, nowMs: Date.now, commandFlags: noCommandFlags, registryRoots: [] };
+  const planned = await prepareAccessChange(ports, { kind: 'revoke-leases' }, 'test');
+  const [step] = planned.kind === 'plan' ? planned.plan.steps : [];
+  assert.equal(step?.kind, 'revoke-leases');
+  return (stopsEarly = false) => {
+    const stop = new AbortController();
+    return step.perform({
+      stop: stop.signal,
+      onProgress: () => stopsEarly && stop.abort(),
+      checkBatch: async () => {},
+    });
+  };
+}
+
+const cases: Readonly<
+  Record<string, (setup: Awaited<ReturnType<typeof startWithLeases>>, t: TestContext) => Promise<void>>
+> = {
+  async 'it warns, needs a confirmation, and is audited'({ etcd, listIds }) {
+    const run = (...words: readonly string[]) =>
+      runProgram(['lease', 'revoke', '--endpoints', etcd.endpoints.join(), ...words], {
+        env: { XDG_STATE_HOME: etcd.directory },
+      });
+    assert.match((await run('--without-keys', '--dry-run')).stdout, /99 leases.*a live client/su);
+    for (const words of [['--without-keys'], ['--yes'], ['2', '--without-keys', '--yes']]) {
+      assert.notEqual((await run(...words)).code, 0);
+    }
+    assert.equal((await listIds()).length, 100);
+    assert.equal((await run('--without-keys', '--yes')).code, 0);
+    assert.deepEqual(await listIds(), [1]);
+    assert.equal(JSON.parse((await run('--without-keys', '--yes', '--json')).stdout).outcome, 'needless');
+    const audit = await readFile(`${etcd.directory}/etcdscope/audit.log`, 'utf8');
+    const [line, reference] = [JSON.parse(audit.trim().split('\n').at(-1) ?? ''), new JsonReference()];
+    reference.validate('Audit log', line);
+    assert.deepEqual(
+      [line.action, line.outcome, line.count, ...reference.violations],
+      ['revoke-leases', 'done', 99],
+    );
+  },
+  async 'a lease that is new or has got a key since the plan stays'({ client, listIds }, t) {
+    const perform = await plan(client);
+    await client.kv.put({ key: bytes('/late'), lease: 70n });
+    await client.lease.grant({ id: 200n, ttl: 3_600 });
+    await client.lease.revoke(5n);
+    // Lease 6 ends between its check and its revocation.
+    const { revoke } = client.lease;
+    t.mock.method(client.lease, 'revoke', (id: bigint) =>
+      id === 6n ? revoke(id).then(() => revoke(id)) : revoke(id),
+    );
+    assert.match((await perform()).message, /^revoked 96 of 99 leases; kept 1 .*; 2 had ended already$/u);
+    assert.deepEqual(await listIds(), [1, 70, 200]);
+  },
+  async 'a lease with a key that the user may not read stays'({ etcd, listIds }, t) {
+    await etcd.etcdctl('del', '/held');
+    for (const line of ['user add root:a', 'user add ann:b', 'auth enable']) {
+      await etcd.etcdctl(...line.split(' '));
+    }
+    const perform = await plan(
+      connect(t, { endpoints: etcd.endpoints, user: { name: 'ann', password: 'b' } }),
+    );
+    await etcd.etcdctl('--user=root:a', 'put', '/hidden', 'x', '--lease=9');
+    assert.equal((await perform()).outcome, 'done');
+    await etcd.etcdctl('--user=root:a', 'auth', 'disable');
+    assert.deepEqual(await listIds(), [9]);
+  },
+  async 'a stop or a failed read ends the run, which says how far it got'({ client, listIds }, t) {
+    const stopped = await (await plan(client))(true);
+    const left = (await listIds()).length;
+    assert.ok(left > 1 && left < 100);
+    assert.match(stopped.message, new RegExp(`^stopped .* ${100 - left} of 99 `, 'u'));
+    const perform = await plan(client);
+    const { timeToLive } = client.lease;
+    t.mock.method(client.lease, 'timeToLive', () => timeToLive({}, { signal: AbortSignal.abort() }));
+    assert.equal((await perform()).outcome, 'failed');
+    assert.equal((await listIds()).length, left);
+  },
+};
+
+for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'])) {
+  for (const [name, check] of Object.entries(cases)) {
+    test(`etcd ${version}: ${name}`, async (t) => {
+      if (haveEtcd(t, version)) {
+        await check(await startWithLeases(t, version), t);
+      }
+    });
+  }
+}
