@@ -77,6 +77,6 @@ function describeRows(rows: readonly UsageRow[]): readonly string[] {
   const where = rows.every(({ group }) => group.name === '') ? '' : `, most in ${largest.join(', ')}`;
   const about = sampled < keys ? 'about ' : '';
   return [
-    `Current values: ${about}${byteSize(bytes)} in ${formatCount(keys, 'key')}${where}. The rest is history and overhead.`,
+    `Current values: ${about}${byteSize(bytes)} in ${formatCount(keys, 'key')}${where}. The rest is history, leases and overhead.`,
   ];
 }

@@ -137,7 +137,9 @@ function checkMemberQuota(member: MemberEvidence, isReclaimed: boolean): PlanChe
   if (use.ratio >= fullRatio) {
     return isReclaimed
       ? {
-          ...failCheck(`${text}: delete keys that are not needed, keep less history, or raise the quota`),
+          ...failCheck(
+            `${text}: delete keys that are not needed, revoke unused leases, keep less history, or raise the quota`,
+          ),
           isFinal: true,
         }
       : failCheck(`${text}: compact and defragment first`);

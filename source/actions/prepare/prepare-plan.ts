@@ -5,10 +5,13 @@ import { findOldestReadableRevision } from '../../etcd/client/history-edge.js';
 import { findMoment, type MomentPorts } from '../../keyspace/history/find-moment.js';
 import type { RevisionClock } from '../../keyspace/history/revision-clock.js';
 import { describeLargestKinds } from '../../keyspace/largest-kinds.js';
+import { describeLeaseSpace, isMostlyUnused } from '../../keyspace/leases/pile.js';
+import { readFillingLeases } from '../../keyspace/leases/survey.js';
 import { MetricsReader } from '../../triage/collect/metrics-reader.js';
 import { type ObservePorts, probeCluster } from '../../triage/collect/probe-cluster.js';
 import { buildProbeFailure, captureResult } from '../../triage/collect/requests.js';
 import type { ClusterEvidence, ProbeResult } from '../../triage/etcd/evidence.js';
+import { measureUsedBytes } from '../../triage/etcd/lease-space.js';
 import {
   describeMissingMembers,
   findRespondingMembers,
@@ -96,9 +99,21 @@ export async function prepareReclaim(
   if (snapshot.kind === 'refused') {
     return snapshot;
   }
-  const facts = { evidence, contextName, limits, oldestRevision, ...largest, snapshot };
+  const usage = [...largest.usage, ...(await describeLeases(ports, evidence, largest.liveBytes))];
+  const facts = { evidence, contextName, limits, oldestRevision, ...largest, usage, snapshot };
   // Nothing older than that time is left, so all history is kept.
   return planReclaim(facts, dated?.kind === 'needless' ? { kind: 'revision', revision: 0 } : dated);
+}
+
+async function describeLeases(
+  { client, signal }: ObservePorts,
+  evidence: ClusterEvidence,
+  keyBytes = 0,
+): Promise<readonly string[]> {
+  const usedBytes = measureUsedBytes(evidence);
+  const leases = await readFillingLeases(client.lease, { usedBytes, keyBytes }, signal);
+  const advice = leases && isMostlyUnused(leases) ? ': etcdscope lease revoke --without-keys does' : '';
+  return leases === undefined ? [] : [`${describeLeaseSpace(leases, usedBytes)}${advice}.`];
 }
 
 export async function chooseSnapshot(

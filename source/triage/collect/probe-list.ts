@@ -1,12 +1,15 @@
 /** The probes that add to the result of `probeCluster`. A command runs them once, and the inspector repeats them. */
 
 import { minuteMs, secondMs } from '../../base/text/quantities.js';
+import { notableLeases } from '../../keyspace/leases/pile.js';
 import type { ClusterEvidence } from '../etcd/evidence.js';
+import { findValue } from '../etcd/probe-result.js';
 import { diskWindowMs, showsSlowness } from '../etcd/slowness/plan-measurement.js';
 import { checkHost, readHostLog, showsTrouble } from './host-checks.js';
 import { remeasureLoad, startLoadMeasurement } from './measure-load.js';
 import { readFromEachMember } from './member-reads.js';
 import type { MetricsReader } from './metrics-reader.js';
+import { probeLeases } from './probe-leases.js';
 import { hasNewWrites, measureWriteRates, readRecentWrites, type WritePorts } from './recent-writes.js';
 import { addSplitEvidence } from './split-brain.js';
 
@@ -110,6 +113,15 @@ export const probes: readonly Probe[] = [
     pace(evidence, last, { ageMs }) {
       const isValid = ageMs < 10 * minuteMs;
       return { isValid, isDue: ageMs >= 30 * secondMs && hasNewWrites(evidence, isValid ? last : undefined) };
+    },
+  },
+  {
+    input: 'members',
+    read: async (evidence, session) => ({ leases: await probeLeases(session, evidence) }),
+    // A pile grows slowly, but its finding should end soon after it was revoked.
+    pace({ quorumRead }, last, { ageMs, isAsked }) {
+      const ageMaxMs = ((findValue(last?.leases)?.unused ?? 0) < notableLeases ? 10 : 2) * minuteMs;
+      return { isValid: true, isDue: quorumRead.known && (isAsked || ageMs >= ageMaxMs) };
     },
   },
 ];

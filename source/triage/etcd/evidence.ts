@@ -9,6 +9,7 @@ import type { ClockEvidence } from '../../host/clock/judge-clock.js';
 import type { Validity } from '../../host/credentials/validity.js';
 import type { StoredCluster } from '../../host/member-data/stored-cluster.js';
 import type { PlannedMount } from '../../host/mount-tables.js';
+import type { LeaseCount } from '../../keyspace/leases/pile.js';
 import type { RepairJournal, Services } from './host-check-evidence.js';
 import type { LoadEvidence } from './load-evidence.js';
 import type { LogEvidence } from './log-evidence.js';
@@ -89,6 +90,8 @@ export interface ClusterEvidence {
   readonly load?: LoadEvidence | undefined;
   /** Undefined until the newest revisions were replayed, and when the cluster serves no reads. */
   readonly recentWrites?: ProbeResult<RecentWrites> | undefined;
+  /** Undefined until the leases were counted, and when the cluster serves no reads. */
+  readonly leases?: ProbeResult<LeaseCount> | undefined;
   /** One member's database, about once a second. Empty unless it seemed to fill fast. */
   readonly databaseSizes?: readonly DatabaseSize[];
   /** Undefined when no search for a second cluster was made. */

@@ -1,6 +1,12 @@
 import { join } from 'node:path';
+import { capitalize } from '../../../base/text/sentence.js';
 import { adaptSettings } from '../../../etcd/distributions/setting-forms.js';
 import { etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
+import { leaseBytes } from '../../../keyspace/leases/pile.js';
+import { describeFillingLeases, revokeUnusedAdvice } from '../../../triage/etcd/lease-space.js';
+import { findValue } from '../../../triage/etcd/probe-result.js';
+import { findRespondingMembers } from '../../../triage/etcd/responding-members.js';
+import { measureKnownUse } from '../../../triage/etcd/rules/storage.js';
 import { hasChoice } from '../choices.js';
 import type { FindRemedy, Remedy, RemedyContext } from '../remedy.js';
 
@@ -8,9 +14,15 @@ export const findSpaceRemedy: FindRemedy = (finding, context) => {
   if (hasChoice(context.choices)) {
     return undefined;
   }
-  const afterwards = adviseCompaction(context);
+  const leases = describeFillingLeases(context.etcd);
+  const revoke = { text: capitalize(revokeUnusedAdvice.next), commands: revokeUnusedAdvice.commands };
+  const afterwards = [...(leases === undefined ? [] : [revoke]), ...adviseCompaction(context)];
   switch (finding?.code) {
     case 'nospace-alarm': {
+      if (leases !== undefined && areLeasesOverQuota(context)) {
+        const again = { text: 'Then free the space', commands: [etcdscopeCommand('repair')] };
+        return { reason: `leases alone fill the quota: ${leases}`, options: [revoke, again] };
+      }
       const command = etcdscopeCommand('reclaim', '--snapshot', join(context.directory, 'before-reclaim.db'));
       const steps = [{ text: 'Free space, and disarm the alarm', command }];
       return { title: 'Free space, so that the cluster accepts writes again', steps, afterwards };
@@ -24,10 +36,17 @@ export const findSpaceRemedy: FindRemedy = (finding, context) => {
   }
 };
 
+/** True if not even a defragmentation can end the alarm. */
+function areLeasesOverQuota({ etcd }: RemedyContext): boolean {
+  const bytes = (findValue(etcd.leases)?.count ?? 0) * leaseBytes.min;
+  return findRespondingMembers(etcd).some((each) => bytes >= (measureKnownUse(each)?.bytes ?? Infinity));
+}
+
 /** Advises auto-compaction if it is off. Kubernetes needs none, because its API server compacts every five minutes. */
 function adviseCompaction({ etcd, kubernetes }: RemedyContext): NonNullable<Remedy['afterwards']> {
   const retention = etcd.host?.etcd?.settings?.get('auto-compaction-retention') ?? '0';
-  return kubernetes !== undefined || !/^0*[a-z]*$/u.test(retention)
+  const hasLittleHistory = describeFillingLeases(etcd, 0.8) !== undefined;
+  return kubernetes !== undefined || hasLittleHistory || !/^0*[a-z]*$/u.test(retention)
     ? []
     : [
         {

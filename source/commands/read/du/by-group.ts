@@ -26,13 +26,7 @@ import type { CommandPast } from '../../shared/past.js';
 import { ProgressLine } from '../../shared/progress.js';
 import { confirmCost } from '../../shared/read-cost.js';
 import { DamageTally } from '../damage-tally.js';
-import {
-  describeFlood,
-  describeLargeHistory,
-  describeStoredHistory,
-  notesText,
-  readBytesInUse,
-} from './notes.js';
+import { describeFlood, describeRest, describeStoredHistory, notesText, readBytesInUse } from './notes.js';
 import { buildUsageTable, describeUsage, sortRows } from './table.js';
 
 export async function showUsage(
@@ -77,7 +71,7 @@ export async function showUsage(
     if (query.isPast !== true && target.file === undefined) {
       await writeHint(io, describeFlood(kinds ?? rows, registryRoots, target.commandFlags, hasRaft));
       if (hasRaft && used !== undefined && query.prefix === '' && !survey.isPart) {
-        await writeHint(io, describeLargeHistory(rows, used, target.commandFlags));
+        await writeHint(io, await describeRest(client, rows, used, target.commandFlags, io.signal));
       }
     }
     if (!hasRaft && used !== undefined && !flags.has('count-only')) {

@@ -12,6 +12,13 @@ import {
   createKeysCommand,
   etcdscopeCommand,
 } from '../../../etcd/distributions/typed-command.js';
+import {
+  describeLeaseSpace,
+  isMostlyUnused,
+  type LeaseCount,
+  revokeUnusedCommand,
+} from '../../../keyspace/leases/pile.js';
+import { readFillingLeases } from '../../../keyspace/leases/survey.js';
 import { bytesText, samplingWords, sumOfRows } from '../../../keyspace/search/describe-usage.js';
 import type { UsageRow } from '../../../keyspace/search/usage.js';
 import type { UsageSurvey } from '../../../keyspace/search/usage-groups.js';
@@ -45,7 +52,7 @@ export function notesText(
   if (bytes !== undefined && used !== undefined) {
     const live = bytesText({ keys, bytes, errorBytes, sampled });
     notes.push(
-      `The database has ${byteSize(used)} in use. The current values of these keys take ${live}; the rest is other keys, history that is not compacted yet, and overhead.`,
+      `The database has ${byteSize(used)} in use. The current values of these keys take ${live}; the rest is other keys, history that is not compacted yet, leases, and overhead.`,
     );
   }
   return `${notes.join('\n')}\n`;
@@ -114,15 +121,30 @@ export function describeFlood(
 const keyOverheadBytes = 100;
 const notableBytes = 5_000_000;
 
-/** Points to `du --by key` if the current values of all keys explain less than half of the bytes in use. */
-export function describeLargeHistory(rows: readonly UsageRow[], used: number, flags: CommandFlags): string {
+/** Says what fills the database if the current values of all keys explain less than half of the bytes in use. */
+export async function describeRest(
+  client: EtcdClient,
+  rows: readonly UsageRow[],
+  usedBytes: number,
+  flags: CommandFlags,
+  signal: AbortSignal,
+): Promise<string> {
   const { keys, bytes, errorBytes } = sumOfRows(rows);
-  if (
-    bytes === undefined ||
-    used < Math.max(notableBytes, 2 * (bytes + errorBytes + keys * keyOverheadBytes))
-  ) {
+  if (bytes === undefined) {
     return '';
   }
+  const leases = await readFillingLeases(client.lease, { usedBytes, keyBytes: bytes }, signal);
+  if (leases !== undefined) {
+    return describeLeases(leases, usedBytes, flags);
+  }
   const command = commandText(etcdscopeCommand('du', '--by', 'key'), flags);
-  return `Most of the database is old revisions, or large values that a sample misses. See which keys they belong to:\n  ${command}\n`;
+  return usedBytes < Math.max(notableBytes, 2 * (bytes + errorBytes + keys * keyOverheadBytes))
+    ? ''
+    : `Most of the database is old revisions, or large values that a sample misses. See which keys they belong to:\n  ${command}\n`;
+}
+
+function describeLeases(leases: LeaseCount, usedBytes: number, flags: CommandFlags): string {
+  const command = commandText(etcdscopeCommand(...revokeUnusedCommand.words, '--dry-run'), flags);
+  const advice = isMostlyUnused(leases) ? ` See what revoking them would do:\n  ${command}` : '';
+  return `${describeLeaseSpace(leases, usedBytes)}.${advice}\n`;
 }

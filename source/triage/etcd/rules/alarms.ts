@@ -13,6 +13,7 @@ import {
   wholeCluster,
 } from '../../finding.js';
 import type { AlarmEvidence, ClusterEvidence } from '../evidence.js';
+import { describeFillingLeases, revokeUnusedAdvice } from '../lease-space.js';
 import { findRespondingMembers, labelOf, type RespondingMember } from '../responding-members.js';
 import { adviseMissingVoters, freeSpaceCommands, saveSnapshotCommand } from './advised-commands.js';
 import { fullRatio, measureKnownUse } from './storage.js';
@@ -134,7 +135,9 @@ function judgeNoSpace(evidence: ClusterEvidence, alarms: readonly AlarmEvidence[
   const commands = freeSpaceCommands(evidence);
   const advice = joinAdvice(
     adviseMissingVoters(evidence),
-    buildStep('see what uses the space', ...commands.slice(0, -1)),
+    describeFillingLeases(evidence) === undefined
+      ? buildStep('see what uses the space', ...commands.slice(0, -1))
+      : revokeUnusedAdvice,
     buildStep(
       'run reclaim: it saves a snapshot, compacts, defragments, and disarms the alarm',
       ...commands.slice(-1),

@@ -42,7 +42,7 @@ test('the inspector gives its first verdict before any probe, and checks a clust
   while (nowMs < 100_000) {
     await refresh();
   }
-  assert.equal(countSlowRuns(), 2);
+  assert.equal(countSlowRuns(), 3, 'two checks of the host, and one count of the leases');
   await refresh(true);
-  assert.equal(countSlowRuns(), 3, 'the operator has asked for a refresh');
+  assert.equal(countSlowRuns(), 5, 'the operator has asked for a refresh');
 });

@@ -1,9 +1,16 @@
-import { formatAge, formatCount, formatNumber } from '../../../../base/text/quantities.js';
-import { defineRule, type Verdict } from '../../../finding.js';
+import { formatAge, formatCount, formatNumber, percent } from '../../../../base/text/quantities.js';
+import { safeText } from '../../../../base/text/safe-text.js';
+import { etcdscopeCommand } from '../../../../etcd/distributions/typed-command.js';
+import { leaseBytes, revokeUnusedCommand } from '../../../../keyspace/leases/pile.js';
+import { buildStep, defineRule, joinAdvice, type Verdict } from '../../../finding.js';
 import type { ClusterEvidence } from '../../evidence.js';
+import { describeFillingLeases, measureUsedBytes } from '../../lease-space.js';
 import { findMeasuredMembers, type MeasuredMember } from '../../measured-members.js';
+import { findValue } from '../../probe-result.js';
+import { findRespondingMembers } from '../../responding-members.js';
 import { describeClients } from '../../slowness/culprits.js';
 import { findGrowth, type Growth, manyWatchers } from '../../slowness/growth.js';
+import { measureQuotaUse, quotaWarning } from '../storage.js';
 
 const codes = ['watchers-growing', 'many-watchers', 'leases-growing'] as const;
 type LeakVerdict = Verdict<(typeof codes)[number]>;
@@ -17,18 +24,24 @@ function judgeLeaks(evidence: ClusterEvidence): readonly LeakVerdict[] {
     .toSorted((one, other) => Number(other.isLasting) - Number(one.isLasting) || other.count - one.count);
   return [
     ...measured.flatMap((member) => judgeWatchers(evidence, member) ?? []),
-    ...(leases === undefined ? [] : [reportLeases(leases)]),
+    ...judgeLeases(evidence, leases),
   ];
 }
 
 const describeGrowth = ({ added, durationMs }: Growth): string =>
   `${formatNumber(added)} more in ${formatAge(durationMs)}, at a steady rate`;
 
+/** A large cluster has as many watchers, but they are spread over many clients. */
+const leakedWatchers = { total: 100_000, perClient: 1_000 };
+
 function judgeWatchers(
   evidence: ClusterEvidence,
   { member, name, metrics }: MeasuredMember,
 ): LeakVerdict | undefined {
   const { watchers = 0, watchStreams } = metrics.readings.at(-1) ?? {};
+  // Each client needs a stream and a connection, which is an open file.
+  const clientsMax = Math.min(watchStreams ?? Infinity, metrics.openFiles ?? Infinity);
+  const isPile = watchers >= Math.max(leakedWatchers.total, leakedWatchers.perClient * clientsMax);
   const growth = findGrowth(metrics.readings, 'watchers');
   const total = `${formatCount(watchers, 'watcher')}${watchStreams === undefined ? '' : ` on ${formatCount(watchStreams, 'stream')}`}`;
   const common = {
@@ -40,36 +53,79 @@ function judgeWatchers(
     const clients = describeClients(evidence, member, heading, ({ receivedBytes }) => receivedBytes);
     return {
       ...common,
-      severity: growth.isLasting ? 'warning' : 'ok',
+      severity: growth.isLasting || isPile ? 'warning' : 'ok',
       code: 'watchers-growing',
       title: `the number of watchers on ${name} only grows`,
       evidence: [total, describeGrowth(growth), ...clients].join('; '),
       next: 'find the client that opens watches and never cancels them. A restart of that client frees them',
     };
   }
+  const steadiness =
+    metrics.recentMs === undefined ? '' : `no steady growth in the last ${formatAge(metrics.recentMs)}`;
   return watchers < manyWatchers
     ? undefined
     : {
         ...common,
-        severity: 'ok',
+        severity: isPile ? 'warning' : 'ok',
         code: 'many-watchers',
         title: `${name} has ${total}`,
-        evidence:
-          metrics.recentMs === undefined ? '' : `no steady growth in the last ${formatAge(metrics.recentMs)}`,
-        next: 'if the clients do not need so many, find the client that never cancels its watches',
+        evidence: isPile ? `they belong to at most ${formatCount(clientsMax, 'client')}` : steadiness,
+        next: 'if the clients do not need so many, find the client that never cancels its watches (etcdscope top --by client, on the member’s host). A restart of that client frees them',
       };
 }
 
-function reportLeases(growth: Growth): LeakVerdict {
-  return {
-    severity: growth.isLasting ? 'warning' : 'ok',
-    code: 'leases-growing',
-    title: 'the number of leases only grows',
-    why: 'each lease takes memory on every member, and many leases that expire together delay writes',
-    evidence: `at least ${formatCount(growth.count, 'lease')}; ${describeGrowth(growth)}; etcd does not record which client asked for a lease`,
-    next: [
-      'find the client by the keys of the leases (etcdctl lease list, then etcdctl lease timetolive --keys ID)',
-      'make it reuse or revoke its leases, or shorten their TTL',
-    ],
-  };
+/** Leases with keys are data, of which a large cluster may have any number. */
+const unusedLeases = { remark: 10_000, warning: 50_000 };
+
+const aboutLeases = {
+  code: 'leases-growing',
+  why: 'each lease takes memory and database space on every member, and many leases that expire together delay writes',
+} as const;
+
+const fixClient = joinAdvice(
+  buildStep('find the client by the TTL and the keys of the leases', etcdscopeCommand('lease', 'list')),
+  'make it reuse or revoke its leases, or shorten their TTL',
+);
+
+function judgeLeases(evidence: ClusterEvidence, growth: Growth | undefined): readonly LeakVerdict[] {
+  const { count = growth?.count ?? 0, unused = 0 } = findValue(evidence.leases) ?? {};
+  const isSpaceShort = findRespondingMembers(evidence).some(
+    (each) => (measureQuotaUse(each)?.ratio ?? 0) >= quotaWarning,
+  );
+  const space = isSpaceShort ? describeFillingLeases(evidence) : undefined;
+  const severity =
+    growth?.isLasting || space !== undefined || unused >= unusedLeases.warning ? 'warning' : 'ok';
+  const facts = [
+    ...(growth ? [describeGrowth(growth)] : []),
+    'etcd does not record which client asked for a lease',
+  ];
+  if (space !== undefined || unused >= unusedLeases.remark) {
+    const title = `${formatCount(count, 'lease')} have piled up`;
+    const share = space ?? `${percent(unused / count)} of a sample have a long TTL and no keys`;
+    const advice = joinAdvice(fixClient, buildStep('revoke the leases without keys', revokeUnusedCommand));
+    return [{ ...aboutLeases, severity, title, evidence: [share, ...facts].join('; '), ...advice }];
+  }
+  if (growth === undefined) {
+    return reportUncounted(evidence);
+  }
+  const title = 'the number of leases only grows';
+  const total = `at least ${formatCount(Math.max(count, growth.count), 'lease')}`;
+  return [{ ...aboutLeases, severity, title, evidence: [total, ...facts].join('; '), ...fixClient }];
+}
+
+/** Only a remark, because it shows no harm. Millions of leases make their list time out. */
+function reportUncounted(evidence: ClusterEvidence): readonly LeakVerdict[] {
+  const { leases } = evidence;
+  const mayHavePile = measureUsedBytes(evidence) >= unusedLeases.warning * leaseBytes.min;
+  return mayHavePile && leases?.known === false && leases.why.reason === 'timeout'
+    ? [
+        {
+          severity: 'ok',
+          title: 'the number of leases is not known',
+          why: 'their list takes this long if etcd is slow, or has very many leases',
+          evidence: safeText(leases.why.message),
+          next: 'run triage again with a higher --command-timeout',
+        },
+      ]
+    : [];
 }
