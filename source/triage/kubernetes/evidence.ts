@@ -92,6 +92,8 @@ export interface KubernetesEvidence {
   readonly essentials?: EssentialsEvidence | undefined;
   /** The time of the last health check of `kubeadm upgrade`. It is read only if there are several masters. */
   readonly upgradeCheckedAtMs?: number | undefined;
+  /** The last time that an autoscaler ordered a node. It is read only while new pods find no node. */
+  readonly scaledUpAtMs?: number | undefined;
   /** From a member's WAL. Missing unless the WAL was read, as with `--since`. */
   readonly writers?: WritersCheck | undefined;
 }
@@ -126,6 +128,8 @@ export interface HostComponent {
   readonly observation: string;
   readonly startedAtMs: number | undefined;
   readonly keepsRestarting?: boolean;
+  /** True if its flags turn leader election off, or name another lease than the usual lease. */
+  readonly skipsLease?: true;
   readonly memoryKill?: MemoryKill | undefined;
   /** Wall time. Set if its last finished run has recently ended with the loss of its lease. */
   readonly lostLeaseAtMs?: number | undefined;
@@ -419,6 +423,14 @@ export interface ConditionEvidence {
   readonly sinceMs: number;
 }
 
+export interface Taint {
+  readonly key: string;
+  readonly value: string;
+  readonly effect: string;
+  /** NaN if its writer has recorded no time. */
+  readonly addedAtMs: number;
+}
+
 export interface NodeEvidence {
   readonly name: string;
   readonly createdAtMs: number;
@@ -426,6 +438,9 @@ export interface NodeEvidence {
   readonly addresses?: readonly string[];
   readonly kubeletVersion?: string;
   readonly isCordoned?: true;
+  readonly isDeleted?: true;
+  /** The taints that keep pods away, so without PreferNoSchedule. */
+  readonly taints?: readonly Taint[];
   readonly conditions: readonly ConditionEvidence[];
 }
 

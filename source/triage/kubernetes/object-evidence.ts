@@ -28,6 +28,7 @@ import type {
   NodeEvidence,
   PodEvidence,
   ServiceName,
+  Taint,
   WebhookEvidence,
 } from './evidence.js';
 
@@ -62,9 +63,21 @@ export const readConditions = (object: KubeMap): readonly ConditionEvidence[] =>
     sinceMs: timeAt(condition, 'lastTransitionTime'),
   }));
 
+const readTaints = (node: KubeMap): readonly Taint[] =>
+  listAt(node, 'spec', 'taints')
+    .map((taint) => ({
+      key: textAt(taint, 'key'),
+      value: textAt(taint, 'value'),
+      effect: textAt(taint, 'effect'),
+      addedAtMs: timeAt(taint, 'timeAdded'),
+    }))
+    .filter(({ effect }) => effect !== 'PreferNoSchedule');
+
 export const nodeFields = [
   'metadata.creationTimestamp',
   'metadata.labels',
+  'metadata.deletionTimestamp',
+  'spec.taints',
   'spec.unschedulable',
   'status.conditions',
   'status.addresses',
@@ -80,6 +93,8 @@ export function readNode(object: KubeMap, { name }: StoredObject): NodeEvidence 
     addresses: listAt(object, 'status', 'addresses').map((each) => textAt(each, 'address')),
     kubeletVersion: textAt(object, 'status', 'nodeInfo', 'kubeletVersion'),
     ...(valueAt(object, 'spec', 'unschedulable') === true && { isCordoned: true }),
+    ...(isBeingDeleted(object) && { isDeleted: true }),
+    taints: readTaints(object),
     conditions: readConditions(object),
   };
 }

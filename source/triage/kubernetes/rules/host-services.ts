@@ -19,6 +19,7 @@ import {
   leaseTakeoverMs,
 } from '../host-state.js';
 import { renewKubelet } from '../kubeadm-commands.js';
+import { hasBeenReady } from '../node-lifecycle.js';
 import { describeWaiting, explainSandboxes, listUnstartedPods } from './controller-work.js';
 import { listCutOff } from './endpoint.js';
 import { isEtcdOut } from './etcd.js';
@@ -200,8 +201,11 @@ function findKubeletStall(evidence: KubernetesEvidence): KubeletFault | undefine
   }
   const ready = node.conditions.find(({ type }) => type === 'Ready');
   // A new node has never been ready, and waits for its network plugin.
-  const wasReady = ready !== undefined && ready.sinceMs - node.createdAtMs > notReadyMaxMs;
-  if (wasReady && ready.status === 'False' && evidence.probedAtMs - ready.sinceMs > notReadyMaxMs) {
+  if (
+    hasBeenReady(node) &&
+    ready?.status === 'False' &&
+    evidence.probedAtMs - ready.sinceMs > notReadyMaxMs
+  ) {
     const waiting = [{ node: node.name, message: ready.message || ready.reason }];
     return {
       ...report('reports that it is not ready', safeText(ready.message)),

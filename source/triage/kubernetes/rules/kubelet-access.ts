@@ -8,6 +8,7 @@ import { type Advice, reportOk, type Verdict } from '../../finding.js';
 import type { CertificateRequestEvidence, KubernetesEvidence } from '../evidence.js';
 import { formatNames, thisHost } from '../finding.js';
 import { findComponent, findOwnNodeName, hasJustStarted, leaseTakeoverMs } from '../host-state.js';
+import { isLeaving } from '../node-lifecycle.js';
 import { findServingRequest, listSettledNodes } from '../settled-nodes.js';
 
 export const kubeletAccessCodes = ['api-server-denies-probes', 'api-server-cannot-reach-kubelet'] as const;
@@ -54,12 +55,15 @@ function listFailures(evidence: KubernetesEvidence): readonly Failure[] {
   const { asked = [], isRepeated } = evidence.kubelets ?? {};
   const isServing = findComponent(evidence, 'kubelet')?.state === 'healthy';
   const settled = new Set(asked.length === 0 ? [] : listSettledNodes(evidence));
+  const leaving = new Set(evidence.nodes.items.filter(isLeaving).map(({ name }) => name));
   const own = { node: findOwnNodeName(evidence) ?? '', isOwn: true };
   return outcome === 'works'
     ? [
         ...(kubeletFailure !== undefined && isServing ? [{ ...own, failure: kubeletFailure }] : []),
         ...asked.flatMap(({ node, failure = '' }) =>
-          settled.has(node) && (failure.startsWith('HTTP') || (failure === 'ETIMEDOUT' && isRepeated))
+          settled.has(node) &&
+          !leaving.has(node) &&
+          (failure.startsWith('HTTP') || (failure === 'ETIMEDOUT' && isRepeated))
             ? [{ node, isOwn: false, failure }]
             : [],
         ),

@@ -19,6 +19,7 @@ import {
 import { formatNames, thisHost } from '../finding.js';
 import { showKubelet } from '../host-commands.js';
 import { findComponent, findOwnNodeName, hasJustStarted, leaseTakeoverMs } from '../host-state.js';
+import { absenceMaxMs, findJoiningNodes, findPlannedAbsences, hasBeenReady } from '../node-lifecycle.js';
 import { blameNetworkPods } from './network-pods.js';
 
 const codes = [
@@ -42,17 +43,38 @@ const startMs = 180_000;
 /** Judges whether the kubelets renew their leases, and what they say about their nodes. */
 export function judgeNodes(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
   const { nodeLeases } = evidence;
-  const silent = findSilentNodes(evidence);
+  const absent = findPlannedAbsences(evidence);
+  const silent = findSilentNodes(evidence).filter(({ name }) => !absent.has(name));
+  const joining = listAwaitingNetwork(evidence);
+  const explained = new Set([...absent, ...joining, ...silent.map(({ name }) => name)]);
   const verdicts = [
     ...(silent.length === 0 ? [] : [reportSilent(silent, evidence)]),
-    ...judgeReadiness(silent, evidence),
-    ...reportRecent(silent, evidence),
+    ...judgeReadiness(explained, evidence),
+    ...reportRecent(explained, evidence),
+    ...remarkOnNodes([...absent], 'down for removal or maintenance', absenceMaxMs),
+    ...remarkOnNodes(joining, 'joining, and not ready yet', startMs),
     ...judgeRegistration(evidence),
   ];
   const count = nodeLeases.items.length - findOldLeases(nodeLeases.items, evidence).length;
   return verdicts.length > 0 || count === 0
     ? verdicts
     : [reportOk(`${formatCount(count, 'node')} ${count === 1 ? 'reports' : 'report'}`)];
+}
+
+function listAwaitingNetwork(evidence: KubernetesEvidence): readonly string[] {
+  const [{ judgedAtMs }, joining] = [findClusterTime(evidence), findJoiningNodes(evidence)];
+  return evidence.nodes.items
+    .filter(
+      (node) => joining.has(node.name) && !hasBeenReady(node) && judgedAtMs - node.createdAtMs <= startMs,
+    )
+    .map(({ name }) => name);
+}
+
+function remarkOnNodes(nodes: readonly string[], state: string, maxMs: number): readonly Verdict<Code>[] {
+  const names = formatNames(nodes.map((name) => safeText(name)));
+  const title = `${nodes.length === 1 ? `node ${names} is` : `nodes ${names} are`} ${state}`;
+  const why = `this is expected for a while. It is a warning after ${formatAge(maxMs)}`;
+  return nodes.length === 0 ? [] : [{ ...reportOk(title, names), why }];
 }
 
 /** The lease of a removed node stays for a while. If the nodes were read, only leases that have a node count. */
@@ -93,11 +115,17 @@ export function judgeRegistration(evidence: KubernetesEvidence): readonly Verdic
       ];
 }
 
+/** A node that has been dead for months must not date today's outage. */
+function formatAges(agesMs: readonly number[]): string {
+  const [shortest, longest] = [Math.min(...agesMs), Math.max(...agesMs)];
+  return `${longest > 2 * shortest ? `${formatAge(shortest)} to ` : ''}${formatAge(longest)}`;
+}
+
 function reportSilent(silent: readonly LeaseEvidence[], evidence: KubernetesEvidence): Verdict<Code> {
   const { judgedAtMs, halt } = findClusterTime(evidence);
   const all = evidence.nodeLeases.items.length;
   const names = silent.map(({ name }) => safeText(name));
-  const first = Math.max(...silent.map(({ renewedAtMs }) => judgedAtMs - renewedAtMs));
+  const ages = silent.map(({ renewedAtMs }) => judgedAtMs - renewedAtMs);
   const isAll = silent.length === all && all > 1;
   const masters = new Set(evidence.nodes.items.flatMap(({ name, isMaster }) => (isMaster ? [name] : [])));
   const verb = halt !== undefined ? 'had' : isAll || silent.length === 1 ? 'has' : 'have';
@@ -111,8 +139,8 @@ function reportSilent(silent: readonly LeaseEvidence[], evidence: KubernetesEvid
         : 'warning',
     subject: formatNames(names),
     title: isAll
-      ? `no node ${verb} reported for ${formatAge(first)}${before}`
-      : `${silent.length === 1 ? `node ${names[0]}` : `${silent.length} of ${all} nodes`} ${verb} not reported for ${formatAge(first)}${before}`,
+      ? `no node ${verb} reported for ${formatAge(Math.min(...ages))}${before}`
+      : `${silent.length === 1 ? `node ${names[0]}` : `${silent.length} of ${all} nodes`} ${verb} not reported for ${formatAges(ages)}${before}`,
     why: isAll
       ? 'Kubernetes does not know which pods run, and does not evict any'
       : `${silent.length === 1 ? 'its' : 'their'} pods may be gone or cut off; after five minutes they are evicted and replaced on other nodes, if their volumes allow it`,
@@ -151,48 +179,51 @@ const pressures = {
 
 /** Nodes with the same problem are one finding: a missing network plugin, for example, affects all nodes. */
 function judgeReadiness(
-  silent: readonly LeaseEvidence[],
+  explained: ReadonlySet<string>,
   evidence: KubernetesEvidence,
 ): readonly Verdict<Code>[] {
   const { judgedAtMs } = findClusterTime(evidence);
-  const silentNames = new Set(silent.map(({ name }) => name));
   const problems = evidence.nodes.items
-    .filter(({ name, createdAtMs }) => !silentNames.has(name) && judgedAtMs - createdAtMs > startMs)
+    .filter(({ name, createdAtMs }) => !explained.has(name) && judgedAtMs - createdAtMs > startMs)
     .flatMap((node) => listProblems(node, judgedAtMs));
-  return listGroups(problems, ({ what }) => what).map((group): Verdict<Code> => {
-    const [{ code, what }] = group;
-    const names = group.map(({ node }) => safeText(node.name));
-    const isOwnDisk =
-      what === pressures.DiskPressure &&
-      group.length === 1 &&
-      group[0].node.name === findOwnNodeName(evidence);
-    const isReady = code === 'node-pressure';
-    return {
-      code,
-      severity: !isReady && group.length === evidence.nodes.items.length ? 'critical' : 'warning',
-      subject: formatNames(names),
-      title: `${group.length === 1 ? `node ${names[0]}` : `${group.length} nodes`} ${group.length === 1 ? 'is' : 'are'} ${isReady ? `short of ${what}` : 'not ready'}`,
-      why: isReady
-        ? 'the kubelet evicts pods from such a node, and no new pods are scheduled on it'
-        : 'no pods are scheduled on such a node, and Services send no traffic to its pods',
-      evidence: isReady ? `reported by ${formatNames(names)}` : `${formatNames(names)}: ${what}`,
-      ...(/network|cni/iu.test(what)
-        ? {
-            next: `check whether a pod of the network plugin (CNI) runs on ${names[0]}`,
-            commands: [showPodsOn(group[0].node.name)],
-            ...blameNetworkPods(
-              group.map(({ node }) => ({ node: node.name })),
-              evidence,
-            ),
-          }
-        : {
-            next: `on ${names[0]}, read the log of the kubelet`,
-            commands: showKubelet(evidence.host, names[0]),
-          }),
-      object: { kind: 'nodes', name: group[0].node.name },
-      ...(isOwnDisk && evidence.diskShortage && { ...describeShortage(evidence.diskShortage), link: 'host' }),
-    };
-  });
+  // A message can have a duration that differs between nodes: `pleg was last seen active 3m5.2s ago`.
+  return listGroups(problems, ({ what }) => what.replaceAll(/\d[\d.hms]*/gu, '')).map(
+    (group): Verdict<Code> => {
+      const [{ code, what }] = group;
+      const names = group.map(({ node }) => safeText(node.name));
+      const isOwnDisk =
+        what === pressures.DiskPressure &&
+        group.length === 1 &&
+        group[0].node.name === findOwnNodeName(evidence);
+      const isReady = code === 'node-pressure';
+      return {
+        code,
+        severity: !isReady && group.length === evidence.nodes.items.length ? 'critical' : 'warning',
+        subject: formatNames(names),
+        title: `${group.length === 1 ? `node ${names[0]}` : `${group.length} nodes`} ${group.length === 1 ? 'is' : 'are'} ${isReady ? `short of ${what}` : 'not ready'}`,
+        why: isReady
+          ? 'the kubelet evicts pods from such a node, and no new pods are scheduled on it'
+          : 'no pods are scheduled on such a node, and Services send no traffic to its pods',
+        evidence: isReady ? `reported by ${formatNames(names)}` : `${formatNames(names)}: ${what}`,
+        ...(/network|cni/iu.test(what)
+          ? {
+              next: `check whether a pod of the network plugin (CNI) runs on ${names[0]}`,
+              commands: [showPodsOn(group[0].node.name)],
+              ...blameNetworkPods(
+                group.map(({ node }) => ({ node: node.name })),
+                evidence,
+              ),
+            }
+          : {
+              next: `on ${names[0]}, read the log of the kubelet`,
+              commands: showKubelet(evidence.host, names[0]),
+            }),
+        object: { kind: 'nodes', name: group[0].node.name },
+        ...(isOwnDisk &&
+          evidence.diskShortage && { ...describeShortage(evidence.diskShortage), link: 'host' }),
+      };
+    },
+  );
 }
 
 export function describeShortage({ directory, threshold, resource, free, total }: DiskShortage) {
@@ -209,14 +240,14 @@ export function describeShortage({ directory, threshold, resource, free, total }
 
 /** Reports the nodes that are not ready, but are still within the grace period of `judgeReadiness`. */
 function reportRecent(
-  silent: readonly LeaseEvidence[],
+  explained: ReadonlySet<string>,
   evidence: KubernetesEvidence,
 ): readonly Verdict<Code>[] {
   const { judgedAtMs } = findClusterTime(evidence);
   const recent = evidence.nodes.items.flatMap(({ name, createdAtMs, conditions }) => {
     const ready = conditions.find(({ type, status }) => type === 'Ready' && status !== 'True');
     const ageMs = Math.max(0, judgedAtMs - Math.max(createdAtMs, ready?.sinceMs ?? 0));
-    return ready !== undefined && ageMs <= startMs && !silent.some((lease) => lease.name === name)
+    return ready !== undefined && ageMs <= startMs && !explained.has(name)
       ? [{ name: safeText(name), ageMs, reason: safeText(ready.message || ready.reason) }]
       : [];
   });
