@@ -1,6 +1,6 @@
 /** Finds the objects of all namespaces that a controller, the scheduler or a kubelet has not handled yet. */
 
-import { compareTexts } from '../../base/collections.js';
+import { compareTexts, sumOf } from '../../base/collections.js';
 import { visitInTurns } from '../../base/steps.js';
 import { type KubeMap, listAt, textAt } from '../../kubernetes/codec/tree.js';
 import { findClusterTime, type Heartbeats } from './cluster-time.js';
@@ -12,21 +12,17 @@ import {
   stepMaxMs,
 } from './evidence.js';
 import { readConditions, timeAt } from './object-evidence.js';
+import { eventNamespacesMax, type PodEvent, readPodEvents } from './pod-events.js';
 import { Ranking } from './ranking.js';
-import { type ObjectReader, rangeOf } from './read-objects.js';
+import type { ObjectReader } from './read-objects.js';
 import { readWorkloads } from './workloads.js';
 
 export type WaitingObject = Omit<PendingWork, 'count' | 'isOverdue'>;
 
 type ClusterState = Heartbeats & Pick<KubernetesEvidence, 'pods'>;
 
-/** Events are many, so they are read in a few namespaces only, and only for pods that have waited this long. */
-const sandbox = {
-  waitMs: 15_000,
-  namespacesMax: 3,
-  eventsMax: 2_000,
-  reason: 'FailedCreatePodSandBox',
-} as const;
+/** Events are read only for pods that have waited for `waitMs`. The kubelet repeats a failed attempt within `retryMs`. */
+const sandbox = { waitMs: 15_000, retryMs: 30_000 } as const;
 
 /** @param limit the most Deployments to read. Without it, the range is shared with the census. */
 export async function readPendingWork(
@@ -69,7 +65,8 @@ export function readPodWork(
   status: string,
 ): WaitingObject | undefined {
   const node = textAt(object, 'spec', 'nodeName');
-  const scheduled = readConditions(object).find(({ type }) => type === 'PodScheduled');
+  const conditions = readConditions(object);
+  const scheduled = conditions.find(({ type }) => type === 'PodScheduled');
   const sinceMs = scheduled?.sinceMs || timeAt(object, 'metadata', 'creationTimestamp');
   const waitFor = (step: WaitingObject['step']) => ({ step, namespace, name, node, sinceMs });
   if (node === '') {
@@ -79,7 +76,10 @@ export function readPodWork(
   if (listAt(object, 'status', 'containerStatuses').length === 0) {
     return waitFor('start');
   }
-  return status === 'ContainerCreating' ? waitFor('sandbox') : undefined;
+  const hasSandbox = conditions.some(
+    (each) => each.type === 'PodReadyToStartContainers' && each.status === 'True',
+  );
+  return status === 'ContainerCreating' && !hasSandbox ? waitFor('sandbox') : undefined;
 }
 
 const identify = ({ namespace, name }: ObjectName): string => `${namespace}/${name}`;
@@ -129,29 +129,36 @@ const isForDefaultScheduler = (pod: KubeMap): boolean =>
 
 /** A pod may wait for its own image or volume. Only an event shows that the node cannot create its sandbox. */
 async function keepFailedSandboxes(reader: ObjectReader, pods: readonly WaitingObject[], nowMs: number) {
-  const namespaces = new Ranking(sandbox.namespacesMax, compareTexts);
+  const namespaces = new Ranking(eventNamespacesMax, compareTexts);
   await visitInTurns(pods, ({ namespace, sinceMs }) => {
     if (nowMs - sinceMs > sandbox.waitMs && !namespaces.items.includes(namespace)) {
       namespaces.add(namespace);
     }
   });
-  const fields = ['involvedObject.name', 'reason', 'message'];
-  const readFailures = (namespace: string) =>
-    reader.read(
-      { ...rangeOf('events', fields, sandbox.eventsMax, namespace), word: sandbox.reason },
-      (event) => {
-        const pod = `${namespace}/${textAt(event, 'involvedObject', 'name')}`;
-        return textAt(event, 'reason') === sandbox.reason ? [{ pod, message: textAt(event, 'message') }] : [];
-      },
-    );
-  const events = await Promise.all(namespaces.items.map(readFailures));
-  const messages = new Map(events.flatMap(({ items }) => items).map(({ pod, message }) => [pod, message]));
+  const events = Map.groupBy(await readPodEvents(reader, namespaces.items), identify);
   const failed: WaitingObject[] = [];
   await visitInTurns(pods, (pod) => {
-    const message = messages.get(identify(pod));
+    const message = findSandboxFailure(pod, events.get(identify(pod)) ?? [], nowMs);
     if (message !== undefined) {
       failed.push({ ...pod, message });
     }
   });
   return failed;
+}
+
+/** Returns the last error, unless a later attempt has succeeded, or the first retry is still to come. */
+function findSandboxFailure(
+  { sinceMs }: WaitingObject,
+  events: readonly PodEvent[],
+  nowMs: number,
+): string | undefined {
+  // A StatefulSet gives a new pod the name of the old pod, whose events stay.
+  const own = events.filter(({ createdAtMs }) => !(createdAtMs < sinceMs));
+  const failures = own
+    .slice(own.findLastIndex(({ meaning }) => meaning === 'sandbox-created') + 1)
+    .filter(({ meaning }) => meaning === 'sandbox-failed');
+  const { message, lastAtMs = 0 } = failures.at(-1) ?? {};
+  return sumOf(failures, ({ count }) => count) > 1 || nowMs - lastAtMs > sandbox.retryMs
+    ? message
+    : undefined;
 }
