@@ -1,13 +1,12 @@
-import { toBytes } from '../../../base/bytes/byte-string.js';
 import { sumOf } from '../../../base/collections.js';
-import { formatAge, formatCount, formatNumber, minuteMs } from '../../../base/text/quantities.js';
-import { keyText, safeText } from '../../../base/text/safe-text.js';
-import { etcdscopeCommand, hostCommand } from '../../../etcd/distributions/typed-command.js';
+import { formatAge, formatNumber } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { hostCommand } from '../../../etcd/distributions/typed-command.js';
 import { quoteLine } from '../../../host/logs/quote.js';
 import { findInnermostClause } from '../../facts.js';
 import { buildStep, defineRule, joinAdvice, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import { findClusterTime } from '../cluster-time.js';
-import { type KubernetesEvidence, type PendingWork, stepMaxMs } from '../evidence.js';
+import { type KubernetesEvidence, type PendingWork, type ReadObjects, stepMaxMs } from '../evidence.js';
 import { formatNames } from '../finding.js';
 import { showKubelet, showProgram } from '../host-commands.js';
 import {
@@ -17,10 +16,11 @@ import {
   findRecentStart,
   isReconnecting,
 } from '../host-state.js';
+import { findJoiningNodes, isLeaving, isNodeReady } from '../node-lifecycle.js';
 import { isAwaitingLease, isControllerDown } from './controllers.js';
+import { judgeDeletions } from './deletions.js';
 import { isEtcdOut } from './etcd.js';
 import { blameNetworkPods } from './network-pods.js';
-import { listLiveKinds } from './storage/kinds.js';
 
 const codes = [
   'deployments-not-observed',
@@ -39,7 +39,6 @@ export const controllerWorkRule = defineRule('controller-work', 'control', codes
 
 /** A new instance waits 15 s for the lease of the old instance, and then fills its caches. */
 const takeoverMaxMs = 25_000;
-const deletionMaxMs = 10 * minuteMs;
 
 const programs = {
   observe: 'kube-controller-manager',
@@ -117,11 +116,18 @@ function judgeWork(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
     judgeController(evidence, 'schedule'),
     judgeStart(evidence, 'start'),
     judgeKubelets(evidence),
-    judgeDeletions(evidence),
+    ...judgeDeletions(evidence),
   ].filter((verdict) => verdict !== undefined);
-  if (verdicts.length > 0 || Object.values(programs).some((program) => isControllerDown(program, evidence))) {
-    return verdicts;
-  }
+  const hasFault =
+    verdicts.some(({ severity }) => severity !== 'ok') ||
+    Object.values(programs).some((program) => isControllerDown(program, evidence));
+  return hasFault ? verdicts : [...verdicts, ...reportNoWaiting(work, evidence)];
+}
+
+function reportNoWaiting(
+  work: ReadObjects<PendingWork>,
+  evidence: KubernetesEvidence,
+): readonly Verdict<Code>[] {
   // The rules about reading and encryption say why pods cannot be read.
   if (evidence.pods.problem !== undefined) {
     return [];
@@ -217,15 +223,17 @@ function judgeController(evidence: KubernetesEvidence, step: keyof typeof stalls
 
 /** Other rules report this host's kubelet, nodes that are not ready, and system pods. */
 function judgeKubelets(evidence: KubernetesEvidence): Verdict<Code> | undefined {
-  const ready = evidence.nodes.items
-    .filter(({ conditions }) => conditions.some(({ type, status }) => type === 'Ready' && status === 'True'))
-    .map(({ name }) => name);
+  const ready = new Set(
+    evidence.nodes.items.filter((node) => isNodeReady(node) && !isLeaving(node)).map(({ name }) => name),
+  );
+  // A new node is Ready once its network plugin is configured, which is before the plugin works.
+  const joining = findJoiningNodes(evidence);
   const own =
     findComponent(evidence, 'kubelet') || evidence.downServices?.length
       ? findOwnNodeName(evidence)
       : undefined;
   const pods = listUnstartedPods(evidence)
-    .filter(({ node }) => node !== own && ready.includes(node))
+    .filter(({ node, step }) => node !== own && ready.has(node) && !(step === 'sandbox' && joining.has(node)))
     .filter(
       ({ namespace, name }) =>
         !evidence.pods.items.some((pod) => pod.namespace === namespace && pod.name === name),
@@ -244,34 +252,4 @@ function judgeKubelets(evidence: KubernetesEvidence): Verdict<Code> | undefined 
         commands: showKubelet(evidence.host, nodes),
         ...explainSandboxes(pods, evidence),
       };
-}
-
-/** The rule about namespaces reports a namespace that is being deleted, with its objects. */
-function judgeDeletions(evidence: KubernetesEvidence): Verdict<Code> | undefined {
-  const nowMs = findClusterTime(evidence).judgedAtMs;
-  const ending = evidence.namespaces.items.filter(({ deletedAtMs }) => deletedAtMs !== undefined);
-  const stuck = listLiveKinds(evidence.storage)
-    .flatMap(({ resource, deletions = [] }) => deletions.map((each) => ({ ...each, resource })))
-    .filter(({ resource, atMs }) => resource !== 'namespaces' && nowMs - atMs > deletionMaxMs)
-    .filter(({ namespace }) => !ending.some(({ name }) => name === namespace))
-    .toSorted((a, b) => a.atMs - b.atMs);
-  const [first] = stuck;
-  if (first === undefined || isControllerDown('kube-controller-manager', evidence)) {
-    return undefined;
-  }
-  const describe = ({ resource, namespace, name }: typeof first): string =>
-    `${keyText(toBytes(resource))} ${safeText(namespace === '' ? name : `${namespace}/${name}`)}`;
-  return {
-    code: 'deletion-stuck',
-    severity: 'warning',
-    subject: formatNames(stuck.map(({ name }) => safeText(name))),
-    title: `${stuck.length === 1 ? `${describe(first)} has` : `${formatCount(stuck.length, 'object')} have`} been Terminating for ${formatAge(nowMs - first.atMs)}`,
-    why: 'an object stays until its finalizers are removed, and its name cannot be reused',
-    evidence: formatNames(stuck.map((each) => `${describe(each)} (${safeText(each.finalizers.join(', '))})`)),
-    next: 'check whether the object is still in use, and whether the controller of its finalizer runs. Remove a finalizer by hand only if its controller is permanently gone, because Kubernetes then deletes the object and all that it owns',
-    commands: stuck.slice(0, 2).map(({ resource, namespace, name }) => {
-      const place = namespace === '' ? [] : ['-n', namespace];
-      return etcdscopeCommand('kube', 'get', resource, name, ...place, '-o', 'yaml');
-    }),
-  };
 }
