@@ -116,6 +116,9 @@ async function examineController(
   const startedAtMs = run?.isCut === false ? run.startMs : undefined;
   const repeatedError = findRepeatedError(run?.entries ?? [], ports.nowMs);
   const pod = evidence.staticPods.find((each) => each.program === program && each.state.kind === 'there');
+  const skipsLease =
+    /^(?:false|f|0)$/iu.test(settings?.get('leader-elect') ?? '') ||
+    (settings?.get('leader-elect-resource-name') ?? program) !== program;
   const memoryKill =
     pod && health?.state === 'down' ? await findMemoryKill(files, pod, ports.nowMs) : undefined;
   return (
@@ -124,6 +127,7 @@ async function examineController(
       ...health,
       startedAtMs,
       keepsRestarting: keepsRestarting(runs),
+      ...(skipsLease && { skipsLease }),
       repeatedError,
       memoryKill,
       lostLeaseAtMs: findLostLease(runs.at(health.state === 'down' ? -1 : -2), ports.nowMs),

@@ -8,6 +8,7 @@ import type { KubernetesEvidence } from '../evidence.js';
 import { formatNames, type KubernetesVerdict, thisHost } from '../finding.js';
 import { describeLastLogLine, showProgram } from '../host-commands.js';
 import { hasJustStarted, leaseTakeoverMs } from '../host-state.js';
+import { findRemovedNodes } from '../node-lifecycle.js';
 import { findOutage, judgeEndpoint } from './endpoint.js';
 import { isEtcdOut } from './etcd.js';
 import { compareEtcdServers, judgeOtherEtcds } from './etcd-servers.js';
@@ -198,6 +199,20 @@ function reportCutOff(evidence: KubernetesEvidence, cutOffAtMs: number): Verdict
   };
 }
 
+/** True if the host has neither a Node nor an etcd member, in a cluster whose other API servers have both. */
+function isRemovedMaster(hostname: string, evidence: KubernetesEvidence): boolean {
+  const { etcd, systemLeases } = evidence;
+  const isRemoved = findRemovedNodes(evidence);
+  const members = etcd?.membership.known ? etcd.members.map(({ name }) => name) : [];
+  return (
+    isRemoved(hostname) &&
+    !members.includes(hostname) &&
+    systemLeases.items.some(
+      (lease) => lease.isApiServer && members.includes(lease.hostname) && !isRemoved(lease.hostname),
+    )
+  );
+}
+
 /** Reports API servers that stopped while others run. The lease of a stopped server stays for an hour. */
 function judgeSilentServers(evidence: KubernetesEvidence): Verdict<Code> | undefined {
   const leases = evidence.systemLeases.items.filter(({ isApiServer }) => isApiServer);
@@ -205,7 +220,7 @@ function judgeSilentServers(evidence: KubernetesEvidence): Verdict<Code> | undef
   const ready =
     evidence.hostApiServer?.readiness.kind === 'ready' ? evidence.host?.node?.hostname : undefined;
   const hosts = findOldLeases(leases, evidence)
-    .filter(({ hostname }) => hostname !== ready)
+    .filter(({ hostname }) => hostname !== ready && !isRemovedMaster(hostname, evidence))
     .map(({ hostname, name }) => safeText(hostname || name));
   return hosts.length === 0
     ? undefined

@@ -1,4 +1,4 @@
-import { formatAge } from '../../../base/text/quantities.js';
+import { dayMs, formatAge } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import { adviseFirewall } from '../../host-probes/network/firewall.js';
@@ -58,7 +58,7 @@ const controllers: Readonly<Record<string, Controller>> = {
 
 /** Judges this host's scheduler and controller manager, and the leases of all. Without leader election they have no leases. */
 function judgeControllers(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
-  const leases = evidence.systemLeases.items.filter(({ name }) => Object.hasOwn(controllers, name));
+  const leases = listUsedLeases(evidence);
   const verdicts = Object.entries(controllers).flatMap(([program, controller]) => {
     const lease = leases.find(({ name }) => name === program);
     const silent = lease && isControllerSilent(program, evidence) ? reportSilent(lease, evidence) : undefined;
@@ -68,18 +68,65 @@ function judgeControllers(evidence: KubernetesEvidence): readonly Verdict<Code>[
       ? []
       : { ...verdict, program, ...explainLostLease(verdict, program, evidence) };
   });
+  const remarks = evidence.systemLeases.items
+    .filter((lease) => isRetired(lease, evidence))
+    .map((lease) => reportRetired(lease, evidence));
   if (
     verdicts.length > 0 ||
     leases.length === 0 ||
     leases.some(({ name }) => isAwaitingLease(name, evidence))
   ) {
-    return verdicts;
+    return [...verdicts, ...remarks];
   }
   const names = leases.flatMap(({ name }) => controllers[name]?.what ?? []);
   const { halt } = findClusterTime(evidence);
   const verb = names.length === 1 ? 'works' : 'work';
-  return [reportOk(`${formatNames(names)} ${halt === undefined ? verb : 'worked until the outage'}`)];
+  return [
+    reportOk(`${formatNames(names)} ${halt === undefined ? verb : 'worked until the outage'}`),
+    ...remarks,
+  ];
 }
+
+/** Nothing deletes a lease, so it outlives an uninstalled controller, and an election that was turned off. */
+const listUsedLeases = (evidence: KubernetesEvidence): readonly LeaseEvidence[] =>
+  evidence.systemLeases.items
+    .filter(({ name }) => Object.hasOwn(controllers, name))
+    .filter((lease) => !isRetired(lease, evidence) && !worksWithoutLease(lease.name, evidence));
+
+function worksWithoutLease(program: string, evidence: KubernetesEvidence): boolean {
+  const component = findComponent(evidence, program);
+  return component?.skipsLease === true && component.state === 'healthy';
+}
+
+const cloudControllerName = /cloud-(?:controller|provider)|\b(?:ccm|cpi)\b/u;
+
+/**
+ * Only the cloud controller manager is optional. It may run where triage sees no pod, so its lease counts for a day
+ * without another sign of it.
+ */
+function isRetired({ name, renewedAtMs }: LeaseEvidence, evidence: KubernetesEvidence): boolean {
+  const { pods, workloads, nodes } = evidence;
+  return (
+    name === 'cloud-controller-manager' &&
+    findClusterTime(evidence).judgedAtMs - renewedAtMs > dayMs &&
+    pods.problem === undefined &&
+    ![...pods.items, ...(workloads?.items ?? [])].some((each) => cloudControllerName.test(each.name)) &&
+    !nodes.items.some(({ taints }) =>
+      taints?.some(({ key }) => key === 'node.cloudprovider.kubernetes.io/uninitialized'),
+    )
+  );
+}
+
+const reportRetired = (
+  { name, renewedAtMs }: LeaseEvidence,
+  evidence: KubernetesEvidence,
+): Verdict<Code> => ({
+  ...reportOk(
+    `the lease ${name} has not been renewed for ${formatAge(findClusterTime(evidence).judgedAtMs - renewedAtMs)}`,
+    name,
+  ),
+  why: 'this controller was probably uninstalled: no failing pod of it was found, and no node waits for it',
+});
 
 /** Says why a program of this host has ended, if it could not renew its lease. Each renewal is a write to etcd. */
 export function explainLostLease(
@@ -99,7 +146,7 @@ export function explainLostLease(
 export const isControllerSilent = (program: string, evidence: KubernetesEvidence): boolean =>
   findRecentStart(evidence, program) === undefined &&
   findOldLeases(
-    evidence.systemLeases.items.filter(({ name }) => name === program),
+    listUsedLeases(evidence).filter(({ name }) => name === program),
     evidence,
   ).length > 0;
 
@@ -113,7 +160,7 @@ export function isControllerDown(program: string, evidence: KubernetesEvidence):
 
 /** True if no instance has renewed the lease since this host's instance could. */
 export function isAwaitingLease(program: string, evidence: KubernetesEvidence): boolean {
-  const leases = evidence.systemLeases.items.filter(({ name }) => name === program);
+  const leases = listUsedLeases(evidence).filter(({ name }) => name === program);
   const startMs = findRecentStart(evidence, program) ?? 0;
   // The clock of another leader's host may differ, so only the usual limit applies to its lease.
   return (
