@@ -52,6 +52,7 @@ import { ObjectReader, rangeOf } from './read-objects.js';
 import { isEtcdOut } from './rules/etcd.js';
 import { findKubeletFault } from './rules/host-services.js';
 import { identifyWorkload } from './rules/system-pods.js';
+import { readLastScaleUp } from './scale-up.js';
 import { readControlPlanePod, readUpgradeCheck } from './upgrade/read-objects.js';
 import {
   addFailure,
@@ -427,7 +428,9 @@ export async function readWorkEvidence(
     readPendingWork(reader, pods, objects, workloadsMax),
     readShortWorkloads(reader, undefined, workloadsMax),
   ]);
-  return { work, podTally: await tallyPods(pods, short.items, findClusterTime(objects).judgedAtMs) };
+  const { judgedAtMs } = findClusterTime(objects);
+  const podTally = await tallyPods(pods, short.items, judgedAtMs);
+  return { work, podTally, scaledUpAtMs: await readLastScaleUp(reader, podTally, judgedAtMs) };
 }
 
 /** The time that a pod may take to start. */

@@ -7,11 +7,13 @@ import { formatAge, formatCount, minuteMs } from '../../../base/text/quantities.
 import { safeText } from '../../../base/text/safe-text.js';
 import { etcdscopeCommand, hostCommand } from '../../../etcd/distributions/typed-command.js';
 import { quoteLine } from '../../../host/logs/quote.js';
-import { buildStep, defineRule, joinAdvice, type Verdict } from '../../finding.js';
+import { buildStep, defineRule, joinAdvice, reportInGrace, reportOk, type Verdict } from '../../finding.js';
 import { isProblem } from '../../severity.js';
 import { findClusterTime } from '../cluster-time.js';
-import type { BlockedGroup, BlockedPod, KubernetesEvidence, PodCount } from '../evidence.js';
+import type { BlockedGroup, KubernetesEvidence, PodCount } from '../evidence.js';
 import { formatNames } from '../finding.js';
+import { hasAutoscaler, scaleUpMaxMs } from '../scale-up.js';
+import { explainClosedNodes } from './closed-nodes.js';
 import { isEtcdOut } from './etcd.js';
 import { judgeNodes } from './nodes.js';
 import { judgeRejectedPods } from './rejected-pods.js';
@@ -48,16 +50,15 @@ function judgeWorkloads(evidence: KubernetesEvidence): readonly Blockage[] {
     return [];
   }
   const failed = groups.filter(({ first }) => first.stage === 'failed');
-  // A node that is down explains the pods that wait.
+  // A node that is down explains the pods that wait for a node.
   const hasNodeFault = judgeNodes(evidence).some(
     ({ severity, isInGrace }) => isProblem(severity) || isInGrace,
   );
-  const waiting = hasNodeFault ? [] : groups.filter(({ first }) => first.stage !== 'failed');
+  const waiting = groups.filter(
+    ({ first }) => first.stage === 'starting' || (first.stage === 'pending' && !hasNodeFault),
+  );
   return [
-    ...waiting.map(
-      (group) =>
-        judgeUnschedulableNodes(group, evidence, judgedAtMs) ?? judgeShared(group, evidence, judgedAtMs),
-    ),
+    ...waiting.map((group) => judgeWaiting(group, evidence, judgedAtMs)),
     ...failed.map(judgeFlood),
   ].filter((verdict) => verdict !== undefined);
 }
@@ -70,66 +71,26 @@ function describeWait({ first, oldestMs, all }: BlockedGroup, nowMs: number): st
   return `${first.sharedCause}; ${formatCount(all.pods, 'pod')} of ${nameWorkloads(all)} ${waited} ${formatAge(nowMs - oldestMs)}`;
 }
 
-/** `0/2 nodes are available: 1 node(s) had untolerated taint {…}, 1 node(s) were unschedulable` */
-const listReasons = (pod: BlockedPod): readonly string[] =>
-  pod.stage === 'pending' ? pod.sharedCause.split(/[:,] \d+ /u).slice(1) : [];
-
-const cordonReason = 'node(s) were unschedulable';
-const isTaint = (reason: string): boolean => /^node\(s\) had (?:untolerated )?taint/u.test(reason);
-
-/** Reports pods that no node accepts because of a cordon or a taint. */
-function judgeUnschedulableNodes(
+function judgeWaiting(
   group: BlockedGroup,
-  { nodes }: KubernetesEvidence,
+  evidence: KubernetesEvidence,
   nowMs: number,
 ): Blockage | undefined {
-  const reasons = listReasons(group.first);
-  const isOverdue = nowMs - group.oldestMs > cordonGraceMs;
-  if (
-    !isOverdue ||
-    reasons.length === 0 ||
-    !reasons.every((each) => each === cordonReason || isTaint(each))
-  ) {
-    return undefined;
+  const waitedMs = nowMs - group.oldestMs;
+  const shared = judgeShared(group, evidence, nowMs);
+  const closed =
+    waitedMs > cordonGraceMs ? explainClosedNodes(group, evidence, shared !== undefined) : undefined;
+  const why = 'new and evicted pods stay Pending until a node accepts them';
+  const verdict = closed ? { ...blockage, why, evidence: describeWait(group, nowMs), ...closed } : shared;
+  const mayGetNode = group.first.cause === 'FailedScheduling' && waitedMs <= scaleUpMaxMs;
+  if (verdict === undefined || !mayGetNode || !hasAutoscaler(group, evidence)) {
+    return verdict;
   }
-  const pending = {
-    ...blockage,
-    why: 'new and evicted pods stay Pending until a node accepts them',
-    evidence: describeWait(group, nowMs),
-  };
-  if (!reasons.includes(cordonReason)) {
-    // Workers may be tainted on purpose, and then the pod lacks a toleration.
-    const hasOnlyMasters = nodes.items.length > 0 && nodes.items.every(({ isMaster }) => isMaster);
-    return hasOnlyMasters ? { ...pending, ...taintedMasters } : undefined;
-  }
-  const cordoned = nodes.items.filter(({ isCordoned }) => isCordoned).map(({ name }) => name);
-  const [first] = cordoned;
-  if (first === undefined) {
-    return undefined;
-  }
-  const names = formatNames(cordoned.map((name) => safeText(name)));
-  return {
-    ...pending,
-    subject: names,
-    title: `pods have no node to run on: ${names} ${cordoned.length === 1 ? 'is' : 'are'} cordoned`,
-    next: 'if the maintenance of a node is over, uncordon it',
-    commands: [hostCommand('kubectl', 'uncordon', first)],
-  };
+  const title = `pods of ${nameWorkloads(group.all)} have waited ${formatAge(waitedMs)} for a node from the autoscaler`;
+  const recent = reportInGrace(title, scaleUpMaxMs);
+  // A cluster is not called healthy while a large share of its pods waits.
+  return { ...(shared ? recent : reportOk(title)), why: recent.why, evidence: verdict.evidence };
 }
-
-const taintedMasters = {
-  title: 'pods have no node to run on: each node is a tainted master',
-  ...joinAdvice(
-    buildStep(
-      'list the taints',
-      hostCommand('kubectl', 'get', 'nodes', '-o', 'custom-columns=NAME:.metadata.name,TAINTS:.spec.taints'),
-    ),
-    buildStep(
-      'join a worker. If the masters are meant to run workloads, remove kubeadm’s taint instead',
-      hostCommand('kubectl', 'taint', 'nodes', '--all', 'node-role.kubernetes.io/control-plane-'),
-    ),
-  ),
-};
 
 function judgeShared(
   group: BlockedGroup,

@@ -73,17 +73,6 @@ test('a cordon that leaves no node is a finding, also with one workload', async 
   assert.match(nextText(finding ?? assert.fail(), noCommandFlags), /kubectl uncordon worker-1$/u);
 });
 
-test('a taint is a finding if the cluster has only masters', async () => {
-  const pending = unschedulablePod(
-    'web',
-    '0/1 nodes are available: 1 node(s) had untolerated taint(s). no new claims',
-  );
-  const master = { 'node-role.kubernetes.io/control-plane': '' };
-  assert.deepEqual(await findProblems([pending]), []);
-  const [finding] = await findProblems([node('worker-1', {}, master), pending]);
-  assert.match(nextText(finding ?? assert.fail(), noCommandFlags), /taint nodes --all \S+control-plane-$/u);
-});
-
 test('a workload that keeps creating rejected pods is a finding', async () => {
   const [finding] = await findProblems(reject(60, minuteMs));
   assert.match(finding?.title ?? '', /^shop\/report .*OutOfcpu$/u);
