@@ -1,4 +1,4 @@
-/** Finds the workers that join, leave or reboot on purpose. A master is never excused, because the control plane needs it. */
+/** Finds the nodes that join, leave or reboot on purpose. */
 
 import { hourMs, minuteMs } from '../../base/text/quantities.js';
 import { findClusterTime, findOldLeases } from './cluster-time.js';
@@ -19,8 +19,8 @@ export const cordonTaint = 'node.kubernetes.io/unschedulable';
 /** A removal or a reboot that takes longer has failed. */
 export const absenceMaxMs = hourMs;
 
-/** A new node pulls the images of all its DaemonSets, one after the other. */
-const joinMaxMs = 5 * minuteMs;
+/** A node that joins is not ready until its network plugin runs. */
+export const nodeStartMs = 3 * minuteMs;
 
 /** A kubelet renews its lease and checks its status every 10 s. */
 const reportMaxMs = 20_000;
@@ -48,7 +48,7 @@ function isInMaintenance(node: NodeEvidence, downAtMs: number): boolean {
   );
 }
 
-/** The names of the workers that are silent or not ready, because they are being removed or maintained. */
+/** The names of the workers that are silent or not ready, because they are being removed or maintained. A master is always missed. */
 export function findPlannedAbsences(evidence: KubernetesEvidence): ReadonlySet<string> {
   const { nodes, nodeLeases } = evidence;
   const { judgedAtMs } = findClusterTime(evidence);
@@ -69,15 +69,23 @@ export function findPlannedAbsences(evidence: KubernetesEvidence): ReadonlySet<s
   return new Set(planned.map(({ name }) => name));
 }
 
-/** The names of the new workers. Empty unless an older node is ready, because a new cluster may never have worked. */
-export function findJoiningNodes(evidence: KubernetesEvidence): ReadonlySet<string> {
+/** The names of the new nodes. Empty unless an older node is ready, because a new cluster may never have worked. */
+export function findJoiningNodes(evidence: KubernetesEvidence, maxMs = nodeStartMs): ReadonlySet<string> {
   const { judgedAtMs } = findClusterTime(evidence);
   const { items } = evidence.nodes;
-  const isNew = ({ createdAtMs }: NodeEvidence): boolean => judgedAtMs - createdAtMs <= joinMaxMs;
+  const isNew = ({ createdAtMs }: NodeEvidence): boolean => judgedAtMs - createdAtMs <= maxMs;
   const isEstablished = items.some((node) => !isNew(node) && isNodeReady(node));
-  return new Set(
-    items.filter((node) => isEstablished && isNew(node) && !node.isMaster).map(({ name }) => name),
+  return new Set(items.filter((node) => isEstablished && isNew(node)).map(({ name }) => name));
+}
+
+/** The names of the workers that have just become ready, as after a reboot. */
+export function findReturnedNodes(evidence: KubernetesEvidence, maxMs: number): ReadonlySet<string> {
+  const { judgedAtMs } = findClusterTime(evidence);
+  const returned = evidence.nodes.items.filter(
+    (node) =>
+      !node.isMaster && isNodeReady(node) && Math.abs(judgedAtMs - (findReady(node)?.sinceMs ?? 0)) < maxMs,
   );
+  return new Set(returned.map(({ name }) => name));
 }
 
 /** Returns a predicate for the names that certainly have neither a Node nor its lease. */

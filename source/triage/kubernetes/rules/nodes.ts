@@ -19,7 +19,13 @@ import {
 import { formatNames, thisHost } from '../finding.js';
 import { showKubelet } from '../host-commands.js';
 import { findComponent, findOwnNodeName, hasJustStarted, leaseTakeoverMs } from '../host-state.js';
-import { absenceMaxMs, findJoiningNodes, findPlannedAbsences, hasBeenReady } from '../node-lifecycle.js';
+import {
+  absenceMaxMs,
+  findJoiningNodes,
+  findPlannedAbsences,
+  hasBeenReady,
+  nodeStartMs,
+} from '../node-lifecycle.js';
 import { blameNetworkPods } from './network-pods.js';
 
 const codes = [
@@ -37,9 +43,6 @@ export const nodesRule = defineRule('nodes', 'nodes', codes, judgeNodes, {
   'node-not-ready': ['follows-restart'],
 });
 
-/** A node that joins is not ready until its network plugin runs. */
-const startMs = 180_000;
-
 /** Judges whether the kubelets renew their leases, and what they say about their nodes. */
 export function judgeNodes(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
   const { nodeLeases } = evidence;
@@ -52,7 +55,7 @@ export function judgeNodes(evidence: KubernetesEvidence): readonly Verdict<Code>
     ...judgeReadiness(explained, evidence),
     ...reportRecent(explained, evidence),
     ...remarkOnNodes([...absent], 'down for removal or maintenance', absenceMaxMs),
-    ...remarkOnNodes(joining, 'joining, and not ready yet', startMs),
+    ...remarkOnNodes(joining, 'joining, and not ready yet', nodeStartMs),
     ...judgeRegistration(evidence),
   ];
   const count = nodeLeases.items.length - findOldLeases(nodeLeases.items, evidence).length;
@@ -62,11 +65,9 @@ export function judgeNodes(evidence: KubernetesEvidence): readonly Verdict<Code>
 }
 
 function listAwaitingNetwork(evidence: KubernetesEvidence): readonly string[] {
-  const [{ judgedAtMs }, joining] = [findClusterTime(evidence), findJoiningNodes(evidence)];
+  const joining = findJoiningNodes(evidence);
   return evidence.nodes.items
-    .filter(
-      (node) => joining.has(node.name) && !hasBeenReady(node) && judgedAtMs - node.createdAtMs <= startMs,
-    )
+    .filter((node) => joining.has(node.name) && !hasBeenReady(node))
     .map(({ name }) => name);
 }
 
@@ -184,7 +185,7 @@ function judgeReadiness(
 ): readonly Verdict<Code>[] {
   const { judgedAtMs } = findClusterTime(evidence);
   const problems = evidence.nodes.items
-    .filter(({ name, createdAtMs }) => !explained.has(name) && judgedAtMs - createdAtMs > startMs)
+    .filter(({ name, createdAtMs }) => !explained.has(name) && judgedAtMs - createdAtMs > nodeStartMs)
     .flatMap((node) => listProblems(node, judgedAtMs));
   // A message can have a duration that differs between nodes: `pleg was last seen active 3m5.2s ago`.
   return listGroups(problems, ({ what }) => what.replaceAll(/\d[\d.hms]*/gu, '')).map(
@@ -247,7 +248,7 @@ function reportRecent(
   const recent = evidence.nodes.items.flatMap(({ name, createdAtMs, conditions }) => {
     const ready = conditions.find(({ type, status }) => type === 'Ready' && status !== 'True');
     const ageMs = Math.max(0, judgedAtMs - Math.max(createdAtMs, ready?.sinceMs ?? 0));
-    return ready !== undefined && ageMs <= startMs && !explained.has(name)
+    return ready !== undefined && ageMs <= nodeStartMs && !explained.has(name)
       ? [{ name: safeText(name), ageMs, reason: safeText(ready.message || ready.reason) }]
       : [];
   });
@@ -257,7 +258,9 @@ function reportRecent(
   }
   const names = formatNames(recent.map(({ name }) => name));
   const title = `${recent.length === 1 ? `node ${names} has` : `nodes ${names} have`} not been ready for ${recent.length === 1 ? '' : 'up to '}${formatAge(first.ageMs)}`;
-  return [{ ...reportInGrace(title, startMs), subject: names, evidence: `${first.name}: ${first.reason}` }];
+  return [
+    { ...reportInGrace(title, nodeStartMs), subject: names, evidence: `${first.name}: ${first.reason}` },
+  ];
 }
 
 const showPodsOn = (node: string): TypedCommand =>
@@ -265,7 +268,7 @@ const showPodsOn = (node: string): TypedCommand =>
 
 function listProblems(node: NodeEvidence, nowMs: number): readonly NodeProblem[] {
   const ready = node.conditions.find(({ type }) => type === 'Ready');
-  if (ready !== undefined && ready.status !== 'True' && nowMs - ready.sinceMs > startMs) {
+  if (ready !== undefined && ready.status !== 'True' && nowMs - ready.sinceMs > nodeStartMs) {
     return [{ node, what: safeText(ready.message || ready.reason), code: 'node-not-ready' }];
   }
   return Object.entries(pressures).flatMap(([type, what]) =>

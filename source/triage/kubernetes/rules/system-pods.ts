@@ -9,6 +9,7 @@ import type { KubernetesEvidence, ObjectName, PodEvidence, WorkloadEvidence } fr
 import { formatNames } from '../finding.js';
 import { isThisNode } from '../host-commands.js';
 import { findComponent, findOwnNodeName, hasJustStarted } from '../host-state.js';
+import { findJoiningNodes, findPlannedAbsences, findReturnedNodes } from '../node-lifecycle.js';
 import { explainLostLease, isControllerSilent } from './controllers.js';
 import { blameNetworkPods, isFailingNetworkPod, startingStatus } from './network-pods.js';
 import { findSilentNodes, judgeNodes } from './nodes.js';
@@ -73,16 +74,16 @@ const joinMs = 10 * minuteMs;
 const isWaiting = ({ status }: PodEvidence): boolean =>
   startingStatus.test(status) || status === 'Running' || status === 'Unknown';
 
-/** Leaves out the pods of DaemonSets that still start on a node which joins an older cluster. */
+/** Leaves out the pods of a node that is down on purpose, and the pods that still start after a join or a reboot. */
 function omitChangingNodes(
   pods: readonly PodEvidence[],
   evidence: KubernetesEvidence,
 ): readonly PodEvidence[] {
-  const { judgedAtMs } = findClusterTime(evidence);
-  const nodes = evidence.nodes.items;
-  const young = nodes.filter(({ createdAtMs }) => judgedAtMs - createdAtMs < joinMs);
-  const joining = new Set(young.length < nodes.length ? young.map(({ name }) => name) : []);
-  return pods.filter((pod) => !(joining.has(pod.node) && pod.isOfDaemonSet && isWaiting(pod)));
+  const absent = findPlannedAbsences(evidence);
+  const [joining, returned] = [findJoiningNodes(evidence, joinMs), findReturnedNodes(evidence, restartMs)];
+  const isStarting = (pod: PodEvidence) =>
+    isWaiting(pod) && (returned.has(pod.node) || (joining.has(pod.node) && pod.isOfDaemonSet));
+  return pods.filter((pod) => !absent.has(pod.node) && !isStarting(pod));
 }
 
 /**

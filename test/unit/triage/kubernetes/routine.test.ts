@@ -95,6 +95,18 @@ test('a worker that is removed or maintained has not failed, unless it stays dow
   );
 });
 
+test('the system pods of a worker get time to start after its reboot', async () => {
+  const conditions = [{ type: 'Ready', status: 'False', lastTransitionTime: timeBefore(9 * minuteMs) }];
+  const agent = pod('agent-x2x7k', { conditions }, 'worker-2');
+  const since = (status: string, ageMs: number) => ({
+    ...node('worker-2', { status, lastTransitionTime: timeBefore(ageMs) }),
+    spec: cordon,
+  });
+  await expectCodes([], [agent, since('False', 5 * minuteMs)]);
+  await expectCodes([], [agent, since('True', 20_000)]);
+  await expectCodes(['system-pod-not-ready'], [agent, since('True', 5 * minuteMs)]);
+});
+
 test('a cordon excuses neither an earlier failure nor half of the nodes', async () => {
   const taints = [
     { key: 'node.kubernetes.io/unschedulable', effect: 'NoSchedule', timeAdded: timeBefore(minuteMs) },
