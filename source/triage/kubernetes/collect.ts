@@ -53,7 +53,7 @@ import { isEtcdOut } from './rules/etcd.js';
 import { findKubeletFault } from './rules/host-services.js';
 import { identifyWorkload } from './rules/system-pods.js';
 import { readLastScaleUp } from './scale-up.js';
-import { readControlPlanePod, readUpgradeCheck } from './upgrade/read-objects.js';
+import { readControlPlanePod } from './upgrade/read-objects.js';
 import {
   addFailure,
   failedCreateFields,
@@ -408,13 +408,11 @@ export async function readShortWorkloads(reader: ObjectReader, namespace?: strin
 
 /** Collects the evidence that the inspector's first verdict does not wait for. */
 export async function readLaterEvidence(reader: ObjectReader, objects: ObjectEvidence) {
-  const hasSeveralMasters = new Set(objects.controlPlanePods.map(({ node }) => node)).size > 1;
-  const [workloads, essentials, upgradeCheckedAtMs] = await Promise.all([
+  const [workloads, essentials] = await Promise.all([
     readSystemWorkloads(reader, objects),
     readEssentials(reader),
-    hasSeveralMasters ? readUpgradeCheck(reader) : undefined,
   ]);
-  return { workloads, essentials, upgradeCheckedAtMs };
+  return { workloads, essentials };
 }
 
 /** Collects the evidence that is in the pods and workloads of all namespaces. */

@@ -90,8 +90,6 @@ export interface KubernetesEvidence {
   readonly podTally?: PodTally | undefined;
   readonly work?: ReadObjects<PendingWork> | undefined;
   readonly essentials?: EssentialsEvidence | undefined;
-  /** The time of the last health check of `kubeadm upgrade`. It is read only if there are several masters. */
-  readonly upgradeCheckedAtMs?: number | undefined;
   /** The last time that an autoscaler ordered a node. It is read only while new pods find no node. */
   readonly scaledUpAtMs?: number | undefined;
   /** From a member's WAL. Missing unless the WAL was read, as with `--since`. */

@@ -125,8 +125,14 @@ export class UpgradePlay {
       const [headline] = listProblems(diagnosis);
       const isUnexplained =
         host === upgraded && (headline?.code ?? 'upgrade-under-way') !== 'upgrade-under-way';
+      // Until the first new pod is ready, other masters cannot tell the upgrade from a fault. They must repair nothing.
+      const isUnaware =
+        host !== upgraded &&
+        upgraded === this.#hosts[0] &&
+        phase !== 'kubelet' &&
+        !diagnosis.findings.some(({ code }) => code === 'upgrade-under-way');
       const found = [
-        ...listChangingSteps(diagnosis),
+        ...listChangingSteps(isUnaware ? { ...diagnosis, findings: [] } : diagnosis),
         ...(isUnexplained ? [`headline: ${headline?.title}`] : []),
       ];
       faults.push(...found.map((fault) => `${host.name}, during ${phase} on ${upgraded.name}: ${fault}`));

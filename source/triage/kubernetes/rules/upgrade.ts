@@ -118,10 +118,6 @@ function describeActivity(
         ? ''
         : `. If kubeadm has ended everywhere, go on with ${formatNames(listNodes(lagging))}`;
     const wait = `wait while a master is being upgraded. Triage on that master shows whether kubeadm runs, and names a pod that fails${left}`;
-    if (pod === undefined) {
-      const seen = `kubeadm upgrade checked the health of the cluster ${formatAgo(ageMs)}`;
-      return { title: 'an upgrade is probably under way in this cluster', seen, next: wait };
-    }
     return {
       // The pod of etcd is replaced first, and does not tell the version of Kubernetes.
       title: `${pod.program === 'etcd' && lagging.length === 0 ? 'an upgrade' : name} is under way in this cluster`,

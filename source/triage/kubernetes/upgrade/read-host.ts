@@ -1,7 +1,7 @@
 /**
  * Finds the traces of an upgrade on a master of kubeadm. kubeadm writes the new manifests into a staging directory, and
  * moves each old manifest into a backup directory when it installs the new one. A rollback moves them back. It removes the
- * staging directory when it ends, unless it is killed. On a host without an unfinished run, only files are examined.
+ * staging directory only when it succeeds. On a host without an unfinished run, only files are examined.
  */
 
 import { minuteMs } from '../../../base/text/quantities.js';
@@ -63,25 +63,42 @@ async function findKubeadmRun(
   }
   const movedAtMs = backup.changedAtMs;
   const isRecent = Math.abs(changedAtMs - movedAtMs) < slackMs && isJustBefore(movedAtMs, nowMs);
-  // The staging directory of a killed run stays after later runs.
+  // The staging directory of a killed or failed run stays after later runs.
   const isStaged = staging !== undefined && staging.changedAtMs > movedAtMs - slackMs;
   const pid = staging && (isStaged || isRecent) ? await findUpgradeProcess(files) : undefined;
   // kubeadm may have ended while its process was looked for.
   const isLeft = isStaged && (await statFile(files, staging.path).then(Boolean, () => false));
-  if (staging !== undefined && (isLeft || pid !== undefined)) {
+  const isTouched = changedAtMs > movedAtMs - slackMs;
+  const isInterrupted = isLeft && !(isTouched && (await wasMovedBack(files, staging.path, backup.path)));
+  if (staging !== undefined && (isInterrupted || pid !== undefined)) {
     const state = pid === undefined ? 'interrupted' : 'running';
     return { state, target: await readTarget(files, staging.path), pid, movedAtMs, isRecent };
   }
   // A run that finds nothing to change leaves no backup either, but it touches no manifest.
-  const mayBeUndone =
-    changedAtMs > movedAtMs - slackMs &&
-    !(await files.exists(`${backup.path}/kube-apiserver.yaml`)) &&
-    ((await findProgram(files, 'kubeadm'))?.changedAtMs ?? movedAtMs) < movedAtMs;
+  const mayBeUndone = isTouched && (await lacksBackup(files, backup.path, movedAtMs));
   const target = mayBeUndone ? parseVersion(await readKubeadmVersion(files, environment)) : undefined;
   if (target !== undefined && target.minor > (apiServer ?? target).minor) {
     return { state: 'rolled-back', target, movedAtMs, isRecent };
   }
   return isRecent ? { state: 'ended', target: apiServer, movedAtMs, isRecent } : undefined;
+}
+
+/** True if the kubeadm that is installed now has made the directory, and has left no API server in it. */
+const lacksBackup = async (files: HostFiles, backup: string, movedAtMs: number): Promise<boolean> =>
+  !(await files.exists(`${backup}/kube-apiserver.yaml`)) &&
+  ((await findProgram(files, 'kubeadm'))?.changedAtMs ?? movedAtMs) < movedAtMs;
+
+/**
+ * True if a manifest has left the staging directory, and its predecessor is no longer among the backups. kubeadm stages
+ * and installs etcd first. It then stages the other three manifests, and begins with the API server.
+ */
+async function wasMovedBack(files: HostFiles, staging: string, backup: string): Promise<boolean> {
+  const names = (
+    await Promise.all([staging, backup].map((path) => listNames(files, path, /\.yaml$/u)))
+  ).flat();
+  return (
+    names.length === 0 || (names.includes('kube-scheduler.yaml') && !names.includes('kube-apiserver.yaml'))
+  );
 }
 
 /** A time in the future comes from a wrong clock. */

@@ -3,7 +3,6 @@ import { findYamlValue, itemsOf, textOf, type YamlValue } from '../../../host/ya
 import { type KubeMap, listAt, textAt } from '../../../kubernetes/codec/tree.js';
 import type { StoredObject } from '../../../kubernetes/objects/object-source.js';
 import { readConditions, timeAt } from '../object-evidence.js';
-import { type ObjectReader, rangeOf } from '../read-objects.js';
 import {
   type ClusterConfiguration,
   type ControlPlanePod,
@@ -31,19 +30,6 @@ export function readControlPlanePod(
       isReady: readConditions(object).some(({ type, status }) => type === 'Ready' && status === 'True'),
     }
   );
-}
-
-/**
- * Returns the time at which `kubeadm upgrade apply` or `plan` last ran its Job in the cluster. The events of that Job are all
- * that other masters see until the first new pod is ready.
- */
-export async function readUpgradeCheck(reader: ObjectReader): Promise<number | undefined> {
-  const events = rangeOf('events', ['metadata.creationTimestamp'], 200);
-  const kind = { ...events.kind, isNamespaced: false, directory: 'events/kube-system/upgrade-health-check' };
-  const { items } = await reader.read({ ...events, kind }, (object) =>
-    timeAt(object, 'metadata', 'creationTimestamp'),
-  );
-  return Math.max(0, ...items) || undefined;
 }
 
 /** It keeps no value of a flag, because values may be secret. */

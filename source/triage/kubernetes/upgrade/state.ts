@@ -26,8 +26,8 @@ export interface Part {
 export type Activity =
   | { readonly kind: 'kubeadm-run'; readonly run: KubeadmRun }
   | { readonly kind: 'kubelet'; readonly path: string; readonly ageMs: number }
-  /** The cluster does not show kubeadm, only the pod that it has replaced last, or else its health check. */
-  | { readonly kind: 'cluster'; readonly pod: ControlPlanePod | undefined; readonly ageMs: number };
+  /** The cluster does not show kubeadm, only the pod that it has replaced last. */
+  | { readonly kind: 'cluster'; readonly pod: ControlPlanePod; readonly ageMs: number };
 
 export interface Upgrade {
   readonly activity: Activity | undefined;
@@ -128,12 +128,23 @@ const upgradeMaxMs = 120 * minuteMs;
 
 /** Finds a new pod with a version that another master does not have yet. */
 function findClusterActivity(evidence: KubernetesEvidence): Activity | undefined {
-  const { controlPlanePods: pods = [], hostUpgrade, upgradeCheckedAtMs } = evidence;
+  const { controlPlanePods: pods = [], hostUpgrade } = evidence;
   if (['interrupted', 'rolled-back'].includes(hostUpgrade?.kubeadm?.state ?? '')) {
     return undefined;
   }
-  const older = [...pods, ...listKubelets(evidence).filter(({ isMaster }) => isMaster)];
+  const wasUpgraded = evidence.probedAtMs - (hostUpgrade?.upgradedAtMs ?? 0) < upgradeMaxMs;
+  // Pinned packages can lag permanently, so a kubelet counts only after kubeadm has upgraded this host.
+  const older = [...pods, ...(wasUpgraded ? listKubelets(evidence).filter(({ isMaster }) => isMaster) : [])];
+  // Any edit of a manifest makes a new pod, also on a master that has been ahead for months.
+  const hasNewVersion = (pod: ControlPlanePod): boolean =>
+    !pods.some(
+      ({ node, version, createdAtMs }) =>
+        node === pod.node &&
+        compareVersions(version, pod.version) === 0 &&
+        pod.createdAtMs - createdAtMs > upgradeMaxMs,
+    );
   const isAhead = (pod: ControlPlanePod): boolean =>
+    hasNewVersion(pod) &&
     older.some(
       ({ program, node, version }) =>
         node !== pod.node &&
@@ -147,16 +158,11 @@ function findClusterActivity(evidence: KubernetesEvidence): Activity | undefined
   // Once the last kubelet has started, no versions differ, but it still replaces its pods.
   const { judgedAtMs } = findClusterTime(evidence);
   const isLast = ({ node, createdAtMs }: ControlPlanePod): boolean =>
-    evidence.probedAtMs - (hostUpgrade?.upgradedAtMs ?? 0) < upgradeMaxMs &&
-    node !== findOwnNodeName(evidence) &&
-    judgedAtMs - createdAtMs < restartMaxMs;
+    wasUpgraded && node !== findOwnNodeName(evidence) && judgedAtMs - createdAtMs < restartMaxMs;
   const pod = pods
     .filter((each) => (each.isReady || isConfigured(each)) && (isAhead(each) || isLast(each)))
     .toSorted((one, other) => one.createdAtMs - other.createdAtMs)
     .at(-1);
-  const signs = [
-    { kind: 'cluster', pod, ageMs: judgedAtMs - (pod?.createdAtMs ?? 0) },
-    { kind: 'cluster', pod: undefined, ageMs: judgedAtMs - (upgradeCheckedAtMs ?? 0) },
-  ] as const;
-  return signs.find(({ ageMs }) => Math.abs(ageMs) < pauseMaxMs);
+  const ageMs = judgedAtMs - (pod?.createdAtMs ?? 0);
+  return pod !== undefined && Math.abs(ageMs) < pauseMaxMs ? { kind: 'cluster', pod, ageMs } : undefined;
 }

@@ -186,22 +186,29 @@ test('an upgrade excuses no fault that it cannot cause', async () => {
   assert.equal(headline?.code, 'api-server-bad-flag');
 });
 
-test('the health check of kubeadm tells other masters why the first master is down', async () => {
+test('a master that fails is not excused unless the control plane changes its version', async () => {
   const otherDown = clusterOf([memberOf(1), memberOf(2), silentMember(3)], { host: hostOf() });
-  const findHeadline = async (etcd: ClusterEvidence, name: string, ageMs: number) => {
-    const metadata = { name, namespace: 'kube-system', creationTimestamp: timeBefore(ageMs) };
-    const objects = [
-      ...configurationOf(oldVersion),
-      ...['master-1', 'master-3'].flatMap((each) => controlPlaneOf(each, oldVersion)),
-      { apiVersion: 'v1', kind: 'Event', metadata },
-    ];
-    return (await diagnoseWith(etcd, undefined, { objects })).headline;
+  const metadata = {
+    name: 'upgrade-health-check-1798737450679.18a2',
+    namespace: 'kube-system',
+    creationTimestamp: timeBefore(minuteMs),
   };
-  const check = 'upgrade-health-check-1798737450679.18a2';
-  assert.equal((await findHeadline(otherDown, check, minuteMs))?.code, 'upgrade-under-way');
-  assert.notEqual((await findHeadline(otherDown, check, 30 * minuteMs))?.code, 'upgrade-under-way');
-  assert.notEqual((await findHeadline(otherDown, 'coredns.18a2', minuteMs))?.code, 'upgrade-under-way');
-  assert.equal(await findHeadline(healthy, check, minuteMs), undefined);
+  const edited = mirrorPod('kube-apiserver', 'master-3', newVersion, 3 * minuteMs, 'False');
+  const olderKubelet = [
+    ...controlPlaneOf('master-3', newVersion, 3 * minuteMs),
+    ...nodeOf('master-1', 'v1.34.1'),
+  ];
+  const isExcused = async (more: readonly FakeObject[], upgrade?: HostUpgrade) => {
+    const masters = ['master-1', 'master-3'].flatMap((each) => controlPlaneOf(each, newVersion));
+    const objects = [...configurationOf(newVersion), ...masters, ...more];
+    const { findings } = await diagnoseWith(otherDown, upgrade, { objects });
+    return findings.some(({ code }) => code === 'upgrade-under-way');
+  };
+  assert.equal(await isExcused([{ apiVersion: 'v1', kind: 'Event', metadata }]), false, 'upgrade plan');
+  assert.equal(await isExcused([edited, ...controlPlaneOf('master-2', 'v1.34.1')]), false, 'an old skew');
+  assert.equal(await isExcused(olderKubelet), false);
+  const upgraded = { ...newKubelet, newKubelet: undefined, upgradedAtMs: nowMs - 20 * minuteMs };
+  assert.equal(await isExcused(olderKubelet, upgraded), true);
 });
 
 test('an API server that has just started on another master may forbid requests', async () => {
@@ -318,6 +325,7 @@ test('kubeadm’s directories and its process show how far it has come', async (
     '/proc/4194999/cmdline': `kubeadm\0upgrade\0${args}\0`,
   });
   const finished = { [`${backup}/kube-apiserver.yaml`]: '' };
+  const rest = { [`${staging}/kube-scheduler.yaml`]: manifestOf(newVersion) };
   const undone = (version: string) => ({
     '/usr/bin/kubeadm': `#!/bin/sh\necho ${version}\n`,
     [`${backup}/etcd.yaml`]: '',
@@ -334,6 +342,9 @@ test('kubeadm’s directories and its process show how far it has come', async (
     // A second run has succeeded.
     [undefined, { ...staged, ...finished }, hourMs, { [staging]: -hourMs, [backup]: 0 }],
     ['rolled-back', undone(newVersion), hourMs, { [backup]: 100 }],
+    // A run that fails at once leaves its staging directory, without the manifest that it has tried.
+    ['rolled-back', { ...undone(newVersion), ...rest }, hourMs, { [staging]: 0, [backup]: 100 }],
+    ['interrupted', { ...undone(newVersion), ...rest, ...finished }, hourMs, { [staging]: 0, [backup]: 100 }],
     [undefined, undone('v1.33.9'), hourMs, { [backup]: 100 }],
     // This kubeadm was installed after the last run.
     [undefined, undone(newVersion), hourMs, { [backup]: -hourMs }],
