@@ -179,10 +179,11 @@ function explainByStart(finding: Finding, change: ManifestChange, context: Conte
       };
 }
 
-/** The pod of an API server that denies the kubelet's probes is not ready, whatever `/readyz` tells triage. */
+/** The pod of an API server that fails the kubelet's probes is not ready, whatever `/readyz` tells triage. */
 function describeWorking({ part }: ManifestChange, { kubernetes }: Context): string {
-  const readiness = part === 'kube-apiserver' ? kubernetes?.hostApiServer?.readiness : undefined;
-  return `the new version ${readiness?.kind === 'ready' && readiness.needsCredentials ? 'serves requests' : 'has become ready'}`;
+  const { readiness, deadProbe } = (part === 'kube-apiserver' && kubernetes?.hostApiServer) || {};
+  const failsProbes = readiness?.kind === 'ready' && (readiness.needsCredentials || deadProbe);
+  return `the new version ${failsProbes ? 'serves requests' : 'has become ready'}`;
 }
 
 function describeRevert({ changedAtMs, lines }: ManifestChange): string {

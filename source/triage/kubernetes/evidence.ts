@@ -300,6 +300,8 @@ export interface EssentialsEvidence {
 export interface HostApiServer {
   /** True if its manifest lets the kubelet ask `/readyz` without credentials. */
   readonly hasAnonymousProbe?: boolean | undefined;
+  /** A startup or liveness probe whose port refuses connections, although the API server is ready. */
+  readonly deadProbe?: { readonly name: string; readonly endpoint: string } | undefined;
   /** Its `--advertise-address`, if no interface of this host has that address. */
   readonly lostAddress?: string | undefined;
   /** The reason why the master cannot move away from `lostAddress`. */

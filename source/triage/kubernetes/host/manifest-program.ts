@@ -6,12 +6,18 @@ import { findProgram, listVolumes, type PodProgram } from '../../../host/manifes
 import { isLiteralCommand } from '../../../host/program-call.js';
 import { isWithin } from '../../../host/resolve-links.js';
 import type { Settings } from '../../../host/settings.js';
-import { findYamlValue, itemsOf, textOf } from '../../../host/yaml/yaml-value.js';
+import { findYamlValue, itemsOf, textOf, type YamlValue } from '../../../host/yaml/yaml-value.js';
 import type { MissingFile } from '../evidence.js';
 
 export interface ManifestProgram extends PodProgram {
   /** True if the kubelet asks `/readyz` without credentials. */
   readonly hasAnonymousProbe: boolean;
+  /** The addresses of the probes whose failure makes the kubelet restart the container. */
+  readonly restartProbes: readonly {
+    readonly name: string;
+    readonly host: string | undefined;
+    readonly port: number;
+  }[];
   /** Files and directories that the program's container needs from the host. */
   readonly neededFiles: readonly MissingFile[];
   /** Files that its flags name, and that neither a mount nor the image has. */
@@ -46,6 +52,7 @@ export function describeProgram(manifest: Manifest, name: string): ManifestProgr
     hasAnonymousProbe:
       textOf(findYamlValue(probe, 'path'))?.startsWith('/readyz') === true &&
       itemsOf(findYamlValue(probe, 'httpHeaders')).length === 0,
+    restartProbes: listRestartProbes(spec),
     isMounted,
     neededFiles: [
       ...listVolumes(manifest.document).flatMap(({ name = '', path, mustExist }) =>
@@ -56,6 +63,20 @@ export function describeProgram(manifest: Manifest, name: string): ManifestProgr
     // A container without any mount must have a custom image, which may contain the files.
     unmountedFiles: named.filter(({ path }) => mounts.length > 0 && !inImage.test(path) && !isMounted(path)),
   };
+}
+
+function listRestartProbes(container: YamlValue | undefined): ManifestProgram['restartProbes'] {
+  return ['startupProbe', 'livenessProbe'].flatMap((name) => {
+    const target = findYamlValue(container, name, 'httpGet') ?? findYamlValue(container, name, 'tcpSocket');
+    const given = findYamlValue(target, 'port') ?? '';
+    const named = itemsOf(findYamlValue(container, 'ports')).find(
+      (each) => findYamlValue(each, 'name') === given,
+    );
+    const port = Number(findYamlValue(named, 'containerPort') ?? given);
+    return Number.isInteger(port) && port > 0 && port < 65_536
+      ? { name, host: textOf(findYamlValue(target, 'host')), port }
+      : [];
+  });
 }
 
 function listNamedFiles(settings: Settings): readonly MissingFile[] {

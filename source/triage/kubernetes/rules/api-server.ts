@@ -9,6 +9,7 @@ import { formatNames, type KubernetesVerdict, thisHost } from '../finding.js';
 import { describeLastLogLine, showProgram } from '../host-commands.js';
 import { hasJustStarted, leaseTakeoverMs } from '../host-state.js';
 import { findRemovedNodes } from '../node-lifecycle.js';
+import { judgeRestarts } from './api-server-restarts.js';
 import { findOutage, judgeEndpoint } from './endpoint.js';
 import { isEtcdOut } from './etcd.js';
 import { compareEtcdServers, judgeOtherEtcds } from './etcd-servers.js';
@@ -33,6 +34,7 @@ const codes = [
   'api-server-throttles',
   ...hostApiServerCodes,
   ...accessCodes,
+  'api-server-denies-probes',
   ...kubeletAccessCodes,
 ] as const;
 type Code = (typeof codes)[number];
@@ -62,6 +64,7 @@ function judgeApiServer(evidence: KubernetesEvidence): readonly KubernetesVerdic
   const all = [...judgeEndpoint(evidence), ...judgeLeases(evidence)];
   return own.length === 0
     ? [
+        ...judgeRestarts(evidence),
         ...all,
         ...reportReadyzUnchecked(evidence),
         ...judgeThrottling(evidence),

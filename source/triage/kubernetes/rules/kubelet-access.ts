@@ -1,4 +1,4 @@
-/** Judges the requests between the API server and the kubelets, while both work by themselves. */
+/** Judges the requests of the API server to the kubelets, while both work by themselves. */
 
 import { type Group, listGroups } from '../../../base/collections.js';
 import { formatCount } from '../../../base/text/quantities.js';
@@ -11,33 +11,13 @@ import { findComponent, findOwnNodeName, hasJustStarted, leaseTakeoverMs } from 
 import { isLeaving } from '../node-lifecycle.js';
 import { findServingRequest, listSettledNodes } from '../settled-nodes.js';
 
-export const kubeletAccessCodes = ['api-server-denies-probes', 'api-server-cannot-reach-kubelet'] as const;
+export const kubeletAccessCodes = ['api-server-cannot-reach-kubelet'] as const;
 type KubeletAccessVerdict = Verdict<(typeof kubeletAccessCodes)[number]>;
 
-const findInManifest = (pattern: string, host: KubernetesEvidence['host']) =>
+export const findInManifest = (pattern: string, host: KubernetesEvidence['host']) =>
   (host?.staticPods ?? [])
     .filter(({ program }) => program === 'kube-apiserver')
     .map(({ path }) => hostCommand('grep', '-n', '-i', '-E', pattern, path));
-
-export const judgeKubeletAccess = (evidence: KubernetesEvidence): readonly KubeletAccessVerdict[] =>
-  [judgeProbes(evidence), ...judgeProxy(evidence)].filter((verdict) => verdict !== undefined);
-
-function judgeProbes({ host, hostApiServer }: KubernetesEvidence): KubeletAccessVerdict | undefined {
-  const { readiness, hasAnonymousProbe } = hostApiServer ?? {};
-  return readiness?.kind === 'ready' && readiness.needsCredentials && hasAnonymousProbe
-    ? {
-        code: 'api-server-denies-probes',
-        severity: 'critical',
-        subject: thisHost,
-        title: 'the API server of this host denies the kubelet’s probes',
-        why: 'its pod never becomes ready, and the kubelet restarts it every few minutes',
-        evidence:
-          '/readyz responds only to requests with credentials, and the probes in its manifest have none',
-        next: 'allow anonymous requests again, at least for /livez and /readyz. Check --anonymous-auth, --authentication-config and the ClusterRoleBinding system:public-info-viewer',
-        commands: findInManifest('anonymous-auth|authentication-config', host),
-      }
-    : undefined;
-}
 
 interface Failure {
   readonly node: string;
@@ -91,7 +71,7 @@ const findBlocking = (failure: Failure, evidence: KubernetesEvidence) =>
 export const listBlockingRequests = (evidence: KubernetesEvidence): readonly CertificateRequestEvidence[] =>
   listFailures(evidence).flatMap((failure) => findBlocking(failure, evidence) ?? []);
 
-function judgeProxy(evidence: KubernetesEvidence): readonly KubeletAccessVerdict[] {
+export function judgeKubeletAccess(evidence: KubernetesEvidence): readonly KubeletAccessVerdict[] {
   const isStarting = hasJustStarted(evidence, 'kubelet', leaseTakeoverMs);
   const failures = listFailures(evidence).filter(
     (each) =>

@@ -3,11 +3,13 @@ import { parseOverrides } from '../../../../etcd/connect/discovery/api-server.js
 import { parseEndpointUrl } from '../../../../etcd/connect/endpoint.js';
 import { controlPlaneOf } from '../../../../etcd/distributions/registry.js';
 import { HostReader } from '../../../../host/host-reader.js';
-import { hasAddress } from '../../../../host/network/local-address.js';
+import { formatEndpoint } from '../../../../host/network/address-syntax.js';
+import { hasAddress, isLocal } from '../../../../host/network/local-address.js';
 import { isThisMachine } from '../../../../host/programs.js';
 import type { HostApiServer } from '../../evidence.js';
 import type { LivePorts } from '../../live-ports.js';
 import { findLine } from '../manifest-files.js';
+import type { ManifestProgram } from '../manifest-program.js';
 import { findMemoryKill } from '../memory-kill.js';
 import type { HostProbeOptions } from '../probe-options.js';
 import type { KubernetesHost } from '../read-host.js';
@@ -69,7 +71,24 @@ export async function examineApiServer(
     lostAddress,
     ...(move && 'reason' in move && { moveObstacle: move }),
     hasAnonymousProbe: apiServer?.hasAnonymousProbe,
+    deadProbe: isLive && readiness.kind === 'ready' ? await findDeadProbe(apiServer, ports) : undefined,
   };
+}
+
+/** Another port than the API server's is no fault by itself, because a sidecar may serve it, as with kops. */
+async function findDeadProbe(
+  program: ManifestProgram | undefined,
+  ports: Pick<LivePorts, 'connectPort' | 'timeoutMs'>,
+): Promise<HostApiServer['deadProbe']> {
+  const { restartProbes = [], settings } = program ?? {};
+  for (const { name, host = settings?.get('advertise-address') ?? '', port } of restartProbes) {
+    const endpoint = formatEndpoint(host, port);
+    const isOther = port !== Number(settings?.get('secure-port') ?? 6443) && isLocal(host);
+    if (isOther && (await findFailure([`https://${endpoint}`], ports)) === 'ECONNREFUSED') {
+      return { name, endpoint };
+    }
+  }
+  return undefined;
 }
 
 /** `/readyz` of older API servers checks only the main etcd. Returns undefined if any of the endpoints accepts a connection. */
