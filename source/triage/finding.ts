@@ -51,6 +51,11 @@ export interface Finding<Rule extends RuleId = RuleId> {
   readonly program?: string | undefined;
   /** The object of Kubernetes that it is about, or the first of several. It is not in the JSON. */
   readonly object?: ObjectName | undefined;
+  /**
+   * The links whose fault can have caused this problem, because they are seen to fail in a way that reaches its subject.
+   * Without it, each earlier link can. It is not in the JSON.
+   */
+  readonly suspects?: readonly LinkId[];
   /** Set if an upgrade that is under way causes it. It is not in the JSON. */
   readonly followsUpgrade?: true;
   /** Set for an `ok` finding about a fault that is still inside its grace period. It is not in the JSON. */

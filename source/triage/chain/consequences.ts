@@ -51,11 +51,31 @@ function follows(finding: Finding, headline: Finding): boolean {
   }
   const isDelay = hasTrait(finding, 'follows-slowness') || hasTrait(finding, 'follows-shortage');
   return (
-    isLater ||
-    (hasTrait(finding, 'symptom') && finding.link === headline.link) ||
+    (isLater && reaches(headline, finding)) ||
+    isSymptomOf(headline, finding) ||
     (headline.explainsSlowness === true && isOfSameMembers && isDelay)
   );
 }
+
+/** An earlier link alone is no cause: an expired file, for example, may break nothing that the finding depends on. */
+function reaches(headline: Finding, { suspects }: Finding): boolean {
+  return (
+    suspects === undefined ||
+    suspects.some((link) => link === headline.link) ||
+    // All objects are in doubt if etcd has other data.
+    explainsOtherData(headline) ||
+    hasTrait(headline, 'follows-other-data') ||
+    // Requests that fail or stall hold up the work of controllers.
+    (suspects.includes('controllers') &&
+      (hasTrait(headline, 'stops-no-program') || headline.explainsSlowness === true))
+  );
+}
+
+/** The controllers share a link, but each has its own work. */
+const isSymptomOf = ({ link, program }: Finding, finding: Finding): boolean =>
+  hasTrait(finding, 'symptom') &&
+  finding.link === link &&
+  (link !== 'controllers' || program === undefined || isAbout(finding, program));
 
 /** True for a critical finding that explains why etcd has different data than an earlier run of etcdscope saw. */
 export const explainsOtherData = (finding: Finding): boolean =>

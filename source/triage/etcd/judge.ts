@@ -2,11 +2,11 @@ import { type Chain, findFaults, judgeLink } from '../chain/chain.js';
 import { explainsOtherData } from '../chain/consequences.js';
 import { rankLink } from '../chain/links.js';
 import { adviseClockFirst, findClockProblem } from '../clock.js';
-import { type CodeOf, type Finding, runRule } from '../finding.js';
+import { type CodeOf, type Finding, isAbout, runRule } from '../finding.js';
 import { adaptAdvice } from '../setting-advice.js';
 import { exitCodes, sortWorstFirst, type TriageExitCode, worstSeverity } from '../severity.js';
 import type { ClusterEvidence } from './evidence.js';
-import { findHostEtcd } from './host.js';
+import { findHostEtcd, findServingOnHost } from './host.js';
 import { downgradeJoinWarning } from './joining.js';
 import { consensusLink } from './links/consensus.js';
 import { hostLink } from './links/host.js';
@@ -14,7 +14,8 @@ import { memberLink } from './links/member.js';
 import { membershipLink } from './links/membership.js';
 import { peersLink } from './links/peers.js';
 import { putMountFirst } from './mount-fault.js';
-import { findRespondingMembers } from './responding-members.js';
+import { findValue } from './probe-result.js';
+import { findRespondingMembers, memberLabel } from './responding-members.js';
 import { backupsRule } from './rules/backups.js';
 import { certificateFilesRule } from './rules/certificate-files.js';
 import { certificatesRule } from './rules/certificates.js';
@@ -106,7 +107,16 @@ export function judgeCluster(evidence: ClusterEvidence): readonly Finding<EtcdRu
   const findings = found.toSorted((a, b) => rankFinding(a, found) - rankFinding(b, found));
   return putMountFirst(
     sortWorstFirst(explainSymptoms(ofRaft, hasResponse ? findings : findings.map(shortenUnknown))),
-  ).map((finding) => adaptAdvice(finding, findHostEtcd(evidence)));
+  ).map((finding) => adaptAdvice(addSuspects(finding, evidence), findHostEtcd(evidence)));
+}
+
+/** While this host's member serves and has a leader, no fault of this host explains a problem of other members. */
+function addSuspects(finding: Finding<EtcdRule>, evidence: ClusterEvidence): Finding<EtcdRule> {
+  const own = findServingOnHost(evidence);
+  const isServing = own !== undefined && findValue(own.status)?.leader !== undefined;
+  return finding.link === 'consensus' && isServing && !isAbout(finding, memberLabel(own))
+    ? { ...finding, suspects: ['peers', 'membership'] }
+    : finding;
 }
 
 /**

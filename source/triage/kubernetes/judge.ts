@@ -24,6 +24,7 @@ import { isUnreadable, readingRule } from './rules/reading.js';
 import { coverageRule } from './rules/storage/coverage.js';
 import { largeObjectsRule } from './rules/storage/large-objects.js';
 import { upgradeRule } from './rules/upgrade.js';
+import { addSuspects } from './suspects.js';
 
 const links = [apiServerLink, endpointLink, controllersLink, essentialsLink];
 
@@ -78,7 +79,7 @@ export function judgeKubernetes(evidence: KubernetesEvidence): readonly Kubernet
       return { place, rank: rankLink(other?.id ?? finding.link), finding: adviseClockFirst(finding, clock) };
     })
     .toSorted((a, b) => a.rank - b.rank || a.place - b.place)
-    .map(({ finding }) => finding);
+    .map(({ finding }) => addSuspects(finding, evidence));
   return sortWorstFirst(
     findings.filter(({ rule }) => evidence.unread === undefined || hostRules.includes(rule)),
   );

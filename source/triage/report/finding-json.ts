@@ -22,6 +22,7 @@ export function findingJson(
     object: _object,
     isInGrace: _isInGrace,
     awaitsOperator: _awaitsOperator,
+    suspects: _suspects,
     followsUpgrade: _followsUpgrade,
     change,
     link,

@@ -144,7 +144,8 @@ test('the missing connection to a peer folds below the broken path to that peer,
 test('a fault of Kubernetes is shown once, and its symptoms fold below it', async () => {
   const [stoppedKubelet] = exampleFaults['host-services'];
   const silentNode = kubernetesWith([lease('kube-node-lease', 'master-1', 10 * minuteMs)]);
-  assert.deepEqual(foldCodes(await judgeFake({ ...stoppedKubelet, ...silentNode }, nowMs)), [
+  const own = { ...stoppedKubelet?.files, '/proc/sys/kernel/hostname': 'master-1' };
+  assert.deepEqual(foldCodes(await judgeFake({ ...stoppedKubelet, ...silentNode, files: own }, nowMs)), [
     ['host-kubelet-down'],
     ['node-not-reporting'],
   ]);

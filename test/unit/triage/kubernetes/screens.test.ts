@@ -74,7 +74,7 @@ test('a finding that fits into the pane is shown to the end of its last command'
 test('return lists each check that passed, and a finding stays open while the verdict is renewed', async () => {
   await withTriage(troubled, { columns: 120, rows: 80 }, async (screen) => {
     assert.doesNotMatch(screen.frame, /no learners/u);
-    await screen.press('end', 'return', 'home', 'down', 'down', 'return');
+    await screen.press('end', 'return', 'home', 'down', 'down', 'down', 'return');
     await screen.advance(6_000);
     assert.match(screen.frame, /cannot be reused.*│ {16}no learners/su);
   });
