@@ -302,7 +302,7 @@ const flagMessages = {
     ],
     title: 'two of its settings contradict each other',
     concerns: 'configuration',
-    next: 'keep only one of the two settings. A setting may be a flag or an ETCD_* variable, not both',
+    next: 'keep only one of the two settings. Remove each flag that is also set as an ETCD_* variable, and keep its value in the variable',
   },
   'invalid-flag': {
     texts: [

@@ -1,6 +1,9 @@
 /** Finds settings that are valid alone, and that etcd refuses together. */
 
+import { formatList } from '../../../../base/text/format-list.js';
 import { findFlagProblem } from '../../../../etcd/distributions/etcd-flags.js';
+import { supervisorOf } from '../../../../etcd/distributions/registry.js';
+import { hostCommand } from '../../../../etcd/distributions/typed-command.js';
 import { type FlagUrl, formatAddress, isSameSocket } from '../../../../host/network/flag-urls.js';
 import { describeSetting, locateWord, variableName } from '../../../../host/setting-sources.js';
 import type { Correction } from '../../../etcd/start/cause.js';
@@ -13,7 +16,7 @@ export async function checkConflicts(member: Member): Promise<Results> {
     return [];
   }
   return [
-    ...(await findShadowedVariables(member)),
+    await findShadowedVariables(member),
     ...(await findFlagsWithSuccessor(member)),
     checkTimeouts(member),
     checkBootstrapMethods(member),
@@ -32,24 +35,46 @@ function reportConflict(
   return configurationCause('conflicting-flags', { title, evidence, next });
 }
 
-/** etcd also refuses an empty variable, and a variable with the flag's own value. */
-async function findShadowedVariables(member: Member): Promise<readonly Correction[]> {
+/**
+ * etcd also refuses an empty variable, and a variable with the flag's own value. The variables must stay, because units
+ * fill their flags from them, and an empty `--data-dir` starts a member without its data.
+ */
+async function findShadowedVariables(member: Member): Promise<Correction | undefined> {
   const { launch, sources } = member;
   const flags = sources.configFile === undefined ? parseCommandLine(launch?.args ?? []).flags : [];
-  const causes: Correction[] = [];
-  for (const name of new Set(flags.map((flag) => flag.name))) {
+  const shadowed = [];
+  for (const [name, value] of new Map(flags.map((flag) => [flag.name, flag.value]))) {
     const variable = variableName(name);
     if (launch?.variables.has(variable) && (await isKnownFlag(member, name))) {
-      causes.push(
-        configurationCause('conflicting-flags', {
-          title: `--${name} is also set as ${variable}`,
-          evidence: `${describeSetting(sources, name)}; ${variable} in ${locateWord(sources, variable)}`,
-          next: 'remove either the flag or the variable, and keep the value with which the member last ran',
-        }),
-      );
+      shadowed.push({ name, variable, isEqual: launch.variables.get(variable) === value });
     }
   }
-  return causes;
+  const [first, second] = shadowed;
+  return (
+    first &&
+    configurationCause('conflicting-flags', {
+      title: second
+        ? `${shadowed.length} flags are also set as variables`
+        : `--${first.name} is also set as ${first.variable}`,
+      evidence: shadowed
+        .map(
+          ({ name, variable }) =>
+            `${describeSetting(sources, name)}; ${variable} in ${locateWord(sources, variable)}`,
+        )
+        .join('; '),
+      next: [
+        ...shadowed
+          .filter(({ isEqual }) => !isEqual)
+          .map(
+            ({ variable }) =>
+              `${variable} differs from its flag: give it the value with which the member last ran`,
+          ),
+        `remove the ${second ? 'flags' : 'flag'}, and keep ${formatList(shadowed.map(({ variable }) => variable))}`,
+      ],
+      commands:
+        supervisorOf(member.etcd).etcdUnit === undefined ? [] : [hostCommand('systemctl', 'daemon-reload')],
+    })
+  );
 }
 
 /** etcd 3.6 has both the experimental flags and their successors, and refuses both together. */

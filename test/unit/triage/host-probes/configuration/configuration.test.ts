@@ -250,6 +250,22 @@ const createService = (t: TestContext, lines: string, files: Readonly<Record<str
   tree(t, { [unit]: `[Service]\n${lines}\n`, [wal]: '', ...files });
 const start = `ExecStart=/usr/bin/etcd --data-dir=/var/lib/etcd ${urls}`;
 
+test('flags that shadow variables are one cause, and the variables stay', async (t) => {
+  const flags = `--name=\${ETCD_NAME} --snapshot-count \${ETCD_SNAPSHOT_COUNT}`;
+  const findWith = async (directory: string) =>
+    findCause(
+      await createService(t, `${start} ${flags}\nEnvironmentFile=/etc/etcd.env`, {
+        '/etc/etcd.env': `ETCD_NAME=a\nETCD_SNAPSHOT_COUNT=5\nETCD_DATA_DIR=${directory}\n`,
+      }),
+      'conflicting-flags',
+    );
+  assert.match(
+    await findWith('/var/lib/etcd'),
+    /^remove the flags, and keep ETCD_DATA_DIR, ETCD_NAME and ETCD_SNAPSHOT_COUNT\nsystemctl daemon-reload$/mu,
+  );
+  assert.match(await findWith('/other'), /^ETCD_DATA_DIR differs[^.]*\. Remove the flags/mu);
+});
+
 test('a setting is named with the drop-in, environment file or key that sets it', async (t) => {
   const twice = await createService(t, `${start}\nEnvironmentFile=/etc/etcd.env`, {
     [`${unit}.d/name.conf`]: `[Service]\nExecStart=\n${start} \\\n  --name=a\n`,
