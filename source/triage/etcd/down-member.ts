@@ -13,8 +13,7 @@ import { mayAdviseMove } from './manifest-doubt.js';
 import type { BrokenPath } from './path-evidence.js';
 import { findFailure, findValue } from './probe-result.js';
 import { findVoters, mayBeHealthy, newestRevision } from './responding-members.js';
-import type { StartCause } from './start/cause.js';
-import { isOutOfConnections } from './start/cause.js';
+import { isOutOfConnections, needsReplacementData, type StartCause } from './start/cause.js';
 import { type DataState, selectCauses } from './start/select-causes.js';
 
 export interface DownMember {
@@ -60,6 +59,12 @@ export const listWalMoveCommands = (down: DownMember | undefined): readonly Type
   down?.causes.flatMap((cause) =>
     'walMove' in cause ? [...listStopCommands(down.etcd), cause.walMove] : [],
   ) ?? [];
+
+/** True if a join gives the member the data that it cannot get by a start. */
+export const needsClusterData = (down: DownMember | undefined): boolean =>
+  down?.causes.some(
+    (cause) => needsReplacementData(cause) || (cause.id === 'member-list' && down.data === 'empty'),
+  ) === true;
 
 export const isDamaged = (down: DownMember | undefined): boolean =>
   down?.causes.some(({ concerns }) => concerns === 'data') === true;

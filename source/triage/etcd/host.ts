@@ -74,6 +74,18 @@ export const listOwnPeerUrls = ({ peerUrls, settings }: HostEtcd): readonly stri
     (url) => url !== '' && !isLoopbackUrl(url) && !isWildcard(findUrlHost(url)),
   );
 
+/** The peer URLs of `--initial-cluster` by name. The flag repeats a name for each of its URLs. Hostile text. */
+export function parseInitialCluster({ settings }: HostEtcd): ReadonlyMap<string, readonly string[]> {
+  const urlsByName = new Map<string, readonly string[]>();
+  for (const pair of (settings?.get('initial-cluster') ?? '').split(',')) {
+    const [, member, url] = /^\s*([^=]+)=(\S+)\s*$/u.exec(pair) ?? [];
+    if (member !== undefined && url !== undefined) {
+      urlsByName.set(member, [...(urlsByName.get(member) ?? []), url]);
+    }
+  }
+  return urlsByName;
+}
+
 /** True if a distribution manages this cluster's members. `rescue`, `rejoin` and `repair` then refuse. */
 export const isManagedCluster = (evidence: ClusterEvidence): boolean =>
   distributionOf(findHostEtcd(evidence)?.installation).isManaged === true;

@@ -10,6 +10,7 @@ import {
   describeWrongClusterRisk,
   findDownMember,
   listRejoinFlags,
+  needsClusterData,
 } from '../../../triage/etcd/down-member.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../triage/etcd/evidence.js';
 import { findMemberOnHost, findServingOnHost, sharesUrl } from '../../../triage/etcd/host.js';
@@ -17,7 +18,6 @@ import { findRespondingMembers, namesOf } from '../../../triage/etcd/responding-
 import { hasQuorum } from '../../../triage/etcd/rules/quorum.js';
 import { describeSide, listNames, nameSide } from '../../../triage/etcd/split-brain.js';
 import type { ClusterSide } from '../../../triage/etcd/split-evidence.js';
-import { needsReplacementData } from '../../../triage/etcd/start/cause.js';
 import { describeJoinObstacle, listWorkingVoters } from '../../../triage/etcd/start/join-obstacle.js';
 import { type FindRemedy, type Refusal, type Remedy, type RemedyContext, refuse } from '../remedy.js';
 import {
@@ -50,8 +50,7 @@ export const findMemberRemedy: FindRemedy = (finding, context) => {
     return undefined;
   }
   const down = findDownMember(evidence);
-  const needsData =
-    hasQuorum(evidence) && !evidence.isUndecided && down?.causes.some(needsReplacementData) === true;
+  const needsData = hasQuorum(evidence) && !evidence.isUndecided && needsClusterData(down);
   return offerSideChoices(evidence, etcd) ?? (needsData ? planJoin(context, etcd) : undefined);
 };
 

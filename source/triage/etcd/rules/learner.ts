@@ -1,6 +1,6 @@
 import { formatAge, formatCount, formatNumber, percent } from '../../../base/text/quantities.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
-import { findDownMember } from '../down-member.js';
+import { findDownMember, needsClusterData } from '../down-member.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
 import { findFailure } from '../probe-result.js';
 import {
@@ -9,7 +9,6 @@ import {
   memberLabel,
   type RespondingMember,
 } from '../responding-members.js';
-import { needsReplacementData } from '../start/cause.js';
 import { promotionCommand, removalCommand } from './advised-commands.js';
 import { raftLagWarning } from './lag.js';
 import { dataGapAdvice, learnerProgress } from './learner-progress.js';
@@ -108,7 +107,7 @@ function reportReady(member: MemberEvidence): Verdict<Code> {
 }
 
 const needsJoin = (evidence: ClusterEvidence): boolean =>
-  hasQuorum(evidence) && findDownMember(evidence)?.causes.some(needsReplacementData) === true;
+  hasQuorum(evidence) && needsClusterData(findDownMember(evidence));
 
 const blocksJoin = {
   severity: 'warning',

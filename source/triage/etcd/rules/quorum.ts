@@ -210,23 +210,23 @@ function judgeMemberCount(evidence: ClusterEvidence): readonly Verdict<CountCode
 function judgeEven(evidence: ClusterEvidence, count: number): Verdict<CountCode> {
   const survives = count - quorumSize(count);
   const learner = evidence.members.find(({ isLearner }) => isLearner);
-  const removed = listRemovedMembers(evidence);
+  const absent = listNonMembers(evidence);
   return {
     severity: 'warning',
     code: 'even-member-count',
-    ...(removed.length === 1 && { link: 'membership' }),
+    ...(absent.length === 1 && { link: 'membership' }),
     title:
-      removed.length === 1
-        ? `${removed.join()} is configured, but was removed: ${count} voting members are left`
+      absent.length === 1
+        ? `${absent.join()} is configured, but is not a member: the cluster has ${count} voting members`
         : `an even number of voting members: ${count}`,
     why: `${count} members survive ${formatCount(survives, 'failure')}, the same as ${formatCount(count - 1, 'member')}, so the extra member only adds a risk of failure`,
-    evidence: `a quorum needs ${quorumSize(count)} of ${count} members${removed.length === 0 ? '' : `; --initial-cluster on this host names ${formatList(removed)}, and the member list does not`}`,
+    evidence: `a quorum needs ${quorumSize(count)} of ${count} members${absent.length === 0 ? '' : `; --initial-cluster on this host names ${formatList(absent)}, and the member list does not`}`,
     ...suggestNextMember(evidence, learner),
   };
 }
 
 /** etcd ignores `--initial-cluster` after its first start, so an outdated value only explains another finding. */
-function listRemovedMembers(evidence: ClusterEvidence): readonly string[] {
+function listNonMembers(evidence: ClusterEvidence): readonly string[] {
   const configured =
     findHostEtcd(evidence)
       ?.settings?.get('initial-cluster')

@@ -4,6 +4,7 @@ import { findValue } from '../probe-result.js';
 import { isUnstarted } from '../responding-members.js';
 import { isMisdirected, isPending, needsReplacementData, type StartCause } from './cause.js';
 import { describeJoinObstacle, findRejection, isNewMember } from './join-obstacle.js';
+import { findJoinMismatch } from './member-list.js';
 import { createMountCause } from './mount-cause.js';
 
 /**
@@ -83,9 +84,9 @@ export function selectCauses(
   ) {
     return [createMountCause(absent, describeData())];
   }
-  // An empty directory is no fault here, because every new member has one.
-  if (isNew && describeJoinObstacle(evidence) && corrections.some(({ id }) => id === 'peers-unreachable')) {
-    return corrections;
+  const ofJoin = isNew ? selectJoinCauses(evidence, corrections) : undefined;
+  if (ofJoin !== undefined) {
+    return ofJoin;
   }
   const refusal = membership.known ? refusals[data] : undefined;
   if (refusal !== undefined) {
@@ -111,4 +112,16 @@ export function selectCauses(
   return known.length > 0
     ? known
     : start.causes.filter(({ concerns }) => concerns === 'unknown' || concerns === 'self-repair');
+}
+
+/** Returns the causes if they explain why a new member cannot join. Its empty directory is then no fault. */
+function selectJoinCauses(
+  evidence: ClusterEvidence,
+  corrections: readonly StartCause[],
+): readonly StartCause[] | undefined {
+  if (describeJoinObstacle(evidence) && corrections.some(({ id }) => id === 'peers-unreachable')) {
+    return corrections;
+  }
+  const mismatch = findJoinMismatch(evidence, corrections);
+  return mismatch && [...corrections.filter(({ id }) => id !== mismatch.id && id !== 'no-quorum'), mismatch];
 }

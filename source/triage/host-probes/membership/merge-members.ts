@@ -11,7 +11,7 @@ import type {
 } from '../../../etcd/distributions/known-members.js';
 import type { StoredCluster } from '../../../host/member-data/stored-cluster.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
-import { sharesUrl } from '../../etcd/host.js';
+import { parseInitialCluster, sharesUrl } from '../../etcd/host.js';
 import { isFarBelow } from '../../etcd/rules/same-cluster.js';
 import type { KnownCluster } from './known-clusters.js';
 
@@ -56,16 +56,10 @@ export const createMember = (fields: Partial<KnownMember>): KnownMember => ({
   ...fields,
 });
 
-/** Lists this host's member and the members of `--initial-cluster`, where a name is repeated for each of its URLs. */
+/** Lists this host's member and the members of `--initial-cluster`. */
 export function listConfigured(etcd: HostEtcd): readonly KnownMember[] {
-  const { name = '', peerUrls, clientUrls, settings } = etcd;
-  const urlsByName = new Map<string, readonly string[]>();
-  for (const pair of (settings?.get('initial-cluster') ?? '').split(',')) {
-    const [, member, url] = /^\s*([^=]+)=(\S+)\s*$/u.exec(pair) ?? [];
-    if (member !== undefined && url !== undefined) {
-      urlsByName.set(member, [...(urlsByName.get(member) ?? []), url]);
-    }
-  }
+  const { name = '', peerUrls, clientUrls } = etcd;
+  const urlsByName = parseInitialCluster(etcd);
   const own = { name, clientUrls, peerUrls: peerUrls.length > 0 ? peerUrls : (urlsByName.get(name) ?? []) };
   return [own, ...[...urlsByName].map(([other, urls]) => ({ name: other, peerUrls: urls }))].map(
     createMember,

@@ -90,6 +90,36 @@ test('a master that joins with a wrong address is told to join with the address 
   }
 });
 
+test('a new member learns how its --initial-cluster differs, and its empty directory is no fault', async () => {
+  const listOf = (...ordinals: number[]) => ordinals.map((each) => `m${each}=${peerUrlOf(each)}`).join();
+  const configure = (list: string, own = learnerOf(1), state = 'existing') =>
+    withEtcd(
+      { ...wiped, members: [own, second] },
+      {
+        settings: new Map([
+          ['initial-cluster', list],
+          ['initial-cluster-state', state],
+        ]),
+      },
+    );
+  const logged = causeOf('member-list', { concerns: 'configuration' });
+  const early = configure(listOf(1, 2, 3));
+  for (const evidence of [early, withStartCause(early, logged)]) {
+    const finding = find(evidence, 'member-list');
+    assert.equal(finding?.evidence, `only --initial-cluster has ${listOf(3)}`);
+    assert.ok(finding.steps.includes(`to ${listOf(1, 2)} `));
+    assert.equal(find(evidence, 'empty-directory'), undefined);
+    assert.equal(classify(await join(evidence)), 'remedy');
+  }
+  assert.equal(find(configure(listOf(1)), 'member-list')?.evidence, `only the member list has ${listOf(2)}`);
+  // A host name may resolve to the listed address.
+  assert.equal(find(configure(`${listOf(1)},m2=https://m2:2380`), 'member-list'), undefined);
+  // A start would end in a panic, or bootstrap a second cluster.
+  for (const evidence of [configure(listOf(1), silentMember(1)), configure(listOf(1), learnerOf(1), 'new')]) {
+    assert.ok(find(withStartCause(evidence, logged), 'empty-directory'));
+  }
+});
+
 test('a master that has run is not told to reset its host', () => {
   for (const evidence of [wiped, downWithQuorum]) {
     const finding = find(withPaths(withEtcd(evidence, staticPod), { calls: rejected }), 'peers-unreachable');
