@@ -13,6 +13,8 @@ export type PathFault =
   | { readonly step: 'tls' }
   /** The member responds at the URL in this host's configuration, and not at its URL in the member list. */
   | { readonly step: 'moved'; readonly to: string }
+  /** The peer port serves this scheme, and the member list has the other scheme. */
+  | { readonly step: 'scheme'; readonly served: 'http' | 'https' }
   /** The TLS handshake with this host's peer certificate fails with this error code. */
   | { readonly step: 'certificate'; readonly error: string }
   /** The member responds to this process, but etcd logs this line about it. Safe text. */

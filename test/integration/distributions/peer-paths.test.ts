@@ -153,6 +153,34 @@ test('names that do not resolve and a missing route are named', async (t) => {
   await write();
 });
 
+test('peers that have left the scheme of the member list are named, in both directions', async (t) => {
+  if (!haveKubernetes(t) || !haveEtcd(t, '3.6')) {
+    return;
+  }
+  const { first, others, onAll, running, write } = await startCluster(t);
+  let members = running;
+  const restartAll = async (edit: string, before = ':') => {
+    const unit = '/etc/systemd/system/etcd.service';
+    await Promise.all(members.map((member) => member.kill()));
+    await onAll(`${before}; sed -i -E '${edit}' ${unit}`);
+    members = [first, ...others].map((host) => host.start(`exec $(sed -n s,ExecStart=/usr/bin/,,p ${unit})`));
+    await eventually(
+      'etcd runs',
+      () => members.every((each) => each.output().includes('serving peer traffic')) || undefined,
+    );
+  };
+  const toHttp = 's,https:,http:,g';
+  await restartAll(toHttp);
+  await expectFault(first, 'peer-urls-outdated', /m2 [^;]* serves http, listed as https/u);
+
+  await restartAll(toHttp, 'rm -r /var/lib/etcd/member');
+  await write();
+  await restartAll(String.raw`s,http(://[0-9.]+:2380),https\1,g`);
+  await expectFault(first, 'peer-urls-outdated', /m2 [^;]* serves https, listed as http/u);
+  await restartAll(toHttp);
+  await write();
+});
+
 test('after all hosts have moved, the old addresses are named, and the advised rescue works', async (t) => {
   if (!haveKubernetes(t) || !haveEtcd(t, '3.6')) {
     return;

@@ -256,6 +256,7 @@ export const exampleClusters: Readonly<Record<EtcdRule, readonly ClusterEvidence
     withBrokenPaths({ step: 'route' }),
     withBrokenPaths({ step: 'tcp', otherPort: 22 }),
     withBrokenPaths({ step: 'tls' }),
+    withBrokenPaths({ step: 'scheme', served: 'http' }),
     withBrokenPaths({ step: 'moved', to: 'https://10.8.0.2:2380' }),
   ],
   'peer-connections': [clusterOf([withMetrics(1), withCutConnection(2, 3), withCutConnection(3, 2)])],

@@ -7,11 +7,13 @@ import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from 
 import type { ClusterEvidence } from '../evidence.js';
 import { commandsOf, findHostEtcd, findMemberOnHost, isManagedCluster, plainUrl } from '../host.js';
 import type { BrokenPath, PathFault } from '../path-evidence.js';
+import { waitingMessages } from '../start/messages/etcd.js';
 import { isStarting } from './peer-connections.js';
 import { hasQuorum } from './quorum.js';
 
 const codeByStep = {
   moved: 'peer-urls-outdated',
+  scheme: 'peer-urls-outdated',
   name: 'peer-name-unresolved',
   route: 'peer-without-route',
   tcp: 'peer-port-blocked',
@@ -22,7 +24,8 @@ const codeByStep = {
 } as const;
 type Code = (typeof codeByStep)[PathFault['step']];
 
-export const peerPathsRule = defineRule('peer-paths', 'members', Object.values(codeByStep), judgePeerPaths, {
+const codes = [...new Set(Object.values(codeByStep))];
+export const peerPathsRule = defineRule('peer-paths', 'members', codes, judgePeerPaths, {
   'peer-certificate-refused': ['about-certificate'],
   'peer-dial-fails': ['follows-restart'],
 });
@@ -133,6 +136,8 @@ function describeSteps(fault: PathFault): string {
       return 'TCP ✔  TLS ✖ only small packets arrive';
     case 'certificate':
       return `TCP ✔  TLS ✖ ${fault.error}`;
+    case 'scheme':
+      return `TCP ✔  scheme ✖ serves ${fault.served}, listed as ${fault.served === 'http' ? 'https' : 'http'}`;
     case 'dial':
       return `TCP ✔  etcd ✖ "${fault.line}"`;
     case 'inbound':
@@ -183,6 +188,13 @@ function advise(
           `run etcdscope triage on ${names}`,
           'compare the peer certificates and the --peer-trusted-ca-file of all members',
         ],
+      };
+    case 'scheme':
+      return {
+        title: `the member list has another scheme than the peer port of ${names}`,
+        next: hasQuorum(evidence)
+          ? `one member at a time, restart ${names} with the listed scheme in --listen-peer-urls, or change the list with etcdscope member update. For https, all members need their peer certificates first`
+          : waitingMessages['peer-scheme'].next,
       };
     case 'dial':
       return {

@@ -1,6 +1,8 @@
 /** Reports why this host's member does not start or serve, with one remedy. */
 
+import { formatList } from '../../../base/text/format-list.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
 import { listStopCommands } from '../../../etcd/distributions/printed-steps.js';
 import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
 import { etcdscopeCommand, isRepairCommand } from '../../../etcd/distributions/typed-command.js';
@@ -21,6 +23,7 @@ import {
   findDownMember,
   isAlone,
   isDamaged,
+  isListComplete,
   listBrokenVoterPaths,
   listSafeStartCommands,
   listWalMoveCommands,
@@ -116,11 +119,17 @@ function judgeStartFailure(evidence: ClusterEvidence): readonly Verdict<CauseId>
       link: findCauseLink(cause),
       title: `${name} ${describeFailure(down, cause)}: ${cause.title}`,
       why: index === 0 ? describeConsequence(evidence, down, start) : '',
-      evidence: cause.evidence,
+      evidence: cause.id === 'peer-scheme' ? addListedUrls(evidence, cause) : cause.evidence,
       next: steps.length === 0 ? 'see the next finding' : steps,
       commands,
     };
   });
+}
+
+/** Without a quorum, etcdctl cannot show the member list. */
+function addListedUrls(evidence: ClusterEvidence, cause: StartCause): string {
+  const urls = safeText(formatList(evidence.members.flatMap(({ peerUrls }) => peerUrls)));
+  return isListComplete(evidence) ? `the member list has ${urls}; ${cause.evidence}` : cause.evidence;
 }
 
 const describeCause = (id: CauseId, subject: string) =>

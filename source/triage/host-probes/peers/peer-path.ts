@@ -9,7 +9,7 @@ import type { HostFiles } from '../../../host/host-files.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { connectPort } from '../../../host/network/connect-port.js';
 import { isRepeatedProbe, noteFailure, noteGap, scaleTimeout } from '../../../host/probe-budget.js';
-import { findDownMember } from '../../etcd/down-member.js';
+import { findDownMember, isListComplete } from '../../etcd/down-member.js';
 import type { ClusterEvidence } from '../../etcd/evidence.js';
 import { findMemberOnHost, sharesUrl } from '../../etcd/host.js';
 import type { BrokenPath, PathFault, PeerPaths, UnreachedMember } from '../../etcd/path-evidence.js';
@@ -22,6 +22,7 @@ import { findDialErrors, findRejectedCallers, isProxyError } from './dial-errors
 import { findInboundFault } from './inbound-path.js';
 import { probeOutboundPath } from './outbound-path.js';
 import {
+  isCertificateFailure,
   type PeerCluster,
   type PeerFailure,
   type PeerOptions,
@@ -29,6 +30,7 @@ import {
   readPeerTls,
   requestPeerCluster,
 } from './peer-port.js';
+import { findOtherScheme } from './peer-scheme.js';
 import { findPeerProxy } from './proxy-variables.js';
 
 const timeoutMs = 1_500;
@@ -95,11 +97,16 @@ export async function probePeerPaths(
       ? explainHandshake(member, outcome, options)
       : explainFailedConnection(member, outcome, responses.get(own)?.outcome, recent);
   };
+  // If no peer runs, the scheme explains nothing, and must not stand in the way of a recovery.
+  const canCompare =
+    isListComplete(evidence) &&
+    results.some(([member, { isConnected = true }]) => member !== own && isConnected);
   const probe = async (member: KnownMember): Promise<readonly BrokenPath[]> => {
     const { name, isLearner, peerUrls } = member;
     const url = peerUrls[0] ?? '';
     const recent = earlier.find((each) => each.url === url && probedAtMs - each.seenAtMs < sshAgeMaxMs);
-    const fault = await findFault(member, recent?.fault);
+    const scheme = canCompare ? await findOtherScheme(url, responses.get(member) ?? {}, options) : undefined;
+    const fault = scheme ?? (await findFault(member, recent?.fault));
     if (fault === undefined) {
       return [];
     }
@@ -185,9 +192,7 @@ async function explainHandshake(
   }
   // Without these files, as for a user who may not read the key, the handshake is not the handshake of etcd.
   const hasFiles = Object.values(options.tls).every((file) => file !== undefined);
-  return hasFiles && /CERT|SIGNATURE|UNKNOWN_CA/u.test(outcome)
-    ? { step: 'certificate', error: outcome }
-    : undefined;
+  return hasFiles && isCertificateFailure(outcome) ? { step: 'certificate', error: outcome } : undefined;
 }
 
 /**

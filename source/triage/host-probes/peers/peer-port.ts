@@ -79,6 +79,8 @@ export interface PeerFailure {
   readonly outcome: string;
 }
 
+export const isCertificateFailure = (outcome: string): boolean => /CERT|SIGNATURE|UNKNOWN_CA/u.test(outcome);
+
 /** Reads the member list that a member has. Undefined without a response. */
 export async function readPeerCluster(url: string, options: PeerOptions): Promise<PeerCluster | undefined> {
   const result = await requestPeerCluster(url, options);

@@ -382,7 +382,7 @@ export const waitingMessages = {
     texts: ['first record does not look like a TLS handshake', 'server gave HTTP response to HTTPS client'],
     title: 'it and its peers disagree about TLS',
     concerns: 'configuration',
-    next: 'use the same scheme, http or https, in --listen-peer-urls and in the peer URL of the member list',
+    next: 'on each member, set --listen-peer-urls back to the scheme in the member list, and restart it. To switch the scheme once there is a quorum, run "etcdscope member update" and restart, one member at a time',
   },
   'database-locked': {
     texts: [
