@@ -128,6 +128,7 @@ export const exampleClusters: Readonly<Record<EtcdRule, readonly ClusterEvidence
         ]),
       }),
     }),
+    clusterOf(membersOf(3), { host: hostOf({ settings: new Map([['enable-grpc-gateway', 'false']]) }) }),
     clusterOf(membersOf(3), { host: hostOf({ forceNewClusterIn: ['/etc/default/etcd'] }) }),
     clusterOf([memberOf(1, { peerUrls: ['http://localhost:2380'] })], { host: hostOf() }),
     clusterOf(membersOf(3), {

@@ -1,3 +1,4 @@
+import { isTrue } from '../../../../node-core/shared/go-boolean.js';
 import { formatList } from '../../../base/text/format-list.js';
 import { hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
@@ -10,6 +11,7 @@ import {
   findHostEtcd,
   findMemberOnHost,
   findServingOnHost,
+  isManagedCluster,
   listAbsentMembers,
   listListenedUrls,
 } from '../host.js';
@@ -22,6 +24,7 @@ import { describeAbsentMounts, describeObsoleteMounts } from '../start/mount-cau
 const codes = [
   'clear-text-client-url',
   'force-new-cluster-set',
+  'json-gateway-off',
   'loopback-peer-url',
   'members-not-rejoined',
   'planned-mount-absent',
@@ -44,6 +47,7 @@ function judgeHostConfiguration(evidence: ClusterEvidence): readonly Verdict<Cod
     judgeAbsentMounts,
     judgeIgnoredKeys,
     judgeClearTextPort,
+    judgeGateway,
   ];
   return judges.flatMap((judge) => judge(evidence) ?? []);
 }
@@ -129,6 +133,25 @@ function judgeClearTextPort(evidence: ClusterEvidence): Verdict<Code> | undefine
     link: 'none',
     why: `${isLocal ? 'every user of this host' : 'anybody who reaches that port'} can read and write all keys, unless authentication is enabled`,
     next: 'if no client needs it, change http to https in listen-client-urls, and restart the member',
+  };
+}
+
+/** A remark, because gRPC clients need no gateway. With a configuration file, etcd 3.4 turns it off by default. */
+function judgeGateway(evidence: ClusterEvidence): Verdict<Code> | undefined {
+  const [etcd, member] = [findHostEtcd(evidence), findServingOnHost(evidence)];
+  const setting = etcd?.settings?.get('enable-grpc-gateway');
+  const isOffByDefault =
+    etcd?.settingPlace?.form === 'key' && findValue(member?.status)?.version.startsWith('3.4.');
+  if (member === undefined || isManagedCluster(evidence) || (setting ? isTrue(setting) : !isOffByDefault)) {
+    return undefined;
+  }
+  const name = memberLabel(member);
+  return {
+    ...reportOk(`${name} is configured without the JSON gateway`, name),
+    code: 'json-gateway-off',
+    link: 'none',
+    why: 'HTTP clients, such as Patroni and APISIX, get 404 for every request below /v3/',
+    next: 'if a client needs it, set --enable-grpc-gateway=true, and restart the member',
   };
 }
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { HostEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
-import { clusterOf, hostOf, membersOf } from '../../../support/triage/cluster-evidence.js';
+import { clusterOf, hostOf, membersOf, withStatus } from '../../../support/triage/cluster-evidence.js';
 
 const judge = (size: number, host: Partial<HostEvidence>) =>
   judgeCluster(clusterOf(membersOf(size), { host: { ...hostOf(), ...host } })).find(
@@ -32,4 +32,25 @@ test('a clear-text port is a remark only next to a port that needs a certificate
   assert.match(remark?.why ?? '', /this host/u);
   assert.match(listenAt(`${secure},http://0.0.0.0:4001`)?.why ?? '', /anybody/u);
   assert.equal(listenAt(secure) ?? listenAt(local) ?? listenAt(`${secure},${local}`, ''), undefined);
+});
+
+test('the JSON gateway is off by its setting, or by the default of a configuration file in etcd 3.4', () => {
+  for (const [version, form, value, severity] of [
+    ['3.6.5', 'flag', 'false', 'ok'],
+    ['3.4.23', 'key', undefined, 'ok'],
+    ['3.4.23', 'key', 'yes', undefined],
+    ['3.4.23', 'flag', undefined, undefined],
+    ['3.5.0', 'key', undefined, undefined],
+  ] as const) {
+    const host = hostOf({
+      settings: new Map(value && [['enable-grpc-gateway', value]]),
+      settingPlace: { form, exceptions: [], isLaunched: true },
+    });
+    const findings = judgeCluster(clusterOf([withStatus(1, { version })], { host }));
+    assert.equal(
+      findings.find(({ code }) => code === 'json-gateway-off')?.severity,
+      severity,
+      `${version} ${form}`,
+    );
+  }
 });
