@@ -189,7 +189,7 @@ async function copy(
     isHungUp: () => isHungUp(io),
     readHost: target.readHost,
     onPhase: async (text: string) => {
-      line.end();
+      line.erase();
       await write(printer.prose, `${text}\n`);
     },
     onResult: (compared: CopyResult) => {

@@ -45,7 +45,14 @@ export class ProgressLine {
   }
 
   end(): void {
-    if (Number.isFinite(this.#shownAtMs) && !screens.has(this.#io)) {
+    if (Number.isFinite(this.#shownAtMs)) {
+      this.erase();
+    }
+  }
+
+  /** Also erases a line that another instance has written. */
+  erase(): void {
+    if (this.#isShown && !screens.has(this.#io)) {
       this.#io.stderr.write('\r\u001b[K');
     }
   }
