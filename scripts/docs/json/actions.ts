@@ -248,6 +248,8 @@ export const actionShapes: readonly Shape[] = [
       ['newestSourceRevision', 'number', 'revision of the source after the comparison'],
       ['writtenKeys', 'number', 'number of puts on the target'],
       ['deletedKeys', 'number', 'number of deletions on the target'],
+      ['keysWithoutLease', 'object[]', 'the keys that have a lease only on the source'],
+      ['keysWithoutLease[].key', 'bytes', 'the key, with the prefix of the target'],
       auditLog,
     ],
   },

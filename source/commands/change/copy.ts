@@ -308,6 +308,7 @@ function resultJson(result: CopyResult, auditPath: string): Json {
     newestSourceRevision: result.newestRevision,
     writtenKeys: puts,
     deletedKeys: deletions,
+    keysWithoutLease: [...result.unleased, ...result.locks].map((key) => bytesField('key', toBytes(key))),
     auditLog: auditPath,
   };
 }

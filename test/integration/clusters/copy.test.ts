@@ -15,6 +15,7 @@ import { freePorts } from '../../support/network/free-ports.js';
 import { temporaryDirectory } from '../../support/node-core/temporary-backend.js';
 import { bundle } from '../../support/program/bundle.js';
 import { runProgram, startProgram } from '../../support/program/run-program.js';
+import { openTerminal } from '../../support/program/terminal.js';
 
 const mark = 'etcdscope-copy';
 
@@ -339,4 +340,20 @@ test('a closed terminal is no switch: the same command continues, and names the 
   const { code, stderr } = await second.finished;
   assert.equal(code, 0, stderr);
   assert.match(stderr, /2 keys expire on the source, but never .*\n +\/app\/leader\n +\/app\/member\n/u);
+});
+
+test('a phase has its own line on a terminal, and JSON lists the keys that lost their lease', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const [{ one, other }, env] = [await startPair(t), await stateDirectory(t)];
+  const lease = (await one.etcdctl('lease', 'grant', '600')).split(' ')[1] ?? '';
+  await one.etcdctl('put', '/app/leader', 'pg1', '--lease', lease);
+  await one.etcdctl('put', '/app/a', '1');
+  const args = ['copy', '/app/', '--endpoints', one.url, '--to', other.url, '--once', '--yes'];
+  const terminal = openTerminal(args, { env, columns: 200, rows: 80 });
+  assert.equal(await terminal.exited, 0);
+  await terminal.see(/^2 keys as of revision 3:/mu);
+  const { stdout } = await runProgram([...args, '--to-prefix', '/new/', '-w', 'json'], { env });
+  assert.deepEqual(JSON.parse(stdout).keysWithoutLease, [{ key: '/new/leader' }]);
 });
