@@ -210,6 +210,10 @@ export const listUnread = (path: string | undefined): readonly string[] =>
 /** The kubelet retries a sandbox every few seconds. */
 const sandboxErrorAgeMaxMs = 2 * minuteMs;
 
+/** containerd 2.3 reports a plain failed pull, so only the request shows that the image is the sandbox's. */
+const sandboxImageError =
+  /(?:failed to get sandbox|(?:Run|Create)PodSandbox.{0,1000}?failed to pull) image \\*"([\w./:@-]{1,200})/u;
+
 /** Compares the sandbox image that containerd asks for with the images that the Node has reported. */
 export async function findMissingSandbox(
   comparison: Comparison,
@@ -219,7 +223,7 @@ export async function findMissingSandbox(
   const image = errors
     .flatMap(({ others }) => others)
     .filter(({ atMs = 0 }) => nowMs - atMs < sandboxErrorAgeMaxMs)
-    .map(({ message }) => /failed to get sandbox image \\*"([\w./:@-]{1,200})/u.exec(message)?.[1])
+    .map(({ message }) => sandboxImageError.exec(message)?.[1])
     .find(Boolean);
   if (image === undefined) {
     return undefined;

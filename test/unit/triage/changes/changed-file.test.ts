@@ -503,6 +503,22 @@ test('a missing sandbox image is the cause however old the setting is, but only 
   assert.equal(await findNamed({ ...noSandbox(old), journal: { kubelet } }), named);
 });
 
+test('a plain failed pull, as in containerd 2.3, counts only if a sandbox has asked for it', async () => {
+  for (const unit of ['containerd', 'kubelet']) {
+    const findWith = (request: string) => {
+      const lines = run(`${unit} has no sandbox image`).lines.map((line) =>
+        line.replace(/failed to get sandbox image \S+ /u, '').replace('RunPodSandbox', request),
+      );
+      return findNamed({
+        ...noSandbox([replace(toml, pause, lacking, 40 * day)]),
+        journal: { [unit]: [{ lines, age: 10 }] },
+      });
+    };
+    assert.equal(await findWith('RunPodSandbox'), `cause ${toml} 3- 3+`);
+    assert.equal(await findWith('PullImage'), 'nothing');
+  }
+});
+
 test('without another pause image, the advice is to import the image', async () => {
   const objects = [...working, editObject(stored(nodeKey), pause, lacking)];
   const { named, finding, steps } = await examine({ ...noSandbox([replace(toml, pause, lacking)]), objects });
