@@ -60,3 +60,19 @@ async function expandName(list: HostFiles['list'], pattern: string): Promise<rea
         .filter((name) => name.startsWith(start) && name.slice(start.length).endsWith(end))
         .map((name) => posix.join(dir, name));
 }
+
+/** Finds a directory in a runtime's TOML file. */
+export const findTomlPath = (text: string, key: string): string | undefined =>
+  new RegExp(`^[ \\t]*${key}[ \\t]*=[ \\t]*["'](/[^"'\\n]*)`, 'mu').exec(text)?.[1];
+
+/** Plugins have keys of the same names, so only the keys before the first table count. An import overrides them. */
+export async function readContainerdDirectories(host: HostFiles) {
+  const { files, unread } = await readContainerdFiles(host);
+  const find = (key: string) =>
+    files.map(({ text }) => findTomlPath(text.split(/^[ \t]*\[/mu)[0] ?? '', key)).findLast(Boolean);
+  return {
+    root: find('root') ?? '/var/lib/containerd',
+    state: find('state') ?? '/run/containerd',
+    isCertain: unread === undefined,
+  };
+}

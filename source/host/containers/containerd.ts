@@ -1,26 +1,15 @@
 import type { Database } from '../../../node-core/formats/bbolt/reader.js';
 import { type HostFiles, listNames, readText } from '../host-files.js';
-import { containerdFile } from '../runtime-files.js';
+import { readContainerdDirectories } from '../runtime-files.js';
 import type { Container, ContainerHandle } from './container.js';
-import {
-  findTomlPath,
-  itemsAt,
-  listBuckets,
-  parseJson,
-  parseOciSpec,
-  readBolt,
-  readValue,
-  textAt,
-} from './records.js';
+import { itemsAt, listBuckets, parseJson, parseOciSpec, readBolt, readValue, textAt } from './records.js';
 
 const tasks = 'io.containerd.runtime.v2.task';
 const containersMax = 1_000;
 
 /** Lists the containers of ctr and nerdctl. Source of the layout: metadata/buckets.go of containerd. */
 export async function* listContainerdContainers(host: HostFiles): AsyncIterable<Container> {
-  const [settings = ''] = (await readText(host, containerdFile)).split(/^[ \t]*\[/mu);
-  const root = findTomlPath(settings, 'root') ?? '/var/lib/containerd';
-  const state = findTomlPath(settings, 'state') ?? '/run/containerd';
+  const { root, state } = await readContainerdDirectories(host);
   // Kubernetes and Docker have a namespace each.
   const used = await listNames(host, `${root}/${tasks}`, /^(?!k8s\.io$|moby$)/u);
   for (const namespace of new Set(['default', ...used])) {

@@ -1,16 +1,8 @@
 import { tryRead } from '../failed-reads.js';
 import { type HostFiles, listNames, readText } from '../host-files.js';
+import { findTomlPath } from '../runtime-files.js';
 import type { Container, PublishedPort } from './container.js';
-import {
-  findTomlPath,
-  itemsAt,
-  parseJson,
-  parseOciSpec,
-  readBolt,
-  readJson,
-  readValue,
-  textAt,
-} from './records.js';
+import { itemsAt, parseJson, parseOciSpec, readBolt, readJson, readValue, textAt } from './records.js';
 
 /** Lists root's Podman containers that have ever started. CRI-O's pods share their store, and are left out. */
 export async function* listPodmanContainers(host: HostFiles): AsyncIterable<Container> {

@@ -68,7 +68,3 @@ export async function listBuckets({ pages }: Database, path: readonly string[]):
 
 export const readValue = async ({ pages }: Database, path: readonly string[], key: string): Promise<string> =>
   Buffer.from((await pages.run(findValueAt(pages.meta, path, key))) ?? []).toString();
-
-/** Finds a directory in a runtime's TOML file. */
-export const findTomlPath = (text: string, key: string): string | undefined =>
-  new RegExp(`^[ \\t]*${key}[ \\t]*=[ \\t]*["'](/[^"'\\n]*)`, 'mu').exec(text)?.[1];

@@ -4,11 +4,12 @@ import { minuteMs } from '../../../base/text/quantities.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { HostReader } from '../../../host/host-reader.js';
 import { readWriteTime } from '../../../host/logs/log-file.js';
+import { readContainerdDirectories } from '../../../host/runtime-files.js';
 import type { MemoryKill } from '../evidence.js';
 
 /** The kubelet names these links `POD_NAMESPACE_CONTAINER-ID.log`. */
 const linkDirectory = '/var/log/containers';
-const recordDirectory = '/var/lib/containerd/io.containerd.grpc.v1.cri/containers';
+const recordDirectory = 'io.containerd.grpc.v1.cri/containers';
 const containersMax = 10;
 
 /**
@@ -49,8 +50,12 @@ export async function findMemoryKill(
     const [, container, id] = /^[^_]+_kube-system_(.+)-([\da-f]{64})\.log$/u.exec(name) ?? [];
     return container === program && name.startsWith(`${program}-`) ? [id] : [];
   });
+  if (ids.length === 0) {
+    return undefined;
+  }
+  const { root } = await readContainerdDirectories(files);
   const texts = await Promise.all(
-    ids.slice(0, containersMax).map((id) => reader.readOrEmpty(`${recordDirectory}/${id}/status`)),
+    ids.slice(0, containersMax).map((id) => reader.readOrEmpty(`${root}/${recordDirectory}/${id}/status`)),
   );
   const runs = texts.flatMap(parseStatus);
   const [last] = runs.toSorted((a, b) => b.endMs - a.endMs);

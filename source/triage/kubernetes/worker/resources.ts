@@ -4,7 +4,7 @@ import { statfs } from 'node:fs/promises';
 import { errorCode } from '../../../../node-core/shared/disk-error.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { readKubeletSettings } from '../../../host/kubelet/settings.js';
-import { listRuntimeFiles } from '../../../host/runtime-files.js';
+import { findTomlPath, listRuntimeFiles, readContainerdDirectories } from '../../../host/runtime-files.js';
 import { findRuntimeUnit } from '../../host-probes/services/kubelet-files.js';
 import type { DiskShortage } from '../evidence.js';
 import { cniDirectory, cniFileName } from '../host/pod-network.js';
@@ -17,10 +17,9 @@ const ignoreMissing = (error: unknown): undefined => {
 
 /** The last file that has the setting decides. */
 async function readRuntimePath(host: HostFiles, unit: string, key: string): Promise<string | undefined> {
-  const setting = new RegExp(String.raw`^[ \t]*${key} *= *["'](/[^"'\n]*)`, 'mu');
   const paths = await listRuntimeFiles(host, unit);
   const texts = await Promise.all(paths.map((path) => host.read(path).catch(ignoreMissing)));
-  return texts.flatMap((text) => setting.exec(String(text ?? ''))?.[1] ?? []).at(-1);
+  return texts.flatMap((text) => findTomlPath(String(text ?? ''), key) ?? []).at(-1);
 }
 
 export interface NetworkConfiguration {
@@ -54,12 +53,11 @@ export async function listDiskShortages(host: HostFiles): Promise<readonly DiskS
   if (get('evictionHard').kind === 'unknown') {
     return undefined;
   }
+  const runtime =
+    (await findRuntimeUnit(host)) === 'containerd' ? await readContainerdDirectories(host) : undefined;
   const directories: Readonly<Record<string, string | undefined>> = {
     nodefs: get('rootDirectory').value ?? '/var/lib/kubelet',
-    imagefs:
-      (await findRuntimeUnit(host)) === 'containerd'
-        ? ((await readRuntimePath(host, 'containerd', 'root')) ?? '/var/lib/containerd')
-        : undefined,
+    imagefs: runtime?.isCertain ? runtime.root : undefined,
   };
   const shortages: DiskShortage[] = [];
   for (const threshold of (get('evictionHard').value ?? defaultThresholds).split(',')) {

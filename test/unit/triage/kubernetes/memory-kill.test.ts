@@ -15,18 +15,20 @@ function record(startAgeMs: number, endAgeMs?: number, Reason = '', limit?: numb
   return JSON.stringify({ Version: 'v1', StartedAt, FinishedAt, Reason, Resources });
 }
 
-async function judge(...records: readonly string[]) {
+const judge = (...records: readonly string[]) => judgeBelow('/var/lib/containerd', {}, records);
+
+async function judgeBelow(root: string, settings: Record<string, string>, records: readonly string[]) {
   const ofRuntime = records.flatMap((text, index) => {
     const id = String(index).repeat(64);
     return [
       [`/var/log/containers/kube-apiserver-master-1_kube-system_kube-apiserver-${id}.log`, ''],
-      [`/var/lib/containerd/io.containerd.grpc.v1.cri/containers/${id}/status`, text],
+      [`${root}/io.containerd.grpc.v1.cri/containers/${id}/status`, text],
     ];
   });
   const log = apiServerLog(
     'W1121 10:41:57.000000 1 logging.go:55] [core] grpc: addrConn.createTransport failed to connect to {Addr: "127.0.0.1:2379"}. Err: connection error: desc = "dial tcp 127.0.0.1:2379: i/o timeout"',
   );
-  const files = { ...masterFiles, ...log, ...Object.fromEntries(ofRuntime) };
+  const files = { ...masterFiles, ...log, ...settings, ...Object.fromEntries(ofRuntime) };
   const evidence = await lookAtFake(kubernetesWith([], { files, readiness: refused }), nowMs);
   return judgeKubernetes(evidence).find(({ code }) => code === 'api-server-unhealthy') ?? assert.fail();
 }
@@ -54,5 +56,16 @@ test('a kill that is old, or that another end has followed, explains nothing', a
   ];
   for (const records of cases) {
     assert.doesNotMatch((await judge(...records)).title, /memory/u);
+  }
+});
+
+test('the records follow the root of containerd, and not the root of a plugin', async () => {
+  const [main, imported] = ['/etc/containerd/config.toml', '/etc/containerd/disk.toml'];
+  for (const [root, settings] of [
+    ['/data', { [main]: "version = 3\r\nroot = '/data' # new disk\r\n" }],
+    ['/data', { [main]: 'root = "/old"\nimports = ["disk.toml"]\n', [imported]: 'root = "/data"\n' }],
+    ['/var/lib/containerd', { [main]: '[plugins.a]\n  root = "/data"\n' }],
+  ] as const) {
+    assert.match((await judgeBelow(root, settings, [killed])).evidence, /OOMKilled/u);
   }
 });
