@@ -43,7 +43,9 @@ type ConfigurationFile = FileYaml & { readonly path: string };
 export interface KubeletSettings {
   /** The file of `--config`. */
   readonly configuration: ConfigurationFile | undefined;
-  /** The paths of that file and of its drop-ins. */
+  /** The files of `--config-dir`. Later files override earlier files. */
+  readonly dropIns: readonly ConfigurationFile[];
+  /** The paths of all these files. */
   readonly files: readonly string[];
   /** The unit, its drop-ins and its environment files, as far as they exist. */
   readonly flagFiles: readonly string[];
@@ -77,6 +79,7 @@ async function parseSettings(host: HostReader): Promise<KubeletSettings> {
   const sources = named === configFile ? [...files, await readFile(instanceFile)] : files;
   return {
     configuration,
+    dropIns: dropIns.toReversed(),
     files: files.map(({ path }) => path),
     flagFiles: [...flagFiles].toSorted(),
     get: (name) => findSetting(name, flags, sources, unread[0]),
@@ -95,11 +98,7 @@ function findSetting(
   }
   for (const file of files) {
     const found = file.kind === 'yaml' ? findYamlValue(file.value, ...name.split('.')) : undefined;
-    // Thresholds get the syntax of their flag.
-    const value =
-      name === 'evictionHard' && found instanceof Map
-        ? [...found].map(([signal, amount]) => `${signal}<${textOf(amount)}`).join(',')
-        : textOf(found);
+    const value = textOf(found);
     if (value !== undefined) {
       return { kind: 'set', value, file: file.path };
     }

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { symlink } from 'node:fs/promises';
 import { type TestContext, test } from 'node:test';
 import { machineHostFiles } from '../../../source/host/host-files.js';
+import { listEvictionThresholds } from '../../../source/host/kubelet/eviction.js';
 import { findKubeletKubeconfig, readKubeletSettings } from '../../../source/host/kubelet/settings.js';
 import { createHostTree } from '../../support/hosts/host-tree.js';
 
@@ -96,4 +97,26 @@ test('an IPv6 address keeps its colons, with or without quotes', async (t) => {
     const host = await openHost(t, { [config]: `healthzBindAddress: ${written}\n` });
     assert.equal((await readKubeletSettings(host)).get('healthzBindAddress').value, '::1', written);
   }
+});
+
+test('eviction thresholds are merged as the kubelet merges them', async (t) => {
+  const list = async (main: string, dropIn = '', flag = '') => {
+    const host = await openHost(t, {
+      [config]: `kind: KubeletConfiguration\n${main}`,
+      [extra]: `KUBELET_EXTRA_ARGS="--config-dir=/etc/k.d ${flag}"`,
+      '/etc/k.d/a.conf': dropIn,
+    });
+    return listEvictionThresholds(await readKubeletSettings(host))?.filter((each) =>
+      each.startsWith('imagefs'),
+    );
+  };
+  const [own, merge] = ['evictionHard: {imagefs.available: 1Gi}\n', 'mergeDefaultEvictionSettings: true\n'];
+  const [space, inodes] = ['imagefs.available<1Gi', 'imagefs.inodesFree<5%'];
+  assert.deepEqual(await list(''), ['imagefs.available<15%', inodes]);
+  assert.deepEqual(await list(own), [space]);
+  assert.deepEqual(await list(own + merge), [space, inodes]);
+  assert.deepEqual(await list('', own), [space, inodes]);
+  assert.deepEqual(await list(own, merge), [space]);
+  assert.deepEqual(await list(merge, '', `--eviction-hard=${space}`), [space]);
+  assert.equal(await list(own, 'a: ['), undefined);
 });

@@ -3,6 +3,7 @@
 import { statfs } from 'node:fs/promises';
 import { errorCode } from '../../../../node-core/shared/disk-error.js';
 import type { HostFiles } from '../../../host/host-files.js';
+import { listEvictionThresholds } from '../../../host/kubelet/eviction.js';
 import { readKubeletSettings } from '../../../host/kubelet/settings.js';
 import { findTomlPath, listRuntimeFiles, readContainerdDirectories } from '../../../host/runtime-files.js';
 import { findRuntimeUnit } from '../../host-probes/services/kubelet-files.js';
@@ -38,8 +39,6 @@ export async function readNetworkConfiguration(host: HostFiles): Promise<Network
   return { directory, isEmpty: !names.some((name) => cniFileName.test(name)) };
 }
 
-/** The kubelet's default hard eviction thresholds. If any threshold is configured, none of the defaults applies. */
-const defaultThresholds = 'nodefs.available<10%,nodefs.inodesFree<5%,imagefs.available<15%';
 const thresholdPattern = /^(nodefs|imagefs)\.(available|inodesFree)<([\d.]+)(%|[kKMGT]i?)?$/u;
 
 function findUnit(suffix: string, total: number): number {
@@ -49,18 +48,19 @@ function findUnit(suffix: string, total: number): number {
 
 /** Compares the disks with the kubelet's hard eviction thresholds. Undefined if these are not known. */
 export async function listDiskShortages(host: HostFiles): Promise<readonly DiskShortage[] | undefined> {
-  const { get } = await readKubeletSettings(host);
-  if (get('evictionHard').kind === 'unknown') {
+  const settings = await readKubeletSettings(host);
+  const thresholds = listEvictionThresholds(settings);
+  if (thresholds === undefined) {
     return undefined;
   }
   const runtime =
     (await findRuntimeUnit(host)) === 'containerd' ? await readContainerdDirectories(host) : undefined;
   const directories: Readonly<Record<string, string | undefined>> = {
-    nodefs: get('rootDirectory').value ?? '/var/lib/kubelet',
+    nodefs: settings.get('rootDirectory').value ?? '/var/lib/kubelet',
     imagefs: runtime?.isCertain ? runtime.root : undefined,
   };
   const shortages: DiskShortage[] = [];
-  for (const threshold of (get('evictionHard').value ?? defaultThresholds).split(',')) {
+  for (const threshold of thresholds) {
     const [, disk = '', signal, amount, suffix = ''] = thresholdPattern.exec(threshold) ?? [];
     const directory = directories[disk];
     const counts = directory && (await statfs(await host.actualPath(directory)).catch(ignoreMissing));
