@@ -7,6 +7,11 @@ import { findYamlValue, itemsOf, textOf, type YamlValue } from '../yaml/yaml-val
 /** The current context of a kubeconfig. It holds a private key, so it is never a part of the evidence. */
 export interface Kubeconfig {
   readonly state: FileYaml['kind'];
+  /**
+   * Set if `current-context` selects nothing, so that kubectl cannot use the file. The other fields then describe the
+   * first entries, which still lead to the cluster.
+   */
+  readonly unselected: { readonly current: string; readonly contexts: readonly string[] } | undefined;
   readonly server: string | undefined;
   readonly serverName: string | undefined;
   readonly hasProxy: boolean;
@@ -29,7 +34,12 @@ export async function readKubeconfig(host: HostReader, path: string): Promise<Ku
     const entry = entries.find((each) => name === undefined || textOf(findYamlValue(each, 'name')) === name);
     return findYamlValue(entry, list);
   };
-  const context = findEntry('context', textOf(findYamlValue(root, 'current-context')) || undefined);
+  const listNames = (list: string) =>
+    itemsOf(findYamlValue(root, list)).map((each) => textOf(findYamlValue(each, 'name')) ?? '');
+  const [current, contexts] = [textOf(findYamlValue(root, 'current-context')) ?? '', listNames('contexts')];
+  // client-go looks up a missing name as the empty name.
+  const isSelected = contexts.includes(current) || (current === '' && listNames('clusters').includes(''));
+  const context = findEntry('context', current || undefined);
   const [cluster, user] = ['cluster', 'user'].map((list) =>
     findEntry(list, textOf(findYamlValue(context, list))),
   );
@@ -44,6 +54,7 @@ export async function readKubeconfig(host: HostReader, path: string): Promise<Ku
   const cert = await readPem(user, 'client-certificate');
   return {
     state: file.kind,
+    unselected: isSelected ? undefined : { current, contexts },
     server: textOf(findYamlValue(cluster, 'server')),
     serverName: textOf(findYamlValue(cluster, 'tls-server-name')),
     hasProxy: textOf(findYamlValue(cluster, 'proxy-url')) !== undefined,

@@ -157,6 +157,8 @@ export interface KubeconfigEvidence {
     | ('unreachable' | 'untrusted' | 'unauthenticated' | 'forbidden' | 'works');
   /** The problem of the file as the end of a sentence, or the error of the request. */
   readonly detail: string;
+  /** The names of its contexts, if it selects none of them. Hostile text. */
+  readonly contexts?: readonly string[];
   /** True if a process of this host listens at the server's address, and no connection reaches it. */
   readonly isBlocked?: boolean | undefined;
   /** True if the object that was read does not exist. For the kubelet, that object is its Node. */

@@ -91,6 +91,7 @@ async function issueFiles() {
 - {name: c, cluster: {server: "https://10.0.0.1:6443", certificate-authority-data: ${encode(ofCluster.certificate)}}}
 contexts:
 - {name: x, context: {cluster: c, user: u}}
+current-context: x
 users:
 - {name: u, user: {client-certificate-data: "${encode(certificate)}", client-key-data: "${encode(key)}"}}
 `;

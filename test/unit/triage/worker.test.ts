@@ -23,6 +23,8 @@ const network = { '/etc/cni/net.d/10-lab.conflist': '{}' };
 const kubeconfig = (server: string): Files => ({
   '/etc/kubernetes/kubelet.conf': JSON.stringify({
     clusters: [{ name: 'c', cluster: { server } }],
+    contexts: [{ name: 'x', context: { cluster: 'c', user: 'u' } }],
+    'current-context': 'x',
     users: [{ name: 'u', user: { 'client-certificate': pair, 'client-key': pair } }],
   }),
 });

@@ -105,6 +105,10 @@ async function tryKubeconfig(
       detail: `expired on ${calendarDay(validityOf(certificate).validToMs)}`,
     };
   }
+  const withoutContext = findContextProblem(user, config);
+  if (withoutContext !== undefined) {
+    return { ...about, outcome: 'invalid', ...withoutContext };
+  }
   // Requests go only to hosts that this master's own kubeconfigs name. Any port of such a host is tried.
   const url = URL.parse(server);
   const isAskable = url !== null && servers.some((each) => URL.parse(each)?.hostname === url.hostname);
@@ -135,6 +139,21 @@ function findProblem(config: Kubeconfig, path: string) {
     return `has no usable certificate${config.certPath === path ? '' : ` in ${config.certPath}`}`;
   }
   return hasKey(config.certificate, config.key ?? '') ? undefined : 'has no key that matches its certificate';
+}
+
+function findContextProblem(user: KubeconfigUser, { unselected }: Kubeconfig) {
+  // People with several contexts unset the current context on purpose, and pass --context.
+  if (
+    unselected === undefined ||
+    (user === 'caller' && unselected.current === '' && unselected.contexts.length > 1)
+  ) {
+    return undefined;
+  }
+  const { current, contexts } = unselected;
+  return {
+    detail: current === '' ? 'has no current-context' : 'has a current-context that it does not define',
+    contexts,
+  };
 }
 
 /**

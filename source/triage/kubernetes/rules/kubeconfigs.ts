@@ -95,13 +95,27 @@ function reportPort(config: KubeconfigEvidence, right: URL): KubeconfigFault {
   };
 }
 
+function adviseContext({ path, contexts = [] }: KubeconfigEvidence): Pick<KubeconfigFault, 'advice'> {
+  const [name, other] = contexts;
+  if (name === undefined) {
+    return {};
+  }
+  const configure = (...words: string[]) => hostCommand('kubectl', '--kubeconfig', path, 'config', ...words);
+  return {
+    advice:
+      other === undefined && /^\w[\w@:./-]*$/u.test(name)
+        ? buildStep('select its only context', configure('use-context', name))
+        : buildStep('set current-context to one of its contexts', configure('get-contexts')),
+  };
+}
+
 /** The rule about certificates reports the expired kubeconfigs in `/etc/kubernetes`. */
 export function listKubeconfigFaults(evidence: KubernetesEvidence): readonly KubeconfigFault[] {
   const [tried, ofServer] = [listTried(evidence), listRejectedByServer(evidence)];
   return (evidence.kubeconfigs ?? []).flatMap((config) => {
     const { user, path, outcome, detail, server, identity } = config;
     if (outcome === 'invalid' || (outcome === 'expired' && user === 'caller')) {
-      return [{ ...config, title: safeText(`${path} ${detail}`), evidence: '' }];
+      return [{ ...config, title: safeText(`${path} ${detail}`), evidence: '', ...adviseContext(config) }];
     }
     const right = tried.includes(config) ? findRightServer(config, tried) : undefined;
     if (right !== undefined) {

@@ -144,6 +144,28 @@ test('a kubeconfig of this cluster must work, and a kubeconfig of another cluste
   assert.deepEqual(await judgeFiles({ [own]: kubeconfig(expired, otherCa, 'https://other.invalid') }), []);
 });
 
+test('a kubeconfig must select a context, unless its owner chooses among several', async () => {
+  const select = (
+    current: string,
+    ...names: string[]
+  ) => `${kubeconfig(admin).replaceAll('[{', '[{name: n, ')}
+contexts: [${names.map((name) => `{name: ${name}, context: {cluster: n, user: n}}`)}]
+current-context: "${current}"`;
+  const path = '/etc/kubernetes/admin.conf';
+  for (const current of ['', 'gone']) {
+    const observed = await observeFiles({ [path]: select(current, 'prod') });
+    const findings = await judgeFake(kubernetesWith([], { observed }), nowMs);
+    assert.deepEqual(
+      findings
+        .find(({ code }) => code === 'kubeconfig-broken')
+        ?.commands?.map(({ words }) => words.join(' ')),
+      [`kubectl --kubeconfig ${path} config use-context prod`],
+    );
+  }
+  assert.deepEqual(await judgeFiles({ [path]: select('prod', 'prod'), [own]: select('', 'a', 'b') }), []);
+  assert.deepEqual(await judgeFiles({ [own]: select('gone', 'a', 'b') }), ['warning kubeconfig-broken']);
+});
+
 test('a wrong port in a kubeconfig of this cluster is a fault of that file alone', async () => {
   const closed = createServer().listen(0, '127.0.0.1');
   await once(closed, 'listening');
