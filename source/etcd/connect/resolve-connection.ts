@@ -289,8 +289,15 @@ async function explainNoEtcd(
     describeLoopbackProblem(state),
     await describeRoot(host),
   );
-  return new ConnectionError('found no etcd', 'other', advice);
+  return new ConnectionError(
+    `found no etcd${attempts.some(isObstacle) ? ' that can be used' : ''}`,
+    'other',
+    advice,
+  );
 }
+
+/** True if the host has this installation, so that its problem is the likely cause. */
+const isObstacle = ({ isThere, isUnconfigured }: Attempt): boolean => isThere && !isUnconfigured;
 
 /** Returns the endpoint of a member that does not serve, and whose files give no connection, without certificates. */
 async function resolveUnusable(
@@ -419,11 +426,17 @@ function describeSearch({ attempts }: Discovery, ofLoopback: string, ofRoot: rea
     { source: '--context', isThere: false, problems: ['not given, and no saved context is in use.'] },
   ];
   const last: Attempt = { source: loopback, isThere: false, problems: [ofLoopback] };
-  const tried = [...given, ...attempts, last].flatMap(({ source, problems }) =>
-    problems.map((problem, index) => `  ${(index === 0 ? source : '').padEnd(loopback.length)}  ${problem}`),
+  const obstacle = attempts.find(isObstacle);
+  const tried = [...given, ...attempts.filter((each) => each !== obstacle), last].flatMap(
+    ({ source, problems }) =>
+      problems.map(
+        (problem, index) => `  ${(index === 0 ? source : '').padEnd(loopback.length)}  ${problem}`,
+      ),
   );
   return [
-    'these sources were tried, in this order:',
+    ...(obstacle === undefined
+      ? ['these sources were tried, in this order:']
+      : [obstacle.problems.join('\n  '), 'These sources were also tried:']),
     ...tried,
     ...ofRoot,
     'Name it: etcdscope --endpoints https://HOST:PORT. To try etcdscope without a cluster: etcdscope local --demo',

@@ -279,3 +279,8 @@ test('an endpoint chooses its container, unless that is in doubt', async (t) => 
   await host.write({ '/etc/kubernetes/kubelet.conf': '' });
   assert.equal(await choose(':22379'), undefined);
 });
+
+test('a configuration file that cannot be parsed is named in the first line', async (t) => {
+  const host = await tree(t, { '/etc/etcd/etcd.yml': 'name: m1\nlisten-client-urls: "http://a\n' });
+  await assert.rejects(resolve(host), /^[^\n]*\/etc\/etcd\/etcd\.yml [^\n]*cannot be parsed, line \d/u);
+});
