@@ -1,6 +1,7 @@
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { normalizeUrl } from '../../etcd/client/cluster-vote.js';
 import { ignoreDenied } from '../../etcd/client/read-failure.js';
+import { isRenewalDue } from '../../host/credentials/validity.js';
 import type {
   ClusterEvidence,
   DeadEndpoint,
@@ -13,7 +14,6 @@ import type {
 import { extendHistory } from '../etcd/history.js';
 import { findValue } from '../etcd/probe-result.js';
 import { advertisesLoopback, isInconclusive, mayBeHealthy } from '../etcd/responding-members.js';
-import { expiryWarningMs } from '../etcd/rules/certificate-dates.js';
 import { findRevisionConflict } from './compare-data.js';
 import { listMembers, proxiedList, recallMembers } from './member-list.js';
 import { buildOtherClusterResult, dropForeignStatus, findOtherClusters } from './other-clusters.js';
@@ -301,7 +301,8 @@ const expiringAgeMaxMs = 30_000;
 function isOutdated(context: ProbeContext, { certificate, certificateAtMs }: MemberEvidence): boolean {
   const nowMs = context.nowMs();
   const ageMs = nowMs - (certificateAtMs ?? Number.NEGATIVE_INFINITY);
-  const isExpiring = (findValue(certificate)?.validToMs ?? Infinity) - nowMs < expiryWarningMs;
+  const served = findValue(certificate);
+  const isExpiring = served !== undefined && isRenewalDue(served, nowMs);
   return context.rereadsCertificates || ageMs >= (isExpiring ? expiringAgeMaxMs : certificateAgeMaxMs);
 }
 

@@ -17,6 +17,7 @@ export interface CertificateRequest {
   readonly commonName: string;
   /** DNS names and IP addresses of the certificate. */
   readonly hosts?: readonly string[];
+  /** A year ago if only `validTo` is given, so that a near end is also the end of a long lifetime. */
   readonly validFrom?: Date;
   readonly validTo?: Date;
   /** True if the certificate is not valid for clients. Some installations create such certificates. */
@@ -86,7 +87,7 @@ function sign(request: CertificateRequest, ca: { key: string; cert: string }) {
     keyType: 'ec',
     algorithm: 'sha256',
     ca,
-    notBeforeDate: request.validFrom ?? new Date(Date.now() - dayMs),
+    notBeforeDate: request.validFrom ?? new Date(Date.now() - (request.validTo ? 365 : 1) * dayMs),
     notAfterDate: request.validTo ?? new Date(Date.now() + 90 * dayMs),
     extensions: [
       { name: 'basicConstraints', cA: false, critical: true },

@@ -105,10 +105,11 @@ users:
     return (...chosen: readonly Name[]): Files =>
       Object.assign({}, ...chosen.map((name) => all[names.indexOf(name)]));
   };
-  const [current, expire, foreign, expiring] = await Promise.all([
+  const [current, expire, foreign, expiring, shortLived] = await Promise.all([
     issueAll(300),
     issueAll(-1),
     issueAll(300, other),
+    issue('apiserver', 2, 30),
     issue('apiserver', 2, 3),
   ]);
   await Promise.all([ofCluster, ofEtcd, other].map((each) => each.remove()));
@@ -120,11 +121,12 @@ users:
     [`${pki}/etcd/ca.crt`]: ofEtcd.certificate,
     [`${pki}/etcd/ca.key`]: ofEtcd.key,
   };
-  return { valid, expire, foreign, expiring };
+  return { valid, expire, foreign, expiring, shortLived };
 }
 
 /**
  * All tests of a process share these files. `expire` and `foreign` return the files that replace the valid files of
- * the given names. `expiring` is a certificate of the API server that has two days left.
+ * the given names. `expiring` is a certificate of the API server that has two of 30 days left, and `shortLived` has
+ * two of three.
  */
-export const { valid, expire, foreign, expiring } = await issueFiles();
+export const { valid, expire, foreign, expiring, shortLived } = await issueFiles();

@@ -7,15 +7,15 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { findMemberSetup } from '../../../etcd/connect/discovery/discover.js';
 import { runsPrograms } from '../../../etcd/distributions/steps/host-effect.js';
 import { hostCommand } from '../../../etcd/distributions/typed-command.js';
-import { isExpired, readCertificates } from '../../../host/credentials/certificates.js';
+import { isExpired, readCertificates, validityOf } from '../../../host/credentials/certificates.js';
 import { listBlocks, parseChain } from '../../../host/credentials/go-pem.js';
 import { hasKey } from '../../../host/credentials/keys.js';
 import { findKeyPath } from '../../../host/credentials/kubeadm.js';
+import { isRenewalDue } from '../../../host/credentials/validity.js';
 import { readText } from '../../../host/host-files.js';
 import { findFlagPath } from '../../../host/host-path.js';
 import { resolveLinks } from '../../../host/resolve-links.js';
 import { findHostEtcd } from '../../../triage/etcd/host.js';
-import { expiryWarningMs } from '../../../triage/etcd/rules/certificate-dates.js';
 import { readKubernetesHost } from '../../../triage/kubernetes/host/read-host.js';
 import type { RemedyContext, RemedyStep } from '../remedy.js';
 import { addLinkTargets } from './kubeadm/issue-steps.js';
@@ -98,7 +98,7 @@ async function planStep(
   // A chain or a key in the same file would be lost.
   const blocks = listBlocks(Buffer.from(await readText(host, path)));
   const [leaf] = blocks.length === 1 ? parseChain(blocks) : [];
-  if (leaf === undefined || leaf.ca || !isExpired(leaf, etcd.probedAtMs + expiryWarningMs)) {
+  if (leaf === undefined || leaf.ca || !isRenewalDue(validityOf(leaf), etcd.probedAtMs)) {
     return undefined;
   }
   const extensions = listExtensions(leaf);

@@ -1,6 +1,7 @@
 import { isSignedBy } from '../../../../node-core/shared/trust/chain.js';
 import { listCertificates } from '../../../../node-core/shared/trust/parse-certificates.js';
-import { readCertificates } from '../../../host/credentials/certificates.js';
+import { readCertificates, validityOf } from '../../../host/credentials/certificates.js';
+import type { Validity } from '../../../host/credentials/validity.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { ConnectionError } from '../connection-error.js';
 import { type NamedFile, readClientCertificate } from '../pem-files.js';
@@ -10,7 +11,7 @@ import { catchFailure } from './optional-files.js';
 
 export interface ClientChoice {
   /** The first usable pair; undefined when there is none. */
-  readonly pair: (ClientPair & { readonly validToMs: number }) | undefined;
+  readonly pair: (ClientPair & Validity) | undefined;
   /** Why each pair before it cannot be used. */
   readonly passedOver: readonly ConnectionError[];
 }
@@ -84,5 +85,5 @@ async function checkPair(
       'mismatch',
     );
   }
-  return { ...pair, validToMs: Date.parse(leaf?.validTo ?? '') };
+  return leaf && { ...pair, ...validityOf(leaf) };
 }

@@ -3,6 +3,7 @@
 import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { shellWord } from '../../../../node-core/shared/shell-word.js';
+import { isRenewalDue } from '../../../host/credentials/validity.js';
 import { dropIfUnread } from '../../../host/failed-reads.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { hasAny } from '../../../host/host-files.js';
@@ -38,7 +39,7 @@ import { canonical, microk8s } from './places/snap.js';
 export interface FoundEtcd extends Pick<Candidate, 'source' | 'otherEndpoints'> {
   /** `found kubeadm manifest /etc/…/etcd.yaml, using the healthcheck-client certificate` */
   readonly sentence: string;
-  /** True if the client certificate expires within 30 days. */
+  /** True if the client certificate is due for renewal. */
   readonly isExpiring: boolean;
   /** Sentences that say why less privileged certificates were not used. */
   readonly passedOver: readonly string[];
@@ -237,10 +238,8 @@ function listProblems({ evidence }: Candidate, { passedOver }: ClientChoice): re
     : [`found ${evidence}, which requires a client certificate but names none: give --cert and --key.`];
 }
 
-const soonMs = 30 * 86_400_000;
-
 const isExpiring = (client: ClientChoice | undefined, nowMs: number): boolean =>
-  (client?.pair?.validToMs ?? Infinity) - nowMs < soonMs;
+  client?.pair !== undefined && isRenewalDue(client.pair, nowMs);
 
 function usedText(server: ServerChoice, client: ClientChoice | undefined, inputs: DiscoveryInputs): string {
   if (!isSecure(server)) {

@@ -3,13 +3,12 @@ import { calendarDay, dayMs, formatAge } from '../../../base/text/quantities.js'
 import type { Renewal } from '../../../etcd/distributions/distribution.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { shellCommand } from '../../../etcd/distributions/typed-command.js';
-import { findValidityState, type Validity } from '../../../host/credentials/validity.js';
+import { findValidityState, isRenewalDue, type Validity } from '../../../host/credentials/validity.js';
 import { replaceWithRepair } from '../../certificate-commands.js';
 import type { Advice } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { findHostEtcd } from '../host.js';
 
-export const expiryWarningMs = 30 * dayMs;
 const criticalMs = 7 * dayMs;
 
 /** Certificates with the same problem. They are one finding, because they are renewed together. */
@@ -28,7 +27,7 @@ export function listDateProblems<Certificate extends Validity>(
   kindOf?: (certificate: Certificate) => string,
 ): readonly DateProblem<Certificate>[] {
   const due = certificates.filter(
-    (each) => findValidityState(each, nowMs) !== 'valid' || each.validToMs - nowMs <= expiryWarningMs,
+    (each) => findValidityState(each, nowMs) !== 'valid' || isRenewalDue(each, nowMs),
   );
   return listGroups(due, (each) => `${judgeDates([each], nowMs).text} ${kindOf?.(each)}`).map((group) => ({
     group,

@@ -2,7 +2,6 @@ import { calendarDay, formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { Renewal } from '../../../etcd/distributions/distribution.js';
 import { controlPlaneOf, distributionOf } from '../../../etcd/distributions/registry.js';
-import { findValidityState } from '../../../host/credentials/validity.js';
 import { replaceWithRepair } from '../../certificate-commands.js';
 import {
   type DateProblem,
@@ -30,17 +29,15 @@ export const hostCertificatesRule = defineRule('host-certificates', 'TLS', codes
   'kube-certificate-not-yet-valid': validityTraits.early,
 });
 
-/** Short-lived certificates are renewed automatically, so a certificate is reported only in the last tenth of its life. */
-const lastPart = 0.1;
-
 /** Judges the certificates of the control plane and the kubelet in this host's files. */
 function judgeHostCertificates({ host, probedAtMs }: KubernetesEvidence): readonly Verdict<Code>[] {
   if (host === undefined) {
     return [];
   }
   const { certificates } = host;
-  const due = certificates.filter((each) => isDue(each, probedAtMs));
-  const verdicts = listDateProblems(due, probedAtMs, findRole).map((problem) => reportDates(problem, host));
+  const verdicts = listDateProblems(certificates, probedAtMs, findRole).map((problem) =>
+    reportDates(problem, host),
+  );
   const valid = `${formatCount(certificates.length, 'certificate')} of Kubernetes ${describeTimeLeft(certificates, probedAtMs)}`;
   return [
     ...verdicts,
@@ -48,10 +45,6 @@ function judgeHostCertificates({ host, probedAtMs }: KubernetesEvidence): readon
     ...(verdicts.length === 0 && certificates.length > 0 ? [reportOk(valid, thisHost)] : []),
   ];
 }
-
-const isDue = ({ validFromMs, validToMs }: HostCertificate, nowMs: number): boolean =>
-  validToMs - nowMs < lastPart * (validToMs - validFromMs) ||
-  findValidityState({ validFromMs, validToMs }, nowMs) !== 'valid';
 
 type Role = 'authority' | 'kubelet' | 'usual';
 

@@ -30,7 +30,15 @@ import {
   withEtcd,
   withHost,
 } from '../../../support/repair/diagnoses.js';
-import { expire, expiring, foreign, formatPod, pki, valid } from '../../../support/repair/master-files.js';
+import {
+  expire,
+  expiring,
+  foreign,
+  formatPod,
+  pki,
+  shortLived,
+  valid,
+} from '../../../support/repair/master-files.js';
 import {
   classify,
   listAfterwards,
@@ -150,6 +158,7 @@ test('a renewal restarts the program that loads the file, and is advised for the
     ['etcdscope repair'],
   );
   assert.equal(outline(await ask(expiring))[1], 'kubeadm certs renew apiserver');
+  assert.equal(await ask(shortLived), undefined);
 });
 
 test('a renewal waits for the API server only if etcd can serve', async () => {
@@ -391,8 +400,7 @@ test('a certificate keeps its key type and lifetime, and a lost certificate take
   ];
   const find = await readProfiles(all, diagnosisOf(healthy));
   assert.deepEqual(find(all[1] ?? assert.fail()), { keyType: 'ECDSA-P256', lifetimeMs: 400 * dayMs });
-  // Triage would warn at once of a certificate that is as short-lived as the old one.
-  assert.equal(find(credentialOf('lost', 'ca')).lifetimeMs, yearMs);
+  assert.equal(find(credentialOf('lost', 'ca')).lifetimeMs, 30 * dayMs);
   assert.equal(find(credentialOf('lost', 'proxy')).lifetimeMs, 400 * dayMs);
   assert.deepEqual((await readProfiles([], diagnosisOf(healthy)))(credentialOf('lost', 'ca')), {
     keyType: 'RSA-2048',

@@ -792,7 +792,7 @@ test('certificates: 30 days warn, 7 days and expired are critical, no TLS is ok,
         memberOf(1, {
           certificate: {
             known: true,
-            value: { subject: 'CN=m1', validFromMs: probedAtMs - dayMs, validToMs: probedAtMs + ms },
+            value: { subject: 'CN=m1', validFromMs: probedAtMs - 335 * dayMs, validToMs: probedAtMs + ms },
           },
         }),
       ]),

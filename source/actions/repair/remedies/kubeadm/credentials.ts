@@ -4,7 +4,7 @@ import { listCertificates } from '../../../../../node-core/shared/trust/parse-ce
 import { filterAsync } from '../../../../base/collections.js';
 import { findMemberSetup } from '../../../../etcd/connect/discovery/discover.js';
 import { distributionOf } from '../../../../etcd/distributions/registry.js';
-import { isExpired } from '../../../../host/credentials/certificates.js';
+import { isExpired, validityOf } from '../../../../host/credentials/certificates.js';
 import { findCertificateDirectory } from '../../../../host/credentials/directory.js';
 import {
   type KubeadmCredential,
@@ -13,12 +13,12 @@ import {
   type StoredCredential,
 } from '../../../../host/credentials/inventory.js';
 import { hasKey, isSameKey } from '../../../../host/credentials/keys.js';
+import { isRenewalDue } from '../../../../host/credentials/validity.js';
 import { HostReader } from '../../../../host/host-reader.js';
 import { findKubeletKubeconfig } from '../../../../host/kubelet/settings.js';
 import type { MemberSetup } from '../../../../host/launch.js';
 import { includesFile } from '../../../../host/resolve-links.js';
 import { findHostEtcd } from '../../../../triage/etcd/host.js';
-import { expiryWarningMs } from '../../../../triage/etcd/rules/certificate-dates.js';
 import { isOfCertificate } from '../../../../triage/etcd/start/cause.js';
 import type { KubernetesHost } from '../../../../triage/kubernetes/host/read-host.js';
 import type { RemedyContext } from '../../remedy.js';
@@ -112,7 +112,7 @@ async function judgeCredential(definition: KubeadmCredential, context: RemedyCon
   if (name === 'kubelet') {
     return { ...read, state: isExpired(certificate, nowMs) ? 'broken' : 'valid' };
   }
-  return { ...read, state: isExpired(certificate, nowMs + expiryWarningMs) ? 'expired' : 'valid' };
+  return { ...read, state: isRenewalDue(validityOf(certificate), nowMs) ? 'expired' : 'valid' };
 }
 
 const listRejectedByEtcd = ({ etcd: { start, hostChecks } }: RemedyContext): readonly string[] =>

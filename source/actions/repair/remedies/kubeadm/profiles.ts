@@ -5,7 +5,6 @@ import { stat } from 'node:fs/promises';
 import { dayMs, hourMs } from '../../../../base/text/quantities.js';
 import type { CertificateProfile } from '../../../../etcd/distributions/steps/host-effect.js';
 import { readKubeadmVersion } from '../../../../host/programs.js';
-import { expiryWarningMs } from '../../../../triage/etcd/rules/certificate-dates.js';
 import type { RemedyContext } from '../../remedy.js';
 import type { Credential } from './credentials.js';
 
@@ -45,8 +44,8 @@ export async function readProfile(
   const lifetimeMs = await readLifetime(file, certificate, context);
   return {
     keyType: nameKeyType(certificate),
-    // A shorter lifetime is not kept, because triage would report the new certificate as expiring at once.
-    lifetimeMs: lifetimeMs > expiryWarningMs + dayMs ? lifetimeMs : defaults.lifetimeMs,
+    // A shorter lifetime is not kept, because the cluster would fail again within a day.
+    lifetimeMs: lifetimeMs > dayMs ? lifetimeMs : defaults.lifetimeMs,
   };
 }
 
