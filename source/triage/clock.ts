@@ -21,9 +21,9 @@ export function findClockProblem(
   const nowMs = etcd?.probedAtMs ?? kubernetes?.probedAtMs ?? 0;
   const clock = findValue(etcd?.host?.clock) ?? { nowMs, writes: [] };
   const certificates = [
-    ...(etcd?.certificateFiles?.certificates ?? []),
+    ...(etcd?.certificateFiles?.certificates ?? []).filter(({ isUnused }) => !isUnused),
     ...(etcd?.members ?? []).flatMap(({ certificate }) => (certificate.known && certificate.value) || []),
-    ...(kubernetes?.host?.certificates ?? []),
+    ...(kubernetes?.host?.certificates ?? []).filter(({ isUnused }) => !isUnused),
   ];
   // The time of the API servers comes from their Leases, so it counts only for a live cluster and not for a backup.
   const clusterMs = etcd && kubernetes && findApiServerTime(kubernetes);

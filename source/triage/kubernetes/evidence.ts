@@ -676,4 +676,8 @@ export interface HostCertificate extends Validity {
   readonly isAuthority: boolean;
   /** True for a self-signed CA of kubeadm whose key is on this host. */
   readonly canSignAgain?: boolean;
+  /** True for a file that no configuration names, and for a retired CA in a bundle. */
+  readonly isUnused?: boolean;
+  /** True for a file on a kubeadm host that kubeadm does not manage. */
+  readonly isCustom?: boolean;
 }

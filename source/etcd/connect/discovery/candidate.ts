@@ -11,6 +11,8 @@ export interface ClientPair {
   readonly key: string;
   /** The command line that renews an expired certificate. */
   readonly renewal?: string | undefined;
+  /** Set if no client is known to use it. `guess`: only its name fits. `member`: it is the member's own pair. */
+  readonly origin?: 'guess' | 'member';
 }
 
 /** An etcd that a host's files describe, and how to connect to it. */

@@ -35,7 +35,7 @@ export async function chooseClient(
 
 /**
  * Lists the pairs that etcd would refuse, whichever pair is used. Missing and expired pairs are reported
- * elsewhere.
+ * elsewhere. The member's own pairs need not be valid for clients.
  */
 export async function findPairProblems(
   candidate: Candidate,
@@ -43,8 +43,9 @@ export async function findPairProblems(
   nowMs: number,
 ): Promise<readonly DiskProblem[]> {
   const problems: DiskProblem[] = [];
-  for (const pair of candidate.clients ?? []) {
-    const tried = await catchFailure(checkPair(pair, candidate, host, nowMs));
+  for (const pair of candidate.clients?.filter(({ origin }) => origin !== 'guess') ?? []) {
+    const check = pair.origin === 'member' ? loadPair : checkPair;
+    const tried = await catchFailure<unknown>(check(pair, candidate, host, nowMs));
     if (tried instanceof ConnectionError && tried.fault === 'mismatch') {
       problems.push({ path: pair.certificate, sentence: tried.message, isForbidden: false });
     }
@@ -52,15 +53,7 @@ export async function findPairProblems(
   return problems;
 }
 
-const clientAuthentication = '1.3.6.1.5.5.7.3.2';
-
-/** @throws ConnectionError when the pair cannot be used. etcd's own TLS alert does not say which certificate is wrong. */
-async function checkPair(
-  pair: ClientPair,
-  { clientAuthority, source }: Candidate,
-  host: HostFiles,
-  nowMs: number,
-): Promise<ClientChoice['pair']> {
+function loadPair(pair: ClientPair, { source }: Candidate, host: HostFiles, nowMs: number) {
   const file: NamedFile = {
     value: pair.certificate,
     source,
@@ -68,7 +61,20 @@ async function checkPair(
     readClock: async () =>
       (await import('../../../host/clock/read-clock.js')).readClock(host, undefined, nowMs),
   };
-  const { certificate } = await readClientCertificate(file, { value: pair.key, source }, host.read, nowMs);
+  return readClientCertificate(file, { value: pair.key, source }, host.read, nowMs);
+}
+
+const clientAuthentication = '1.3.6.1.5.5.7.3.2';
+
+/** @throws ConnectionError when the pair cannot be used. etcd's own TLS alert does not say which certificate is wrong. */
+async function checkPair(
+  pair: ClientPair,
+  candidate: Candidate,
+  host: HostFiles,
+  nowMs: number,
+): Promise<ClientChoice['pair']> {
+  const { clientAuthority } = candidate;
+  const { certificate } = await loadPair(pair, candidate, host, nowMs);
   const chain = listCertificates(certificate);
   const authorities = await readCertificates(host, clientAuthority);
   const [leaf] = chain;

@@ -1,3 +1,5 @@
+import type { X509Certificate } from 'node:crypto';
+import { selectInUse } from '../../../host/credentials/bundle.js';
 import { validityOf } from '../../../host/credentials/certificates.js';
 import type { Validity } from '../../../host/credentials/validity.js';
 import { dropIfUnread } from '../../../host/failed-reads.js';
@@ -31,6 +33,8 @@ export interface DiskCertificate extends Validity {
   readonly isAuthority?: boolean;
   /** True for a CA whose key is not next to it. */
   readonly isExternalAuthority?: boolean;
+  /** True for a file that no configuration names, and for a retired CA in a bundle. */
+  readonly isUnused?: boolean;
   readonly subject: string;
 }
 
@@ -39,15 +43,16 @@ export interface DiskCertificate extends Validity {
  * be read.
  */
 export async function readDiskCertificates(candidate: Candidate, host: HostFiles): Promise<CertificateFiles> {
-  const paths = new Set([
+  const { clients = [] } = candidate;
+  const named = new Set([
     ...candidate.authorities,
     ...(candidate.clientAuthority === undefined ? [] : [candidate.clientAuthority]),
     ...(candidate.servingCertificate === undefined ? [] : [candidate.servingCertificate]),
-    ...(candidate.clients ?? []).map(({ certificate }) => certificate),
+    ...clients.filter(({ origin }) => origin !== 'guess').map(({ certificate }) => certificate),
   ]);
-  const certificates: DiskCertificate[] = [];
+  const files = new Map<string, readonly X509Certificate[]>();
   const problems: DiskProblem[] = [];
-  for (const path of paths) {
+  for (const path of new Set([...named, ...clients.map(({ certificate }) => certificate)])) {
     const file = { value: path, source: candidate.source };
     const read = await dropIfUnread(() =>
       catchFailure(
@@ -56,30 +61,34 @@ export async function readDiskCertificates(candidate: Candidate, host: HostFiles
         ),
       ),
     );
-    if (read === undefined) {
-      continue;
-    }
-    const client = candidate.clients?.find(({ certificate }) => certificate === path);
     if (read instanceof ConnectionError) {
       // The paths of client certificates are guesses, so a missing file is not a problem.
-      if (read.fault !== 'missing' || client === undefined) {
+      if (named.has(path) && (read.fault !== 'missing' || findClient(candidate, path) === undefined)) {
         problems.push({ path, sentence: read.message, isForbidden: read.fault === 'forbidden' });
       }
-      continue;
-    }
-    const isExternalAuthority =
-      candidate.authorities.includes(path) && !(await host.exists(path.replace(/\.crt$/u, '.key')));
-    for (const certificate of read) {
-      certificates.push({
-        path,
-        renewal: client?.renewal,
-        ...(client && { key: client.key }),
-        ...(certificate.ca && { isAuthority: true }),
-        ...(isExternalAuthority && { isExternalAuthority }),
-        subject: certificate.subject,
-        ...validityOf(certificate),
-      });
+    } else if (read !== undefined) {
+      files.set(path, read);
     }
   }
-  return { certificates, problems };
+  const namedFiles = [...named].map((path) => files.get(path) ?? []);
+  const described = [...files].map(async ([path, file]) => {
+    const client = findClient(candidate, path);
+    const inUse = named.has(path) ? selectInUse(file, namedFiles) : [];
+    const isExternalAuthority =
+      candidate.authorities.includes(path) && !(await host.exists(path.replace(/\.crt$/u, '.key')));
+    return file.map((certificate) => ({
+      path,
+      renewal: client?.renewal,
+      ...(client && { key: client.key }),
+      ...(certificate.ca && { isAuthority: true }),
+      ...(isExternalAuthority && { isExternalAuthority }),
+      ...(!inUse.includes(certificate) && { isUnused: true }),
+      subject: certificate.subject,
+      ...validityOf(certificate),
+    }));
+  });
+  return { certificates: (await Promise.all(described)).flat(), problems };
 }
+
+const findClient = ({ clients }: Candidate, path: string) =>
+  clients?.find(({ certificate }) => certificate === path);

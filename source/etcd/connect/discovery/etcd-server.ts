@@ -100,7 +100,15 @@ function listOwnPairs(settings: Settings, { hostPath, installation }: ServerCont
     );
     return certificate === undefined || key === undefined
       ? []
-      : [{ name: role, certificate, key, renewal: clientRenewal(installation, `etcd-${role}`) }];
+      : [
+          {
+            name: role,
+            certificate,
+            key,
+            origin: 'member',
+            renewal: clientRenewal(installation, `etcd-${role}`),
+          },
+        ];
   });
 }
 

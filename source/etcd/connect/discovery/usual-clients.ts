@@ -43,7 +43,7 @@ export function listUsualPairs(serverCertificate: string | undefined): readonly 
   return [
     ...usualNames.map((name) => createPair(directoryOf(serverCertificate), name)),
     ...guessKubesprayPairs(serverCertificate),
-  ];
+  ].map((pair) => ({ ...pair, origin: 'guess' }));
 }
 
 /**

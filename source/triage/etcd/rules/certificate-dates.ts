@@ -1,11 +1,13 @@
 import { type Group, listGroups } from '../../../base/collections.js';
+import { formatList } from '../../../base/text/format-list.js';
 import { calendarDay, dayMs, formatAge } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
 import type { Renewal } from '../../../etcd/distributions/distribution.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { shellCommand } from '../../../etcd/distributions/typed-command.js';
 import { findValidityState, isRenewalDue, type Validity } from '../../../host/credentials/validity.js';
 import { replaceWithRepair } from '../../certificate-commands.js';
-import type { Advice } from '../../finding.js';
+import { type Advice, reportOk, type Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { findHostEtcd } from '../host.js';
 
@@ -47,6 +49,35 @@ export function judgeDates(group: Group<Validity>, nowMs: number): Omit<DateProb
   const text = `${group.length === 1 ? 'expires' : 'expire'} in ${formatAge(leftMs)}`;
   return { severity: leftMs <= criticalMs ? 'critical' : 'warning', state: 'expiring', text };
 }
+
+/** Returns one remark for the certificates that are due for renewal, but that nothing is known to use. */
+export function remarkOnUnused(
+  certificates: readonly (Validity & { readonly path: string; readonly isUnused?: boolean })[],
+  nowMs: number,
+): readonly Verdict<never>[] {
+  const due = certificates.filter((each) => each.isUnused && isRenewalDue(each, nowMs));
+  const [first] = due;
+  if (first === undefined) {
+    return [];
+  }
+  const title = `a certificate in ${safeText(first.path)} ${judgeDates([first], nowMs).text}, but seems unused`;
+  const paths = new Set(due.slice(1).map(({ path }) => safeText(path)));
+  return [
+    {
+      ...reportOk(title, 'this host'),
+      why: 'no known configuration names it, or it is a CA that signs nothing on this host. Renew it if another client needs it',
+      evidence: paths.size === 0 ? '' : `there are more in ${formatList([...paths])}`,
+    },
+  ];
+}
+
+/** The usual renewal of an installation leaves its CAs unchanged. */
+export const authorityRenewal: Renewal = {
+  text: 'issue the CA certificate again with the same key, or rotate the CA and every certificate that it signed. Follow the documentation of your installation',
+};
+
+/** For a file on a kubeadm host that kubeadm does not manage. */
+export const customRenewal: Renewal = { text: 'renew it with the tool that created it' };
 
 /** Returns a text such as `valid for 90 d or longer`. */
 export const describeTimeLeft = (certificates: readonly Validity[], nowMs: number): string =>

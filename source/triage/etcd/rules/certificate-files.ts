@@ -4,15 +4,18 @@ import { safeText } from '../../../base/text/safe-text.js';
 import type { CertificateFiles, DiskCertificate } from '../../../etcd/connect/discovery/disk-certificates.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { findValidityState } from '../../../host/credentials/validity.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
+import { type Advice, defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import { validityTraits } from '../../traits.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { findHostEtcd } from '../host.js';
 import {
+  authorityRenewal,
+  customRenewal,
   type DateProblem,
   describeTimeLeft,
   formatValidity,
   listDateProblems,
+  remarkOnUnused,
   suggestKubeadmRenewal,
   suggestRenewal,
 } from './certificate-dates.js';
@@ -46,32 +49,28 @@ function judgeCertificateFiles(evidence: ClusterEvidence): readonly Verdict<Code
   // An expired CA is left to the finding about the failed start, because the usual renewal does not renew the CA.
   const isExpiryReported = evidence.start?.causes.some(({ id }) => id === 'certificate-expired') === true;
   const authority = isExpiryReported ? evidence.host?.etcd?.settings?.get('trusted-ca-file') : undefined;
-  const certificates = certificateFiles.certificates.filter(
+  const inUse = certificateFiles.certificates.filter(({ isUnused }) => !isUnused);
+  const certificates = inUse.filter(
     (each) => each.path !== authority || findValidityState(each, probedAtMs) !== 'expired',
   );
   const verdicts = [
-    ...listDateProblems(findFirstToExpire(certificates), probedAtMs).map((each) =>
-      reportDates(evidence, each),
+    ...listDateProblems(findFirstToExpire(certificates), probedAtMs, (each) => findRole(evidence, each)).map(
+      (each) => reportDates(evidence, each),
     ),
     ...certificateFiles.problems
       .filter(({ isForbidden }) => !isForbidden)
       .map(({ path, sentence }) => reportUnusableFile(path, sentence)),
     ...judgeForbidden(certificateFiles),
   ];
-  return verdicts.length > 0 || authority !== undefined
-    ? verdicts
-    : [summarizeFiles(certificateFiles, probedAtMs)];
+  return [
+    ...(verdicts.length > 0 || authority !== undefined ? verdicts : [summarizeFiles(inUse, probedAtMs)]),
+    ...remarkOnUnused(certificateFiles.certificates, probedAtMs),
+  ];
 }
 
 function reportDates(evidence: ClusterEvidence, problem: DateProblem<DiskCertificate>): Verdict<Code> {
   const { group, state, severity, text } = problem;
   const only = group.length === 1 ? group[0] : undefined;
-  const { renewal, clientRenewal = renewal } = distributionOf(findHostEtcd(evidence)?.installation);
-  const advice =
-    only?.renewal === undefined
-      ? suggestRenewal(clientRenewal, group.length, 'one member at a time: ')
-      : { next: only.renewal };
-  const ofKubeadm = suggestKubeadmRenewal(evidence, problem, 'the certificates of one member at a time');
   return {
     code: `certificate-file-${state}`,
     link: state === 'expiring' ? 'none' : 'member',
@@ -80,8 +79,34 @@ function reportDates(evidence: ClusterEvidence, problem: DateProblem<DiskCertifi
     title: `${only === undefined ? `${group.length} certificate files` : safeText(only.path)} ${text}`,
     why: 'a certificate is rejected outside its validity period: the API server cannot connect to etcd, or the members to each other',
     evidence: `${group.map(fileText).join('; ')}; by this machine’s clock`,
-    ...((group.every(({ path }) => kubeadmLeaf.test(path)) && ofKubeadm) || advice),
+    ...advise(evidence, problem),
   };
+}
+
+function findRole(
+  evidence: ClusterEvidence,
+  { isAuthority, key, path }: DiskCertificate,
+): 'authority' | 'custom' | 'usual' {
+  if (isAuthority && key === undefined) {
+    return 'authority';
+  }
+  const { canIssueCertificates } = distributionOf(findHostEtcd(evidence)?.installation);
+  return canIssueCertificates && !kubeadmLeaf.test(path) ? 'custom' : 'usual';
+}
+
+function advise(evidence: ClusterEvidence, problem: DateProblem<DiskCertificate>): Advice {
+  const { 0: first, length: count } = problem.group;
+  const role = findRole(evidence, first);
+  if (role !== 'usual') {
+    return suggestRenewal(role === 'authority' ? authorityRenewal : customRenewal, count);
+  }
+  const { renewal, clientRenewal = renewal } = distributionOf(findHostEtcd(evidence)?.installation);
+  return (
+    suggestKubeadmRenewal(evidence, problem, 'the certificates of one member at a time') ??
+    (count === 1 && first.renewal !== undefined
+      ? { next: first.renewal }
+      : suggestRenewal(clientRenewal, count, 'one member at a time: '))
+  );
 }
 
 /** Takes from each file the certificate that expires first. */
@@ -119,7 +144,7 @@ function judgeForbidden({ problems }: CertificateFiles): readonly Verdict<Code>[
   ];
 }
 
-function summarizeFiles({ certificates }: CertificateFiles, nowMs: number): Verdict<Code> {
+function summarizeFiles(certificates: readonly DiskCertificate[], nowMs: number): Verdict<Code> {
   const files = new Set(certificates.map(({ path }) => path)).size;
   const valid = `${formatCount(files, 'certificate file')} ${describeTimeLeft(certificates, nowMs)}`;
   return reportOk(files === 0 ? 'no certificate files on this host' : valid, subject);

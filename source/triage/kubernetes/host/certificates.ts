@@ -3,6 +3,7 @@ import { listCertificates } from '../../../../node-core/shared/trust/parse-certi
 import { listGroups } from '../../../base/collections.js';
 import type { Installation } from '../../../etcd/distributions/installation.js';
 import { controlPlaneOf, distributionOf } from '../../../etcd/distributions/registry.js';
+import { selectInUse } from '../../../host/credentials/bundle.js';
 import { findCommonName, validityOf } from '../../../host/credentials/certificates.js';
 import { findCertificateDirectory } from '../../../host/credentials/directory.js';
 import { listKubeadmCredentials } from '../../../host/credentials/inventory.js';
@@ -15,6 +16,8 @@ import { findKubeletPair } from '../../../host/kubelet/settings.js';
 import { baseName } from '../../../host/shell-words.js';
 import type { HostCertificate } from '../evidence.js';
 import type { ManifestProgram } from './manifest-program.js';
+import type { StaticPods } from './static-pods.js';
+import { findUnusedFiles } from './unused-files.js';
 
 /** The part of Kubernetes that needs a certificate, by the name of its file. The first match counts. */
 const users: readonly (readonly [name: RegExp, user: string])[] = [
@@ -46,38 +49,46 @@ export interface HostCertificates {
 export async function readHostCertificates(
   host: HostReader,
   installation: Installation,
-  apiServer: ManifestProgram | undefined,
+  programs: StaticPods['programs'],
 ): Promise<HostCertificates> {
   const [directory, kubeletPair] = await Promise.all([
     findCertificateDirectory(host.files),
     findKubeletPair(host.files),
   ]);
-  const paths = [...(await listCertificatePaths(host, installation, apiServer)), kubeletPair];
-  const kubeconfigs = listKubeadmCredentials(directory).flatMap(({ path }) =>
-    path.endsWith('.conf') ? path : [],
-  );
-  const [inFiles, inKubeconfigs] = await Promise.all([
-    Promise.all(paths.map((path) => readCertificateFile(host, path))),
-    Promise.all(kubeconfigs.map((path) => readEmbedded(host, path))),
+  const { canIssueCertificates, isManaged } = distributionOf(installation);
+  const apiServer = programs.get('kube-apiserver');
+  const listed = await listCertificatePaths(host, installation, apiServer);
+  const ofKubeadm = listKubeadmCredentials(directory);
+  const usual = [...ofKubeadm.flatMap(({ path, authority }) => [path, authority]), kubeletPair];
+  const kubeconfigs = usual.filter((path) => path.endsWith('.conf'));
+  // Without the API server's flags, it is assumed to use kubeadm's files.
+  const assumed = apiServer === undefined ? usual : ofKubeadm.map(({ authority }) => authority);
+  const doubted = listed.filter((path) => !assumed.includes(path));
+  const [unused, ...files] = await Promise.all([
+    // Such a distribution also uses files that no configuration names.
+    isManaged ? [] : findUnusedFiles(host, doubted, programs, kubeconfigs),
+    ...[...listed, kubeletPair].map((path) => readCertificateFile(host, path)),
+    ...kubeconfigs.map((path) => readEmbedded(host, path)),
   ]);
-  const all = [...inFiles, ...inKubeconfigs].flat();
-  // A directory may have a copy of a file, or a link to it.
-  const found = listGroups(all, ({ certificate }) => certificate.fingerprint256).map(([first]) => first);
+  const found = listDistinct(files, unused, usual);
   const areSignable = await Promise.all(
     found.map(
-      ({ path, certificate }) =>
-        distributionOf(installation).canIssueCertificates && certificate.ca && canSignAgain(host.files, path),
+      ({ path, certificate }) => canIssueCertificates && certificate.ca && canSignAgain(host.files, path),
     ),
   );
   return {
-    certificates: found.map(({ path, certificate }, index) => ({
+    certificates: found.map(({ path, certificate, isUnused }, index) => ({
       path,
       user: certificate.ca ? 'everything that this CA signed' : describeUser(path),
       isAuthority: certificate.ca,
       ...(areSignable[index] && { canSignAgain: true }),
+      ...(isUnused && { isUnused }),
+      ...(canIssueCertificates && !usual.includes(path) && { isCustom: true }),
       ...validityOf(certificate),
     })),
-    authorities: found.flatMap(({ certificate }) => (certificate.ca ? [certificate.fingerprint256] : [])),
+    authorities: found.flatMap(({ certificate, isUnused }) =>
+      certificate.ca && !isUnused ? [certificate.fingerprint256] : [],
+    ),
     nodeName: found
       .filter(({ path }) => path === kubeletPair || path === kubeconfigPath('kubelet'))
       .flatMap(
@@ -103,21 +114,38 @@ async function listCertificatePaths(
   return files.flat();
 }
 
-interface FoundCertificate {
+interface CertificateFile {
   readonly path: string;
-  readonly certificate: X509Certificate;
+  readonly certificates: readonly X509Certificate[];
 }
 
-/** The first certificate of a file is the holder's own. */
-async function readCertificateFile(host: HostReader, path: string): Promise<readonly FoundCertificate[]> {
-  const [certificate] = listCertificates(await host.readOrEmpty(path));
-  return certificate === undefined ? [] : [{ path, certificate }];
+/** A directory may have a copy of a file, or a link to it. A certificate then gets the path that is in use, or usual. */
+function listDistinct(
+  files: readonly CertificateFile[],
+  unused: readonly string[],
+  usual: readonly string[],
+) {
+  const named = files.filter(({ path }) => !unused.includes(path)).map(({ certificates }) => certificates);
+  const all = files.flatMap(({ path, certificates }) => {
+    const inUse = unused.includes(path) ? [] : selectInUse(certificates, named);
+    // The first certificate of a chain is the holder's own.
+    const judged = certificates[0]?.ca ? certificates : certificates.slice(0, 1);
+    return judged.map((certificate) => ({ path, certificate, isUnused: !inUse.includes(certificate) }));
+  });
+  return listGroups(all, ({ certificate }) => certificate.fingerprint256).map((copies) => {
+    const inUse = copies.filter(({ isUnused }) => !isUnused);
+    return inUse.find(({ path }) => usual.includes(path)) ?? inUse[0] ?? copies[0];
+  });
+}
+
+async function readCertificateFile(host: HostReader, path: string): Promise<CertificateFile> {
+  return { path, certificates: listCertificates(await host.readOrEmpty(path)) };
 }
 
 /** A kubeconfig has the certificate in it, or names a file that is read anyway. */
-async function readEmbedded(host: HostReader, path: string): Promise<readonly FoundCertificate[]> {
+async function readEmbedded(host: HostReader, path: string): Promise<CertificateFile> {
   const { certificate, certPath } = await readKubeconfig(host, path);
-  return certificate !== undefined && certPath === path ? [{ path, certificate }] : [];
+  return { path, certificates: certificate !== undefined && certPath === path ? [certificate] : [] };
 }
 
 export const findFingerprints = (pem: string): readonly string[] =>

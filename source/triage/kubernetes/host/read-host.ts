@@ -33,7 +33,7 @@ export async function readKubernetesHost(files: HostFiles): Promise<KubernetesHo
   const isMaster = await hasAny(files, layout.masterMarkers);
   const { pods, programs, isPartial } = await readStaticPods(host, layout);
   const apiServer = programs.get('kube-apiserver');
-  const { certificates, authorities, nodeName } = await readHostCertificates(host, installation, apiServer);
+  const { certificates, authorities, nodeName } = await readHostCertificates(host, installation, programs);
   const node = layout.hasKubeletFiles ? await readKubeadmNode(host, programs, nodeName) : undefined;
   return {
     evidence: {

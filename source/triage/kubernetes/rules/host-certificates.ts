@@ -4,9 +4,12 @@ import type { Renewal } from '../../../etcd/distributions/distribution.js';
 import { controlPlaneOf, distributionOf } from '../../../etcd/distributions/registry.js';
 import { replaceWithRepair } from '../../certificate-commands.js';
 import {
+  authorityRenewal,
+  customRenewal,
   type DateProblem,
   describeTimeLeft,
   listDateProblems,
+  remarkOnUnused,
   suggestRenewal,
 } from '../../etcd/rules/certificate-dates.js';
 import { type Advice, defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
@@ -34,7 +37,7 @@ function judgeHostCertificates({ host, probedAtMs }: KubernetesEvidence): readon
   if (host === undefined) {
     return [];
   }
-  const { certificates } = host;
+  const certificates = host.certificates.filter(({ isUnused }) => !isUnused);
   const verdicts = listDateProblems(certificates, probedAtMs, findRole).map((problem) =>
     reportDates(problem, host),
   );
@@ -43,14 +46,18 @@ function judgeHostCertificates({ host, probedAtMs }: KubernetesEvidence): readon
     ...verdicts,
     ...judgeForbidden(host),
     ...(verdicts.length === 0 && certificates.length > 0 ? [reportOk(valid, thisHost)] : []),
+    ...remarkOnUnused(host.certificates, probedAtMs),
   ];
 }
 
-type Role = 'authority' | 'kubelet' | 'usual';
+type Role = 'authority' | 'kubelet' | 'custom' | 'usual';
 
-function findRole({ isAuthority, path }: HostCertificate): Role {
+function findRole({ isAuthority, isCustom, path }: HostCertificate): Role {
   if (isAuthority) {
     return 'authority';
+  }
+  if (isCustom) {
+    return 'custom';
   }
   return path.includes('kubelet-client-current') || path.endsWith('/kubelet.conf') ? 'kubelet' : 'usual';
 }
@@ -99,9 +106,9 @@ const describe = ({ path, validToMs }: HostCertificate): string =>
 function findRenewal(role: Role, host: HostEvidence): Renewal {
   switch (role) {
     case 'authority':
-      return {
-        text: 'issue the CA certificate again with the same key, or rotate the CA and every certificate that it signed. Follow the documentation of your installation',
-      };
+      return authorityRenewal;
+    case 'custom':
+      return customRenewal;
     case 'kubelet':
       return {
         text: 'the kubelet renews it as long as the API server and the controller manager work. Read the kubelet’s log to find out why the renewal failed',
