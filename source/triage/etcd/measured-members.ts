@@ -1,4 +1,4 @@
-import { formatAge, shortDuration } from '../../base/text/quantities.js';
+import { formatAge, hourMs, shortDuration } from '../../base/text/quantities.js';
 import { estimateQuantile, type Histogram } from '../../etcd/metrics/histogram.js';
 import type { MemberMetrics, Timing, TimingFigures } from '../../etcd/metrics/member-metrics.js';
 import type { ClusterEvidence, MemberEvidence } from './evidence.js';
@@ -69,6 +69,15 @@ export function chooseFigures(
   return sinceStart && { ...sinceStart, period: 'since-start' };
 }
 
+/** The totals of a member that has run for longer may come from a fault that is over. */
+export const presentUptimeMs = 3 * hourMs;
+
+/** Figures that do not describe the present give only a remark, unless a recent observation confirms them. */
+export const describesPresent = (
+  { uptimeMs = Infinity }: MemberMetrics,
+  { period }: CurrentFigures,
+): boolean => period === 'recent' || uptimeMs <= presentUptimeMs;
+
 /** With a shorter uptime, the totals are dominated by the member's start, and say little about its disk. */
 const uptimeMinMs = 10 * 60_000;
 
@@ -105,7 +114,7 @@ export function formatTimings(
 }
 
 /** `in the last 5 m`, `since its start 19 d ago`. */
-function formatPeriod({ recentMs, uptimeMs }: MemberMetrics, period: Period): string {
+export function formatPeriod({ recentMs, uptimeMs }: MemberMetrics, period: Period): string {
   if (period === 'recent') {
     return `in the last ${formatAge(recentMs ?? 0)}`;
   }

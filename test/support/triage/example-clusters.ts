@@ -475,7 +475,10 @@ function withSlowDisk(ordinal: number): MemberEvidence {
 }
 
 function withSlowNetwork(from: number, to: number): MemberEvidence {
-  return withMetrics(from, { roundTrips: { [memberId(to).toString(16)]: [[0.3, 50_000]] } });
+  return withMetrics(from, {
+    roundTrips: { [memberId(to).toString(16)]: [[0.3, 240]] },
+    startedAtSeconds: probedAtMs / 1000 - 3_600,
+  });
 }
 
 function withBrokenPaths(fault: PathFault): ClusterEvidence {

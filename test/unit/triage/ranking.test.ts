@@ -125,13 +125,14 @@ test('stalled fdatasyncs come before a controller that has lost its lease, and b
 
 test('a node that is not ready comes before a disk that is slow only by its figures since the start', async () => {
   const walFsync = [[0.7, 1_000]] as const;
+  const startedAtSeconds = probedAtMs / 1000 - 3_600;
   const rankWith = (before?: Parameters<typeof withMetrics>[2]) =>
     rank(
       [notReady('worker-1', 'PLEG is not healthy')],
-      clusterOf([withMetrics(1, { walFsync }, before), ...membersOf(3).slice(1)]),
+      clusterOf([withMetrics(1, { walFsync, startedAtSeconds }, before), ...membersOf(3).slice(1)]),
     );
   assert.deepEqual(await rankWith(), ['warning node-not-ready', 'warning slow-disk']);
-  assert.deepEqual(await rankWith({ ms: 60_000, page: { walFsync: [[0.7, 900]] } }), [
+  assert.deepEqual(await rankWith({ ms: 60_000, page: { walFsync: [[0.7, 900]], startedAtSeconds } }), [
     'warning slow-disk',
     'warning node-not-ready',
   ]);

@@ -1,6 +1,6 @@
 import { formatAge, hourMs, minuteMs } from '../../../base/text/quantities.js';
 import { defineRule, type Verdict } from '../../finding.js';
-import type { ClusterEvidence } from '../evidence.js';
+import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
 import { commandsOf, findServingOnHost } from '../host.js';
 import { type FailedRun, failureWindowMs, type LogEvidence } from '../log-evidence.js';
 import { findValue } from '../probe-result.js';
@@ -12,6 +12,11 @@ const loopLength = 3;
 const stopLoopLength = 10;
 /** The kubelet waits at most five minutes before a restart. */
 const stopLoopMs = 10 * minuteMs;
+/**
+ * The kubelet's count covers the whole life of the pod, but its back-off shows whether the restarts came in a row: it
+ * doubles from 10 s before the second restart. These pauses confirm a loop of crashes, and the longer loop of stops.
+ */
+const backOffMs = { crashes: 20_000, stops: 150_000 } as const;
 
 const codes = ['member-keeps-crashing', 'member-keeps-stopping', 'member-restarted'] as const;
 type Code = (typeof codes)[number];
@@ -29,7 +34,9 @@ function judgeCrashLoop(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   const crashes = log.failedRuns.filter(
     ({ hasServed, isStopped, endMs }) => hasServed && !isStopped && probedAtMs - endMs < hourMs,
   );
-  const isLooping = countRestarts(log, crashes, probedAtMs - hourMs) >= loopLength;
+  const isConfirmed = log.oomKill !== undefined || mayHaveBackedOff(evidence, member, crashes.at(-1));
+  const isLooping =
+    (isConfirmed ? countRestarts(log, crashes, probedAtMs - hourMs) : crashes.length) >= loopLength;
   const runs = isLooping ? crashes : log.failedRuns;
   const count = countRestarts(log, runs, probedAtMs - failureWindowMs);
   const last = runs.at(-1);
@@ -38,11 +45,15 @@ function judgeCrashLoop(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   }
   const name = memberLabel(member);
   const ago = `${formatAge(probedAtMs - last.endMs)} ago`;
-  const stopsMin = log.cgroupConflict === undefined ? stopLoopLength : loopLength;
-  if (last.isStopped && probedAtMs - last.endMs < stopLoopMs && count >= stopsMin) {
+  const areStopsInRow =
+    log.cgroupConflict === undefined
+      ? (mayHaveBackedOff(evidence, member, last) ? count : runs.length) >= stopLoopLength
+      : count >= loopLength;
+  if (last.isStopped && probedAtMs - last.endMs < stopLoopMs && areStopsInRow) {
     return [reportStops(name, count, describeEnd(last, ago, log), log)];
   }
-  const span = count > runs.length ? '' : ` in the last ${isLooping ? 'hour' : '24 hours'}`;
+  const span =
+    count > runs.length ? ' since its pod was created' : ` in the last ${isLooping ? 'hour' : '24 hours'}`;
   return [
     {
       severity: isLooping ? 'warning' : 'ok',
@@ -51,11 +62,27 @@ function judgeCrashLoop(evidence: ClusterEvidence): readonly Verdict<Code>[] {
       title: `${name} ${isLooping ? 'keeps crashing: it was' : 'serves again, and was'} restarted ${count} times${span}`,
       why: isLooping
         ? 'each restart breaks the watches of its clients, and may cause an election'
-        : 'the failures return unless their cause was corrected',
+        : 'unless they were intended, the restarts return until their cause is corrected',
       evidence: describeEnd(last, ago, log),
       next: isLooping ? suggestReading(evidence, last, log) : '',
     },
   ];
+}
+
+/** Judges the pause between a run and the present process. True if the member does not say when it has started. */
+function mayHaveBackedOff(
+  { host }: ClusterEvidence,
+  member: MemberEvidence,
+  run: FailedRun | undefined,
+): boolean {
+  const [metrics, clock] = [findValue(member.metrics), findValue(host?.clock)];
+  const bootMs = clock?.uptimeMs === undefined ? 0 : clock.nowMs - clock.uptimeMs;
+  const startMs = metrics?.uptimeMs === undefined ? Infinity : metrics.readAtMs - metrics.uptimeMs;
+  return (
+    run !== undefined &&
+    run.endMs > bootMs &&
+    startMs - run.endMs >= backOffMs[run.isStopped ? 'stops' : 'crashes']
+  );
 }
 
 function reportStops(

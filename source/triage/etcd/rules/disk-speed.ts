@@ -54,6 +54,8 @@ function reportSlowDisks(
   const ioPressure = pressure?.io;
   const isMinor = grade === 'some-writes' && (ioPressure ?? 0) < ioPressureMin;
   const severity = severities[grade];
+  const isSinceStart = delays.every((delay) => delay.isSinceStart);
+  const wereOrAre = isSinceStart ? `${names.length === 1 ? 'has' : 'have'} been` : are;
   const parts = [
     ...delays.map(({ figures }) => figures),
     ...(ioLimit === undefined
@@ -70,12 +72,12 @@ function reportSlowDisks(
     ...buildSubject(names),
     ...(grade === 'stalled' && { link: 'host' }),
     ...(!isMinor && { explainsSlowness: true }),
-    title: `the ${disks} of ${formatList(names)} ${are} ${severity === 'ok' ? 'slower than etcd recommends' : 'slow'}`,
+    title: `the ${disks} of ${formatList(names)} ${severity === 'ok' ? `${wereOrAre} slower than etcd recommends` : `${are} slow`}`,
     why: 'every write waits for an fsync on a majority, and a leader with a slow disk loses its leadership',
     evidence: parts.join('; '),
     next: `check what else uses ${their} disk (I/O wait is column wa of vmstat on the host), and give ${them} an SSD that nothing else uses`,
     commands: [diskCheck],
-    ...(grade === 'warning' && delays.every(({ isSinceStart }) => isSinceStart) && { traits: ['statistic'] }),
+    ...(grade === 'warning' && isSinceStart && { traits: ['statistic'] }),
     ...(members.some((member) => listLongStallsMs(evidence, member).length > 0) && {
       why: 'requests fail during such a write, and programs that cannot renew their lease restart',
       traits: ['about-disk-stall'],

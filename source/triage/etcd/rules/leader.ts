@@ -4,7 +4,7 @@ import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding
 import type { ClusterEvidence, ClusterHistory, LeaderChange } from '../evidence.js';
 import { commandsOf } from '../host.js';
 import { measureMargin } from '../margin.js';
-import { findMeasuredMembers } from '../measured-members.js';
+import { findMeasuredMembers, presentUptimeMs } from '../measured-members.js';
 import {
   findLeader,
   findRespondingMembers,
@@ -167,7 +167,7 @@ function judgeLeaderStability(evidence: ClusterEvidence): readonly Verdict<'freq
   }
   const recent = all.filter((change) => !hasKnownCause(evidence, change));
   if (recent.length < changesWarning && counted !== undefined && areFrequent(counted)) {
-    return [reportFrequentElections(counted)];
+    return [reportFrequentElections(counted, recent.length > 0 || counted.uptimeMs <= presentUptimeMs)];
   }
   const last = recent.at(-1) ?? all.at(-1);
   if (last === undefined) {
@@ -245,10 +245,10 @@ function areFrequent({ elections, uptimeMs }: ElectionCount): boolean {
   return elections >= electionsMin && elections >= (electionsPerHour * uptimeMs) / 3_600_000;
 }
 
-function reportFrequentElections(counted: ElectionCount): Verdict<'frequent-elections'> {
+function reportFrequentElections(counted: ElectionCount, isPresent: boolean): Verdict<'frequent-elections'> {
   return {
-    severity: 'warning',
-    title: `leader unstable: ${formatElectionCount(counted)}`,
+    severity: isPresent ? 'warning' : 'ok',
+    title: `${isPresent ? 'leader' : 'the leader has been'} unstable: ${formatElectionCount(counted)}`,
     ...causeOfElections,
     evidence: `${counted.name} counted the elections since its start`,
   };

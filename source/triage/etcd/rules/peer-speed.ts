@@ -2,7 +2,14 @@ import { formatList } from '../../../base/text/format-list.js';
 import { formatCount, shortDuration } from '../../../base/text/quantities.js';
 import { buildSubject, defineRule, reportOk, type Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
-import { areSlow, chooseFigures, estimateMs, findMeasuredMembers } from '../measured-members.js';
+import {
+  areSlow,
+  chooseFigures,
+  describesPresent,
+  estimateMs,
+  findMeasuredMembers,
+  formatPeriod,
+} from '../measured-members.js';
 import { labelOf, memberLabel } from '../responding-members.js';
 import { describeUnmeasuredHosts } from '../slowness/culprits.js';
 import { findSlowReads, roundTripGuidanceMs, type SlowLink } from '../slowness/slow-reads.js';
@@ -15,7 +22,7 @@ const roundTripWarningMs = 204.8;
 /** Members measure a round trip only twice a minute. */
 const slowMin = 3;
 
-type Path = Pick<SlowLink, 'names' | 'timeMs'>;
+type Path = Pick<SlowLink, 'names' | 'timeMs'> & { readonly source?: string };
 
 export const peerSpeedRule = defineRule('peer-speed', 'latency', ['slow-peer-network'], judgePeerSpeed, {
   all: ['follows-shortage'],
@@ -23,23 +30,31 @@ export const peerSpeedRule = defineRule('peer-speed', 'latency', ['slow-peer-net
 
 /** Judges the round trips between members: as they measure them, and as their linearizable reads show them. */
 function judgePeerSpeed(evidence: ClusterEvidence): readonly Verdict<'slow-peer-network'>[] {
-  const paths = listPaths(evidence);
-  const [slow, distant] = [paths.filter(({ isSlow }) => isSlow), paths.filter(({ isDistant }) => isDistant)];
-  if (slow.length + distant.length > 0) {
-    const [severity, shown] = slow.length > 0 ? (['warning', slow] as const) : (['ok', distant] as const);
-    return [reportPaths(evidence, severity, shown, 'round-trip time, p99')];
-  }
   const reads = findSlowReads(evidence);
+  const paths = listPaths(evidence, reads);
+  const slow = paths.filter(({ isSlow }) => isSlow);
+  const [present, distant] = [
+    slow.filter(({ isPresent }) => isPresent),
+    paths.filter(({ isDistant }) => isDistant),
+  ];
+  const measured = 'round-trip time, p99';
+  if (present.length + distant.length > 0) {
+    const [tense, shown] = present.length > 0 ? (['is', present] as const) : (['seems', distant] as const);
+    return [reportPaths(evidence, tense, shown, measured)];
+  }
   if (reads.length > 0) {
     const heading = `least wait for the peers in ${formatCount(Math.min(...reads.map(({ count }) => count)), 'linearizable read')}`;
-    return [reportPaths(evidence, 'ok', reads, heading)];
+    return [reportPaths(evidence, 'seems', reads, heading)];
+  }
+  if (slow.length > 0) {
+    return [reportPaths(evidence, 'was at times', slow, measured)];
   }
   return paths.length === 0
     ? []
     : [reportOk(`peer RTT p99 ${shortDuration(Math.max(...paths.map(({ timeMs }) => timeMs)))}`)];
 }
 
-function listPaths(evidence: ClusterEvidence) {
+function listPaths(evidence: ClusterEvidence, reads: readonly SlowLink[]) {
   const ids = new Set(evidence.members.map(({ id }) => id));
   return findMeasuredMembers(evidence).flatMap(({ name, metrics }) =>
     metrics.peers.flatMap(({ id, roundTrip }) => {
@@ -49,8 +64,13 @@ function listPaths(evidence: ClusterEvidence) {
         return [];
       }
       const medianMs = estimateMs(figures.histogram, 0.5);
+      const names = [name, labelOf(evidence, id)];
+      const ownReads = reads.filter((read) => read.names.every((each) => names.includes(each)));
+      const recentMs = Math.max(roundTrip?.recent?.p99Ms ?? 0, ...ownReads.map(({ timeMs }) => timeMs));
       return {
-        names: [name, labelOf(evidence, id)],
+        names,
+        source: `measured by ${name} ${formatPeriod(metrics, figures.period)}`,
+        isPresent: describesPresent(metrics, figures) || recentMs > roundTripWarningMs,
         timeMs: figures.p99Ms,
         isSlow: areSlow(metrics, figures, roundTripWarningMs, slowMin),
         isDistant: figures.count >= slowMin && medianMs > roundTripGuidanceMs,
@@ -61,7 +81,7 @@ function listPaths(evidence: ClusterEvidence) {
 
 function reportPaths(
   evidence: ClusterEvidence,
-  severity: 'warning' | 'ok',
+  tense: 'is' | 'seems' | 'was at times',
   paths: readonly Path[],
   heading: string,
 ): Verdict<'slow-peer-network'> {
@@ -73,13 +93,17 @@ function reportPaths(
   const names = [...new Set(paths.flatMap((path) => path.names))].toSorted();
   const members = evidence.members.filter((member) => names.includes(memberLabel(member)));
   return {
-    severity,
+    severity: tense === 'is' ? 'warning' : 'ok',
     code: 'slow-peer-network',
     ...buildSubject(names),
-    explainsSlowness: true,
-    title: `the network between ${[...pairs.keys()].join(', and between ')} ${severity === 'ok' ? 'seems' : 'is'} slow`,
+    ...(tense !== 'was at times' && { explainsSlowness: true }),
+    title: `the network between ${[...pairs.keys()].join(', and between ')} ${tense} slow`,
     why: 'every write waits for a round trip to a majority, and late heartbeats cause elections',
-    evidence: [`${heading}: ${times.join(', ')}`, ...describeUnmeasuredHosts(evidence, members)].join('; '),
+    evidence: [
+      `${heading}: ${times.join(', ')}`,
+      ...new Set(paths.flatMap(({ source }) => source ?? [])),
+      ...describeUnmeasuredHosts(evidence, members),
+    ].join('; '),
     next: 'check the network between their hosts for congestion and packet loss. If the distance between the hosts explains the delay, raise --heartbeat-interval to the round-trip time and --election-timeout to ten times that, on all members',
   };
 }

@@ -9,6 +9,7 @@ import {
   areSlow,
   type CurrentFigures,
   chooseFigures,
+  describesPresent,
   estimateMs,
   findMetrics,
   formatTimings,
@@ -40,8 +41,8 @@ const stallsMin = 2;
 const lastingMs = 4 * minuteMs;
 
 /**
- * Worst first. A `stalled` member fails requests. The last two grades are below the limits of the alert rules: most
- * writes miss etcd's guidance, or only some writes do.
+ * Worst first. A `stalled` member fails requests. The last two grades are below the limits of the alert rules, or not
+ * confirmed by a recent write: most writes miss etcd's guidance, or only some writes do.
  */
 const grades = ['stalled', 'critical', 'warning', 'most-writes', 'some-writes'] as const;
 export type DiskGrade = (typeof grades)[number];
@@ -102,9 +103,10 @@ function gradeMetrics(evidence: ClusterEvidence, member: MemberEvidence): readon
   if (metrics === undefined) {
     return [];
   }
-  const writes = diskWrites.map((write) => gradeWrites(metrics, write));
-  const isHarmful =
-    member === findMemberOnHost(evidence) && hasSlowRequests(evidence) && isFarTooSlow(metrics);
+  const isOnHost = member === findMemberOnHost(evidence);
+  const hasLoggedSync = isOnHost && (findValue(evidence.hostLog)?.slowRequests?.syncsMs.length ?? 0) > 0;
+  const writes = diskWrites.map((write) => gradeWrites(metrics, write, hasLoggedSync));
+  const isHarmful = isOnHost && hasSlowRequests(evidence) && isFarTooSlow(metrics, hasLoggedSync);
   const isSlowNow = writes.some(({ grade, figures }) => grade === 'warning' && figures?.period === 'recent');
   const isStalled = isFailing(evidence, member) && (isSlowNow || hasStalled(metrics));
   const grade = isStalled
@@ -127,11 +129,23 @@ function gradeMetrics(evidence: ClusterEvidence, member: MemberEvidence): readon
 }
 
 /** Ten times etcd's guidance is below the limits of the alert rules, so only slow requests make it a warning. */
-const isFarTooSlow = (metrics: MemberMetrics): boolean =>
+const isFarTooSlow = (metrics: MemberMetrics, hasLoggedSync: boolean): boolean =>
   diskWrites.some((write) => {
     const periods = [chooseFigures(metrics, metrics[write]), chooseLatest(metrics[write])];
-    return periods.some((each) => each && areSlow(metrics, each, 10 * diskGuidanceMs[write], slowMin));
+    const limitMs = 10 * diskGuidanceMs[write];
+    return periods.some((each) => each && areStillSlow(metrics, write, each, limitMs, hasLoggedSync));
   });
+
+/** Old totals count only with a recent slow write, in the metrics or in the log. */
+const areStillSlow = (
+  metrics: MemberMetrics,
+  write: (typeof diskWrites)[number],
+  figures: CurrentFigures,
+  limitMs: number,
+  hasLoggedSync: boolean,
+): boolean =>
+  areSlow(metrics, figures, limitMs, slowMin) &&
+  (describesPresent(metrics, figures) || hasLoggedSync || (metrics[write]?.recent?.p99Ms ?? 0) > limitMs);
 
 const hasSlowRequests = ({ hostLog }: ClusterEvidence): boolean =>
   (findValue(hostLog)?.slowRequests?.groups ?? []).reduce((sum, { count }) => sum + count, 0) >= slowMin;
@@ -139,13 +153,14 @@ const hasSlowRequests = ({ hostLog }: ClusterEvidence): boolean =>
 function gradeWrites(
   metrics: MemberMetrics,
   write: (typeof diskWrites)[number],
+  hasLoggedSync: boolean,
 ): { readonly name: string; readonly grade?: DiskGrade; readonly figures: CurrentFigures | undefined } {
   const [name, guidanceMs] = [writeNames[write], diskGuidanceMs[write]];
   const [figures, latest] = [chooseFigures(metrics, metrics[write]), chooseLatest(metrics[write])];
   if (figures === undefined || latest === undefined) {
     return { name, figures };
   }
-  if (areSlow(metrics, figures, diskWarningMs[write], slowMin)) {
+  if (areStillSlow(metrics, write, figures, diskWarningMs[write], hasLoggedSync)) {
     const isLasting = figures.period === 'since-start' || (metrics.recentMs ?? 0) >= lastingMs;
     const isCritical = write === 'walFsync' && isLasting && figures.p99Ms > stallMs;
     return { name, figures, grade: isCritical ? 'critical' : 'warning' };

@@ -1,5 +1,5 @@
 import { type Group, listGroups } from '../../../base/collections.js';
-import { formatAge, formatCount } from '../../../base/text/quantities.js';
+import { formatAge, formatCount, hourMs } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { etcdscopeCommand, hostCommand } from '../../../etcd/distributions/typed-command.js';
 import { defineRule, reportInGrace, type Verdict } from '../../finding.js';
@@ -34,7 +34,7 @@ const effects: Readonly<Record<string, string>> = {
 function judgeCertificateRequests(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
   const { judgedAtMs } = findClusterTime(evidence);
   const blocking = listBlockingRequests(evidence);
-  const others = evidence.certificateRequests.items.filter(
+  const others = listAwaited(evidence, judgedAtMs).filter(
     (each) =>
       !blocking.some(({ signer, requester }) => signer === each.signer && requester === each.requester),
   );
@@ -50,6 +50,21 @@ function judgeCertificateRequests(evidence: KubernetesEvidence): readonly Verdic
     ...groups.map((group) => report(group, judgedAtMs, evidence)),
     ...(recent.length === 0 ? [] : [reportInGrace(title, gracePeriodMs)]),
   ];
+}
+
+/** A kubelet that still waits makes a new request every 15 minutes, and its old requests stay for a day. */
+const abandonedMs = hourMs;
+
+/** Leaves out the requests of a kubelet that has stopped asking, because it has its certificate or is gone. */
+function listAwaited(
+  { certificateRequests: { items, read, total } }: KubernetesEvidence,
+  nowMs: number,
+): readonly CertificateRequestEvidence[] {
+  const isAbandoned = ({ signer, requester, createdAtMs }: CertificateRequestEvidence): boolean =>
+    signer in effects && requester.startsWith('system:node:') && nowMs - createdAtMs > abandonedMs;
+  return listGroups(items, ({ signer, requester }) => `${signer} ${requester}`)
+    .filter((group) => read < total || !group.every(isAbandoned))
+    .flat();
 }
 
 /** Commands name only as many requests as the title names nodes. */

@@ -87,8 +87,10 @@ test('disks: the limits of etcd’s own alerts, once enough writes are slow for 
       withMetrics(3, { walFsync, startedAtSeconds: (probedAtMs - uptimeMs) / 1000 }),
       'disk-speed',
     );
-  assert.equal(sinceStart([...quick, [0.7, 300]], dayMs), 'warning');
-  assert.equal(sinceStart([...quick, [0.7, 50]], dayMs), 'ok', 'less than 1 in 100');
+  assert.equal(sinceStart([...quick, [0.7, 300]], 60 * minuteMs), 'warning');
+  assert.equal(sinceStart([...quick, [1.5, 300]], dayMs), 'ok', 'it may be over');
+  assert.equal(after([[0.7, 300]], 400), 'warning', 'a recent write confirms the totals');
+  assert.equal(sinceStart([...quick, [0.7, 50]], 60 * minuteMs), 'ok', 'less than 1 in 100');
   assert.equal(sinceStart([[0.7, 50]], minuteMs), 'ok', 'a start on a busy host');
 });
 
@@ -106,13 +108,35 @@ test('network: both ends measure a path, which is reported once; removed members
   const to = (ordinal: number, seconds: number) => ({
     [memberId(ordinal).toString(16)]: [[seconds, 5_000]] as const,
   });
+  const startedAtSeconds = probedAtMs / 1000 - 3_600;
   const slow = clusterOf([
-    withMetrics(1, { roundTrips: { ...to(2, 0.0003), ...to(3, 0.3) } }),
+    withMetrics(1, { startedAtSeconds, roundTrips: { ...to(2, 0.0003), ...to(3, 0.3) } }),
     withMetrics(2),
-    withMetrics(3, { roundTrips: { ...to(1, 0.3), ...to(2, 0.0003) } }),
+    withMetrics(3, { startedAtSeconds, roundTrips: { ...to(1, 0.3), ...to(2, 0.0003) } }),
   ]);
   assert.deepEqual(judged(slow, 'peer-speed'), [['warning', 'the network between m1 and m3 is slow']]);
   assert.equal(severityWith(withMetrics(3, { roundTrips: to(9, 2) }), 'peer-speed'), 'ok');
+});
+
+test('network: old totals are a remark that names its period, unless a recent round trip is slow too', () => {
+  const page = (slow: number) => ({
+    roundTrips: {
+      [memberId(1).toString(16)]: [
+        [0.0003, 9_000],
+        [0.3, slow],
+      ] as const,
+    },
+  });
+  const judge = (slow: number) =>
+    judgeCluster(
+      clusterOf([withMetrics(1), withMetrics(2), withMetrics(3, page(slow), { ms: 1_000, page: page(200) })]),
+    ).find(({ code }) => code === 'slow-peer-network');
+  const past = judge(200);
+  assert.deepEqual(
+    [past?.severity, past?.explainsSlowness, judge(201)?.severity],
+    ['ok', undefined, 'warning'],
+  );
+  assert.match(past?.evidence ?? '', /19d/u);
 });
 
 test('connections: two readings have to lack one, and only voters that respond count', () => {
@@ -168,6 +192,7 @@ test('elections before the session began count when they are frequent', () => {
   assert.deepEqual(counting(3, 10 * minuteMs), [['ok', '3 elections in 10m']], 'a rolling restart');
   assert.deepEqual(counting(60, 60 * dayMs), [['ok', '60 elections in 60d']]);
   assert.deepEqual(counting(30, 120 * minuteMs), [['warning', 'leader unstable: 30 elections in 120m']]);
+  assert.equal(counting(300, 2 * dayMs)[0]?.[0], 'ok', 'a storm that may be over');
 });
 
 test('elections around a defragmentation of the old leader have a known cause', () => {

@@ -77,8 +77,13 @@ function addSlowRequests(evidence: ClusterEvidence, others: readonly SlowGroup[]
 }
 
 test('a disk at ten times the guidance is a warning as soon as a few requests are slow', () => {
-  const judge = (seconds: number, count: number) => {
-    const evidence = { ...clusterOf([withFsyncs([[seconds, 20]])]), host: hostOf() };
+  const judge = (
+    seconds: number,
+    count: number,
+    member = withFsyncs([[seconds, 20]]),
+    syncsMs: number[] = [],
+  ) => {
+    const evidence = { ...clusterOf([member]), host: hostOf() };
     const group = {
       request: 'put /',
       delay: 'disk',
@@ -92,7 +97,7 @@ test('a disk at ten times the guidance is a warning as soon as a few requests ar
       source: 'the log',
       groups: [group],
       verySlow: { count: 0, minutes: 0 },
-      syncsMs: [],
+      syncsMs,
     };
     const hostLog = {
       ...observed({ failedRuns: [], restarts: undefined, slowRequests }),
@@ -101,6 +106,13 @@ test('a disk at ten times the guidance is a warning as soon as a few requests ar
     return judgeCluster({ ...evidence, hostLog }).find(({ code }) => code === 'slow-disk')?.severity;
   };
   assert.deepEqual([judge(0.2, 10), judge(0.2, 1), judge(0.03, 10)], ['warning', 'ok', 'ok']);
+  const slowLongAgo = withMetrics(1, {
+    walFsync: [
+      [0.0015, 9_000],
+      [0.2, 200],
+    ],
+  });
+  assert.deepEqual([judge(0, 10, slowLongAgo), judge(0, 10, slowLongAgo, [1_200])], ['ok', 'warning']);
 });
 
 test('a healthy cluster has no remark, and is not measured any longer', () => {

@@ -75,7 +75,7 @@ test('a run that has ended with its host is no crash', async (t) => {
 test('where the kubelet has removed logs, its count stands for short runs only', async (t) => {
   const now = criFile(serving, ago(1));
   const { findings } = await judge(t, { 16: criFile(crash, ago(5)), 17: now });
-  assert.match(`${findings[0]?.severity} ${findings[0]?.title}`, /^warning .* 17 times$/u);
+  assert.match(`${findings[0]?.severity} ${findings[0]?.title}`, /^warning .* 17 times/u);
   const longRun = criFile(serving, ago(90_000)) + criFile(crash.slice(-1), ago(5));
   assert.deepEqual((await judge(t, { 16: longRun, 17: now })).severities, []);
 });
