@@ -62,6 +62,10 @@ export interface LargeObject {
   readonly bytes: number;
   /** Empty when the object does not name it. */
   readonly writer: string;
+  /** This field and the next are only read from very large objects. */
+  readonly isImmutable?: boolean;
+  /** The last time in its `managedFields`. */
+  readonly writtenAtMs?: number;
 }
 
 /** Each is empty when the object does not have it. */

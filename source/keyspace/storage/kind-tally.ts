@@ -5,7 +5,7 @@ import { describeValue } from '../../kubernetes/codec/describe.js';
 import { isKubernetesProtobuf, readEncryption } from '../../kubernetes/codec/envelope.js';
 import { explainUnreadable } from '../../kubernetes/codec/explain-unreadable.js';
 import { selectFields } from '../../kubernetes/codec/field-selection.js';
-import { textAt, textsAt } from '../../kubernetes/codec/tree.js';
+import { listAt, textAt, textsAt, valueAt } from '../../kubernetes/codec/tree.js';
 import { findWriterOfValues } from '../../kubernetes/codec/writer-scan.js';
 import type { Decryption, Keyring } from '../../kubernetes/encryption/keyring.js';
 import type { ValueType } from '../../kubernetes/objects/versions/lifetime.js';
@@ -145,7 +145,7 @@ export class KindTally {
     this.#bytes += bytes;
     if (bytes > (this.#largest[largestKept - 1]?.bytes ?? -1)) {
       const writer = plaintext === undefined ? '' : findWriterOfValues(undefined, plaintext);
-      this.#largest = [...this.#largest, { key, bytes, writer }]
+      this.#largest = [...this.#largest, { key, bytes, writer, ...readChanges(plaintext) }]
         .toSorted((one, other) => other.bytes - one.bytes)
         .slice(0, largestKept);
     }
@@ -223,6 +223,23 @@ function readWriter({ kind }: ValueType, plaintext: Uint8Array): Writer {
   const tree = event?.kind === 'object' ? event.tree : undefined;
   const source = textAt(tree, 'reportingComponent') || textAt(tree, 'source', 'component');
   return { name: source || findWriterOfValues(undefined, plaintext), reason: textAt(tree, 'reason') };
+}
+
+const changeFields = selectFields(['immutable', 'metadata.managedFields.time']);
+/** A smaller object is far from every limit on its size. */
+const veryLargeBytes = 2 ** 19;
+
+function readChanges(plaintext: Uint8Array | undefined): Pick<LargeObject, 'isImmutable' | 'writtenAtMs'> {
+  const value =
+    plaintext && plaintext.length >= veryLargeBytes ? describeValue(plaintext, changeFields) : undefined;
+  const tree = value?.kind === 'object' ? value.tree : undefined;
+  const writtenAtMs = listAt(tree, 'metadata', 'managedFields')
+    .map((entry) => Date.parse(textAt(entry, 'time')))
+    .reduce((last, atMs) => Math.max(last, atMs), 0);
+  return {
+    ...(valueAt(tree, 'immutable') === true && { isImmutable: true }),
+    ...(writtenAtMs > 0 && { writtenAtMs }),
+  };
 }
 
 const deletionFields = selectFields(

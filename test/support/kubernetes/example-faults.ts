@@ -199,6 +199,12 @@ const storeMany = (directory: string, count: number, value: string): FakeKuberne
     ),
   });
 
+const withSmallQuota = clusterOf(
+  [1, 2, 3].map((ordinal) =>
+    withStatus(ordinal, { dbSize: 5e5, dbSizeInUse: 5e5, quota: { kind: 'reported', bytes: 1e6 } }),
+  ),
+);
+
 const secretKey = '/registry/secrets/shop/db';
 const keyOfMay = testKey('aescbc', 'key-of-may');
 
@@ -561,7 +567,7 @@ export const exampleFaults: Readonly<Record<KubernetesRule, readonly FakeKuberne
   floods: [
     storeMany('events/shop/web.', 2_000, storedAs('v1', 'Event', policyEvent)),
     storeMany('jobs/shop/backup-', 2_000, storedAs('batch/v1', 'Job', {}, 'backup-operator')),
-  ],
+  ].map((flooded) => ({ ...flooded, etcd: withSmallQuota })),
   'large-objects': [
     storeMany(
       'configmaps/shop/dashboards-',

@@ -345,7 +345,9 @@ export const exampleClusters: Readonly<Record<EtcdRule, readonly ClusterEvidence
     withStore({ threats: [{ ruleId: 'tidy', target: 'control', days: 90, atMs: probedAtMs + 12 * dayMs }] }),
     withStore({ threats: [{ ruleId: 'tidy', target: 'backups', atMs: probedAtMs + 12 * dayMs }] }),
   ],
-  fragmentation: [clusterOf([1, 2, 3].map((ordinal) => withStatus(ordinal, { dbSizeInUse: 120e6 })))],
+  fragmentation: [
+    clusterOf([1, 2, 3].map((ordinal) => withStatus(ordinal, { dbSize: 1.2e9, dbSizeInUse: 120e6 }))),
+  ],
   'slow-requests': [
     withHostLog({
       slowRequests: {

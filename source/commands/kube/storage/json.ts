@@ -45,7 +45,11 @@ function kindJson(kind: KindStorage): Json {
     bytes,
     damaged: sumCounts(kind.damage),
     problem: problem ?? null,
-    largest: kind.largest.map(({ key, ...object }) => ({ ...bytesField('key', toBytes(key)), ...object })),
+    largest: kind.largest.map(({ key, bytes, writer }) => ({
+      ...bytesField('key', toBytes(key)),
+      bytes,
+      writer,
+    })),
     versions: kind.types.map(({ apiVersion, count: objects }) => ({ apiVersion, count: objects })),
     keys: kind.protections.map(({ provider, name, position, keyId, count: objects, obstacle }) => ({
       provider,

@@ -235,6 +235,8 @@ function quotaText({ bytes, assumed }: QuotaUse): string {
 /** The fewest free bytes in a database file that justify a defragmentation, which blocks the member for a while. */
 const reclaimableMin = 100 * 1000 ** 2;
 const fragmentedMin = 0.5;
+/** etcd reuses free pages, so they do no harm in a file that takes less of its quota. */
+const harmfulQuotaUse = 0.5;
 
 /** The bytes that a defragmentation frees. Undefined when the server does not report how much is in use. */
 export function reclaimableBytes({ status }: RespondingMember): number | undefined {
@@ -257,7 +259,8 @@ function judgeFragmentation(evidence: ClusterEvidence): readonly Verdict<'databa
   const known = all.flatMap((responding) => {
     const bytes = reclaimableBytes(responding);
     const ratio = (bytes ?? 0) / Math.max(1, responding.status.dbSize);
-    return bytes === undefined ? [] : [{ name: memberLabel(responding.member), bytes, ratio }];
+    const quotaUse = responding.status.quota.kind === 'none' ? 0 : measureQuotaUse(responding)?.ratio;
+    return bytes === undefined ? [] : [{ name: memberLabel(responding.member), bytes, ratio, quotaUse }];
   });
   if (known.length === 0 || known.length < all.length) {
     const why =
@@ -272,7 +275,7 @@ function judgeFragmentation(evidence: ClusterEvidence): readonly Verdict<'databa
   const figures = bad.map(({ name, bytes, ratio }) => `${name} ${byteSize(bytes)} (${percent(ratio)})`);
   return [
     {
-      severity: 'warning',
+      severity: bad.some(({ quotaUse = 1 }) => quotaUse >= harmfulQuotaUse) ? 'warning' : 'ok',
       ...(bad.length < all.length && buildSubject(bad.map(({ name }) => name))),
       code: 'database-fragmented',
       title: `the database is fragmented: ${byteSize(total)} can be freed`,

@@ -619,14 +619,19 @@ test("without any response, an endpoint shows whether this host's files are abou
   assert.doesNotMatch(next('https://10.0.0.9:2379'), /k3s/);
 });
 
-test('fragmentation: half of a file, and at least 100 MB of it', () => {
-  const severity = (dbSize: number, dbSizeInUse: number | undefined) =>
-    severitiesOf(clusterOf([withStatus(1, { dbSize, dbSizeInUse })]), 'fragmentation')[0];
-  assert.equal(severity(200e6, 100e6), 'warning');
-  assert.equal(severity(200e6, 101e6), 'ok');
-  assert.equal(severity(199e6, 99.5e6), 'ok');
-  assert.equal(severity(10e6, 1e6), 'ok');
-  assert.equal(severity(200e6, undefined), 'unknown');
+test('fragmentation: half of a file and 100 MB are a remark, and a warning from half of the quota', () => {
+  const judge = (dbSize: number, dbSizeInUse: number | undefined, bytes = 400e6) =>
+    findingsOf(
+      clusterOf([withStatus(1, { dbSize, dbSizeInUse, quota: { kind: 'reported', bytes } })]),
+      'fragmentation',
+    )
+      .map(({ severity, code }) => `${severity} ${code}`)
+      .join();
+  assert.equal(judge(200e6, 100e6), 'warning database-fragmented');
+  assert.equal(judge(200e6, 100e6, 401e6), 'ok database-fragmented');
+  assert.equal(judge(200e6, 101e6), 'ok fragmentation-ok');
+  assert.equal(judge(199e6, 99.5e6), 'ok fragmentation-ok');
+  assert.equal(judge(200e6, undefined), 'unknown fragmentation-unknown');
 });
 
 test('raft lag: 1,000 entries warn, more than 5,000 are critical, and no leader is unknown', () => {

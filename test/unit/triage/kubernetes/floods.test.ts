@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { triageBudget } from '../../../../source/triage/kubernetes/probe-storage.js';
+import { exampleFaults } from '../../../support/kubernetes/example-faults.js';
 import { type FakeObject, judgeFake } from '../../../support/kubernetes/fake-kubernetes.js';
-import { kubernetesWith, nowMs } from '../../../support/kubernetes/objects.js';
+import { kubernetesWith, nowMs, timeBefore } from '../../../support/kubernetes/objects.js';
+import { clusterOf, dayMs, membersOf } from '../../../support/triage/cluster-evidence.js';
 
 /** In the order of their keys, the events take the reasons in turn. */
 const createEvents = (namespace: string, count: number, reasons: readonly string[]) =>
@@ -33,4 +35,36 @@ test('a flood that was read in part names the namespace of its sample, and no sh
   const evidence = await describeFlood(events, { ...triageBudget, values: 200 });
   assert.match(evidence, /only \d+ were read, and the rest can have other writers/u);
   assert.match(evidence, /in namespace batch, was written by kubelet \(Evicted\)$/u);
+});
+
+test('the largest kind is a remark without advice if it takes little of the quota', async () => {
+  for (const flooded of exampleFaults.floods) {
+    const findings = await judgeFake({ ...flooded, etcd: clusterOf(membersOf(3)) }, nowMs);
+    const { severity, next, commands } =
+      findings.find(({ code }) => code.endsWith('-flood')) ?? assert.fail();
+    assert.deepEqual([severity, next, commands], ['ok', '', undefined]);
+  }
+});
+
+test('more than an event per second is a storm with any quota', async () => {
+  const findings = await judgeFake(kubernetesWith(createEvents('batch', 5_000, ['Evicted'])), nowMs);
+  assert.equal(findings.find(({ code }) => code === 'event-flood')?.severity, 'warning');
+});
+
+test('an object near the size limit is a warning only if it may be growing', async () => {
+  const judge = async (days: readonly number[], immutable = false) => {
+    const managedFields = days.map((age) => ({ manager: 'helm', time: timeBefore(age * dayMs) }));
+    const metadata = { name: 'dashboards', namespace: 'shop', managedFields };
+    const object = {
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      metadata,
+      immutable,
+      data: { all: 'x'.repeat(1e6) },
+    };
+    const findings = await judgeFake(kubernetesWith([object]), nowMs);
+    return findings.find(({ code }) => code === 'object-near-size-limit')?.severity;
+  };
+  assert.deepEqual([await judge([300, 1]), await judge([])], ['warning', 'warning']);
+  assert.deepEqual([await judge([300]), await judge([1], true)], ['ok', 'ok']);
 });

@@ -1,9 +1,10 @@
 import { toBytes } from '../../../../base/bytes/byte-string.js';
-import { byteSize, formatCount } from '../../../../base/text/quantities.js';
+import { byteSize, dayMs, formatCount } from '../../../../base/text/quantities.js';
 import { keyText, safeText } from '../../../../base/text/safe-text.js';
 import { etcdscopeCommand } from '../../../../etcd/distributions/typed-command.js';
 import type { LargeObject } from '../../../../keyspace/storage/kind-storage.js';
 import { defineRule, reportOk, type Verdict } from '../../../finding.js';
+import { findClusterTime } from '../../cluster-time.js';
 import type { KubernetesEvidence } from '../../evidence.js';
 import { formatNames } from '../../finding.js';
 import { listLiveKinds } from './kinds.js';
@@ -29,12 +30,20 @@ const findWarningBytes = (resource: string): number =>
 const describeLargeObject = ({ key, bytes, writer }: LargeObject): string =>
   `${keyText(toBytes(key))} (${byteSize(bytes)}${writer === '' ? '' : `, written by ${safeText(writer)}`})`;
 
-/** Warns of objects that will soon be too large to be written. */
-function judgeLargeObjects({ storage }: KubernetesEvidence): readonly Verdict<'object-near-size-limit'>[] {
-  const objects = listLiveKinds(storage)
+/** An object that was not written for this long is not growing. */
+const settledMs = 7 * dayMs;
+
+/** Warns of objects that may soon be too large to be written. */
+function judgeLargeObjects(evidence: KubernetesEvidence): readonly Verdict<'object-near-size-limit'>[] {
+  const objects = listLiveKinds(evidence.storage)
     .flatMap(({ resource, largest }) => largest.map((object) => ({ ...object, resource })))
     .toSorted((one, other) => other.bytes - one.bytes);
-  const large = objects.filter(({ resource, bytes }) => bytes >= findWarningBytes(resource));
+  const near = objects.filter(({ resource, bytes }) => bytes >= findWarningBytes(resource));
+  const { judgedAtMs } = findClusterTime(evidence);
+  const changing = near.filter(
+    ({ isImmutable, writtenAtMs = judgedAtMs }) => !isImmutable && judgedAtMs - writtenAtMs < settledMs,
+  );
+  const large = changing.length > 0 ? changing : near;
   const [first, second] = large;
   if (first === undefined) {
     return objects
@@ -48,11 +57,11 @@ function judgeLargeObjects({ storage }: KubernetesEvidence): readonly Verdict<'o
   return [
     {
       code: 'object-near-size-limit',
-      severity: 'warning',
+      severity: changing.length > 0 ? 'warning' : 'ok',
       title: `${subject} near the request limit`,
       why: `an object that grows beyond the limit cannot be updated: etcd refuses requests above ${byteSize(requestLimit)} by default, and the API server refuses more than ${byteSize(mebibyte)} of data in a ConfigMap or Secret. Each update also stores a full copy of the object`,
       evidence: formatNames(large.map(describeLargeObject)),
-      next: 'change the program that writes the object so that it splits the data, or keeps it outside etcd. List the largest objects',
+      next: `${changing.length > 0 ? '' : 'if it has to grow, '}change the program that writes the object so that it splits the data, or keeps it outside etcd. List the largest objects`,
       commands: [etcdscopeCommand('kube', 'storage')],
     },
   ];
