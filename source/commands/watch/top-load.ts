@@ -114,6 +114,7 @@ function toLoadJson(
           name: row.name,
           ...toFiguresJson(row),
           failuresPerSecond: round(row.failures),
+          codes: row.codes.map(({ code, rate }) => ({ name: code, failuresPerSecond: round(rate) })),
         }))
       : load.clients.map((row) => ({
           name: row.name,

@@ -54,8 +54,8 @@ export const roundRate = (rate: number): number => Math.round(rate * 100) / 100;
 export const describeHiddenRows = (rows: number, limit: number): string =>
   rows > limit ? `${formatNumber(rows - limit)} more (--limit N shows them)\n` : '';
 
-export function formatLoadTable({ names, figures, rows }: LoadTable, limit: number): string {
-  const columns = [...names, ...figures.map(rightAligned)];
+export function formatLoadTable({ names, figures, notes = [], rows }: LoadTable, limit: number): string {
+  const columns = [...names, ...figures.map(rightAligned), ...notes];
   return tableText({ columns, rows: rows.slice(0, limit) }) + describeHiddenRows(rows.length, limit);
 }
 

@@ -27,10 +27,14 @@ export function measureLoad(earlier: MetricsReading, later: MetricsReading): Loa
   };
   const measureCalls = ([method, now]: readonly [string, CallCounts]): [string, CallCounts] => {
     const then = earlier.calls?.get(method);
-    return [
-      method,
-      { requests: toRate(now.requests, then?.requests), failures: toRate(now.failures, then?.failures) },
-    ];
+    const rates = {
+      requests: toRate(now.requests, then?.requests),
+      failures: toRate(now.failures, then?.failures),
+    };
+    const codes = [...(now.codes ?? [])]
+      .map(([code, count]) => [code, toRate(count, then?.codes?.get(code))] as const)
+      .filter(([, rate]) => rate > 0);
+    return [method, codes.length === 0 ? rates : { ...rates, codes: new Map(codes) }];
   };
   return {
     seconds,

@@ -56,6 +56,8 @@ export interface CallCounts {
   readonly requests: number;
   /** Calls that ended with an error. */
   readonly failures: number;
+  /** The failures by gRPC code, such as `Unauthenticated`. The names are hostile text. Missing without failures. */
+  readonly codes?: ReadonlyMap<string, number>;
 }
 
 interface PeerReading {
@@ -182,19 +184,24 @@ const isFailure = ({ labels }: Series): boolean =>
 /** A substring keeps its whole page in memory, and readings are kept for minutes. */
 const detach = (text: string): string => Buffer.from(text).toString();
 
+/** gRPC has 16 codes for errors. */
+const codesMax = 16;
+
 function readCalls(byName: ReadonlyMap<string, readonly Series[]>): MetricsReading['calls'] {
-  const groupByMethod = (all: readonly Series[] = []) =>
+  const groupBy = (label: string, all: readonly Series[] = []) =>
     Map.groupBy(
       all.filter(({ value }) => value > 0),
-      ({ labels }) => labels.get('grpc_method') ?? '',
+      ({ labels }) => detach(labels.get(label) ?? ''),
     );
-  const failed = groupByMethod(byName.get(handled)?.filter(isFailure));
-  const calls = [...groupByMethod(byName.get(requests))].map(
-    ([method, all]) =>
-      [
-        detach(method),
-        { requests: sumValues(all) ?? 0, failures: sumValues(failed.get(method)) ?? 0 },
-      ] as const,
+  const failed = groupBy('grpc_method', byName.get(handled)?.filter(isFailure));
+  const calls = [...groupBy('grpc_method', byName.get(requests))].map(
+    ([method, all]): [string, CallCounts] => {
+      const codes = [...groupBy('grpc_code', failed.get(method))]
+        .slice(0, codesMax)
+        .map(([code, series]) => [code, sumValues(series) ?? 0] as const);
+      const counts = { requests: sumValues(all) ?? 0, failures: sumValues(failed.get(method)) ?? 0 };
+      return [method, codes.length === 0 ? counts : { ...counts, codes: new Map(codes) }];
+    },
   );
   return byName.has(requests) ? new Map(calls) : undefined;
 }

@@ -2,6 +2,7 @@
 
 import { sumOf } from '../../base/collections.js';
 import { safeText } from '../../base/text/safe-text.js';
+import { type CodeRate, sumCodes } from '../../etcd/metrics/failure-codes.js';
 import type { Load } from '../../etcd/metrics/load.js';
 import { type ClientTraffic, compareClients } from './load-evidence.js';
 
@@ -46,6 +47,7 @@ interface MethodLoad {
   readonly name: string;
   readonly requests: number;
   readonly failures: number;
+  readonly codes: readonly CodeRate[];
 }
 
 export interface ClusterLoad extends LoadFigures, Pick<LoadStep, 'clientProblem' | 'lacksProcesses'> {
@@ -137,6 +139,7 @@ function averageMethods(steps: readonly MemberStep[], seconds: number): readonly
       name: safeText(name),
       requests: sumOf(own, ({ requests, share }) => requests * share),
       failures: sumOf(own, ({ failures, share }) => failures * share),
+      codes: sumCodes(own),
     }))
     .filter(({ requests, failures }) => requests + failures > 0)
     .toSorted((one, other) => other.requests - one.requests);

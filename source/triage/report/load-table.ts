@@ -2,6 +2,7 @@
 
 import { sumOf } from '../../base/collections.js';
 import { byteSize, formatCount, formatNumber, perSecond, unknownText } from '../../base/text/quantities.js';
+import { formatCodes } from '../../etcd/metrics/failure-codes.js';
 import type { ClusterLoad, MemberLoad } from '../etcd/cluster-load.js';
 
 export const loadDimensions = ['method', 'client'] as const;
@@ -14,6 +15,8 @@ export interface LoadTable {
   /** The titles of the columns with names. The columns with figures follow them. */
   readonly names: readonly string[];
   readonly figures: readonly string[];
+  /** The titles of the columns with text that follow the figures. */
+  readonly notes?: readonly string[];
   readonly rows: readonly (readonly string[])[];
 }
 
@@ -41,7 +44,13 @@ export function tabulateLoad({ methods, clients }: ClusterLoad, by: LoadDimensio
     return {
       names: ['METHOD'],
       figures: ['REQUESTS', 'FAILED'],
-      rows: methods.map(({ name, requests, failures }) => [name, perSecond(requests), perSecond(failures)]),
+      notes: ['CODE'],
+      rows: methods.map(({ name, requests, failures, codes }) => [
+        name,
+        perSecond(requests),
+        perSecond(failures),
+        formatCodes(codes),
+      ]),
     };
   }
   return {

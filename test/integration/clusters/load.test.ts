@@ -47,7 +47,11 @@ async function assertRates(meter: Meter): Promise<void> {
   await repeat(20, () => failure(client.kv.put({ key, lease: 404n })));
   await meter.read();
   const figures = history.samples.at(-1)?.figures;
-  assert.deepEqual(figures?.calls?.get('Put'), { requests: 5, failures: 2 });
+  assert.deepEqual(figures?.calls?.get('Put'), {
+    requests: 5,
+    failures: 2,
+    codes: new Map([['NotFound', 2]]),
+  });
   assertNear(figures.calls?.get('Range')?.requests, 50);
   assertNear(figures.requests, 100);
   assertNear(figures.failures, 20);

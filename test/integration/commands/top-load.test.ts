@@ -12,6 +12,7 @@ interface Figures {
   readonly name: string;
   readonly requestsPerSecond?: number;
   readonly failuresPerSecond?: number;
+  readonly codes?: readonly Figures[];
   readonly sentBytesPerSecond?: number;
   readonly complete?: boolean;
 }
@@ -114,6 +115,13 @@ for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'])) {
       total((table) => findRow(table, 'Put')?.failuresPerSecond),
       100,
       'failed puts',
+    );
+    assertNear(
+      total(
+        (table) => findRow(table, 'Put')?.codes?.find(({ name }) => name === 'NotFound')?.failuresPerSecond,
+      ),
+      100,
+      'puts without their lease',
     );
     assertNear(
       total((table) => table.sentBytesPerSecond),

@@ -1,4 +1,4 @@
-import { cellWidth, fitMiddle, fitRight } from '../../../base/text/cells.js';
+import { cellWidth, fit, fitMiddle, fitRight } from '../../../base/text/cells.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import type { ClusterLoad } from '../../../triage/etcd/cluster-load.js';
@@ -46,18 +46,25 @@ export function loadLines(
 
 /** The columns keep their width from one sample to the next. */
 const figureWidth = 10;
+const noteWidth = 23;
 
 /** The last column of names gets the width that is left. */
-function drawTable({ names, figures, rows }: LoadTable, cursor: number, columns: number): readonly Row[] {
-  const room = Math.max(16, columns - 2 - figures.length * figureWidth);
+function drawTable(
+  { names, figures, notes = [], rows }: LoadTable,
+  cursor: number,
+  columns: number,
+): readonly Row[] {
+  const room = Math.max(16, columns - 2 - figures.length * figureWidth - notes.length * noteWidth);
   const longest = Math.max(16, ...rows.map(([name = '']) => cellWidth(name) + 2));
   const firstWidth = names.length === 1 ? room : Math.min(longest, Math.ceil(0.6 * room));
-  const fitCell = (cell: string, index: number): string =>
-    index < names.length
-      ? `${fitMiddle(cell, (index === 0 ? firstWidth : room - firstWidth) - 1)} `
-      : fitRight(cell, figureWidth);
+  const fitCell = (cell: string, index: number): string => {
+    if (index < names.length) {
+      return `${fitMiddle(cell, (index === 0 ? firstWidth : room - firstWidth) - 1)} `;
+    }
+    return index < names.length + figures.length ? fitRight(cell, figureWidth) : fit(`  ${cell}`, noteWidth);
+  };
   return [
-    [span(`  ${[...names, ...figures].map(fitCell).join('')}`, 'dim')],
+    [span(`  ${[...names, ...figures, ...notes].map(fitCell).join('')}`, 'dim')],
     ...rows.map((cells, row): Row => {
       const [name = '', ...rest] = cells.map(fitCell);
       return [

@@ -34,6 +34,14 @@ export interface SizedGraph extends Graph {
 const rate = { scaleMin: 10, format: perSecond };
 const traffic = { scaleMin: 10_000, format: (bytes: number) => `${byteSize(bytes)}/s` };
 
+export const failuresGraph: Graph = {
+  ...rate,
+  label: 'failures',
+  rank: 4,
+  warnsAbove: 0,
+  read: (each) => each.failures,
+};
+
 /** @param usualMs the limit in etcd's guidance */
 const defineLatency = (usualMs: number) =>
   ({
@@ -82,7 +90,7 @@ function listGraphs(samples: readonly LoadSample[], hasPeers: boolean): readonly
   return [
     { ...rate, label: 'requests', rank: 0, read: (each) => each.requests },
     ...listMethodGraphs(samples),
-    { ...rate, label: 'failures', rank: 4, warnsAbove: 0, read: (each) => each.failures },
+    failuresGraph,
     {
       ...traffic,
       label: 'client traffic',

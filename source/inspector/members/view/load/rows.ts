@@ -5,6 +5,7 @@ import { clockTime, drawBarCell, perSecond } from '../../../../base/text/quantit
 import type { Row, Span, Tone } from '../../../../base/text/row.js';
 import { cutRow, rowWidth, span } from '../../../../base/text/rows.js';
 import { severitySign } from '../../../../base/text/severity-sign.js';
+import { describeFailures } from '../../../../etcd/metrics/failure-codes.js';
 import type { LoadEvent, LoadFigures } from '../../../../etcd/metrics/load-history.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../../triage/etcd/evidence.js';
 import { isMeasurable } from '../../../../triage/etcd/measured-members.js';
@@ -12,7 +13,7 @@ import { findFailure } from '../../../../triage/etcd/probe-result.js';
 import { memberLabel } from '../../../../triage/etcd/responding-members.js';
 import type { PaneSize } from '../../../components/pane-model.js';
 import { divideIntoColumns, drawTimeAxis, measureColumn, type TimeColumn } from './columns.js';
-import { chooseGraphs, type Graph, type SizedGraph } from './graphs.js';
+import { chooseGraphs, failuresGraph, type Graph, type SizedGraph } from './graphs.js';
 
 const labelWidth = 15;
 const figureWidth = 9;
@@ -58,12 +59,19 @@ export function loadRows(evidence: ClusterEvidence, member: MemberEvidence, size
   const hasGap = visible.some(
     ({ figures }) => !figures || graphs.some(({ read }) => read(figures) === undefined),
   );
-  const legend = [...legendRow(marks.flat(), hasGap), ...nameBusierMember(evidence, member)];
+  const latest = samples.at(-1)?.figures;
+  const failures = describeFailures([latest]);
+  const unnamed = omitted.filter((graph) => failures === undefined || graph !== failuresGraph);
+  const legend = [
+    ...legendRow(marks.flat(), hasGap),
+    ...(failures === undefined ? [] : [span(`  ${failures}`, 'warning')]),
+    ...nameBusierMember(evidence, member),
+  ];
   return [
     headingRow(title, marks, widths),
     ...graphs.flatMap((graph) => graphRows(graph, columns, widths)),
     axisRow(columns, widths),
-    addFigures(cutRow(legend, size.columns), omitted, samples.at(-1)?.figures, size.columns),
+    addFigures(cutRow(legend, size.columns), unnamed, latest, size.columns),
   ];
 }
 

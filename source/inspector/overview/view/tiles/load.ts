@@ -2,6 +2,7 @@ import { sumOf } from '../../../../base/collections.js';
 import { fit, fitRight } from '../../../../base/text/cells.js';
 import { byteSize, formatNumber, percent, perSecond, unknownText } from '../../../../base/text/quantities.js';
 import { span } from '../../../../base/text/rows.js';
+import { describeFailures } from '../../../../etcd/metrics/failure-codes.js';
 import type { MemberEvidence } from '../../../../triage/etcd/evidence.js';
 import { isMeasurable } from '../../../../triage/etcd/measured-members.js';
 import type { ScreenRoom } from '../../../components/screen-room.js';
@@ -69,8 +70,7 @@ export function loadTile({ evidence, file }: OverviewState, room: ScreenRoom): T
     );
     return { key: label, rows, cursorRow: height - 1, link: tile.link };
   });
-  const failures = sumOf(measured, (member) => findLatest(member)?.failures ?? 0);
-  const note = failures > 0 ? `failures ${perSecond(failures)}` : undefined;
+  const note = describeFailures(measured.map(findLatest));
   return { ...tile, summary: describeScope(measured.length, members), items, note };
 }
 

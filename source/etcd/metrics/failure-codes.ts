@@ -1,0 +1,33 @@
+import { sumOf } from '../../base/collections.js';
+import { perSecond } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import type { Load } from './load.js';
+import type { CallCounts } from './reading.js';
+
+export interface CodeRate {
+  /** A gRPC code. Safe text. */
+  readonly code: string;
+  readonly rate: number;
+}
+
+/** Sums up failures by their code, the most frequent first. Each rate counts with its `share` of the time. */
+export function sumCodes(calls: readonly (CallCounts & { readonly share?: number })[]): readonly CodeRate[] {
+  const all = calls.flatMap(({ codes = [], share = 1 }) =>
+    [...codes].map(([code, rate]) => ({ code, rate: rate * share })),
+  );
+  return [...Map.groupBy(all, ({ code }) => code)]
+    .map(([code, own]) => ({ code: safeText(code), rate: sumOf(own, ({ rate }) => rate) }))
+    .toSorted((one, other) => other.rate - one.rate);
+}
+
+/** Names the most frequent code, and counts the other codes: `Unauthenticated +1`. */
+export const formatCodes = ([first, ...others]: readonly CodeRate[]): string =>
+  `${first?.code ?? ''}${others.length > 0 ? ` +${others.length}` : ''}`;
+
+/** `failures 6.5/s Unauthenticated`, or undefined without failures. */
+export function describeFailures(loads: readonly (Load | undefined)[]): string | undefined {
+  const codes = sumCodes(loads.flatMap((load) => [...(load?.calls?.values() ?? [])]));
+  return codes.length === 0
+    ? undefined
+    : `failures ${perSecond(sumOf(codes, ({ rate }) => rate))} ${formatCodes(codes)}`;
+}
