@@ -28,6 +28,8 @@ const secrets: readonly RegExp[] = [
   // Keys of an encryption configuration, which Go's decoders quote with their surroundings
   /(\.secret: Invalid value: |error found in #\d+ byte of ).*/gsu,
   /(^|[^\w+/])[A-Za-z\d+/]{22,}={1,2}(?![\w"/])/gu,
+  // etcd 3.4 logs a token that it refuses, which other members may accept.
+  /^(invalid auth token: ).*/gsu,
   // The tokens of k3s and RKE2, and JWTs
   /\b(K10)[\da-f]{16,}\S*/gu,
   /\b(eyJ)[\w-]{8,}\.[\w.-]+/gu,
