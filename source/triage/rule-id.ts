@@ -40,6 +40,7 @@ type OfEtcd =
   | 'quorum'
   | 'quota'
   | 'raft-lag'
+  | 'refusals'
   | 'repair'
   | 'response-times'
   | 'same-cluster'

@@ -6,6 +6,7 @@ import { findRespondingMembers } from '../etcd/responding-members.js';
 import { hasStall, isEvenRound } from '../etcd/rules/slow-members.js';
 import { showsSlowness } from '../etcd/slowness/plan-measurement.js';
 import { showsTrouble } from './host-checks.js';
+import { measureRefusals } from './measure-refusals.js';
 import { MetricsReader } from './metrics-reader.js';
 import { probeCluster } from './probe-cluster.js';
 import { probeLatency, roundIntervalMs } from './probe-latency.js';
@@ -71,7 +72,8 @@ export async function collectEvidenceRepeatedly(ports: RepeatPorts): Promise<Clu
   const measured = isDown ? checked : checked.then((all) => metrics.addMetrics(all, { isNow: true }));
   const later = (input: Probe['input']) => (input === 'metrics' ? measured : checked);
   const comparing = chosen.flatMap((probe) => (probe.windowMs === undefined ? [] : start(probe, later)));
-  return addResults(...(await Promise.all([measured, Promise.all(comparing)])));
+  const compared = addResults(...(await Promise.all([measured, Promise.all(comparing)])));
+  return measureRefusals(ports, metrics, compared);
 }
 
 /** True if a single probe is not enough. A lost connection between members, for example, counts only if it is seen twice. */

@@ -34,6 +34,7 @@ import { peerSpeedRule } from './rules/peer-speed.js';
 import { memoryRule, openFilesRule } from './rules/process-limits.js';
 import { proposalsRule } from './rules/proposals.js';
 import { memberCountRule } from './rules/quorum.js';
+import { refusalsRule } from './rules/refusals.js';
 import { responseTimesRule } from './rules/slow-members.js';
 import { slowRequestsRule } from './rules/slow-requests.js';
 import { fragmentationRule, quotaRule } from './rules/storage.js';
@@ -63,6 +64,7 @@ const risks = [
   peerSpeedRule,
   leaksRule,
   proposalsRule,
+  refusalsRule,
   memoryRule,
   memberErrorsRule,
   learnerRule,

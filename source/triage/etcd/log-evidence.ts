@@ -22,6 +22,27 @@ export interface LogEvidence {
   /** Names the cgroup drivers of the kubelet and of containerd if they differ. Only read after a short run was stopped. */
   readonly cgroupConflict?: string | undefined;
   readonly controlLosses?: readonly LoggedLoss[];
+  readonly refusals?: readonly LoggedRefusal[];
+  readonly clockDrifts?: readonly ClockDrift[];
+}
+
+/** The part of a client's request because of which etcd refuses it. */
+export type ClientFault = 'token' | 'password' | 'permission' | 'argument' | 'revision';
+
+export interface LoggedRefusal {
+  readonly fault: ClientFault;
+  readonly reason: string;
+  /** In the last minute. */
+  readonly count: number;
+  /** True if it was logged again and again in the last seconds. */
+  readonly isRepeating: boolean;
+}
+
+/** This host's clock is ahead of a peer's clock. etcd does not log the opposite. */
+export interface ClockDrift {
+  /** Hexadecimal. */
+  readonly peerId: string;
+  readonly aheadMs: number;
 }
 
 /** An etcd-manager on this host keeps logging that its store has no cluster spec. */

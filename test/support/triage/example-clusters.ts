@@ -34,6 +34,7 @@ import {
 } from './cluster-evidence.js';
 import { kineOf } from './kine-evidence.js';
 import { contendedCpu, withBusyClient, withCounts, withHostLoad } from './load-evidence.js';
+import { withSteadyCalls } from './refused-calls.js';
 import { splitOf } from './split-evidence.js';
 import { aloneAndDown, downWithQuorum, staleDatabase, withStartCause, wrongOwner } from './start-causes.js';
 
@@ -308,6 +309,10 @@ export const exampleClusters: Readonly<Record<EtcdRule, readonly ClusterEvidence
   'leader-stability': [withElections(3)],
   'peer-speed': [clusterOf([withMetrics(1), withMetrics(2), withSlowNetwork(3, 1)])],
   proposals: [clusterOf([withFailedWrites(1), withMetrics(2), withMetrics(3)])],
+  refusals: [
+    withSteadyCalls({ 'Range Unauthenticated': 15 }),
+    withSteadyCalls({ 'Txn InvalidArgument': 2, 'Txn OK': 8 }),
+  ],
   memory: [withLittleMemory()],
   'member-errors': [clusterOf([memberOf(1), memberOf(2), withStatus(3, { errors: ['etcdserver: …'] })])],
   learner: [withLearner(31_204_118), withLearner(20_000_000), onlyLearner()],

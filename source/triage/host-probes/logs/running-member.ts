@@ -14,10 +14,12 @@ import {
   stallWindowMs,
 } from '../../etcd/log-evidence.js';
 import { describeCgroupConflict } from '../services/kubelet-files.js';
+import { listClockDrifts } from './clock-drift.js';
 import { explainFailure } from './etcd-causes.js';
 import { readEtcdLog } from './etcd-log.js';
 import { findOomKill } from './kernel-log.js';
 import { readLoggedLosses } from './manager-log.js';
+import { listLoggedRefusals } from './refusals.js';
 import { findRepeatedError } from './repeated-error.js';
 import { parseSlowLine } from './slow/slow-line.js';
 import { sumUpSlowRequests } from './slow/slow-requests.js';
@@ -71,6 +73,8 @@ export async function readLogEvidence(
     stalledSyncsMs: listSyncsMs(minuteMs),
     earlierSyncsMs: listSyncsMs(stallWindowMs),
     repeatedError: findRepeatedError(recent, nowMs),
+    refusals: listLoggedRefusals(listSince(minuteMs), nowMs),
+    clockDrifts: listClockDrifts(recent, nowMs),
     addedIds: listAddedIds(last, nowMs),
     clusterMismatch: findRepeatedError(
       listSince(callPauseMs).filter(({ message }) => message.startsWith('request cluster ID mismatch')),

@@ -1,0 +1,30 @@
+import type { ClusterEvidence } from '../etcd/evidence.js';
+import { isHarmful } from '../etcd/refusals/count.js';
+import { findLastingRefusals } from '../etcd/refusals/lasting.js';
+import { isStillRefusing, mayBeRefusing } from '../etcd/refusals/suspect.js';
+import { hasOutage } from '../etcd/rules/refusals.js';
+import type { MetricsReader } from './metrics-reader.js';
+import type { WritePorts } from './recent-writes.js';
+
+const pauseMs = 3_000;
+const readingsMax = 6;
+
+/** Reads the metrics until suspected refusals have lasted or stopped. The report of an outage does not wait for that. */
+export async function measureRefusals(
+  ports: Pick<WritePorts, 'pause' | 'report' | 'signal'>,
+  metrics: MetricsReader,
+  first: ClusterEvidence,
+): Promise<ClusterEvidence> {
+  let evidence = first;
+  let isSuspected = !hasOutage(first) && mayBeRefusing(first);
+  for (let left = readingsMax; isSuspected && left > 0; left -= 1) {
+    if (ports.signal.aborted || findLastingRefusals(evidence).some(isHarmful)) {
+      break;
+    }
+    ports.report?.(`requests were refused: counting for up to ${(left * pauseMs) / 1000} s`);
+    await ports.pause(pauseMs);
+    evidence = await metrics.addMetrics(evidence, { isNow: true });
+    isSuspected = isStillRefusing(evidence);
+  }
+  return evidence;
+}

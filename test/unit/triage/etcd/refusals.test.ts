@@ -1,0 +1,158 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { parseEntry } from '../../../../source/host/logs/entry.js';
+import { quoteLine } from '../../../../source/host/logs/quote.js';
+import { measureRefusals } from '../../../../source/triage/collect/measure-refusals.js';
+import { MetricsReader } from '../../../../source/triage/collect/metrics-reader.js';
+import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
+import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
+import { joinSteps } from '../../../../source/triage/finding.js';
+import { listLoggedRefusals } from '../../../../source/triage/host-probes/logs/refusals.js';
+import { writeExamplePage } from '../../../support/etcd/example-page.js';
+import {
+  clusterOf,
+  healthyPage,
+  memberId,
+  memberOf,
+  observed,
+  probedAtMs,
+  withStatus,
+} from '../../../support/triage/cluster-evidence.js';
+import { type Calls, toCounters, withCalls, withSteadyCalls } from '../../../support/triage/refused-calls.js';
+
+const judge = (evidence: ClusterEvidence) =>
+  judgeCluster(evidence).find(({ code }) => code === 'requests-refused');
+
+test('each fault of a client is a warning with its own advice', () => {
+  for (const [kind, advice] of [
+    ['Range Unauthenticated', /log in again/u],
+    ['Range PermissionDenied', /role/u],
+    ['Range OutOfRange', /compacted/u],
+    ['Put InvalidArgument', /--max-request-bytes/u],
+    ['Txn InvalidArgument', /--max-txn-ops/u],
+    ['Authenticate InvalidArgument', /password/u],
+  ] as const) {
+    const [method, code] = kind.split(' ');
+    const finding = judge(withSteadyCalls({ [kind]: 15, [`${method} OK`]: 45 }));
+    assert.equal(finding?.severity, 'warning', kind);
+    assert.match(finding.title, new RegExp(`m1 .*25 % of ${method} .*${code}`, 'u'));
+    assert.match(joinSteps(finding.next), advice);
+  }
+  assert.equal(judge(withSteadyCalls({ 'Txn InvalidArgument': 1, 'Txn OK': 300 }))?.severity, 'ok');
+});
+
+const normal: readonly Calls[] = [
+  { 'Watch Canceled': 50, 'Watch Unavailable': 50, 'Range Canceled': 20 },
+  { 'Range OutOfRange': 1, 'Compact OutOfRange': 1 },
+  { 'Put Unauthenticated': 3, 'Authenticate OK': 1, 'Put OK': 3 },
+  { 'LeaseRevoke NotFound': 30 },
+  { 'Authenticate FailedPrecondition': 9 },
+  { 'MemberList OK': 8, 'Range PermissionDenied': 12, 'UserList PermissionDenied': 2 },
+  { 'MemberList OK': 2, 'Range InvalidArgument': 4 },
+  { 'MemberList OK': 2, 'Range OutOfRange': 10 },
+];
+
+test('normal refusals, a burst and refusals that have ended are no finding', () => {
+  for (const calls of normal) {
+    assert.equal(judge(withSteadyCalls(calls)), undefined, JSON.stringify(calls));
+  }
+  const refused = { 'Put PermissionDenied': 500 };
+  assert.equal(judge(withCalls([{}, refused, refused])), undefined);
+  assert.equal(judge(withCalls([refused, refused, refused, {}], 12_000)), undefined);
+});
+
+test('logins do not excuse a client that is never served', () => {
+  assert.equal(
+    judge(withSteadyCalls({ 'Put Unauthenticated': 3, 'Authenticate OK': 3 }))?.severity,
+    'warning',
+  );
+});
+
+test('the refusals of an outage belong to its finding, and are no warning after the repair', () => {
+  for (const [calls, status] of [
+    [{ 'Put ResourceExhausted': 30 }, { alarms: [{ memberId: memberId(1), alarm: 'NOSPACE' }] }],
+    [{ 'Put Unavailable': 30 }, { leader: undefined }],
+  ] as const) {
+    assert.equal(judge(withCalls([calls, calls, calls], 3_000, withStatus(1, status))), undefined);
+    assert.equal(judge(withSteadyCalls(calls))?.severity, 'ok');
+  }
+});
+
+const tokenLines = [9, 5, 1].map((seconds) =>
+  parseEntry({
+    text: '2026-11-21 10:42:01.000000 W | auth: invalid auth token: sEcReT.17',
+    atMs: probedAtMs - seconds * 1000,
+  }),
+);
+const hostLog = {
+  ...observed({
+    failedRuns: [],
+    restarts: undefined,
+    slowRequests: undefined,
+    refusals: listLoggedRefusals(tokenLines, probedAtMs),
+  }),
+  readAtMs: probedAtMs,
+};
+
+test('the log gives the reason of the same fault, and never the token', () => {
+  const describe = (calls: Calls) => judge({ ...withSteadyCalls(calls), hostLog })?.evidence ?? assert.fail();
+  assert.match(describe({ 'Put Unauthenticated': 1 }), /3 × "invalid auth token"/u);
+  assert.doesNotMatch(describe({ 'Put InvalidArgument': 1 }), /token/u);
+  assert.doesNotMatch(tokenLines.map(quoteLine).join(), /sEcReT/u);
+});
+
+/** Measures as a command does, on a simulated clock. `count` returns the totals at a second of the command. */
+async function measure(
+  uptimeSeconds: number,
+  count: (second: number) => Calls,
+  change: Partial<ClusterEvidence> = {},
+) {
+  let second = 0;
+  const startedAtSeconds = probedAtMs / 1000 - uptimeSeconds;
+  const metricsPage = async () =>
+    writeExamplePage({ ...healthyPage(1), startedAtSeconds, values: toCounters([count(second)]) });
+  const reader = new MetricsReader({
+    client: { metricsPage, commandTimeoutMs: 5_000 },
+    nowMs: () => probedAtMs + second * 1000,
+  });
+  const pause = async (ms: number) => {
+    second += ms / 1000;
+  };
+  const first = await reader.addMetrics(clusterOf([memberOf(1)], change));
+  await pause(1_000);
+  const evidence = await measureRefusals(
+    { pause, signal: new AbortController().signal },
+    reader,
+    await reader.addMetrics(first, { isNow: true }),
+  );
+  return { waited: second - 1, severity: judge(evidence)?.severity };
+}
+
+const year = 365 * 86_400;
+
+test('a command waits neither for normal refusals nor for old refusals', async () => {
+  const results = await Promise.all([
+    ...normal.map((calls) => measure(60, (second) => (second > 0 ? calls : {}))),
+    measure(year, () => ({ 'Put InvalidArgument': 400_000, 'Range Unauthenticated': 900_000 })),
+    measure(year, (second) => ({ 'Txn InvalidArgument': 9e6, 'Txn OK': 9e6 + 20 * second })),
+    measure(60, () => ({ 'Put PermissionDenied': 500 })),
+    measure(60, (second) => ({ 'Put Unavailable': 50 + second, 'Put ResourceExhausted': 50 })),
+  ]);
+  assert.deepEqual(
+    results,
+    results.map(() => ({ waited: 0, severity: undefined })),
+  );
+});
+
+test('a command finds a client that did not retry in its first second, by the totals or by the log', async () => {
+  const retry = (kind: string, every: number) => (second: number) => ({
+    [kind]: 15 + Math.floor(second / every),
+    'Put OK': 60,
+  });
+  assert.deepEqual(await measure(40, retry('Put InvalidArgument', 2)), { waited: 9, severity: 'warning' });
+  assert.equal((await measure(year, retry('Put Unauthenticated', 4), { hostLog })).severity, 'warning');
+  assert.deepEqual(await measure(40, retry('Put InvalidArgument', Infinity)), {
+    waited: 3,
+    severity: undefined,
+  });
+});
