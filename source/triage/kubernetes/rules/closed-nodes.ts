@@ -58,11 +58,8 @@ export function explainClosedNodes(
   const cordon = reasons.includes(cordonReason) ? explainCordon(nodes) : undefined;
   const hasOnlyMasters = nodes.length > 0 && nodes.every(({ isMaster }) => isMaster);
   // Workers may be tainted on purpose, and then a single workload lacks a toleration.
-  if (
-    cordon !== undefined ||
-    !(hasOnlyMasters || isWidespread) ||
-    nodes.some((node) => listTaints(node).length === 0)
-  ) {
+  const isClosed = hasOnlyMasters || (isWidespread && nodes.every((node) => listTaints(node).length > 0));
+  if (cordon !== undefined || !isClosed) {
     return cordon;
   }
   return (
@@ -155,7 +152,7 @@ function explainMasters(masters: readonly NodeEvidence[], isAutoscaled: boolean)
       ? { next: 'read the log of the autoscaler, to find out why no worker has joined' }
       : buildStep(
           'join a worker. If the masters are meant to run workloads, remove kubeadm’s taint instead',
-          hostCommand('kubectl', 'taint', 'nodes', '--all', ...removals),
+          removals.size === 0 ? showTaints : hostCommand('kubectl', 'taint', 'nodes', '--all', ...removals),
         )),
   };
 }

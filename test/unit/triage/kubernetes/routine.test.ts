@@ -228,6 +228,7 @@ test('the advice removes the taint that the node has, and only if that opens the
   assert.deepEqual(await advise(role), [`kubectl taint nodes --all ${role}-`]);
   assert.deepEqual(await advise('maintenance'), ['kubectl taint nodes master-1 maintenance:NoSchedule-']);
   assert.deepEqual(await advise(role, 'maintenance'), []);
+  assert.deepEqual(await advise(), []);
   assert.deepEqual(await advise(uninitialized), []);
 });
 
