@@ -1,5 +1,5 @@
 import { listGroups } from '../../../base/collections.js';
-import { formatAge, formatCount } from '../../../base/text/quantities.js';
+import { formatAge, formatCount, hourMs } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
 import { etcdscopeCommand, type TypedCommand } from '../../../etcd/distributions/typed-command.js';
@@ -14,11 +14,20 @@ export const namespacesRule = defineRule('namespaces', 'control', ['namespace-te
 /** The controller manager tries again every few seconds to minutes; a large namespace takes some time. */
 const gracePeriodMs = 300_000;
 
+/** A pod may have a long termination grace period, for example to finish a job. */
+const podsMaxMs = hourMs;
+
+function awaitsOnlyPods({ conditions }: NamespaceEvidence): boolean {
+  const messages = conditions.filter(({ status }) => status === 'True').map(({ message }) => message);
+  return /^Some resources are remaining: pods\. has \d+ resource instances$/u.test(messages.join());
+}
+
 /** Reports namespaces that are stuck in Terminating, and what they wait for. */
 function judgeNamespaces(evidence: KubernetesEvidence): readonly Verdict<'namespace-terminating'>[] {
   const { judgedAtMs } = findClusterTime(evidence);
   const hanging = evidence.namespaces.items.filter(
-    ({ deletedAtMs }) => deletedAtMs !== undefined && judgedAtMs - deletedAtMs > gracePeriodMs,
+    (each) =>
+      judgedAtMs - (each.deletedAtMs ?? judgedAtMs) > (awaitsOnlyPods(each) ? podsMaxMs : gracePeriodMs),
   );
   // Without the controller manager nothing is deleted, and its own finding says so.
   const isManagerAway = isControllerSilent('kube-controller-manager', evidence);

@@ -14,6 +14,7 @@ import {
 import {
   apiServerLease,
   crashing,
+  deletedNamespace,
   kubernetesWith,
   lease,
   minuteMs,
@@ -187,6 +188,24 @@ test('a drain and a claim in use are no stuck deletions', async () => {
   await expectCodes(
     ['deletion-stuck'],
     [deleted(claim, hourMs, 'kubernetes.io/pvc-protection', 'acme.io/keep')],
+  );
+});
+
+test('a namespace may wait for pods that shut down slowly', async () => {
+  const ending = (ageMs: number, more = {}) => [
+    withMetadata(
+      deletedNamespace('old', {
+        NamespaceContentRemaining: 'Some resources are remaining: pods. has 2 resource instances',
+        ...more,
+      }),
+      { deletionTimestamp: timeBefore(ageMs) },
+    ),
+  ];
+  await expectCodes([], ending(20 * minuteMs));
+  await expectCodes(['namespace-terminating'], ending(2 * hourMs));
+  await expectCodes(
+    ['namespace-terminating'],
+    ending(20 * minuteMs, { NamespaceDeletionContentFailure: 'unexpected items still remain' }),
   );
 });
 
