@@ -7,6 +7,7 @@ import { findClusterTime } from '../cluster-time.js';
 import type { CertificateRequestEvidence, KubernetesEvidence } from '../evidence.js';
 import { formatNames } from '../finding.js';
 import { showProgram } from '../host-commands.js';
+import { findJoiningNodes, findRemovedNodes } from '../node-lifecycle.js';
 import { listBlockingRequests } from './kubelet-access.js';
 import { describeKubectlCaveat } from './webhooks.js';
 
@@ -34,15 +35,17 @@ const effects: Readonly<Record<string, string>> = {
 function judgeCertificateRequests(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
   const { judgedAtMs } = findClusterTime(evidence);
   const blocking = listBlockingRequests(evidence);
+  const [isRemoved, joining] = [findRemovedNodes(evidence), findJoiningNodes(evidence)];
   const others = listAwaited(evidence, judgedAtMs).filter(
     (each) =>
+      (findNodeName(each) === '' || !isRemoved(findNodeName(each))) &&
       !blocking.some(({ signer, requester }) => signer === each.signer && requester === each.requester),
   );
   const waiting = others.filter(
     ({ createdAtMs, approvedAtMs }) => judgedAtMs - (approvedAtMs ?? createdAtMs) > gracePeriodMs,
   );
   const groups = listGroups(waiting, ({ signer, approvedAtMs }) => `${signer} ${approvedAtMs === undefined}`);
-  const recent = others.filter((each) => !waiting.includes(each));
+  const recent = others.filter((each) => !waiting.includes(each) && !joining.has(findNodeName(each)));
   const age = formatAge(Math.max(0, ...recent.map(({ createdAtMs }) => judgedAtMs - createdAtMs || 0)));
   const title = `${formatCount(recent.length, 'certificate request')} ${recent.length === 1 ? 'has waited for' : 'have waited for up to'} ${age}`;
   return [
@@ -67,13 +70,28 @@ function listAwaited(
     .flat();
 }
 
+/** Empty if the requester is no kubelet. */
+const findNodeName = ({ requester }: CertificateRequestEvidence): string =>
+  /^system:node:(.+)/u.exec(requester)?.[1] ?? '';
+
+/** A kubelet waits only for its newest request. */
+function findCurrent(
+  request: CertificateRequestEvidence,
+  { certificateRequests }: KubernetesEvidence,
+): CertificateRequestEvidence {
+  const [newest = request] = certificateRequests.items
+    .filter(({ signer, requester }) => signer === request.signer && requester === request.requester)
+    .toSorted((a, b) => b.createdAtMs - a.createdAtMs);
+  return findNodeName(request) === '' ? request : newest;
+}
+
 /** Commands name only as many requests as the title names nodes. */
 const approvedMax = 3;
 
 /** A kubelet that fails now needs no grace period. */
 function reportBlocking(group: Group<CertificateRequestEvidence>, nowMs: number): Verdict<Code> {
   const isOne = group.length === 1;
-  const nodes = formatNames(group.map(({ requester }) => safeText(requester.replace('system:node:', ''))));
+  const nodes = formatNames(group.map((each) => safeText(findNodeName(each))));
   const names = group.slice(0, approvedMax).map(({ name }) => name);
   const age = formatAge(Math.max(0, ...group.map(({ createdAtMs }) => nowMs - createdAtMs)));
   return {
@@ -120,7 +138,7 @@ function report(
         : [etcdscopeCommand('kube', 'get', 'csr')]
       : [
           etcdscopeCommand('kube', 'get', 'csr'),
-          hostCommand('kubectl', 'certificate', 'approve', first.name),
+          hostCommand('kubectl', 'certificate', 'approve', findCurrent(first, evidence).name),
         ],
   };
 }

@@ -13,6 +13,7 @@ import {
 } from '../../../support/kubernetes/installed-objects.js';
 import {
   apiServerLease,
+  certificateRequest,
   crashing,
   deletedNamespace,
   kubernetesWith,
@@ -231,6 +232,14 @@ test('the API server of a master without a Node and a member is not missed', asy
   const old = apiServerLease('master-2', 20 * minuteMs);
   await expectCodes([], [old], { etcd });
   await expectCodes(['api-server-instance-down'], [old, node('master-2')], { etcd });
+});
+
+test('only a certificate request that a kubelet still awaits is offered for approval', async () => {
+  const signerName = 'kubernetes.io/kubelet-serving';
+  const old = certificateRequest('csr-a', signerName);
+  await expectCodes([], [{ ...old, spec: { signerName, username: 'system:node:gone' } }]);
+  const next = withMetadata(old, { name: 'csr-b', creationTimestamp: timeBefore(10 * minuteMs) });
+  assert.deepEqual(await listChanges([old, next]), ['kubectl certificate approve csr-b']);
 });
 
 const taintMessage = '0/2 nodes are available: 2 node(s) had untolerated taint(s). no new claims';
